@@ -115,7 +115,7 @@ export const signInOperations = {
     audit: byCommand(outsideSales, plain),
     body: 'signOutStaff',
     status: 204,
-    refusals: ['not_found', 'limit_exceeded'],
+    refusals: ['not_found', 'sale_not_found', 'not_the_seller', 'limit_exceeded'],
   },
   showStaffSetUp: {
     method: 'GET',

@@ -12,6 +12,7 @@ import type { Operation } from '../../../protocol/operations/operation.ts'
 import type { Admitted, Guard, Guards } from '../access/guards.ts'
 import { confineToSale } from '../access/link-confinement.ts'
 import type { AnyRule, Policy } from '../access/rules.ts'
+import { problemAnswer } from '../http/answers.ts'
 import { type Call, type Handlers, type Outcome, type Route, routeOf } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { AuditLog } from './audit.ts'
@@ -26,6 +27,13 @@ export function buildRoutes(handlers: Partial<Handlers>, policies: readonly Poli
     const handler = handlers[id] as Handler | undefined
     return handler === undefined ? [] : buildRoute(id, handler, policies, auditLog)
   })
+}
+
+function refuseUnknownPart({ parts = {} }: Operation, { params }: Call): HttpAnswer | undefined {
+  for (const [name, allowed] of Object.entries(parts))
+    if (!allowed.includes(params[name] ?? ''))
+      return problemAnswer('not_found', { detail: `${name} must be one of ${allowed.join(', ')}` })
+  return undefined
 }
 
 function buildRoute(
@@ -43,6 +51,10 @@ function buildRoute(
   const rules = policies
     .flatMap((policy) => [audit !== 'none' && policy.ruleOfEffects?.(audit), policy.rules?.[id]])
     .filter(Boolean) as AnyRule[]
+  // Without a resource, the parts name what is read, and the handler looks that up.
+  if (operation.parts !== undefined && kind !== 'none')
+    rules.unshift((call) => refuseUnknownPart(operation, call))
+
   const amounts = audit === 'none' ? 'none' : audit.amounts
   const meter = amounts === 'none' ? undefined : policies.map(({ meters }) => meters?.[amounts]).find(Boolean)
   const owedMeter = policies.map((policy) => policy.owedMeter).find(Boolean)

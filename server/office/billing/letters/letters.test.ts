@@ -588,3 +588,14 @@ it('LETTER3: thanks for an amount that has changed are out of date, and go out o
   expect((await ana.next(/^Thank you/)).text).toContain('$500.00')
   expect(await list()).toEqual([expect.not.objectContaining({ outdatedAmount: expect.anything() })])
 })
+
+it.each(['letters/other', 'letters/other/pdf', 'letters/invitation/preview', 'papers/other'])(
+  'an unknown kind in %s is refused with the kinds that exist',
+  async (rest) => {
+    const { path } = await openGala()
+    expect((await ask(`${path}/${rest}`)).body).toMatchObject({
+      code: 'not_found',
+      detail: expect.stringMatching(/^kind must be one of \w/),
+    })
+  },
+)
