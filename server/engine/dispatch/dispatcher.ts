@@ -51,7 +51,7 @@ function buildRoute(
   const rules = policies
     .flatMap((policy) => [audit !== 'none' && policy.ruleOfEffects?.(audit), policy.rules?.[id]])
     .filter(Boolean) as AnyRule[]
-  // Without a resource, the parts name what is read, and the handler looks that up.
+  // Streams and exports have no resource, and their handlers check the words in their paths themselves.
   if (operation.parts !== undefined && kind !== 'none')
     rules.unshift((call) => refuseUnknownPart(operation, call))
 

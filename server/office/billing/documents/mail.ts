@@ -156,7 +156,7 @@ async function writeOffer(
   const own = { bookId, bidderId: recipient, nowMs: Math.floor(clock.nowMs()) }
   const [offer] = await cluster.read(reads.bookOffers, { ...own, offerId })
 
-  // An offer without an end time may yet come back, and a newer offer of the lot has its own message.
+  // A withdrawal is final only once the book has recorded it. If a newer offer replaced this one, its message is enough.
   if (offer?.status === 'withdrawn' && offer.endedAtMs !== undefined) {
     const [latest] = await cluster.read(reads.bookOffers, { ...own, auctionId: offer.auctionId })
     if (latest?.offerId !== offerId) return undefined
