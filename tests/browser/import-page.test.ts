@@ -215,16 +215,17 @@ test.runIf(here)('leaving the page during an import asks first, and staying fini
   await page.getByLabel('Catalogue file').setInputFiles(csv('Lot,Title,Starting bid', '1,Atlas,10'))
   await press(page, 'Review changes')
   await page.getByRole('button', { name: 'Import', exact: true }).waitFor()
-  const held = new Promise<() => Promise<void>>((resolve) => {
-    void page
-      .route('**/sales/**', (route) => resolve(() => route.continue()), { times: 1 })
-      .then(() => press(page, 'Import'))
+  let release = () => {}
+  const released = new Promise<void>((resolve) => {
+    release = resolve
   })
-  const release = await held
+  // Every request is held, because the first may be one with which the page refreshes its list of lots.
+  await page.route('**/sales/**', (route) => released.then(() => route.continue()))
+  await press(page, 'Import')
   await page.getByRole('link', { name: 'Office', exact: true }).first().click()
   await sees(page, 'You have changes that are not saved.')
   await page.keyboard.press('Escape')
-  await release()
+  release()
   await sees(page, 'Import finished. Added: 1.')
   expect(page.url()).toContain(`#/manage/${id}`)
 })
