@@ -383,6 +383,36 @@ describe.runIf(hasChromium())('card pages', () => {
     expect(await getInvoice(http, invoiceId)).toMatchObject({ credited: 5_000, balance: 0 })
   })
 
+  test('ROOM12 an invoice shows a payment that arrives before its page is listening', async () => {
+    const { invoiceId } = await sell('Ben', 7_000)
+    const page = await open(house.operatorToken(), 'office/payments', 'desktop')
+    const held: (() => void)[] = []
+    let isConnected = false
+    await page.routeWebSocket(/\/ws$/, (socket) => {
+      const server = socket.connectToServer()
+      socket.onMessage((frame) => {
+        isConnected ||= frame.includes('"listen"')
+        if (frame.includes(`invoice/${invoiceId}`)) held.push(() => server.send(frame))
+        else server.send(frame)
+      })
+    })
+    await page.reload()
+    await expect.poll(() => isConnected).toBe(true)
+
+    await page.goto(`${house.url}/#/manage/${invoiceId}/invoice`)
+    const balance = page.locator('.invoice-balance')
+    await waitForText(balance, '$70.00')
+    await recordPayment(http, invoiceId, { amount: 7_000, method: 'cash' })
+
+    await expect
+      .poll(() => {
+        for (const send of held.splice(0)) send()
+        return balance.textContent()
+      })
+      .toContain('$0.00')
+    await page.close()
+  })
+
   test('LETTER2 a customer in credit is offered a set-off instead of a reminder', async () => {
     const { invoiceId } = await sell('Dan', 1_000)
     await recordPayment(http, invoiceId, { amount: 50_000, method: 'transfer', keepCredit: true })

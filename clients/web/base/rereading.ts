@@ -6,6 +6,8 @@ import { sentenceFor, watchForStaleReads } from './app.ts'
 /** The shortest time between two reads during a bidding war. */
 const gapMs = 250
 const retryMs = 3_000
+/** The longest time for which a slow socket may keep a page empty. */
+const firstValueWaitMs = 300
 /** Every visitor of the home page learns of a new listing at the same moment. */
 const listingsSpreadMs = 10_000
 
@@ -53,14 +55,36 @@ export class Rereading {
   }
 }
 
-/** For a caller that is reading the data now. A topic's first value counts only if the socket was not open yet. */
-export function onChange(session: Session, kind: TopicKind, id: string, changed: () => void): () => void {
-  let isNews = !session.isLive
-  return session.listen(kind, id, () => {
-    if (isNews && kind === 'listings') setTimeout(changed, Math.random() * listingsSpreadMs)
-    else if (isNews) changed()
-    isNews = true
+export interface Listening {
+  /** Await this before the first read. Every change that such a read misses is reported. */
+  readonly ready: Promise<void>
+  readonly stop: () => void
+}
+
+/**
+ * Reports a topic's changes to a caller that reads the data itself (ROOM12).
+ *
+ * The server reports only what follows a topic's first value, so the first read waits for that. If the socket is closed or
+ * slow, the read goes ahead, and the first value counts as a change.
+ */
+export function onChange(session: Session, kind: TopicKind, id: string, changed: () => void): Listening {
+  let isReady = false
+  let beReady = (): void => undefined
+  const ready = new Promise<void>((resolve) => {
+    beReady = () => {
+      isReady = true
+      resolve()
+    }
   })
+  if (session.isLive) setTimeout(beReady, firstValueWaitMs)
+  else beReady()
+
+  const stop = session.listen(kind, id, () => {
+    if (!isReady) beReady()
+    else if (kind === 'listings') setTimeout(changed, Math.random() * listingsSpreadMs)
+    else changed()
+  })
+  return { ready, stop }
 }
 
 /**

@@ -5,7 +5,6 @@
  */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionsQuery } from '../../../protocol/http/http-queries.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
@@ -13,13 +12,13 @@ import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { byRelevance } from '../auction/auction-card.ts'
 import { LotGrid } from '../auction/lot-card.tsx'
 import type { App } from '../base/app.ts'
-import { onChange, Rereading } from '../base/rereading.ts'
 import { hashOf, type ListFilter } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
 import { Icon } from '../base/ui/icon.tsx'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { useChanges } from '../base/ui/use-pushed.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { emptyWords, headingOf, ListFilters } from './list-filters.tsx'
 import { readSales, SaleCards } from './sale-card.tsx'
@@ -78,18 +77,11 @@ export function ListPage({ filter }: { readonly filter: ListFilter }): JSX.Eleme
     listing.value = { auctions: addAuctions(listing.peek().auctions, auctions), sales, next }
     return true
   }
-  const first = useLoad(() => read({}))
-  useLayoutEffect(() => {
-    const reading = new Rereading(async () => {
-      const { auctions, next } = listing.peek()
-      if (next === undefined) await read({ limit: Math.min(pageLimitMax, auctions.length + pageSize) })
-    })
-    const stop = onChange(app.session, 'listings', 'all', reading.request)
-    return () => {
-      stop()
-      reading.stop()
-    }
-  }, [])
+  const changes = useChanges('listings', 'all', async () => {
+    const { auctions, next } = listing.peek()
+    if (next === undefined) await read({ limit: Math.min(pageLimitMax, auctions.length + pageSize) })
+  })
+  const first = useLoad(() => changes.ready.then(() => read({})))
 
   const { auctions, next, sales } = listing.value
   return (

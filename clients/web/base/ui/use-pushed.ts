@@ -13,6 +13,29 @@ export function usePushed<Kind extends TopicKind>(kind: Kind, id: string): Topic
   return value ?? undefined
 }
 
+interface Changes {
+  /** The first read must wait for this, or it could miss a change. */
+  ready: Promise<void>
+  retry?: () => void
+}
+
+/** Calls `reread` when a topic changes. Use it above the hook that makes the first read, because effects run in order. */
+export function useChanges(kind: TopicKind, id: string, reread: () => Promise<unknown>): Changes {
+  const { session } = useApp()
+  const changes = useRef<Changes>({ ready: Promise.resolve() }).current
+  useLayoutEffect(() => {
+    const reading = new Rereading(reread)
+    const { ready, stop } = onChange(session, kind, id, reading.request)
+    changes.ready = ready
+    changes.retry = reading.request
+    return () => {
+      stop()
+      reading.stop()
+    }
+  }, [kind, id])
+  return changes
+}
+
 /** Like `useLoad`, but loads again when a topic changes. A failed reload keeps the last data, and is retried. */
 export function useReloaded<Data>(
   kind: TopicKind,
@@ -20,21 +43,14 @@ export function useReloaded<Data>(
   load: () => Promise<Data>,
   inputs: readonly unknown[] = [],
 ): Load<Data> {
-  const { session } = useApp()
   const last = useRef<{ data?: Data; attempt?: Promise<Data> }>({}).current
-  const { data, error, reload } = useLoad(() => {
-    last.attempt = load()
+  const changes = useChanges(kind, id, () => reload().then(() => last.attempt))
+  const { data, error, reload }: Load<Data> = useLoad(() => {
+    last.attempt = changes.ready.then(() => load())
     return last.attempt
   }, inputs)
+  useLayoutEffect(() => void last.attempt?.catch(changes.retry), [kind, id])
+
   if (data !== undefined) last.data = data
-  useLayoutEffect(() => {
-    const reading = new Rereading(() => reload().then(() => last.attempt))
-    last.attempt?.catch(reading.request)
-    const stop = onChange(session, kind, id, reading.request)
-    return () => {
-      stop()
-      reading.stop()
-    }
-  }, [kind, id])
   return { data: last.data, error: last.data === undefined ? error : undefined, reload }
 }

@@ -9,7 +9,7 @@ import { getCheckout } from '../../../core/billing/invoices.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'
 import { InputError } from '../../base/errors.ts'
-import { onChange, Rereading } from '../../base/rereading.ts'
+import { Rereading } from '../../base/rereading.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { type Load, useLoad } from '../../base/ui/load.tsx'
@@ -61,7 +61,8 @@ export function useProfile(personId: string, saleId: string | undefined): Load<P
     if (id === undefined) return undefined
     const reading = new Rereading(load.reload)
     // A bid is no staff action and no record of money, but it changes the total raised.
-    const stops = (['office', 'raised'] as const).map((kind) => onChange(session, kind, id, reading.request))
+    // The first values count too, because the profile may have been read before its sale was known.
+    const stops = (['office', 'raised'] as const).map((kind) => session.listen(kind, id, reading.request))
     return () => {
       for (const stop of [...stops, reading.stop]) stop()
     }
