@@ -22,8 +22,8 @@ import { lacksAcceptance } from './paddle-words.ts'
 const lookAgainMs = 4_000
 /** How long the first read of the paddle waits for the socket. */
 const socketWaitMs = 1_000
-/** Long enough for the next page to take a visit over. */
-const handOverMs = 1_000
+/** Long enough for the next page to load its code on a slow network, and take a visit over. */
+const handOverMs = 10_000
 
 /** Signing in replaces the page. The new page's visit requests the paddle for the sale that is noted here. */
 let entryAfterSignIn: SaleBody | undefined

@@ -121,7 +121,9 @@ function SellerInvoices({ auction }: LotPurchaseProps): JSX.Element {
   async function change(purchase: PurchaseRecord): Promise<void> {
     // Buyers load this module too, and do not need the office's code.
     const { AuctionPurchaseDialog } = await import('../staff/auction-purchase.tsx')
-    dialog.value = <AuctionPurchaseDialog purchase={purchase} onClose={close} />
+    // The button looks the same before and after a change, so it may have been pressed during a reload.
+    const current = (await listChangeable(app, auction.id)).find(({ id }) => id === purchase.id)
+    dialog.value = <AuctionPurchaseDialog purchase={current ?? purchase} onClose={close} />
   }
   return (
     <>

@@ -9,22 +9,31 @@ export interface Load<Data> {
   /** The last result. It stays during a reload, so that the page does not jump. */
   readonly data: Data | undefined
   readonly error: string | undefined
+  /** Resolves when `data` or `error` is at least as new as this call. */
   reload(): Promise<void>
 }
 
 /** Calls `load` at first and whenever `inputs` change. If calls overlap, the latest one counts. */
 export function useLoad<Data>(load: () => Promise<Data>, inputs: readonly unknown[] = []): Load<Data> {
   const state = useSignal<{ readonly data?: Data; readonly error?: string }>({})
-  const latest = useRef({ load, turn: 0 }).current
+  const latest = useRef({ load, turn: 0, done: Promise.resolve() }).current
   latest.load = load
-  async function reload(): Promise<void> {
+
+  async function read(): Promise<void> {
     const turn = ++latest.turn
     const next = await latest.load().then(
       (data) => ({ data }),
       (error: unknown) => ({ error: messageOf(error) }),
     )
     if (turn === latest.turn) state.value = next
+    else await latest.done
   }
+
+  function reload(): Promise<void> {
+    latest.done = read()
+    return latest.done
+  }
+
   useLayoutEffect(() => void reload(), [...inputs])
   return { data: state.value.data, error: state.value.error, reload }
 }

@@ -28,6 +28,8 @@ export function useSaleChanges(
     }
 
     const stopEvents = session.follow(`sale/${id}`, (heard) => {
+      // The stream begins after the lots were read, so it may have missed a change.
+      if (heard.type === 'following') reloadSoon()
       if (heard.type === 'event' && ['sale_edited', 'lot_changed'].includes(heard.event.type)) reloadSoon()
     })
     // The first value counts too, because a bid may have arrived since the lots were read.

@@ -63,7 +63,8 @@ function Checkout({ saleId }: { readonly saleId: string }): JSX.Element {
   const served = queue.served.value
   useReloaded('office', saleId, () => queue.followCharges())
   const wanted = readWantedText()
-  useEffect(() => {
+  // An effect after the paint could erase what the cashier has begun to type.
+  useLayoutEffect(() => {
     queue.query.value = wanted
     // The text stays in the field, where Enter repeats the search and shows its failure.
     queue.search().catch(() => undefined)
@@ -76,7 +77,9 @@ function Checkout({ saleId }: { readonly saleId: string }): JSX.Element {
   }
   useLayoutEffect(moveFocus, [focus])
   // During the first layout the page is not in the document yet.
-  useEffect(moveFocus, [])
+  useEffect(() => {
+    if (!root.current?.contains(document.activeElement)) moveFocus()
+  }, [])
   useLayoutEffect(() => {
     function onKey({ key, target, ctrlKey, metaKey, altKey }: KeyboardEvent): void {
       if (document.querySelector('dialog[open]') !== null) return
