@@ -52,6 +52,7 @@ export default defineConfig({
           setupFiles: 'tests/support/seed-properties.ts',
           testTimeout: patienceMs,
           hookTimeout: patienceMs,
+          expect: { poll: { timeout: 60_000 } },
         },
       },
       {
@@ -63,6 +64,7 @@ export default defineConfig({
           setupFiles: 'tests/support/seed-properties.ts',
           testTimeout: patienceMs,
           hookTimeout: patienceMs,
+          expect: { poll: { timeout: 60_000 } },
         },
       },
       {

@@ -58,7 +58,7 @@ describe('auction', () => {
       '--item',
       '{"year":1890}',
       '--opens-at',
-      '2027-01-01T00:00:00Z',
+      new Date(Date.now() + 86_400_000).toISOString(),
     )
     expect(made).toMatchObject({ code: 0, stderr: '' })
     const view = [...house.auctions.values()].at(-1)?.view

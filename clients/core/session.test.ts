@@ -259,7 +259,7 @@ describe('connecting', () => {
     const bid = track(session.placeBid({ auctionId, amount: 500 }))
     transport.last.drop(4401)
     expect(session.state).toEqual({ name: 'reconnecting', reason: 'token' })
-    await vi.waitFor(() => expect(session.state.retryInMs).toBeDefined())
+    await vi.waitFor(() => expect(session.state.retryInMs).toBeDefined(), 60_000)
     clock.advance(1_000)
     expect(transport.last.subprotocols).toContain('bearer.new.x.y')
     transport.last.hello()

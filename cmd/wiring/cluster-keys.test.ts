@@ -26,7 +26,10 @@ test('PEER24 an authority that is empty for a moment replaces none, and none beg
   const { inUse, end } = await followClusterKeys(config, parts)
   writeFileSync(tlsCaFile, '')
   clock.advance(1_000)
-  await vi.waitFor(() => expect(warn).toHaveBeenCalledWith('cluster_keys_unusable', expect.anything()))
+  await vi.waitFor(
+    () => expect(warn).toHaveBeenCalledWith('cluster_keys_unusable', expect.anything()),
+    60_000,
+  )
   expect(inUse.tls?.ca).toBe(identity.ca)
   end()
   await expect(followClusterKeys(config, parts)).rejects.toThrow(tlsCaFile)

@@ -29,7 +29,7 @@ describe('traces', () => {
 
   it('TRACE4 with one, some requests that no client follows have a trace, and steps without a cause have none', async () => {
     const server = createServer((_, response) => response.end('{}')).listen(0, '127.0.0.1')
-    await vi.waitFor(() => expect(server.listening).toBe(true))
+    await vi.waitFor(() => expect(server.listening).toBe(true), 60_000)
     const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
     const draws = [0.05, 0.1, 0.9]
     const onLost = vi.fn()

@@ -131,6 +131,7 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
       ['Kate Typo', 'Katherine Typo', 'guest1@example.org', expect.stringContaining('0011')],
     ]) {
       await press(office, new RegExp(listed))
+      await office.locator('dialog[open] [type=submit]:focus').waitFor()
       await office.getByLabel('Name', { exact: true }).fill(name)
       await office.getByRole('checkbox', { name: /^Somebody else/, checked: email === undefined }).waitFor()
       await look(office, 'substitute')

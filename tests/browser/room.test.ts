@@ -34,7 +34,11 @@ test.runIf(here)(
   'a phone loads what it shows, learns of rivals without a request, and finds any lot',
   async () => {
     const page = await openPhone(browser, house.url, saleId)
-    await page.clock.install()
+    // A page uses HTTP if its socket takes over a second to open, so its time stands still until then.
+    const nowMs = Date.now()
+    await page.clock.install({ time: nowMs - 60_000 })
+    await page.clock.pauseAt(nowMs)
+    page.once('websocket', (socket) => socket.once('framereceived', () => void page.clock.resume()))
     const figures = await measurePhone(page, `${house.url}/#/sale/${saleId}`, 0)
     expect(figures.firstVisitBytes).toBeLessThan(800_000)
     expect(figures.returnBytes).toBeLessThan(40_000)

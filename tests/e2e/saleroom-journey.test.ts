@@ -346,6 +346,7 @@ describe.runIf(hasChromium())('saleroom', () => {
 
   async function enterLot(lot: string, paddle: string, amount: string): Promise<void> {
     await clerk.getByLabel('Lot number').fill(lot)
+    await waitForText(clerk.locator('form'), String(lots[Number(lot) - 1]?.title))
     await clerk.getByLabel('Paddle number').fill(paddle)
     await clerk.getByLabel(/^(Maximum bid|Hammer price)/).fill(amount)
     await clerk.keyboard.press('Enter')
@@ -748,6 +749,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     await findButton(clerk, 'Paper results').click()
     await enterLot('8', dealer.paddle, String(dealersPrice / 100))
     await waitForText(findRow(clerk, 'Dining chair 8'), '£1,000')
+    await waitForText(clerk, 'Lot 8 sold to paddle')
     await enterLot('9', '408', String(consignorsPrice / 100))
     await waitForText(clerk, '2 sold for a total of £1,400')
     await openOfficeTab(manager, 'Balances')

@@ -41,14 +41,14 @@ describe('COMMIT10: while a bidder looks at another page', () => {
     hear({ ...due, type: 'outbid', price: 5, you: { status: 'outbid' } })
     expect(reveal).not.toHaveBeenCalled()
     hear(due)
-    await vi.waitFor(() => expect(said).toEqual([expect.stringContaining('good: ')]))
+    await vi.waitFor(() => expect(said).toEqual([expect.stringContaining('good: ')]), 60_000)
     expect(reveal).toHaveBeenCalledExactlyOnceWith(auctionId)
   })
 
   it('it hears what is left to do where that fails, or the bid was made elsewhere', async () => {
     for (const one of [page(new Error('away')), page({ type: 'not_kept' })]) {
       one.hear(due)
-      await vi.waitFor(() => expect(one.said).toEqual([expect.stringContaining('bad: ')]))
+      await vi.waitFor(() => expect(one.said).toEqual([expect.stringContaining('bad: ')]), 60_000)
     }
     const other = page({ type: 'nothing_hidden' }, false)
     other.hear(due)

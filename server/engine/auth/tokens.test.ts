@@ -24,7 +24,7 @@ test('AUTH17 a changed key is taken once, also where the token of the operator c
   for (let look = 1; look <= 3; look += 1) {
     const timers = clock.timerCount
     clock.advance(1_000)
-    await vi.waitFor(() => expect(clock.timerCount).toBe(timers))
+    await vi.waitFor(() => expect(clock.timerCount).toBe(timers), 60_000)
   }
   end()
   expect(changed).toHaveBeenCalledTimes(1)

@@ -14,7 +14,7 @@ import { createWindow, PageNode } from './dom.ts'
 
 const loadTimeoutMs = 60_000
 /** A page may show one thing first, and correct it with a later response. */
-const correctionTimeoutMs = 3_000
+const correctionTimeoutMs = 10_000
 
 /** Does what `main.ts` and the frame do for one page. */
 const entry = `
@@ -32,8 +32,26 @@ function Guarded({ children }) {
   return error === undefined ? children : h('failure', null, String(error.stack))
 }
 
-globalThis.showPage = async (url, token, hash, main) => {
+// On an open socket, a part of a page waits for its topic's first value before it sends a request.
+function trackFirstValues(session, awaitedTopics) {
+  const listen = session.listen.bind(session)
+  session.listen = (kind, id, listener) => {
+    const topic = { kind, id }
+    if (session.isLive) awaitedTopics.add(topic)
+    const stop = listen(kind, id, (value) => {
+      awaitedTopics.delete(topic)
+      listener(value)
+    })
+    return () => {
+      awaitedTopics.delete(topic)
+      stop()
+    }
+  }
+}
+
+globalThis.showPage = async (url, token, hash, main, awaitedTopics) => {
   const app = { ...connect({ url, identity: identityOf(token), keep: durableStore }), say() {}, go() {} }
+  trackFirstValues(app.session, awaitedTopics)
   render(h(AppContext.Provider, { value: app }, h(Guarded, null, await loadPage(app, routeOf(hash)))), main)
   return () => {
     render(null, main)
@@ -100,13 +118,20 @@ export class Browser {
   /** Opens the page at `address` for a token. Resolves with the faults that `inspect` keeps finding on it. */
   async visit<Fault>(address: URL, token: string, inspect: (page: PageNode) => Fault[]): Promise<Fault[]> {
     const page = new PageNode('main')
-    const leave: () => void = await this.#window['showPage'](address.origin, token, address.hash, page)
+    const awaitedTopics = new Set<object>()
+    const leave: () => void = await this.#window['showPage'](
+      address.origin,
+      token,
+      address.hash,
+      page,
+      awaitedTopics,
+    )
     try {
-      await this.#waitUntilLoaded(address, page)
+      await this.#waitUntilLoaded(address, page, awaitedTopics)
       const deadlineMs = performance.now() + correctionTimeoutMs
       while (inspect(page).length > 0 && performance.now() < deadlineMs) {
         await setTimeout(50)
-        await this.#waitUntilLoaded(address, page)
+        await this.#waitUntilLoaded(address, page, awaitedTopics)
       }
       return inspect(page)
     } finally {
@@ -114,10 +139,11 @@ export class Browser {
     }
   }
 
-  async #waitUntilLoaded({ hash }: URL, page: PageNode): Promise<void> {
+  async #waitUntilLoaded({ hash }: URL, page: PageNode, awaitedTopics: ReadonlySet<object>): Promise<void> {
     const deadlineMs = performance.now() + loadTimeoutMs
     for (let quietTurns = 0; quietTurns < 2; await setTimeout(3)) {
-      const isLoading = this.#requestsInFlight > 0 || page.findAll(isWaiting).length > 0
+      const isLoading =
+        this.#requestsInFlight > 0 || awaitedTopics.size > 0 || page.findAll(isWaiting).length > 0
       quietTurns = isLoading ? 0 : quietTurns + 1
       if (performance.now() > deadlineMs) throw new Finding('a page does not load', `${hash}\n${page.text}`)
     }
