@@ -62,10 +62,10 @@ export interface Listening {
 }
 
 /**
- * Reports a topic's changes to a caller that reads the data itself (ROOM12).
+ * Calls `changed` when a topic's data must be fetched again. Source: docs/reference/spec.md ROOM12.
  *
- * The server reports only what follows a topic's first value, so the first read waits for that. If the socket is closed or
- * slow, the read goes ahead, and the first value counts as a change.
+ * The server responds to `listen` with the topic's current value, and reports changes only from then on. So `ready` waits for
+ * that value. If the socket is closed or slow, `ready` resolves without it, and `changed` is called when it arrives.
  */
 export function onChange(session: Session, kind: TopicKind, id: string, changed: () => void): Listening {
   let isReady = false

@@ -19,7 +19,11 @@ interface Changes {
   retry?: () => void
 }
 
-/** Calls `reread` when a topic changes. Use it above the hook that makes the first read, because effects run in order. */
+/**
+ * Calls `reread` when a topic changes. Most pages need only `useReloaded`.
+ *
+ * Call this hook before `useLoad`, so that `ready` is set by the time that the first load waits for it.
+ */
 export function useChanges(kind: TopicKind, id: string, reread: () => Promise<unknown>): Changes {
   const { session } = useApp()
   const changes = useRef<Changes>({ ready: Promise.resolve() }).current

@@ -28,7 +28,7 @@ export function useSaleChanges(
     }
 
     const stopEvents = session.follow(`sale/${id}`, (heard) => {
-      // The stream begins after the lots were read, so it may have missed a change.
+      // A lot may have changed between the loading of the catalogue and the start of this stream.
       if (heard.type === 'following') reloadSoon()
       if (heard.type === 'event' && ['sale_edited', 'lot_changed'].includes(heard.event.type)) reloadSoon()
     })

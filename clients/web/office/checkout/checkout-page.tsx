@@ -63,7 +63,7 @@ function Checkout({ saleId }: { readonly saleId: string }): JSX.Element {
   const served = queue.served.value
   useReloaded('office', saleId, () => queue.followCharges())
   const wanted = readWantedText()
-  // An effect after the paint could erase what the cashier has begun to type.
+  // This fills the search field before it is shown. `useEffect` runs later, and could erase what the cashier has typed.
   useLayoutEffect(() => {
     queue.query.value = wanted
     // The text stays in the field, where Enter repeats the search and shows its failure.

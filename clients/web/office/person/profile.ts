@@ -61,7 +61,7 @@ export function useProfile(personId: string, saleId: string | undefined): Load<P
     if (id === undefined) return undefined
     const reading = new Rereading(load.reload)
     // A bid is no staff action and no record of money, but it changes the total raised.
-    // The first values count too, because the profile may have been read before its sale was known.
+    // Listening starts after the profile was requested, so even a topic's first value causes a reload.
     const stops = (['office', 'raised'] as const).map((kind) => session.listen(kind, id, reading.request))
     return () => {
       for (const stop of [...stops, reading.stop]) stop()
