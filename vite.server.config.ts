@@ -42,7 +42,7 @@ export default defineConfig({
       input: {
         main: 'cmd/main.ts',
         'pdf-worker': 'lib/pdf/worker.ts',
-        'member-replica': 'cmd/members/replica-main.ts',
+        'member-replica': 'deployment/members/replica-main.ts',
         // The package's entry points for Node. Those for browsers are built by scripts/build-client.mjs.
         'node-client': 'clients/node/index.ts',
         webhooks: 'clients/node/webhooks.ts',

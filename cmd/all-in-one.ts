@@ -12,6 +12,44 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { BackupSwitch } from '../deployment/backup/backup-switch.ts'
+import { backupDownloads, openLocalState } from '../deployment/backup/downloads.ts'
+import { startUnlessDrill, stopWhenReplaced } from '../deployment/backup/drill-mode.ts'
+import { FolderDrill } from '../deployment/backup/folder-drill.ts'
+import { backupSection, describeDeployment } from '../deployment/backup/settings.ts'
+import { UpgradeBackup } from '../deployment/backup/upgrade-backup.ts'
+import { certificateService } from '../deployment/certificates/certificate-keeper.ts'
+import { domainSection } from '../deployment/certificates/settings.ts'
+import { administerMembers } from '../deployment/members/admin.ts'
+import { MemberBackup } from '../deployment/members/backup.ts'
+import { shareCertificates } from '../deployment/members/certificates.ts'
+import { findDirectUrl, followUrls } from '../deployment/members/client-urls.ts'
+import { startSigners } from '../deployment/members/ledger-signers.ts'
+import { MemberNotifications } from '../deployment/members/notifications.ts'
+import { startPictures } from '../deployment/members/pictures.ts'
+import { prepareAlone } from '../deployment/members/prepare.ts'
+import type { RunningMember } from '../deployment/members/running-member.ts'
+import { reportToMonitors, servingService } from '../deployment/members/serving.ts'
+import { memberSection } from '../deployment/members/settings.ts'
+import { shareOfficeSettings } from '../deployment/members/shared-office.ts'
+import { startMember } from '../deployment/members/start-member.ts'
+import { takeOverService } from '../deployment/members/take-over.ts'
+import { afterSaleSection } from '../deployment/process/after-sale-settings.ts'
+import { listFeaturesOff, warnOfFeaturesOff } from '../deployment/process/features-off.ts'
+import { readVersion } from '../deployment/process/installation.ts'
+import type { Providers } from '../deployment/process/order-providers.ts'
+import { rareEvents } from '../deployment/process/rare-events.ts'
+import { defineRole, type RoleOptions } from '../deployment/process/role.ts'
+import {
+  acceptClockSetting,
+  deadlines,
+  ledgerSetting,
+  loadDeadlineMs,
+  roleSection,
+  webDir,
+} from '../deployment/process/settings.ts'
+import { OfficeSettings, setupSection } from '../deployment/settings/office-settings.ts'
+import { readSavedSettings } from '../deployment/settings/saved-settings.ts'
 import { choice, configSection, flag, integer, type LoadedConfig } from '../lib/runtime/config.ts'
 import type { Drill, DrillReason } from '../lib/runtime/drill.ts'
 import { loggedTraces } from '../lib/runtime/logged-traces.ts'
@@ -35,49 +73,11 @@ import {
   visitDeadLetters,
 } from '../services/notifier/index.ts'
 import { type BackupSource, type Cluster, openSingleNode } from '../state-cluster/index.ts'
-import { BackupSwitch } from './backup/backup-switch.ts'
-import { backupDownloads, openLocalState } from './backup/downloads.ts'
-import { startUnlessDrill, stopWhenReplaced } from './backup/drill-mode.ts'
-import { FolderDrill } from './backup/folder-drill.ts'
-import { backupSection, describeDeployment } from './backup/settings.ts'
-import { UpgradeBackup } from './backup/upgrade-backup.ts'
-import { certificateService } from './domain/certificate-keeper.ts'
-import { domainSection } from './domain/settings.ts'
-import { administerMembers } from './members/admin.ts'
-import { MemberBackup } from './members/backup.ts'
-import { shareCertificates } from './members/certificates.ts'
-import { findDirectUrl, followUrls } from './members/client-urls.ts'
-import { startSigners } from './members/ledger-signers.ts'
-import { MemberNotifications } from './members/notifications.ts'
-import { startPictures } from './members/pictures.ts'
-import { prepareAlone } from './members/prepare.ts'
-import type { RunningMember } from './members/running-member.ts'
-import { reportToMonitors, servingService } from './members/serving.ts'
-import { memberSection } from './members/settings.ts'
-import { shareOfficeSettings } from './members/shared-office.ts'
-import { startMember } from './members/start-member.ts'
-import { takeOverService } from './members/take-over.ts'
-import { OfficeSettings, setupSection } from './setup/office-settings.ts'
-import { readSavedSettings } from './setup/saved-settings.ts'
 import { startOrders } from './wiring/after-sale.ts'
-import { afterSaleSection } from './wiring/after-sale-settings.ts'
 import { formatBanner } from './wiring/banner.ts'
 import { buyersIn } from './wiring/buyer-source.ts'
-import { listFeaturesOff, warnOfFeaturesOff } from './wiring/features-off.ts'
 import { FollowedOrders } from './wiring/followed-orders.ts'
 import { houseLogs } from './wiring/house-logs.ts'
-import { readVersion } from './wiring/installation.ts'
-import type { Providers } from './wiring/order-providers.ts'
-import { rareEvents } from './wiring/rare-events.ts'
-import { defineRole, type RoleOptions } from './wiring/role.ts'
-import {
-  acceptClockSetting,
-  deadlines,
-  ledgerSetting,
-  loadDeadlineMs,
-  roleSection,
-  webDir,
-} from './wiring/settings.ts'
 import { logSpans, tracesSection, tracesService } from './wiring/traces.ts'
 
 const processSection = configSection('process', {

@@ -10,10 +10,16 @@
 import { join } from 'node:path'
 import { nodeTransport } from '../clients/cli/index.ts'
 import { Acceptor, fixSection } from '../clients/fix/index.ts'
+import { defineRole } from '../deployment/process/role.ts'
+import {
+  deadlines,
+  folderSection,
+  healthTokensOf,
+  roleSection,
+  textOf,
+} from '../deployment/process/settings.ts'
 import { startServices } from '../lib/runtime/services.ts'
 import { openHealth } from './wiring/health.ts'
-import { defineRole } from './wiring/role.ts'
-import { deadlines, folderSection, healthTokensOf, roleSection, textOf } from './wiring/settings.ts'
 
 export const fixRole = defineRole({
   name: 'fix',

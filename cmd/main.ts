@@ -2,15 +2,10 @@
 import { constants } from 'node:os'
 import { inspect } from 'node:util'
 import { exitCodes, run } from '../clients/cli/index.ts'
-import { runInBackground } from '../lib/runtime/background.ts'
-import { limitHeapGrowth } from '../lib/runtime/heap-growth.ts'
-import { keepNextTickFast } from '../lib/runtime/next-tick.ts'
-import { ProcessOutput } from '../lib/runtime/process-output.ts'
-import { registerRoleVerbs, roleNames, type Shell } from './wiring/index.ts'
 /**
  * The entry point of the `martillo` command.
  *
- * Client commands come from clients/cli, and the commands that run roles from wiring/. No other file in the
+ * Client commands come from clients/cli, and the commands that run roles from commands.ts. No other file in the
  * process reads the environment, handles signals or exits.
  *
  * Exit codes: 0 done, 1 refused or failed, 2 wrong usage, 3 no server responds. A signal that arrives during
@@ -18,7 +13,12 @@ import { registerRoleVerbs, roleNames, type Shell } from './wiring/index.ts'
  *
  * Source: docs/reference/protocol.md, "Command line".
  */
-import { readVersion } from './wiring/installation.ts'
+import { readVersion } from '../deployment/process/installation.ts'
+import { runInBackground } from '../lib/runtime/background.ts'
+import { limitHeapGrowth } from '../lib/runtime/heap-growth.ts'
+import { keepNextTickFast } from '../lib/runtime/next-tick.ts'
+import { ProcessOutput } from '../lib/runtime/process-output.ts'
+import { registerRoleVerbs, roleNames, type Shell } from './commands.ts'
 
 // The AWS SDK's warning about Node versions is for maintainers, not for users.
 process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true'

@@ -8,16 +8,12 @@
  * Source: docs/internals/design.md, "Owners, the monitor, and fencing".
  */
 import { randomBytes } from 'node:crypto'
-import { configSection, integer, type LoadedConfig, text } from '../lib/runtime/config.ts'
-import { type StartService, startServices } from '../lib/runtime/services.ts'
-import type { Address } from '../lib/wire/stream.ts'
-import { refuseUnprotected, type TcpOptions, tcpDial, tcpListen } from '../lib/wire/tcp.ts'
-import { type MonitorStatus, monitorPage, type RunningMonitor, startMonitor } from '../monitor/index.ts'
-import { connectCluster, readClusterView } from '../state-cluster/index.ts'
-import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
-import { type Health, openHealth } from './wiring/health.ts'
-import { countReassignments, measureMonitor, monitorLeaseMsDefault } from './wiring/monitoring.ts'
-import { defineRole, type RoleOptions } from './wiring/role.ts'
+import {
+  countReassignments,
+  measureMonitor,
+  monitorLeaseMsDefault,
+} from '../deployment/process/monitoring.ts'
+import { defineRole, type RoleOptions } from '../deployment/process/role.ts'
 import {
   createTiming,
   deadlines,
@@ -30,7 +26,15 @@ import {
   stateNodesSection,
   tlsSection,
   warnIfOpen,
-} from './wiring/settings.ts'
+} from '../deployment/process/settings.ts'
+import { configSection, integer, type LoadedConfig, text } from '../lib/runtime/config.ts'
+import { type StartService, startServices } from '../lib/runtime/services.ts'
+import type { Address } from '../lib/wire/stream.ts'
+import { refuseUnprotected, type TcpOptions, tcpDial, tcpListen } from '../lib/wire/tcp.ts'
+import { type MonitorStatus, monitorPage, type RunningMonitor, startMonitor } from '../monitor/index.ts'
+import { connectCluster, readClusterView } from '../state-cluster/index.ts'
+import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
+import { type Health, openHealth } from './wiring/health.ts'
 
 const monitorSection = configSection('monitor', {
   host: { is: text().default('127.0.0.1'), doc: 'Address to listen on for server heartbeats' },

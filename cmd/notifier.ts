@@ -9,17 +9,9 @@
  */
 
 import { constants, getPriority, setPriority } from 'node:os'
-import { ConfigError, configSection } from '../lib/runtime/config.ts'
-import { loggedTraces } from '../lib/runtime/logged-traces.ts'
-import { startServices } from '../lib/runtime/services.ts'
-import { serverSection } from '../server/index.ts'
-import { notifierConfig, sharedWebhookKey, startNotifier } from '../services/notifier/index.ts'
-import { followClusterDrill } from './backup/cluster-drill.ts'
-import { drillSection } from './backup/settings.ts'
-import { linkBuyers } from './wiring/buyer-source.ts'
-import { followSecrets, keysService } from './wiring/cluster-keys.ts'
-import { openHealth } from './wiring/health.ts'
-import { defineRole } from './wiring/role.ts'
+import { followClusterDrill } from '../deployment/backup/cluster-drill.ts'
+import { drillSection } from '../deployment/backup/settings.ts'
+import { defineRole } from '../deployment/process/role.ts'
 import {
   deadlines,
   folderSection,
@@ -28,7 +20,15 @@ import {
   secretSection,
   stateNodesSection,
   tlsSection,
-} from './wiring/settings.ts'
+} from '../deployment/process/settings.ts'
+import { ConfigError, configSection } from '../lib/runtime/config.ts'
+import { loggedTraces } from '../lib/runtime/logged-traces.ts'
+import { startServices } from '../lib/runtime/services.ts'
+import { serverSection } from '../server/index.ts'
+import { notifierConfig, sharedWebhookKey, startNotifier } from '../services/notifier/index.ts'
+import { linkBuyers } from './wiring/buyer-source.ts'
+import { followSecrets, keysService } from './wiring/cluster-keys.ts'
+import { openHealth } from './wiring/health.ts'
 import { tracesSection, tracesService } from './wiring/traces.ts'
 
 const tokensSection = configSection('tokens', {

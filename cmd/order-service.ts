@@ -7,20 +7,16 @@
  */
 
 import { randomBytes } from 'node:crypto'
-import { ConfigError, configSection, integer, type LoadedConfig, text } from '../lib/runtime/config.ts'
-import { type StartService, startServices } from '../lib/runtime/services.ts'
-import { type TcpOptions, tcpDial } from '../lib/wire/tcp.ts'
-import type { ConsumerName, DatabaseName } from '../services/after-sale/index.ts'
-import { connectCluster, ordersPrincipal } from '../state-cluster/index.ts'
-import { followClusterDrill } from './backup/cluster-drill.ts'
-import { stopWhenReplaced } from './backup/drill-mode.ts'
-import { drillSection } from './backup/settings.ts'
-import { loadAfterSale, open, openBroker, openPeers, startConfigured } from './wiring/after-sale.ts'
-import { afterSaleSection, servicesSection, settingOfDatabase } from './wiring/after-sale-settings.ts'
-import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
-import { openHealth } from './wiring/health.ts'
-import { chooseProviders } from './wiring/order-providers.ts'
-import { defineRole, type Role, type RoleOptions } from './wiring/role.ts'
+import { followClusterDrill } from '../deployment/backup/cluster-drill.ts'
+import { stopWhenReplaced } from '../deployment/backup/drill-mode.ts'
+import { drillSection } from '../deployment/backup/settings.ts'
+import {
+  afterSaleSection,
+  servicesSection,
+  settingOfDatabase,
+} from '../deployment/process/after-sale-settings.ts'
+import { chooseProviders } from '../deployment/process/order-providers.ts'
+import { defineRole, type Role, type RoleOptions } from '../deployment/process/role.ts'
 import {
   createTiming,
   folderSection,
@@ -32,7 +28,15 @@ import {
   stateNodesOf,
   stateNodesSection,
   tlsSection,
-} from './wiring/settings.ts'
+} from '../deployment/process/settings.ts'
+import { ConfigError, configSection, integer, type LoadedConfig, text } from '../lib/runtime/config.ts'
+import { type StartService, startServices } from '../lib/runtime/services.ts'
+import { type TcpOptions, tcpDial } from '../lib/wire/tcp.ts'
+import type { ConsumerName, DatabaseName } from '../services/after-sale/index.ts'
+import { connectCluster, ordersPrincipal } from '../state-cluster/index.ts'
+import { loadAfterSale, open, openBroker, openPeers, startConfigured } from './wiring/after-sale.ts'
+import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
+import { openHealth } from './wiring/health.ts'
 
 const sections = {
   process: roleSection,

@@ -11,10 +11,34 @@
  */
 
 import { randomBytes } from 'node:crypto'
+import { followClusterDrill, readClusterBackup } from '../deployment/backup/cluster-drill.ts'
+import { backupDownloads } from '../deployment/backup/downloads.ts'
+import { startUnlessDrill } from '../deployment/backup/drill-mode.ts'
+import { backupService } from '../deployment/backup/service.ts'
+import { backupSection, describeDeployment } from '../deployment/backup/settings.ts'
+import { withNodeState } from '../deployment/backup/state-nodes.ts'
+import { servicesSection } from '../deployment/process/after-sale-settings.ts'
+import { linkCounter } from '../deployment/process/node-metrics.ts'
+import { defineRole, type RoleOptions } from '../deployment/process/role.ts'
+import {
+  addressesOf,
+  createTiming,
+  deadlines,
+  healthTokensOf,
+  linkDeadlines,
+  linkFault,
+  monitorsSection,
+  roleSection,
+  secretSection,
+  stateNodesOf,
+  stateNodesSection,
+  tlsSection,
+  warnIfOpen,
+  webDir,
+} from '../deployment/process/settings.ts'
 import { ConfigError, type LoadedConfig } from '../lib/runtime/config.ts'
 import type { Drill } from '../lib/runtime/drill.ts'
 import { loggedTraces } from '../lib/runtime/logged-traces.ts'
-import type { Metrics } from '../lib/runtime/metrics.ts'
 import { type Service, type StartService, startServices } from '../lib/runtime/services.ts'
 import type { Traces } from '../lib/runtime/traces.ts'
 import type { Address } from '../lib/wire/stream.ts'
@@ -34,36 +58,12 @@ import {
   visitDeadLetters,
   webhookSecretOf,
 } from '../services/notifier/index.ts'
-import { type CountLink, connectCluster } from '../state-cluster/index.ts'
-import { followClusterDrill, readClusterBackup } from './backup/cluster-drill.ts'
-import { backupDownloads } from './backup/downloads.ts'
-import { startUnlessDrill } from './backup/drill-mode.ts'
-import { backupService } from './backup/service.ts'
-import { backupSection, describeDeployment } from './backup/settings.ts'
-import { withNodeState } from './backup/state-nodes.ts'
+import { connectCluster } from '../state-cluster/index.ts'
 import { openRemoteDesk } from './wiring/after-sale.ts'
-import { servicesSection } from './wiring/after-sale-settings.ts'
 import { buyersIn } from './wiring/buyer-source.ts'
 import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
 import { type Health, openHealth } from './wiring/health.ts'
 import { houseLogs } from './wiring/house-logs.ts'
-import { defineRole, type RoleOptions } from './wiring/role.ts'
-import {
-  addressesOf,
-  createTiming,
-  deadlines,
-  healthTokensOf,
-  linkDeadlines,
-  linkFault,
-  monitorsSection,
-  roleSection,
-  secretSection,
-  stateNodesOf,
-  stateNodesSection,
-  tlsSection,
-  warnIfOpen,
-  webDir,
-} from './wiring/settings.ts'
 import { tracesSection, tracesService } from './wiring/traces.ts'
 
 const sections = {
@@ -206,19 +206,6 @@ async function startParts(
     },
   })
   return server
-}
-
-/** Counts the commands that were resent to the state nodes, and those whose outcome is unknown. */
-export function linkCounter(metrics: Metrics): CountLink {
-  const repeats = metrics.counter({
-    name: 'martillo_server_link_repeats_total',
-    help: 'Commands that had to be sent to the state nodes again.',
-  })
-  const unknown = metrics.counter({
-    name: 'martillo_server_link_unknown_outcomes_total',
-    help: 'Commands whose outcome is unknown.',
-  })
-  return (what, count) => (what === 'repeat' ? repeats : unknown).add(count)
 }
 
 function serverOptions(

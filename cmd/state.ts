@@ -5,6 +5,25 @@
  * Source: ARCHITECTURE.md, "Processes"; docs/reference/spec.md NODE1 to NODE3.
  */
 
+import { FolderDrill } from '../deployment/backup/folder-drill.ts'
+import { backupService } from '../deployment/backup/service.ts'
+import { backupSection, describeDeployment } from '../deployment/backup/settings.ts'
+import { measureNode } from '../deployment/process/node-metrics.ts'
+import { type OnRare, rareEvents } from '../deployment/process/rare-events.ts'
+import { curable, ResumingNode } from '../deployment/process/resuming-node.ts'
+import { defineRole, type RoleOptions, type RunningRole } from '../deployment/process/role.ts'
+import {
+  acceptClockSetting,
+  addressOf,
+  clusterSection,
+  createTiming,
+  healthTokensOf,
+  ledgerSetting,
+  roleSection,
+  secretSection,
+  tlsSection,
+  warnIfOpen,
+} from '../deployment/process/settings.ts'
 import {
   type ConfigOf,
   configSection,
@@ -24,27 +43,8 @@ import {
   openStateNode,
   type StateNode,
 } from '../state-cluster/index.ts'
-import { FolderDrill } from './backup/folder-drill.ts'
-import { backupService } from './backup/service.ts'
-import { backupSection, describeDeployment } from './backup/settings.ts'
 import { type Followed, followClusterKeys } from './wiring/cluster-keys.ts'
 import { openHealth } from './wiring/health.ts'
-import { measureNode } from './wiring/node-metrics.ts'
-import { type OnRare, rareEvents } from './wiring/rare-events.ts'
-import { curable, ResumingNode } from './wiring/resuming-node.ts'
-import { defineRole, type RoleOptions, type RunningRole } from './wiring/role.ts'
-import {
-  acceptClockSetting,
-  addressOf,
-  clusterSection,
-  createTiming,
-  healthTokensOf,
-  ledgerSetting,
-  roleSection,
-  secretSection,
-  tlsSection,
-  warnIfOpen,
-} from './wiring/settings.ts'
 import { logSpans, openTraces, tracesSection } from './wiring/traces.ts'
 
 /** Longer than the longest backoff delay between attempts to connect to a peer. */

@@ -43,8 +43,19 @@ const allowed: Record<string, readonly string[]> = {
   'clients/fix': [...base, 'clients/core'],
   'clients/reports': [...base, 'lib/pdf', 'clients/core/tables'],
   'clients/cli': [...base, 'lib/pdf/settings.ts', 'clients/core', 'clients/reports'],
+  deployment: [
+    ...base,
+    'lib/wire',
+    'lib/mail',
+    'lib/stripe',
+    'state-cluster/index.ts',
+    'server/index.ts',
+    'monitor/index.ts',
+    'services',
+  ],
   cmd: [
     ...base,
+    'deployment',
     'lib/wire',
     'lib/mail',
     'lib/stripe',
@@ -124,6 +135,8 @@ it.each([
   'server/engine',
   'server/office',
   'clients/web',
+  'cmd',
+  'deployment',
 ])('the folders of %s form no cycle', (parent) => {
   const findEntry = (path: string) =>
     isIn(path, parent) ? path.slice(parent.length + 1).split('/')[0] : undefined

@@ -13,6 +13,7 @@ export const unitFolders = [
   'bench/',
   'clients/',
   'cmd/',
+  'deployment/',
   'lib/',
   'monitor/',
   'protocol/',

@@ -7,7 +7,7 @@
  * Source: docs/reference/spec.md CONFIG5, CONFIG6.
  */
 import { describeConfig, loadConfig } from '../../lib/runtime/config.ts'
-import { knownVariables, type RoleName, roles } from '../wiring/table.ts'
+import { knownVariables, type RoleName, roles } from '../roles.ts'
 import { print, type Shell } from './shell.ts'
 
 /** Rejects with ConfigError. */

@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import { CliFailure, exitCodes, note } from '../../clients/cli/index.ts'
 import { readBoundedFile, smallFileBytesMax } from '../../lib/runtime/bounded-file.ts'
-import { knownVariables } from '../wiring/table.ts'
+import { knownVariables } from '../roles.ts'
 import { asFailures, type Shell } from './shell.ts'
 
 /** Gives the option to `commands` and their subcommands. */

@@ -7,6 +7,21 @@
  */
 import { createReadStream, existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { gzipMagic } from '../../deployment/backup/archive.ts'
+import { BackupError } from '../../deployment/backup/backup-error.ts'
+import { describeRestored, writeDrillRecord } from '../../deployment/backup/drill-record.ts'
+import { ageMagic, loadEncryption } from '../../deployment/backup/encryption.ts'
+import { formatTime } from '../../deployment/backup/layout.ts'
+import type { NodeIdentity } from '../../deployment/backup/restore.ts'
+import { withNodeState } from '../../deployment/backup/state-nodes.ts'
+import {
+  createFolder,
+  inspected,
+  peek,
+  publishFile,
+  startsWith,
+  streamOfFile,
+} from '../../deployment/backup/streams.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { ConfigError } from '../../lib/runtime/config.ts'
 import type { Address } from '../../lib/wire/stream.ts'
@@ -21,14 +36,6 @@ import {
   recoverFolder,
   restoreBackup,
 } from '../../state-cluster/index.ts'
-import { gzipMagic } from '../backup/archive.ts'
-import { BackupError } from '../backup/backup-error.ts'
-import { describeRestored, writeDrillRecord } from '../backup/drill-record.ts'
-import { ageMagic, loadEncryption } from '../backup/encryption.ts'
-import { formatTime } from '../backup/layout.ts'
-import type { NodeIdentity } from '../backup/restore.ts'
-import { withNodeState } from '../backup/state-nodes.ts'
-import { createFolder, inspected, peek, publishFile, startsWith, streamOfFile } from '../backup/streams.ts'
 import { memberOf } from '../state.ts'
 
 /** Writes `<folder>/martillo-<time>.backup[.age]` from the first node that has caught up, and resolves with its path and size. */

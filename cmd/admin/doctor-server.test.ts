@@ -1,9 +1,9 @@
 import { statfsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { afterEach, expect, test, vi } from 'vitest'
+import { warnOfLowDisk } from '../../deployment/process/disk-warning.ts'
 import { ManualClock } from '../../lib/runtime/clock.ts'
 import { checkClock } from '../../server/index.ts'
-import { warnOfLowDisk } from '../wiring/disk-warning.ts'
 import { examine } from './doctor.ts'
 import type { Shell } from './shell.ts'
 

@@ -6,7 +6,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
 import { describeConfig } from '../../lib/runtime/config.ts'
-import { type RoleName, roles } from '../wiring/table.ts'
+import { type RoleName, roles } from '../roles.ts'
 import { print, type Shell } from './shell.ts'
 
 export async function writeConfig(

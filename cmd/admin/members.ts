@@ -8,6 +8,16 @@
  */
 import { randomBytes } from 'node:crypto'
 import { hostname, userInfo } from 'node:os'
+import {
+  addressOf,
+  createTiming,
+  roleSection,
+  secretSection,
+  stateNodesOf,
+  stateNodesSection,
+  tcpOptionsOf,
+  tlsSection,
+} from '../../deployment/process/settings.ts'
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import { ConfigError, type LoadedConfig } from '../../lib/runtime/config.ts'
 import { tcpDial } from '../../lib/wire/tcp.ts'
@@ -25,16 +35,6 @@ import {
   reasonLengthMax,
 } from '../../state-cluster/index.ts'
 import { memberOf } from '../state.ts'
-import {
-  addressOf,
-  createTiming,
-  roleSection,
-  secretSection,
-  stateNodesOf,
-  stateNodesSection,
-  tcpOptionsOf,
-  tlsSection,
-} from '../wiring/settings.ts'
 
 export const memberSections = {
   process: roleSection,

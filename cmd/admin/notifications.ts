@@ -18,7 +18,7 @@ import {
   sharedWebhookKey,
   type Visited,
 } from '../../services/notifier/index.ts'
-import { knownVariables } from '../wiring/table.ts'
+import { knownVariables } from '../roles.ts'
 import { print, type Shell } from './shell.ts'
 
 interface CommonOptions {

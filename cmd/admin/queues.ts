@@ -8,7 +8,7 @@
 
 import { loadConfig } from '../../lib/runtime/config.ts'
 import { createQueues, notifierConfig } from '../../services/notifier/index.ts'
-import { knownVariables } from '../wiring/table.ts'
+import { knownVariables } from '../roles.ts'
 import { print, type Shell } from './shell.ts'
 
 /** Rejects with ConfigError or QueueError. */

@@ -7,14 +7,14 @@
  */
 
 import { CliFailure, exitCodes, type Io, operatorLink, playDemo } from '../../clients/cli/index.ts'
+import { fetchFromSelf } from '../../deployment/certificates/own-fetch.ts'
+import { planDomain } from '../../deployment/certificates/settings.ts'
+import type { RoleFacts, RunningRole } from '../../deployment/process/role.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { listLanAddresses } from '../../lib/runtime/lan-addresses.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
 import type { StartProgress } from '../../state-cluster/index.ts'
-import { fetchFromSelf } from '../domain/own-fetch.ts'
-import { planDomain } from '../domain/settings.ts'
-import type { RoleFacts, RunningRole } from '../wiring/role.ts'
-import { knownVariables, type RoleName, roles } from '../wiring/table.ts'
+import { knownVariables, type RoleName, roles } from '../roles.ts'
 import { planLocalNetwork } from './local-network.ts'
 import { openBrowser } from './open-browser.ts'
 import type { Shell } from './shell.ts'

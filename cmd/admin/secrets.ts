@@ -7,16 +7,16 @@
  * Source: docs/reference/spec.md PEER18, HEALTH1.
  */
 import { open } from 'node:fs/promises'
-import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
-import { newSecretText } from '../../lib/wire/proof.ts'
 import {
   healthTokensOf,
   roleSection,
   SettingFileError,
   secretSection,
   secretsOf,
-} from '../wiring/settings.ts'
-import { knownVariables } from '../wiring/table.ts'
+} from '../../deployment/process/settings.ts'
+import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
+import { newSecretText } from '../../lib/wire/proof.ts'
+import { knownVariables } from '../roles.ts'
 import { print, type Shell } from './shell.ts'
 
 interface SecretOptions {

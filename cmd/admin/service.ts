@@ -15,11 +15,11 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { CliFailure, exitCodes, run } from '../../clients/cli/index.ts'
+import { domainSection, planDomain } from '../../deployment/certificates/settings.ts'
+import { formatInvitation, parseInvitation } from '../../deployment/members/invitation.ts'
+import { joinNeedsAddress, memberSection } from '../../deployment/members/settings.ts'
+import { downloadDir, packageDir, readVersion } from '../../deployment/process/installation.ts'
 import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
-import { domainSection, planDomain } from '../domain/settings.ts'
-import { formatInvitation, parseInvitation } from '../members/invitation.ts'
-import { joinNeedsAddress, memberSection } from '../members/settings.ts'
-import { downloadDir, packageDir, readVersion } from '../wiring/installation.ts'
 import { print, type Shell } from './shell.ts'
 
 export interface ServiceOptions {

@@ -11,7 +11,7 @@ import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { listClusterLines } from '../../protocol/operating/cluster-picture.ts'
 import type { ClusterView } from '../../protocol/operating/cluster-view.ts'
-import { knownVariables } from '../wiring/table.ts'
+import { knownVariables } from '../roles.ts'
 import type { MemberVerb } from './members.ts'
 import { asFailures, print, type Shell } from './shell.ts'
 

@@ -11,12 +11,12 @@
  */
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
+import { SettingFileError } from '../../deployment/process/settings.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { ConfigError, type ConfigOf, loadConfig } from '../../lib/runtime/config.ts'
 import { changeSecret, secretFile, serverSection } from '../../server/index.ts'
 import { webhookKeyFromTokens } from '../../services/notifier/index.ts'
-import { SettingFileError } from '../wiring/settings.ts'
-import { knownVariables } from '../wiring/table.ts'
+import { knownVariables } from '../roles.ts'
 import { print, type Shell } from './shell.ts'
 
 const dayMs = 24 * 60 * 60 * 1000

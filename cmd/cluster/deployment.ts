@@ -1,12 +1,12 @@
 /** The separate roles of `martillo cluster`, with their secrets and settings, and the order in which they start and stop. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { createTiming } from '../../deployment/process/settings.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { newSecretText, parseSecrets } from '../../lib/wire/proof.ts'
 import { tcpDial } from '../../lib/wire/tcp.ts'
 import type { ClusterView } from '../../protocol/operating/cluster-view.ts'
 import { connectCluster, type RemoteCluster, readClusterView } from '../../state-cluster/index.ts'
-import { createTiming } from '../wiring/settings.ts'
 import {
   copyOperatorToken,
   type LocalCluster,

@@ -5,9 +5,9 @@
 import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Io, Target } from '../../clients/cli/index.ts'
+import { nameMember, readMemberFile } from '../../deployment/members/member-file.ts'
 import type { ClusterView } from '../../protocol/operating/cluster-view.ts'
 import type { InvitationBody } from '../../protocol/operating/members.ts'
-import { nameMember, readMemberFile } from '../members/member-file.ts'
 import {
   copyOperatorToken,
   type LocalCluster,

@@ -8,6 +8,20 @@
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import {
+  type afterSaleSection,
+  serviceEntry,
+  type servicesSection,
+  settingOfDatabase,
+} from '../../deployment/process/after-sale-settings.ts'
+import {
+  chooseProviders,
+  type Providers,
+  saveProviders,
+  wantsSimulation,
+} from '../../deployment/process/order-providers.ts'
+import type { RoleParts } from '../../deployment/process/role.ts'
+import { deadlines } from '../../deployment/process/settings.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { ConfigOf } from '../../lib/runtime/config.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
@@ -28,17 +42,8 @@ import type {
   UnpaidPolicy,
 } from '../../services/after-sale/index.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
-import {
-  type afterSaleSection,
-  serviceEntry,
-  type servicesSection,
-  settingOfDatabase,
-} from './after-sale-settings.ts'
 import type { FollowedOrders } from './followed-orders.ts'
-import { chooseProviders, type Providers, saveProviders, wantsSimulation } from './order-providers.ts'
-import type { RoleParts } from './role.ts'
 import { salesSource } from './sales-source.ts'
-import { deadlines } from './settings.ts'
 import { relist, underbidderOf } from './unpaid-lots.ts'
 
 export const loadAfterSale = () => import('../../services/after-sale/index.ts')

@@ -1,9 +1,9 @@
 /** The text that `martillo start` prints once the server is ready. */
 
 import { resolve } from 'node:path'
+import { describeProviders, type Providers } from '../../deployment/process/order-providers.ts'
+import type { RoleFacts } from '../../deployment/process/role.ts'
 import { nameCommand, quoteForShell } from './command-name.ts'
-import { describeProviders, type Providers } from './order-providers.ts'
-import type { RoleFacts } from './role.ts'
 
 /** The example commands name the URL and the data folder unless the command line finds them by default. */
 export function formatBanner({

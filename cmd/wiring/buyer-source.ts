@@ -1,5 +1,11 @@
 /** Lets the notifier look up buyers in the replicated state, and remove their expired push subscriptions. */
 import { randomBytes } from 'node:crypto'
+import {
+  addressesOf,
+  createTiming,
+  type KeySettings,
+  type stateNodesSection,
+} from '../../deployment/process/settings.ts'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { ConfigOf } from '../../lib/runtime/config.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
@@ -10,7 +16,6 @@ import type { BuyerSource } from '../../services/notifier/index.ts'
 import { type Cluster, connectCluster, notifierPrincipal, reads } from '../../state-cluster/index.ts'
 import { followClusterKeys } from './cluster-keys.ts'
 import { createMailSource } from './mail-source.ts'
-import { addressesOf, createTiming, type KeySettings, type stateNodesSection } from './settings.ts'
 
 /** How long a notifier waits for the state nodes before it starts without them. */
 const startWaitMs = 5_000

@@ -5,13 +5,14 @@
  * or missing file never replaces the keys in use, and never turns protection off.
  * Source: docs/reference/spec.md PEER24.
  */
+
+import { deadlines, type KeySettings, secretsOf, tcpOptionsOf } from '../../deployment/process/settings.ts'
 import { followChanges } from '../../lib/runtime/changes.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import type { Service } from '../../lib/runtime/services.ts'
 import type { ClusterSecret } from '../../lib/wire/proof.ts'
 import type { TcpOptions } from '../../lib/wire/tcp.ts'
-import { deadlines, type KeySettings, secretsOf, tcpOptionsOf } from './settings.ts'
 
 export interface Followed<Value> {
   /** Its fields always return the latest valid contents of the files. */

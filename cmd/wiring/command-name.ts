@@ -1,7 +1,7 @@
 /** Writes commands that the user can paste into a shell. */
 import { existsSync, realpathSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { downloadDir } from './installation.ts'
+import { downloadDir } from '../../deployment/process/installation.ts'
 
 /** Quotes a word for the shell, if it needs quoting. */
 export function quoteForShell(word: string): string {

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { expect, it } from 'vitest'
 import { run } from '../../clients/cli/index.ts'
-import { registerRoleVerbs, type Shell } from './index.ts'
+import { registerRoleVerbs, type Shell } from '../commands.ts'
 
 it('the help of every verb has an example, with options that exist', async () => {
   let help = ''

@@ -2,10 +2,10 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { request } from 'node:http'
 import { connect, type Socket } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
+import { healthTokensOf } from '../../deployment/process/settings.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
 import { newSecretText, parseSecrets } from '../../lib/wire/proof.ts'
 import { type HealthOptions, openHealth } from './health.ts'
-import { healthTokensOf } from './settings.ts'
 
 const closes: (() => void)[] = []
 afterEach(() => {

@@ -7,6 +7,8 @@
  * A peer that fails is named in the response, and costs at most one timeout.
  * Source: docs/reference/spec.md LOG7.
  */
+
+import type { LogPlaces } from '../../deployment/process/logs.ts'
 import { boundedText } from '../../lib/runtime/bounded-text.ts'
 import {
   type FoundLogs,
@@ -17,7 +19,6 @@ import {
   tracesMax,
 } from '../../lib/runtime/log-search.ts'
 import type { SearchLogs } from '../../server/index.ts'
-import type { LogPlaces } from './logs.ts'
 
 const peerTimeoutMs = 5_000
 const peerBytesMax = 16 * 1024 * 1024

@@ -4,6 +4,9 @@
  * Source: docs/reference/spec.md TRACE4.
  */
 
+import { chooseOtlpProtocol, otlpProtocolSetting } from '../../deployment/process/otlp-protocol.ts'
+import type { RoleOptions } from '../../deployment/process/role.ts'
+import { deadlines } from '../../deployment/process/settings.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { type ConfigOf, configSection, integer, isHttpUrl, text } from '../../lib/runtime/config.ts'
 import { NoteLimit } from '../../lib/runtime/note-limit.ts'
@@ -11,9 +14,6 @@ import type { Service } from '../../lib/runtime/services.ts'
 import { passingTraces, type Traces } from '../../lib/runtime/traces.ts'
 import type { StateNodeOptions } from '../../state-cluster/index.ts'
 import type { FollowedOrders } from './followed-orders.ts'
-import { chooseOtlpProtocol, otlpProtocolSetting } from './otlp-protocol.ts'
-import type { RoleOptions } from './role.ts'
-import { deadlines } from './settings.ts'
 
 export const tracesSection = configSection('traces', {
   otlpEndpoint: {

@@ -1,7 +1,7 @@
 /** Generates docs/reference/commands.md from the definitions of the `martillo` commands. */
 import { type Argument, Command, Help, type Option } from 'commander'
 import { createProgram, type Io, withTargetOptions } from '../../clients/cli/index.ts'
-import { registerRoleVerbs, type Shell } from '../../cmd/wiring/index.ts'
+import { registerRoleVerbs, type Shell } from '../../cmd/commands.ts'
 import { formatCode, formatTable, generatedNote } from './markdown.ts'
 
 const help = new Help()

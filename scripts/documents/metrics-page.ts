@@ -3,15 +3,15 @@
  *
  * scripts/monitoring.test.ts compares the result with what running processes serve.
  */
-import { measureBackup } from '../../cmd/backup/continuous-backup.ts'
-import { measureDrill } from '../../cmd/backup/drill-mode.ts'
-import { linkCounter } from '../../cmd/server.ts'
-import { logFailuresMetric } from '../../cmd/wiring/logs.ts'
-import { countReassignments, measureMonitor } from '../../cmd/wiring/monitoring.ts'
-import { measureNode } from '../../cmd/wiring/node-metrics.ts'
-import { rareCounters } from '../../cmd/wiring/rare-events.ts'
-import { type RoleName, roleNames } from '../../cmd/wiring/table.ts'
+
+import { type RoleName, roleNames } from '../../cmd/roles.ts'
 import { lostSpansMetric } from '../../cmd/wiring/traces.ts'
+import { measureBackup } from '../../deployment/backup/continuous-backup.ts'
+import { measureDrill } from '../../deployment/backup/drill-mode.ts'
+import { logFailuresMetric } from '../../deployment/process/logs.ts'
+import { countReassignments, measureMonitor } from '../../deployment/process/monitoring.ts'
+import { linkCounter, measureNode } from '../../deployment/process/node-metrics.ts'
+import { rareCounters } from '../../deployment/process/rare-events.ts'
 import {
   createMetrics,
   type LabelValues,

@@ -1,5 +1,5 @@
 /** Generates docs/reference/settings.md from the settings that each role declares. */
-import { type RoleName, roleNames, roles } from '../../cmd/wiring/table.ts'
+import { type RoleName, roleNames, roles } from '../../cmd/roles.ts'
 import { assert } from '../../lib/runtime/assert.ts'
 import { type ConfigLine, describeConfig } from '../../lib/runtime/config.ts'
 import { formatCode, formatRoles, formatTable, generatedNote } from './markdown.ts'

@@ -4,7 +4,7 @@
  * A pod that passes meets the `restricted` pod security standard, probes routes that its role serves, and has
  * a grace period long enough for its shutdown settings. Source: docs/operating/running.md.
  */
-import { deadlines } from '../../cmd/wiring/settings.ts'
+import { deadlines } from '../../deployment/process/settings.ts'
 import {
   type Container,
   type K8sObject,

@@ -7,8 +7,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { roleSection, secretSection } from '../../cmd/wiring/settings.ts'
-import { knownVariables, type RoleName, roles } from '../../cmd/wiring/table.ts'
+import { knownVariables, type RoleName, roles } from '../../cmd/roles.ts'
+import { roleSection, secretSection } from '../../deployment/process/settings.ts'
 import {
   ConfigError,
   type ConfigSections,

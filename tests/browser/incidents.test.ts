@@ -1,7 +1,7 @@
 /** An injected bug, as the API, the metric, the doctor and the office report it. */
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { rareCounters } from '../../cmd/wiring/rare-events.ts'
+import { rareCounters } from '../../deployment/process/rare-events.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'

@@ -17,7 +17,7 @@ import {
   type SaleId,
   type SubjectId,
 } from '../../clients/core/index.ts'
-import { fetchFromSelf } from '../../cmd/domain/own-fetch.ts'
+import { fetchFromSelf } from '../../deployment/certificates/own-fetch.ts'
 import type { InvitationBody, MembersBody } from '../../protocol/operating/members.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { Namespaces } from '../chaos/network.ts'
