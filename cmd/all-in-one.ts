@@ -5,115 +5,47 @@
  * reverse. So no client is served before the state is loaded, and the state closes after everything that uses
  * it. A failed start leaves nothing running or locked.
  *
- * With a member address, the state is a link to the replicas of all members instead (members/start-member.ts).
+ * With a member address, the state is a link to the replicas of all members instead (start/topology.ts).
  *
  * Source: ARCHITECTURE.md, "Processes".
  */
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { BackupSwitch } from '../deployment/backup/backup-switch.ts'
-import { backupDownloads, openLocalState } from '../deployment/backup/downloads.ts'
+import { backupDownloads } from '../deployment/backup/downloads.ts'
 import { startUnlessDrill, stopWhenReplaced } from '../deployment/backup/drill-mode.ts'
 import { FolderDrill } from '../deployment/backup/folder-drill.ts'
-import { backupSection, describeDeployment } from '../deployment/backup/settings.ts'
+import { describeDeployment } from '../deployment/backup/settings.ts'
 import { UpgradeBackup } from '../deployment/backup/upgrade-backup.ts'
-import { certificateService } from '../deployment/certificates/certificate-keeper.ts'
-import { domainSection } from '../deployment/certificates/settings.ts'
-import { administerMembers } from '../deployment/members/admin.ts'
-import { MemberBackup } from '../deployment/members/backup.ts'
-import { shareCertificates } from '../deployment/members/certificates.ts'
-import { findDirectUrl, followUrls } from '../deployment/members/client-urls.ts'
-import { startSigners } from '../deployment/members/ledger-signers.ts'
-import { MemberNotifications } from '../deployment/members/notifications.ts'
-import { startPictures } from '../deployment/members/pictures.ts'
-import { prepareAlone } from '../deployment/members/prepare.ts'
-import type { RunningMember } from '../deployment/members/running-member.ts'
-import { reportToMonitors, servingService } from '../deployment/members/serving.ts'
-import { memberSection } from '../deployment/members/settings.ts'
-import { shareOfficeSettings } from '../deployment/members/shared-office.ts'
-import { startMember } from '../deployment/members/start-member.ts'
-import { takeOverService } from '../deployment/members/take-over.ts'
-import { afterSaleSection } from '../deployment/process/after-sale-settings.ts'
 import { listFeaturesOff, warnOfFeaturesOff } from '../deployment/process/features-off.ts'
 import { readVersion } from '../deployment/process/installation.ts'
 import type { Providers } from '../deployment/process/order-providers.ts'
-import { rareEvents } from '../deployment/process/rare-events.ts'
-import { defineRole, type RoleOptions } from '../deployment/process/role.ts'
-import {
-  acceptClockSetting,
-  deadlines,
-  ledgerSetting,
-  loadDeadlineMs,
-  roleSection,
-  webDir,
-} from '../deployment/process/settings.ts'
-import { OfficeSettings, setupSection } from '../deployment/settings/office-settings.ts'
+import { defineRole } from '../deployment/process/role.ts'
+import { deadlines, loadDeadlineMs, webDir } from '../deployment/process/settings.ts'
+import { OfficeSettings } from '../deployment/settings/office-settings.ts'
 import { readSavedSettings } from '../deployment/settings/saved-settings.ts'
-import { choice, configSection, flag, integer, type LoadedConfig } from '../lib/runtime/config.ts'
 import type { Drill, DrillReason } from '../lib/runtime/drill.ts'
 import { loggedTraces } from '../lib/runtime/logged-traces.ts'
-import { logLevels } from '../lib/runtime/logger.ts'
 import { type Service, type StartService, startServices } from '../lib/runtime/services.ts'
 import type { BackupHealth } from '../protocol/operating/backup.ts'
-import {
-  type OrderDesk,
-  type RunningServer,
-  type ServerOptions,
-  serverSection,
-  startServer,
-} from '../server/index.ts'
+import { type OrderDesk, type RunningServer, type ServerOptions, startServer } from '../server/index.ts'
 import {
   createSitePoster,
   isUnlistedPush,
   type NotifierParts,
-  notifierConfig,
   type RunningNotifier,
   startNotifier,
   visitDeadLetters,
 } from '../services/notifier/index.ts'
-import { type BackupSource, type Cluster, openSingleNode } from '../state-cluster/index.ts'
+import { type Options, sections } from './start/settings.ts'
+import { startSingleServer } from './start/single-server.ts'
+import type { StartTopology, Topology } from './start/topology.ts'
 import { startOrders } from './wiring/after-sale.ts'
 import { formatBanner } from './wiring/banner.ts'
 import { buyersIn } from './wiring/buyer-source.ts'
 import { FollowedOrders } from './wiring/followed-orders.ts'
 import { houseLogs } from './wiring/house-logs.ts'
-import { logSpans, tracesSection, tracesService } from './wiring/traces.ts'
-
-const processSection = configSection('process', {
-  logLevel: {
-    is: choice(logLevels).optional(),
-    doc: 'Minimum log level. Default: warn for `martillo start`',
-  },
-  healthToken: roleSection.settings.healthToken,
-  timeoutScale: roleSection.settings.timeoutScale,
-})
-
-const stateSection = configSection('state', {
-  groupCount: {
-    is: integer(1, 1024).default(1),
-    doc: 'Number of Raft groups in a new data folder. An existing folder keeps its number',
-  },
-  acceptClock: acceptClockSetting,
-  ledger: ledgerSetting,
-  upgradeBackup: {
-    is: flag().default(true),
-    doc: 'Write a backup to before-upgrade/ in the data folder at the first start of a new version, and before new features are switched on',
-  },
-})
-
-const sections = {
-  process: processSection,
-  server: serverSection,
-  state: stateSection,
-  member: memberSection,
-  notifier: notifierConfig,
-  afterSale: afterSaleSection,
-  backup: backupSection,
-  setup: setupSection,
-  domain: domainSection,
-  traces: tracesSection,
-}
+import { logSpans, tracesService } from './wiring/traces.ts'
 
 export const allInOne = defineRole({
   name: 'house',
@@ -122,12 +54,12 @@ export const allInOne = defineRole({
   async start(options) {
     const { clock, logger, config } = options
     const { started, stop } = await startServices({ clock, logger }, (start) => startHouse(start, options))
-    const { drill, member, providers, server } = started
+    const { drill, providers, server, topology } = started
     return {
       facts: {
         url: server.url,
         dataDir: config.server.dataDir,
-        ...(member && { member: member.name }),
+        ...topology.facts,
         ...(providers && { providers }),
         ...(drill && { drill }),
       },
@@ -137,23 +69,13 @@ export const allInOne = defineRole({
   greeting: formatBanner,
 })
 
-type Options = RoleOptions<LoadedConfig<typeof sections>>
-
-/** The replicated state, in this process or behind a member's link. */
-interface State {
-  readonly cluster: Cluster & { readonly clusterId: string }
-  /** Absent for a member, whose replica runs in another process. */
-  readonly backupSource?: BackupSource
-  readonly member?: RunningMember
-}
-
 /** Starts every service. They stop in the reverse order, so each one starts after those that it uses. */
 async function startHouse(
   start: StartService,
   options: Options,
 ): Promise<{
   readonly server: RunningServer
-  readonly member: RunningMember | undefined
+  readonly topology: Topology
   readonly providers: Providers | undefined
   readonly drill: DrillReason | undefined
 }> {
@@ -167,23 +89,18 @@ async function startHouse(
   const tracesOf = (role: string) => loggedTraces(traces, logger.child({ role }), clock)
   const followed = new FollowedOrders(tracesOf('after-sale'))
 
-  // A single server's state starts later, so that the wait for a certificate counts as an outage.
-  const isSingle = config.member.memberAddress === undefined
-  let certificate = isSingle ? await start(certificateService(options)) : undefined
-  const state = await startState(start, options, logSpans(tracesOf('state'), clock, followed))
-  const { cluster, member } = state
-  if (member)
-    certificate = await start(certificateService({ ...options, sharing: shareCertificates(member) }))
+  const startTopology = await chooseTopology(options)
+  const topology = await startTopology(start, options, logSpans(tracesOf('state'), clock, followed))
+  const { certificate, cluster } = topology
 
-  const store = member && shareOfficeSettings(member)
-  const office = new OfficeSettings(config, await readSavedSettings(dataDir), options, store)
-  const backups = await startBackups(start, options, state, office)
+  const office = new OfficeSettings(config, await readSavedSettings(dataDir), options, topology.settingsStore)
+  const backups = await startBackups(start, options, topology, office)
   const { drill } = backups
 
   const pictures = config.server.pictures ?? join(dataDir, 'pictures')
-  const pictureStores = member && (await startPictures(start, member, { ...config.server, pictures }))
+  const pictureStores = await topology.startPictures?.(pictures)
   const places = { config: { ...config.server, pictures }, pictureStores, webDir }
-  const { notifier, forServer } = await startNotifications(start, options, state, office, {
+  const { notifier, forServer } = await startNotifications(start, options, topology, office, {
     hadBuyers,
     drill,
     buyers: () => buyersIn(cluster, places),
@@ -192,7 +109,7 @@ async function startHouse(
 
   // The after-sale services start after the server, so the server gets their desk through a function.
   let orders: { readonly desk: OrderDesk; readonly providers: Providers } | undefined
-  const server = await startServing(start, options, state, {
+  const server = await startServing(start, options, topology, {
     config: { ...places.config, ...office.mail, ...office.cards },
     ...forServer,
     mailer: notifier.mailer,
@@ -212,7 +129,7 @@ async function startHouse(
       orders = await startOrders(start, {
         config: { ...config.afterSale, stripeKey: office.cards.stripeKey },
         dataDir,
-        isShared: member !== undefined,
+        isShared: topology.isShared,
         followed,
         cluster,
         clock,
@@ -225,48 +142,16 @@ async function startHouse(
 
   await start(officeService(office, server, notifier, backups.followOffice))
 
-  const directUrl = findDirectUrl(server.url, { ...config.member, ...config.server })
-  if (member !== undefined) await start(servingService(member, () => certificate?.ownUrl ?? directUrl))
-  return { server, member, providers: orders?.providers, drill: drill.reason }
+  await topology.announce?.(server)
+  return { server, topology, providers: orders?.providers, drill: drill.reason }
 }
 
-/** Starts the state in this process or, for a member, its replica process and the link to all replicas. */
-async function startState(
-  start: StartService,
-  options: Options,
-  onTraces: ReturnType<typeof logSpans>,
-): Promise<State> {
-  const { config, clock, logger, onProgress, onFatal } = options
+async function chooseTopology({ config }: Options): Promise<StartTopology> {
   const address = config.member.memberAddress
-  if (address !== undefined) {
-    const member = await startMember(start, options, { address, onTraces })
-    return { cluster: member.cluster, member }
-  }
+  if (address === undefined) return startSingleServer
 
-  const { dataDir } = config.server
-  const { groupCount, acceptClock } = config.state
-  const onRare = rareEvents(options)
-  const cluster = await start({
-    ...deadlines,
-    name: 'state',
-    startDeadlineMs: loadDeadlineMs,
-    start: async () =>
-      await openSingleNode({
-        dataDir,
-        clock,
-        groupCount,
-        lastNodeId: await prepareAlone(options),
-        settings: { acceptClock, opensLedger: config.state.ledger },
-        onRare,
-        onTraces,
-        onProgress,
-        onMigrated: (facts) => logger.warn('data_migrated', { ...facts }),
-        onClock: (event, facts) => logger.warn(event, facts),
-        onFatal,
-      }),
-    stop: (cluster) => cluster.close(),
-  })
-  return { cluster, backupSource: cluster.backupSource }
+  const { startAsMember } = await import('./start/member.ts')
+  return (start, options, onTraces) => startAsMember(start, options, { address, onTraces })
 }
 
 /**
@@ -276,9 +161,10 @@ async function startState(
 async function startBackups(
   start: StartService,
   { clock, config, logger, metrics }: Options,
-  { backupSource: source, cluster, member }: State,
+  topology: Topology,
   office: OfficeSettings,
 ) {
+  const { cluster } = topology
   const deployment = describeDeployment(config, join(config.server.dataDir, 'pictures'))
   const shared = {
     config: office.backup,
@@ -295,26 +181,19 @@ async function startBackups(
     },
     dataDir: deployment.dataDir,
     clusterId: cluster.clusterId,
-    isOnlyNode: member === undefined,
+    isOnlyNode: !topology.isShared,
   })
   const { drill } = folder
   await start({ ...deadlines, name: 'drill', start: async () => undefined, stop: async () => folder.stop() })
 
-  const backup =
-    member === undefined
-      ? new BackupSwitch({ ...shared, folder, source: () => source }, config.afterSale.afterSale)
-      : await MemberBackup.start(start, member, folder, deployment)
-  // A member's replica process stops its own backup, and there is no embedded PostgreSQL.
-  const local = backup instanceof BackupSwitch ? backup : undefined
+  const backup = await topology.startBackup({ ...shared, folder })
   const followOffice = (): Promise<void> => backup.switchTo(office.backup)
-  await start({ ...deadlines, name: 'backup', start: followOffice, stop: async () => await local?.stop() })
+  await start({ ...deadlines, name: 'backup', start: followOffice, stop: async () => await backup.stop?.() })
 
   const archives = {
     clock,
     deployment,
-    openState: () =>
-      member?.callReplica(member.name, 'snapshot', new Uint8Array()) ??
-      openLocalState(source as BackupSource),
+    openState: topology.openState,
     get config() {
       return office.backup
     },
@@ -348,7 +227,7 @@ async function startBackups(
         ...deadlines,
         name: 'backup shipping',
         start: () => backup.startShipping(),
-        stop: async () => await local?.releasePostgres(),
+        stop: async () => await backup.releasePostgres?.(),
       }),
   }
 }
@@ -357,12 +236,12 @@ async function startBackups(
 async function startNotifications(
   start: StartService,
   { clock, config, logger, metrics }: Options,
-  { member }: State,
+  topology: Topology,
   office: OfficeSettings,
   parts: Pick<NotifierParts, 'buyers' | 'hadBuyers' | 'traces'> & { readonly drill: Drill },
 ) {
   const dataFolder = config.server.dataDir
-  const shared = member && new MemberNotifications(member)
+  const shared = topology.shareNotifications?.()
   const notifier = await start({
     ...deadlines,
     name: 'notifier',
@@ -400,18 +279,16 @@ async function startNotifications(
   return { notifier, forServer }
 }
 
-/**
- * Starts the server. A member's server reports to the monitors. A single server takes over the work of any
- * earlier servers.
- */
 async function startServing(
   start: StartService,
-  { clock, config, logger, logs, metrics }: Options,
-  { cluster, member }: State,
-  parts: Omit<ServerOptions, 'cluster' | 'clock' | 'random' | 'logger' | 'metrics'>,
+  { clock, config, logger, logs }: Options,
+  topology: Topology,
+  parts: Omit<ServerOptions, 'cluster' | 'clock' | 'random' | 'logger' | 'metrics'> & {
+    readonly drill: Drill
+  },
 ): Promise<RunningServer> {
-  const serverId = member?.name ?? config.server.serverId
-  const listSigners = await startSigners(start, config.server.dataDir, member)
+  const { cluster, serverId } = topology
+  const ofTopology = await topology.prepareServer(parts.drill)
   const { server } = await start({
     name: 'server',
     startDeadlineMs: deadlines.startDeadlineMs,
@@ -424,20 +301,11 @@ async function startServing(
         clock,
         random: Math.random,
         logger: logger.child({ role: 'server' }),
-        metrics: member?.addReplicaMetrics(metrics) ?? metrics,
-        members:
-          member &&
-          administerMembers(member, {
-            mayInvite: config.backup.backupDownloads,
-            drill: parts.drill,
-            domain: config.domain.domain,
-          }),
-        ...(member && config.server.serverUrls.length === 0 && { readServerUrls: followUrls(member) }),
-        listSigners,
+        ...ofTopology,
         webDir,
         searchLogs: houseLogs(logs, () => config.process.healthToken),
       })
-      return { server, heartbeats: member && reportToMonitors(member, server) }
+      return { server, heartbeats: topology.reportToMonitors?.(server) }
     },
     async stop({ heartbeats, server }) {
       // The monitors learn of the stop first, so that they do not take it for a failure.
@@ -448,7 +316,7 @@ async function startServing(
     },
   })
 
-  if (member === undefined) await start(takeOverService({ cluster, serverId, clock, logger }))
+  await topology.takeOver?.()
   return server
 }
 

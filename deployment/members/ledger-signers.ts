@@ -60,10 +60,9 @@ export function noteSigners(before: Signers, present: Signers[number], size: num
 export async function startSigners(
   start: StartService,
   dataDir: string,
-  member: RunningMember | undefined,
+  member: RunningMember,
 ): Promise<() => Signers> {
   let inFile = await readSignersFile(dataDir)
-  if (member === undefined) return () => inFile
 
   const part = member.share(signersPart, signersSchema)
   async function look(running: RunningMember): Promise<void> {

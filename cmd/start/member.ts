@@ -1,0 +1,52 @@
+import { certificateService } from '../../deployment/certificates/certificate-keeper.ts'
+import { administerMembers } from '../../deployment/members/admin.ts'
+import { MemberBackup } from '../../deployment/members/backup.ts'
+import { shareCertificates } from '../../deployment/members/certificates.ts'
+import { findDirectUrl, followUrls } from '../../deployment/members/client-urls.ts'
+import { startSigners } from '../../deployment/members/ledger-signers.ts'
+import { MemberNotifications } from '../../deployment/members/notifications.ts'
+import { startPictures } from '../../deployment/members/pictures.ts'
+import { reportToMonitors, servingService } from '../../deployment/members/serving.ts'
+import { shareOfficeSettings } from '../../deployment/members/shared-office.ts'
+import { startMember } from '../../deployment/members/start-member.ts'
+import type { StartService } from '../../lib/runtime/services.ts'
+import type { Options } from './settings.ts'
+import type { Topology } from './topology.ts'
+
+export async function startAsMember(
+  start: StartService,
+  options: Options,
+  replica: Parameters<typeof startMember>[2],
+): Promise<Topology> {
+  const { config, metrics } = options
+  const member = await startMember(start, options, replica)
+  const certificate = await start(certificateService({ ...options, sharing: shareCertificates(member) }))
+
+  return {
+    cluster: member.cluster,
+    certificate,
+    serverId: member.name,
+    isShared: true,
+    facts: { member: member.name },
+    settingsStore: shareOfficeSettings(member),
+    startBackup: ({ deployment, folder }) => MemberBackup.start(start, member, folder, deployment),
+    openState: () => member.callReplica(member.name, 'snapshot', new Uint8Array()),
+    startPictures: (pictures) => startPictures(start, member, { ...config.server, pictures }),
+    shareNotifications: () => new MemberNotifications(member),
+    prepareServer: async (drill) => ({
+      listSigners: await startSigners(start, config.server.dataDir, member),
+      metrics: member.addReplicaMetrics(metrics),
+      members: administerMembers(member, {
+        mayInvite: config.backup.backupDownloads,
+        drill,
+        domain: config.domain.domain,
+      }),
+      ...(config.server.serverUrls.length === 0 && { readServerUrls: followUrls(member) }),
+    }),
+    reportToMonitors: (server) => reportToMonitors(member, server),
+    async announce(server) {
+      const directUrl = findDirectUrl(server.url, { ...config.member, ...config.server })
+      await start(servingService(member, () => certificate?.ownUrl ?? directUrl))
+    },
+  }
+}

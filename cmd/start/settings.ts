@@ -1,0 +1,51 @@
+/** The settings of `martillo start`. */
+
+import { backupSection } from '../../deployment/backup/settings.ts'
+import { domainSection } from '../../deployment/certificates/settings.ts'
+import { memberSection } from '../../deployment/members/settings.ts'
+import { afterSaleSection } from '../../deployment/process/after-sale-settings.ts'
+import type { RoleOptions } from '../../deployment/process/role.ts'
+import { acceptClockSetting, ledgerSetting, roleSection } from '../../deployment/process/settings.ts'
+import { setupSection } from '../../deployment/settings/office-settings.ts'
+import { choice, configSection, flag, integer, type LoadedConfig } from '../../lib/runtime/config.ts'
+import { logLevels } from '../../lib/runtime/logger.ts'
+import { serverSection } from '../../server/index.ts'
+import { notifierConfig } from '../../services/notifier/index.ts'
+import { tracesSection } from '../wiring/traces.ts'
+
+const processSection = configSection('process', {
+  logLevel: {
+    is: choice(logLevels).optional(),
+    doc: 'Minimum log level. Default: warn for `martillo start`',
+  },
+  healthToken: roleSection.settings.healthToken,
+  timeoutScale: roleSection.settings.timeoutScale,
+})
+
+const stateSection = configSection('state', {
+  groupCount: {
+    is: integer(1, 1024).default(1),
+    doc: 'Number of Raft groups in a new data folder. An existing folder keeps its number',
+  },
+  acceptClock: acceptClockSetting,
+  ledger: ledgerSetting,
+  upgradeBackup: {
+    is: flag().default(true),
+    doc: 'Write a backup to before-upgrade/ in the data folder at the first start of a new version, and before new features are switched on',
+  },
+})
+
+export const sections = {
+  process: processSection,
+  server: serverSection,
+  state: stateSection,
+  member: memberSection,
+  notifier: notifierConfig,
+  afterSale: afterSaleSection,
+  backup: backupSection,
+  setup: setupSection,
+  domain: domainSection,
+  traces: tracesSection,
+}
+
+export type Options = RoleOptions<LoadedConfig<typeof sections>>
