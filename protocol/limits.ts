@@ -115,8 +115,15 @@ export const topicsPerSocketMax = 32
 export const resumedAuctionsMax = 48
 /** Frames in one `batch` frame. */
 export const batchedFramesMax = 64
-/** Length of the body that a `read` frame returns, so that it cannot hold up a bid's response (`limit_exceeded`). */
+/**
+ * Length of the body in one frame, so that it cannot hold up a bid's response. A live read sends a longer body in parts,
+ * and any other `read` gets `limit_exceeded`.
+ */
 export const readBodyLengthMax = 32 * 1024
+/** Length of the path and query in a `read` frame. */
+export const readPathLengthMax = 4_096
+/** Live reads of one socket (`limit_exceeded`). */
+export const liveReadsPerSocketMax = 512
 
 /** Streams that one socket follows (`limit_exceeded`). */
 export const streamsPerSocketMax = 32

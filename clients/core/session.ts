@@ -51,6 +51,10 @@ type FeedFrame = Extract<
       | `${'stream' | 'book'}_${string}`
       | 'batched'
       | 'read_result'
+      | 'read_changed'
+      | 'read_part'
+      | 'read_ended'
+      | 'reads_synced'
       | 'pushed'
       | 'listening'
       | 'unlistened'
@@ -463,6 +467,10 @@ export class Session {
       case 'time':
       case 'server_status':
       case 'drain':
+      case 'read_changed':
+      case 'read_part':
+      case 'read_ended':
+      case 'reads_synced':
       case 'listening':
       case 'unlistened':
       case 'unsubscribed':

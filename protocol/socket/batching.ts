@@ -10,6 +10,8 @@ export const batchedTypes = [
   'listen',
   'unlisten',
   'read',
+  'end_read',
+  'sync_reads',
 ] as const
 
 /** Matches the GET routes with a bidder's own records, with or without a query. */

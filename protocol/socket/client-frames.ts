@@ -10,7 +10,13 @@ import { z } from 'zod'
 import { bookDepth, bookId, marketId, orderRequests } from '../exchange/exchange.ts'
 import { findIgnoredFields } from '../http/ignored-fields.ts'
 import type { AuctionId, RequestId } from '../ids.ts'
-import { batchedFramesMax, frameIdLengthMax, resumedAuctionsMax } from '../limits.ts'
+import {
+  batchedFramesMax,
+  frameIdLengthMax,
+  liveReadsPerSocketMax,
+  readPathLengthMax,
+  resumedAuctionsMax,
+} from '../limits.ts'
 import {
   ageMs,
   amount,
@@ -26,7 +32,7 @@ import {
   seenVersions,
   traceparent,
 } from '../values/fields.ts'
-import { batchedTypes, ownRecordPaths } from './batching.ts'
+import { batchedTypes } from './batching.ts'
 import type { FrameErrorCode } from './frame-errors.ts'
 import { cursor, streamName } from './streams.ts'
 
@@ -54,7 +60,7 @@ const position = z.object(
 const topicError = 'must be KIND/ID, such as giving/spring'
 const topic = z.string({ error: topicError }).regex(/^[a-z]{1,16}\/[^\s/]{1,200}$/, { error: topicError })
 
-const pathError = "must be the path of a bidder's own records, such as /bids"
+const pathError = `must be a path of up to ${readPathLengthMax} characters, such as /bids`
 const versionError = 'must be the `version` of an earlier `read_result`'
 
 /** Its other fields are validated when it is handled, so that one invalid entry does not refuse the others. */
@@ -104,13 +110,29 @@ export const clientFrames = {
       id: frameId,
       path: z
         .string({ error: pathError })
-        .max(1_024, { error: pathError })
-        .regex(ownRecordPaths, { error: pathError }),
+        .max(readPathLengthMax, { error: pathError })
+        .startsWith('/', { error: pathError }),
       version: z.string({ error: versionError }).max(64, { error: versionError }).exactOptional(),
+      live: z
+        .boolean({ error: 'must be true or false' })
+        .exactOptional()
+        .describe('Asks for each later response that differs, as `read_changed`'),
     })
-    .describe(
-      "A GET request for a bidder's own records. With `version`, the body is sent only if it has changed",
-    ),
+    .describe('A GET request for JSON. With `version`, the body is sent only if it has changed'),
+  end_read: z
+    .object({ type: z.literal('end_read'), id: frameId, readId: frameId })
+    .describe('Ends the live read whose frame had the id `readId`, if there is one'),
+  sync_reads: z
+    .object({
+      type: z.literal('sync_reads'),
+      id: frameId,
+      readIds: z
+        .array(frameId, { error: 'must be an array of frame ids' })
+        .max(liveReadsPerSocketMax, { error: `must have at most ${liveReadsPerSocketMax} entries` })
+        .exactOptional()
+        .describe('Default: all live reads of the socket'),
+    })
+    .describe('Brings live reads up to date with every write that was acknowledged before this frame'),
   listen: z
     .object({ type: z.literal('listen'), id: frameId, topic })
     .describe("Get a topic's value now, and whenever it changes"),
@@ -238,6 +260,8 @@ export const frameAnswers = {
   resume: ['all_resumed'],
   batch: ['batched'],
   read: ['read_result'],
+  end_read: ['read_ended'],
+  sync_reads: ['reads_synced'],
   listen: ['listening'],
   unlisten: ['unlistened'],
   unsubscribe: ['unsubscribed'],

@@ -406,6 +406,7 @@ export const serverFrames = {
       canResume: z.literal(true).exactOptional().describe('The server knows the `resume` frame'),
       canRefresh: z.literal(true).exactOptional().describe('The server knows `wantsRefresh`'),
       canBatch: z.literal(true).exactOptional().describe('The server knows the frames `batch` and `read`'),
+      canReadLive: z.literal(true).exactOptional().describe('The server knows live reads'),
       you: z.strictObject({ id: subjectId, roles: z.array(z.enum(roles)) }).exactOptional(),
       cutOff,
       otherUrls: otherUrls.exactOptional(),
@@ -451,6 +452,25 @@ export const serverFrames = {
       possiblyStale,
     })
     .describe('The response that the same request gets over HTTP'),
+  read_changed: z
+    .strictObject({
+      type: z.literal('read_changed'),
+      readId: replyTo,
+      status: count.describe('The HTTP status'),
+      version: z.string(),
+      body: z.string().describe('JSON text'),
+      possiblyStale,
+    })
+    .describe('A new response to the live read whose frame had the id `readId`'),
+  read_part: z
+    .strictObject({ type: z.literal('read_part'), readId: replyTo, text: z.string() })
+    .describe(
+      'A part of a long body. The `body` of the next `read_result` or `read_changed` of this live read is the last part',
+    ),
+  read_ended: z.strictObject({ type: z.literal('read_ended'), replyTo }),
+  reads_synced: z
+    .strictObject({ type: z.literal('reads_synced'), replyTo })
+    .describe('Follows the new responses of all live reads that had changed'),
   listening: z.strictObject({ type: z.literal('listening'), replyTo }).describe('A `pushed` frame follows'),
   unlistened: z.strictObject({ type: z.literal('unlistened'), replyTo }),
   pushed: z

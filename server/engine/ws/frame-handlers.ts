@@ -95,6 +95,10 @@ export function frameHandlers(
 
     read: (session, frame) => answerRead(context.http, session, frame),
 
+    end_read: (session, { id }) => session.send(encodeServerFrame({ type: 'read_ended', replyTo: id })),
+
+    sync_reads: (session, { id }) => session.send(encodeServerFrame({ type: 'reads_synced', replyTo: id })),
+
     listen: (session, frame) => context.topics.listen(session, frame),
 
     unlisten(session, { id, topic }) {
