@@ -53,7 +53,7 @@ export function certificateService(options: KeeperOptions): Service<CertificateK
   }
 }
 
-class CertificateKeeper {
+export class CertificateKeeper {
   /** Why the last order failed, until one succeeds. */
   problem: string | undefined
   /** Where clients reach this member alone. Absent until the certificate has that name. */
