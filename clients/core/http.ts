@@ -93,6 +93,8 @@ export interface StreamQuery {
   /** Only events before this time (epoch ms). */
   readonly to?: number
   readonly limit?: number
+  /** Only events of this sale and its lots. A server before 0.8.0 ignores it. */
+  readonly saleId?: string
   /** Only events of this type. */
   readonly type?: StreamEventBody['type']
 }

@@ -259,6 +259,9 @@ export const httpQueries = {
       })
       .exactOptional()
       .describe('Only events of this type'),
+    saleId: word(idShape, 'must be the id of a sale')
+      .exactOptional()
+      .describe('Only events of this sale and its lots'),
     after: z.string().exactOptional().describe('The `next` or a `cursor` of a page. Default: the beginning'),
     from: moment.exactOptional().describe('Only events at or after this time (epoch ms)'),
     to: moment

@@ -66,6 +66,11 @@ export const saleBody = z.strictObject({
   timeZone: z.string().exactOptional(),
   opensAt: instantMs.exactOptional(),
   closesAt: instantMs.exactOptional().describe('When the first lot closes'),
+  effectiveClosesAt: instantMs
+    .exactOptional()
+    .describe(
+      'When the first lot really closes. Present only if a failure has extended it beyond `closesAt`',
+    ),
   pausedAt: instantMs.exactOptional().describe('Present while the whole sale is paused'),
   softClose: softClose.exactOptional(),
   currency,

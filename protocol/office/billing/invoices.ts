@@ -231,6 +231,9 @@ export const invoiceBody = z.strictObject({
     'total - credited - paid + refunded - writtenOff. Ask for, or refund, what `position` says',
   ),
   position: invoicePositionBody.describe("This invoice's share of its payer's position"),
+  suggestedPayment: amount
+    .exactOptional()
+    .describe('For staff: the payment that settles the invoice, with any debt that was written off'),
   status: z.enum(invoiceStatuses),
   payments: list(paymentBody),
   funds: list(fundBody)

@@ -1,7 +1,9 @@
 import type { StreamBody } from '../../../protocol/http/http-answers.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
+import type { SaleId } from '../../../protocol/ids.ts'
 import { firstCursor, readCursor, readStreamName, writeCursor } from '../../../protocol/socket/streams.ts'
 import { missingAnswer } from '../access/missing-auction.ts'
+import { findSale } from '../access/sale-access.ts'
 import { streamEventBody } from '../frames/frames.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { invalid } from '../http/call-parts.ts'
@@ -17,13 +19,20 @@ async function readStream(call: Call<HttpQueryOf<'stream'>>): Promise<HttpAnswer
   const { id, kind } = call.params
   const name = readStreamName(id === undefined ? `${kind}` : `${kind}/${id}`)
   if (name === undefined) return problemAnswer('not_found', { detail: 'there is no such stream' })
-  const { after: cursor = firstCursor, from, limit, to, type } = call.query
+  const { after: cursor = firstCursor, from, limit, saleId, to, type } = call.query
   const stream = streamOf(cluster, name, call.identity)
   if (cursor !== firstCursor && readCursor(cursor) === undefined)
     return invalid('after must be the `next` or `cursor` of a page')
-  const isFirst = from !== undefined && cursor === firstCursor
-  const after = isFirst ? await placesFrom(cluster, stream, from) : placesOf(stream, cursor)
-  const page = after && (await readPage(cluster, stream, after, limit, { type, fromMs: from, toMs: to }))
+
+  const sale = saleId === undefined ? undefined : await findSale(call, saleId as SaleId)
+  if (saleId !== undefined && sale === undefined) return problemAnswer('sale_not_found')
+
+  // A sale has no event from before its creation, so a regular's earlier history is not read.
+  const startMs = from ?? sale?.madeMs
+  const isFirst = startMs !== undefined && cursor === firstCursor
+  const after = isFirst ? await placesFrom(cluster, stream, startMs) : placesOf(stream, cursor)
+  const page =
+    after && (await readPage(cluster, stream, after, limit, { saleId, type, fromMs: from, toMs: to }))
   // Only an empty page needs another read to check that the stream exists.
   const isEmpty = page === undefined || page.events.length === 0
   const missing = isEmpty ? await missingStream(cluster, stream) : undefined

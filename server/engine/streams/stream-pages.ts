@@ -11,6 +11,7 @@
 import { assert } from '../../../lib/runtime/assert.ts'
 import type { AuctionId, GroupId, SaleId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { firstCursor, type Place, readCursor, type StreamName } from '../../../protocol/socket/streams.ts'
 import { type Cluster, reads, type StreamEvent } from '../../../state-cluster/engine.ts'
 import { type Missing, missingAuction } from '../access/missing-auction.ts'
@@ -111,6 +112,8 @@ export function placesOf({ groups }: Stream, cursor: string): readonly Place[] |
 export interface Wanted {
   /** Only events of this type. */
   readonly type?: string | undefined
+  /** Only events of this sale and its lots. */
+  readonly saleId?: string | undefined
   /** Only events with fromMs ≤ time < toMs (epoch ms). */
   readonly fromMs?: number | undefined
   readonly toMs?: number | undefined
@@ -145,7 +148,7 @@ export function placesFrom(
 }
 
 /**
- * Reads at most `limit` events after the given positions. A type filter scans only `pageLimitMax` events, to
+ * Reads at most `limit` events after the given positions. A type or sale filter scans only `pageLimitMax` events, to
  * limit its cost, so a page may be short or empty before the end. Returns `undefined` if a position is from
  * another timeline or beyond the last event. Rejects with `ClusterError`.
  */
@@ -154,22 +157,34 @@ export async function readPage(
   stream: Stream,
   after: readonly Place[],
   limit: number,
-  { type, ...time }: Wanted = {},
+  { saleId, type, ...time }: Wanted = {},
 ): Promise<StreamPage | undefined> {
-  if (type === undefined) return readAll(cluster, stream, after, { ...time, limit })
+  if (type === undefined && saleId === undefined) return readAll(cluster, stream, after, { ...time, limit })
   const page = await readAll(cluster, stream, after, { ...time, limit: pageLimitMax })
   if (page === undefined) return undefined
-  const found = page.events.filter(({ event }) => event.type === type)
+  const found = page.events.filter(
+    ({ event }) =>
+      (type === undefined || event.type === type) && (saleId === undefined || findSaleId(event) === saleId),
+  )
   const events = found.slice(0, limit)
   const last = found.length > limit ? events.at(-1) : undefined
   return last === undefined ? { ...page, events } : { ...page, events, places: last.places, isEnd: false }
+}
+
+function findSaleId(event: StreamEvent): string | undefined {
+  if ('saleId' in event) return event.saleId
+  return 'auctionId' in event && event.auctionId !== undefined ? lotOfId(event.auctionId)?.saleId : undefined
 }
 
 async function readAll(
   cluster: Pick<Cluster, 'read'>,
   stream: Stream,
   after: readonly Place[],
-  { fromMs = 0, limit, toMs = Number.POSITIVE_INFINITY }: Omit<Wanted, 'type'> & { readonly limit: number },
+  {
+    fromMs = 0,
+    limit,
+    toMs = Number.POSITIVE_INFINITY,
+  }: Pick<Wanted, 'fromMs' | 'toMs'> & { readonly limit: number },
 ): Promise<StreamPage | undefined> {
   const { groups, key, kind } = stream
   const places = [...after]

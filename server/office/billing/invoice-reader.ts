@@ -9,6 +9,7 @@ import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import type { InvoiceStatus } from '../../../protocol/office/billing/invoice-terms.ts'
 import type { InvoiceBody, IssuerBody, RecipientBody } from '../../../protocol/office/billing/invoices.ts'
+import { toPayerView } from '../../../protocol/office/billing/position-terms.ts'
 import {
   type BillingBookView,
   bookIdOfRecord,
@@ -161,6 +162,7 @@ export async function describeInvoices(
       return {
         ...view,
         position,
+        ...(isStaff && { suggestedPayment: toPayerView(position).toAsk }),
         ...(payUrl && { payUrl }),
         bookId: book.id,
         ...(book.kind === 'sale' ? { saleId: book.id as SaleId } : { auctionId: book.id as AuctionId }),

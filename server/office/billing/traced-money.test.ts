@@ -174,6 +174,7 @@ test.skipIf(!hasTool('hledger', 'hledger', ['--version']))(
     expect(await send(`${at(debt)}/payments`, { amount: 600, method: 'cash' })).toMatchObject({
       balance: 0,
       writtenOff: 10_000,
+      suggestedPayment: 10_000,
     })
     await send(`${at(broken)}/payments`, { amount: 20_600, method: 'cash' })
     await send(`${at(broken)}/credit-notes`, { reason, lineId: broken?.lines[0]?.id, lost: true })

@@ -84,6 +84,7 @@ export function saleBody(sale: SaleView, reader?: Principal): SaleBody {
     ...(sections && { sections: sections.map(sectionBody) }),
     ...(opensAtMs !== undefined && { opensAt: opensAtMs }),
     ...(closesAtMs !== undefined && { closesAt: closesAtMs }),
+    ...(sale.effectiveClosesAtMs !== undefined && { effectiveClosesAt: sale.effectiveClosesAtMs }),
     ...(sale.pausedAtMs !== undefined && { pausedAt: sale.pausedAtMs }),
     ...(isPractice(id) && { practice: true }),
     ...(sale.isHidden && { hidden: true }),

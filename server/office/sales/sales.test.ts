@@ -35,6 +35,23 @@ describe('sales over HTTP', () => {
       expect(await isListed(token)).toBe(false)
   })
 
+  test("saleId limits an account's stream to the events of one sale", async () => {
+    const token = await house.tokenFor('rita', 'bidder')
+    const saleIds = [await newSale(), await newSale()]
+    for (const id of saleIds) {
+      await post(`/sales/${id}/lots`, seller, { ...lotTerms, lot: '1' })
+      await post(`/sales/${id}/paddle`, token)
+      await post('/bids', token, { auctionId: `${id}:1`, amount: 10_000 })
+      await post(`/auctions/${id}:1/close`, seller)
+    }
+
+    for (const id of saleIds) {
+      const { body } = await house.ask(`/streams/account?saleId=${id}&type=won`, { token })
+      expect(body).toMatchObject({ events: [{ event: { auctionId: `${id}:1` } }], isEnd: true })
+    }
+    expect((await house.ask('/streams/account?saleId=none', { token })).body['code']).toBe('sale_not_found')
+  })
+
   test('a lot with revealForMs is refused with a message that names the field', async () => {
     const lot = { ...lotTerms, lot: '1', format: 'vickrey', formatTerms: { revealForMs: 60_000 } }
     expect(await post(`/sales/${await newSale()}/lots`, seller, lot)).toMatchObject({

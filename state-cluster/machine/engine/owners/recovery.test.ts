@@ -6,6 +6,7 @@ import { stateHash } from '../../state.ts'
 import { lot, Room } from '../../testing/room.ts'
 import { startMs } from '../../testing/sale.ts'
 import { bySchedule } from '../auctions/commands.ts'
+import { saleView } from '../auctions/sales/view.ts'
 import { ownersView } from './view.ts'
 
 /** A sale whose lots belong to `s1`. Only `s2` has clients. Times are in ms since the start. */
@@ -89,6 +90,18 @@ describe('a lost server', () => {
     const hash = stateHash(sale.state)
     expect(stateHash(sale.restart().state)).toBe(hash)
     sale.check()
+  })
+
+  it('FAIR1: a sale states the close to which a failure has moved its lots', () => {
+    const sale = new TwoServers({ mode: 'silent', closesAtMs: startMs + 20_000 })
+    sale.lot('1', { durationMs: bySchedule })
+    const readViews = () => sale.state.sales.after(undefined, 1).map((one) => saleView(sale.state, one))
+    expect(readViews()[0]).not.toHaveProperty('effectiveClosesAtMs')
+
+    sale.beatUntil(10_000, 's1', 's2').declareDead('s2')
+    expect(readViews()).toMatchObject([
+      { terms: { closesAtMs: startMs + 20_000 }, effectiveClosesAtMs: startMs + 40_000 },
+    ])
   })
 
   it('FAIR1: one failure counts once, however it is noticed afterwards', () => {

@@ -53,7 +53,7 @@ const sale = readOfGroup({
   scope: ofSale,
   run({ state }, { saleId }) {
     const found = state.sales.get(saleId)
-    return found && saleView(found)
+    return found && saleView(state, found)
   },
 })
 
@@ -67,7 +67,10 @@ const sales = readOfGroup({
     const found = state.sales.after(after, Math.min(limit, 1_000))
     const last = found.at(-1)
     const isFull = limit > 0 && found.length === Math.min(limit, 1_000)
-    return { sales: found.map(listedSaleView), ...(isFull && last !== undefined && { next: last.place }) }
+    return {
+      sales: found.map((one) => listedSaleView(state, one)),
+      ...(isFull && last !== undefined && { next: last.place }),
+    }
   },
 })
 
@@ -265,15 +268,15 @@ const paddlesOfBidder = readOfGroup({
   }),
   answer: list(message('paddle in a sale', { place: text(), sale: saleViewCodec, paddle: paddleViewCodec })),
   scope: ({ groupId }) => ({ groupId }),
-  run: ({ state: { sales } }, { after, bidderId, limit }) =>
-    sales
-      .after(after, sales.size)
+  run: ({ state }, { after, bidderId, limit }) =>
+    state.sales
+      .after(after, state.sales.size)
       .flatMap((sale) => sale.paddleOf(bidderId) ?? [])
       .slice(0, Math.min(limit, 1_000))
       .map((one) => ({
         place: one.sale.place,
-        sale: listedSaleView(one.sale),
-        paddle: paddleView(sales, one),
+        sale: listedSaleView(state, one.sale),
+        paddle: paddleView(state.sales, one),
       })),
 })
 

@@ -21,6 +21,7 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
+import type { DomainState } from '../../../core/domain.ts'
 import { auctionViewCodec } from '../view.ts'
 import { isKnownToBid } from '../visibility.ts'
 import { exposureOf, limitOf, publicExposureOf } from './admission.ts'
@@ -46,10 +47,30 @@ export const saleViewCodec = message('sale', {
   pausedAtMs: added(count),
   isHidden: added(mark),
   evening: added(evening),
+  effectiveClosesAtMs: added(count),
 })
 export type SaleView = ValueOf<typeof saleViewCodec>
 
-export function saleView(sale: Sale): SaleView {
+/** Almost every request reads its sale, so the search for the first lot is short. */
+const firstLotsSearched = 8
+
+/** A failure moves the lots, and leaves the sale's terms as they were announced. Undefined if the announced close holds. */
+function findMovedClose({ auctions }: DomainState, sale: Sale): number | undefined {
+  const { closesAtMs, closesEveryMs } = sale.terms
+  if (closesAtMs === undefined) return undefined
+
+  for (const lotId of sale.lotsAfter(undefined, firstLotsSearched)) {
+    const lot = auctions.inMemory(lotId)
+    if (lot === undefined || lot.status === 'cancelled' || lot.closesAtMs < closesAtMs) continue
+    if (lot.recoveredMs !== undefined) return lot.closesAtMs
+    // Where all lots close together, one that was sold early says nothing about the others.
+    if (!lot.hasEnded || closesEveryMs !== undefined) return undefined
+  }
+  return undefined
+}
+
+export function saleView(state: DomainState, sale: Sale): SaleView {
+  const effectiveClosesAtMs = findMovedClose(state, sale)
   const { conditionsVersion, id, lots, madeMs, paddles, sellerId, stage, terms, version } = sale
   return {
     id,
@@ -63,15 +84,16 @@ export function saleView(sale: Sale): SaleView {
     ...(stage !== undefined && { stage }),
     ...(sale.isHidden && { isHidden: true }),
     ...(sale.pausedAtMs !== undefined && { pausedAtMs: sale.pausedAtMs }),
+    ...(effectiveClosesAtMs !== undefined && { effectiveClosesAtMs }),
     ...(sale.evening && { evening: sale.evening }),
     ...(stage === 'publishing' && { unpublishedLots: sale.drafts.size }),
   }
 }
 
 /** Leaves out the conditions, which are too long for a list. */
-export function listedSaleView(sale: Sale): SaleView {
+export function listedSaleView(state: DomainState, sale: Sale): SaleView {
   const { conditions: _, ...terms } = sale.terms
-  return { ...saleView(sale), terms }
+  return { ...saleView(state, sale), terms }
 }
 
 /** Absent if the state node runs release 0.3.0. */
