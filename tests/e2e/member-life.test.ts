@@ -1,5 +1,5 @@
 /**
- * The life of a cluster of members, as its operator sees it: the last release's single server grows to three, loses a
+ * The life of a cluster of members, as its operator sees it: a single server of release 0.6.0 grows to three, loses a
  * machine, loses power, refuses a removed machine and a copy, and shrinks to one again. Each test continues the one before.
  */
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -9,7 +9,7 @@ import { placeBid, readMetric, registerBidder } from '../support/backups.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type Machine, Members, untilSafe } from '../support/members.ts'
 import { beside, call, freePort, martillo, startHouse, succeeded, until } from '../support/processes.ts'
-import { lastRelease, unpackRelease } from '../support/releases.ts'
+import { keptReleases, type Release, unpackRelease } from '../support/releases.ts'
 
 const members = new Members({ MARTILLO_GROUP_COUNT: '2' })
 let first: Machine
@@ -54,7 +54,8 @@ async function verifyReceipt(machine: Machine): Promise<number | null> {
 beforeAll(async () => {
   mail = await startMailServer()
   first = await members.create()
-  const main = unpackRelease(lastRelease(), join(members.folder, 'release'))
+  const release = keptReleases().find(({ version }) => version === '0.6.0') as Release
+  const main = unpackRelease(release, join(members.folder, 'release'))
   const old = await startHouse({ dataDir: first.dataDir, main, env: { MARTILLO_GROUP_COUNT: '2' } })
   try {
     operator = old.operatorToken()
@@ -76,7 +77,7 @@ afterAll(async () => {
   await mail.close()
 })
 
-test("MEMBERS2: the last release's server grows to three while bidding goes on, and the second waits for the third", async () => {
+test('MEMBERS2: a server of a release without members grows to three while bidding goes on, and the second waits for the third', async () => {
   await first.start()
   expect(readdirSync(join(first.dataDir, 'before-upgrade'))).toContainEqual(
     expect.stringContaining('-features.'),
