@@ -44,6 +44,10 @@ export interface HouseHttpOptions {
   readonly onIgnoredFields?: (paths: readonly string[]) => void
   /** Called when no leader has confirmed a response, which may therefore be out of date. */
   readonly onPossiblyStale?: () => void
+  /** Serves the GET requests for JSON in place of the network. `LiveStore` passes it. */
+  readonly get?: (path: string) => Promise<unknown>
+  /** A write that the server has accepted, or refused as a conflict, returns only after this. `LiveStore` passes it. */
+  readonly afterWrite?: () => Promise<void>
 }
 
 const repeatsMaxDefault = 5
@@ -152,6 +156,8 @@ export class HttpRequester {
 
   /** Sends any request, and parses its response as JSON. */
   call<Answer>(method: string, path: string, content?: Content): Promise<Answer> {
+    const { get } = this.#options
+    if (get && method === 'GET') return get(path) as Promise<Answer>
     return this.#request(method, path, content, json, answerOf<Answer>)
   }
 
@@ -213,8 +219,13 @@ export class HttpRequester {
     headers['content-type'] = content.type ?? json
     headers['idempotency-key'] = idempotencyKey
     try {
-      return read(await this.#repeat(path, { method, headers, body: content.body }, content))
+      const received = await this.#repeat(path, { method, headers, body: content.body }, content)
+      // A picture changes no read until a later write names it.
+      if (path !== '/pictures') await this.#options.afterWrite?.()
+      return read(received)
     } catch (error) {
+      // A conflict shows that the caller's data was out of date.
+      if (error instanceof ProblemError && error.problem.status === 409) await this.#options.afterWrite?.()
       throw Object.assign(error as Error, { idempotencyKey })
     }
   }

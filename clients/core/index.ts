@@ -27,6 +27,8 @@ export {
   HouseHttp,
 } from './http.ts'
 export type { HouseHttpOptions } from './http-requester.ts'
+export type { LiveLoad, LiveQuery, LiveSnapshot } from './live/live-query.ts'
+export { type LiveQueryOptions, LiveStore, type LiveStoreOptions } from './live/live-store.ts'
 export { findStanding, type LotSnapshot, type LotStanding, type LotWatch } from './lot-watch.ts'
 export { placeOrder } from './place-order.ts'
 export {

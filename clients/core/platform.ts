@@ -6,6 +6,7 @@
  */
 import { ClientError } from './errors.ts'
 import { HouseHttp } from './http.ts'
+import { LiveStore } from './live/live-store.ts'
 import { httpFallback } from './polling.ts'
 import type { Clock, Fetch, NewId, RandomBytes, Transport } from './ports.ts'
 import { Session } from './session.ts'
@@ -85,6 +86,8 @@ export interface Connected {
   readonly session: Session
   /** All other requests. They go to the session's server. */
   readonly http: HouseHttp
+  /** Keeps any read up to date. A write through `http` returns once the store shows its effect. */
+  readonly live: LiveStore
 }
 
 function commonOptions(url: string, token: ConnectOptions['token']) {
@@ -105,7 +108,13 @@ export function connect(
     ...common,
     transport: platformTransport(WebSocket),
   })
-  return { session, http: new HouseHttp({ ...common, session, ...(onPossiblyStale && { onPossiblyStale }) }) }
+  const live = new LiveStore({
+    ...common,
+    session,
+    onListenerError: options.onListenerError,
+    ...(onPossiblyStale && { onPossiblyStale }),
+  })
+  return { session, http: live.http, live }
 }
 
 /** Creates only an HTTP client. It needs no WebSocket, and there is nothing to close. */

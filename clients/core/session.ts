@@ -16,6 +16,7 @@ import { Connection } from './connection.ts'
 import { ClientError } from './errors.ts'
 import { FrameBatcher } from './frame-batcher.ts'
 import { createNotify, type Notify, visitEach } from './listeners.ts'
+import { ReadFrames } from './live/read-frames.ts'
 import type { LotWatch } from './lot-watch.ts'
 import { type BidFrame, type OrderFrame, PendingRequests } from './pending-requests.ts'
 import type { HttpResponse } from './ports.ts'
@@ -67,6 +68,8 @@ type FeedFrame = Extract<
 type ConnectionFrameType = 'hello' | 'time' | 'server_status' | 'drain'
 
 export class Session {
+  /** For `LiveStore`, which applications use instead. */
+  readonly readFrames: ReadFrames
   readonly #options: SessionOptions
   readonly #notify: Notify
   readonly #connection: Connection
@@ -99,12 +102,14 @@ export class Session {
       onFrame: (frame) => this.#onFrame(frame),
       onLive: (isLive) => {
         this.#subscriptions.setLive(isLive)
+        if (!isLive) this.readFrames.abandonSyncs()
         this.#emit('live', isLive)
       },
       onAbandoned: () => {
         this.#subscriptions.reset()
         this.#streams.reset()
         this.#reads.reset()
+        this.readFrames.reset()
         this.#batcher.reset()
       },
       onEnded: (reason) => this.#onEnded(reason),
@@ -124,6 +129,7 @@ export class Session {
 
     const channel: Channel = { ...socket, send: this.#batcher.send }
     this.#reads = new SocketReads(channel)
+    this.readFrames = new ReadFrames(channel)
     this.#subscriptions = new Subscriptions(channel, () => this.#connection.hello?.canRefresh === true)
     this.#streams = new Streams(channel)
     this.#books = new BookWatches(channel)
@@ -371,6 +377,7 @@ export class Session {
     this.#streams.resume()
     this.#books.resume()
     this.#topics.resume()
+    this.readFrames.resume(hello.canReadLive === true)
   }
 
   #onEnded(reason: SessionReason): void {
@@ -445,7 +452,12 @@ export class Session {
         this.#batcher.settle(frame.replyTo)
         return
       case 'read_result':
-        this.#reads.settle(frame.replyTo, frame)
+        if (!this.readFrames.onFrame(frame)) this.#reads.settle(frame.replyTo, frame)
+        return
+      case 'read_changed':
+      case 'read_part':
+      case 'reads_synced':
+        this.readFrames.onFrame(frame)
         return
       case 'pushed':
         this.#topics.onPushed(frame.topic, frame.value)
@@ -467,10 +479,7 @@ export class Session {
       case 'time':
       case 'server_status':
       case 'drain':
-      case 'read_changed':
-      case 'read_part':
       case 'read_ended':
-      case 'reads_synced':
       case 'listening':
       case 'unlistened':
       case 'unsubscribed':
@@ -507,7 +516,7 @@ export class Session {
     if (this.#bids.failed(error) || this.#reads.settle(error.replyTo) || this.#topics.onError(error)) return
     if (this.#subscriptions.onError(error) || this.#streams.onError(error) || this.#books.onError(error))
       return
-    this.#emit('error', error)
+    if (!this.readFrames.onFrame(error)) this.#emit('error', error)
   }
 
   #closedError(reason: SessionReason): ClientError {

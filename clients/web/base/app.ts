@@ -5,15 +5,15 @@
  */
 import {
   ClientError,
-  HouseHttp,
+  type HouseHttp,
   type Keep,
+  LiveStore,
   ProblemError,
   SealedBids,
   Session,
   type Transport,
 } from '../../core/index.ts'
 import { platform, platformClock, platformTransport, randomBytes } from '../../core/platform.ts'
-import type { Fetch } from '../../core/ports.ts'
 import type { Identity } from './identity.ts'
 import { StorageBlockedError } from './storage.ts'
 import { t } from './text.ts'
@@ -25,6 +25,8 @@ export type Tone = 'good' | 'bad' | 'plain'
 export interface App {
   readonly session: Session
   readonly http: HouseHttp
+  /** Components read from it with `useLive`. */
+  readonly live: LiveStore
   /** The sealed bids that this browser keeps secret from the server until they are revealed. */
   readonly sealedBids: SealedBids
   readonly identity: Identity | undefined
@@ -107,19 +109,15 @@ export function connect({ before, currentToken, fallback, identity, keep, renewT
   const onPossiblyStale = (): void => {
     unconfirmedCount += 1
   }
-  const fetch: Fetch = async (address, request) => {
-    const isBiddersRead = request.method === 'GET' && identity?.roles.includes('bidder')
-    const path = address.slice(session.url.replace(/\/+$/, '').length)
-    return (isBiddersRead && (await session.read(path))) || platform.fetch(address, request)
-  }
-  const http = new HouseHttp({ ...common, fetch, session, onPossiblyStale })
+  const live = new LiveStore({ ...common, session, onPossiblyStale })
+  const { http } = live
   const ticker = new Ticker(
     platformClock,
     () => session.serverNowMs(),
     () => document.hidden,
   )
   const sealedBids = new SealedBids({ session, http, keep, randomBytes })
-  return { session, http, sealedBids, ticker, identity }
+  return { session, http, live, sealedBids, ticker, identity }
 }
 
 export type Connected = ReturnType<typeof connect>
@@ -131,14 +129,17 @@ export type Connected = ReturnType<typeof connect>
 export function heedBrowser(current: () => Connected | undefined): () => void {
   const ending = new AbortController()
   const { signal } = ending
+  const pauseIfHidden = (): void => current()?.live.setPaused(document.hidden)
   const seen = (): void => {
     current()?.ticker.refresh()
+    pauseIfHidden()
     // A hidden page's timers fire late, and the device may have been asleep.
     if (!document.hidden) current()?.session.networkChanged(true)
   }
   document.addEventListener('visibilitychange', seen, { signal })
   window.addEventListener('online', () => current()?.session.networkChanged(true), { signal })
   window.addEventListener('offline', () => current()?.session.networkChanged(false), { signal })
+  pauseIfHidden()
   return () => ending.abort()
 }
 

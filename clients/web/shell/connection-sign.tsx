@@ -1,7 +1,7 @@
-/** Appears only while the connection is silent, lost or closed. Screen readers announce it once. */
+/** Appears only while the connection is silent, lost or closed, or a read is not live. Screen readers announce it once. */
 import type { JSX } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
-import type { Session } from '../../core/index.ts'
+import type { LiveStore, Session } from '../../core/index.ts'
 import { staleAfterMs } from '../base/stale-mark.ts'
 import { t } from '../base/text.ts'
 
@@ -21,8 +21,40 @@ function connectionWords({ isCutOff, isLive, state }: Session, isOutage: boolean
   return state.reason === 'drain' || state.reason === 'restart' ? t`Switching servers` : t`Reconnecting`
 }
 
-export function ConnectionSign({ session }: { readonly session: Session }): JSX.Element {
-  const [shown, setShown] = useState<string | undefined>(undefined)
+/** Reads are behind for a moment after each write and each new socket, which needs no sign. */
+const behindMs = 2_000
+
+function useIsBehind(live: LiveStore): boolean {
+  const [isBehind, setBehind] = useState(false)
+  useLayoutEffect(() => {
+    let timer: number | undefined
+    const clear = (): void => {
+      window.clearTimeout(timer)
+      timer = undefined
+      setBehind(false)
+    }
+    const stop = live.subscribe(() => {
+      if (live.isBehind && !document.hidden) timer ??= window.setTimeout(() => setBehind(true), behindMs)
+      else clear()
+    })
+    return () => {
+      stop()
+      clear()
+    }
+  }, [live])
+  return isBehind
+}
+
+export function ConnectionSign({
+  live,
+  session,
+}: {
+  readonly live: LiveStore
+  readonly session: Session
+}): JSX.Element {
+  const [trouble, setTrouble] = useState<string | undefined>(undefined)
+  const isBehind = useIsBehind(live)
+  const shown = trouble ?? (isBehind ? t`This page may be out of date` : undefined)
   useLayoutEffect(() => {
     let timer = 0
     let outageTimer: number | undefined
@@ -40,8 +72,8 @@ export function ConnectionSign({ session }: { readonly session: Session }): JSX.
 
       const words = connectionWords(session, isOutage)
       window.clearTimeout(timer)
-      if (words === undefined) setShown(undefined)
-      else timer = window.setTimeout(() => setShown(words), staleAfterMs)
+      if (words === undefined) setTrouble(undefined)
+      else timer = window.setTimeout(() => setTrouble(words), staleAfterMs)
     }
     const ends = [session.on('state', update), session.on('live', update)]
     update()

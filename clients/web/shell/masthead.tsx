@@ -77,7 +77,7 @@ export function Masthead({ app, route }: { readonly app: App; readonly route: Ro
         <Logo />
         <bdi>{siteName()}</bdi>
       </a>
-      <ConnectionSign session={session} />
+      <ConnectionSign live={app.live} session={session} />
       <nav class="nav" aria-label={t`Main`}>
         {isInOffice ? (
           route.page !== 'manage' && link('', 'grid', t`Public site`)

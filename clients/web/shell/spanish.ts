@@ -4,6 +4,7 @@ export const spanish: Readonly<Record<string, string>> = {
   Home: 'Inicio',
   'The site cannot take bids right now': 'El sitio no puede aceptar pujas ahora',
   'The site is not responding. Retrying': 'El sitio no responde. Reintentando',
+  'This page may be out of date': 'Puede que esta página no esté al día',
   'You are offline': 'No tienes conexión',
   'You were in the lead': 'Ibas en cabeza',
   'Enter the buyer’s paddle number.': 'Introduce el número de paleta del comprador.',

@@ -4,6 +4,7 @@ import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { messageOf } from '../errors.ts'
 import { t } from '../text.ts'
+import { useLotApp } from './app-context.ts'
 
 export interface Load<Data> {
   /** The last result. It stays during a reload, so that the page does not jump. */
@@ -39,18 +40,28 @@ export function useLoad<Data>(load: () => Promise<Data>, inputs: readonly unknow
 }
 
 interface LoadedProps<Data> {
-  readonly from: Load<Data>
+  /** The result of `useLive` or `useSnapshot`. */
+  readonly from: {
+    readonly data: Data | undefined
+    readonly error: string | undefined
+    retake?(): Promise<void>
+  }
   readonly children: (data: Data) => ComponentChildren
 }
 
 export function Loaded<Data>({ from, children }: LoadedProps<Data>): ComponentChildren {
+  const { live } = useLotApp()
   if (from.error !== undefined)
     return (
       <div class="actions">
         <p class="fault" role="alert">
           {from.error}
         </p>
-        <button type="button" class="button" onClick={() => void from.reload()}>{t`Try again`}</button>
+        <button
+          type="button"
+          class="button"
+          onClick={() => void (from.retake?.() ?? live.sync())}
+        >{t`Try again`}</button>
       </div>
     )
   return from.data === undefined ? <p class="hint" aria-busy="true">{t`Loading…`}</p> : children(from.data)
