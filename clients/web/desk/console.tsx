@@ -132,13 +132,7 @@ function CurrentLot({
         <div class="desk-more">
           <RemoveBidsButton key={lot.id} class="button button-small" saleId={sale.id} lot={lot} />
           {shown.status === 'sold' && (
-            <SecondOneButton
-              key={`second ${lot.id}`}
-              sale={sale}
-              lot={numberOf(lot)}
-              isOnStage
-              onDone={results.reload}
-            />
+            <SecondOneButton key={`second ${lot.id}`} sale={sale} lot={numberOf(lot)} isOnStage />
           )}
           {isRunning(lot) && lot.price !== null && (
             <ActionButton class="button button-small" label={t`Start the lot again`} onPress={restart} />
@@ -158,7 +152,7 @@ interface LotProps {
 function LotFacts({
   rostrum,
   lot,
-  details: { desk, history, holders },
+  details: { desk, error, history, holders },
 }: LotProps & Pick<ConsoleProps, 'rostrum'>): JSX.Element {
   const short = (amount: number): string => shortMoney(amount, lot.currency)
   const reserveWords = { none: t`None`, met: t`Reserve met`, not_met: t`Reserve not met` }[lot.reserve]
@@ -171,6 +165,7 @@ function LotFacts({
         <dt>{t`Reserve`}</dt>
         <dd data-reserve={lot.reserve}>{desk?.reserve === undefined ? reserveWords : short(desk.reserve)}</dd>
       </dl>
+      {error !== undefined && <p class="fault">{error}</p>}
       {desk !== undefined && desk.writtenBids.length > 0 && (
         <div>
           <h3>{t`On the book`}</h3>

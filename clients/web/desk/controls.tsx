@@ -1,7 +1,7 @@
 /** The clerk's entry field and buttons. A button presses its key, and no button moves when the lot changes. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useLayoutEffect, useRef } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { announcementLengthMax } from '../../../protocol/limits.ts'
@@ -13,8 +13,7 @@ import { shortMoney } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Button, type WhyDisabled } from '../base/ui/button.tsx'
-import { useLoad } from '../base/ui/load.tsx'
-import { usePushed } from '../base/ui/use-pushed.ts'
+import { useLive } from '../base/ui/use-live.ts'
 import { sentences } from '../base/words.ts'
 import { type DeskAct, findLowerAsk, keyOfAct, listActs, lotToOpen } from '../staff/desk-model.ts'
 import { describeHammer, explainRefusal, explainUnavailable, warnIfFinal } from '../staff/desk-words.ts'
@@ -137,8 +136,7 @@ function Entry({ saleId, rostrum, clerk, lot, reserve }: ControlsProps): JSX.Ele
   const paddle =
     prompt?.kind === 'reserve' ? String(prompt.paddle ?? '') : prompt?.kind === 'ask' ? '' : entry
   const holder = useHolder(saleId, paddle, lot.currency, prompt !== undefined || !lot.live)
-  const recovery = usePushed('recovery', saleId)
-  const isReconnecting = recovery !== undefined && !findSection(rostrum.sale, lot.section)?.roomOnly
+  const isReconnecting = useIsRecovering(saleId) && !findSection(rostrum.sale, lot.section)?.roomOnly
   const short = (amount: number | null): string => shortMoney(amount ?? 0, lot.currency)
   return (
     <form
@@ -195,18 +193,31 @@ function Entry({ saleId, rostrum, clerk, lot, reserve }: ControlsProps): JSX.Ele
   )
 }
 
+/** Whether the bidders of a failed server are being given time to reconnect. Only a topic reports this. */
+function useIsRecovering(saleId: SaleId): boolean {
+  const { session } = useApp()
+  const [isRecovering, setIsRecovering] = useState(false)
+  useLayoutEffect(
+    () => session.listen('recovery', saleId, (value) => setIsRecovering(value !== null)),
+    [saleId],
+  )
+  return isRecovering
+}
+
 /** Describes the holder of a typed paddle number. `isPaddle` is false while the number may still be an amount. */
 function useHolder(saleId: SaleId, text: string, currency: string, isPaddle: boolean): string {
-  const { http } = useApp()
   const latest = useRef(text)
   latest.current = text
-  const found = useLoad(async () => {
-    if (!/^[1-9]\d{0,6}$/.test(text)) return undefined
-    await new Promise((resolve) => setTimeout(resolve, lookupDelayMs))
-    if (latest.current !== text) return undefined
-    const [holder] = (await http.paddles(saleId, { after: Number(text) - 1, limit: 1 })).paddles
-    return { text, holder: holder?.paddle === Number(text) ? holder : undefined }
-  }, [text]).data
+  const found = useLive(
+    async (http) => {
+      if (!/^[1-9]\d{0,6}$/.test(text)) return undefined
+      await new Promise((resolve) => setTimeout(resolve, lookupDelayMs))
+      if (latest.current !== text) return undefined
+      const [holder] = (await http.paddles(saleId, { after: Number(text) - 1, limit: 1 })).paddles
+      return { text, holder: holder?.paddle === Number(text) ? holder : undefined }
+    },
+    [text],
+  ).data
   if (found?.text !== text) return ''
   if (found.holder === undefined) return isPaddle ? t`There is no paddle ${text}.` : ''
   const { bidderId, exposure, limit, name = bidderId, status } = found.holder

@@ -9,12 +9,10 @@ import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { sumLots } from '../auction/sale-lots.ts'
-import { sentenceFor } from '../base/app.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { useLoad } from '../base/ui/load.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
 import { sentenceOf } from '../base/words.ts'
 import { type DeskProps, useRostrum } from '../staff/rostrum.ts'
@@ -24,14 +22,15 @@ import { PaperResults } from './paper-results.tsx'
 import { type ResultsProps, useResults } from './use-results.ts'
 import { WrittenBids } from './written-bids.tsx'
 import './desk.css'
+import { useLive } from '../base/ui/use-live.ts'
+import { DialogHost } from '../staff/dialog-host.tsx'
 
 export function DeskPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
-  const { http } = useApp()
   const rostrum = useRostrum(saleId)
   const sale = rostrum.sale
   // Only the sale's staff may read its paddles, so this request checks access.
-  const denial = useLoad(() => http.paddles(saleId, { limit: 1 }).then(() => '', sentenceFor)).data
-  const refusal = sale === null ? sentenceOf('sale_not_found') : denial
+  const access = useLive((http) => http.paddles(saleId, { limit: 1 }), [saleId])
+  const refusal = sale === null ? sentenceOf('sale_not_found') : access.data === undefined && access.error
   useTitle(sale == null ? t`Desk` : `${t`Desk`}: ${sale.title}`)
   return (
     <section class="page desk-page">
@@ -40,10 +39,12 @@ export function DeskPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
           <h1 class="empty-title">{refusal}</h1>
           <a class="button" href={hashOf({ page: 'sales' })}>{t`Browse sales`}</a>
         </div>
-      ) : sale == null || denial === undefined ? (
+      ) : sale == null || access.data === undefined ? (
         <p class="hint" aria-busy="true">{t`Loading…`}</p>
       ) : (
-        <Desk sale={sale} rostrum={rostrum} />
+        <DialogHost>
+          <Desk sale={sale} rostrum={rostrum} />
+        </DialogHost>
       )}
     </section>
   )
@@ -58,7 +59,7 @@ function Desk({ sale, rostrum }: DeskProps): JSX.Element {
     ...((sale.mode ?? sale.sections) === undefined ? [] : [['paper', t`Paper results`] as const]),
   ] as const
   const tab = useSignal<(typeof tabs)[number][0]>('console')
-  const results = useResults(sale, rostrum, tab.value)
+  const results = useResults(sale, rostrum)
   return (
     <>
       <header class="desk-head">

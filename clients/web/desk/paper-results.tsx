@@ -31,7 +31,6 @@ export function PaperResults({ sale, rostrum, results }: ResultsProps): JSX.Elem
     for (;;) {
       try {
         rostrum.learn(await enterPaperResult(app.http, lot.id, result))
-        void results.reload()
         return t`Lot ${number} sold to paddle ${paddle} for ${price}.`
       } catch (error) {
         if (isRefusal(error, 'reserve_not_met') && !result.belowReserve) {

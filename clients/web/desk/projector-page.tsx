@@ -4,10 +4,8 @@ import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { ProgressBody } from '../../../protocol/office/billing/giving.ts'
-import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { getPapers, getProgress } from '../../core/billing/giving.ts'
-import { findClosingTime } from '../auction/sale-words.ts'
 import { maySell } from '../base/identity.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { organisation } from '../base/organisation.ts'
@@ -15,17 +13,18 @@ import { pictureAddress } from '../base/picture-address.ts'
 import { hashOf, houseUrlOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Loaded } from '../base/ui/load.tsx'
 import { Money } from '../base/ui/money.tsx'
 import { QrCode } from '../base/ui/qr-code.tsx'
-import { usePushed, useReloaded } from '../base/ui/use-pushed.ts'
 import { useTitle } from '../base/ui/use-title.ts'
-import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { momentInWords } from '../base/words.ts'
 import { NextClose } from '../evening/section-list.tsx'
 import { GoalBar } from '../giving/goal-bar.tsx'
 import { RoomPage } from './room-page.tsx'
 import '../giving/projector.css'
+import { apiOf } from '../../core/api/index.ts'
+import { useLive } from '../base/ui/use-live.ts'
+import { useLasting } from '../staff/use-lasting.ts'
 
 const lotsPerTurn = 6
 const appealsShown = 2
@@ -33,29 +32,22 @@ const turnMs = 8_000
 
 /** Staff choose the screen under "Run the sale". */
 export function ProjectorPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
-  const Screen = usePushed('evening', saleId)?.projector === 'lot' ? RoomPage : TotalsScreen
+  const evening = useLive((http) => apiOf(http).showEvening({ id: saleId }), [saleId]).data
+  const Screen = evening?.projector === 'lot' ? RoomPage : TotalsScreen
   return <Screen saleId={saleId} />
 }
 
 function TotalsScreen({ saleId }: { readonly saleId: SaleId }): JSX.Element {
-  const { http, session, identity } = useApp()
-  const isStale = useSignal(session.isCutOff || session.state.name === 'reconnecting')
-  useEffect(
-    () =>
-      session.on('live', (isLive) => {
-        isStale.value = !isLive
-      }),
-    [],
-  )
-  const first = useLoad(() => getProgress(http, saleId))
-  const pushed = usePushed('progress', saleId)
-  const progress = pushed === undefined ? first : { ...first, data: pushed, error: undefined }
-  const { sale, url = `${houseUrlOf(location.href)}/${hashOf({ page: 'sale', id: saleId })}` } =
-    useReloaded('sale', saleId, async () => {
-      // The projector's laptop may use `localhost`. Staff can ask for the address that phones reach.
-      const papers = maySell(identity) ? await getPapers(http, saleId).catch(() => undefined) : undefined
-      return { sale: await http.sale(saleId), url: papers?.url }
-    }).data ?? {}
+  const { identity } = useApp()
+  const progress = useLive((http) => getProgress(http, saleId), [saleId])
+  const isStale = useLasting(!progress.isLive)
+  const sale = useLive((http) => http.sale(saleId), [saleId]).data
+  // The projector's laptop may use `localhost`. Staff can ask for the address that phones reach.
+  const papers = useLive(
+    async (http) => (maySell(identity) ? getPapers(http, saleId) : undefined),
+    [saleId],
+  ).data
+  const url = papers?.url ?? `${houseUrlOf(location.href)}/${hashOf({ page: 'sale', id: saleId })}`
   const logo = organisation.value?.logo
   useTitle(sale?.title)
   return (
@@ -66,7 +58,7 @@ function TotalsScreen({ saleId }: { readonly saleId: SaleId }): JSX.Element {
             {logo && <img class="projector-logo" src={pictureAddress(logo)} alt="" />}
             <p>{organisation.value?.name}</p>
             <h1 dir="auto">{sale?.title ?? t`Projector`}</h1>
-            {isStale.value && (
+            {isStale && (
               <p
                 class="fault"
                 role="status"
@@ -88,9 +80,7 @@ function TotalsScreen({ saleId }: { readonly saleId: SaleId }): JSX.Element {
 }
 
 function SaleClose({ sale }: { readonly sale: SaleBody }): JSX.Element | null {
-  const first = usePushed('catalogue', sale.id)?.first
-  const { auction } = useWatchedLot(first === undefined ? undefined : lotIdOf(sale.id, first))
-  const closesAt = findClosingTime(sale, auction)
+  const closesAt = sale.effectiveClosesAt ?? sale.closesAt
   if (closesAt === undefined) return null
   return <p>{sale.pausedAt ? t`Paused` : t`Bidding closes ${momentInWords(closesAt, sale.timeZone)}`}</p>
 }

@@ -18,7 +18,6 @@ import { shortMoney } from '../base/money-text.ts'
 import { locale, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Countdown } from '../base/ui/countdown.tsx'
-import { useLoad } from '../base/ui/load.tsx'
 import { Money } from '../base/ui/money.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
@@ -27,6 +26,7 @@ import { describeEstimate, describePrice, nameBidder } from '../staff/desk-words
 import { type Rostrum, useRostrum, useRostrumWatch } from '../staff/rostrum.ts'
 import { readHolders } from '../staff/use-lot-details.ts'
 import './room.css'
+import { useLive } from '../base/ui/use-live.ts'
 
 const resultMs = 5_000
 
@@ -72,13 +72,13 @@ interface RoomLotProps {
 }
 
 function RoomLot({ saleId, rostrum, lot }: RoomLotProps): JSX.Element {
-  const { http, identity } = useApp()
+  const { identity } = useApp()
   const { currency, status } = lot
   const isUnsold = status === 'passed' || status === 'cancelled'
   const bidder = isUnsold ? null : (lot.winner ?? lot.highBidder)
   const isAlias = bidder?.startsWith('bidder-') === true
-  const holders = useLoad(
-    async () => (isAlias && maySell(identity) ? await readHolders(http, saleId, lot) : undefined),
+  const holders = useLive(
+    async (http) => (isAlias && maySell(identity) ? await readHolders(http, saleId, lot) : undefined),
     [bidder],
   ).data
   const paddle = holders?.get(bidder ?? '')?.paddle

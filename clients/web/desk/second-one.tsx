@@ -10,8 +10,10 @@ import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Dialog } from '../base/ui/dialog.tsx'
-import { Checkbox, Form } from '../base/ui/form.tsx'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { ActionButton, Checkbox, Form } from '../base/ui/form.tsx'
+import { Loaded } from '../base/ui/load.tsx'
+import { useSnapshot } from '../base/ui/use-snapshot.ts'
+import { useOpenDialog } from '../staff/dialog-host.tsx'
 import { useCreateOnce } from '../staff/edits.ts'
 import { PersonLink } from '../staff/person-link.tsx'
 import {
@@ -35,37 +37,28 @@ interface SecondProps {
   readonly onDone: () => void
 }
 
-export function SecondOneButton(props: SecondProps): JSX.Element | null {
-  const isOpen = useSignal(false)
+export function SecondOneButton(props: Omit<SecondProps, 'onDone'>): JSX.Element | null {
+  const open = useOpenDialog()
   if (!useIsFeatureOn('whole_gala')) return null
-  function close(): void {
-    isOpen.value = false
-    props.onDone()
-  }
+
   const label = props.lot === undefined ? t`Sell a second one` : t`Sell a second one of lot ${props.lot}`
+  const showDialog = (close: () => void): JSX.Element => (
+    <Dialog title={label} onClose={close}>
+      <SecondOne {...props} onDone={close} />
+    </Dialog>
+  )
   return (
-    <>
-      <button
-        type="button"
-        class={props.isOnStage ? 'button button-small' : 'button'}
-        onClick={() => {
-          isOpen.value = true
-        }}
-      >
-        {label}
-      </button>
-      {isOpen.value && (
-        <Dialog title={label} onClose={close}>
-          <SecondOne {...props} onDone={close} />
-        </Dialog>
-      )}
-    </>
+    <ActionButton
+      class={props.isOnStage ? 'button button-small' : 'button'}
+      label={label}
+      onPress={() => open(showDialog)}
+    />
   )
 }
 
 export function SecondOne(props: SecondProps): JSX.Element {
   const { http } = useApp()
-  const ranking = useLoad(() => apiOf(http).listUnderbids({ id: props.sale.id }))
+  const ranking = useSnapshot(() => apiOf(http).listUnderbids({ id: props.sale.id }))
   const chosen = useSignal(props.lot)
   const lot = chosen.value
   return (

@@ -2,12 +2,13 @@
  * The present result of each lot. A lot's view keeps what happened at the hammer. A correction, an after-sale or a late
  * paper result changes only its purchases.
  */
+
+import { useMemo } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { isEnded } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
-import { useApp } from '../base/ui/app-context.ts'
-import { useReloaded } from '../base/ui/use-pushed.ts'
+import { useLive } from '../base/ui/use-live.ts'
 import { isLive, listPurchases, type Purchase } from '../staff/results.ts'
 import type { DeskProps, Rostrum } from '../staff/rostrum.ts'
 
@@ -18,7 +19,6 @@ export interface Results {
   amend(lot: AuctionView): AmendedLot
   /** The live purchases of second ones, which no lot's result includes. */
   readonly seconds: readonly Purchase[]
-  reload(): Promise<void>
 }
 
 export interface ResultsProps extends DeskProps {
@@ -32,31 +32,30 @@ function applyPurchase(lot: AuctionView, purchase: Purchase): AmendedLot {
   return { ...lot, status: 'sold', price: hammerPrice, hammerPrice, winner, highBidder: winner, purchase }
 }
 
-/** Loads again when `tab` changes. */
-export function useResults(sale: SaleBody, rostrum: Rostrum, tab: string): Results {
-  const app = useApp()
-  async function load(): Promise<{ lots: ReadonlyMap<string, AmendedLot>; seconds: Purchase[] }> {
-    // The lots are read first, so that the purchases are at least as new.
-    const ended = rostrum.lots.all.filter(
-      (lot) => isEnded(lot) && lot.status !== 'cancelled' && lot.format === 'english',
-    )
-    if (sale.mode === undefined || ended.length === 0) return { lots: new Map(), seconds: [] }
-    const all = await listPurchases(app, sale.id, true)
-    const purchases = all.filter(({ via }) => via !== 'second_one')
-    // A live purchase takes the place of the cancelled ones.
-    const byLot = new Map([...purchases, ...purchases.filter(isLive)].map((one) => [one.lot, one]))
-    const lots = new Map(
-      ended.map((lot) => {
-        const purchase = byLot.get(numberOf(lot))
-        return [lot.id, purchase ? applyPurchase(lot, purchase) : lot]
-      }),
-    )
-    return { lots, seconds: all.filter((one) => one.via === 'second_one' && isLive(one)) }
-  }
-  const { data, reload } = useReloaded('office', sale.id, load, [tab, rostrum.all.value.length])
+export function useResults(sale: SaleBody, rostrum: Rostrum): Results {
+  const { data } = useLive(
+    async (http) => (sale.mode === undefined ? [] : listPurchases(http, sale.id, true)),
+    [sale.id, sale.mode],
+  )
+
+  const { byLot, seconds, seqs } = useMemo(() => {
+    const all = data ?? []
+    const firsts = all.filter(({ via }) => via !== 'second_one')
+    return {
+      // A live purchase takes the place of the cancelled ones.
+      byLot: new Map([...firsts, ...firsts.filter(isLive)].map((one) => [one.lot, one])),
+      seconds: all.filter((one) => one.via === 'second_one' && isLive(one)),
+      seqs: new Map(rostrum.lots.all.map(({ id, seq }) => [id, seq])),
+    }
+  }, [data, rostrum.all.value.length])
+
   function amend(lot: AuctionView): AmendedLot {
-    const amended = data?.lots.get(lot.id)
-    return amended?.seq === lot.seq ? amended : lot
+    const purchase = byLot.get(numberOf(lot))
+    if (!purchase || !isEnded(lot) || lot.status === 'cancelled' || lot.format !== 'english') return lot
+
+    // A reopened lot that is sold again must not look unsold while its new purchase is on the way.
+    return isLive(purchase) || seqs.get(lot.id) === lot.seq ? applyPurchase(lot, purchase) : lot
   }
-  return { amend, reload, seconds: data?.seconds ?? [] }
+
+  return { amend, seconds }
 }

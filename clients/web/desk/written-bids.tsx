@@ -11,7 +11,8 @@ import { shortMoney } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, FieldError } from '../base/ui/form.tsx'
-import { type Load, Loaded, useLoad } from '../base/ui/load.tsx'
+import { Loaded } from '../base/ui/load.tsx'
+import { type Live, useLive } from '../base/ui/use-live.ts'
 import { nameBidder } from '../staff/desk-words.ts'
 import { isRefusal, type LotEntry, LotEntryForm } from '../staff/lot-entry.tsx'
 import { Panel, SelectField } from '../staff/parts.tsx'
@@ -24,10 +25,13 @@ export function WrittenBids({ sale, rostrum }: DeskProps): JSX.Element {
   const app = useApp()
   const { http } = app
   const kind = useSignal<WrittenBid['kind']>('written')
-  const bids = useLoad(async () => {
-    const pages = await allPages<string, WrittenBidsBody>((query) => listWrittenBids(http, sale.id, query))
-    return pages.flatMap((page) => page.bids)
-  })
+  const bids = useLive(
+    async (http) => {
+      const pages = await allPages<string, WrittenBidsBody>((query) => listWrittenBids(http, sale.id, query))
+      return pages.flatMap((page) => page.bids)
+    },
+    [sale.id],
+  )
 
   async function enter({ lot, paddle, amount }: LotEntry): Promise<string | undefined> {
     const number = numberOf(lot)
@@ -51,7 +55,6 @@ export function WrittenBids({ sale, rostrum }: DeskProps): JSX.Element {
       if (!(await app.ask(question, t`Replace the bid`))) return undefined
       await enterWrittenBid(http, lot.id, { ...bid, mayLower: true })
     }
-    void bids.reload()
     return t`Entered for lot ${number}, paddle ${paddle}.`
   }
 
@@ -83,7 +86,7 @@ function BidList({
   sale,
   rostrum,
   bids,
-}: DeskProps & { readonly bids: Load<readonly WrittenBid[]> }): JSX.Element {
+}: DeskProps & { readonly bids: Live<readonly WrittenBid[]> }): JSX.Element {
   const app = useApp()
   const upcoming = new Set(
     rostrum.all.value.filter(({ status }) => status === 'scheduled').map(({ id }) => id),
@@ -92,7 +95,6 @@ function BidList({
   async function withdraw({ auctionId, lot, paddle }: WrittenBid): Promise<void> {
     if (!(await app.ask(t`Withdraw the bid of paddle ${paddle} on lot ${lot}?`, t`Withdraw`))) return
     await withdrawWrittenBid(app.http, auctionId, paddle)
-    await bids.reload()
   }
 
   return (

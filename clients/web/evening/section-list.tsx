@@ -6,9 +6,10 @@ import { findSection } from '../auction/sale-words.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Countdown } from '../base/ui/countdown.tsx'
-import { usePushed } from '../base/ui/use-pushed.ts'
 import { momentInWords } from '../base/words.ts'
 import './evening.css'
+import { callRoute } from '../../core/api/call.ts'
+import { type Live, useLive } from '../base/ui/use-live.ts'
 
 const soonMs = 12 * 3_600_000
 
@@ -74,9 +75,16 @@ export function SectionFilter({ sale, summaries, chosen, choose }: SectionFilter
   )
 }
 
+export function useSectionSummaries(id: string): Live<readonly SectionSummary[]> {
+  return useLive(
+    async (http) => (await callRoute(http, 'GET /sales/:id/index', { id })).summary.sections ?? [],
+    [id],
+  )
+}
+
 /** The section that closes next. */
 export function NextClose({ sale }: { readonly sale: SaleBody }): JSX.Element | null {
-  const [summary] = (usePushed('catalogue', sale.id)?.sections ?? [])
+  const [summary] = (useSectionSummaries(sale.id).data ?? [])
     .filter(({ closesAt }) => closesAt !== undefined)
     .sort((one, other) => (one.closesAt ?? 0) - (other.closesAt ?? 0))
   if (summary === undefined) return null

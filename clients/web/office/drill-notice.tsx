@@ -23,10 +23,9 @@ const ofReplaced = {
 
 interface DrillProps {
   readonly isReplaced: boolean
-  readonly onEnded: () => Promise<void>
 }
 
-export function DrillNotice({ isReplaced, onEnded }: DrillProps): JSX.Element {
+export function DrillNotice({ isReplaced }: DrillProps): JSX.Element {
   const app = useApp()
   const isOperator = useIsOperator()
   const { action, advice, effect, question, title } = isReplaced ? ofReplaced : ofCopy
@@ -34,7 +33,6 @@ export function DrillNotice({ isReplaced, onEnded }: DrillProps): JSX.Element {
     if (!(await app.ask(question, action))) return
     await app.http.endDrill()
     app.say(t`Drill mode has ended.`, 'good')
-    await onEnded()
   }
   return (
     <Panel title={title}>

@@ -5,7 +5,7 @@ import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
-import { useReloaded } from '../base/ui/use-pushed.ts'
+import { useLive } from '../base/ui/use-live.ts'
 import { momentInWords } from '../base/words.ts'
 import { Panel, useIsOperator } from '../staff/parts.tsx'
 
@@ -23,7 +23,7 @@ function describeEffect({ held, job, kind, lots, paused }: IncidentBody): string
 export function IncidentsNotice(): JSX.Element | null {
   const app = useApp()
   const isOperator = useIsOperator()
-  const { data, reload } = useReloaded('incidents', 'all', () => apiOf(app.http).listIncidents())
+  const { data } = useLive((http) => apiOf(http).listIncidents())
   if (data === undefined || data.incidents.length === 0) return null
   const { incidents } = data
   const shown = [
@@ -33,13 +33,11 @@ export function IncidentsNotice(): JSX.Element | null {
 
   async function resume({ id }: IncidentBody): Promise<void> {
     await apiOf(app.http).resumeIncident({ id })
-    await reload()
   }
   async function close({ id, kind }: IncidentBody): Promise<void> {
     const question = t`Close this incident for good? If the error has not been fixed, the same request can interrupt the sale again.`
     if (kind === 'command' && !(await app.ask(question, t`Close incident`))) return
     await apiOf(app.http).closeIncident({ id })
-    await reload()
   }
   return (
     <Panel title={t`Incidents: ${incidents.length}`}>

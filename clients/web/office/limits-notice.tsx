@@ -3,8 +3,7 @@ import type { JSX } from 'preact'
 import type { ReachedLimit } from '../../../protocol/http/reached-limits.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
-import { useReloaded } from '../base/ui/use-pushed.ts'
+import { useLive } from '../base/ui/use-live.ts'
 import { momentInWords } from '../base/words.ts'
 import { Panel } from '../staff/parts.tsx'
 
@@ -17,8 +16,7 @@ const labels: Readonly<Record<ReachedLimit['kind'], string>> = {
 }
 
 export function LimitsNotice(): JSX.Element | null {
-  const { http } = useApp()
-  const { data } = useReloaded('limits', 'all', () => apiOf(http).listReachedLimits())
+  const { data } = useLive((http) => apiOf(http).listReachedLimits())
   if (!data?.limits.length) return null
   return (
     <Panel title={t`A limit is turning guests away`}>

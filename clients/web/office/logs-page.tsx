@@ -13,8 +13,8 @@ import { useApp } from '../base/ui/app-context.ts'
 import { Checkbox, TextField } from '../base/ui/form.tsx'
 import { SelectField } from '../base/ui/select-field.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
-import { usePolled } from './use-polled.ts'
 import './operations.css'
+import { useLive } from '../base/ui/use-live.ts'
 
 const tailLines = 200
 const filterNames = ['request', 'text', 'role', 'level']
@@ -31,13 +31,16 @@ const readFilter = (values: FormData | URLSearchParams): Filter =>
   )
 
 export function LogsPage(): JSX.Element {
-  const { http } = useApp()
   const filter = readFilter(new URLSearchParams(location.hash.split('?')[1]))
   const isLive = useSignal(true)
-  const { data, error } = usePolled(
-    () => http.logLines({ ...filter, limit: tailLines }),
-    () => !isLive.value,
+  const { data: tail, error } = useLive(
+    async (http) => (isLive.value ? http.logLines({ ...filter, limit: tailLines }) : undefined),
+    [isLive.value],
   )
+  // The last lines stay while the tail is paused.
+  const shown = useRef(tail)
+  shown.current = tail ?? shown.current
+  const data = shown.current
   useTitle(t`Logs`)
   return (
     <section class="page ops">

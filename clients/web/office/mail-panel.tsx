@@ -8,21 +8,16 @@ import { InputError } from '../base/errors.ts'
 import { language, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
-import { useLoad } from '../base/ui/load.tsx'
 import { momentInWords } from '../base/words.ts'
 import { Menu } from '../staff/menu.tsx'
 import { Link, Panel } from '../staff/parts.tsx'
 import { PersonLink } from '../staff/person-link.tsx'
-import { Kept } from '../staff/settlement-parts.tsx'
 import { Table } from '../staff/table.tsx'
 import { settleDeadLetter } from './house/notifications.tsx'
 import { blameField } from './people/fields.tsx'
-import { useRefresh } from './use-refresh.ts'
 import './mail-panel.css'
-
-/** The failures of e-mail have no topic. */
-const refreshMs = 10_000
-const progressMs = 1_000
+import { Loaded } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 
 type Failure = MailStatus['failures'][number]
 
@@ -57,12 +52,10 @@ const kindWords: Readonly<Record<string, string>> = {
 }
 
 export function MailPanel(): JSX.Element {
-  const { http } = useApp()
-  const status = useLoad(() => http.mailStatus())
-  useRefresh(status, status.data?.retry?.running ? progressMs : refreshMs)
+  const status = useLive((http) => http.mailStatus())
   return (
     <Panel title={t`E-mail delivery`}>
-      <Kept from={status}>
+      <Loaded from={status}>
         {({ configured, from = '', failures, paused, quota, retry, waiting = 0 }) =>
           configured ? (
             <>
@@ -80,7 +73,7 @@ export function MailPanel(): JSX.Element {
               <TestForm />
               <h3 class="office-section">{t`Recent failures`}</h3>
               {retry && <RetryProgress retry={retry} />}
-              {!retry?.running && <Failures failures={failures} reload={status.reload} />}
+              {!retry?.running && <Failures failures={failures} />}
             </>
           ) : (
             <>
@@ -91,7 +84,7 @@ export function MailPanel(): JSX.Element {
             </>
           )
         }
-      </Kept>
+      </Loaded>
     </Panel>
   )
 }
@@ -147,19 +140,12 @@ function showFailure({ at, kind, reason, retrying }: Failure): JSX.Element {
   )
 }
 
-function Failures({
-  failures,
-  reload,
-}: {
-  readonly failures: readonly Failure[]
-  readonly reload: () => Promise<void>
-}): JSX.Element {
+function Failures({ failures }: { readonly failures: readonly Failure[] }): JSX.Element {
   const app = useApp()
   async function retryAll(): Promise<void> {
     if (!(await app.ask(t`Send every failed message again? A sent message cannot be taken back.`, t`Send`)))
       return
     await apiOf(app.http).retryMail()
-    await reload()
   }
   function actions({ id, kind, retrying, name, buyerId }: Failure): JSX.Element | undefined {
     if (retrying || kind === 'SIGN_IN_CODE') return undefined
@@ -168,7 +154,7 @@ function Failures({
         class="button button-small"
         label={label}
         about={name ?? buyerId}
-        onPress={() => settleDeadLetter(app, id, action).then(reload)}
+        onPress={() => settleDeadLetter(app, id, action)}
       />
     )
     const buttons = (

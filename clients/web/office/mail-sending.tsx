@@ -1,9 +1,10 @@
 /** Warns before a mailing that a pause or the daily quota would delay, or whose links work only locally. */
 import type { JSX } from 'preact'
 import { apiOf } from '../../core/api/index.ts'
+import type { HouseHttp } from '../../core/index.ts'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
-import { useLoad } from '../base/ui/load.tsx'
+import type { useApp } from '../base/ui/app-context.ts'
+import { useLive } from '../base/ui/use-live.ts'
 
 const causeWords = {
   login: t`E-mail is paused, because the mail server refuses the login. Messages are kept.`,
@@ -14,6 +15,9 @@ const causeWords = {
 const warnOfLocalLinks = (url: string): string =>
   t`Links in e-mail lead to ${url}, which guests cannot open from home or with mobile data.`
 
+/** Whether e-mail is known to be set up. */
+export const useHasMail = (): boolean => useLive((http) => http.signInMethods()).data?.email === true
+
 /** Resolves with whether to send one message. It asks only if the message's links would work only locally. */
 export async function confirmLocalLinks(app: ReturnType<typeof useApp>): Promise<boolean> {
   const { localUrl } = await apiOf(app.http).showMailSending()
@@ -22,22 +26,25 @@ export async function confirmLocalLinks(app: ReturnType<typeof useApp>): Promise
 
 interface QuotaWarningProps {
   readonly of: 'billingLeft' | 'noticesLeft'
-  /** Counts the messages of the mailing. It is called only if there is a quota. */
-  readonly count: () => number | Promise<number>
+  /** The number of messages in the mailing. A function is called only if there is a quota. */
+  readonly count: number | ((http: HouseHttp) => Promise<number>)
 }
 
 export function QuotaWarning({ of, count }: QuotaWarningProps): JSX.Element {
-  const { http } = useApp()
-  const { data: warnings = [] } = useLoad(async () => {
-    const { localUrl, pausedBy, quota } = await apiOf(http).showMailSending()
-    const [room, wanted] = quota ? [quota[of], await count()] : [0, 0]
-    return [
-      localUrl && warnOfLocalLinks(localUrl),
-      pausedBy && causeWords[pausedBy],
-      wanted > room &&
-        t`The daily e-mail quota has room for ${room} of these ${wanted} messages. The rest will be sent when it allows, which may take a day or more.`,
-    ]
-  })
+  const { data: warnings = [] } = useLive(
+    async (http) => {
+      const { localUrl, pausedBy, quota } = await apiOf(http).showMailSending()
+      const room = quota?.[of] ?? Infinity
+      const wanted = typeof count === 'number' ? count : quota ? await count(http) : 0
+      return [
+        localUrl && warnOfLocalLinks(localUrl),
+        pausedBy && causeWords[pausedBy],
+        wanted > room &&
+          t`The daily e-mail quota has room for ${room} of these ${wanted} messages. The rest will be sent when it allows, which may take a day or more.`,
+      ]
+    },
+    [of, typeof count === 'number' && count],
+  )
   return (
     <>
       {warnings.filter(Boolean).map((warning) => (

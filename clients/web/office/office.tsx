@@ -7,8 +7,9 @@ import { usesOffice } from '../base/identity.ts'
 import type { Route, SaleSection } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { useLoad } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
+import { DialogHost } from '../staff/dialog-host.tsx'
 import { Link, PageHead, useIsOperator } from '../staff/parts.tsx'
 import { FeaturesOff, UpgradeNotice } from '../staff/upgrade-notice.tsx'
 import { ProblemsNotice, ProblemsPage } from './cards/problems.tsx'
@@ -89,8 +90,8 @@ const menuName = (route: Route): string => (pageName(route) === 'person' ? 'peop
 
 export function Office({ route }: { readonly route: Route }): JSX.Element {
   useTitle(titles[menuName(route)] ?? t`Office`)
-  const { http, identity } = useApp()
-  const methods = useLoad(() => http.signInMethods())
+  const { identity } = useApp()
+  const methods = useLive((http) => http.signInMethods())
   const featuresOff = methods.data?.featuresOff ?? []
   const isPageOff = featuresOff.some((feature) => feature === featureOfPage[pageName(route)])
   const isOperator = useIsOperator()
@@ -107,20 +108,24 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
   return (
     <section class="page stack">
       {(route.page !== 'manage' || route.section === 'invoice') && <OfficeMenu current={menuName(route)} />}
-      {methods.data?.drill === true && (
-        <DrillNotice isReplaced={methods.data.replaced === true} onEnded={methods.reload} />
-      )}
+      {methods.data?.drill === true && <DrillNotice isReplaced={methods.data.replaced === true} />}
       <IncidentsNotice />
       {isOperator && <UnfinishedWorkNotice />}
       <LimitsNotice />
       {isOperator && pageName(route) !== 'ready' && !methods.data?.replaced && <ReadinessNotice />}
       <FeaturesOff.Provider value={featuresOff}>
-        {methods.data?.upgradeWaits && <UpgradeNotice onUpgraded={methods.reload} />}
+        {methods.data?.upgradeWaits && <UpgradeNotice />}
         {methods.data && !featuresOff.includes('invoices') && pageName(route) !== 'payments' && (
           <ProblemsNotice />
         )}
         <CardsOn.Provider value={methods.data?.cards === true && !('id' in route && isPractice(route.id))}>
-          {isPageOff ? <PageHead title={titles[pageName(route)] ?? ''} /> : <Page route={route} />}
+          {isPageOff ? (
+            <PageHead title={titles[pageName(route)] ?? ''} />
+          ) : (
+            <DialogHost>
+              <Page route={route} />
+            </DialogHost>
+          )}
         </CardsOn.Provider>
       </FeaturesOff.Provider>
     </section>

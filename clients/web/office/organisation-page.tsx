@@ -8,20 +8,21 @@ import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Loaded } from '../base/ui/load.tsx'
+import { useSnapshot } from '../base/ui/use-snapshot.ts'
 import { PageHead, Panel } from '../staff/parts.tsx'
 import { MailPanel } from './mail-panel.tsx'
 import { LookFields, SiteFields, useSite } from './site/site-fields.tsx'
 
 export function OrganisationPage(): JSX.Element {
   const { http } = useApp()
-  const house = useLoad(() => http.house())
+  const house = useSnapshot(() => http.house())
   return (
     <>
       <PageHead title={t`Organisation`} />
       <Panel title={t`Details`}>
         <Loaded from={house}>
-          {({ settings }) => <SettingsForm settings={settings} onSaved={house.reload} />}
+          {({ settings }) => <SettingsForm settings={settings} onSaved={house.retake} />}
         </Loaded>
       </Panel>
       <MailPanel />

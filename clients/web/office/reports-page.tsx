@@ -5,8 +5,8 @@ import { locale, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { momentInWords } from '../base/words.ts'
-import { usePolled } from './use-polled.ts'
 import './operations.css'
+import { useLive } from '../base/ui/use-live.ts'
 
 const silentMs = 60_000
 
@@ -19,8 +19,8 @@ const stateWords = {
 }
 
 export function ReportsPage(): JSX.Element {
-  const { http, session } = useApp()
-  const { data, error } = usePolled(() => http.reportRuns())
+  const { session } = useApp()
+  const { data, error } = useLive((http) => http.reportRuns())
   useTitle(t`Reports`)
   const empty = data?.runs.length === 0 && t`No report has run since this server started.`
   return (

@@ -73,6 +73,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Pide al comprador que escanee este código. El pago aparecerá aquí cuando quede registrado.',
   'Open the link': 'Abrir el enlace',
   'Show a code to pay by card': 'Mostrar un código para pagar con tarjeta',
+  'This bill has changed since you opened it.': 'Esta cuenta ha cambiado desde que la abriste.',
+  'Show the current bill': 'Mostrar la cuenta actual',
   'Refund to card': 'Reembolsar a la tarjeta',
   'Refund through Stripe': 'Reembolsar con Stripe',
   'This invoice was paid through Stripe. If you choose Card, Stripe returns the money.':

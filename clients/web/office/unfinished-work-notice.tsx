@@ -5,7 +5,7 @@ import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
-import { useReloaded } from '../base/ui/use-pushed.ts'
+import { useLive } from '../base/ui/use-live.ts'
 import { momentInWords } from '../base/words.ts'
 import { Panel } from '../staff/parts.tsx'
 
@@ -17,7 +17,7 @@ function describeKind({ kind }: UnfinishedWork): string {
 
 export function UnfinishedWorkNotice(): JSX.Element | null {
   const app = useApp()
-  const { data, reload } = useReloaded('unfinished', 'all', () => apiOf(app.http).listUnfinishedWork())
+  const { data } = useLive((http) => apiOf(http).listUnfinishedWork())
   if (data === undefined || data.work.length === 0) return null
 
   async function abandon({ id, kind }: UnfinishedWork): Promise<void> {
@@ -27,7 +27,6 @@ export function UnfinishedWorkNotice(): JSX.Element | null {
         : t`Abandon this for good? The parts that are complete stay as they are.`
     if (!(await app.ask(question, t`Abandon`))) return
     await apiOf(app.http).abandonWork({ id })
-    await reload()
   }
   return (
     <Panel title={t`Unfinished work: ${data.work.length}`}>

@@ -4,6 +4,7 @@ import type { SaleId } from '../../../protocol/ids.ts'
 import type { CatalogueBody, CatalogueEntry } from '../../../protocol/sales/catalogue-answers.ts'
 import type { LotsBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { otherLots } from '../../../protocol/sales/sale-modes.ts'
+import type { HouseHttp } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { findSection } from '../auction/sale-words.ts'
 import { allPages } from '../base/all-pages.ts'
@@ -22,14 +23,14 @@ export interface Catalogue {
   readonly showsReserves: boolean
 }
 
-export const loadTerms = ({ http }: App, id: SaleId): Promise<readonly CatalogueBody[]> =>
+export const loadTerms = (http: HouseHttp, id: SaleId): Promise<readonly CatalogueBody[]> =>
   allPages<string, CatalogueBody>((query) => http.catalogue(id, query))
 
-export async function loadCatalogue(app: App, id: SaleId): Promise<Catalogue> {
+export async function loadCatalogue(http: HouseHttp, id: SaleId): Promise<Catalogue> {
   const [sale, termPages, viewPages] = await Promise.all([
-    app.http.sale(id),
-    loadTerms(app, id),
-    allPages<string, LotsBody>((query) => app.http.lots(id, query)),
+    http.sale(id),
+    loadTerms(http, id),
+    allPages<string, LotsBody>((query) => http.lots(id, query)),
   ])
   const views = new Map(viewPages.flatMap(({ lots }) => lots).map((view) => [numberOf(view), view]))
   const lots = termPages

@@ -7,8 +7,7 @@ import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
-import { useLoad } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { PersonLink } from './person-link.tsx'
 
 const joinAmounts = (amounts: OtherDebts['amounts']): string =>
@@ -48,24 +47,26 @@ export function DebtWarning({
 
 /** For a person who has no paddle yet. It covers the sales whose money the reader may see. */
 export function AccountWarning({ personId }: { readonly personId: string }): JSX.Element | null {
-  const { http } = useApp()
-  const { data } = useLoad(async (): Promise<OtherDebts | undefined> => {
-    try {
-      const { balances, positions } = await apiOf(http).showCustomerAccount({ id: personId })
-      const amounts = balances
-        .map(({ currency, unmet }) => ({ currency, amount: unmet }))
-        .filter(({ amount }) => amount > 0)
-      const writtenOff = positions.flatMap(({ currency, writtenOff: amount }) =>
-        amount > 0 ? { currency, amount } : [],
-      )
-      const debts: OtherDebts = { status: 'owing', amounts, writtenOff }
-      return hasAmounts(debts) ? debts : undefined
-    } catch (error) {
-      return error instanceof ProblemError && error.problem.status === 404
-        ? undefined
-        : { status: 'unknown', amounts: [] }
-    }
-  }, [personId])
+  const { data } = useLive(
+    async (http): Promise<OtherDebts | undefined> => {
+      try {
+        const { balances, positions } = await apiOf(http).showCustomerAccount({ id: personId })
+        const amounts = balances
+          .map(({ currency, unmet }) => ({ currency, amount: unmet }))
+          .filter(({ amount }) => amount > 0)
+        const writtenOff = positions.flatMap(({ currency, writtenOff: amount }) =>
+          amount > 0 ? { currency, amount } : [],
+        )
+        const debts: OtherDebts = { status: 'owing', amounts, writtenOff }
+        return hasAmounts(debts) ? debts : undefined
+      } catch (error) {
+        return error instanceof ProblemError && error.problem.status === 404
+          ? undefined
+          : { status: 'unknown', amounts: [] }
+      }
+    },
+    [personId],
+  )
   return <DebtWarning personId={personId} debts={data} />
 }
 

@@ -7,7 +7,8 @@ import { money, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { type Bound, Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Loaded } from '../base/ui/load.tsx'
+import { useSnapshot } from '../base/ui/use-snapshot.ts'
 import type { Catalogue, Lot } from './catalogue.ts'
 import { useCreateOnce } from './edits.ts'
 import { Name } from './parts.tsx'
@@ -82,7 +83,7 @@ type Underbid = Exclude<Awaited<ReturnType<typeof findSecondChance>>, { readonly
 
 export function SecondChanceForm(props: SecondChanceProps): JSX.Element {
   const { http } = useApp()
-  const replay = useLoad(() => findSecondChance(http, props.purchase.id))
+  const replay = useSnapshot(() => findSecondChance(http, props.purchase.id))
   return (
     <Loaded from={replay}>
       {(found) =>

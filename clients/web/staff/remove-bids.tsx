@@ -9,7 +9,8 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Dialog } from '../base/ui/dialog.tsx'
 import { Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Loaded } from '../base/ui/load.tsx'
+import { useSnapshot } from '../base/ui/use-snapshot.ts'
 import { isRunning } from './desk-model.ts'
 import { nameBidder } from './desk-words.ts'
 import { isRefusal } from './lot-entry.tsx'
@@ -40,7 +41,7 @@ export function RemoveBidsButton(props: LotProps & { readonly class: string }): 
 
 function LotDialog({ saleId, lot, onClose }: LotProps & { readonly onClose: () => void }): JSX.Element {
   const { http } = useApp()
-  const holders = useLoad(async () => {
+  const holders = useSnapshot(async () => {
     const paddles = await readLotPaddles(http, saleId, lot)
     const leader = await findLeader(http, lot, paddles)
     return paddles.map((one) => {

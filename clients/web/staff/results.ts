@@ -5,8 +5,8 @@ import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import type { PurchaseBody, PurchasesBody } from '../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { listAllInvoices } from '../../core/billing/invoices.ts'
+import type { HouseHttp } from '../../core/index.ts'
 import { allPages } from '../base/all-pages.ts'
-import type { App } from '../base/app.ts'
 import { t } from '../base/text.ts'
 
 export type Purchase = PurchaseBody & { readonly invoice?: InvoiceBody | undefined }
@@ -28,7 +28,7 @@ export const viaWords: Readonly<Record<string, string>> = {
 }
 
 export async function listPurchases(
-  { http }: App,
+  http: HouseHttp,
   id: SaleId,
   includesVoid: boolean,
 ): Promise<readonly PurchaseBody[]> {
@@ -45,13 +45,13 @@ export async function listPurchases(
 }
 
 export async function loadPurchases(
-  app: App,
+  http: HouseHttp,
   id: SaleId,
   hasInvoices: boolean,
 ): Promise<readonly Purchase[]> {
   const [purchases, invoices] = await Promise.all([
-    listPurchases(app, id, hasInvoices),
-    hasInvoices ? listAllInvoices(app.http, id) : [],
+    listPurchases(http, id, hasInvoices),
+    hasInvoices ? listAllInvoices(http, id) : [],
   ])
   const byId = new Map(invoices.map((invoice) => [invoice.id, invoice]))
   return purchases.map((one) => ({ ...one, invoice: byId.get(one.invoiceId ?? '') }))

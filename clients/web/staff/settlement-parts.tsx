@@ -1,15 +1,13 @@
 /** Components and field readers that the results and settlement pages share. */
 import type { ComponentChildren, JSX } from 'preact'
-import { useRef } from 'preact/hooks'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { reasonLengthMax } from '../../../protocol/limits.ts'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, type Bound, FieldError, TextField } from '../base/ui/form.tsx'
-import { type Load, Loaded, useLoad } from '../base/ui/load.tsx'
 import { readAmountField } from './typed-values.ts'
 import '../office/catalogue/catalogue.css'
 import '../office/settlement/settlement.css'
+import { useLive } from '../base/ui/use-live.ts'
 
 /** `false` leaves a figure out. */
 type Figure = readonly [label: string, value: ComponentChildren] | false
@@ -26,21 +24,6 @@ export function Figures({ figures }: { readonly figures: readonly Figure[] }): J
           </div>
         ))}
     </dl>
-  )
-}
-
-/** Like `Loaded`, but a failed reload keeps the last data on the page, with any form that is open in it. */
-export function Kept<Data>(props: {
-  readonly from: Load<Data>
-  readonly children: (data: Data) => ComponentChildren
-}): JSX.Element {
-  const last = useRef(props.from.data)
-  last.current = props.from.data ?? last.current
-  return (
-    <>
-      <Loaded from={props.from}>{() => null}</Loaded>
-      {last.current !== undefined && props.children(last.current)}
-    </>
   )
 }
 
@@ -113,15 +96,17 @@ export function HolderField(props: {
   readonly name: string
   readonly value: Bound<string>
 }): JSX.Element {
-  const { http } = useApp()
   const text = props.value.value.normalize('NFKC').trim()
-  const holder = useLoad(async () => {
-    if (!/^[1-9]\d{0,6}$/.test(text)) return { text }
-    const [found] = (await http.paddles(props.saleId, { after: Number(text) - 1, limit: 1 })).paddles
-    const name =
-      found?.paddle === Number(text) ? (found.name ?? found.bidderId) : t`There is no paddle ${text}.`
-    return { text, name }
-  }, [text]).data
+  const holder = useLive(
+    async (http) => {
+      if (!/^[1-9]\d{0,6}$/.test(text)) return { text }
+      const [found] = (await http.paddles(props.saleId, { after: Number(text) - 1, limit: 1 })).paddles
+      const name =
+        found?.paddle === Number(text) ? (found.name ?? found.bidderId) : t`There is no paddle ${text}.`
+      return { text, name }
+    },
+    [text],
+  ).data
   // The no-break space keeps the fields below from moving when the name arrives.
   return (
     <TextField {...props} inputMode="numeric" hint={(holder?.text === text && holder.name) || '\u00a0'} />

@@ -13,7 +13,7 @@ export const FeaturesOff = createContext<Features>([])
 
 export const useIsFeatureOn = (name: Features[number]): boolean => !useContext(FeaturesOff).includes(name)
 
-export function UpgradeNotice({ onUpgraded }: { readonly onUpgraded: () => Promise<void> }): JSX.Element {
+export function UpgradeNotice(): JSX.Element {
   const app = useApp()
   const isOperator = useIsOperator()
   const hasPeople = useIsFeatureOn('people')
@@ -25,7 +25,6 @@ export function UpgradeNotice({ onUpgraded }: { readonly onUpgraded: () => Promi
     if (!(await app.ask(question, t`Switch on`))) return
     await app.http.configureHouse({ features: 'all' })
     app.say(t`The new features are on.`, 'good')
-    await onUpgraded()
   }
   return (
     <Panel title={t`Finish the upgrade`}>

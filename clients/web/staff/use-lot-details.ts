@@ -1,5 +1,4 @@
 /** Reads what the public view of a lot lacks: the reserve, who is bidding, and the latest bids. */
-import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { DeskBody } from '../../../protocol/sales/live-sales.ts'
@@ -9,18 +8,16 @@ import { ProblemError } from '../../core/index.ts'
 import { readDesk } from '../../core/live-sales.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { allPages } from '../base/all-pages.ts'
-import { type App, sentenceFor } from '../base/app.ts'
-import { useApp } from '../base/ui/app-context.ts'
+import type { App } from '../base/app.ts'
+import { useLive } from '../base/ui/use-live.ts'
 import type { Holder } from './desk-words.ts'
 
 const eventsShown = 20
-/** The pause between two reads, so that a flood of bids is not a flood of requests. */
-const pauseMs = 150
-const retryMs = 2_000
 
 export interface LotDetails {
   readonly id: AuctionView['id']
   readonly desk?: DeskBody | undefined
+  readonly error?: string | undefined
   /** Newest first. */
   readonly history: readonly HistoryLine[]
   /** By public name. */
@@ -65,6 +62,9 @@ export const readHolders = (
   lot: AuctionView,
 ): Promise<Map<string, LotPaddle>> => readLotPaddles(http, saleId, lot).then(indexHolders)
 
+/** The window of events moves in steps, so that most bids arrive through a read that is already live. */
+const findWindowStart = ({ seq }: AuctionView): number => Math.max(0, seq - (seq % eventsShown) - eventsShown)
+
 async function readDetails(http: App['http'], saleId: SaleId, lot: AuctionView): Promise<LotDetails> {
   const hasBids = lot.price !== null
   const [desk, page, found] = await Promise.all([
@@ -73,9 +73,7 @@ async function readDetails(http: App['http'], saleId: SaleId, lot: AuctionView):
       if (error instanceof ProblemError && error.problem.status < 500) return undefined
       throw error
     }),
-    hasBids
-      ? http.bids(lot.id, { after: Math.max(0, lot.seq - eventsShown), limit: eventsShown })
-      : undefined,
+    hasBids ? http.bids(lot.id, { after: findWindowStart(lot), limit: 2 * eventsShown }) : undefined,
     hasBids ? readHolders(http, saleId, lot) : undefined,
   ])
   const holders = new Map<string, Holder>(found)
@@ -85,31 +83,9 @@ async function readDetails(http: App['http'], saleId: SaleId, lot: AuctionView):
 
 /** The result may be a moment older than `lot`, but never belongs to another lot. */
 export function useLotDetails(saleId: SaleId, lot: AuctionView): LotDetails {
-  const { http } = useApp()
-  const [details, setDetails] = useState<LotDetails>()
-  const reader = useMemo(() => ({ wanted: undefined as AuctionView | undefined, isBusy: false }), [])
-  async function readWhileWanted(): Promise<void> {
-    reader.isBusy = true
-    for (let wanted = reader.wanted; wanted !== undefined; wanted = reader.wanted) {
-      let waitMs = pauseMs
-      try {
-        setDetails(await readDetails(http, saleId, wanted))
-      } catch (error) {
-        // The masthead shows a lost connection. `sentenceFor` rethrows programming errors.
-        sentenceFor(error)
-        if (!(error instanceof ProblemError) || error.problem.status >= 500) waitMs = retryMs
-      }
-      if (reader.wanted === wanted && waitMs === pauseMs) reader.wanted = undefined
-      await new Promise((resolve) => setTimeout(resolve, waitMs))
-    }
-    reader.isBusy = false
-  }
-  useLayoutEffect(() => {
-    reader.wanted = lot
-    if (!reader.isBusy) void readWhileWanted()
-    return () => {
-      reader.wanted = undefined
-    }
-  }, [lot.id, lot.seq, lot.status])
-  return details?.id === lot.id ? details : { id: lot.id, history: [], holders: new Map() }
+  const { data, error } = useLive(
+    (http) => readDetails(http, saleId, lot),
+    [lot.id, lot.price === null, findWindowStart(lot)],
+  )
+  return data?.id === lot.id ? { ...data, error } : { id: lot.id, error, history: [], holders: new Map() }
 }

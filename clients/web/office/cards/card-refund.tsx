@@ -16,7 +16,6 @@ import { isOutcomeUnknown } from '../../staff/failures.ts'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { readPositiveAmount } from '../checkout/money-form.tsx'
 import { ReservedCredit } from '../checkout/reserved-credit.tsx'
-import { problemsVersion } from './state.ts'
 
 export const isStripePayment = ({ kind, provider }: PaymentBody): boolean =>
   kind === 'payment' && provider === 'stripe'
@@ -31,11 +30,11 @@ export interface Card {
 interface CardRefundProps {
   readonly invoice: InvoiceBody
   readonly card: Card
-  readonly reload: () => Promise<void>
+  readonly retake: () => Promise<void>
   readonly onClose: () => void
 }
 
-export function CardRefundDialog({ invoice, card, reload, onClose }: CardRefundProps): JSX.Element {
+export function CardRefundDialog({ invoice, card, retake, onClose }: CardRefundProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
   const { balance, currency, id } = invoice
@@ -56,11 +55,10 @@ export function CardRefundDialog({ invoice, card, reload, onClose }: CardRefundP
     } as const
     await sendOnce(request, (key) =>
       recordRefund(app.http, id, request, key).catch(async (error: unknown) => {
-        if (!isOutcomeUnknown(error)) await reload()
+        if (!isOutcomeUnknown(error)) await retake()
         throw error
       }),
     )
-    problemsVersion.value += 1
     onClose()
   }
   return (

@@ -13,32 +13,16 @@ import { ActionButton, Form } from '../../base/ui/form.tsx'
 import { momentInWords } from '../../base/words.ts'
 import { Panel } from '../../staff/parts.tsx'
 import { SetOffOffer } from '../customers/set-off-offer.tsx'
-import { problemsVersion } from './state.ts'
 import { outcomeWords, problemWords } from './words.ts'
 
-type Reload = () => Promise<unknown>
-
-/** A charge that ends in an error may still have been made, so the page reloads in any case. */
-const reloadAfter = <Result,>(charge: Promise<Result>, reload: Reload): Promise<Result> =>
-  charge.finally(() => {
-    problemsVersion.value += 1
-    return reload()
-  })
-
-export function ChargeAllPanel({
-  saleId,
-  reload,
-}: {
-  readonly saleId: string
-  readonly reload: Reload
-}): JSX.Element {
+export function ChargeAllPanel({ saleId }: { readonly saleId: string }): JSX.Element {
   const app = useApp()
   const result = useSignal<ChargesBody | undefined>(undefined)
   const { inCredit = [], withoutReceipt = [] } = result.value ?? {}
   async function chargeAll(): Promise<string | undefined> {
     if (!(await app.ask(warnOfCharge(t`Charge every unpaid invoice to its buyer’s saved card?`), t`Charge`)))
       return undefined
-    result.value = await reloadAfter(chargeAllInvoices(app.http, saleId), reload)
+    result.value = await chargeAllInvoices(app.http, saleId)
     const { charged, failed, pending, skipped } = result.value
     return t`Charged: ${charged}. Waiting for the bank: ${pending}. Failed: ${failed}. Skipped: ${skipped}.`
   }
@@ -56,13 +40,7 @@ export function ChargeAllPanel({
   )
 }
 
-export function ChargeButton({
-  invoice,
-  reload,
-}: {
-  readonly invoice: InvoiceBody
-  readonly reload: Reload
-}): JSX.Element {
+export function ChargeButton({ invoice }: { readonly invoice: InvoiceBody }): JSX.Element {
   const app = useApp()
   const { currency, id, number, position } = invoice
   async function charge(): Promise<void> {
@@ -73,7 +51,7 @@ export function ChargeButton({
       ))
     )
       return
-    const { outcome } = await reloadAfter(chargeInvoice(app.http, id), reload)
+    const { outcome } = await chargeInvoice(app.http, id)
     app.say(outcomeWords[outcome], outcome === 'charged' ? 'good' : outcome === 'pending' ? 'plain' : 'bad')
   }
   return <ActionButton label={t`Charge saved card`} about={number} onPress={charge} />

@@ -1,18 +1,20 @@
 /** Shows a buyer the QR code that pays an invoice by card, and tells the cashier when the payment is recorded. */
 import type { JSX } from 'preact'
+import { useEffect } from 'preact/hooks'
 import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { checkCardPayment } from '../../../core/billing/cards.ts'
 import { getInvoice } from '../../../core/billing/invoices.ts'
+import { sentenceFor } from '../../base/app.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { QrCode } from '../../base/ui/qr-code.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { Balance, StatusPill } from '../../invoices/invoice-parts.tsx'
-import { useRefreshed } from '../../invoices/use-refreshed.ts'
 import { LocalLinkWarning } from '../../staff/parts.tsx'
 import { CardWarnings } from './charges.tsx'
 
-const refreshMs = 3_000
+const checkEveryMs = 3_000
 
 interface PayCodeProps {
   readonly invoices: readonly InvoiceBody[]
@@ -29,13 +31,30 @@ export function PayCodeDialog({ invoices, onClose }: PayCodeProps): JSX.Element 
   )
 }
 
-function PayCode({ first }: { readonly first: InvoiceBody }): JSX.Element {
+/** Has the server ask Stripe for the payment, because a deployment without a webhook would learn of it late. */
+function useCardChecks(invoiceId: string, isAwaited: boolean): void {
   const { http } = useApp()
+  useEffect(() => {
+    if (!isAwaited) return
+    let isChecking = false
+    async function check(): Promise<void> {
+      if (document.hidden || isChecking) return
+      isChecking = true
+      // The next check makes up for a failure. `sentenceFor` rethrows programming errors.
+      await checkCardPayment(http, invoiceId).catch(sentenceFor)
+      isChecking = false
+    }
+
+    void check()
+    const timer = setInterval(check, checkEveryMs)
+    return () => clearInterval(timer)
+  }, [invoiceId, isAwaited])
+}
+
+function PayCode({ first }: { readonly first: InvoiceBody }): JSX.Element {
   const { id, number } = first
-  const { data: invoice = first } = useRefreshed(
-    () => checkCardPayment(http, id).catch(() => getInvoice(http, id)),
-    refreshMs,
-  )
+  const { data: invoice = first } = useLive((http) => getInvoice(http, id), [id])
+  useCardChecks(id, invoice.position.toAsk > 0)
   const { card, payUrl, position } = invoice
   return (
     <section class="stack" aria-label={t`Invoice ${number}`}>

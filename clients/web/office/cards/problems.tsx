@@ -16,8 +16,7 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, type Bound, FieldError, Form, TextField } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { Loaded } from '../../base/ui/load.tsx'
 import { momentInWords } from '../../base/words.ts'
 import { DebtWarning } from '../../staff/debt-warning.tsx'
 import { Name, PageHead, SelectField } from '../../staff/parts.tsx'
@@ -25,13 +24,12 @@ import { Permitted } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
-import { problemsVersion } from './state.ts'
 import { describeAction, problemAdvice, problemWords } from './words.ts'
 import './problems.css'
+import { useLive } from '../../base/ui/use-live.ts'
 
 function useProblems() {
-  const { http } = useApp()
-  return useReloaded('problems', 'all', () => listPaymentProblems(http), [problemsVersion.value])
+  return useLive((http) => listPaymentProblems(http))
 }
 
 export function ProblemsNotice(): JSX.Element | null {
@@ -50,7 +48,6 @@ export function ProblemsPage(): JSX.Element {
   const chosen = useSignal<PaymentProblemBody | undefined>(undefined)
   function close(): void {
     chosen.value = undefined
-    problemsVersion.value += 1
   }
   const resolveButton = (problem: PaymentProblemBody): JSX.Element => (
     <Permitted to="refunds.record">
@@ -192,9 +189,8 @@ function ResolutionDialog({
 }
 
 function InvoiceChoice({ problem, value }: ProblemProps & { readonly value: Bound<string> }): JSX.Element {
-  const { http } = useApp()
   // A sale that a restore has forgotten has no invoices, which leaves the first choice.
-  const { data: invoices = [] } = useLoad(() => listAllInvoices(http, problem.bookId))
+  const { data: invoices = [], error } = useLive((http) => listAllInvoices(http, problem.bookId))
   const choices = invoices
     .filter(({ balance }) => balance > 0)
     .map(({ balance, bidderId, currency, id, name, number }) => {
@@ -204,6 +200,7 @@ function InvoiceChoice({ problem, value }: ProblemProps & { readonly value: Boun
     <SelectField
       label={t`Invoice`}
       name="invoice"
+      {...(error && { hint: error })}
       value={value}
       options={[['', t`This buyer’s same lots, or their open invoice`], ...choices]}
     />

@@ -1,5 +1,4 @@
 /** What all office pages know about cards. */
-import { signal } from '@preact/signals'
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
 
@@ -7,6 +6,3 @@ import { useContext } from 'preact/hooks'
 export const CardsOn = createContext(false)
 
 export const useAreCardsOn = (): boolean => useContext(CardsOn)
-
-/** Increase it after an action that may have caused or ended a payment problem, so that the lists reload. */
-export const problemsVersion = signal(0)

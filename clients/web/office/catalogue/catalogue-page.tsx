@@ -27,11 +27,7 @@ interface CataloguePageProps {
 }
 
 export function CataloguePage({ saleId, show }: CataloguePageProps): JSX.Element {
-  return (
-    <WithCatalogue saleId={saleId} followsBids>
-      {(props) => <Lots {...props} show={show} />}
-    </WithCatalogue>
-  )
+  return <WithCatalogue saleId={saleId}>{(props) => <Lots {...props} show={show} />}</WithCatalogue>
 }
 
 /** Leads past a long list of lots to a panel below it. */
@@ -48,7 +44,7 @@ function PanelButton({ title }: { readonly title: string }): JSX.Element {
 
 function Lots({ show, ...props }: CatalogueProps & Pick<CataloguePageProps, 'show'>): JSX.Element {
   const app = useApp()
-  const { catalogue, zone, reload } = props
+  const { catalogue, zone } = props
   const { lots, sale } = catalogue
   const hasSections = useIsFeatureOn('whole_gala')
   const isGrid = useSignal(false)
@@ -60,7 +56,6 @@ function Lots({ show, ...props }: CatalogueProps & Pick<CataloguePageProps, 'sho
   }
   function close(): void {
     edited.value = undefined
-    void reload()
   }
   async function showGrid(): Promise<void> {
     isGrid.value = true
@@ -91,7 +86,7 @@ function Lots({ show, ...props }: CatalogueProps & Pick<CataloguePageProps, 'sho
       more={more}
     >
       <LotsPanel {...props} show={show} isGrid={isGrid} onEdit={edit} />
-      <CatalogueImport app={app} sale={sale} onImported={reload} />
+      <CatalogueImport app={app} sale={sale} />
       <SectionsPanel {...props} />
       {sale.mode !== 'silent' && (
         <Permitted to="results.import">

@@ -10,7 +10,6 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
 import { momentInWords } from '../../base/words.ts'
 import type { Catalogue } from '../../staff/catalogue.ts'
 import { isRefusal } from '../../staff/lot-entry.tsx'
@@ -18,14 +17,10 @@ import { useMay } from '../../staff/permissions.tsx'
 import { Figures } from '../../staff/settlement-parts.tsx'
 import { formatTimeField, formatZone, readTimeField } from '../../staff/typed-values.ts'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
+import { useHasMail } from '../mail-sending.tsx'
 import { ReasonField, readReason } from './form-parts.tsx'
 import { changeSale, listSkipped, refuseEarlierClose } from './whole-sale.ts'
-
-interface DateProps {
-  readonly catalogue: Catalogue
-  readonly zone: string
-  reload(): Promise<void>
-}
+import { type CatalogueDialogProps, type CatalogueProps, useCatalogueDialog } from './with-catalogue.tsx'
 
 interface SaleTime {
   readonly label: string
@@ -70,34 +65,29 @@ function listTimes({ lots, sale }: Catalogue, nowMs: number): SaleTime[] {
 }
 
 /** Renders nothing if the sale has no time left to move. */
-export function ChangeDateButton(props: DateProps): JSX.Element | null {
-  const { catalogue, reload } = props
+export function ChangeDateButton(props: CatalogueProps): JSX.Element | null {
   const { session } = useApp()
   const may = useMay()
-  const isOpen = useSignal(false)
-  const times = listTimes(catalogue, session.serverNowMs())
+  const open = useCatalogueDialog(props)
+  const times = listTimes(props.catalogue, session.serverNowMs())
+  if (!useIsFeatureOn('moved_dates') || !may('sale.edit') || times.length === 0) return null
+  return <ActionButton label={t`Change the date`} onPress={() => open((seen) => <DateDialog {...seen} />)} />
+}
+
+function DateDialog(props: CatalogueDialogProps): JSX.Element {
+  const { catalogue, onClose } = props
+  const times = listTimes(catalogue, useApp().session.serverNowMs())
   const main = times.find(({ isMain }) => isMain) ?? times[0]
-  if (!useIsFeatureOn('moved_dates') || !may('sale.edit') || main === undefined) return null
-  async function open(): Promise<void> {
-    await reload()
-    isOpen.value = true
-  }
-  function close(): void {
-    isOpen.value = false
-  }
   return (
-    <>
-      <ActionButton label={t`Change the date`} onPress={open} />
-      {isOpen.value && (
-        <Dialog title={t`Change the date`} onClose={close}>
-          {catalogue.sale.pausedAt === undefined ? (
-            <DateForm {...props} times={times} main={main} onDone={close} />
-          ) : (
-            <p>{t`Resume the sale first. Otherwise the pause would be added to the new date.`}</p>
-          )}
-        </Dialog>
+    <Dialog title={t`Change the date`} onClose={onClose}>
+      {main === undefined ? (
+        <p>{t`Bidding has ended.`}</p>
+      ) : catalogue.sale.pausedAt === undefined ? (
+        <DateForm {...props} times={times} main={main} />
+      ) : (
+        <p>{t`Resume the sale first. Otherwise the pause would be added to the new date.`}</p>
       )}
-    </>
+    </Dialog>
   )
 }
 
@@ -106,19 +96,18 @@ function explain(error: unknown): never {
   throw isRefusal(error, 'terms_locked') ? refuseEarlierClose('date') : error
 }
 
-interface FormProps extends DateProps {
+interface FormProps extends CatalogueDialogProps {
   readonly times: readonly SaleTime[]
   /** The time that the form asks for. */
   readonly main: SaleTime
-  readonly onDone: () => void
 }
 
-function DateForm({ catalogue: { lots, sale }, zone, times, main, reload, onDone }: FormProps): JSX.Element {
+function DateForm({ catalogue: { lots, sale }, zone, times, main, retake, onClose }: FormProps): JSX.Element {
   const app = useApp()
   const typed = useSignal(formatTimeField(main.atMs, zone))
   const reason = useSignal('')
   const tells = useSignal(false)
-  const hasMail = useLoad(() => app.http.signInMethods()).data?.email === true
+  const hasMail = useHasMail()
   // The field has no seconds, so they stay as they are.
   const fromMs = main.atMs - (main.atMs % 60_000)
   const typedMs = parseLocalTime(typed.value, zone)?.atMs ?? fromMs
@@ -145,8 +134,8 @@ function DateForm({ catalogue: { lots, sale }, zone, times, main, reload, onDone
     const text = words.value.trim()
     if (tells.value && text === '') throw new FieldError('announcement', t`Write the announcement first.`)
     const body = { from: fromMs, to, ...readReason(reason.value, needsReason) }
-    const result = await changeSale(app, sale, 'move', body).catch(explain).finally(reload)
-    onDone()
+    const result = await changeSale(app, sale, 'move', body).catch(explain).finally(retake)
+    onClose()
     if (result.skippedCount > 0)
       app.say(t`The sale has its new date, but these lots keep their times: ${listSkipped(result)}.`, 'bad')
     else app.say(t`The sale has its new date.`, 'good')

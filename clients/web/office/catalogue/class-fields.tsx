@@ -3,10 +3,8 @@ import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { type Charges, chargeClassesMax, classNameLengthMax } from '../../../../protocol/sales/charges.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
 import { Button } from '../../base/ui/button.tsx'
 import { type Bound, Checkbox, TextField } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
 import { marginWords } from '../../invoices/words.ts'
 import type { Edits } from '../../staff/edits.ts'
 import { SelectField } from '../../staff/parts.tsx'
@@ -16,6 +14,7 @@ import { type ClassText, type ClassValues, formatClass } from './class-values.ts
 import { Section } from './form-parts.tsx'
 import { type SaleValues, saleLabels } from './sale-values.ts'
 import './class-fields.css'
+import { useLive } from '../../base/ui/use-live.ts'
 
 export function TaxFields({ edits }: { readonly edits: Edits<SaleValues> }): JSX.Element | null {
   const classes = edits.bind('classes')
@@ -152,7 +151,6 @@ export function LoadedClassChoice({
   readonly saleId: SaleId | undefined
   readonly value: Bound<string>
 }): JSX.Element {
-  const { http } = useApp()
-  const sale = useLoad(async () => saleId && (await http.sale(saleId)))
+  const sale = useLive(async (http) => saleId && (await http.sale(saleId)), [saleId])
   return <ClassChoice charges={sale.data?.charges} value={value} />
 }

@@ -16,7 +16,6 @@ interface CloseLotsProps {
   readonly saleId: SaleId
   readonly label?: string | undefined
   readonly section?: string | undefined
-  onChanged(): Promise<void>
 }
 
 const isUncalled = ({ live, status }: AuctionView): boolean => live === true && status === 'scheduled'
@@ -25,13 +24,12 @@ export function CloseLotsButton({
   saleId,
   label = t`Close the remaining lots`,
   section,
-  onChanged,
 }: CloseLotsProps): JSX.Element {
   const app = useApp()
   const isOn = useIsFeatureOn('corrections')
   async function closeAll(): Promise<void> {
     if (!isOn) throw new InputError(t`Switch the new features on first, under “Finish the upgrade”.`)
-    const { lots: all, sale } = narrowCatalogue(await loadCatalogue(app, saleId), section)
+    const { lots: all, sale } = narrowCatalogue(await loadCatalogue(app.http, saleId), section)
     const lots = all.filter(({ terms }) => !hasEnded(terms))
     if (lots.length === 0) return
     if (all.every(({ view }) => isUncalled(view) || view.status === 'cancelled'))
@@ -55,5 +53,5 @@ export function CloseLotsButton({
         : t`Withdraw any that have not opened.`
     throw new InputError(`${t`These lots could not be closed: ${listSkipped(result)}.`} ${advice}`)
   }
-  return <ActionButton label={label} onPress={() => closeAll().finally(onChanged)} />
+  return <ActionButton label={label} onPress={closeAll} />
 }

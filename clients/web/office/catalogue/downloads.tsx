@@ -12,7 +12,7 @@ export function Downloads({ sale: { id } }: { readonly sale: SaleBody }): JSX.El
   const app = useApp()
   async function save(format: 'xlsx' | 'csv'): Promise<void> {
     const [{ sale, lots }, { indexWinners, layOutLots }, { writeCsv, writeWorkbook }] = await Promise.all([
-      loadCatalogue(app, id),
+      loadCatalogue(app.http, id),
       import('../../../core/catalogue/export-lots.ts'),
       import('../../../core/tables/write.ts'),
     ])

@@ -15,7 +15,8 @@ import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { type Bound, FieldError, Form, TextField } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { isSellerOrOperator, needsLotTimes } from '../../staff/catalogue.ts'
 import { isConflict, isEmpty, useCreateOnce, useEdits } from '../../staff/edits.ts'
 import { Link, PageHead } from '../../staff/parts.tsx'
@@ -77,7 +78,7 @@ async function loadLot({ http }: App, id: AuctionId): Promise<StoredLot> {
 
 export function LotEditor(props: LotEditorProps): JSX.Element {
   const app = useApp()
-  const lot = useLoad(() => loadLot(app, props.id))
+  const lot = useSnapshot(() => loadLot(app, props.id))
   return <Loaded from={lot}>{(first) => <EditForm {...props} first={first} />}</Loaded>
 }
 

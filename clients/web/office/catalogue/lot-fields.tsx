@@ -7,10 +7,9 @@ import { titleLengthMax } from '../../../../protocol/limits.ts'
 import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
 import { isCharity, isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
 import { type Bound, TextField } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { languageName } from '../../lot/lot-description.ts'
 import type { Edits } from '../../staff/edits.ts'
 import { More } from '../../staff/parts.tsx'
@@ -151,8 +150,7 @@ export function SectionField({
   edits,
   terms,
 }: Pick<LotFieldsProps, 'edits' | 'terms'> & { readonly saleId: SaleId | undefined }): JSX.Element | null {
-  const { http } = useApp()
-  const sections = useLoad(async () => saleId && http.sale(saleId)).data?.sections
+  const sections = useLive(async (http) => saleId && http.sale(saleId), [saleId]).data?.sections
   if (sections === undefined) return null
   return (
     <SelectField

@@ -25,7 +25,6 @@ interface LotGridProps {
   /** The lots that match the search. */
   readonly found: readonly Lot[]
   readonly page: Bound<number>
-  reload(): Promise<void>
   onDone(): Promise<void>
 }
 
@@ -38,7 +37,7 @@ function listColumns({ lots, showsReserves }: Catalogue): LotText[] {
   return ['title' as const, ...amountColumns, ...privateColumns].filter((name) => !unused.includes(name))
 }
 
-export function LotGrid({ catalogue, found, page, reload, onDone }: LotGridProps): JSX.Element {
+export function LotGrid({ catalogue, found, page, onDone }: LotGridProps): JSX.Element {
   const app = useApp()
   const { sale, lots } = catalogue
   const edited = useSignal<ReadonlyMap<string, EditedRow>>(new Map())
@@ -68,8 +67,6 @@ export function LotGrid({ catalogue, found, page, reload, onDone }: LotGridProps
         else setRow(sent.seen.lot, refused)
       })
     } finally {
-      // The saved text stays in its cells until the stored lots have arrived.
-      await reload()
       for (const { seen } of saved) setRow(seen.lot, undefined)
     }
     if (saved.length === rows.length) {

@@ -36,7 +36,7 @@ const searchTextFor = ({ terms, view }: Lot): SearchText =>
   searchTextOf({ ...view, tags: [...view.tags, ...Object.values(terms.private ?? {})] })
 
 export function LotsPanel(props: LotsPanelProps): JSX.Element {
-  const { catalogue, isGrid, show, reload } = props
+  const { catalogue, isGrid, show } = props
   const { lots } = catalogue
   const filters = listLotFilters(catalogue)
   const search = useSignal('')
@@ -70,7 +70,7 @@ export function LotsPanel(props: LotsPanelProps): JSX.Element {
         </ListBar>
       )}
       {isGrid.value ? (
-        <LotGrid catalogue={catalogue} found={found} page={page} reload={reload} onDone={closeGrid} />
+        <LotGrid catalogue={catalogue} found={found} page={page} onDone={closeGrid} />
       ) : (
         <>
           <LotList {...props} rows={takePage(found, page.value)} />
@@ -85,7 +85,6 @@ function LotList({
   catalogue,
   rows,
   zone,
-  reload,
   onEdit,
 }: LotsPanelProps & { readonly rows: readonly Lot[] }): JSX.Element {
   const app = useApp()
@@ -98,11 +97,11 @@ function LotList({
         ? t`“Reopen” on its page brings it back.`
         : t`Sealed and Dutch lots cannot be reopened.`
     if (await app.ask(`${question} ${wayBack}`, t`Withdraw`))
-      await app.http.manage(view.id, 'cancel', { expect: { seq: view.seq } }).finally(reload)
+      await app.http.manage(view.id, 'cancel', { expect: { seq: view.seq } })
   }
   async function remove({ terms }: Lot): Promise<void> {
     if (await app.ask(t`Delete lot ${terms.lot}? This cannot be undone.`, t`Delete`))
-      await app.http.deleteLot(sale.id, terms.lot).finally(reload)
+      await app.http.deleteLot(sale.id, terms.lot)
   }
   function actions(lot: Lot): JSX.Element {
     const button = (label: string, press: (lot: Lot) => unknown): JSX.Element => (

@@ -10,14 +10,13 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Form } from '../../base/ui/form.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
 import { type Catalogue, showsTrade } from '../../staff/catalogue.ts'
 import { isConflict } from '../../staff/edits.ts'
 import { nameCurrency } from '../../staff/parts.tsx'
 import { formatZone } from '../../staff/typed-values.ts'
 import { kindNames } from './sale-values.ts'
-
-const progressEveryMs = 500
 
 interface ScheduleProps {
   readonly catalogue: Catalogue
@@ -71,18 +70,13 @@ export function PublishDialog({
 }: ScheduleProps & { readonly onClose: () => void }): JSX.Element {
   const { http, say } = useApp()
   const { sale, lots } = catalogue
-  const published = useSignal<number | undefined>(undefined)
+  const isPublishing = useSignal(false)
+  const liveSale = useLive((http) => http.sale(sale.id), [sale.id]).data ?? sale
+  const published = liveSale.draft ? 0 : lots.length - (liveSale.unpublishedLots ?? 0)
   const withoutPicture = lots.filter(({ terms }) => (detailsOf(terms.item).images ?? []).length === 0).length
 
-  async function readProgress(): Promise<void> {
-    // A failure here only delays the progress bar. The request that publishes reports its own.
-    const left = (await http.sale(sale.id).catch(() => undefined))?.unpublishedLots
-    if (left !== undefined && published.value !== undefined) published.value = lots.length - left
-  }
-
   async function publish(): Promise<void> {
-    published.value = 0
-    const timer = setInterval(() => void readProgress(), progressEveryMs)
+    isPublishing.value = true
     try {
       let current = await http.publishSale(sale.id, sale.draft ? { version: sale.version } : {})
       while (current.unpublishedLots !== undefined) current = await http.publishSale(sale.id)
@@ -95,8 +89,7 @@ export function PublishDialog({
         )
       throw error
     } finally {
-      clearInterval(timer)
-      published.value = undefined
+      isPublishing.value = false
     }
   }
 
@@ -114,10 +107,10 @@ export function PublishDialog({
             ? t`Only people with its link will find this practice sale. It cannot become a draft again.`
             : t`Everyone will see the sale, and it cannot become a draft again. You can still add lots and correct them.`}
         </p>
-        {published.value !== undefined && (
+        {isPublishing.value && (
           <label>
-            {t`Published lots: ${published.value} of ${lots.length}`}
-            <progress max={lots.length} value={published.value} />
+            {t`Published lots: ${published} of ${lots.length}`}
+            <progress max={lots.length} value={published} />
           </label>
         )}
       </Form>

@@ -5,7 +5,7 @@ import { hashOf, type Route } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded } from '../../base/ui/load.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { useLive } from '../../base/ui/use-live.ts'
 import { OrdersPanel } from '../../orders/orders-panel.tsx'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { Link, PageHead, useIsOperator } from '../../staff/parts.tsx'
@@ -16,10 +16,9 @@ import { SingleItemList, useSingleItems } from '../overview/single-items.tsx'
 const newSale: Route = { page: 'office', section: 'new-sale' }
 
 export function SalesPage(): JSX.Element {
-  const app = useApp()
   const scope = useIsOperator() ? 'all' : 'sold'
   const mayCreate = useMay()('sales.create')
-  const sales = useReloaded('listings', 'all', () => loadHeldSales(app))
+  const sales = useLive((http) => loadHeldSales(http))
   const singles = useSingleItems()
   const hasItems = (singles.data?.items.length ?? 0) > 0
   const hasSales = (sales.data?.length ?? 0) > 0

@@ -32,7 +32,7 @@ export async function saveRows(
 ): Promise<void> {
   // The version does not cover private fields or the first bid, so the lots are read again.
   const stored = new Map(
-    (await loadTerms(app, saleId)).flatMap(({ lots }) => lots).map((one) => [one.lot, one]),
+    (await loadTerms(app.http, saleId)).flatMap(({ lots }) => lots).map((one) => [one.lot, one]),
   )
   const ready = rows.flatMap((row) => {
     const current = stored.get(row.seen.lot)

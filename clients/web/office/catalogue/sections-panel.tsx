@@ -7,7 +7,7 @@ import type { SectionBody } from '../../../../protocol/sales/sections.ts'
 import { splitBatches } from '../../../core/batches.ts'
 import { findSection } from '../../auction/sale-words.ts'
 import type { App } from '../../base/app.ts'
-import { InputError } from '../../base/errors.ts'
+import { InputError, messageOf } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, type Bound, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
@@ -24,35 +24,33 @@ import { describeConflict, EditDialog, ReasonField, readReason } from './form-pa
 import { hasEnded } from './lot-fields.tsx'
 import { formatSection, pickLots, readSection, type SectionValues } from './section-values.ts'
 import { refuseEarlierClose } from './whole-sale.ts'
-
-interface SectionsProps {
-  readonly catalogue: Catalogue
-  readonly zone: string
-  reload(): Promise<void>
-}
+import { type CatalogueDialogProps, type CatalogueProps, useCatalogueDialog } from './with-catalogue.tsx'
 
 const hasBids = ({ lots }: Catalogue): boolean => lots.some(({ terms }) => terms.hasBids)
 
-export function SectionsPanel(props: SectionsProps): JSX.Element | null {
+export function SectionsPanel(props: CatalogueProps): JSX.Element | null {
   const app = useApp()
-  const { catalogue, zone, reload } = props
+  const { catalogue, zone } = props
   const { sale } = catalogue
   const { sections = [] } = sale
-  /** A section's id, or an empty text for a new section. */
-  const edited = useSignal<string | undefined>(undefined)
+  const open = useCatalogueDialog(props)
   if (!useIsFeatureOn('whole_gala')) return null
-  const edit = (id: string | undefined) => async (): Promise<void> => {
-    await reload()
-    edited.value = id
-  }
+  const edit = (id?: string) => () =>
+    open((seen) => (
+      <EditDialog title={t`Section`} onClose={seen.onClose}>
+        {(unsaved) => <SectionForm {...seen} id={id} unsaved={unsaved} />}
+      </EditDialog>
+    ))
   async function remove({ id, title }: SectionBody): Promise<void> {
     if (!sale.draft && narrowCatalogue(catalogue, id).lots.some(({ terms }) => !hasEnded(terms)))
       throw new InputError(t`This section still has lots on sale. Move them or close it first.`)
     if (!(await app.ask(t`Remove the section “${title}”? Its lots stay in the sale.`, t`Remove`))) return
     const others = sections.filter((one) => one.id !== id)
-    await app.http
-      .editSale(sale.id, { sections: others, version: sale.version, reason: t`A section was removed.` })
-      .finally(reload)
+    await app.http.editSale(sale.id, {
+      sections: others,
+      version: sale.version,
+      reason: t`A section was removed.`,
+    })
   }
   const actions = (section: SectionBody): JSX.Element => (
     <Menu
@@ -68,7 +66,7 @@ export function SectionsPanel(props: SectionsProps): JSX.Element | null {
   const describeClose = ({ closesAt = sale.closesAt, mode }: SectionBody): string =>
     mode === 'live' ? t`Live auction` : closesAt === undefined ? '–' : momentInWords(closesAt, zone)
   return (
-    <Panel title={t`Sections`} actions={<ActionButton label={t`Add a section`} onPress={edit('')} />}>
+    <Panel title={t`Sections`} actions={<ActionButton label={t`Add a section`} onPress={edit()} />}>
       {sections.length === 0 ? (
         <p class="hint">{t`Use sections for tables that close in turn, lots sold from the stage, or the days of a sale.`}</p>
       ) : (
@@ -76,7 +74,7 @@ export function SectionsPanel(props: SectionsProps): JSX.Element | null {
           rows={sections}
           keyOf={({ id }) => id}
           empty=""
-          onOpen={({ id }) => void edit(id)()}
+          onOpen={({ id }) => void edit(id)().catch((error: unknown) => app.say(messageOf(error), 'bad'))}
           columns={[
             [t`Section`, ({ title }) => <Name name={title} />, 'title'],
             [t`Closes`, describeClose],
@@ -85,21 +83,18 @@ export function SectionsPanel(props: SectionsProps): JSX.Element | null {
           ]}
         />
       )}
-      {edited.value !== undefined && (
-        <EditDialog title={t`Section`} onClose={() => (edited.value = undefined)}>
-          {(unsaved) => <SectionForm {...props} edited={edited} unsaved={unsaved} />}
-        </EditDialog>
-      )}
     </Panel>
   )
 }
 
-type FormProps = SectionsProps & {
-  readonly edited: Bound<string | undefined>
+type FormProps = CatalogueDialogProps & {
+  /** Absent for a new section. */
+  readonly id: string | undefined
   readonly unsaved: Bound<boolean>
 }
 
-function SectionForm({ catalogue, zone, reload, edited, unsaved }: FormProps): JSX.Element {
+function SectionForm({ catalogue, zone, id, unsaved, retake, onClose }: FormProps): JSX.Element {
+  const edited = useSignal(id)
   const app = useApp()
   const { lots, sale } = catalogue
   const old = findSection(sale, edited.value)
@@ -129,13 +124,12 @@ function SectionForm({ catalogue, zone, reload, edited, unsaved }: FormProps): J
         why,
       )
     } catch (error) {
+      await retake()
       if (isEarlier && isRefusal(error, 'terms_locked')) throw refuseEarlierClose('closesAt')
       throw isConflict(error) ? new InputError(describeConflict('')) : error
-    } finally {
-      await reload()
     }
     edits.clear()
-    edited.value = undefined
+    onClose()
   }
   return (
     <Form submit={t`Save`} onSubmit={save}>

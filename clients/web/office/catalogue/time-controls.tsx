@@ -16,6 +16,7 @@ import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { CloseLotsButton } from './close-lots.tsx'
 import { ReasonField, readReason } from './form-parts.tsx'
 import { changeSale, listSkipped } from './whole-sale.ts'
+import { type CatalogueDialogProps, useCatalogueDialog } from './with-catalogue.tsx'
 
 interface TimeProps {
   readonly catalogue: Catalogue
@@ -24,48 +25,36 @@ interface TimeProps {
   readonly onlyExtends?: boolean
   /** More buttons. */
   readonly children?: ComponentChildren
-  reload(): Promise<void>
 }
 
-type DialogProps = TimeProps & { readonly onClose: () => void }
+type DialogProps = CatalogueDialogProps & { readonly section: string | undefined }
 
-export function TimeControls(props: TimeProps): JSX.Element {
+export function TimeControls(props: TimeProps): JSX.Element | false {
   const app = useApp()
-  const { reload, section } = props
+  const { section } = props
   const catalogue = narrowCatalogue(props.catalogue, section)
   const { lots, sale } = catalogue
   const isOn = useIsFeatureOn('corrections')
-  const opened = useSignal<'extend' | 'reopen' | undefined>(undefined)
+  const open = useCatalogueDialog(props)
   const timed = isOn ? lots.map(({ view }) => view).filter(({ live }) => !live) : []
   const isPaused = sale.pausedAt !== undefined
   const isLive = (findSection(sale, section) ?? sale).mode === 'live'
   const closeLabel = sale.sections && !section ? t`Close everything` : isLive ? undefined : t`Close now`
-  const open = (name: typeof opened.value) => async (): Promise<void> => {
-    await reload()
-    opened.value = name
-  }
-  function close(): void {
-    opened.value = undefined
-    void reload()
-  }
-  const send = (action: 'pause' | 'resume') => () => changeSale(app, sale, action).finally(reload)
-  const extend = (
-    <>
-      {timed.some((view) => !isEnded(view)) && (
-        <ActionButton label={section ? t`Extend` : t`Extend everything`} onPress={open('extend')} />
-      )}
-      {opened.value === 'extend' && <ExtendDialog {...props} catalogue={catalogue} onClose={close} />}
-    </>
+  const openExtend = () => open((seen) => <ExtendDialog {...seen} section={section} />)
+  const openReopen = () => open((seen) => <ReopenDialog {...seen} section={section} />)
+  const send = (action: 'pause' | 'resume') => () => changeSale(app, sale, action)
+  const extend = timed.some((view) => !isEnded(view)) && (
+    <ActionButton label={section ? t`Extend` : t`Extend everything`} onPress={openExtend} />
   )
   if (props.onlyExtends) return extend
 
   const closing = (
     <>
       {lots.some(({ view }) => !isEnded(view)) && (
-        <CloseLotsButton saleId={sale.id} section={section} label={closeLabel} onChanged={reload} />
+        <CloseLotsButton saleId={sale.id} section={section} label={closeLabel} />
       )}
       {!isPaused && timed.some(({ status }) => status === 'sold' || status === 'passed') && (
-        <ActionButton label={t`Undo the close`} onPress={open('reopen')} />
+        <ActionButton label={t`Undo the close`} onPress={openReopen} />
       )}
     </>
   )
@@ -88,7 +77,6 @@ export function TimeControls(props: TimeProps): JSX.Element {
         )}
         <Menu about={sale.sections?.find(({ id }) => id === section)?.title ?? t`Bidding`} beside={closing} />
       </div>
-      {opened.value === 'reopen' && <ReopenDialog {...props} onClose={close} />}
     </>
   )
 }
@@ -101,20 +89,15 @@ function readMinutes(name: string, text: string): number {
   return parseMinutes(text)
 }
 
-function ExtendDialog({
-  catalogue: { lots, sale },
-  section,
-  zone,
-  reload,
-  onClose,
-}: DialogProps): JSX.Element {
+function ExtendDialog({ catalogue, section, zone, retake, onClose }: DialogProps): JSX.Element {
   const app = useApp()
+  const { lots, sale } = narrowCatalogue(catalogue, section)
   const minutes = useSignal('10')
   const closes = lots.flatMap(({ view }) => (view.live || isEnded(view) ? [] : [view.closesAt]))
   async function extend(): Promise<void> {
     const byMs = readMinutes('minutes', minutes.value)
     const { changed } = await changeSale(app, sale, 'extend', { byMs, ...(section && { section }) }).finally(
-      reload,
+      retake,
     )
     if (changed === 0) throw new InputError(t`The lots have just closed. Use “Undo the close”.`)
     app.say(t`Lots extended: ${changed}.`, 'good')
@@ -133,7 +116,7 @@ function ExtendDialog({
   )
 }
 
-function ReopenDialog({ catalogue: { sale }, section, reload, onClose }: DialogProps): JSX.Element {
+function ReopenDialog({ catalogue: { sale }, section, retake, onClose }: DialogProps): JSX.Element {
   const app = useApp()
   const minutes = useSignal('10')
   const within = useSignal('30')
@@ -145,7 +128,7 @@ function ReopenDialog({ catalogue: { sale }, section, reload, onClose }: DialogP
       endedWithinMs: readMinutes('within', within.value),
       forMs: readMinutes('minutes', minutes.value),
       reason: readReason(reason.value, true).reason ?? '',
-    }).finally(reload)
+    }).finally(retake)
     const reopened = t`Lots reopened: ${result.changed}.`
     if (result.skippedCount > 0)
       outcome.value = `${reopened} ${t`These lots stay closed: ${listSkipped(result)}.`}`

@@ -1,16 +1,17 @@
 /** Loads a sale with its lots for a page, and keeps them up to date. */
 import type { ComponentChildren, JSX } from 'preact'
-import { useRef } from 'preact/hooks'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import type { HouseHttp } from '../../../core/index.ts'
 import type { App } from '../../base/app.ts'
 import { zoneName } from '../../base/local-moment.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { type Catalogue, loadCatalogue } from '../../staff/catalogue.ts'
-import { useSaleChanges } from './use-sale-changes.ts'
+import { type SnapshotControls, useSnapshotDialog } from '../../staff/dialog-host.tsx'
 
 /** Returns the organisation's time zone, or the browser's if none was chosen. */
-export async function loadDefaultZone({ http, identity }: App): Promise<string> {
+export async function loadDefaultZone(http: HouseHttp, identity: App['identity']): Promise<string> {
   if (identity?.roles.includes('operator')) return (await http.house()).settings.timeZone ?? zoneName()
   // Other staff cannot read the settings, and this route reports UTC for a zone that is not set.
   const { timeZone } = (await http.signInMethods()).organisation
@@ -20,49 +21,34 @@ export async function loadDefaultZone({ http, identity }: App): Promise<string> 
 export interface CatalogueProps {
   readonly catalogue: Catalogue
   readonly zone: string
-  reload(): Promise<void>
 }
 
-type Content = (props: CatalogueProps) => ComponentChildren
-
-export function WithCatalogue({
-  saleId,
-  followsBids = false,
-  children,
-}: {
+interface WithCatalogueProps {
   readonly saleId: SaleId
-  /** For a page that shows the lots' prices. */
-  readonly followsBids?: boolean
-  readonly children: Content
-}): JSX.Element {
-  const app = useApp()
-  const load = useLoad(() => Promise.all([loadCatalogue(app, saleId), loadDefaultZone(app)]))
-  // A failed reload must not remove the page, which may hold unsaved changes.
-  const last = useRef(load.data)
-  last.current = load.data ?? last.current
-  const [catalogue, zone = 'UTC'] = last.current ?? []
+  readonly children: (props: CatalogueProps) => ComponentChildren
+}
+
+export function WithCatalogue({ saleId, children }: WithCatalogueProps): JSX.Element {
+  const { identity } = useApp()
+  const load = useLive(
+    (http) => Promise.all([loadCatalogue(http, saleId), loadDefaultZone(http, identity)]),
+    [saleId],
+  )
   return (
-    <>
-      <Loaded from={load}>{() => null}</Loaded>
-      {catalogue && (
-        <Followed
-          catalogue={catalogue}
-          zone={catalogue.sale.timeZone ?? zone}
-          reload={load.reload}
-          followsBids={followsBids}
-          content={children}
-        />
-      )}
-    </>
+    <Loaded from={load}>
+      {([catalogue, zone]) => children({ catalogue, zone: catalogue.sale.timeZone ?? zone })}
+    </Loaded>
   )
 }
 
-interface FollowedProps extends CatalogueProps {
-  readonly followsBids: boolean
-  readonly content: Content
-}
+export type CatalogueDialogProps = CatalogueProps & SnapshotControls
 
-function Followed({ content, followsBids, ...props }: FollowedProps): ComponentChildren {
-  useSaleChanges(props.catalogue.sale, props.reload, followsBids)
-  return content(props)
+/** Opens a dialog on a snapshot of the catalogue, whose version lets the server detect a colleague's later edit. */
+export function useCatalogueDialog({
+  catalogue: { sale },
+  zone,
+}: CatalogueProps): (render: (props: CatalogueDialogProps) => JSX.Element) => Promise<void> {
+  const { http } = useApp()
+  const open = useSnapshotDialog(() => loadCatalogue(http, sale.id))
+  return (render) => open((catalogue, controls) => render({ catalogue, zone, ...controls }))
 }

@@ -48,13 +48,14 @@ import {
   type Tender,
 } from './take-payment.ts'
 import './checkout.css'
+import { BillChanges } from './bill-changes.tsx'
 
 interface BuyerDeskProps {
   readonly saleId: string
   readonly currency: string
   readonly buyer: CheckoutBuyerBody
   /** Reads the buyer again, shows the result and returns it. */
-  readonly reload: () => Promise<CheckoutBuyerBody>
+  readonly retake: () => Promise<CheckoutBuyerBody>
   readonly onPaid: (payment: TakenPayment) => void
 }
 
@@ -78,9 +79,11 @@ export function ServedBuyer({
           saleId={saleId}
           currency={served.currency}
           buyer={served.buyer}
-          reload={() => queue.reload(served.buyer.bidderId)}
+          retake={() => queue.retake(served.buyer.bidderId)}
           onPaid={(payment) => queue.showPayment(served.buyer.bidderId, payment)}
-        />
+        >
+          <BillChanges saleId={saleId} bidderId={served.buyer.bidderId} queue={queue} />
+        </BuyerDesk>
       )}
     </>
   )
@@ -125,7 +128,7 @@ export function BillPosition({ buyer, currency }: Pick<BuyerDeskProps, 'buyer' |
   )
 }
 
-function BuyerDesk(props: BuyerDeskProps): JSX.Element {
+function BuyerDesk({ children, ...props }: BuyerDeskProps & { readonly children: JSX.Element }): JSX.Element {
   const { buyer, currency } = props
   return (
     <section class="checkout-desk" aria-label={nameBuyer(buyer)}>
@@ -143,12 +146,13 @@ function BuyerDesk(props: BuyerDeskProps): JSX.Element {
         )}
         <DebtWarning personId={buyer.bidderId} debts={buyer.otherDebts} />
         <BillPosition buyer={buyer} currency={currency} />
-        <DepositRefund {...props} />
+        <DepositRefund {...props} onRecorded={props.retake} />
         <Payment {...props} />
+        {children}
       </div>
       <div class="stack">
         {buyer.invoices.map((invoice) => (
-          <IssuedInvoice key={invoice.id} invoice={invoice} reload={props.reload} />
+          <IssuedInvoice key={invoice.id} invoice={invoice} retake={props.retake} />
         ))}
         <Uninvoiced {...props} />
       </div>
@@ -174,20 +178,20 @@ async function confirmHandOver(app: App, buyer: CheckoutBuyerBody, currency: str
 /** Issues what is not invoiced yet, unless the amount is no longer the one that the cashier saw. */
 async function issueSeen(
   http: App['http'],
-  { buyer, reload, saleId }: BuyerDeskProps,
+  { buyer, retake, saleId }: BuyerDeskProps,
   mail: { readonly send?: false },
 ): Promise<readonly InvoiceBody[]> {
-  let current = await reload()
+  let current = await retake()
   if (current.balance === buyer.balance && (hasUninvoiced(current) || current.deposit > 0)) {
     await issueInvoices(http, saleId, { bidderId: buyer.bidderId, ...mail })
-    current = await reload()
+    current = await retake()
   }
   if (current.balance !== buyer.balance) throw balanceChanged()
   return current.invoices
 }
 
 function Payment(props: BuyerDeskProps): JSX.Element {
-  const { saleId, currency, buyer, reload, onPaid } = props
+  const { saleId, currency, buyer, retake, onPaid } = props
   const app = useApp()
   const { http } = app
   const collects = useSignal(buyer.otherDebts === undefined)
@@ -225,12 +229,12 @@ function Payment(props: BuyerDeskProps): JSX.Element {
       const explained = explainFailure(error)
       if (isOutcomeUnknown(error)) throw explained
       unconfirmed.current = undefined
-      // If another desk took the whole balance, the form and its message disappear with the reload.
-      if ((await reload()).balance <= 0) refusal.value = messageOf(balanceChanged())
+      // If another desk took the whole balance, the form and its message disappear with the new bill.
+      if ((await retake()).balance <= 0) refusal.value = messageOf(balanceChanged())
       throw explained
     })
     try {
-      await reload()
+      await retake()
     } catch (error) {
       // The payment counts. Pressing the button again repeats the request, which adds nothing.
       throw explainFailure(error)
@@ -241,14 +245,14 @@ function Payment(props: BuyerDeskProps): JSX.Element {
   async function handOver(): Promise<void> {
     if (!(await confirmHandOver(app, buyer, currency))) return
     await collectAll(http, await issue())
-    await reload()
+    await retake()
   }
   async function showCodes(): Promise<void> {
     toScan.value = (await issue()).filter(({ position }) => position.toAsk > 0)
   }
   function closeCodes(): void {
     toScan.value = []
-    reload().catch((error: unknown) => app.say(messageOf(error), 'bad'))
+    retake().catch((error: unknown) => app.say(messageOf(error), 'bad'))
   }
 
   const canScan = hasCards && buyer.balance > 0
@@ -292,10 +296,10 @@ function Payment(props: BuyerDeskProps): JSX.Element {
 
 function IssuedInvoice({
   invoice,
-  reload,
-}: Pick<BuyerDeskProps, 'reload'> & { readonly invoice: InvoiceBody }): JSX.Element {
+  retake,
+}: Pick<BuyerDeskProps, 'retake'> & { readonly invoice: InvoiceBody }): JSX.Element {
   const app = useApp()
-  const onDone = () => reload().catch((error: unknown) => app.say(messageOf(error), 'bad'))
+  const onDone = () => retake().catch((error: unknown) => app.say(messageOf(error), 'bad'))
   const title = t`Invoice ${invoice.number}`
   return (
     <section class="panel stack" aria-label={title}>
@@ -318,7 +322,7 @@ function IssuedInvoice({
   )
 }
 
-function Uninvoiced({ saleId, currency, buyer, reload }: BuyerDeskProps): JSX.Element {
+function Uninvoiced({ saleId, currency, buyer, retake }: BuyerDeskProps): JSX.Element {
   const app = useApp()
   const { bidderId, depositToRefund = 0, prepaid = 0, taxExempt, uninvoiced } = buyer
   const deposit = buyer.deposit - depositToRefund
@@ -330,11 +334,11 @@ function Uninvoiced({ saleId, currency, buyer, reload }: BuyerDeskProps): JSX.El
     const keepsTax = !taxExempt && lines.some((line) => line.chargeClass?.marginScheme && !line.credited)
     const exception = t`Margin-scheme lots keep their tax. To exempt one, press Change beside it under Money, Results, and choose a charge class outside the scheme.`
     if (!(await app.ask(keepsTax ? `${question} ${exception}` : question, label))) return
-    await setTaxExempt(app.http, saleId, bidderId, !taxExempt, undefined, { reinvoice: true }).finally(reload)
+    await setTaxExempt(app.http, saleId, bidderId, !taxExempt, undefined, { reinvoice: true }).finally(retake)
   }
   function closeDialog(): void {
     isAdding.value = false
-    reload().catch((error: unknown) => app.say(messageOf(error), 'bad'))
+    retake().catch((error: unknown) => app.say(messageOf(error), 'bad'))
   }
   return (
     <section class="panel stack" aria-label={t`Not invoiced yet`}>
@@ -351,7 +355,7 @@ function Uninvoiced({ saleId, currency, buyer, reload }: BuyerDeskProps): JSX.El
                   class="button button-small"
                   label={t`Remove`}
                   about={describeLine(line)}
-                  onPress={() => removeInvoiceLine(app.http, saleId, line.id).finally(reload)}
+                  onPress={() => removeInvoiceLine(app.http, saleId, line.id).finally(retake)}
                 />
               </LineRow>
             ))}
@@ -380,7 +384,7 @@ function Uninvoiced({ saleId, currency, buyer, reload }: BuyerDeskProps): JSX.El
         {hasUninvoiced(buyer) && (
           <ActionButton
             label={t`Issue invoice`}
-            onPress={() => issueInvoices(app.http, saleId, { bidderId }).finally(reload)}
+            onPress={() => issueInvoices(app.http, saleId, { bidderId }).finally(retake)}
           />
         )}
       </div>

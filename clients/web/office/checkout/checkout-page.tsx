@@ -11,7 +11,6 @@ import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Form } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { ListBar } from '../../staff/list-bar.tsx'
 import { Contact, Name, Panel } from '../../staff/parts.tsx'
@@ -25,6 +24,7 @@ import { ServedBuyer } from './buyer-desk.tsx'
 import { CheckoutQueue } from './queue.ts'
 import { TillPanel } from './till.tsx'
 import './checkout.css'
+import { useLive } from '../../base/ui/use-live.ts'
 
 const focusTargets = {
   search: '[name="search"]',
@@ -61,7 +61,6 @@ function Checkout({ saleId }: { readonly saleId: string }): JSX.Element {
   const focus = queue.focus.value
   const matches = queue.matches.value
   const served = queue.served.value
-  useReloaded('office', saleId, () => queue.followCharges())
   const wanted = readWantedText()
   // This fills the search field before it is shown. `useEffect` runs later, and could erase what the cashier has typed.
   useLayoutEffect(() => {
@@ -135,8 +134,7 @@ function Checkout({ saleId }: { readonly saleId: string }): JSX.Element {
 type Choose = (bidderId: string) => Promise<void>
 
 function Waiting({ saleId, onChoose }: { readonly saleId: string; readonly onChoose: Choose }): JSX.Element {
-  const { http } = useApp()
-  const load = useReloaded('office', saleId, () => searchCheckout(http, saleId, ''))
+  const load = useLive((http) => searchCheckout(http, saleId, ''), [saleId])
   return (
     <Panel title={t`Still to pay`}>
       <Loaded from={load}>{(found) => <Buyers found={found} onChoose={onChoose} />}</Loaded>

@@ -11,6 +11,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { describePayment, undoWords } from '../../invoices/words.ts'
+import { useOpenDialog } from '../../staff/dialog-host.tsx'
 import { SelectField } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
@@ -24,28 +25,30 @@ interface CorrectionProps {
 }
 
 /** Shows nothing for money that no cashier recorded. */
-export function CorrectPaymentButton(props: CorrectionProps): JSX.Element | null {
+export function CorrectPaymentButton(
+  props: Omit<CorrectionProps, 'onDone'> & { readonly onDone?: () => void },
+): JSX.Element | null {
   const { invoice, payment, onDone } = props
-  const isOpen = useSignal(false)
+  const open = useOpenDialog()
   if (payment.undone || payment.provider || payment.method === 'credit' || payment.method === 'deposit')
     return null
   if (payment.method === 'set_off') return <PersonLink id={invoice.bidderId}>{t`Open account`}</PersonLink>
-  function close(): void {
-    isOpen.value = false
-    onDone()
+
+  function showDialog(close: () => void): JSX.Element {
+    function finish(): void {
+      close()
+      onDone?.()
+    }
+    return <CorrectionDialog {...props} onDone={finish} />
   }
+
   return (
-    <>
-      <ActionButton
-        class="button button-small"
-        label={t`Correct`}
-        about={`${describePayment(payment)} ${money(payment.amount, invoice.currency)}`}
-        onPress={async () => {
-          isOpen.value = true
-        }}
-      />
-      {isOpen.value && <CorrectionDialog {...props} onDone={close} />}
-    </>
+    <ActionButton
+      class="button button-small"
+      label={t`Correct`}
+      about={`${describePayment(payment)} ${money(payment.amount, invoice.currency)}`}
+      onPress={() => open(showDialog)}
+    />
   )
 }
 

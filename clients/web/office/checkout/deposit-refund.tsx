@@ -13,10 +13,16 @@ interface DepositRefundProps {
   readonly saleId: string
   readonly currency: string
   readonly buyer: CheckoutBuyerBody
-  readonly reload: () => Promise<unknown>
+  /** For a caller whose `buyer` is a snapshot. */
+  readonly onRecorded?: () => Promise<unknown>
 }
 
-export function DepositRefund({ saleId, currency, buyer, reload }: DepositRefundProps): JSX.Element | null {
+export function DepositRefund({
+  saleId,
+  currency,
+  buyer,
+  onRecorded,
+}: DepositRefundProps): JSX.Element | null {
   const app = useApp()
   const sendOnce = useSendOnce()
   const { bidderId, depositToRefund: amount } = buyer
@@ -29,7 +35,7 @@ export function DepositRefund({ saleId, currency, buyer, reload }: DepositRefund
     // A reference counts once, so the key makes a repeated request harmless.
     await sendOnce(refund, (reference) =>
       app.http.recordDeposit(saleId as SaleId, { ...refund, reference }),
-    ).finally(reload)
+    ).finally(onRecorded)
   }
   return (
     <>

@@ -11,14 +11,15 @@ import { netPosition } from '../../../../protocol/office/billing/position-terms.
 import type { PurchasesBody } from '../../../../protocol/sales/sale-answers.ts'
 import { listAllPledges } from '../../../core/billing/giving.ts'
 import { issueInvoices, listAllInvoices } from '../../../core/billing/invoices.ts'
+import type { HouseHttp } from '../../../core/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Checkbox, Form } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { StatusPill } from '../../invoices/invoice-parts.tsx'
 import { formatSigned, statusWords } from '../../invoices/words.ts'
 import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
@@ -30,7 +31,7 @@ import { ChargeAllPanel } from '../cards/charges.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
 import { problemWords } from '../cards/words.ts'
 import { SaleFrame } from '../frame/sale-frame.tsx'
-import { QuotaWarning } from '../mail-sending.tsx'
+import { QuotaWarning, useHasMail } from '../mail-sending.tsx'
 
 interface InvoicesPageProps {
   readonly saleId: string
@@ -40,15 +41,17 @@ interface InvoicesPageProps {
 
 export function InvoicesPage({ saleId, show }: InvoicesPageProps): JSX.Element {
   const { http } = useApp()
-  const list = useReloaded('office', saleId, () => listAllInvoices(http, saleId))
-  const hasMail = useLoad(() => http.signInMethods()).data?.email === true
+  const list = useLive((http) => listAllInvoices(http, saleId), [saleId])
+  const hasMail = useHasMail()
   const hasCards = useAreCardsOn()
   const sends = useSignal(true)
   /** Counts the winners and donors who have something that is on no invoice. */
-  async function countNewInvoices(): Promise<number> {
+  async function countNewInvoices(http: HouseHttp): Promise<number> {
     const pages = await allPages<string, PurchasesBody>((query) => http.purchases(saleId as SaleId, query))
     const billed = new Set(
-      list.data?.flatMap(({ bidderId, lines }) => lines.map(({ lot }) => `${bidderId} ${lot}`)),
+      (await listAllInvoices(http, saleId)).flatMap(({ bidderId, lines }) =>
+        lines.map(({ lot }) => `${bidderId} ${lot}`),
+      ),
     )
     const wins = pages
       .flatMap(({ purchases }) => purchases)
@@ -57,9 +60,7 @@ export function InvoicesPage({ saleId, show }: InvoicesPageProps): JSX.Element {
     return new Set([...wins, ...pledges].map(({ bidderId }) => bidderId)).size
   }
   async function issueAll(): Promise<string> {
-    const { issued } = await issueInvoices(http, saleId, { send: hasMail && sends.value }).finally(
-      list.reload,
-    )
+    const { issued } = await issueInvoices(http, saleId, { send: hasMail && sends.value })
     return issued === 0 ? t`There is nothing new to invoice.` : t`Invoices issued: ${issued}.`
   }
 
@@ -86,12 +87,12 @@ export function InvoicesPage({ saleId, show }: InvoicesPageProps): JSX.Element {
             <Form submit={t`Issue all invoices`} onSubmit={issueAll}>
               {hasMail && <Checkbox label={t`Send each new invoice by e-mail`} checked={sends} />}
               {hasMail && sends.value && list.data && (
-                <QuotaWarning key={list.data.length} of="billingLeft" count={countNewInvoices} />
+                <QuotaWarning of="billingLeft" count={countNewInvoices} />
               )}
             </Form>
           </Panel>
         </div>
-        {hasCards && <ChargeAllPanel saleId={saleId} reload={list.reload} />}
+        {hasCards && <ChargeAllPanel saleId={saleId} />}
       </Permitted>
     </SaleFrame>
   )

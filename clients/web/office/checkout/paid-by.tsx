@@ -4,9 +4,8 @@ import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
-import { useLoad } from '../../base/ui/load.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 
 interface PaidByProps {
   readonly saleId: string
@@ -16,13 +15,15 @@ interface PaidByProps {
 }
 
 export function PaidByField({ buyer, saleId, value }: PaidByProps): JSX.Element | null {
-  const { http } = useApp()
   const { bidderId, name = bidderId, paddle } = buyer
-  const partners = useLoad(async () => {
-    if (paddle === undefined) return []
-    const { paddles } = await http.paddles(saleId as SaleId, { after: paddle - 1, limit: 1 })
-    return paddles.filter(({ linkedTo }) => linkedTo === bidderId)
-  }, [bidderId, paddle]).data
+  const partners = useLive(
+    async (http) => {
+      if (paddle === undefined) return []
+      const { paddles } = await http.paddles(saleId as SaleId, { after: paddle - 1, limit: 1 })
+      return paddles.filter(({ linkedTo }) => linkedTo === bidderId)
+    },
+    [bidderId, paddle],
+  ).data
   if (partners === undefined || partners.length === 0) return null
 
   const options = partners.map((one) => [one.bidderId, one.name ?? one.bidderId] as const)

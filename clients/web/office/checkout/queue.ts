@@ -55,7 +55,7 @@ export class CheckoutQueue {
     this.#serve(buyer, currency)
   }
 
-  async reload(bidderId: string): Promise<CheckoutBuyerBody> {
+  async retake(bidderId: string): Promise<CheckoutBuyerBody> {
     const { buyer } = await this.#read(bidderId)
     // "Payment recorded" must not stay on the screen after that payment is undone.
     const isStale = this.served.value?.buyer.balance !== buyer.balance
@@ -64,15 +64,14 @@ export class CheckoutQueue {
   }
 
   /**
-   * Follows returns and allowances from elsewhere. A payment or a higher total is left for the warning on the next attempt,
-   * because this cashier may already be holding the amount on the screen.
+   * Takes over a live bill with the same balance, or with a return or an allowance. A payment or a higher total only causes a
+   * warning, because this cashier may already be holding the amount on the screen.
    */
-  async followCharges(): Promise<void> {
+  follow(buyer: CheckoutBuyerBody): void {
     const shown = this.served.value?.buyer
     if (shown === undefined) return
-    const { buyer } = await this.#read(shown.bidderId)
-    if (this.served.value?.buyer === shown && sumCharges(buyer) < sumCharges(shown))
-      this.#update(buyer.bidderId, { buyer, payment: undefined })
+    if (sumCharges(buyer) < sumCharges(shown)) this.#update(buyer.bidderId, { buyer, payment: undefined })
+    else if (buyer.balance === shown.balance) this.#update(buyer.bidderId, { buyer })
   }
 
   /** After a full payment the focus returns to the search, while the change and the receipt stay in view. */

@@ -1,8 +1,8 @@
 /** One invoice for staff: payments, refunds, credit notes, collection, e-mail and documents. */
 
-import { type Signal, useSignal } from '@preact/signals'
+import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useContext, useRef } from 'preact/hooks'
+import { useContext } from 'preact/hooks'
 import { invoiceTextLengthMax } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type {
   InvoiceBody,
@@ -16,8 +16,8 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, TextField } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import {
   Balance,
   InvoiceDocuments,
@@ -28,6 +28,7 @@ import {
 } from '../../invoices/invoice-parts.tsx'
 import { describeLine } from '../../invoices/words.ts'
 import { DebtWarning } from '../../staff/debt-warning.tsx'
+import { type SnapshotControls, useSnapshotDialog } from '../../staff/dialog-host.tsx'
 import { isOutcomeUnknown } from '../../staff/failures.ts'
 import { Menu } from '../../staff/menu.tsx'
 import { Link, PageHead } from '../../staff/parts.tsx'
@@ -38,7 +39,7 @@ import { type Card, CardRefundDialog, isStripePayment } from '../cards/card-refu
 import { CardWarnings, ChargeButton } from '../cards/charges.tsx'
 import { PayCodeDialog } from '../cards/pay-code.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
-import { confirmLocalLinks } from '../mail-sending.tsx'
+import { confirmLocalLinks, useHasMail } from '../mail-sending.tsx'
 import { CorrectPaymentButton } from './correct-payment.tsx'
 import { CreditDialog, LostLotDialog, ReissueDialog } from './invoice-corrections.tsx'
 import { MoneyForm } from './money-form.tsx'
@@ -47,26 +48,13 @@ import type { Tender } from './take-payment.ts'
 import { WriteOffButtons } from './write-off.tsx'
 
 export function StaffInvoicePage({ id }: { readonly id: string }): JSX.Element {
-  const { http } = useApp()
   const inSale = useContext(SalePermissions)
-  const opened = useSignal<Opened | undefined>(undefined)
-  const load = useReloaded('invoice', id, () => getInvoice(http, id))
-  // An open form keeps the balance that the cashier saw, until the form itself asks for the new one.
-  const seen = useRef(load.data)
-  const isAsked = useRef(false)
-  if (!opened.value || (isAsked.current && seen.current !== load.data)) {
-    seen.current = load.data
-    isAsked.current = false
-  }
-  function reload(): Promise<void> {
-    isAsked.current = true
-    return load.reload()
-  }
+  const load = useLive((http) => getInvoice(http, id), [id])
   return (
     <Loaded from={load}>
       {(invoice) => (
         <SalePermissions.Provider value={invoice.permissions ?? inSale}>
-          <Invoice invoice={seen.current ?? invoice} reload={reload} opened={opened} />
+          <Invoice invoice={invoice} />
         </SalePermissions.Provider>
       )}
     </Loaded>
@@ -75,7 +63,6 @@ export function StaffInvoicePage({ id }: { readonly id: string }): JSX.Element {
 
 interface InvoiceProps {
   readonly invoice: InvoiceBody
-  readonly reload: () => Promise<void>
 }
 
 type Opened =
@@ -100,7 +87,7 @@ function listCards(invoice: InvoiceBody, payment: PaymentBody): Card[] {
 }
 
 /** The buttons beside each line and each payment. */
-function useRowActions({ invoice, reload }: InvoiceProps, open: (form: Opened) => () => Promise<void>) {
+function useRowActions({ invoice }: InvoiceProps, open: (form: Opened) => () => Promise<void>) {
   const app = useApp()
   const hasCards = useAreCardsOn()
   const { balance, id } = invoice
@@ -116,9 +103,7 @@ function useRowActions({ invoice, reload }: InvoiceProps, open: (form: Opened) =
           <ActionButton
             {...small}
             label={collected ? t`Mark collected` : t`Mark not collected`}
-            onPress={() =>
-              recordCollection(app.http, id, { purchaseIds: [purchaseId], collected }).then(reload)
-            }
+            onPress={() => recordCollection(app.http, id, { purchaseIds: [purchaseId], collected })}
           />
         )}
         {line.kind !== 'discount' && (
@@ -146,8 +131,7 @@ function useRowActions({ invoice, reload }: InvoiceProps, open: (form: Opened) =
         )
       )
     const cards = listCards(invoice, payment)
-    if (cards.length === 0)
-      return <CorrectPaymentButton invoice={invoice} payment={payment} onDone={reload} />
+    if (cards.length === 0) return <CorrectPaymentButton invoice={invoice} payment={payment} />
     return (
       hasCards && (
         <Permitted to="refunds.record">
@@ -198,7 +182,7 @@ function InvoiceHead(props: ActionsProps): JSX.Element {
   return <PageHead title={t`Invoice ${invoice.number}`} beside={links} more={<Corrections {...props} />} />
 }
 
-function Corrections({ invoice, reload, open }: ActionsProps): JSX.Element {
+function Corrections({ invoice, open }: ActionsProps): JSX.Element {
   const { http } = useApp()
   const { balance, currency, id, writtenOff = 0 } = invoice
   return (
@@ -218,7 +202,6 @@ function Corrections({ invoice, reload, open }: ActionsProps): JSX.Element {
             send={(body, idempotencyKey) =>
               apiOf(http).writeOffInvoice({ id, body: { ...body, balance }, idempotencyKey })
             }
-            onChanged={reload}
           />
         </Permitted>
       )}
@@ -226,7 +209,7 @@ function Corrections({ invoice, reload, open }: ActionsProps): JSX.Element {
   )
 }
 
-function MoneyActions({ invoice, reload, open }: ActionsProps): JSX.Element {
+function MoneyActions({ invoice, open }: ActionsProps): JSX.Element {
   const { balance, position, saleId, writtenOff = 0 } = invoice
   return (
     <Permitted to="payments.record">
@@ -241,7 +224,7 @@ function MoneyActions({ invoice, reload, open }: ActionsProps): JSX.Element {
         {invoice.payUrl !== undefined && (
           <>
             <ActionButton label={t`Show a code to pay by card`} onPress={open({ form: 'code' })} />
-            {saleId !== undefined && <ChargeButton invoice={invoice} reload={reload} />}
+            {saleId !== undefined && <ChargeButton invoice={invoice} />}
           </>
         )}
         {invoice.paid > invoice.refunded && (
@@ -256,34 +239,23 @@ function MoneyActions({ invoice, reload, open }: ActionsProps): JSX.Element {
   )
 }
 
-function Invoice({
-  invoice,
-  reload,
-  opened,
-}: InvoiceProps & { readonly opened: Signal<Opened | undefined> }): JSX.Element {
+function Invoice({ invoice }: InvoiceProps): JSX.Element {
   const app = useApp()
   const { id } = invoice
-  const hasMail = useLoad(() => app.http.signInMethods()).data?.email === true
-  const open = (next: Opened) => async (): Promise<void> => {
-    // Another cashier may have changed the invoice since it was loaded.
-    await reload()
-    opened.value = next
-  }
-  function close(): void {
-    opened.value = undefined
-    void reload()
-  }
+  const hasMail = useHasMail()
+  const openDialog = useSnapshotDialog(() => getInvoice(app.http, id))
+  const open = (shown: Opened) => () =>
+    openDialog((seen, controls) => <InvoiceDialog shown={shown} invoice={seen} {...controls} />)
   async function send(): Promise<void> {
     if (invoice.payUrl !== undefined && !(await confirmLocalLinks(app))) return
     await apiOf(app.http).sendInvoice({ id })
     app.say(t`The invoice is queued for sending.`, 'good')
   }
-  const { lineActions, paymentActions } = useRowActions({ invoice, reload }, open)
+  const { lineActions, paymentActions } = useRowActions({ invoice }, open)
 
-  const shown = opened.value
   return (
     <>
-      <InvoiceHead invoice={invoice} reload={reload} open={open} />
+      <InvoiceHead invoice={invoice} open={open} />
       <div class="checkout-desk">
         <div class="panel stack">
           <div class="checkout-heading">
@@ -302,7 +274,7 @@ function Invoice({
           {hasMail && invoice.paid > 0 && invoice.email === undefined && (
             <p class="hint">{t`This invoice has no e-mail address, so its receipt may not have been sent. You can print it.`}</p>
           )}
-          <MoneyActions invoice={invoice} reload={reload} open={open} />
+          <MoneyActions invoice={invoice} open={open} />
           <InvoiceParties invoice={invoice} />
         </div>
         <div class="panel stack">
@@ -323,27 +295,36 @@ function Invoice({
           </div>
         </div>
       </div>
-      {shown?.form === 'credit' && <CreditDialog invoice={invoice} line={shown.line} onClose={close} />}
-      {shown?.form === 'lost' && <LostLotDialog invoice={invoice} line={shown.line} onClose={close} />}
-      {shown?.form === 'reissue' && <ReissueDialog invoice={invoice} onClose={close} />}
-      {shown?.form === 'code' && <PayCodeDialog invoices={[invoice]} onClose={close} />}
-      {shown?.form === 'card refund' && (
-        <CardRefundDialog invoice={invoice} card={shown.card} reload={reload} onClose={close} />
-      )}
-      {(shown?.form === 'payment' || shown?.form === 'refund') && (
-        <MoneyDialog kind={shown.form} like={shown.like} invoice={invoice} reload={reload} onClose={close} />
-      )}
     </>
   )
 }
 
-interface MoneyDialogProps extends InvoiceProps {
-  readonly kind: 'payment' | 'refund'
-  readonly like: PaymentBody | undefined
-  readonly onClose: () => void
+function InvoiceDialog({
+  shown,
+  ...props
+}: InvoiceProps & SnapshotControls & { readonly shown: Opened }): JSX.Element {
+  switch (shown.form) {
+    case 'credit':
+      return <CreditDialog {...props} line={shown.line} />
+    case 'lost':
+      return <LostLotDialog {...props} line={shown.line} />
+    case 'reissue':
+      return <ReissueDialog {...props} />
+    case 'code':
+      return <PayCodeDialog invoices={[props.invoice]} onClose={props.onClose} />
+    case 'card refund':
+      return <CardRefundDialog {...props} card={shown.card} />
+    default:
+      return <MoneyDialog {...props} kind={shown.form} like={shown.like} />
+  }
 }
 
-function MoneyDialog({ kind, like, invoice, reload, onClose }: MoneyDialogProps): JSX.Element {
+interface MoneyDialogProps extends InvoiceProps, SnapshotControls {
+  readonly kind: 'payment' | 'refund'
+  readonly like: PaymentBody | undefined
+}
+
+function MoneyDialog({ kind, like, invoice, retake, onClose }: MoneyDialogProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
   const reason = useSignal('')
@@ -362,7 +343,7 @@ function MoneyDialog({ kind, like, invoice, reload, onClose }: MoneyDialogProps)
     await sendOnce(request, (key) =>
       (isRefund ? recordRefund : recordPayment)(app.http, id, request, key).catch(async (error: unknown) => {
         // After a lost response the balance must stay as it was, so that a repeat is the same request.
-        if (!isOutcomeUnknown(error)) await reload()
+        if (!isOutcomeUnknown(error)) await retake()
         throw error
       }),
     )
@@ -397,7 +378,7 @@ function MoneyDialog({ kind, like, invoice, reload, onClose }: MoneyDialogProps)
           suggested={
             like?.tenderAmount ??
             like?.amount ??
-            (isRefund ? invoice.position.toRefund : unpaid - invoice.position.waiting)
+            (isRefund ? invoice.position.toRefund : (invoice.suggestedPayment ?? invoice.position.toAsk))
           }
           like={like}
           earlier={invoice.payments}

@@ -6,19 +6,17 @@ import { paymentMethods } from '../../../../protocol/office/billing/invoice-term
 import type { MethodTotalBody, TillBody } from '../../../../protocol/office/billing/invoices.ts'
 import { getTill } from '../../../core/billing/invoices.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
 import { Field } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { useLive } from '../../base/ui/use-live.ts'
 import { formatSigned, methodWords } from '../../invoices/words.ts'
 import { CappedWarning, Name, Panel } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { formatZone } from '../../staff/typed-values.ts'
 
 export function TillPanel({ saleId }: { readonly saleId: string }): JSX.Element {
-  const { http } = useApp()
   const day = useSignal('')
-  const load = useReloaded('office', saleId, () => getTill(http, saleId, day.value || undefined), [day.value])
+  const load = useLive((http) => getTill(http, saleId, day.value || undefined), [day.value])
   return (
     <Panel title={t`Till`}>
       <Loaded from={load}>

@@ -21,14 +21,9 @@ import { reportSkipped, useLotChanges } from './lot-changes.tsx'
 interface ActionsProps {
   readonly catalogue: Catalogue
   readonly zone: string
-  reload(): Promise<void>
 }
 
-export function SaleCopyActions({
-  catalogue: { sale, lots },
-  zone,
-  reload,
-}: ActionsProps): JSX.Element | null {
+export function SaleCopyActions({ catalogue: { sale, lots }, zone }: ActionsProps): JSX.Element | null {
   const app = useApp()
   const may = useMay()
   const opened = useSignal<'copy' | 'practice' | undefined>(undefined)
@@ -38,9 +33,7 @@ export function SaleCopyActions({
   }
   const isOver = !sale.draft && lots.every(({ terms }) => hasEnded(terms))
   async function toggleHidden(): Promise<void> {
-    const { hidden } = await apiOf(app.http)
-      .hideSale({ id: sale.id, body: { hidden: !sale.hidden } })
-      .finally(reload)
+    const { hidden } = await apiOf(app.http).hideSale({ id: sale.id, body: { hidden: !sale.hidden } })
     app.say(
       hidden
         ? t`The sale is hidden from the public lists. Its links and invoices still work.`

@@ -9,8 +9,10 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, FieldError, Form } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
+import { useOpenDialog } from '../../staff/dialog-host.tsx'
 import { useCreateOnce } from '../../staff/edits.ts'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { Menu } from '../../staff/menu.tsx'
@@ -26,7 +28,6 @@ interface LotsProps {
   readonly lots: readonly string[]
   /** The buttons are for the whole list, not for one of its rows. */
   readonly isAll?: boolean
-  onChanged(): Promise<void>
 }
 
 const nameRow = ({ isAll, lots: [lot = ''] }: LotsProps) => (isAll ? {} : { about: t`lot ${lot}` })
@@ -39,32 +40,31 @@ function MarkButton(
   },
 ): JSX.Element {
   const app = useApp()
-  const { action, label, lots, onChanged, question, sale } = props
+  const { action, label, lots, question, sale } = props
   async function mark(): Promise<void> {
     if (question !== undefined && !(await app.ask(question, t`Bring back`))) return
     const marked = apiOf(app.http)[`${action}Lots`]({ id: sale.id, body: { lots: [...lots] } })
-    reportSkipped(app, await marked.finally(onChanged))
+    reportSkipped(app, await marked)
   }
   return <ActionButton class="button button-small" label={label} {...nameRow(props)} onPress={mark} />
 }
 
 export function DisposeButtons(props: LotsProps): JSX.Element | null {
-  const { isAll, lots, onChanged, sale } = props
-  const isOpen = useSignal(false)
+  const { isAll, lots, sale } = props
+  const open = useOpenDialog()
   if (!useIsFeatureOn('customer_accounts')) return null
-  function close(): Promise<void> {
-    isOpen.value = false
-    return onChanged()
-  }
+  const showDialog = (close: () => void): JSX.Element => (
+    <Dialog title={t`Move to another sale`} onClose={close}>
+      <MoveForm {...props} onDone={close} />
+    </Dialog>
+  )
   return (
     <>
       {!sale.practice && (
         <RowButton
           label={isAll ? t`Move all ${lots.length} to another sale` : t`Move`}
           {...nameRow(props)}
-          onPress={() => {
-            isOpen.value = true
-          }}
+          onPress={() => open(showDialog)}
         />
       )}
       <MarkButton
@@ -72,29 +72,26 @@ export function DisposeButtons(props: LotsProps): JSX.Element | null {
         action="return"
         label={isAll ? t`Return all ${lots.length} to their owners` : t`Return to owner`}
       />
-      {isOpen.value && (
-        <Dialog title={t`Move to another sale`} onClose={close}>
-          <MoveForm {...props} onChanged={close} />
-        </Dialog>
-      )}
     </>
   )
 }
 
-function MoveForm({ sale, lots, onChanged }: LotsProps): JSX.Element {
+function MoveForm({ sale, lots, onDone }: LotsProps & { readonly onDone: () => void }): JSX.Element {
   const app = useApp()
   const sendOnce = useCreateOnce()
   const to = useSignal('')
   const changes = useLotChanges()
-  const targets = useLoad(async () =>
-    (await loadHeldSales(app)).filter(
-      (one) =>
-        one.id !== sale.id &&
-        one.currency === sale.currency &&
-        !one.practice &&
-        !one.hidden &&
-        one.permissions?.includes('lots.edit'),
-    ),
+  const targets = useLive(
+    async (http) =>
+      (await loadHeldSales(http)).filter(
+        (one) =>
+          one.id !== sale.id &&
+          one.currency === sale.currency &&
+          !one.practice &&
+          !one.hidden &&
+          one.permissions?.includes('lots.edit'),
+      ),
+    [sale.id],
   )
   async function move(): Promise<void> {
     const target = targets.data?.find(({ id }) => id === to.value)
@@ -105,7 +102,7 @@ function MoveForm({ sale, lots, onChanged }: LotsProps): JSX.Element {
     )
     if (result.changed > 0) app.say(t`Lots moved: ${result.changed}.`, 'good')
     reportSkipped(app, result)
-    await onChanged()
+    onDone()
   }
   return (
     <Loaded from={targets}>
@@ -132,7 +129,7 @@ function MoveForm({ sale, lots, onChanged }: LotsProps): JSX.Element {
 export function WithdrawnLotsPanel({
   withdrawn,
   ...props
-}: Pick<LotsProps, 'sale' | 'onChanged'> & { readonly withdrawn: UnsoldLotsBody['lots'] }): JSX.Element {
+}: Pick<LotsProps, 'sale'> & { readonly withdrawn: UnsoldLotsBody['lots'] }): JSX.Element {
   const title = t`Withdrawn lots`
   const forAll = withdrawn.length > 1 && (
     <Menu about={title} beside={<DisposeButtons {...props} lots={withdrawn.map(({ lot }) => lot)} isAll />} />
@@ -161,12 +158,11 @@ export function GoneLotsPanel({
   gone,
   zone,
   ...props
-}: Pick<LotsProps, 'sale' | 'onChanged'> & {
+}: Pick<LotsProps, 'sale'> & {
   readonly gone: UnsoldLotsBody['lots']
   readonly zone: string
 }): JSX.Element {
-  const app = useApp()
-  const sales = useLoad(() => loadHeldSales(app), [gone.length]).data
+  const sales = useLive((http) => loadHeldSales(http)).data
   const button = (lots: typeof gone, isAll: boolean): JSX.Element => (
     <MarkButton
       {...props}

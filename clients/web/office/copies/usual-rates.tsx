@@ -4,7 +4,8 @@ import type { JSX } from 'preact'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { showsTrade } from '../../staff/catalogue.ts'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { SelectField } from '../../staff/parts.tsx'
@@ -35,14 +36,15 @@ export function useUsualRates(zone: string): {
 } {
   const app = useApp()
   const sales =
-    useLoad(() => loadHeldSales(app)).data?.filter(({ draft, practice }) => !draft && !practice) ?? []
+    useSnapshot(() => loadHeldSales(app.http)).data?.filter(({ draft, practice }) => !draft && !practice) ??
+    []
   const chosenId = useSignal<string | undefined>(undefined)
   const source =
     chosenId.value === undefined
       ? (sales.find(({ sellerId }) => sellerId === app.identity?.id) ?? sales[0])
       : sales.find(({ id }) => id === chosenId.value)
   // The list leaves out the conditions.
-  const full = useLoad(async () => (source ? await app.http.sale(source.id) : null), [source?.id])
+  const full = useSnapshot(async () => (source ? await app.http.sale(source.id) : null), [source?.id])
   const all = source && formatSale(full.data?.id === source.id ? full.data : source, zone)
   const choice = {
     get value(): string {

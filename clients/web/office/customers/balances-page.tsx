@@ -7,20 +7,16 @@ import type { DebtorsBody } from '../../../../protocol/office/billing/customers.
 import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
-import { useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { ListBar } from '../../staff/list-bar.tsx'
 import { Contact, PageHead, Panel } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
-import { Figures, Kept } from '../../staff/settlement-parts.tsx'
+import { Figures } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { useRefresh } from '../use-refresh.ts'
 
 type Debtor = DebtorsBody['debtors'][number]
 type Customer = DebtorsBody['inCredit'][number]
-
-/** No topic covers the accounts of all sales. */
-const refreshMs = 10_000
 
 const ages = [t`Not overdue`, t`1–30 days`, t`31–60 days`, t`61–90 days`, t`Over 90 days`]
 
@@ -43,9 +39,7 @@ const showOwed = ({ currency, unmet, waiting = 0 }: Debtor): JSX.Element => (
 )
 
 export function BalancesPage(): JSX.Element {
-  const { http } = useApp()
-  const load = useLoad(() => apiOf(http).listDebtors())
-  useRefresh(load, refreshMs)
+  const load = useLive((http) => apiOf(http).listDebtors())
   const search = useSignal('')
   const wanted = search.value.trim()
   const matches = matchPerson(wanted)
@@ -55,7 +49,7 @@ export function BalancesPage(): JSX.Element {
     <>
       <PageHead title={t`Balances`} />
       <ListBar label={t`Find a customer`} search={search} />
-      <Kept from={load}>
+      <Loaded from={load}>
         {({ debtors, inCredit, totals }) => (
           <>
             <Panel title={t`Debtors`}>
@@ -111,7 +105,7 @@ export function BalancesPage(): JSX.Element {
             </Panel>
           </>
         )}
-      </Kept>
+      </Loaded>
     </>
   )
 }

@@ -8,9 +8,8 @@ import type { DoorBody, DoorGuestBody } from '../../../../protocol/office/door.t
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
 import { ListPanel, Name } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
@@ -21,24 +20,24 @@ import { GuestDialog, Substitution } from './guest-dialog.tsx'
 import { describeArrivals, WaitingList } from './summary.tsx'
 
 export function DoorPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
-  const { http } = useApp()
-  const load = useLoad(() => http.sale(saleId))
+  const load = useLive((http) => http.sale(saleId), [saleId])
   return <Loaded from={load}>{(sale) => <Door sale={sale} />}</Loaded>
 }
 
 function Door({ sale }: { readonly sale: SaleBody }): JSX.Element {
-  const { http } = useApp()
   const root = useRef<HTMLDivElement>(null)
   const search = useSignal('')
   const filter = useSignal<'all' | 'awaited'>('all')
   const shown = useSignal<DoorGuestBody | 'walk-in' | undefined>(undefined)
   const q = useSettled(search.value)
-  const read = () =>
-    apiOf(http).showDoor({
-      id: sale.id,
-      query: { q, ...(filter.value === 'awaited' && { show: 'awaited' }) },
-    })
-  const load = useReloaded('office', sale.id, read, [q, filter.value])
+  const load = useLive(
+    (http) =>
+      apiOf(http).showDoor({
+        id: sale.id,
+        query: { q, ...(filter.value === 'awaited' && { show: 'awaited' }) },
+      }),
+    [sale.id, q, filter.value],
+  )
   // The last search stays for the rest of the party, and typing replaces it.
   useEffect(() => {
     const field = shown.value === undefined ? root.current?.querySelector('input') : undefined
@@ -47,7 +46,6 @@ function Door({ sale }: { readonly sale: SaleBody }): JSX.Element {
   }, [shown.value])
   function show(next?: typeof shown.value): void {
     shown.value = next
-    if (next === undefined) void load.reload()
   }
 
   const walkIn = (
@@ -74,7 +72,7 @@ function Door({ sale }: { readonly sale: SaleBody }): JSX.Element {
         </div>
         <Loaded from={load}>{(door) => <Guests door={door} onChoose={show} />}</Loaded>
       </ListPanel>
-      {load.data && <WaitingList sale={sale} door={load.data} reload={load.reload} />}
+      {load.data && <WaitingList sale={sale} door={load.data} />}
       {shown.value === 'walk-in' ? (
         <AddPersonDialog
           sales={[sale]}

@@ -16,8 +16,9 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, Form, TextField } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
 import { QrCode } from '../../base/ui/qr-code.tsx'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { momentInWords } from '../../base/words.ts'
 import { findCode } from '../../invoices/giving-words.ts'
 import { ActPreview } from '../../staff/act-preview.tsx'
@@ -67,7 +68,7 @@ export function GuestDialog({
       <p>{describeSeat(guest)}</p>
       <Substitution guest={guest} />
       {step.value === 'details' && <DetailsForm sale={sale} guest={guest} onSaved={showSaved} />}
-      {step.value === 'swap' && <SwapPaddles sale={sale} first={guest.paddle} onChanged={onClose} />}
+      {step.value === 'swap' && <SwapPaddles sale={sale} first={guest.paddle} onDone={onClose} />}
       {step.value === 'code' && (
         <>
           <div class="door-bar">
@@ -97,7 +98,7 @@ export function GuestDialog({
 /** Shows nothing for an ordinary arrival, where an undo would leave only the guest's own address. */
 function UndoPreview({ sale, guest }: GuestProps): JSX.Element | null {
   const { http } = useApp()
-  const preview = useLoad(
+  const preview = useSnapshot(
     () => apiOf(http).previewAct({ id: sale.id, subject: guest.id, query: { act: 'undo_check_in' } }),
     [guest],
   ).data
@@ -250,7 +251,7 @@ function DetailsForm({
 function WayIn({ sale, guest }: GuestProps): JSX.Element {
   const { email, id, name, sharedPaddle } = guest
   const { http } = useApp()
-  const load = useLoad(() =>
+  const load = useSnapshot(() =>
     apiOf(http)
       .createBuyerSignInLink({ id, body: { saleId: sale.id } })
       .catch((error: unknown) => {

@@ -17,28 +17,27 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { formatAmountField, readAmountField, readPercent } from '../../staff/typed-values.ts'
 
 interface SettingsProps {
   readonly sale: SaleBody
-  readonly onSaved: () => Promise<void>
+  readonly onSaved: () => void
 }
 
-interface SettingsButtonProps extends SettingsProps {
+interface SettingsButtonProps extends Pick<SettingsProps, 'sale'> {
   readonly label: string
   readonly form: (props: SettingsProps) => JSX.Element
 }
 
-function SettingsButton({ label, form: Settings, sale, onSaved }: SettingsButtonProps): JSX.Element {
+function SettingsButton({ label, form: Settings, sale }: SettingsButtonProps): JSX.Element {
   const app = useApp()
   const isOpen = useSignal(false)
   const show = (open: boolean) => async (): Promise<void> => {
     isOpen.value = open
   }
 
-  async function finish(): Promise<void> {
-    await onSaved()
+  function finish(): void {
     isOpen.value = false
     app.say(t`Saved.`, 'good')
   }
@@ -55,7 +54,7 @@ function SettingsButton({ label, form: Settings, sale, onSaved }: SettingsButton
   )
 }
 
-export function GuestSettingsButton(props: SettingsProps): JSX.Element {
+export function GuestSettingsButton(props: Pick<SettingsProps, 'sale'>): JSX.Element {
   return <SettingsButton {...props} label={t`Numbers and limits for guests`} form={GuestForm} />
 }
 
@@ -74,7 +73,7 @@ function GuestForm({ sale, onSaved }: SettingsProps): JSX.Element {
       plausibleAmount: readAmountField('plausible', plausible.value, currency),
       refusesImplausibleBids: refusesBids.value || null,
     })
-    await onSaved()
+    onSaved()
   }
   return (
     <Form submit={t`Save`} onSubmit={save}>
@@ -102,17 +101,9 @@ function GuestForm({ sale, onSaved }: SettingsProps): JSX.Element {
 
 /** Renders nothing once the sale is removed. */
 export function CheckoutSettingsButton({ saleId }: { readonly saleId: string }): JSX.Element | null {
-  const { http } = useApp()
-  const { data: sale, reload } = useLoad(() => http.sale(saleId as SaleId))
+  const { data: sale } = useLive((http) => http.sale(saleId as SaleId), [saleId])
   if (sale === undefined) return null
-  return (
-    <SettingsButton
-      label={t`Guests who pay on their phones`}
-      form={CheckoutForm}
-      sale={sale}
-      onSaved={reload}
-    />
-  )
+  return <SettingsButton label={t`Guests who pay on their phones`} form={CheckoutForm} sale={sale} />
 }
 
 function CheckoutForm({ sale, onSaved }: SettingsProps): JSX.Element {
@@ -133,7 +124,7 @@ function CheckoutForm({ sale, onSaved }: SettingsProps): JSX.Element {
       collection: collection.value.trim() || null,
       cardFee: (rate.value + fixed.value).trim() === '' ? null : fee,
     })
-    await onSaved()
+    onSaved()
   }
   return (
     <Form submit={t`Save`} onSubmit={save}>

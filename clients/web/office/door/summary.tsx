@@ -1,6 +1,5 @@
 /** How many guests have arrived, and the pledges and paddles that wait for staff. */
 
-import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { PledgeBody } from '../../../../protocol/office/billing/giving.ts'
@@ -15,7 +14,6 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { describePledge } from '../../invoices/giving-words.ts'
 import { Link, Panel } from '../../staff/parts.tsx'
 import { Permitted, useMay } from '../../staff/permissions.tsx'
@@ -23,6 +21,8 @@ import { PersonLink } from '../../staff/person-link.tsx'
 import { changePaddle, type PaddleStatus } from '../paddle-changes.ts'
 import { BlockForm } from '../people/block-form.tsx'
 import './door.css'
+import { useLive } from '../../base/ui/use-live.ts'
+import { useOpenDialog } from '../../staff/dialog-host.tsx'
 
 export const describeArrivals = ({ arrived, expected }: DoorBody): string =>
   t`${arrived} of ${expected} guests have arrived`
@@ -34,15 +34,15 @@ export function DoorSummary({
   readonly saleId: string
   readonly hidesArrivals?: boolean
 }): JSX.Element {
-  const { http } = useApp()
-  const load = useReloaded('office', saleId, () =>
-    Promise.all([http.sale(saleId as SaleId), apiOf(http).showDoor({ id: saleId })]),
+  const load = useLive(
+    (http) => Promise.all([http.sale(saleId as SaleId), apiOf(http).showDoor({ id: saleId })]),
+    [saleId],
   )
   return (
     <Loaded from={load}>
       {([sale, door]) => (
         <>
-          <WaitingList sale={sale} door={door} reload={load.reload} />
+          <WaitingList sale={sale} door={door} />
           {!hidesArrivals && (
             <Panel title={t`Arrivals`}>
               <div class="door-bar">
@@ -75,26 +75,20 @@ async function setStatus(
 
 interface WaitingProps {
   readonly sale: SaleBody
-  reload(): Promise<void>
 }
 
 /** Renders nothing while nothing waits. */
-export function WaitingList({
-  sale,
-  door,
-  reload,
-}: WaitingProps & { readonly door: DoorBody }): JSX.Element | null {
+export function WaitingList({ sale, door }: WaitingProps & { readonly door: DoorBody }): JSX.Element | null {
   const { http } = useApp()
   const paddles = useMay()('paddles.admit') ? door.waitingPaddles : []
   if (paddles.length + door.waitingPledges.length === 0) return null
   return (
     <Panel title={t`Waiting for staff`}>
       {door.waitingPledges.map((pledge) => (
-        <WaitingPledge key={pledge.id} sale={sale} pledge={pledge} reload={reload} />
+        <WaitingPledge key={pledge.id} sale={sale} pledge={pledge} />
       ))}
       {paddles.map(({ id, name, paddle = 1 }) => {
-        const decide = (status: PaddleStatus) => () =>
-          setStatus(http, sale, id, paddle, status).finally(reload)
+        const decide = (status: PaddleStatus) => () => setStatus(http, sale, id, paddle, status)
         return (
           <div class="door-bar" key={id}>
             <p>
@@ -114,11 +108,7 @@ export function WaitingList({
   )
 }
 
-function WaitingPledge({
-  sale,
-  pledge,
-  reload,
-}: WaitingProps & { readonly pledge: PledgeBody }): JSX.Element {
+function WaitingPledge({ sale, pledge }: WaitingProps & { readonly pledge: PledgeBody }): JSX.Element {
   const app = useApp()
   const { http } = app
   const { bidderId, currency, id, paddle = 1, name = t`Paddle ${paddle}`, total } = pledge
@@ -127,17 +117,28 @@ function WaitingPledge({
     const question = t`Count ${sum} from ${name}? It goes on their bill and on the projector.`
     if (await app.ask(question, t`Approve`)) await apiOf(http).approvePledge({ id: sale.id, pledgeId: id })
   }
-  const isBlocking = useSignal(false)
-  const showBlock = (isShown: boolean) => async (): Promise<void> => {
-    isBlocking.value = isShown
+
+  const open = useOpenDialog()
+  function showBlock(close: () => void): JSX.Element {
+    function finish(): void {
+      close()
+      app.say(t`${name} is blocked.`, 'good')
+    }
+    return (
+      <Dialog title={name} onClose={close}>
+        <BlockForm
+          bidderId={bidderId}
+          saleId={sale.id}
+          removesAll
+          block={(why) => setStatus(http, sale, bidderId, paddle, 'blocked', why)}
+          onDone={finish}
+        />
+      </Dialog>
+    )
   }
-  async function finishBlock(): Promise<void> {
-    isBlocking.value = false
-    app.say(t`${name} is blocked.`, 'good')
-    await reload()
-  }
+
   const button = (label: string, press: () => Promise<void>): JSX.Element => (
-    <ActionButton label={label} about={`${name}, ${sum}`} onPress={() => press().finally(reload)} />
+    <ActionButton label={label} about={`${name}, ${sum}`} onPress={press} />
   )
   return (
     <div class="door-bar">
@@ -150,19 +151,8 @@ function WaitingPledge({
       <div class="actions">
         {button(t`Approve`, approve)}
         {button(t`Decline`, () => cancelPledge(http, sale.id, pledge))}
-        <Permitted to="lots.call">{button(t`Block`, showBlock(true))}</Permitted>
+        <Permitted to="lots.call">{button(t`Block`, () => open(showBlock))}</Permitted>
       </div>
-      {isBlocking.value && (
-        <Dialog title={name} onClose={showBlock(false)}>
-          <BlockForm
-            bidderId={bidderId}
-            saleId={sale.id}
-            removesAll
-            block={(why) => setStatus(http, sale, bidderId, paddle, 'blocked', why)}
-            onDone={finishBlock}
-          />
-        </Dialog>
-      )}
     </div>
   )
 }

@@ -8,7 +8,6 @@ import { shortMoney } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { Countdown } from '../../base/ui/countdown.tsx'
-import { usePushed } from '../../base/ui/use-pushed.ts'
 import { useWatchedLot } from '../../base/ui/use-watched-lot.ts'
 import { nameSection, SectionTime } from '../../evening/section-list.tsx'
 import { Link, Panel } from '../../staff/parts.tsx'
@@ -16,6 +15,10 @@ import { TimeControls } from '../catalogue/time-controls.tsx'
 import { DoorSummary } from '../door/summary.tsx'
 import { RoomControls } from './room-controls.tsx'
 import './evening-page.css'
+import { getProgress } from '../../../core/billing/giving.ts'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
+import { useSectionSummaries } from '../../evening/section-list.tsx'
 import { type CatalogueProps, WithCatalogue } from '../catalogue/with-catalogue.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 
@@ -76,23 +79,26 @@ function Evening(props: CatalogueProps): JSX.Element {
 
 function Sections(props: CatalogueProps): JSX.Element {
   const { sale } = props.catalogue
+  const summaries = useSectionSummaries(sale.id)
   return (
-    <>
-      {usePushed('catalogue', sale.id)?.sections?.map((summary) => (
-        <section key={summary.id} class="evening-section" aria-label={nameSection(sale, summary.id)}>
-          <h3 dir="auto">{nameSection(sale, summary.id)}</h3>
-          <p>
-            <SectionTime sale={sale} summary={summary} /> ·{' '}
-            {t`${summary.over} of ${summary.count} lots closed`}
-          </p>
-          <TimeControls {...props} section={summary.id}>
-            {(findSection(sale, summary.id) ?? sale).mode === 'live' && (
-              <Link to={{ page: 'desk', id: sale.id }} label={t`Desk`} />
-            )}
-          </TimeControls>
-        </section>
-      ))}
-    </>
+    <Loaded from={summaries}>
+      {(sections) =>
+        sections.map((summary) => (
+          <section key={summary.id} class="evening-section" aria-label={nameSection(sale, summary.id)}>
+            <h3 dir="auto">{nameSection(sale, summary.id)}</h3>
+            <p>
+              <SectionTime sale={sale} summary={summary} /> ·{' '}
+              {t`${summary.over} of ${summary.count} lots closed`}
+            </p>
+            <TimeControls {...props} section={summary.id}>
+              {(findSection(sale, summary.id) ?? sale).mode === 'live' && (
+                <Link to={{ page: 'desk', id: sale.id }} label={t`Desk`} />
+              )}
+            </TimeControls>
+          </section>
+        ))
+      }
+    </Loaded>
   )
 }
 
@@ -110,7 +116,7 @@ function ClosingLot({ lot }: { readonly lot: AuctionView }): JSX.Element {
 }
 
 function LotsWithoutBids({ id: saleId }: { readonly id: SaleId }): JSX.Element | null {
-  const progress = usePushed('progress', saleId)
+  const progress = useLive((http) => getProgress(http, saleId), [saleId]).data
   if (progress === undefined) return null
   const { currency, lotsWithoutBids, withoutBids } = progress
   return (

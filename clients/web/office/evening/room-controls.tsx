@@ -11,10 +11,10 @@ import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
-import { usePushed } from '../../base/ui/use-pushed.ts'
+import { useLive } from '../../base/ui/use-live.ts'
 import { useAnnouncement } from '../../evening/announcement-bar.tsx'
 import { Panel } from '../../staff/parts.tsx'
+import { useHasMail } from '../mail-sending.tsx'
 
 const screens = [
   ['totals', t`Total raised`],
@@ -23,7 +23,7 @@ const screens = [
 
 export function RoomControls({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const { http, say } = useApp()
-  const evening = usePushed('evening', saleId)
+  const evening = useLive((http) => apiOf(http).showEvening({ id: saleId }), [saleId]).data
   const switchTo = (screen: (typeof screens)[number][0]) => (): void =>
     void apiOf(http)
       .switchProjector({ id: saleId, body: { screen } })
@@ -71,7 +71,7 @@ function Announce({
   const text = useSignal('')
   const byMail = useSignal(false)
   const shown = useAnnouncement(evening)
-  const hasMail = useLoad(() => app.http.signInMethods()).data?.email === true
+  const hasMail = useHasMail()
   async function announce(): Promise<void> {
     if (text.value.trim() === '') throw new FieldError('announcement', t`Write the announcement first.`)
     const question = practice

@@ -8,7 +8,7 @@ import { isCharity } from '../../base/organisation.ts'
 import { type OfficeSection, type Route, routeOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { useLoad } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { useIsOperator } from '../../staff/parts.tsx'
 import { OfficeBar, publicSite, type TabGroup } from './office-bar.tsx'
@@ -50,15 +50,15 @@ function useIsOffered(current: string): (name: PageName) => boolean {
   const app = useApp()
   const { identity } = app
   const isOperator = useIsOperator()
-  const sales = useLoad(async () => (isOperator ? [] : loadHeldSales(app))).data
+  const sales = useLive(async (http) => (isOperator ? [] : loadHeldSales(http))).data
   // A seller without a sale is about to create one, and will have every job in it.
   const holds = (permission: Permission): boolean =>
     sales?.length === 0
       ? mayCreateSales(identity)
       : sales?.some(({ permissions }) => permissions?.includes(permission)) === true
   const asksForConsignors = isCharity() && ['balances', 'exports'].includes(current)
-  const hasConsignors = useLoad(
-    async () => asksForConsignors && (await apiOf(app.http).listConsignors()).consignors.length > 0,
+  const hasConsignors = useLive(
+    async (http) => asksForConsignors && (await apiOf(http).listConsignors()).consignors.length > 0,
     [asksForConsignors],
   ).data
   const offered: Partial<Record<PageName, boolean | undefined>> = {

@@ -5,8 +5,7 @@ import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import type { Route, SaleSection } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
-import { useLoad } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { PageHead } from '../../staff/parts.tsx'
 import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
 import { OfficeBar, type TabGroup } from './office-bar.tsx'
@@ -66,8 +65,7 @@ interface SaleFrameProps {
 
 export function SaleFrame(props: SaleFrameProps): JSX.Element {
   const { saleId, current, sale, title, heading, back, actions, beside, more, children } = props
-  const { http } = useApp()
-  const loaded = useLoad(async () => sale ?? http.sale(saleId as SaleId)).data
+  const loaded = useLive(async (http) => sale ?? http.sale(saleId as SaleId), [saleId]).data
   const shown = sale ?? loaded
   return (
     <>

@@ -10,7 +10,6 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { Money } from '../../base/ui/money.tsx'
-import { usePushed, useReloaded } from '../../base/ui/use-pushed.ts'
 import { describePledge } from '../../invoices/giving-words.ts'
 import { Menu } from '../../staff/menu.tsx'
 import { Panel } from '../../staff/parts.tsx'
@@ -22,15 +21,12 @@ import { SaleFrame } from '../frame/sale-frame.tsx'
 import { Offerings } from './offerings.tsx'
 import { PledgeEntry } from './pledge-entry.tsx'
 import '../../giving/office.css'
+import { useLive } from '../../base/ui/use-live.ts'
 
 export function GivingPage({ saleId }: { readonly saleId: string }): JSX.Element {
-  const { http } = useApp()
-  const raised = usePushed('raised', saleId)?.raised
-  const load = useReloaded(
-    'office',
-    saleId,
-    () => Promise.all([getGiving(http, saleId), getProgress(http, saleId), listAllPledges(http, saleId)]),
-    [raised],
+  const load = useLive(
+    (http) => Promise.all([getGiving(http, saleId), getProgress(http, saleId), listAllPledges(http, saleId)]),
+    [saleId],
   )
   const projector = <a class="button" href={hashOf({ page: 'projector', id: saleId })}>{t`Projector`}</a>
   return (
@@ -57,11 +53,11 @@ export function GivingPage({ saleId }: { readonly saleId: string }): JSX.Element
             {pledges.some(({ status }) => status === 'waiting') && (
               <DoorSummary saleId={saleId} hidesArrivals />
             )}
-            <PledgeEntry saleId={saleId} giving={giving} reload={load.reload} />
+            <PledgeEntry saleId={saleId} giving={giving} />
             <Permitted to="giving.edit">
-              <Offerings saleId={saleId} giving={giving} reload={load.reload} />
+              <Offerings saleId={saleId} giving={giving} />
             </Permitted>
-            <Pledges saleId={saleId} pledges={pledges} reload={load.reload} />
+            <Pledges saleId={saleId} pledges={pledges} />
           </>
         )}
       </Loaded>
@@ -72,10 +68,9 @@ export function GivingPage({ saleId }: { readonly saleId: string }): JSX.Element
 interface PledgesProps {
   readonly saleId: string
   readonly pledges: readonly PledgeBody[]
-  reload(): Promise<void>
 }
 
-function Pledges({ saleId, pledges, reload }: PledgesProps): JSX.Element {
+function Pledges({ saleId, pledges }: PledgesProps): JSX.Element {
   const app = useApp()
   const describe = (pledge: PledgeBody): string =>
     [
@@ -88,7 +83,6 @@ function Pledges({ saleId, pledges, reload }: PledgesProps): JSX.Element {
     const note = pledge.invoiceId === undefined ? '' : ` ${t`Its invoice gets a credit note.`}`
     if (!(await app.ask(question + note, t`Cancel pledge`))) return
     await cancelPledge(app.http, saleId, pledge)
-    await reload()
   }
   function showStatus({ invoiceId, status }: PledgeBody): JSX.Element | string {
     if (status === 'cancelled') return t`Cancelled`

@@ -22,13 +22,12 @@ import { readAmountField } from '../../staff/typed-values.ts'
 interface OfferingsProps {
   readonly saleId: string
   readonly giving: GivingBody
-  reload(): Promise<void>
 }
 
 const formatField = (amount: number | undefined, currency: string): string =>
   amount === undefined ? '' : plainAmount(amount, currency)
 
-function DonationSettings({ saleId, giving, reload }: OfferingsProps): JSX.Element {
+function DonationSettings({ saleId, giving }: OfferingsProps): JSX.Element {
   const app = useApp()
   const { currency } = giving
   const donations = useSignal(giving.donations)
@@ -37,7 +36,6 @@ function DonationSettings({ saleId, giving, reload }: OfferingsProps): JSX.Eleme
   async function save(): Promise<string> {
     const request = { donations: donations.value, goal: readAmountField('goal', goal.value, currency) ?? 0 }
     await setGiving(app.http, saleId, request)
-    await reload()
     return t`Saved.`
   }
 
@@ -60,13 +58,12 @@ function DonationSettings({ saleId, giving, reload }: OfferingsProps): JSX.Eleme
   )
 }
 
-export function Offerings({ saleId, giving, reload }: OfferingsProps): JSX.Element {
+export function Offerings({ saleId, giving }: OfferingsProps): JSX.Element {
   const app = useApp()
   const { appeals, currency, items } = giving
   const dialog = useSignal<JSX.Element | undefined>(undefined)
   function onClose(): void {
     dialog.value = undefined
-    void reload()
   }
   const shared = { saleId, currency, onClose }
   const editAppeal = (appeal?: AppealBody) => async (): Promise<void> => {
@@ -81,8 +78,7 @@ export function Offerings({ saleId, giving, reload }: OfferingsProps): JSX.Eleme
     remove?: typeof removeItem,
   ) {
     async function removeIt(): Promise<void> {
-      if (await app.ask(t`Remove “${title}”?`, t`Remove`))
-        await remove?.(app.http, saleId, id).finally(reload)
+      if (await app.ask(t`Remove “${title}”?`, t`Remove`)) await remove?.(app.http, saleId, id)
     }
     const small = { class: 'button button-small', about: title }
     const buttons = (
@@ -100,7 +96,7 @@ export function Offerings({ saleId, giving, reload }: OfferingsProps): JSX.Eleme
   )
   return (
     <>
-      <DonationSettings saleId={saleId} giving={giving} reload={reload} />
+      <DonationSettings saleId={saleId} giving={giving} />
       <Panel title={t`Fund-a-need appeals`}>
         <Table
           rows={appeals}

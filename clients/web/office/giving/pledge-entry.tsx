@@ -44,10 +44,9 @@ const entriesShown = 8
 interface PledgeEntryProps {
   readonly saleId: string
   readonly giving: GivingBody
-  reload(): Promise<void>
 }
 
-export function PledgeEntry({ saleId, giving, reload }: PledgeEntryProps): JSX.Element {
+export function PledgeEntry({ saleId, giving }: PledgeEntryProps): JSX.Element {
   const { appeals, currency, items } = giving
   const target = useSignal(appeals.findLast(({ open }) => open)?.id ?? '')
   const amount = useSignal('')
@@ -55,7 +54,7 @@ export function PledgeEntry({ saleId, giving, reload }: PledgeEntryProps): JSX.E
   const confirm = useAmountCheck(giving)
   const paddleInput = useRef<HTMLInputElement>(null)
   const refocus = (): void => paddleInput.current?.focus()
-  const { add, log } = useEntries(saleId, reload, refocus)
+  const { add, log } = useEntries(saleId, refocus)
   const appeal = appeals.find(({ id }) => id === target.value)
   const item = items.find(({ id }) => id === target.value)
   const levels = (appeal?.levels ?? []).map((level) => ({
@@ -188,7 +187,7 @@ interface Entries {
   readonly log: JSX.Element
 }
 
-function useEntries(saleId: string, reload: () => Promise<void>, refocus: () => void): Entries {
+function useEntries(saleId: string, refocus: () => void): Entries {
   const { http } = useApp()
   const entries = useSignal<readonly Entry[]>([])
   function update(entry: Entry): void {
@@ -209,13 +208,11 @@ function useEntries(saleId: string, reload: () => Promise<void>, refocus: () => 
         (failure: unknown) => ({ failure }),
       )),
     })
-    if (entries.value.every(({ failure, made }) => (failure ?? made) !== undefined)) await reload()
   }
   async function undo(entry: Entry, made: PledgeMadeBody): Promise<void> {
     await cancelPledge(http, saleId, made)
     update({ ...entry, isUndone: true })
     refocus()
-    await reload()
   }
   const add: Entries['add'] = (typed) => {
     const key = newId() as RequestId

@@ -5,19 +5,17 @@ import type { JSX } from 'preact'
 import type { PaperKind } from '../../../../protocol/office/billing/giving-terms.ts'
 import { getPapers, paperPath } from '../../../core/billing/giving.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
 import { TextField } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { LocalLinkWarning, Panel } from '../../staff/parts.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { DonorCredit } from '../letters/donor-credit.tsx'
 import '../../giving/office.css'
 import { isCharity } from '../../base/organisation.ts'
+import { useLive } from '../../base/ui/use-live.ts'
 
 export function PrintPage({ saleId }: { readonly saleId: string }): JSX.Element {
-  const { http } = useApp()
-  const url = useLoad(() => getPapers(http, saleId)).data?.url
+  const url = useLive((http) => getPapers(http, saleId), [saleId]).data?.url
   const from = useSignal('')
   const to = useSignal('')
   const offer = (kind: PaperKind, label: string, text: string): JSX.Element => (

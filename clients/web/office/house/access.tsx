@@ -10,8 +10,10 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { CopyField } from '../../base/ui/copy-field.tsx'
 import { ActionButton, FieldError, Form, TextField } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { momentInWords } from '../../base/words.ts'
 import { ActPreview } from '../../staff/act-preview.tsx'
 import { Panel } from '../../staff/parts.tsx'
@@ -91,8 +93,8 @@ export function BlocksPanel(): JSX.Element {
   const { http } = useApp()
   const account = useSignal('')
   const reason = useSignal('')
-  const list = useLoad(() => allPages<SubjectId, BlocksBody>((query) => http.blocked(query)))
-  const preview = useLoad(async () => {
+  const list = useLive((http) => allPages<SubjectId, BlocksBody>((query) => http.blocked(query)))
+  const preview = useSnapshot(async () => {
     const bidderId = readAccount(account)
     return isId(bidderId)
       ? (await apiOf(http).blockBidder({ body: { bidderId, dryRun: true } })).preview
@@ -102,7 +104,6 @@ export function BlocksPanel(): JSX.Element {
     await http.blockBidder({ bidderId: readAccount(account), reason: reason.value })
     account.value = ''
     reason.value = ''
-    await list.reload()
     return t`Saved.`
   }
   return (
@@ -127,7 +128,7 @@ export function BlocksPanel(): JSX.Element {
                     class="button button-small"
                     label={t`Unblock`}
                     about={name ?? bidderId}
-                    onPress={() => http.blockBidder({ bidderId, blocked: false }).then(list.reload)}
+                    onPress={() => http.blockBidder({ bidderId, blocked: false })}
                   />
                 ),
                 'acts',

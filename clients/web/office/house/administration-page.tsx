@@ -1,12 +1,12 @@
 /** The operator's page. Panels that an organiser needs come before those for technical staff. */
-import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { recoveryMsDefault } from '../../../../protocol/auctions/recovery.ts'
 import type { HouseSettings } from '../../../../protocol/http/http-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { isEmpty, useEdits } from '../../staff/edits.ts'
 import { PageHead, Panel } from '../../staff/parts.tsx'
 import { BlocksPanel, LinkPanel, RevokePanel } from './access.tsx'
@@ -21,8 +21,7 @@ const timeSettings = [
 ] as const
 
 export function AdministrationPage(): JSX.Element {
-  const { http } = useApp()
-  const house = useLoad(() => http.house())
+  const house = useLive((http) => http.house())
   return (
     <>
       <PageHead title={t`Administration`} />
@@ -33,17 +32,16 @@ export function AdministrationPage(): JSX.Element {
       <DeadLettersPanel />
       <WebhooksPanel />
       <Panel title={t`Outages and archive`}>
-        <Loaded from={house}>{({ settings }) => <SettingsForm first={settings} />}</Loaded>
+        <Loaded from={house}>{({ settings }) => <SettingsForm stored={settings} />}</Loaded>
       </Panel>
     </>
   )
 }
 
 /** Only edited settings are sent, so that another operator's changes are kept. */
-function SettingsForm({ first }: { readonly first: HouseSettings }): JSX.Element {
+function SettingsForm({ stored }: { readonly stored: HouseSettings }): JSX.Element {
   const { http } = useApp()
-  const stored = useSignal(first)
-  const shown = { recoveryMs: recoveryMsDefault, ...stored.value }
+  const shown = { recoveryMs: recoveryMsDefault, ...stored }
   const edits = useEdits(
     Object.fromEntries(timeSettings.map(([name, , unitMs]) => [name, String(shown[name] / unitMs)])),
   )
@@ -55,7 +53,7 @@ function SettingsForm({ first }: { readonly first: HouseSettings }): JSX.Element
       if (!/^\d+(\.\d+)?$/.test(text)) throw new FieldError(name, t`Enter a number.`)
       changes[name] = Math.round(Number(text) * unitMs)
     }
-    if (!isEmpty(changes)) stored.value = (await http.configureHouse(changes)).settings
+    if (!isEmpty(changes)) await http.configureHouse(changes)
     edits.clear()
     return t`Saved.`
   }

@@ -5,7 +5,8 @@ import { ClientError, ProblemError } from '../../../core/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Form } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
 import { download } from '../../proofs/parts.ts'
 import { Panel } from '../../staff/parts.tsx'
@@ -30,8 +31,7 @@ export function BackupPanel(): JSX.Element {
 }
 
 function ContinuousHealth(): JSX.Element {
-  const { http } = useApp()
-  const status = useLoad(() => http.showBackupStatus())
+  const status = useLive((http) => http.showBackupStatus())
   return (
     <Loaded from={status}>
       {({ continuous: { checkedAt, problem = '', state } }) => (

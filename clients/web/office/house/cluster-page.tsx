@@ -1,23 +1,17 @@
-/** The live picture of the cluster. It polls, because a topic could not report that its own cluster has stopped. */
-import { useSignal } from '@preact/signals'
+/** The live picture of the cluster. */
 import type { JSX } from 'preact'
-import { useLayoutEffect } from 'preact/hooks'
 import { type ClusterTier, describeCluster } from '../../../../protocol/operating/cluster-picture.ts'
 import type { ClusterView } from '../../../../protocol/operating/cluster-view.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
 import { PageHead, Panel, useIsOperator } from '../../staff/parts.tsx'
-import { usePolled } from '../use-polled.ts'
 import { MachinesPanel } from './machines.tsx'
 import './cluster.css'
-
-/** A view arrives every 1.5 s, or up to 3 s later while nothing commits. */
-const currentMs = 5_000
+import { useLive } from '../../base/ui/use-live.ts'
+import { useLasting } from '../../staff/use-lasting.ts'
 
 export function ClusterPage(): JSX.Element {
-  const { http } = useApp()
-  const { data, error } = usePolled(() => http.servers())
-  const isOld = useIsOld(data) || error !== undefined
+  const { data, error, isLive } = useLive((http) => http.servers())
+  const isOld = useLasting(data !== undefined && !isLive) || error !== undefined
   return (
     <>
       <PageHead title={t`Cluster`} />
@@ -30,19 +24,6 @@ export function ClusterPage(): JSX.Element {
       {data && !data.cluster && <p>{t`This view appears once all state nodes are upgraded.`}</p>}
     </>
   )
-}
-
-/** A request to a frozen server neither fails nor returns, so only the age of the last response tells. */
-function useIsOld(response: unknown): boolean {
-  const isOld = useSignal(false)
-  useLayoutEffect(() => {
-    isOld.value = false
-    const timer = setTimeout(() => {
-      isOld.value = true
-    }, currentMs)
-    return () => clearTimeout(timer)
-  }, [response])
-  return isOld.value
 }
 
 function Picture({ isOld, view }: { readonly isOld: boolean; readonly view: ClusterView }): JSX.Element {

@@ -9,15 +9,16 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { CopyField } from '../../base/ui/copy-field.tsx'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Form } from '../../base/ui/form.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
 import { Panel } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { usePolled } from '../use-polled.ts'
+import { useLasting } from '../../staff/use-lasting.ts'
 
 /** A single server is offered the way to three machines. A cluster of separate roles has no members, and gets nothing. */
 export function MachinesPanel({ isOneProcess }: { readonly isOneProcess: boolean }): JSX.Element | null {
-  const { http } = useApp()
-  const { data, error } = usePolled(() => apiOf(http).listMembers())
+  const { data, isLive } = useLive((http) => apiOf(http).listMembers())
+  const isOld = useLasting(!isLive)
   const isAdding = useSignal(false)
   const showDialog = (isShown: boolean): void => {
     isAdding.value = isShown
@@ -26,7 +27,7 @@ export function MachinesPanel({ isOneProcess }: { readonly isOneProcess: boolean
 
   return (
     <Panel title={t`Machines`}>
-      {error !== undefined && <p class="office-warning">{t`This list is not current.`}</p>}
+      {isOld && <p class="office-warning">{t`This list is not current.`}</p>}
       <p>{describeMargin(data)}</p>
       {data.isMember && <MachineTable cluster={data} />}
       <div class="actions">

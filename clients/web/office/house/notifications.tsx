@@ -6,7 +6,8 @@ import type { App } from '../../base/app.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Form } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
 import { Menu } from '../../staff/menu.tsx'
 import { Panel } from '../../staff/parts.tsx'
@@ -50,13 +51,13 @@ export async function settleDeadLetter(app: App, id: string, what: 'retry' | 'dr
 
 export function DeadLettersPanel(): JSX.Element {
   const app = useApp()
-  const list = useLoad(() => app.http.deadLetters())
+  const list = useLive((http) => http.deadLetters())
   const showButton = (id: string, what: 'retry' | 'drop', label: string): JSX.Element => (
     <ActionButton
       class="button button-small"
       label={label}
       about={id}
-      onPress={() => settleDeadLetter(app, id, what).then(list.reload)}
+      onPress={() => settleDeadLetter(app, id, what)}
     />
   )
   return (

@@ -9,19 +9,18 @@ import { InputError } from '../../base/errors.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import { language, t } from '../../base/text.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
 import { download } from '../../proofs/parts.ts'
 import { useLeaveWarning } from '../../staff/edits.ts'
 import { Name, Panel } from '../../staff/parts.tsx'
 import { FileDrop } from './file-drop.tsx'
 import type { StepsProps } from './steps.tsx'
 import './import.css'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 
 interface CatalogueImportProps {
   readonly app: App
   readonly sale: SaleBody
-  /** Called when lots were added or changed, also after an interrupted import. */
-  readonly onImported: () => unknown
 }
 
 function failToLoad(): never {
@@ -32,7 +31,7 @@ const isPhoto = ({ name, type }: File): boolean =>
   type.startsWith('image/') || /\.(jpe?g|png|webp|avif|hei[cf])$/i.test(name)
 
 /** A panel with its own heading. */
-export function CatalogueImport({ sale, onImported }: CatalogueImportProps): JSX.Element {
+export function CatalogueImport({ sale }: CatalogueImportProps): JSX.Element {
   /** `turn` tells a corrected file from the earlier one with the same name. */
   const chosen = useSignal<{ readonly file?: File; readonly turn: number }>({ turn: 0 })
   const photos = useSignal<readonly File[]>([])
@@ -107,7 +106,6 @@ export function CatalogueImport({ sale, onImported }: CatalogueImportProps): JSX
           sale={sale}
           file={file}
           isBusy={isBusy}
-          onImported={onImported}
           photos={photos.value}
           onFinished={finish}
         />
@@ -155,6 +153,6 @@ function Chosen(props: {
 }
 
 function LaterSteps(props: StepsProps): JSX.Element {
-  const module = useLoad(() => import('./steps.tsx').catch(failToLoad))
+  const module = useSnapshot(() => import('./steps.tsx').catch(failToLoad))
   return <Loaded from={module}>{({ Steps }) => <Steps {...props} />}</Loaded>
 }

@@ -33,7 +33,6 @@ export interface ImportProps {
   readonly photos: readonly File[]
   /** Set while requests are being sent. */
   readonly isBusy: Signal<boolean>
-  readonly onImported: () => unknown
   readonly onFinished: (result: readonly string[]) => void
 }
 
@@ -138,8 +137,6 @@ export function Review(props: ReviewProps): JSX.Element {
       // The user may have left the page.
       if (stop.isWanted) app.say(message, 'bad')
       throw new InputError(message)
-    } finally {
-      void props.onImported()
     }
   }
 

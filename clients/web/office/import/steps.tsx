@@ -27,7 +27,8 @@ import { TableError } from '../../../core/tables/table.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { SelectField } from '../../staff/parts.tsx'
 import { Findings, readTableBytes } from '../findings.tsx'
 import { useColumnChoices } from './column-list.tsx'
@@ -50,7 +51,7 @@ export function Steps(props: StepsProps): JSX.Element {
   const { http } = useApp()
   const { file, sale } = props
   // The review reads the lots again. Here they are reloaded only so that photos find a lot that was just added.
-  const lots = useLoad(() => readSaleLots(http, sale.id), [file === undefined && sale.lots])
+  const lots = useSnapshot(() => readSaleLots(http, sale.id), [file === undefined && sale.lots])
   return (
     <Loaded from={lots}>
       {(existing) =>
@@ -89,7 +90,7 @@ function FileSteps(props: WithLots & { readonly file: File }): JSX.Element {
   const encoding = useSignal('')
   /** Kept from the first reading, so that the user can go back from a choice that cannot be read. */
   const first = useSignal<CatalogueFile | undefined>(undefined)
-  const read = useLoad(async () => {
+  const read = useSnapshot(async () => {
     const options = { sheet: sheet.value || undefined, encoding: encoding.value || undefined }
     const bytes = await readTableBytes(props.file)
     const table = await readCatalogueFile(bytes, { ...options, currency: props.sale.currency }).catch(
@@ -231,7 +232,7 @@ const isSkip = ({ code }: Problem): boolean => code === 'row_skipped' || code ==
 function Lots(props: LotsProps): JSX.Element {
   const { existing, mapping, photos, read, sale } = props
   const { currency } = sale
-  const compared = useLoad(async () => {
+  const compared = useSnapshot(async () => {
     const comparison = await compareLots(read.lots, {
       charges: sale.charges,
       currency,

@@ -7,7 +7,8 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Form } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 
 interface Member {
   readonly id: string
@@ -42,7 +43,7 @@ function describeSetUp({ guestLinks, guestsWithAddress, sales, staff, tokens }: 
 
 export function RemovalDialog({ id, name, onClose }: Member & { readonly onClose: () => void }): JSX.Element {
   const { http } = useApp()
-  const setUp = useLoad(() => apiOf(http).showStaffSetUp({ id }))
+  const setUp = useSnapshot(() => apiOf(http).showStaffSetUp({ id }))
   return (
     <Dialog title={t`Remove ${name} from the staff?`} onClose={onClose}>
       <Loaded from={setUp}>

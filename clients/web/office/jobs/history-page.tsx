@@ -1,18 +1,17 @@
 /** The History page: what the staff did in one sale, the latest first. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useRef } from 'preact/hooks'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { HistoryEntry, SaleHistoryBody } from '../../../../protocol/office/sale-staff.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import type { App } from '../../base/app.ts'
+import { allPages } from '../../base/all-pages.ts'
 import { organisation } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Checkbox } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
 import { ListBar } from '../../staff/list-bar.tsx'
 import { ListPanel } from '../../staff/parts.tsx'
@@ -21,8 +20,6 @@ import { Table } from '../../staff/table.tsx'
 import { formatRowTime } from '../../staff/typed-values.ts'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { describeAct, describeAmount, describeJobs } from './words.ts'
-
-const pageSize = 1_000
 
 interface Row {
   readonly id: HistoryEntry['id']
@@ -78,35 +75,21 @@ function toRow(entry: HistoryEntry, currency: string): Row {
   }
 }
 
-/** The history only grows, so this reads the last of the known pages again, and any that follow it. */
-async function loadPages(
-  { http }: App,
-  saleId: string,
-  known: readonly SaleHistoryBody[],
-): Promise<readonly SaleHistoryBody[]> {
-  const pages = known.slice(0, -1)
-  let after = pages.at(-1)?.next
-  do {
-    const page = await apiOf(http).listSaleHistory({
-      id: saleId,
-      query: { limit: pageSize, ...(after && { after }) },
-    })
-    pages.push(page)
-    after = page.next
-  } while (after !== undefined)
-  return pages
-}
-
 export function HistoryPage({ saleId }: { readonly saleId: string }): JSX.Element {
   const app = useApp()
-  const zone = useLoad(() => app.http.sale(saleId as SaleId)).data?.timeZone ?? organisation.value?.timeZone
-  const pages = useRef<readonly SaleHistoryBody[]>([])
-  const history = useReloaded('office', saleId, async () => {
-    pages.current = await loadPages(app, saleId, pages.current)
-    return pages.current
-      .flatMap(({ currency, entries }) => entries.map((entry) => toRow(entry, currency)))
-      .reverse()
-  })
+  const zone =
+    useLive((http) => http.sale(saleId as SaleId), [saleId]).data?.timeZone ?? organisation.value?.timeZone
+  const history = useLive(
+    async (http) => {
+      const pages = await allPages<NonNullable<SaleHistoryBody['next']>, SaleHistoryBody>((query) =>
+        apiOf(http).listSaleHistory({ id: saleId, query }),
+      )
+      return pages
+        .flatMap(({ currency, entries }) => entries.map((entry) => toRow(entry, currency)))
+        .reverse()
+    },
+    [saleId],
+  )
   const search = useSignal('')
   const isMoneyOnly = useSignal(false)
   const opened = useSignal<Row | undefined>(undefined)

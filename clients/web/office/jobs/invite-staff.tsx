@@ -10,7 +10,7 @@ import { messageOf } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Form, TextField } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { Panel, SelectField } from '../../staff/parts.tsx'
 import { blameField } from '../people/fields.tsx'
 import { duties } from './jobs-dialog.tsx'
@@ -48,7 +48,7 @@ export function InvitePanel({ sale, onInvited }: InviteProps): JSX.Element {
   const job = useSignal<SaleJob | ''>('')
   const name = useSignal('')
   const email = useSignal('')
-  const hasVolunteers = useLoad(() => http.signInMethods()).data?.upgradeWaits !== true
+  const hasVolunteers = useLive((http) => http.signInMethods()).data?.upgradeWaits !== true
   const role = useSignal<string>('volunteer')
   const chosen = (role.value === 'volunteer' && !hasVolunteers ? 'seller' : role.value) as StaffRole
   const takesJobs = chosen === 'volunteer' || chosen === 'seller'

@@ -3,8 +3,8 @@ import type { ComponentChildren, JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { SaleSection } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { useIsOperator } from '../../staff/parts.tsx'
 import { permissionOfSection, SalePermissions } from '../../staff/permissions.tsx'
 
@@ -23,10 +23,9 @@ export function SaleAccess(props: SaleAccessProps): ComponentChildren {
 }
 
 function JobAccess({ id, section, children }: SaleAccessProps): JSX.Element {
-  const { http } = useApp()
   // Invoices outlive their sale, and those of a standalone auction have none. The page itself reports any failure.
-  const load = useLoad(
-    async () => ({ sale: await http.sale(id.split(':')[0] as SaleId).catch(() => undefined) }),
+  const load = useLive(
+    async (http) => ({ sale: await http.sale(id.split(':')[0] as SaleId).catch(() => undefined) }),
     [id],
   )
   return (

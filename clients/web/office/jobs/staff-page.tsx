@@ -5,12 +5,13 @@ import type { SaleId } from '../../../../protocol/ids.ts'
 import type { StaffMemberBody } from '../../../../protocol/office/sign-in.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import type { App } from '../../base/app.ts'
+import type { HouseHttp } from '../../../core/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { Menu } from '../../staff/menu.tsx'
 import { Contact, Name, PageHead, Panel, SelectField, SignInLink, useIsOperator } from '../../staff/parts.tsx'
@@ -25,10 +26,9 @@ import { describeJobs } from './words.ts'
 
 /** Shows the jobs in the latest sale at first. */
 export function StaffPage(): JSX.Element {
-  const app = useApp()
   const isOperator = useIsOperator()
-  const load = useLoad(async () =>
-    (await loadHeldSales(app)).filter(({ permissions }) => permissions?.includes('sale.staff')),
+  const load = useLive(async (http) =>
+    (await loadHeldSales(http)).filter(({ permissions }) => permissions?.includes('sale.staff')),
   )
   const chosenId = useSignal('')
   return (
@@ -48,8 +48,12 @@ export function StaffPage(): JSX.Element {
               chosenId.value = id
             },
           }
+          // Once the user works here, a colleague's newer sale must not take this one's place.
+          function keepChoice(): void {
+            chosenId.value ||= choice.value
+          }
           return (
-            <>
+            <div class="stack" onKeyDownCapture={keepChoice} onClickCapture={keepChoice}>
               {sale && (
                 <SelectField
                   label={t`Show the jobs in`}
@@ -63,7 +67,7 @@ export function StaffPage(): JSX.Element {
               ) : (
                 <p class="hint">{t`There are no sales yet.`}</p>
               )}
-            </>
+            </div>
           )
         }}
       </Loaded>
@@ -73,8 +77,7 @@ export function StaffPage(): JSX.Element {
 
 /** The same page, reached from one sale. */
 export function SaleStaffPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
-  const { http } = useApp()
-  const load = useLoad(() => http.sale(saleId))
+  const load = useLive((http) => http.sale(saleId), [saleId])
   return (
     <Loaded from={load}>
       {(sale) => (
@@ -92,7 +95,7 @@ interface Row extends Member {
   readonly takesJobs?: boolean
 }
 
-async function loadRows({ http }: App, sale: SaleBody | undefined, isOperator: boolean): Promise<Row[]> {
+async function loadRows(http: HouseHttp, sale: SaleBody | undefined, isOperator: boolean): Promise<Row[]> {
   const [all, inSale] = await Promise.all([
     isOperator ? http.staff() : undefined,
     sale && apiOf(http).listSaleStaff({ id: sale.id }),
@@ -107,13 +110,11 @@ async function loadRows({ http }: App, sale: SaleBody | undefined, isOperator: b
 }
 
 function Staff({ sale }: { readonly sale: SaleBody | undefined }): JSX.Element {
-  const app = useApp()
   const isOperator = useIsOperator()
-  const list = useLoad(() => loadRows(app, sale, isOperator))
+  const list = useLive((http) => loadRows(http, sale, isOperator))
   const dialog = useSignal<JSX.Element | undefined>(undefined)
   function open(next: JSX.Element | undefined): void {
     dialog.value = next
-    void list.reload()
   }
   const close = (): void => open(undefined)
   const showLink = (invitation: Invitation): void =>

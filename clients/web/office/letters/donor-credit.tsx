@@ -6,20 +6,17 @@ import { isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { Panel } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 
 export function DonorCredit({ saleId }: { readonly saleId: string }): JSX.Element | null {
   const { http } = useApp()
   const may = useMay()
-  const sale = useLoad(() => http.sale(saleId as SaleId))
+  const sale = useLive((http) => http.sale(saleId as SaleId), [saleId])
   const isOn = sale.data?.showsDonors === true
   if (sale.data === undefined || !may('sale.edit') || (isSaleroom() && !isOn)) return null
-  const toggle = () =>
-    apiOf(http)
-      .editSale({ id: saleId, body: { showsDonors: !isOn } })
-      .then(sale.reload)
+  const toggle = () => apiOf(http).editSale({ id: saleId, body: { showsDonors: !isOn } })
   return (
     <Panel title={t`Credit the donors`}>
       <p>

@@ -13,7 +13,7 @@ import { isSaleroom, organisation } from '../../base/organisation.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
 import { momentInWords } from '../../base/words.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { Menu } from '../../staff/menu.tsx'
@@ -26,6 +26,7 @@ import { SaleFrame } from '../frame/sale-frame.tsx'
 import { QuotaWarning } from '../mail-sending.tsx'
 import { LetterPreview, WordingDialog } from './wording.tsx'
 import './letters.css'
+import { useLive } from '../../base/ui/use-live.ts'
 
 type Recipient = LetterBody['recipients'][number]
 
@@ -57,8 +58,7 @@ const statusWords = {
 }
 
 export function LettersPage({ saleId }: { readonly saleId: string }): JSX.Element {
-  const { http } = useApp()
-  const methods = useLoad(() => http.signInMethods())
+  const methods = useLive((http) => http.signInMethods())
   const hasDonors = useMay()('results.export') && !isSaleroom()
   const kinds: readonly LetterKind[] = hasDonors ? ['reminder', 'buyers', 'donors'] : ['reminder', 'buyers']
   return (
@@ -89,22 +89,20 @@ interface PanelProps {
 }
 
 function LetterPanel(props: PanelProps): JSX.Element {
-  const { http } = useApp()
   const { kind, saleId } = props
-  const letter = useLoad(
-    () => apiOf(http).showLetter({ id: saleId, kind, query: { language } }),
+  const letter = useLive(
+    (http) => apiOf(http).showLetter({ id: saleId, kind, query: { language } }),
     [saleId, kind],
   )
   return (
     <Panel title={wordsByKind[kind].title}>
-      <Loaded from={letter}>{(data) => <Mailing {...props} letter={data} reload={letter.reload} />}</Loaded>
+      <Loaded from={letter}>{(data) => <Mailing {...props} letter={data} />}</Loaded>
     </Panel>
   )
 }
 
 interface MailingProps extends PanelProps {
   readonly letter: LetterBody
-  readonly reload: () => Promise<void>
 }
 
 /** Words a warning that some recipients have not paid. It is empty if all have. */
@@ -116,7 +114,7 @@ function warnOfDebts(recipients: readonly Recipient[], { currency }: LetterBody)
     : t`Buyers who have not paid in full: ${debts.length}, with ${total} unpaid. The letter thanks them for the whole amount.`
 }
 
-function Mailing({ hasMail, kind, letter, reload, saleId }: MailingProps): JSX.Element {
+function Mailing({ hasMail, kind, letter, saleId }: MailingProps): JSX.Element {
   const app = useApp()
   const isEditing = useSignal(false)
   const { recipients } = letter
@@ -139,9 +137,7 @@ function Mailing({ hasMail, kind, letter, reload, saleId }: MailingProps): JSX.E
     const warning = warnOfDebts(only ? [only] : recipients.filter(({ status }) => status === 'due'), letter)
     if (!(await app.ask([question, invoicing, warning].filter(Boolean).join(' '), t`Send`))) return
     const body = only ? { recipientId: only.id, again: only.status === 'queued' } : {}
-    const result = await apiOf(app.http)
-      .sendLetters({ ...address, body })
-      .finally(reload)
+    const result = await apiOf(app.http).sendLetters({ ...address, body })
     app.say(
       result.queued === 0
         ? t`This letter has just gone out, so it was not sent again.`
@@ -169,7 +165,7 @@ function Mailing({ hasMail, kind, letter, reload, saleId }: MailingProps): JSX.E
       <SetOffOffer customers={recipients.filter(({ status }) => status === 'in_credit')} />
       <LetterPreview address={address} letter={letter} />
       {hasMail && due > 0 && (
-        <QuotaWarning of={kind === 'reminder' ? 'billingLeft' : 'noticesLeft'} count={() => due} />
+        <QuotaWarning of={kind === 'reminder' ? 'billingLeft' : 'noticesLeft'} count={due} />
       )}
       <div class="actions">
         {hasMail && due > 0 && (
@@ -198,13 +194,7 @@ function Mailing({ hasMail, kind, letter, reload, saleId }: MailingProps): JSX.E
         <Recipients kind={kind} saleId={saleId} letter={letter} send={hasMail ? send : undefined} />
       )}
       {isEditing.value && (
-        <WordingDialog
-          title={words.title}
-          address={address}
-          letter={letter}
-          reload={reload}
-          onClose={setEditing(false)}
-        />
+        <WordingDialog title={words.title} address={address} letter={letter} onClose={setEditing(false)} />
       )}
     </div>
   )

@@ -1,6 +1,7 @@
 /** The preview of a letter, and the dialog that changes its words. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
 import {
   letterSubjectLengthMax,
   letterTextLengthMax,
@@ -11,7 +12,8 @@ import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Form, TextField } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 
 interface LetterProps {
   readonly address: { readonly id: string; readonly kind: string }
@@ -19,12 +21,11 @@ interface LetterProps {
 }
 
 export function LetterPreview({ address, letter }: LetterProps): JSX.Element {
-  const { http } = useApp()
   const recipients = letter.recipients.filter(({ status }) => status !== 'in_credit')
   const recipientId = (recipients.find(({ status }) => status === 'due') ?? recipients[0])?.id
-  const preview = useLoad(
-    () => apiOf(http).previewLetter({ ...address, query: { language, recipientId } }),
-    [letter],
+  const preview = useLive(
+    (http) => apiOf(http).previewLetter({ ...address, query: { language, recipientId } }),
+    [address.id, address.kind, recipientId],
   )
   return (
     <Loaded from={preview}>
@@ -42,12 +43,13 @@ export function LetterPreview({ address, letter }: LetterProps): JSX.Element {
 interface WordingProps extends LetterProps {
   readonly title: string
   readonly hint?: string
-  readonly reload: () => Promise<void>
   readonly onClose: () => void
 }
 
-export function WordingDialog({ address, hint, letter, onClose, reload, title }: WordingProps): JSX.Element {
+export function WordingDialog({ address, hint, letter: current, onClose, title }: WordingProps): JSX.Element {
   const app = useApp()
+  // A colleague's new words must not count as this user's edit.
+  const [letter] = useState(current)
   const subject = useSignal(letter.subject)
   const text = useSignal(letter.text)
   const isChanged = (): boolean => subject.value !== letter.subject || text.value !== letter.text
@@ -58,13 +60,11 @@ export function WordingDialog({ address, hint, letter, onClose, reload, title }:
         ...address,
         body: { subject: subject.value.trim(), text: text.value },
       })
-    await reload()
     onClose()
   }
   async function reset(): Promise<void> {
     if (!(await mayDiscard())) return
     await apiOf(app.http).resetLetter(address)
-    await reload()
     onClose()
   }
   return (

@@ -12,9 +12,12 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, FieldError, Form } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { findCode } from '../../invoices/giving-words.ts'
 import { ActPreview } from '../../staff/act-preview.tsx'
+import { useOpenDialog } from '../../staff/dialog-host.tsx'
 import { SelectField } from '../../staff/parts.tsx'
 
 interface Person {
@@ -44,19 +47,22 @@ function LinkDialog({ onClose, saleId }: Props): JSX.Element {
   const app = useApp()
   const joining = useSignal('')
   const holder = useSignal('')
-  const people = useLoad(async () => {
-    const pages = await allPages<number, PaddlesBody>((query) => app.http.paddles(saleId, query))
-    return pages
-      .flatMap(({ paddles }) => paddles)
-      .map(({ bidderId, name = bidderId, paddle }) => [bidderId, `${name} (${paddle})`] as const)
-      .sort((one, other) => one[1].localeCompare(other[1]))
-  }, [saleId])
+  const people = useLive(
+    async (http) => {
+      const pages = await allPages<number, PaddlesBody>((query) => http.paddles(saleId, query))
+      return pages
+        .flatMap(({ paddles }) => paddles)
+        .map(({ bidderId, name = bidderId, paddle }) => [bidderId, `${name} (${paddle})`] as const)
+        .sort((one, other) => one[1].localeCompare(other[1]))
+    },
+    [saleId],
+  )
   const bidderId = joining.value
   const withId = holder.value
   const isChosen = bidderId !== '' && withId !== '' && bidderId !== withId
   const send = (dryRun: boolean): Promise<LinkBody> =>
     apiOf(app.http).linkPeople({ id: saleId, body: { bidderId, withId, dryRun } }).catch(explainRefusal)
-  const preview = useLoad(async () => (isChosen ? send(true) : undefined), [bidderId, withId]).data
+  const preview = useSnapshot(async () => (isChosen ? send(true) : undefined), [bidderId, withId]).data
   async function link(): Promise<void> {
     if (!isChosen) throw new FieldError('withId', t`Choose two different people.`)
     app.say(t`Both now use paddle ${(await send(false)).paddle}.`, 'good')
@@ -123,25 +129,12 @@ export function UnlinkDialog({ onClose, person, saleId }: Props & { readonly per
   )
 }
 
-export function LinkButton({
-  onClosed,
-  saleId,
-}: {
-  readonly saleId: SaleId
-  readonly onClosed: () => unknown
-}): JSX.Element {
-  const isOpen = useSignal(false)
-  async function open(): Promise<void> {
-    isOpen.value = true
-  }
-  function close(): void {
-    isOpen.value = false
-    onClosed()
-  }
+export function LinkButton({ saleId }: { readonly saleId: SaleId }): JSX.Element {
+  const open = useOpenDialog()
   return (
-    <>
-      <ActionButton label={t`Link two people`} onPress={open} />
-      {isOpen.value && <LinkDialog saleId={saleId} onClose={close} />}
-    </>
+    <ActionButton
+      label={t`Link two people`}
+      onPress={() => open((close) => <LinkDialog saleId={saleId} onClose={close} />)}
+    />
   )
 }

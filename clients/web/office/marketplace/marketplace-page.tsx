@@ -11,7 +11,9 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { CopyField } from '../../base/ui/copy-field.tsx'
 import { ActionButton, Form, TextField } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { formatSigned } from '../../invoices/words.ts'
 import { Name, PageHead, Panel, SelectField, useIsOperator } from '../../staff/parts.tsx'
 import { SalePermissions } from '../../staff/permissions.tsx'
@@ -22,7 +24,7 @@ import { StatementDialog } from '../settlement/statement-dialog.tsx'
 export function MarketplacePage(): JSX.Element {
   const { http, identity } = useApp()
   const isOperator = useIsOperator()
-  const fee = useLoad(() => apiOf(http).showPlatformFee())
+  const fee = useSnapshot(() => apiOf(http).showPlatformFee())
   return (
     <>
       <PageHead title={t`Marketplace`} />
@@ -68,8 +70,7 @@ function FeeForm({ fee }: PlatformFeeBody): JSX.Element {
 }
 
 function Sellers(): JSX.Element {
-  const { http } = useApp()
-  const list = useLoad(() => apiOf(http).listSellers())
+  const list = useLive((http) => apiOf(http).listSellers())
   const chosen = useSignal('')
   return (
     <Loaded from={list}>
@@ -93,17 +94,19 @@ function Sellers(): JSX.Element {
 }
 
 function Statements({ sellerId }: { readonly sellerId: string }): JSX.Element {
-  const { http } = useApp()
   const isOperator = useIsOperator()
   const openId = useSignal('')
-  const list = useLoad(async () => {
-    const pages = await allPages<number, SellerStatementsBody>(({ after = 0 }) =>
-      apiOf(http).listSellerStatements({ subject: sellerId, query: { after } }),
-    )
-    return pages
-      .flatMap(({ statements }) => statements)
-      .sort((x, y) => Number(x.balance === 0) - Number(y.balance === 0))
-  })
+  const list = useLive(
+    async (http) => {
+      const pages = await allPages<number, SellerStatementsBody>(({ after = 0 }) =>
+        apiOf(http).listSellerStatements({ subject: sellerId, query: { after } }),
+      )
+      return pages
+        .flatMap(({ statements }) => statements)
+        .sort((x, y) => Number(x.balance === 0) - Number(y.balance === 0))
+    },
+    [sellerId],
+  )
   const open = list.data?.find(({ saleId }) => saleId === openId.value)
   const show = (id: string) => async (): Promise<void> => {
     openId.value = id
@@ -150,25 +153,22 @@ function Statements({ sellerId }: { readonly sellerId: string }): JSX.Element {
           />
         )}
       </Loaded>
-      {open && (
-        <StatementDialog statement={open} canMail={false} onChanged={list.reload} onClose={show('')} />
-      )}
+      {open && <StatementDialog statement={open} canMail={false} onClose={show('')} />}
     </SalePermissions.Provider>
   )
 }
 
 function SiteWebhooks(): JSX.Element {
   const { http } = useApp()
-  const list = useLoad(() => apiOf(http).listSiteWebhooks())
+  const list = useLive((http) => apiOf(http).listSiteWebhooks())
   const address = useSignal('')
   const secret = useSignal('')
   async function add(): Promise<void> {
     const added = await apiOf(http).addSiteWebhook({ body: { url: address.value.trim() } })
     address.value = ''
     secret.value = added.secret ?? ''
-    await list.reload()
   }
-  const remove = (id: string) => () => apiOf(http).removeSiteWebhook({ webhookId: id }).then(list.reload)
+  const remove = (id: string) => () => apiOf(http).removeSiteWebhook({ webhookId: id })
   return (
     <Panel title={t`Webhooks of your site`}>
       <Loaded from={list}>

@@ -6,9 +6,8 @@ import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf, type Route } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { useIsOperator } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
@@ -77,9 +76,8 @@ function Go({
 }
 
 function SetupStep(): JSX.Element | false {
-  const { http } = useApp()
   const isOperator = useIsOperator()
-  const missing = useLoad(async () => (isOperator ? listMissingServices(http) : [])).data ?? []
+  const missing = useLive(async (http) => (isOperator ? listMissingServices(http) : [])).data ?? []
   return (
     missing.length > 0 && (
       <Step title={t`E-mail, cards and backup`} text={missing.join(' ')}>
@@ -187,11 +185,12 @@ function RunSteps(props: NextStepsProps): JSX.Element {
 }
 
 function SettleSteps({ catalogue: { sale } }: CatalogueProps): JSX.Element {
-  const { http } = useApp()
   const { currency, id } = sale
   const hasInvoices = useIsFeatureOn('invoices')
-  const load = useReloaded('office', id, async () =>
-    hasInvoices ? Promise.all([fetchSaleTotals(http, id), apiOf(http).listStatements({ id })]) : null,
+  const load = useLive(
+    async (http) =>
+      hasInvoices ? Promise.all([fetchSaleTotals(http, id), apiOf(http).listStatements({ id })]) : null,
+    [id, hasInvoices],
   )
   const step = (title: string, text: string, page: Parameters<typeof routeToSalePage>[1], label: string) => ({
     title,

@@ -9,7 +9,6 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { QrCode } from '../../base/ui/qr-code.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { unsavedForms } from '../../base/unsaved.ts'
 import { Link, LocalLinkWarning, More, Panel } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
@@ -25,20 +24,22 @@ import { SaleFigures } from './sale-figures.tsx'
 import { SaleBadge } from './sale-list.tsx'
 import { countLots, findStage } from './stage.ts'
 import './overview.css'
+import { useLive } from '../../base/ui/use-live.ts'
 
 export function OverviewPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   return <WithCatalogue saleId={saleId}>{(props) => <Overview {...props} />}</WithCatalogue>
 }
 
 function Overview(props: CatalogueProps): JSX.Element {
-  const { http, session } = useApp()
+  const { session } = useApp()
   const { sale, lots } = props.catalogue
   const { id } = sale
   const stage = findStage(sale, countLots(lots), session.serverNowMs())
   const offered = lots.filter(({ view }) => view.status !== 'cancelled')
   const hasDoor = useIsFeatureOn('one_account')
-  const door = useReloaded('office', id, async () =>
-    hasDoor ? apiOf(http).showDoor({ id }) : undefined,
+  const door = useLive(
+    async (http) => (hasDoor ? apiOf(http).showDoor({ id }) : undefined),
+    [id, hasDoor],
   ).data
 
   const beside = (

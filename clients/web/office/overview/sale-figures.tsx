@@ -1,26 +1,21 @@
 /** A sale's live figures and its chart. Each figure leads to its list, and the server computes every amount. */
 import type { ComponentChildren, JSX } from 'preact'
-import { useLayoutEffect, useMemo } from 'preact/hooks'
 import type { SaleFiguresBody } from '../../../../protocol/office/billing/figures.ts'
 import type { ProgressBody } from '../../../../protocol/office/billing/giving.ts'
 import type { DoorBody } from '../../../../protocol/office/door.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
+import { getProgress } from '../../../core/billing/giving.ts'
 import { shortMoney } from '../../base/money-text.ts'
-import { Rereading } from '../../base/rereading.ts'
 import { hashOf, type SaleSection } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
-import { Countdown, useTick } from '../../base/ui/countdown.tsx'
+import { Countdown } from '../../base/ui/countdown.tsx'
 import { Money } from '../../base/ui/money.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { useModule } from '../../base/ui/use-module.ts'
-import { usePushed, useReloaded } from '../../base/ui/use-pushed.ts'
 import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
 import type { Stage } from '../frame/sale-frame.tsx'
 import { nameTotal } from './total-words.ts'
-
-/** A bid below a reserve adds a bidder but not to the total, and no topic reports it. */
-const rereadMs = 15_000
 
 interface SaleFiguresProps {
   readonly sale: SaleBody
@@ -37,29 +32,10 @@ interface FigureListProps extends SaleFiguresProps {
   readonly figures: SaleFiguresBody | undefined
 }
 
-/** Follows the topic `raised`, which is slower than `progress`, so that a bidding war costs one read in three seconds. */
-function useFigures({ sale: { id }, stage }: SaleFiguresProps): SaleFiguresBody | undefined {
-  const { http } = useApp()
-  const load = useReloaded('office', id, () => apiOf(http).showSaleFigures({ id }))
-  const raised = usePushed('raised', id)?.raised
-  const { turn } = useTick(
-    (nowMs) => ({ turn: Math.floor(nowMs / rereadMs), nextChangeMs: rereadMs - (nowMs % rereadMs) }),
-    (tick) => tick.turn,
-    [],
-  )
-
-  const reading = useMemo(() => new Rereading(load.reload), [])
-  useLayoutEffect(() => reading.stop, [])
-  useLayoutEffect(() => {
-    if (raised !== undefined) reading.request()
-  }, [raised, stage === 'run' && turn])
-  return load.data
-}
-
 export function SaleFigures(props: SaleFiguresProps): JSX.Element | null {
   const { sale, stage, zone } = props
-  const progress = usePushed('progress', sale.id)
-  const figures = useFigures(props)
+  const progress = useLive((http) => getProgress(http, sale.id), [sale.id]).data
+  const figures = useLive((http) => apiOf(http).showSaleFigures({ id: sale.id }), [sale.id]).data
   const trend = figures?.trend ?? []
   const chart = useModule(trend.length > 0, () => import('./trend-chart.tsx'))
   // An empty sale opens on its first step instead.

@@ -6,14 +6,11 @@ import type { SaleProgress } from '../../../../protocol/office/billing/figures.t
 import { progressSalesMax } from '../../../../protocol/office/billing/giving-terms.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import type { App } from '../../base/app.ts'
 import { organisation } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { useLoad } from '../../base/ui/load.tsx'
 import { Money } from '../../base/ui/money.tsx'
-import { usePushed } from '../../base/ui/use-pushed.ts'
 import { momentInWords } from '../../base/words.ts'
 import { Menu } from '../../staff/menu.tsx'
 import { ListPanel } from '../../staff/parts.tsx'
@@ -22,9 +19,8 @@ import { Table } from '../../staff/table.tsx'
 import type { Stage } from '../frame/sale-frame.tsx'
 import { findStage } from './stage.ts'
 import './overview.css'
-
-/** Running sales whose totals are pushed. A socket has room for only a few topics. */
-const followedMax = 12
+import type { HouseHttp } from '../../../core/index.ts'
+import { useLive } from '../../base/ui/use-live.ts'
 
 const stageWords: Readonly<Record<Stage, string>> = {
   prepare: t`Not started`,
@@ -44,7 +40,7 @@ export function SaleBadge({ sale }: { readonly sale: SaleBody }): JSX.Element {
   return <span class={sale.draft ? 'pill pill-draft' : 'pill'}>{sale.draft ? t`Draft` : t`Published`}</span>
 }
 
-async function loadProgress({ http }: App, sales: readonly SaleBody[]): Promise<Map<string, SaleProgress>> {
+async function loadProgress(http: HouseHttp, sales: readonly SaleBody[]): Promise<Map<string, SaleProgress>> {
   const ids = sales.filter(({ draft }) => !draft).map(({ id }) => id)
   const progress = new Map<string, SaleProgress>()
   for (const some of chunk(ids, progressSalesMax)) {
@@ -61,11 +57,6 @@ function describeDate({ closesAt, createdAt, mode, opensAt, timeZone }: SaleBody
   const atMs = mode === 'live' ? (opensAt ?? closesAt) : (closesAt ?? opensAt)
   if (atMs !== undefined) return formatDay(atMs)
   return createdAt === undefined ? undefined : t`Created ${formatDay(createdAt)}`
-}
-
-function LiveTotal({ sale, raised }: { readonly sale: SaleBody; readonly raised: number }): JSX.Element {
-  const amount = usePushed('raised', sale.id)?.raised ?? raised
-  return <Money amount={amount} currency={sale.currency} short flash />
 }
 
 function linkCount(sale: SaleBody, section: 'catalogue' | 'guests', count: number): JSX.Element | number {
@@ -88,18 +79,16 @@ function offerToRun({ id, draft, mode, permissions, title }: SaleBody): JSX.Elem
   return <Menu about={title} beside={link} />
 }
 
-/** The totals are read again whenever `sales` is. */
 export function SaleList({ sales }: { readonly sales: readonly SaleBody[] }): JSX.Element {
   const app = useApp()
   const count = useSignal(progressSalesMax)
   const shown = sales.slice(0, count.value)
-  const load = useLoad(() => loadProgress(app, shown), [sales, count.value])
+  const load = useLive((http) => loadProgress(http, shown), [sales, count.value])
 
   function readStage(sale: SaleBody): Stage | undefined {
     const counts = load.data?.get(sale.id)?.lotCounts
     return counts && findStage(sale, counts, app.session.serverNowMs())
   }
-  const followed = shown.filter((sale) => readStage(sale) === 'run').slice(0, followedMax)
 
   function showStage(sale: SaleBody): JSX.Element {
     const stage = readStage(sale)
@@ -110,8 +99,7 @@ export function SaleList({ sales }: { readonly sales: readonly SaleBody[] }): JS
   function showTotal(sale: SaleBody): JSX.Element | undefined {
     const raised = load.data?.get(sale.id)?.raised
     if (raised === undefined) return undefined
-    if (followed.includes(sale)) return <LiveTotal sale={sale} raised={raised} />
-    return <Money amount={raised} currency={sale.currency} short />
+    return <Money amount={raised} currency={sale.currency} short flash />
   }
 
   function showMore(): void {

@@ -4,17 +4,14 @@ import { uniqBy } from 'es-toolkit'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { isEnded } from '../../../core/index.ts'
+import { type HouseHttp, isEnded } from '../../../core/index.ts'
 import { headline, statusInWords } from '../../auction/auction-card.ts'
-import type { App } from '../../base/app.ts'
 import { organisation } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
 import { Countdown } from '../../base/ui/countdown.tsx'
-import type { Load } from '../../base/ui/load.tsx'
 import { Money } from '../../base/ui/money.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { type Live, useLive } from '../../base/ui/use-live.ts'
 import { useWatchedLot } from '../../base/ui/use-watched-lot.ts'
 import { bidsInWords, momentInWords } from '../../base/words.ts'
 import { Panel } from '../../staff/parts.tsx'
@@ -30,12 +27,12 @@ interface ItemList {
   readonly hasMore: boolean
 }
 
-export interface SingleItems extends Load<ItemList> {
+export interface SingleItems extends Live<ItemList> {
   showMore(): void
 }
 
 /** Lists the items that have not ended, and then the others. */
-async function loadItems({ http }: App, steps: number): Promise<ItemList> {
+async function loadItems(http: HouseHttp, steps: number): Promise<ItemList> {
   const items: AuctionView[] = []
   let pagesLeft = steps * pagesPerStep
 
@@ -52,9 +49,8 @@ async function loadItems({ http }: App, steps: number): Promise<ItemList> {
 }
 
 export function useSingleItems(): SingleItems {
-  const app = useApp()
   const steps = useSignal(1)
-  const load = useReloaded('listings', 'all', () => loadItems(app, steps.value), [steps.value])
+  const load = useLive((http) => loadItems(http, steps.value), [steps.value])
   return {
     ...load,
     showMore() {

@@ -10,7 +10,8 @@ import { removeSaleBids } from '../../../core/live-sales.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Checkbox, Form, TextField } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { ActPreview, isPledge } from '../../staff/act-preview.tsx'
 
 interface BlockProps {
@@ -46,7 +47,7 @@ export function BlockForm({
   const reason = useSignal('')
   const removesBids = useSignal(removesAll)
   const cancelsPledges = useSignal(removesAll)
-  const loaded = useLoad(
+  const loaded = useSnapshot(
     async () => ({ saleId, preview: await readPreview(http, bidderId, saleId) }),
     [bidderId, saleId],
   )

@@ -13,7 +13,8 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Checkbox, Field, Form } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { Contact, Name, SelectField } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { Findings, readTableBytes } from '../findings.tsx'
@@ -77,7 +78,7 @@ export function GuestImportDialog(props: SaleChoice & { readonly onClose: () => 
 
 function FilePreview({ file, saleId }: { readonly file: File; readonly saleId: string }): JSX.Element {
   const sheet = useSignal('')
-  const read = useLoad(() => readFile(file, sheet.value), [sheet.value])
+  const read = useSnapshot(() => readFile(file, sheet.value), [sheet.value])
   const list = read.data
   if (read.error !== undefined && sheet.value === '')
     return (
@@ -126,7 +127,7 @@ function Rows({ table, saleId }: { readonly table: FileTable; readonly saleId: s
     () => ({ update: update.value, ...(saleId !== '' && { saleId: saleId as SaleId }) }),
     [table, saleId, choices.version, fixes.value, update.value],
   )
-  const plan = useLoad(async (): Promise<Plan> => {
+  const plan = useSnapshot(async (): Promise<Plan> => {
     const list = await loadReader()
       .then(({ readGuests }) =>
         readGuests(applyFixes(table, fixes.value), columns, { sharesAddresses: true }),

@@ -7,20 +7,20 @@ import type { SaleId } from '../../../../protocol/ids.ts'
 import type { ListedPerson, PeopleBody } from '../../../../protocol/office/guests.ts'
 import type { PaddleBody, PaddlesBody, SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
+import type { HouseHttp } from '../../../core/index.ts'
 import { allPages } from '../../base/all-pages.ts'
-import type { App } from '../../base/app.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { describeSavedCard } from '../../invoices/words.ts'
 import { DebtWarning } from '../../staff/debt-warning.tsx'
 import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
 import { ListPanel } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
-import { Kept, RowButton } from '../../staff/settlement-parts.tsx'
+import { RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { GuestSettingsButton } from '../door/settings.tsx'
@@ -70,7 +70,7 @@ const filters = new Map<string, Filter>([
 ])
 
 /** Waiting requests come first. */
-async function loadGuests({ http }: App, saleId: SaleId, hasPeople: boolean): Promise<Guest[]> {
+async function loadGuests(http: HouseHttp, saleId: SaleId, hasPeople: boolean): Promise<Guest[]> {
   const [paddlePages, peoplePages] = await Promise.all([
     allPages<number, PaddlesBody>((query) => http.paddles(saleId, query)),
     hasPeople ? allPages<string, PeopleBody>((query) => http.people({ ...query, saleId })) : [],
@@ -100,23 +100,20 @@ interface GuestsPageProps {
 }
 
 export function GuestsPage({ saleId, show }: GuestsPageProps): JSX.Element {
-  const { http } = useApp()
-  const load = useLoad(() => http.sale(saleId))
-  return <Loaded from={load}>{(sale) => <Guests sale={sale} show={show} reloadSale={load.reload} />}</Loaded>
+  const load = useLive((http) => http.sale(saleId), [saleId])
+  return <Loaded from={load}>{(sale) => <Guests sale={sale} show={show} />}</Loaded>
 }
 
 interface GuestsProps extends Pick<GuestsPageProps, 'show'> {
   readonly sale: SaleBody
-  readonly reloadSale: () => Promise<void>
 }
 
-function Guests({ sale, show = '', reloadSale }: GuestsProps): JSX.Element {
-  const app = useApp()
+function Guests({ sale, show = '' }: GuestsProps): JSX.Element {
   const may = useMay()
   const hasPeople = useIsFeatureOn('people')
   const hasGuestTerms = useIsFeatureOn('one_account')
-  const list = useReloaded('office', sale.id, () => loadGuests(app, sale.id, hasPeople), [hasPeople])
-  const dialogs = useDialogs({ sales: [sale], sale }, list.reload)
+  const list = useLive((http) => loadGuests(http, sale.id, hasPeople), [hasPeople])
+  const dialogs = useDialogs({ sales: [sale], sale })
 
   const seesBids = !sale.draft && (may('money.read') || may('desk.read'))
   const options = [...filters]
@@ -129,10 +126,10 @@ function Guests({ sale, show = '', reloadSale }: GuestsProps): JSX.Element {
 
   const more = (
     <>
-      <LinkButton saleId={sale.id} onClosed={list.reload} />
-      <SwapPaddlesButton sale={sale} onChanged={list.reload} />
+      <LinkButton saleId={sale.id} />
+      <SwapPaddlesButton sale={sale} />
       {hasGuestTerms && <DuplicatesButton dialogs={dialogs} />}
-      {hasGuestTerms && may('sale.edit') && <GuestSettingsButton sale={sale} onSaved={reloadSale} />}
+      {hasGuestTerms && may('sale.edit') && <GuestSettingsButton sale={sale} />}
     </>
   )
   return (
@@ -148,11 +145,9 @@ function Guests({ sale, show = '', reloadSale }: GuestsProps): JSX.Element {
         <ListBar label={t`Search`} placeholder={t`Name or paddle`} search={search}>
           <ListFilter label={t`Show`} value={shown} options={options} />
         </ListBar>
-        <Kept from={list}>
-          {(guests) => (
-            <Rows sale={sale} guests={guests} filter={filter} search={search.value} onChanged={list.reload} />
-          )}
-        </Kept>
+        <Loaded from={list}>
+          {(guests) => <Rows sale={sale} guests={guests} filter={filter} search={search.value} />}
+        </Loaded>
       </ListPanel>
       <MailHint {...dialogs} />
       {dialogs.shown}
@@ -165,18 +160,14 @@ interface RowsProps {
   readonly guests: readonly Guest[]
   readonly filter: Filter
   readonly search: string
-  readonly onChanged: () => Promise<void>
 }
 
 /** Uses the bidders that the sale's figures count, so that the list and the figure agree. */
 function BidderRows(props: RowsProps): JSX.Element {
-  const { http } = useApp()
   const { id } = props.sale
-  const load = useReloaded('raised', id, () =>
-    apiOf(http).showSaleFigures({ id, query: { with: 'bidderIds' } }),
-  )
+  const load = useLive((http) => apiOf(http).showSaleFigures({ id, query: { with: 'bidderIds' } }), [id])
   return (
-    <Kept from={load}>
+    <Loaded from={load}>
       {({ bidderIds }) =>
         bidderIds === undefined ? (
           <p class="hint">{t`This list is available once the upgrade is finished.`}</p>
@@ -184,12 +175,12 @@ function BidderRows(props: RowsProps): JSX.Element {
           <GuestRows {...props} bidderIds={bidderIds} />
         )
       }
-    </Kept>
+    </Loaded>
   )
 }
 
 function GuestRows(props: RowsProps & { readonly bidderIds?: readonly string[] }): JSX.Element {
-  const { sale, guests, filter, search, onChanged } = props
+  const { sale, guests, filter, search } = props
   const app = useApp()
   const bidderIds = new Set(props.bidderIds)
   const found = findGuests(guests, search).filter((guest) => filter.keeps(guest, bidderIds))
@@ -205,7 +196,7 @@ function GuestRows(props: RowsProps & { readonly bidderIds?: readonly string[] }
       <RowButton
         label={t`Approve`}
         about={holderOf(guest)}
-        onPress={() => decidePaddle(app, sale, guest, 'approved').then(onChanged)}
+        onPress={() => decidePaddle(app, sale, guest, 'approved')}
       />
     )
   const showContact = ({ email, person, phone }: Guest): JSX.Element | undefined =>

@@ -4,19 +4,17 @@ import type { JSX } from 'preact'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { language, t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
 import { WordingDialog } from '../letters/wording.tsx'
 import '../letters/letters.css'
+import { useLive } from '../../base/ui/use-live.ts'
 
 /** Renders nothing for staff who may not word letters. Their invitations still carry the saved words. */
 export function InvitationWords({ sale }: { readonly sale: SaleBody }): JSX.Element | null {
-  const { http } = useApp()
   const address = { id: sale.id, kind: 'invitation' }
   const mayWord = sale.permissions?.includes('invoices.issue') ?? true
-  const { data: letter, reload } = useLoad(
-    async () => (mayWord ? await apiOf(http).showLetter({ ...address, query: { language } }) : undefined),
+  const { data: letter } = useLive(
+    async (http) => (mayWord ? await apiOf(http).showLetter({ ...address, query: { language } }) : undefined),
     [sale.id],
   )
   const isEditing = useSignal(false)
@@ -44,7 +42,6 @@ export function InvitationWords({ sale }: { readonly sale: SaleBody }): JSX.Elem
           hint={t`Plain text, for every invitation to this sale. {name} and {sale} are filled in. The guest’s paddle, the times and their own link follow.`}
           address={address}
           letter={letter}
-          reload={reload}
           onClose={setEditing(false)}
         />
       )}

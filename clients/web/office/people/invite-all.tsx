@@ -11,7 +11,8 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Form } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { Name } from '../../staff/parts.tsx'
 import { QuotaWarning } from '../mail-sending.tsx'
 import { InvitationWords } from './invitation-words.tsx'
@@ -26,7 +27,7 @@ interface InviteAllProps {
 export function InviteAllDialog({ sale, onClose }: InviteAllProps): JSX.Element {
   const { http } = useApp()
   const inSale = sale === undefined ? {} : { saleId: sale.id }
-  const everyone = useLoad(async () => {
+  const everyone = useSnapshot(async () => {
     const pages = await allPages<string, PeopleBody>((query) => http.people({ ...query, ...inSale }))
     return pages.flatMap(({ people }) => people)
   })
@@ -67,7 +68,7 @@ export function InviteAllDialog({ sale, onClose }: InviteAllProps): JSX.Element 
       {sale !== undefined && handled.value === 0 && <InvitationWords sale={sale} />}
       {guests.length > 0 && !isDone && (
         <Form submit={t`Send invitations`} onSubmit={inviteAll}>
-          <QuotaWarning of="noticesLeft" count={() => guests.length} />
+          <QuotaWarning of="noticesLeft" count={guests.length} />
           {handled.value > 0 && (
             <progress aria-label={t`Send invitations`} max={guests.length} value={handled.value} />
           )}

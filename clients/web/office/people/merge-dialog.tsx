@@ -10,7 +10,9 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Form, TextField } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { Table } from '../../staff/table.tsx'
 import type { SaleChoice } from './fields.tsx'
 import { usePeople } from './people-list.tsx'
@@ -85,8 +87,7 @@ const compareButton = (choose: FinderProps['choose'], pair: Pair): JSX.Element =
 )
 
 function Likely({ choose, sale }: FinderProps): JSX.Element {
-  const { http } = useApp()
-  const list = useLoad(() => apiOf(http).listDuplicates({ query: { saleId: sale?.id } }))
+  const list = useLive((http) => apiOf(http).listDuplicates({ query: { saleId: sale?.id } }))
   return (
     <Loaded from={list}>
       {({ isComplete, pairs }) => (
@@ -171,10 +172,10 @@ function Preview({ choose, onDone, pair }: PreviewProps): JSX.Element {
         ...options,
       },
     })
-  const preview = useLoad(() => send({ dryRun: true }))
+  const preview = useSnapshot(() => send({ dryRun: true }))
   async function merge(version: string): Promise<void> {
     const { name, sales } = await send({ version }).catch(async (error: unknown) => {
-      await preview.reload()
+      await preview.retake()
       throw error
     })
     const left = sales.flatMap(({ problem, title }) => (problem ? `${title} (${problem})` : []))

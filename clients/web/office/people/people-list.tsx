@@ -6,18 +6,18 @@ import { useEffect } from 'preact/hooks'
 import type { ListedPerson, PeopleBody, PersonBody } from '../../../../protocol/office/guests.ts'
 import type { PaddleBody, SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
-import { type Load, Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
 import { Contact } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { paddleStatusWords } from '../paddle-changes.ts'
 import './people.css'
+import { type Live, useLive } from '../../base/ui/use-live.ts'
 
 const typingPauseMs = 200
 const pageSize = 100
 
-export interface People extends Load<PeopleBody> {
+export interface People extends Live<PeopleBody> {
   loadMore(): void
 }
 
@@ -37,24 +37,26 @@ export function useSettled(search: string): string {
 }
 
 export function usePeople(search: string, sale: SaleBody | undefined): People {
-  const { http } = useApp()
   const words = useSettled(search)
   const wanted = useSignal(pageSize)
-  const list = useLoad(async () => {
-    const query = {
-      limit: pageSize,
-      ...(words !== '' && { q: words }),
-      ...(sale && { saleId: sale.id }),
-    }
-    let page = await http.people(query)
-    const people = [...page.people]
-    // A page of search results may be short or empty and still have a successor.
-    while (page.next !== undefined && people.length < wanted.value) {
-      page = await http.people({ ...query, after: page.next })
-      people.push(...page.people)
-    }
-    return { ...page, people }
-  }, [words, sale?.id, wanted.value])
+  const list = useLive(
+    async (http) => {
+      const query = {
+        limit: pageSize,
+        ...(words !== '' && { q: words }),
+        ...(sale && { saleId: sale.id }),
+      }
+      let page = await http.people(query)
+      const people = [...page.people]
+      // A page of search results may be short or empty and still have a successor.
+      while (page.next !== undefined && people.length < wanted.value) {
+        page = await http.people({ ...query, after: page.next })
+        people.push(...page.people)
+      }
+      return { ...page, people }
+    },
+    [words, sale?.id, wanted.value],
+  )
   return {
     ...list,
     loadMore() {

@@ -4,8 +4,8 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { ListBar } from '../../staff/list-bar.tsx'
 import { ListPanel, PageHead, useIsOperator } from '../../staff/parts.tsx'
@@ -13,15 +13,14 @@ import { PeopleList, readWantedText, usePeople } from './people-list.tsx'
 import { AddButton, DuplicatesButton, ListButtons, MailHint, useDialogs } from './person-actions.tsx'
 
 export function PeoplePage(): JSX.Element {
-  const app = useApp()
-  const sales = useLoad(() => loadHeldSales(app))
+  const sales = useLive((http) => loadHeldSales(http))
   return <Loaded from={sales}>{(rows) => <People sales={rows} />}</Loaded>
 }
 
 function People({ sales }: { readonly sales: readonly SaleBody[] }): JSX.Element {
   const search = useSignal(readWantedText())
   const list = usePeople(search.value, undefined)
-  const dialogs = useDialogs({ sales, sale: undefined }, list.reload)
+  const dialogs = useDialogs({ sales, sale: undefined })
   const canAdd = useIsOperator() || sales.length > 0
   return (
     <>

@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { useLoad } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { useIsOperator } from '../../staff/parts.tsx'
 import { AddPersonDialog } from './add-person.tsx'
 import type { SaleChoice } from './fields.tsx'
@@ -24,13 +24,12 @@ export interface Dialogs extends SaleChoice {
   onDone(message: string): void
 }
 
-export function useDialogs(choice: SaleChoice, reload: () => Promise<void>): Dialogs {
+export function useDialogs(choice: SaleChoice): Dialogs {
   const app = useApp()
   const shown = useSignal<JSX.Element | undefined>(undefined)
-  const methods = useLoad(() => app.http.signInMethods()).data
+  const methods = useLive((http) => http.signInMethods()).data
   function onClose(): void {
     shown.value = undefined
-    void reload()
   }
   return {
     ...choice,

@@ -11,7 +11,7 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Checkbox, Form } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { AccountWarning, DebtWarning } from '../../staff/debt-warning.tsx'
 import { SelectField, useIsOperator } from '../../staff/parts.tsx'
 import { changePaddle } from '../paddle-changes.ts'
@@ -85,7 +85,7 @@ export function PaddleDialog(props: PersonProps & { readonly number?: number | u
   const saleId = useSaleId(props)
   const typed = useSignal(String(props.number ?? ''))
   const sale = sales.find(({ id }) => id === saleId.value) as SaleBody
-  const current = useLoad(() => findInSale(http, sale, person.id), [sale.id]).data?.paddle
+  const current = useLive((http) => findInSale(http, sale, person.id), [sale.id]).data?.paddle
   async function save(): Promise<void> {
     const number = readPaddle(typed)
     const change = number === undefined ? {} : { number }

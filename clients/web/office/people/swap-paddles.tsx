@@ -11,7 +11,8 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { findCode } from '../../invoices/giving-words.ts'
 import { ActPreview, nameInPreview } from '../../staff/act-preview.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
@@ -19,7 +20,7 @@ import { readPaddle } from './fields.tsx'
 
 interface SwapProps {
   readonly sale: SaleBody
-  readonly onChanged: () => unknown
+  readonly onDone: () => unknown
 }
 
 interface Preview extends SwapBody {
@@ -39,7 +40,7 @@ function explain(error: unknown): never {
   throw refusal === undefined ? error : new InputError(refusal)
 }
 
-export function SwapPaddlesButton({ onChanged, sale }: SwapProps): JSX.Element {
+export function SwapPaddlesButton({ sale }: Pick<SwapProps, 'sale'>): JSX.Element {
   const isOpen = useSignal(false)
   const show = (open: boolean) => async (): Promise<void> => {
     isOpen.value = open
@@ -49,7 +50,7 @@ export function SwapPaddlesButton({ onChanged, sale }: SwapProps): JSX.Element {
       <ActionButton label={t`Swap two paddles`} onPress={show(true)} />
       {isOpen.value && (
         <Dialog title={t`Swap two paddles`} onClose={show(false)}>
-          <SwapPaddles sale={sale} onChanged={() => show(false)().then(onChanged)} />
+          <SwapPaddles sale={sale} onDone={show(false)} />
         </Dialog>
       )}
     </>
@@ -59,7 +60,7 @@ export function SwapPaddlesButton({ onChanged, sale }: SwapProps): JSX.Element {
 /** Asks for two numbers, of which `first` is filled in, and then shows what can move. */
 export function SwapPaddles({
   first,
-  onChanged,
+  onDone,
   sale,
 }: SwapProps & { readonly first?: number | undefined }): JSX.Element {
   const { http } = useApp()
@@ -85,7 +86,7 @@ export function SwapPaddles({
     preview.value = undefined
   }
   if (preview.value !== undefined)
-    return <SwapChoice sale={sale} preview={preview.value} onBack={goBack} onChanged={onChanged} />
+    return <SwapChoice sale={sale} preview={preview.value} onBack={goBack} onDone={onDone} />
   return (
     <Form submit={t`Continue`} onSubmit={look}>
       <p>{t`For two guests who were handed each other’s paddles. Each keeps the paddle in their hand.`}</p>
@@ -104,7 +105,7 @@ export function SwapPaddles({
 
 function SwapChoice({
   onBack,
-  onChanged,
+  onDone,
   preview: { entries, names, paddle, withPaddle },
   sale,
 }: SwapProps & { readonly preview: Preview; readonly onBack: () => Promise<void> }): JSX.Element {
@@ -113,7 +114,7 @@ function SwapChoice({
   const move = useSignal<readonly string[]>(
     entries.filter(({ isSinceArrival, obstacle }) => isSinceArrival && !obstacle).map(({ id }) => id),
   )
-  const effect = useLoad(
+  const effect = useSnapshot(
     () =>
       apiOf(app.http).swapPaddles({
         id: sale.id,
@@ -127,7 +128,7 @@ function SwapChoice({
       apiOf(app.http).swapPaddles({ id: sale.id, body, idempotencyKey }).catch(explain),
     )
     app.say(t`${names[0]} now has paddle ${withPaddle}, and ${names[1]} has paddle ${paddle}.`, 'good')
-    await onChanged()
+    await onDone()
   }
   const listEntries = (number: number, from: string, to: string): JSX.Element | false => {
     const own = entries.filter((entry) => entry.paddle === number)

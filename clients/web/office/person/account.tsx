@@ -19,9 +19,9 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton } from '../../base/ui/form.tsx'
-import { type Load, Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { type Live, useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
 import { Balance } from '../../invoices/invoice-parts.tsx'
 import { formatSigned } from '../../invoices/words.ts'
@@ -35,21 +35,21 @@ import { History, listPayments, RecordLink } from './history.tsx'
 
 export interface Account {
   /** `data` is null if the reader has no such customer. */
-  readonly load: Load<CustomerAccountBody | null>
+  readonly load: Live<CustomerAccountBody | null>
   readonly entries: readonly CustomerEntry[]
-  reload(): Promise<void>
 }
 
 export function useAccount(id: string): Account {
-  const { http } = useApp()
-  const load = useReloaded(
-    'customer',
-    id,
-    async () => (await apiOf(http).showCustomerAccount({ id }).catch(ifMissing)) ?? null,
+  const load = useLive(
+    async (http) => {
+      const account = await apiOf(http).showCustomerAccount({ id }).catch(ifMissing)
+      if (account === undefined) return null
+      const { entries } = await apiOf(http).showCustomerHistory({ id })
+      return { ...account, entries }
+    },
     [id],
   )
-  const history = useLoad(async () => load.data && apiOf(http).showCustomerHistory({ id }), [load.data])
-  return { load, entries: history.data?.entries ?? [], reload: load.reload }
+  return { load, entries: load.data?.entries ?? [] }
 }
 
 /** Whether anything is open that the person's bill in this sale does not show. */
@@ -61,17 +61,15 @@ type Debt = TransferSuggestion & Pick<CustomerBalance, 'owed'>
 
 interface AccountProps {
   readonly from: Account
-  readonly onChanged: () => Promise<void>
 }
 
-export function AccountPanels({ from: { entries, load }, onChanged }: AccountProps): JSX.Element {
+export function AccountPanels({ from: { entries, load } }: AccountProps): JSX.Element {
   const { identity } = useApp()
   const isOperator = useIsOperator()
   const paying = useSignal<Debt | undefined>(undefined)
 
   function closePayment(): void {
     paying.value = undefined
-    void onChanged()
   }
 
   return (
@@ -97,7 +95,6 @@ export function AccountPanels({ from: { entries, load }, onChanged }: AccountPro
                 key={balance.currency}
                 account={account}
                 balance={balance}
-                onChanged={onChanged}
                 onPay={async (debt) => {
                   paying.value = debt
                 }}
@@ -121,11 +118,11 @@ export function AccountPanels({ from: { entries, load }, onChanged }: AccountPro
   )
 }
 
-export function AccountHistory({ from: { entries, load }, onChanged }: AccountProps): JSX.Element | null {
+export function AccountHistory({ from: { entries, load } }: AccountProps): JSX.Element | null {
   if (!load.data || entries.length === 0) return null
   return (
     <Panel title={t`History`}>
-      <History account={load.data} entries={entries} onChanged={onChanged} />
+      <History account={load.data} entries={entries} />
     </Panel>
   )
 }
@@ -155,11 +152,10 @@ async function warnOfUnpaidLots(
 interface BalanceProps {
   readonly account: CustomerAccountBody
   readonly balance: CustomerBalance
-  readonly onChanged: () => Promise<void>
   readonly onPay: (debt: Debt) => Promise<void>
 }
 
-function BalancePanel({ account, balance: { currency, owed }, onChanged, onPay }: BalanceProps): JSX.Element {
+function BalancePanel({ account, balance: { currency, owed }, onPay }: BalanceProps): JSX.Element {
   const app = useApp()
   const isOperator = useIsOperator()
   const sendOnce = useSendOnce()
@@ -175,7 +171,7 @@ function BalancePanel({ account, balance: { currency, owed }, onChanged, onPay }
     if (await app.ask(`${question} ${warning}`.trim(), label))
       await sendOnce(request, (key) =>
         apiOf(app.http).setOff({ id: account.personId, body: request, idempotencyKey: key }),
-      ).finally(onChanged)
+      )
   }
 
   return (

@@ -10,8 +10,6 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { InvoiceDocuments, StatusPill } from '../../invoices/invoice-parts.tsx'
 import { Menu } from '../../staff/menu.tsx'
 import { useMay } from '../../staff/permissions.tsx'
@@ -20,20 +18,19 @@ import { Table } from '../../staff/table.tsx'
 import { BillPosition, ServedBuyer } from '../checkout/buyer-desk.tsx'
 import { DepositRefund } from '../checkout/deposit-refund.tsx'
 import { CheckoutQueue } from '../checkout/queue.ts'
-import { confirmLocalLinks } from '../mail-sending.tsx'
+import { confirmLocalLinks, useHasMail } from '../mail-sending.tsx'
 import type { Attendance, Profile } from './profile.ts'
 
 interface BillProps {
   readonly profile: Profile
   readonly attendance: Attendance
   readonly bill: CheckoutBuyerBody
-  readonly onChanged: () => Promise<void>
 }
 
-export function BillPanel({ profile, attendance: { sale }, bill, onChanged }: BillProps): JSX.Element {
+export function BillPanel({ profile, attendance: { sale }, bill }: BillProps): JSX.Element {
   const app = useApp()
   const may = useMay()
-  const hasMail = useLoad(() => app.http.signInMethods()).data?.email === true
+  const hasMail = useHasMail()
 
   async function send({ id, payUrl }: InvoiceBody): Promise<void> {
     if (payUrl !== undefined && !(await confirmLocalLinks(app))) return
@@ -55,7 +52,7 @@ export function BillPanel({ profile, attendance: { sale }, bill, onChanged }: Bi
   return (
     <section class="panel stack" aria-label={t`Bill`}>
       <BillPosition buyer={bill} currency={sale.currency} />
-      <DepositRefund saleId={sale.id} currency={sale.currency} buyer={bill} reload={onChanged} />
+      <DepositRefund saleId={sale.id} currency={sale.currency} buyer={bill} />
       {bill.bidderId !== profile.id && (
         <p>
           {t`This bill is in the name of`}{' '}
@@ -95,7 +92,6 @@ interface DeskProps {
 export function DeskDialog({ saleId, payerId, onClose }: DeskProps): JSX.Element {
   const app = useApp()
   const queue = useMemo(() => new CheckoutQueue(app.http, saleId), [saleId])
-  useReloaded('office', saleId, () => queue.followCharges())
   useEffect(() => {
     queue.choose(payerId).catch((error: unknown) => {
       onClose()

@@ -77,10 +77,9 @@ export const listPayments = (entries: readonly CustomerEntry[], currency: string
 interface HistoryProps {
   readonly account: CustomerAccountBody
   readonly entries: readonly CustomerEntry[]
-  readonly onChanged: () => Promise<void>
 }
 
-export function History({ account, entries, onChanged }: HistoryProps): JSX.Element {
+export function History({ account, entries }: HistoryProps): JSX.Element {
   const { identity } = useApp()
   const undoing = useSignal<CustomerEntry | undefined>(undefined)
   const lastParts = new Map(entries.map((entry) => [entry.transferId, entry]))
@@ -99,7 +98,6 @@ export function History({ account, entries, onChanged }: HistoryProps): JSX.Elem
     )
   function close(): void {
     undoing.value = undefined
-    void onChanged()
   }
   return (
     <>

@@ -20,7 +20,6 @@ import type { Attendance } from './profile.ts'
 interface HoldingsProps {
   readonly personId: string
   readonly attendance: Attendance
-  readonly onChanged: () => Promise<void>
 }
 
 const keyOf = ({ bidderId, id }: PreviewItem): string => `${bidderId} ${id}`
@@ -31,7 +30,7 @@ const showAmount = ({ amount, currency }: PreviewItem): string | false =>
 const namePledge = ({ kind, title = '' }: PreviewItem): string =>
   kind === 'donation' && title === 'Donation' ? t`Donation` : title
 
-export function Holdings({ personId, attendance, onChanged }: HoldingsProps): JSX.Element {
+export function Holdings({ personId, attendance }: HoldingsProps): JSX.Element {
   const app = useApp()
   const may = useMay()
   const { holdings, id: saleId, payerIds, people } = attendance
@@ -63,7 +62,7 @@ export function Holdings({ personId, attendance, onChanged }: HoldingsProps): JS
     const question = t`Take “${namePledge(pledge)}” (${showAmount(pledge) || ''}) off the bill?`
     if (!(await app.ask(question, t`Cancel the pledge`))) return
     const kind = pledge.kind === 'order' ? 'item' : 'donation'
-    await cancelPledge(app.http, saleId, { id: pledge.id ?? '', kind }).finally(onChanged)
+    await cancelPledge(app.http, saleId, { id: pledge.id ?? '', kind })
   }
 
   function offerCancelling(pledge: PreviewItem): JSX.Element | undefined {

@@ -6,16 +6,11 @@ import { money } from '../../base/money-text.ts'
 import { organisation } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
-import { useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
 import { Panel } from '../../staff/parts.tsx'
-import { Kept } from '../../staff/settlement-parts.tsx'
-import { useRefresh } from '../use-refresh.ts'
 import type { Profile } from './profile.ts'
-
-/** A failure of delivery has no topic. */
-const refreshMs = 20_000
 
 const kindWords: Readonly<Record<Exclude<PersonMessage['kind'], 'INVOICE' | 'RECEIPT'>, string>> = {
   INVITATION: t`Invitation`,
@@ -44,18 +39,8 @@ function nameMessage({ amount, currency, kind, number = '' }: PersonMessage): st
     : t`Receipt for ${money(amount, currency)}`
 }
 
-/** Changes with each act that queues a message. */
-const summarise = ({ attendance, email, record }: Profile): string =>
-  JSON.stringify([
-    email,
-    record?.invitedAt,
-    attendance?.bills.map(({ invoices }) => invoices.map(({ id, payments }) => [id, payments.length])),
-  ])
-
 export function MessagesPanel({ profile }: { readonly profile: Profile }): JSX.Element {
-  const { http } = useApp()
-  const load = useLoad(() => apiOf(http).listPersonMessages({ id: profile.id }), [summarise(profile)])
-  useRefresh(load, refreshMs)
+  const load = useLive((http) => apiOf(http).listPersonMessages({ id: profile.id }), [profile.id])
   const { attendance } = profile
   const timeZone = attendance?.sale.timeZone ?? organisation.value?.timeZone
 
@@ -85,7 +70,7 @@ export function MessagesPanel({ profile }: { readonly profile: Profile }): JSX.E
 
   return (
     <Panel title={t`Messages`}>
-      <Kept from={load}>
+      <Loaded from={load}>
         {({ messages }) =>
           messages.length === 0 ? (
             <p class="hint">{t`No invitation, invoice, receipt or letter to show.`}</p>
@@ -93,7 +78,7 @@ export function MessagesPanel({ profile }: { readonly profile: Profile }): JSX.E
             <ul class="invoice-rows person-messages">{messages.map(showMessage)}</ul>
           )
         }
-      </Kept>
+      </Loaded>
     </Panel>
   )
 }

@@ -2,15 +2,12 @@
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { hashOf, type Route } from '../../base/route.ts'
-import { useApp } from '../../base/ui/app-context.ts'
-import { useLoad } from '../../base/ui/load.tsx'
 import { useTitle } from '../../base/ui/use-title.ts'
 import { DebtWarning } from '../../staff/debt-warning.tsx'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { PageHead } from '../../staff/parts.tsx'
 import { permissionOfSection, SalePermissions, useMay } from '../../staff/permissions.tsx'
 import { routeToPerson } from '../../staff/person-link.tsx'
-import { Kept } from '../../staff/settlement-parts.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { useDialogs } from '../people/person-actions.tsx'
 import { AccountHistory, AccountPanels, hasItemsElsewhere, useAccount } from './account.tsx'
@@ -21,6 +18,8 @@ import { Holdings } from './holdings.tsx'
 import { MessagesPanel } from './messages.tsx'
 import { type Profile, useProfile } from './profile.ts'
 import './person.css'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 
 /** The list from which each job comes to a person. */
 const homeLists = ['guests', 'checkout', 'invoices'] as const
@@ -41,42 +40,37 @@ export function PersonPage({ personId, saleId }: PersonPageProps): JSX.Element {
   }, [isElsewhere])
 
   return (
-    <Kept from={load}>
+    <Loaded from={load}>
       {(profile) =>
         !isElsewhere && (
           <SalePermissions.Provider value={profile.attendance?.sale.permissions}>
-            <Person profile={profile} isInSale={saleId !== undefined} reload={load.reload} />
+            <Person profile={profile} isInSale={saleId !== undefined} />
           </SalePermissions.Provider>
         )
       }
-    </Kept>
+    </Loaded>
   )
 }
 
 interface PersonProps {
   readonly profile: Profile
   readonly isInSale: boolean
-  readonly reload: () => Promise<void>
 }
 
-function Person({ profile, isInSale, reload }: PersonProps): JSX.Element {
+function Person({ profile, isInSale }: PersonProps): JSX.Element {
   const { attendance, id, name } = profile
   useTitle(name)
-  const app = useApp()
   const may = useMay()
   const account = useAccount(id)
   const sale = isInSale ? attendance?.sale : undefined
-  const heldSales = useLoad(async () => (isInSale ? [] : await loadHeldSales(app))).data ?? []
+  const heldSales = useLive(async (http) => (isInSale ? [] : await loadHeldSales(http))).data ?? []
 
-  async function reloadAll(): Promise<void> {
-    await Promise.all([reload(), account.reload()])
-  }
-  const dialogs = useDialogs({ sale, sales: sale ? [sale] : heldSales }, reloadAll)
+  const dialogs = useDialogs({ sale, sales: sale ? [sale] : heldSales })
   const { main, beside, more } = useActs(profile, dialogs, account)
 
   // Inside a sale, the account would only repeat a bill that is all of it.
   const showsAccount = sale === undefined || hasItemsElsewhere(account, sale.id)
-  const accountPanels = showsAccount && <AccountPanels from={account} onChanged={reloadAll} />
+  const accountPanels = showsAccount && <AccountPanels from={account} />
   // Outside a sale, an open account includes the person's own bill. Two equal figures would read as two debts.
   // Only a bill shows a deposit that is due back.
   const isInAccount = !isInSale && Boolean(account.load.data?.balances.length)
@@ -94,15 +88,9 @@ function Person({ profile, isInSale, reload }: PersonProps): JSX.Element {
           {!isInSale && accountPanels}
           {attendance &&
             bills.map((bill) => (
-              <BillPanel
-                key={bill.bidderId}
-                profile={profile}
-                attendance={attendance}
-                bill={bill}
-                onChanged={reloadAll}
-              />
+              <BillPanel key={bill.bidderId} profile={profile} attendance={attendance} bill={bill} />
             ))}
-          {attendance && <Holdings personId={id} attendance={attendance} onChanged={reloadAll} />}
+          {attendance && <Holdings personId={id} attendance={attendance} />}
           <MessagesPanel profile={profile} />
           {isInSale && accountPanels}
         </div>
@@ -111,7 +99,7 @@ function Person({ profile, isInSale, reload }: PersonProps): JSX.Element {
           <OtherSales profile={profile} />
         </div>
       </div>
-      <AccountHistory from={account} onChanged={reloadAll} />
+      <AccountHistory from={account} />
       {dialogs.shown}
     </>
   )

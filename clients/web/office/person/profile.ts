@@ -1,6 +1,4 @@
-/** Reads one person for their page, and reads again when their sale changes. */
-import { useSignal } from '@preact/signals'
-import { useLayoutEffect } from 'preact/hooks'
+/** Reads one person for their page. */
 import type { CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
 import type { PersonInSale, PersonOverviewBody } from '../../../../protocol/office/person-overview.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
@@ -9,10 +7,8 @@ import { getCheckout } from '../../../core/billing/invoices.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'
 import { InputError } from '../../base/errors.ts'
-import { Rereading } from '../../base/rereading.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
-import { type Load, useLoad } from '../../base/ui/load.tsx'
+import { type Live, useLive } from '../../base/ui/use-live.ts'
 
 /** The person's part in the sale on screen. */
 export interface Attendance extends PersonInSale {
@@ -47,25 +43,6 @@ async function readProfile(http: HouseHttp, id: string, saleId: string | undefin
 }
 
 /** Without `saleId`, the server chooses the person's latest sale. */
-export function useProfile(personId: string, saleId: string | undefined): Load<Profile> {
-  const { http, session } = useApp()
-  const shownId = useSignal(saleId)
-  const load = useLoad(async () => {
-    const profile = await readProfile(http, personId, saleId)
-    shownId.value = profile.attendance?.id
-    return profile
-  })
-
-  useLayoutEffect(() => {
-    const id = shownId.value
-    if (id === undefined) return undefined
-    const reading = new Rereading(load.reload)
-    // A bid is no staff action and no record of money, but it changes the total raised.
-    // Listening starts after the profile was requested, so even a topic's first value causes a reload.
-    const stops = (['office', 'raised'] as const).map((kind) => session.listen(kind, id, reading.request))
-    return () => {
-      for (const stop of [...stops, reading.stop]) stop()
-    }
-  }, [shownId.value])
-  return load
+export function useProfile(personId: string, saleId: string | undefined): Live<Profile> {
+  return useLive((http) => readProfile(http, personId, saleId), [personId, saleId])
 }

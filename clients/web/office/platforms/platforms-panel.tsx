@@ -8,6 +8,7 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { download } from '../../proofs/parts.ts'
+import { useOpenDialog } from '../../staff/dialog-host.tsx'
 import { Panel } from '../../staff/parts.tsx'
 import { Findings } from '../findings.tsx'
 
@@ -40,26 +41,11 @@ export function PlatformExport({ sale }: { readonly sale: SaleBody }): JSX.Eleme
   )
 }
 
-export function PlatformImport({
-  sale,
-  onImported,
-}: {
-  readonly sale: SaleBody
-  readonly onImported: () => void
-}): JSX.Element {
-  const dialog = useSignal<JSX.Element | undefined>(undefined)
-  function close(): void {
-    dialog.value = undefined
-    onImported()
-  }
+export function PlatformImport({ sale }: { readonly sale: SaleBody }): JSX.Element {
+  const openDialog = useOpenDialog()
   async function open(): Promise<void> {
     const { ResultsImportDialog } = await import('./results-import.tsx')
-    dialog.value = <ResultsImportDialog sale={sale} onClose={close} />
+    await openDialog((close) => <ResultsImportDialog sale={sale} onClose={close} />)
   }
-  return (
-    <>
-      <ActionButton label={t`Import a platform’s results`} onPress={open} />
-      {dialog.value}
-    </>
-  )
+  return <ActionButton label={t`Import a platform’s results`} onPress={open} />
 }

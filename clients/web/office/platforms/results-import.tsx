@@ -12,7 +12,8 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Form, TextField } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { readPercent } from '../../staff/typed-values.ts'
 import { Findings, formatFinding, readTableBytes } from '../findings.tsx'
 import { ColumnList, useChoices, useColumnChoices } from '../import/column-list.tsx'
@@ -85,7 +86,7 @@ export function ResultsImportDialog({
 }
 
 function ChosenFile({ file, sale }: { readonly file: File; readonly sale: SaleBody }): JSX.Element {
-  const read = useLoad(async () => readResultsTable(await readTableBytes(file)).catch(explain))
+  const read = useSnapshot(async () => readResultsTable(await readTableBytes(file)).catch(explain))
   return <Loaded from={read}>{(table) => <Mapping table={table} sale={sale} />}</Loaded>
 }
 
@@ -112,7 +113,11 @@ function Mapping({ table, sale }: { readonly table: Table; readonly sale: SaleBo
   const read = async () =>
     readResults(applyFixes(table, fixes.value), columns, sale.currency, (key) => answers.find(key)?.choice)
   const reading = [choices.version, answers.version, fixes.value]
-  const { faults = [], notices = [], words = [] } = useLoad(() => read().catch(explain), reading).data ?? {}
+  const {
+    faults = [],
+    notices = [],
+    words = [],
+  } = useSnapshot(() => read().catch(explain), reading).data ?? {}
   const inputs = [...reading, premium.value, paddle.value]
   async function check(): Promise<void> {
     preview.value = undefined

@@ -13,7 +13,7 @@ import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Form } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { Name } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { Findings } from '../findings.tsx'
@@ -209,7 +209,7 @@ function HeldMail({
 }): JSX.Element {
   const { http } = useApp()
   const told = useSignal<number | undefined>(undefined)
-  const methods = useLoad(() => http.signInMethods())
+  const methods = useLive((http) => http.signInMethods())
   async function send(): Promise<void> {
     const sent = await sendResults(http, saleId, rows, {})
     told.value = sent.filter((row) => !needsLook(row)).length

@@ -7,10 +7,10 @@ import { apiOf } from '../../../core/api/index.ts'
 import { routeOf } from '../../base/route.ts'
 import { plural, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { useLoad } from '../../base/ui/load.tsx'
 import { useSettled } from '../people/people-list.tsx'
 import { listResults, type Result } from './results.ts'
 import './search.css'
+import { useLive } from '../../base/ui/use-live.ts'
 
 interface Found {
   readonly q: string
@@ -32,7 +32,7 @@ function describeResults({ hasMore, results: { length } }: Found): string {
 }
 
 export function OfficeSearch(): JSX.Element {
-  const { go, http } = useApp()
+  const { go } = useApp()
   const root = useRef<HTMLDivElement>(null)
   const statusId = `search-${useId()}`
   const typed = useSignal('')
@@ -40,12 +40,15 @@ export function OfficeSearch(): JSX.Element {
   const isEnterWaiting = useSignal(false)
   const text = typed.value.trim()
   const q = useSettled(text)
-  const load = useLoad(async (): Promise<Found | undefined> => {
-    if (q === '') return undefined
-    const saleId = findSaleOnScreen()
-    const found = await apiOf(http).searchOffice({ query: { q, ...(saleId && { saleId }) } })
-    return { q, results: listResults(found), hasMore: found.hasMore }
-  }, [q])
+  const load = useLive(
+    async (http): Promise<Found | undefined> => {
+      if (q === '') return undefined
+      const saleId = findSaleOnScreen()
+      const found = await apiOf(http).searchOffice({ query: { q, ...(saleId && { saleId }) } })
+      return { q, results: listResults(found), hasMore: found.hasMore }
+    },
+    [q],
+  )
   // Results for other words are never shown, so that Enter cannot open the wrong record.
   const found = load.data?.q === text ? load.data : undefined
   const listStops = (): HTMLElement[] => [...(root.current?.querySelectorAll<HTMLElement>('input, a') ?? [])]
@@ -79,7 +82,6 @@ export function OfficeSearch(): JSX.Element {
     event.preventDefault()
     if (event.key === 'Enter') {
       isEnterWaiting.value = text !== ''
-      if (load.error !== undefined) void load.reload()
     } else if (event.key === 'Escape') {
       clear()
       stops[0]?.focus()

@@ -8,7 +8,8 @@ import { buildPath, type ReadPath } from '../../../core/api/call.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { PageHead, Panel, SelectField } from '../../staff/parts.tsx'
 import { formatZone } from '../../staff/typed-values.ts'
@@ -53,8 +54,7 @@ export function SaleAccounts({ saleId }: { readonly saleId: string }): JSX.Eleme
 
 /** Only an operator or a bookkeeper may export all sales. */
 export function ExportsPage(): JSX.Element {
-  const { http } = useApp()
-  const zone = useLoad(async () => (await http.signInMethods()).organisation.timeZone)
+  const zone = useLive(async (http) => (await http.signInMethods()).organisation.timeZone)
   return (
     <>
       <PageHead title={t`Exports`} />

@@ -11,7 +11,8 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Button } from '../../base/ui/button.tsx'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { type Bound, FieldError, Form, TextField } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { isSame, useCreateOnce } from '../../staff/edits.ts'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { ListBar } from '../../staff/list-bar.tsx'
@@ -19,7 +20,7 @@ import { Menu } from '../../staff/menu.tsx'
 import { Contact, Link, ListPanel, listCurrencies, PageHead, SelectField } from '../../staff/parts.tsx'
 import { Permitted, useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
-import { AmountField, Kept, RowButton } from '../../staff/settlement-parts.tsx'
+import { AmountField, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { formatAmountField, readAmountField } from '../../staff/typed-values.ts'
 import { formatBands, readBands, TierList } from '../catalogue/bands.tsx'
@@ -44,9 +45,9 @@ export function describeCommission({ bands, minimum }: Commission, currency: str
 export function ConsignorsPage(): JSX.Element {
   const app = useApp()
   const chosenCurrency = useSignal('')
-  const list = useLoad(async () => {
-    if (chosenCurrency.value === '') chosenCurrency.value = (await loadHeldSales(app))[0]?.currency ?? 'USD'
-    return (await apiOf(app.http).listConsignors()).consignors
+  const list = useLive(async (http) => {
+    if (chosenCurrency.value === '') chosenCurrency.value = (await loadHeldSales(http))[0]?.currency ?? 'USD'
+    return (await apiOf(http).listConsignors()).consignors
   })
   const mayEdit = useMay()('consignors.edit')
   const search = useSignal('')
@@ -54,7 +55,6 @@ export function ConsignorsPage(): JSX.Element {
   const matches = matchPerson(search.value)
   function close(): void {
     edited.value = undefined
-    void list.reload()
   }
   function offerEdit(consignor: ConsignorBody): JSX.Element {
     function edit(): void {
@@ -89,7 +89,7 @@ export function ConsignorsPage(): JSX.Element {
         </Permitted>
       </PageHead>
       <ListPanel title={t`Consignors`}>
-        <Kept from={list}>
+        <Loaded from={list}>
           {(consignors) => (
             <>
               {consignors.length > 0 && <ListBar label={t`Search consignors`} search={search} />}
@@ -115,7 +115,7 @@ export function ConsignorsPage(): JSX.Element {
               />
             </>
           )}
-        </Kept>
+        </Loaded>
         <p class="hint">{t`A lot belongs to the consignor whose name or code is in its Consignor field.`}</p>
       </ListPanel>
       {edited.value && <ConsignorDialog consignor={edited.value} currency={chosenCurrency} onClose={close} />}

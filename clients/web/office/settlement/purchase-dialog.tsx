@@ -11,7 +11,7 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { FieldError, Form } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { SecondOne } from '../../desk/second-one.tsx'
 import { ActPreview } from '../../staff/act-preview.tsx'
 import type { Catalogue } from '../../staff/catalogue.ts'
@@ -199,7 +199,7 @@ export function JoinDialog({
   const reason = useSignal('')
   const fromNumber = Number(from.value.normalize('NFKC'))
   const intoNumber = Number(into.value.normalize('NFKC'))
-  const preview = useLoad(async () => {
+  const preview = useSnapshot(async () => {
     if (!fromNumber || !intoNumber || fromNumber === intoNumber) return undefined
     const body = { from: fromNumber, into: intoNumber, reason: t`Preview`, dryRun: true }
     return (await apiOf(app.http).mergePaddles({ id: saleId, body })).preview

@@ -1,5 +1,4 @@
 /** The view of a sale's money that lists its results, lot by lot. */
-import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { Permitted } from '../../staff/permissions.tsx'
@@ -9,20 +8,18 @@ import { PlatformImport } from '../platforms/platforms-panel.tsx'
 import { SaleResults } from './results-panel.tsx'
 
 export function ResultsPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
-  const imports = useSignal(0)
-  const turn = imports.value
   return (
     <WithCatalogue saleId={saleId}>
       {(props) => {
         const { sale } = props.catalogue
         const beside = !sale.draft && sale.mode !== 'silent' && (
           <Permitted to="results.import">
-            <PlatformImport sale={sale} onImported={() => props.reload().then(() => imports.value++)} />
+            <PlatformImport sale={sale} />
           </Permitted>
         )
         return (
           <SaleFrame saleId={saleId} sale={sale} current="results" beside={beside}>
-            {!sale.draft && <SaleResults key={turn} {...props} />}
+            {!sale.draft && <SaleResults {...props} />}
           </SaleFrame>
         )
       }}

@@ -11,9 +11,9 @@ import { listSaleOffers } from '../../../core/billing/resale.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Checkbox } from '../../base/ui/form.tsx'
-import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { SecondOneButton } from '../../desk/second-one.tsx'
 import { describeStatus } from '../../invoices/words.ts'
 import type { Catalogue } from '../../staff/catalogue.ts'
@@ -29,7 +29,7 @@ import {
   type RecordedPurchase,
   viaWords,
 } from '../../staff/results.ts'
-import { Figures, Kept, LotName, RowButton } from '../../staff/settlement-parts.tsx'
+import { Figures, LotName, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { hasEnded } from '../catalogue/lot-fields.tsx'
@@ -39,42 +39,30 @@ import { OffersPanel, UnsoldPanel } from './unsold-lots.tsx'
 interface ResultsProps {
   readonly catalogue: Catalogue
   readonly zone: string
-  reload(): Promise<void>
 }
 
-export function SaleResults({ catalogue, zone, reload }: ResultsProps): JSX.Element {
-  const app = useApp()
+export function SaleResults({ catalogue, zone }: ResultsProps): JSX.Element {
   const { sale, lots } = catalogue
   const hasInvoices = useIsFeatureOn('invoices')
   const ended = lots.filter(({ terms }) => hasEnded(terms)).length
-  const results = useReloaded('office', sale.id, () => loadPurchases(app, sale.id, hasInvoices), [
-    hasInvoices,
-    ended,
-    sale.version,
-  ])
-  const offers = useReloaded<PurchaseOffersBody>(
-    'office',
-    sale.id,
-    async () => (hasInvoices ? listSaleOffers(app.http, sale.id) : { offers: [] }),
+  const results = useLive((http) => loadPurchases(http, sale.id, hasInvoices), [sale.id, hasInvoices])
+  const offers = useLive<PurchaseOffersBody>(
+    async (http) => (hasInvoices ? listSaleOffers(http, sale.id) : { offers: [] }),
     [hasInvoices],
   )
   const changed = useSignal<RecordedPurchase | undefined>(undefined)
   const search = useSignal('')
   const isJoining = useSignal(false)
-  async function refresh(): Promise<void> {
-    await Promise.all([reload(), results.reload(), offers.reload()])
-  }
   async function openJoin(): Promise<void> {
     isJoining.value = true
   }
   function close(): void {
     changed.value = undefined
     isJoining.value = false
-    void refresh()
   }
   const buttons = (
     <>
-      {results.data?.some(isLive) && <SecondOneButton sale={sale} onDone={close} />}
+      {results.data?.some(isLive) && <SecondOneButton sale={sale} />}
       {hasInvoices && <ActionButton label={t`Join two paddles`} onPress={openJoin} />}
     </>
   )
@@ -85,7 +73,7 @@ export function SaleResults({ catalogue, zone, reload }: ResultsProps): JSX.Elem
         {ended + (results.data?.length ?? 0) > 0 && (
           <ListBar label={t`Search results`} placeholder={t`Lot, paddle, name or title`} search={search} />
         )}
-        <Kept from={results}>
+        <Loaded from={results}>
           {(purchases) => (
             <Purchases
               saleId={sale.id}
@@ -104,20 +92,14 @@ export function SaleResults({ catalogue, zone, reload }: ResultsProps): JSX.Elem
               }}
             />
           )}
-        </Kept>
+        </Loaded>
       </Panel>
       {hasInvoices && results.data && (
         <>
-          <UnsoldPanel
-            catalogue={catalogue}
-            purchases={results.data}
-            search={search.value}
-            zone={zone}
-            onChanged={refresh}
-          />
-          <Kept from={offers}>
-            {(body) => <OffersPanel saleId={sale.id} offers={body.offers} zone={zone} onChanged={refresh} />}
-          </Kept>
+          <UnsoldPanel catalogue={catalogue} purchases={results.data} search={search.value} zone={zone} />
+          <Loaded from={offers}>
+            {(body) => <OffersPanel saleId={sale.id} offers={body.offers} zone={zone} />}
+          </Loaded>
         </>
       )}
       {changed.value && <PurchaseDialog catalogue={catalogue} purchase={changed.value} onClose={close} />}

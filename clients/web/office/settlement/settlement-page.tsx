@@ -8,24 +8,25 @@ import type { StatementBody, StatementsBody } from '../../../../protocol/office/
 import type { ProgressBody } from '../../../../protocol/office/billing/giving.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
+import { getProgress } from '../../../core/billing/giving.ts'
 import { messageOf } from '../../base/errors.ts'
 import { isCharity } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
-import { usePushed, useReloaded } from '../../base/ui/use-pushed.ts'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { formatSigned } from '../../invoices/words.ts'
 import { Menu } from '../../staff/menu.tsx'
 import { CappedWarning, Panel } from '../../staff/parts.tsx'
 import { Permitted, useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
-import { Figures, Kept, RowButton } from '../../staff/settlement-parts.tsx'
+import { Figures, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { CloseLotsButton } from '../catalogue/close-lots.tsx'
 import { TillPanel } from '../checkout/till.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
-import { QuotaWarning } from '../mail-sending.tsx'
+import { QuotaWarning, useHasMail } from '../mail-sending.tsx'
 import { nameTotal } from '../overview/total-words.ts'
 import { SaleAccounts } from './accounts.tsx'
 import { formatPercent } from './consignors-page.tsx'
@@ -33,62 +34,49 @@ import { isSettled, SettledBadge, StatementDialog } from './statement-dialog.tsx
 import { UnmatchedNames } from './unmatched-names.tsx'
 
 export function SettlementPage({ id }: { readonly id: SaleId }): JSX.Element {
-  const { http } = useApp()
   const may = useMay()
-  const progress = usePushed('progress', id)
-  // A lot that ends unsold changes no record in the books.
-  const unended = progress?.lotCounts && progress.lotCounts.open + progress.lotCounts.scheduled
-  const totals = useReloaded('office', id, () => fetchSaleTotals(http, id), [unended])
-  const statements = useReloaded('office', id, () => apiOf(http).listStatements({ id }), [unended])
-  const canMail = useLoad(() => http.signInMethods()).data?.email === true
+  const progress = useLive((http) => getProgress(http, id), [id]).data
+  const totals = useLive((http) => fetchSaleTotals(http, id), [id])
+  const statements = useLive((http) => apiOf(http).listStatements({ id }), [id])
+  const canMail = useHasMail()
   const showsStatements =
     !isCharity() ||
     statements.error !== undefined ||
     (statements.data !== undefined &&
       statements.data.statements.length + statements.data.unmatched.length > 0)
-  async function reload(): Promise<void> {
-    await Promise.all([totals.reload(), statements.reload()])
-  }
   return (
     <SaleFrame saleId={id} current="settlement" title={totals.data?.title}>
       {totals.data?.simulated !== undefined && (
         <p class="office-warning">{t`Some payments below were simulated. No money has moved for them.`}</p>
       )}
       <Panel title={t`Totals`}>
-        <Kept from={totals}>{(data) => <Totals totals={data} progress={progress} />}</Kept>
+        <Loaded from={totals}>{(data) => <Totals totals={data} progress={progress} />}</Loaded>
         {(totals.data?.open ?? 0) > 0 && (
           <div class="actions">
             <Permitted to="lots.manage">
-              <CloseLotsButton saleId={id} onChanged={reload} />
+              <CloseLotsButton saleId={id} />
             </Permitted>
           </div>
         )}
       </Panel>
       {showsStatements && (
         <Panel title={t`Statements`}>
-          <Kept from={statements}>
+          <Loaded from={statements}>
             {(data) => (
               <>
                 {totals.data && (
-                  <UnmatchedNames
-                    saleId={id}
-                    currency={totals.data.currency}
-                    unmatched={data.unmatched}
-                    onChanged={reload}
-                  />
+                  <UnmatchedNames saleId={id} currency={totals.data.currency} unmatched={data.unmatched} />
                 )}
                 {data.withoutConsignor && (
                   <p class="office-warning">{t`Sold lots without a consignor: ${data.withoutConsignor.join(', ')}. Their whole price counts as your income. If they are not your own, enter their consignors in the catalogue.`}</p>
                 )}
-                {data.statements.length > 0 && (
-                  <Statements saleId={id} body={data} canMail={canMail} onChanged={reload} />
-                )}
+                {data.statements.length > 0 && <Statements saleId={id} body={data} canMail={canMail} />}
                 {data.statements.length + data.unmatched.length === 0 && (
                   <p class="hint">{t`No lot in this sale belongs to a consignor.`}</p>
                 )}
               </>
             )}
-          </Kept>
+          </Loaded>
         </Panel>
       )}
       {/* Those who take payments have the till under Checkout. */}
@@ -165,14 +153,13 @@ interface StatementsProps {
   readonly saleId: SaleId
   readonly body: StatementsBody
   readonly canMail: boolean
-  onChanged(): Promise<void>
 }
 
 function StatementQuota({ statements }: { readonly statements: readonly StatementBody[] }): JSX.Element {
-  return <QuotaWarning of="billingLeft" count={() => statements.filter(({ email }) => email).length} />
+  return <QuotaWarning of="billingLeft" count={statements.filter(({ email }) => email).length} />
 }
 
-function Statements({ saleId, body, canMail, onChanged }: StatementsProps): JSX.Element {
+function Statements({ saleId, body, canMail }: StatementsProps): JSX.Element {
   const app = useApp()
   const { statements, openLots } = body
   const openedId = useSignal('')
@@ -183,7 +170,7 @@ function Statements({ saleId, body, canMail, onChanged }: StatementsProps): JSX.
   async function settle(): Promise<void> {
     const question = t`Record the statements in the ledger? Each consignor can then check theirs. If a statement changes later, settle again.`
     if (!(await app.ask(question, t`Settle`))) return
-    await apiOf(app.http).settleSale({ id: saleId }).finally(onChanged)
+    await apiOf(app.http).settleSale({ id: saleId })
     app.say(t`The sale is settled.`, 'good')
   }
   async function sendAll(): Promise<void> {
@@ -228,7 +215,6 @@ function Statements({ saleId, body, canMail, onChanged }: StatementsProps): JSX.
         <StatementDialog
           statement={opened}
           canMail={canMail}
-          onChanged={onChanged}
           onClose={() => {
             openedId.value = ''
           }}

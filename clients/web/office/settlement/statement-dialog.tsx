@@ -2,6 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { useRef } from 'preact/hooks'
 import type {
   PayoutBody,
   PayoutMethod,
@@ -62,7 +63,6 @@ const describeLot = ({ isPaid, outcome, payment, status }: StatementLot): string
 
 interface StatementProps {
   readonly statement: StatementBody
-  onChanged(): Promise<void>
 }
 
 export function StatementDialog(
@@ -147,7 +147,7 @@ export function StatementDialog(
   )
 }
 
-function Expenses({ statement, onChanged }: StatementProps): JSX.Element {
+function Expenses({ statement }: StatementProps): JSX.Element {
   const { http } = useApp()
   const sendOnce = useSendOnce()
   const { saleId, consignorId, currency, expenses } = statement
@@ -167,7 +167,6 @@ function Expenses({ statement, onChanged }: StatementProps): JSX.Element {
     description.value = ''
     amount.value = ''
     rate.value = ''
-    await onChanged()
   }
   return (
     <Section title={t`Expenses`} hint={t`Costs that you deduct, such as transport or photography.`}>
@@ -189,9 +188,7 @@ function Expenses({ statement, onChanged }: StatementProps): JSX.Element {
                     label={t`Remove`}
                     about={expense.description}
                     onPress={() =>
-                      apiOf(http)
-                        .removeExpense({ id: saleId, consignorId, expenseId: expense.id })
-                        .finally(onChanged)
+                      apiOf(http).removeExpense({ id: saleId, consignorId, expenseId: expense.id })
                     }
                   />
                 </Permitted>
@@ -221,15 +218,18 @@ function Expenses({ statement, onChanged }: StatementProps): JSX.Element {
   )
 }
 
-function Payouts({ statement, onChanged }: StatementProps): JSX.Element {
+function Payouts({ statement }: StatementProps): JSX.Element {
   const app = useApp()
   const { saleId, consignorId, currency, payouts, balance } = statement
   async function undo({ amount, id }: PayoutBody): Promise<void> {
     const question = t`Take ${formatSigned(amount, currency)} off this statement? Do this only if it was keyed wrongly or never arrived.`
     if (await app.ask(question, t`Undo`))
-      await apiOf(app.http)
-        .undoPayout({ id: saleId, consignorId, payoutId: id, body: { reason: t`Keyed by mistake` } })
-        .finally(onChanged)
+      await apiOf(app.http).undoPayout({
+        id: saleId,
+        consignorId,
+        payoutId: id,
+        body: { reason: t`Keyed by mistake` },
+      })
   }
   const unpaid = statement.lots.filter(({ status, isPaid }) => status === 'sold' && !isPaid).length
   return (
@@ -301,16 +301,40 @@ function Payouts({ statement, onChanged }: StatementProps): JSX.Element {
                 idempotencyKey,
               })
             }
-            onChanged={onChanged}
           />
         </div>
-        <PayoutForm key={`${balance} ${statement.writtenOff}`} statement={statement} onChanged={onChanged} />
+        <PayoutEntry statement={statement} />
       </Permitted>
     </Section>
   )
 }
 
-function PayoutForm({ statement, onChanged }: StatementProps): JSX.Element {
+/** The form starts again with each new balance, unless the user has begun to fill it in. */
+function PayoutEntry({ statement }: StatementProps): JSX.Element {
+  const key = `${statement.balance} ${statement.writtenOff}`
+  const heldKey = useRef<string | undefined>(undefined)
+  const recorded = useSignal(0)
+
+  function startAgain(): void {
+    heldKey.current = undefined
+    recorded.value += 1
+  }
+
+  return (
+    <div onInput={() => (heldKey.current ??= key)}>
+      <PayoutForm
+        key={`${recorded.value} ${heldKey.current ?? key}`}
+        statement={statement}
+        onRecorded={startAgain}
+      />
+    </div>
+  )
+}
+
+function PayoutForm({
+  statement,
+  onRecorded,
+}: StatementProps & { readonly onRecorded: () => void }): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
   const { saleId, consignorId, currency, balance, writtenOff = 0 } = statement
@@ -349,7 +373,7 @@ function PayoutForm({ statement, onChanged }: StatementProps): JSX.Element {
       }),
     )
     app.say(t`Recorded ${formatSigned(payout.amount, currency)}.`, 'good')
-    await onChanged()
+    onRecorded()
   }
   return (
     <Form submit={isRepayment ? t`Record repayment` : t`Record payout`} onSubmit={record}>

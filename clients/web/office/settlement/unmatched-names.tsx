@@ -9,8 +9,10 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { FieldError, Form } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { loadTerms } from '../../staff/catalogue.ts'
+import { useOpenDialog } from '../../staff/dialog-host.tsx'
 import { Name, SelectField } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
@@ -27,34 +29,22 @@ interface UnmatchedProps {
   readonly saleId: SaleId
   readonly currency: string
   readonly unmatched: readonly UnmatchedBody[]
-  onChanged(): Promise<void>
 }
 
-export function UnmatchedNames({
-  saleId,
-  currency,
-  unmatched,
-  onChanged,
-}: UnmatchedProps): JSX.Element | null {
-  const added = useSignal<UnmatchedBody | undefined>(undefined)
-  const assigned = useSignal<UnmatchedBody | undefined>(undefined)
+export function UnmatchedNames({ saleId, currency, unmatched }: UnmatchedProps): JSX.Element | null {
+  const open = useOpenDialog()
   const termsCurrency = useSignal(currency)
   const mayEdit = useMay()('statements.edit')
   if (unmatched.length === 0) return null
-  function close(): void {
-    added.value = undefined
-    assigned.value = undefined
-    void onChanged()
-  }
-  const button = (label: string, name: UnmatchedBody, opened: typeof added): JSX.Element => (
-    <RowButton
-      label={label}
-      about={name.text}
-      onPress={() => {
-        opened.value = name
-      }}
-    />
+
+  const add = ({ text }: UnmatchedBody) =>
+    open((close) => <ConsignorDialog consignor={{ name: text }} currency={termsCurrency} onClose={close} />)
+  const assign = (name: UnmatchedBody) =>
+    open((close) => <AssignDialog saleId={saleId} name={name} onClose={close} />)
+  const button = (label: string, name: UnmatchedBody, press: typeof add): JSX.Element => (
+    <RowButton label={label} about={name.text} onPress={() => press(name)} />
   )
+
   return (
     <div class="office-warning">
       <strong>{t`These names match no consignor, so their lots are on no statement.`}</strong>
@@ -78,8 +68,8 @@ export function UnmatchedNames({
             (name) =>
               mayEdit ? (
                 <div class="actions">
-                  {button(t`Choose consignor`, name, assigned)}
-                  {!name.isAmbiguous && button(t`Add as new`, name, added)}
+                  {button(t`Choose consignor`, name, assign)}
+                  {!name.isAmbiguous && button(t`Add as new`, name, add)}
                 </div>
               ) : (
                 t`Ask a manager.`
@@ -88,10 +78,6 @@ export function UnmatchedNames({
           ],
         ]}
       />
-      {added.value && (
-        <ConsignorDialog consignor={{ name: added.value.text }} currency={termsCurrency} onClose={close} />
-      )}
-      {assigned.value && <AssignDialog saleId={saleId} name={assigned.value} onClose={close} />}
     </div>
   )
 }
@@ -103,7 +89,7 @@ function AssignDialog(props: {
 }): JSX.Element {
   const { saleId, name, onClose } = props
   const app = useApp()
-  const list = useLoad(async () => (await apiOf(app.http).listConsignors()).consignors)
+  const list = useLive(async (http) => (await apiOf(http).listConsignors()).consignors)
   const chosenId = useSignal('')
   async function assign(consignors: readonly ConsignorBody[]): Promise<void> {
     const chosen = consignors.find(({ id }) => id === chosenId.value)
@@ -118,7 +104,7 @@ function AssignDialog(props: {
         t`Several consignors have this name. First give this one a code under Office, Money, Consignors.`,
       )
     const numbers = new Set(name.lots)
-    const rows = (await loadTerms(app, saleId))
+    const rows = (await loadTerms(app.http, saleId))
       .flatMap(({ lots }) => lots)
       .filter(({ lot }) => numbers.has(lot))
       .map((seen) => ({ seen, changes: { consignor } }))

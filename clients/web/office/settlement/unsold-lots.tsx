@@ -9,7 +9,8 @@ import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
 import type { Catalogue, Lot } from '../../staff/catalogue.ts'
 import { Menu } from '../../staff/menu.tsx'
@@ -17,7 +18,7 @@ import { AfterSaleForm, RelistForm, SecondChanceForm } from '../../staff/offer-f
 import { Name, Panel } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { isRecorded, type Purchase } from '../../staff/results.ts'
-import { Kept, LotName, RowButton } from '../../staff/settlement-parts.tsx'
+import { LotName, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { LotLink } from '../copies/lot-link.tsx'
 import { DisposeButtons, GoneLotsPanel, WithdrawnLotsPanel } from '../copies/unsold-actions.tsx'
@@ -28,17 +29,15 @@ interface UnsoldProps {
   /** The text in the page's search box. */
   readonly search: string
   readonly zone: string
-  onChanged(): Promise<void>
 }
 
 type Action = 'offer' | 'underbidder' | 'relist'
 
 export function UnsoldPanel(props: UnsoldProps): JSX.Element {
-  const { http } = useApp()
-  const { catalogue, purchases, zone, onChanged } = props
-  const left = useLoad(() => apiOf(http).listUnsoldLots({ id: catalogue.sale.id }), [purchases])
+  const { catalogue, zone } = props
+  const left = useLive((http) => apiOf(http).listUnsoldLots({ id: catalogue.sale.id }), [catalogue.sale.id])
   return (
-    <Kept from={left}>
+    <Loaded from={left}>
       {({ lots }) => {
         const gone = lots.filter(({ at }) => at !== undefined)
         const withdrawn = lots.filter(({ status }) => status === 'withdrawn')
@@ -46,16 +45,12 @@ export function UnsoldPanel(props: UnsoldProps): JSX.Element {
         return (
           <>
             <UnsoldLots {...props} unsold={catalogue.lots.filter(({ terms }) => numbers.has(terms.lot))} />
-            {withdrawn.length > 0 && (
-              <WithdrawnLotsPanel sale={catalogue.sale} withdrawn={withdrawn} onChanged={onChanged} />
-            )}
-            {gone.length > 0 && (
-              <GoneLotsPanel sale={catalogue.sale} gone={gone} zone={zone} onChanged={onChanged} />
-            )}
+            {withdrawn.length > 0 && <WithdrawnLotsPanel sale={catalogue.sale} withdrawn={withdrawn} />}
+            {gone.length > 0 && <GoneLotsPanel sale={catalogue.sale} gone={gone} zone={zone} />}
           </>
         )
       }}
-    </Kept>
+    </Loaded>
   )
 }
 
@@ -64,7 +59,6 @@ function UnsoldLots({
   purchases,
   search,
   unsold,
-  onChanged,
 }: UnsoldProps & { readonly unsold: readonly Lot[] }): JSX.Element | null {
   const { currency } = catalogue.sale
   const chosen = useSignal<{ readonly lot: Lot; readonly action: Action } | undefined>(undefined)
@@ -75,7 +69,6 @@ function UnsoldLots({
   const found = unsold.filter(({ terms }) => terms.lot === text || terms.title.toUpperCase().includes(text))
   function close(): void {
     chosen.value = undefined
-    void onChanged()
   }
   const button = (label: string, lot: Lot, action: Action): JSX.Element => (
     <RowButton
@@ -91,7 +84,7 @@ function UnsoldLots({
       {cancelled.has(one.terms.lot) && button(t`Underbidder`, one, 'underbidder')}
       {button(t`Sell or offer`, one, 'offer')}
       {button(t`Relist`, one, 'relist')}
-      <DisposeButtons sale={catalogue.sale} lots={[one.terms.lot]} onChanged={onChanged} />
+      <DisposeButtons sale={catalogue.sale} lots={[one.terms.lot]} />
     </>
   )
   const { lot, action } = chosen.value ?? {}
@@ -99,14 +92,7 @@ function UnsoldLots({
   const forAll = found.length > 1 && (
     <Menu
       about={t`Unsold lots`}
-      beside={
-        <DisposeButtons
-          sale={catalogue.sale}
-          lots={found.map(({ terms }) => terms.lot)}
-          isAll
-          onChanged={onChanged}
-        />
-      }
+      beside={<DisposeButtons sale={catalogue.sale} lots={found.map(({ terms }) => terms.lot)} isAll />}
     />
   )
 
@@ -152,10 +138,9 @@ interface OffersProps {
   readonly saleId: string
   readonly offers: readonly PurchaseOffer[]
   readonly zone: string
-  onChanged(): Promise<void>
 }
 
-export function OffersPanel({ saleId, offers, zone, onChanged }: OffersProps): JSX.Element | null {
+export function OffersPanel({ saleId, offers, zone }: OffersProps): JSX.Element | null {
   const { http } = useApp()
   if (offers.length === 0) return null
   return (
@@ -192,7 +177,7 @@ export function OffersPanel({ saleId, offers, zone, onChanged }: OffersProps): J
                     <RowButton
                       label={t`Withdraw offer`}
                       about={t`lot ${lot}`}
-                      onPress={() => withdrawOffer(http, id).finally(onChanged)}
+                      onPress={() => withdrawOffer(http, id)}
                     />
                   }
                 />

@@ -1,19 +1,14 @@
 /** The page "Ready for guests?", and the banner that shows its failing checks elsewhere in the office. */
-import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useLayoutEffect } from 'preact/hooks'
 import type { Readiness, ReadinessCheck } from '../../../../protocol/operating/readiness.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { poll } from '../../base/polled.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
 import { momentInWords } from '../../base/words.ts'
 import { Link, PageHead } from '../../staff/parts.tsx'
-import { usePolled } from '../use-polled.ts'
 import './setup.css'
 import type { HouseHttp } from '../../../core/index.ts'
+import { useLive } from '../../base/ui/use-live.ts'
 
-const bannerPollMs = 30_000
 const deviceToleranceMs = 60_000
 
 const names: Readonly<Record<ReadinessCheck['name'], string>> = {
@@ -81,8 +76,7 @@ function compareWithDevice({ auctionTime, checks }: Readiness): readonly Readine
 }
 
 export function ReadyPage(): JSX.Element {
-  const { http } = useApp()
-  const { data: checks, error } = usePolled(() => apiOf(http).showReadiness().then(compareWithDevice))
+  const { data: checks, error } = useLive((http) => apiOf(http).showReadiness().then(compareWithDevice))
   return (
     <>
       <PageHead title={t`Ready for guests?`} />
@@ -116,26 +110,14 @@ export async function listMissingServices(http: HouseHttp): Promise<readonly str
 
 /** A service that was left out on purpose gets no banner. */
 export function ReadinessNotice(): JSX.Element | false {
-  const { http } = useApp()
-  const failing = useSignal<readonly ReadinessCheck[]>([])
-  useLayoutEffect(
-    () =>
-      poll({
-        ask: () => apiOf(http).showReadiness(),
-        pauseMs: () => bannerPollMs,
-        fail: () => undefined,
-        show({ checks }) {
-          failing.value = checks.filter(
-            ({ code, state }) => state === 'fault' || ['disk_low', 'clock_off'].includes(code),
-          )
-        },
-      }),
-    [],
+  const checks = useLive((http) => apiOf(http).showReadiness()).data?.checks ?? []
+  const failing = checks.filter(
+    ({ code, state }) => state === 'fault' || ['disk_low', 'clock_off'].includes(code),
   )
   return (
-    failing.value.length > 0 && (
+    failing.length > 0 && (
       <section class="office-warning" aria-label={t`Failing checks`}>
-        {failing.value.map((check) => (
+        {failing.map((check) => (
           <p class="setup-text" key={check.name}>
             {describe(check)}
           </p>

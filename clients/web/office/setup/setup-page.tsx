@@ -4,25 +4,24 @@ import { listStripePermissions } from '../../../../protocol/office/stripe-permis
 import { apiOf } from '../../../core/api/index.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { PageHead } from '../../staff/parts.tsx'
 import { BackupSetup } from './backup-setup.tsx'
 import { MailSetup } from './mail-setup.tsx'
 import { type PartProps, SetupPanel, useFields } from './setup-panel.tsx'
 
 export function SetupPage(): JSX.Element {
-  const { http } = useApp()
-  const setup = useLoad(() => apiOf(http).showSetup())
+  const setup = useLive((http) => apiOf(http).showSetup())
   return (
     <>
       <PageHead title={t`E-mail, cards and backup`} />
       <Loaded from={setup}>
         {({ backup, cards, mail }) => (
           <>
-            <MailSetup status={mail} reload={setup.reload} />
-            <CardsSetup status={cards} reload={setup.reload} />
-            <BackupSetup status={backup} reload={setup.reload} />
+            <MailSetup status={mail} />
+            <CardsSetup status={cards} />
+            <BackupSetup status={backup} />
             <p class="hint">
               <a href={hashOf({ page: 'house' })}>{t`To save a backup file now, go to Administration.`}</a>
             </p>

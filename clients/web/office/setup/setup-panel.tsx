@@ -13,7 +13,6 @@ import { Panel } from '../../staff/parts.tsx'
 
 export interface PartProps<Part extends SetupPart> {
   readonly status: SetupStatus[Part]
-  readonly reload: () => Promise<void>
 }
 
 type FieldOptions = Partial<Parameters<typeof TextField>[0]>
@@ -80,7 +79,7 @@ interface SetupPanelProps extends PartProps<SetupPart> {
 const operations = { mail: 'setUpMail', cards: 'setUpCards', backup: 'setUpBackup' } as const
 
 export function SetupPanel(props: SetupPanelProps): JSX.Element {
-  const { part, passed, question, reload, status } = props
+  const { part, passed, question, status } = props
   const app = useApp()
   const testButton = useRef<HTMLButtonElement>(null)
   const isTest = useRef(false)
@@ -97,7 +96,6 @@ export function SetupPanel(props: SetupPanelProps): JSX.Element {
           : error
       })
     if (dryRun) return t`${passed} Press Save to use these settings.`
-    await reload()
     return t`${passed} The settings are saved and in use.`
   }
   async function turnOff(): Promise<void> {
@@ -106,7 +104,6 @@ export function SetupPanel(props: SetupPanelProps): JSX.Element {
     )
       return
     await apiOf(app.http).turnOffSetup({ body: { part } })
-    await reload()
   }
   const buttons = (
     <>

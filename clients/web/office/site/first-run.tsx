@@ -5,7 +5,8 @@ import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Form } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { More } from '../../staff/parts.tsx'
 import { NewSaleForm } from '../catalogue/sale-form.tsx'
 import { loadDefaultZone } from '../catalogue/with-catalogue.tsx'
@@ -28,7 +29,7 @@ function Card({
 
 export function WelcomePage(): JSX.Element {
   const { http } = useApp()
-  const house = useLoad(() => http.house())
+  const house = useSnapshot(() => http.house())
   return (
     <Card title={t`Your organisation`}>
       <Loaded from={house}>{({ settings }) => <OrganisationForm settings={settings} />}</Loaded>
@@ -52,7 +53,7 @@ function OrganisationForm({ settings }: { readonly settings: HouseSettings }): J
 
 export function NewSalePage(): JSX.Element {
   const app = useApp()
-  const zone = useLoad(() => loadDefaultZone(app))
+  const zone = useSnapshot(() => loadDefaultZone(app.http, app.identity))
   return (
     <Card title={t`New sale`}>
       <Loaded from={zone}>{(name) => <NewSaleForm zone={name} />}</Loaded>
