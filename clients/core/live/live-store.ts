@@ -34,6 +34,8 @@ export interface LiveQueryOptions {
 export class LiveStore {
   /** A client whose writes return once the store shows their effect. */
   readonly http: HouseHttp
+  /** For a run of writes, such as a clerk's keys. Each returns immediately, and the store catches up behind it. */
+  readonly quickHttp: HouseHttp
   readonly #options: LiveStoreOptions
   readonly #context: ReadContext
   readonly #notify: Notify
@@ -52,6 +54,7 @@ export class LiveStore {
     this.#options = options
     this.#notify = createNotify(options.onListenerError)
     this.http = new HouseHttp({ ...options, afterWrite: () => this.sync() })
+    this.quickHttp = new HouseHttp({ ...options, afterWrite: async () => void this.sync() })
     this.#context = {
       session,
       clock,

@@ -51,8 +51,8 @@ export function DeskPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
 }
 
 function Desk({ sale, rostrum }: DeskProps): JSX.Element {
-  const { http } = useApp()
-  const clerk = useMemo(() => new Clerk(http, rostrum), [rostrum])
+  const { live } = useApp()
+  const clerk = useMemo(() => new Clerk(live.quickHttp, rostrum), [rostrum])
   const tabs = [
     ['console', t`Rostrum`],
     ['written', t`Written bids`],

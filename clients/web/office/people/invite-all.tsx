@@ -25,7 +25,7 @@ interface InviteAllProps {
 }
 
 export function InviteAllDialog({ sale, onClose }: InviteAllProps): JSX.Element {
-  const { http } = useApp()
+  const { http, live } = useApp()
   const inSale = sale === undefined ? {} : { saleId: sale.id }
   const everyone = useSnapshot(async () => {
     const pages = await allPages<string, PeopleBody>((query) => http.people({ ...query, ...inSale }))
@@ -46,7 +46,7 @@ export function InviteAllDialog({ sale, onClose }: InviteAllProps): JSX.Element 
   async function inviteAll(): Promise<void> {
     for (const guest of guests.slice(handled.value)) {
       if (!isOpen.value) return
-      await http.inviteBuyer(guest.id, inSale).catch((error: unknown) => {
+      await live.quickHttp.inviteBuyer(guest.id, inSale).catch((error: unknown) => {
         if (!(error instanceof ProblemError) || error.problem.status >= 429) throw error
         refusals.value = [...refusals.value, [guest, messageOf(error)]]
       })

@@ -179,7 +179,7 @@ function Statements({ saleId, body, canMail }: StatementsProps): JSX.Element {
     for (const { consignorId, email, name } of statements) {
       if (email === undefined) failures.push(t`${name} has no e-mail address. Print the PDF instead.`)
       else
-        await apiOf(app.http)
+        await apiOf(app.live.quickHttp)
           .sendStatement({ id: saleId, consignorId })
           .catch((error: unknown) => failures.push(`${name}: ${messageOf(error)}`))
     }
