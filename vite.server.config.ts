@@ -49,6 +49,10 @@ export default defineConfig({
         'test-server': 'cmd/test-server.ts',
         'test-server-main': 'cmd/test-server-main.ts',
       },
+      // These only pass on exports. Without this, a command that imports one name would load the code of all.
+      treeshake: {
+        moduleSideEffects: [{ test: /clients[\\/](cli|core)[\\/]index\.ts$/, sideEffects: false }],
+      },
       output: {
         entryFileNames: '[name].js',
         chunkFileNames: '[name]-[hash].js',

@@ -20,9 +20,6 @@ import type { VerifyOptions } from './admin/verify.ts'
 import type { ClusterOptions } from './cluster/command.ts'
 import { type RoleName, roles, singleRoles } from './roles.ts'
 
-export type { Shell } from './admin/shell.ts'
-export { roleNames } from './roles.ts'
-
 interface JsonOption {
   readonly json?: true
 }

@@ -1,7 +1,4 @@
 #!/usr/bin/env node
-import { constants } from 'node:os'
-import { inspect } from 'node:util'
-import { exitCodes, run } from '../clients/cli/index.ts'
 /**
  * The entry point of the `martillo` command.
  *
@@ -13,12 +10,18 @@ import { exitCodes, run } from '../clients/cli/index.ts'
  *
  * Source: docs/reference/protocol.md, "Command line".
  */
+
+import { constants } from 'node:os'
+import { inspect } from 'node:util'
+import { exitCodes, run } from '../clients/cli/index.ts'
 import { readVersion } from '../deployment/process/installation.ts'
 import { runInBackground } from '../lib/runtime/background.ts'
 import { limitHeapGrowth } from '../lib/runtime/heap-growth.ts'
 import { keepNextTickFast } from '../lib/runtime/next-tick.ts'
 import { ProcessOutput } from '../lib/runtime/process-output.ts'
-import { registerRoleVerbs, roleNames, type Shell } from './commands.ts'
+import type { Shell } from './admin/shell.ts'
+import { createServerModule } from './command-module.ts'
+import { roleNames } from './roles.ts'
 
 // The AWS SDK's warning about Node versions is for maintainers, not for users.
 process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true'
@@ -112,6 +115,6 @@ function reportLostConnection(): void {
 }
 
 process.once('beforeExit', reportLostConnection)
-const exitCode = await run(argv, shell.io, readVersion(), (program) => registerRoleVerbs(program, shell))
+const exitCode = await run(argv, shell.io, readVersion(), [createServerModule(shell)])
 process.off('beforeExit', reportLostConnection)
 await exitAfterFlush(exitCode)

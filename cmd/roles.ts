@@ -6,7 +6,6 @@
  */
 
 import type { Role } from '../deployment/process/role.ts'
-import { variablesOf } from '../lib/runtime/config.ts'
 import type { ConsumerName } from '../services/after-sale/index.ts'
 
 /** One option of a role's command. */
@@ -234,6 +233,15 @@ const clientVariables = ['MARTILLO_URL', 'MARTILLO_TOKEN']
 
 /** The variables of all roles and commands, because several of them may share one environment. */
 export async function knownVariables(): Promise<readonly string[]> {
+  const { variablesOf } = await import('../lib/runtime/config.ts')
   const loaded = await Promise.all(roleNames.map(async (name) => await roles[name].load()))
   return [...clientVariables, ...loaded.flatMap(({ sections }) => variablesOf(sections))]
+}
+
+/** Like `knownVariables`, but loads the other roles only if the environment has a variable that `role` does not read. */
+export async function listOtherVariables(role: Role, env: object): Promise<readonly string[]> {
+  const { variablesOf } = await import('../lib/runtime/config.ts')
+  const own = new Set([...clientVariables, ...variablesOf(role.sections)])
+  const hasOthers = Object.keys(env).some((name) => name.startsWith('MARTILLO_') && !own.has(name))
+  return hasOthers ? await knownVariables() : clientVariables
 }

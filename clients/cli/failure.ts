@@ -8,7 +8,7 @@
 
 import type { ProblemCode } from '../../protocol/http/problems.ts'
 import type { RejectionCode } from '../../protocol/rejection-codes.ts'
-import { ClientError, ProblemError } from '../core/index.ts'
+import { ClientError, ProblemError } from '../core/errors.ts'
 
 export const exitCodes = { done: 0, refused: 1, usage: 2, unreachable: 3 } as const
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes]

@@ -3,6 +3,7 @@
  * commands that start servers. Code in this folder never reads the `process` object or exits.
  */
 export { describeDrill } from './backup-status.ts'
+export type { CommandModule } from './command-modules.ts'
 export { type Audit, type Crowd, startCrowd } from './demo/crowd.ts'
 export type { Fairness } from './demo/fairness.ts'
 export { playDemo } from './demo/index.ts'

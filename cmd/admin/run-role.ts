@@ -14,7 +14,7 @@ import { systemClock } from '../../lib/runtime/clock.ts'
 import { listLanAddresses } from '../../lib/runtime/lan-addresses.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
 import type { StartProgress } from '../../state-cluster/index.ts'
-import { knownVariables, type RoleName, roles } from '../roles.ts'
+import { listOtherVariables, type RoleName, roles } from '../roles.ts'
 import { planLocalNetwork } from './local-network.ts'
 import { openBrowser } from './open-browser.ts'
 import type { Shell } from './shell.ts'
@@ -33,7 +33,8 @@ export async function runRole(
 ): Promise<void> {
   const { io } = shell
   const { hasDemo, isJson } = flags
-  const [role, known] = await Promise.all([roles[name].load(), knownVariables()])
+  const role = await roles[name].load()
+  const known = await listOtherVariables(role, io.env)
   const simulation = hasDemo && !io.env['MARTILLO_PROVIDERS'] ? { providers: 'simulated' } : {}
   const { domain, lan } = name === 'start' ? planAddress(overrides, flags, io) : {}
   const start = (more = {}) =>

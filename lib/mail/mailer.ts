@@ -5,7 +5,6 @@
 import { setMaxListeners } from 'node:events'
 import { join } from 'node:path'
 import { domainToASCII } from 'node:url'
-import { createTransport } from 'nodemailer'
 import type { Clock } from '../runtime/clock.ts'
 import type { Drill } from '../runtime/drill.ts'
 import type { Logger } from '../runtime/logger.ts'
@@ -96,7 +95,7 @@ function openAccount(config: MailConfig, clock: Clock) {
   const parsed = parseSmtpUrl(config.smtpUrl ?? '')
   if (typeof parsed === 'string' || sender === undefined) return undefined
   const { intervalMs, ...server } = parsed
-  const transport = createTransport({
+  const settings = {
     // The default is an address literal on most machines, which some relays refuse.
     name: domainToASCII(sender.address.split('@')[1] ?? '') || 'localhost',
     ...server,
@@ -105,7 +104,9 @@ function openAccount(config: MailConfig, clock: Clock) {
     maxRequeues: 1,
     disableFileAccess: true,
     disableUrlAccess: true,
-  })
+  } as const
+  // Loaded here, so that a server without mail starts sooner.
+  const transport = import('nodemailer').then(({ createTransport }) => createTransport(settings))
   return { sender, server, intervalMs, transport, record: new RefusalRecord(sender.address, clock) }
 }
 
@@ -134,7 +135,7 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
     const look = await parts.readLook?.().catch(() => undefined)
     const timer = setTimeout(() => attempt.abort(timedOut(timeoutMs)), timeoutMs)
     try {
-      await transport.sendMail({ ...compose(mail, sender, look), signal })
+      await (await transport).sendMail({ ...compose(mail, sender, look), signal })
       unreachable = undefined
       record.note(mail.to, undefined)
     } catch (error) {
@@ -184,7 +185,7 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
     changeServer(changed) {
       const next = openAccount(changed, parts.clock)
       if (next === undefined) return false
-      account.transport.close()
+      void account.transport.then((transport) => transport.close())
       account = next
       unreachable = undefined
       queue.changeLimits(readLimits(changed.mailDailyQuota))
@@ -195,7 +196,7 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
     sendInTurn,
     async close() {
       closing.abort()
-      account.transport.close()
+      await account.transport.then((transport) => transport.close())
       await sent?.flush()
     },
   }

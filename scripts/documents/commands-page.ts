@@ -1,16 +1,17 @@
 /** Generates docs/reference/commands.md from the definitions of the `martillo` commands. */
 import { type Argument, Command, Help, type Option } from 'commander'
 import { createProgram, type Io, withTargetOptions } from '../../clients/cli/index.ts'
-import { registerRoleVerbs, type Shell } from '../../cmd/commands.ts'
+import type { Shell } from '../../cmd/admin/shell.ts'
+import { createServerModule } from '../../cmd/command-module.ts'
 import { formatCode, formatTable, generatedNote } from './markdown.ts'
 
 const help = new Help()
 
 /** No command runs, so nothing is written, and the environment cannot reach the page. */
-function defineCommands(): Command {
+function defineCommands(): Promise<Command> {
   const silent = { write: () => true }
   const io: Io = { stdout: silent, stderr: silent, env: {}, signal: new AbortController().signal }
-  return createProgram(io, '', (program) => registerRoleVerbs(program, { io } as Shell))
+  return createProgram(io, '', [createServerModule({ io } as Shell)])
 }
 
 const listSubcommands = (command: Command): Command[] => help.visibleCommands(command)
@@ -87,8 +88,8 @@ function formatCommand(command: Command): string[] {
   return [...paragraphs, ...listSubcommands(command).flatMap(formatCommand)]
 }
 
-export function writeCommandsPage(): string {
-  const commands = listSubcommands(defineCommands())
+export async function writeCommandsPage(): Promise<string> {
+  const commands = listSubcommands(await defineCommands())
   const contents = commands.map((command) => [
     `[${command.name()}](#${command.name()})`,
     formatText(command.description()),

@@ -10,7 +10,7 @@ import { writeSettingsPage } from './settings-page.ts'
 export async function referencePages(): Promise<ReadonlyMap<string, string>> {
   return new Map([
     ['docs/reference/settings.md', await writeSettingsPage()],
-    ['docs/reference/commands.md', writeCommandsPage()],
+    ['docs/reference/commands.md', await writeCommandsPage()],
     ['docs/reference/metrics.md', writeMetricsPage()],
     ['docs/reference/limits.md', writeLimitsPage()],
     ['docs/reference/codes.md', writeCodesPage()],
