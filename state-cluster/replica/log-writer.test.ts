@@ -66,6 +66,7 @@ class Fixture {
     this.writer = new LogWriter<string>({
       store,
       log: this.log,
+      monotonicMs: () => 0,
       installer: {
         begin: ({ metadata }) => {
           if (!this.begins) throw new Error('its rows are not here')

@@ -38,6 +38,7 @@ export interface LogWriterOptions<Installed> {
   readonly slowdownMs: () => number
   /** Called when a delay starts. */
   readonly slowed: (ms: number) => void
+  readonly monotonicMs: () => number
   /** Calls `run` once, after `ms` milliseconds. */
   readonly after: (ms: number, run: () => void) => void
   /** Runs the work that follows a write. An exception stops the replica. */
@@ -54,6 +55,9 @@ export class LogWriter<Installed> {
   #isInstalling = false
   /** Appends that are waiting for a snapshot installation or a backpressure delay. */
   #held: Message[] = []
+  /** When each write in flight began, oldest first. */
+  readonly #writingSinceMs: number[] = []
+  #lastWriteMs = 0
 
   constructor(options: LogWriterOptions<Installed>) {
     this.#options = options
@@ -64,6 +68,12 @@ export class LogWriter<Installed> {
   /** True while a snapshot is being installed, when neither the old nor the new state is usable. */
   get isInstalling(): boolean {
     return this.#isInstalling
+  }
+
+  /** How long the last write took, or how long the oldest one in flight has taken if that is longer. */
+  get writeMs(): number {
+    const nowMs = this.#options.monotonicMs()
+    return Math.round(Math.max(this.#lastWriteMs, nowMs - (this.#writingSinceMs[0] ?? nowMs)))
   }
 
   /** Takes a MsgStorageAppend. */
@@ -107,7 +117,7 @@ export class LogWriter<Installed> {
   }
 
   #write({ entries, term, vote, commit, responses }: Message): void {
-    const { store, log, written, run, failed } = this.#options
+    const { store, log, written, run, failed, monotonicMs } = this.#options
 
     // Raft leaves term, vote and commit at 0 when none of them has changed.
     if (term > 0) this.#known = { term, vote, commit }
@@ -118,10 +128,16 @@ export class LogWriter<Installed> {
     const append: LogAppend = { entries, commit: known.commit, hardState: isDue ? known : undefined }
     if (isDue) this.#given = known
 
+    const sinceMs = monotonicMs()
+    this.#writingSinceMs.push(sinceMs)
+
     // The log settles before the responses leave, because Raft then reads these entries from the log.
     store.commit(log.writesOf(append)).then(
       () =>
         run(() => {
+          this.#writingSinceMs.shift()
+          // An append without data reaches no disk.
+          if (entries.length > 0) this.#lastWriteMs = monotonicMs() - sinceMs
           log.settle(append)
           written(responses)
         }),

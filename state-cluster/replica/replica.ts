@@ -52,6 +52,7 @@ import type { CommandBatch } from './command-batch.ts'
 import { CommitProbe } from './commit-probe.ts'
 import type { Contained } from './containment.ts'
 import { isDecision } from './decisions.ts'
+import { DiskLag } from './disk-lag.ts'
 import { Divergence, DivergenceError, isCompared } from './divergence.ts'
 import { FailedEntries, type FailedEntry, type Standstill } from './failed-entries.ts'
 import { FastElection } from './fast-election.ts'
@@ -99,6 +100,7 @@ export class Replica {
   readonly #stampClock: StampClock
   readonly #wallClocks: WallClocks
   readonly #writer: LogWriter<InstalledState>
+  readonly #diskLag: DiskLag
   readonly #logKeeping: LogKeeping
   readonly #removal: HistoryRemoval
   readonly #checkpointing: Checkpointing
@@ -182,6 +184,7 @@ export class Replica {
     this.#transfers = this.#newTransfers()
     this.#arrival = new SnapshotArrival({ store, groupId, pause: this.#pause, failed: this.#failed })
     this.#writer = this.#newWriter()
+    this.#diskLag = new DiskLag(settings)
 
     // A getter, because a snapshot or a recovery replaces the applied state.
     const applied = (): AppliedState => this.#applied
@@ -307,6 +310,7 @@ export class Replica {
       installed: ({ applied, members }) => this.#installed(applied, members),
       slowdownMs: () => slowdownMsOf(this.#applied, this.#settings),
       slowed: (ms) => this.#note({ type: 'slowdown', ms }),
+      monotonicMs: () => timing.clock.monotonicMs(),
       after: (ms, run) => timing.clock.setTimer(ms, run),
       run: (work) => this.#guard(work),
       failed: this.#failed,
@@ -698,6 +702,8 @@ export class Replica {
       checkpointIndex: this.#applied.checkpointer.position.index,
       isInstalling: this.#writer.isInstalling,
       isStalled,
+      writeMs: this.#writer.writeMs,
+      isDiskLagging: this.#diskLag.isLagging,
       queuedCommands: this.#leading.queuedCommands,
       inFlightCommands: this.#leading.pending.inFlightCommands,
       inFlightEntries: this.#leading.pending.inFlightEntries,
@@ -776,6 +782,7 @@ export class Replica {
     this.#probe.advance(this.#tick, this.#applied.appliedIndex, this.#takesCommands)
     this.#noteUnknown()
     this.#transfers.expire(this.#tick)
+    this.#watchDisk()
 
     // The leader's periodic jobs.
     this.#tellNeeded()
@@ -786,6 +793,19 @@ export class Replica {
 
     this.#deferTurn()
     this.#scheduleTick()
+  }
+
+  /** If this leader's disk lags behind a majority's, transfers leadership to a voter of that majority. */
+  #watchDisk(): void {
+    const { commit: commitIndex, term } = this.#raft.basicStatus()
+    const { lastIndex } = this.#raft
+    const storedIndex = this.#log.lastIndex()
+    this.#diskLag.advance({ lastIndex, commitIndex, storedIndex, writeMs: this.#writer.writeMs })
+
+    const isOvertaken = this.#leading.isLeader && commitIndex > storedIndex
+    if (!isOvertaken || !this.#diskLag.claimHandover(this.#tick, term)) return
+    const ahead = this.members().filter(({ matchIndex }) => matchIndex >= commitIndex)
+    this.handOver(ahead.map(({ nodeId }) => nodeId))
   }
 
   /** Processes every pending Ready from Raft. */
@@ -803,7 +823,8 @@ export class Replica {
 
     const { lead, term } = this.#raft.basicStatus()
     // Clients move their reads and feeds away from a follower that names no leader.
-    this.#feed.leads(this.#failedEntries.isStalled && lead !== this.#nodeId ? NONE : lead, term)
+    const isBehind = this.#failedEntries.isStalled || this.#diskLag.isLagging
+    this.#feed.leads(isBehind && lead !== this.#nodeId ? NONE : lead, term)
   }
 
   #append(message: Message): void {

@@ -191,6 +191,10 @@ export interface ReplicaStatus {
   readonly isInstalling: boolean
   /** True while the replica cannot get past a failed entry without an operator. */
   readonly isStalled: boolean
+  /** How long the last write of the log took, or a write that has been in flight for longer. */
+  readonly writeMs: number
+  /** True while this replica's disk is much slower than those of a majority. */
+  readonly isDiskLagging: boolean
   readonly queuedCommands: number
   readonly inFlightCommands: number
   readonly inFlightEntries: number

@@ -22,3 +22,15 @@ test('FAIR8 with hard deadlines, the same check finds bids that a frozen server 
   const { violation } = await play({ seed: 1, minutes: 1, lastSecond })
   expect(violation?.rule).toBe('a failure costs no bidder the lot')
 })
+
+test.each([
+  ['leader', 'slow disk', 1],
+  ['leader', 'hung disk', 1],
+  ['follower', 'hung disk', 0],
+  ['every node', 'throttled disk', 0],
+  ['every node', 'slow disk', 0],
+] as const)('LINK20 %s with a %s: %i handovers', async (role, kind, handovers) => {
+  const { counts, violation } = await play({ seed: 1, minutes: 1, lastSecond: { role, kind, leadMs: 9_900 } })
+  expect(violation).toBeNull()
+  expect(counts['rare.handover'] ?? 0).toBe(handovers)
+})

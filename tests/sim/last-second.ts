@@ -29,12 +29,28 @@ const groupId = 0 as GroupId
 /** A watcher must notice within five seconds. The rest is for the packets. */
 const staleMsMax = 5_200
 
+/** How long each write takes. */
+const diskStallsMs = { 'throttled disk': 300, 'slow disk': 4_000, 'hung disk': 600_000 }
+type DiskFailure = keyof typeof diskStallsMs
+const isOfDisk = (kind: string): kind is DiskFailure => kind in diskStallsMs
+/** With a bad disk, a bid that is sent this long after the failure began must have its outcome within `quickMs`. */
+const handedOverMs = 3_000
+const quickMs = 1_000
+
+const failures = [
+  ...kinds.flatMap((kind) => roles.map((role) => ({ role, kind }))),
+  ...Object.keys(diskStallsMs)
+    .filter(isOfDisk)
+    .flatMap((kind) => (['leader', 'follower'] as const).map((role) => ({ role, kind }))),
+]
+
 /** This many consecutive seeds try every role with every kind of failure, at one moment. */
-export const seedsPerMoment = roles.length * kinds.length
+export const seedsPerMoment = failures.length
 
 export interface LastSecondPlan {
-  readonly role: (typeof roles)[number]
-  readonly kind: (typeof kinds)[number]
+  /** `every node` is beyond the promise, and shows that leadership stays where it is. */
+  readonly role: (typeof roles)[number] | 'every node'
+  readonly kind: (typeof kinds)[number] | DiskFailure
   readonly leadMs: number
   /** Overrides the deployment's default. */
   readonly recoveryMs?: number | undefined
@@ -42,8 +58,7 @@ export interface LastSecondPlan {
 
 export function planLastSecond(seed: number): LastSecondPlan {
   return {
-    role: roles[seed % roles.length] as LastSecondPlan['role'],
-    kind: kinds[Math.floor(seed / roles.length) % kinds.length] as LastSecondPlan['kind'],
+    ...(failures[seed % seedsPerMoment] as (typeof failures)[number]),
     leadMs: leadsMs[Math.floor(seed / seedsPerMoment) % leadsMs.length] as number,
   }
 }
@@ -78,16 +93,22 @@ export async function playLastSecond(context: RunParts, plan: LastSecondPlan, ra
 
   let amount = 0
   let pendingCount = 0
+  let longestLaterWaitMs = 0
   for (const session of openSessions(context, servers, phones, random)) {
     record.watch(session, auctionId)
     for (const leadMs of bidsMs)
       phones.after(untilMs(leadMs), () => {
         amount += 1_000
         pendingCount += 1
+        const sentMs = world.elapsedMs
         record
           .placeBid(session, { auctionId, amount, kind: 'exact' })
           .catch((error) => error instanceof ClientError || context.fail(error))
-          .finally(() => pendingCount--)
+          .finally(() => {
+            pendingCount -= 1
+            if (plan.leadMs - leadMs >= handedOverMs)
+              longestLaterWaitMs = Math.max(longestLaterWaitMs, world.elapsedMs - sentMs)
+          })
       })
   }
 
@@ -104,7 +125,11 @@ export async function playLastSecond(context: RunParts, plan: LastSecondPlan, ra
 
   const fairness = record.read()
   for (const [name, count] of Object.entries(fairness)) counts.add(`lastSecond.${name}`, count)
-  const facts = (): string => JSON.stringify({ ...plan, lengthMs, ...fairness, status: lot.status })
+  const facts = (): string =>
+    JSON.stringify({ ...plan, lengthMs, longestLaterWaitMs, ...fairness, status: lot.status })
+  if (plan.role === 'every node') return
+
+  checks.hold(!isOfDisk(plan.kind) || longestLaterWaitMs <= quickMs, 'progress', facts)
   checks.hold(fairness.refusedAsLate + fairness.neverJudged === 0, 'a failure costs no bidder the lot', facts)
   checks.hold(fairness.longestStaleMs <= staleMsMax, 'what looks live is live', facts)
   checks.hold(lot.status === 'sold' && pendingCount === 0, 'progress', facts)
@@ -176,11 +201,19 @@ function injectFailure(
     'only server': servers,
     leader,
     follower: nodes.filter(({ isLeader }) => !isLeader).slice(0, 1),
+    'every node': nodes,
     monitor: acting,
     machine: [...servers.slice(0, 1), ...leader, ...acting],
   }[role]
   context.checks.hold(victims.length > 0, 'progress', () => `there is no ${role}`)
 
+  if (isOfDisk(kind)) {
+    const disks = nodes.filter((node) => victims.some((victim) => victim === node)).map(({ disk }) => disk)
+    for (const disk of disks) disk.stallMs = diskStallsMs[kind]
+    return () => {
+      for (const disk of disks) disk.stallMs = 0
+    }
+  }
   if (kind === 'kill') {
     for (const victim of victims) victim.crash()
     return () => victims.map((victim) => victim.start())

@@ -200,6 +200,7 @@ export class ProductionNode implements DriverNode {
     const number = this.#lifeNumber
     const run = (work: () => void): void => this.#run(number, work)
     const writer = new LogWriter<Machine>({
+      monotonicMs: () => 0,
       store,
       log,
       installer: {
