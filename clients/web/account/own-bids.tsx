@@ -5,6 +5,7 @@
  */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
+import { useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { addCapped } from '../../../protocol/money.ts'
@@ -29,6 +30,7 @@ import { useApp } from '../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
 import { Money } from '../base/ui/money.tsx'
 import { Picture } from '../base/ui/picture.tsx'
+import { useSteadyRows } from '../base/ui/use-steady-rows.ts'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { isSecret } from '../base/words.ts'
 import { BidAgain } from '../notices/bid-again.tsx'
@@ -52,7 +54,7 @@ interface LineProps {
 function Line({ id, auction, mark, price, note, time, children }: LineProps): JSX.Element {
   const number = lotOfId(id)?.number
   return (
-    <li>
+    <li data-row={id}>
       <a class="my-bid" href={hashOf({ page: 'auction', id })}>
         <Picture item={auction?.item} />
         <span class="my-bid-what">
@@ -99,8 +101,10 @@ function RunningLine({
       note={note}
       time={isOutdated ? <span>{t`Out of date`}</span> : <LotTime lot={auction} />}
     >
-      {mark.status === 'outbid' && !isStale && auction.status === 'open' && !isSecret(auction) && (
-        <BidAgain auction={auction} />
+      {auction.status === 'open' && !isSecret(auction) && (
+        <div class="my-bid-action">
+          {mark.status === 'outbid' && !isStale && <BidAgain auction={auction} />}
+        </div>
       )}
     </Line>
   )
@@ -126,6 +130,10 @@ export function OwnBids({ showsCosts }: { readonly showsCosts: boolean }): JSX.E
   const { data, error } = useOwnBids()
   const count = useSignal(linesStep)
   const { mayBeStale = false, results = [], running = [] } = data ?? {}
+  // Rows stay in place from the first bid button until the last lot has closed.
+  const isDefending = useRef(false)
+  isDefending.current = running.some(({ you }) => isDefending.current || you?.status === 'outbid')
+  const list = useSteadyRows<HTMLOListElement>(isDefending.current)
   const lines = [
     ...running.map((own) => <RunningLine key={own.id} own={own} mayBeStale={mayBeStale} />),
     ...results.map((result) => <ResultLine key={result.auctionId} result={result} />),
@@ -133,9 +141,13 @@ export function OwnBids({ showsCosts }: { readonly showsCosts: boolean }): JSX.E
   const won = results.filter(({ auctionId, status }) => status === 'won' && lotOfId(auctionId))
   return (
     <>
-      <section class="panel stack" aria-labelledby="own-bids-title">
+      <section
+        class="panel stack"
+        aria-labelledby="own-bids-title"
+        data-steady={isDefending.current || undefined}
+      >
         <h2 id="own-bids-title">{t`Your bids`}</h2>
-        <ol class="my-bids" aria-labelledby="own-bids-title" hidden={lines.length === 0}>
+        <ol class="my-bids" ref={list} aria-labelledby="own-bids-title" hidden={lines.length === 0}>
           {lines.slice(0, count.value)}
         </ol>
         {lines.length > count.value && (

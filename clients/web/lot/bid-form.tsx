@@ -23,7 +23,7 @@ import {
 import { isStale, type LotState } from '../auction/lot-model.ts'
 import { money, shortMoney, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
-import { Button } from '../base/ui/button.tsx'
+import { Button, SubmitButton } from '../base/ui/button.tsx'
 import { isAwaited, isSecret, sentenceOf, unitsOf } from '../base/words.ts'
 import { AmountEntry, Bill, KindSwitch, kindHelp } from './bid-fields.tsx'
 import { type HeldBid, takeHeldBid } from './held-bid.ts'
@@ -72,7 +72,6 @@ function useBidForm({ feed, context, sale, onJoin, isLoading, isCompact }: BidFo
   const input = useRef<HTMLInputElement>(null)
   const unitsInput = useRef<HTMLInputElement>(null)
   const isFree = feed.isConnected && state.pending === undefined && !isLoading
-  const isReady = isFree && draft.isSettled
 
   function send(bid: Omit<HeldBid, 'auctionId' | 'version'>): void {
     const read = readBid(bid.text, context)
@@ -85,7 +84,7 @@ function useBidForm({ feed, context, sale, onJoin, isLoading, isCompact }: BidFo
 
   function submit(event: Event): void {
     event.preventDefault()
-    if (!isReady || unitsInput.current?.reportValidity() === false) return
+    if (!isFree || unitsInput.current?.reportValidity() === false) return
     if (draft.text !== '' || draft.isTyped)
       send({ text: draft.text, kind: kind.value, quantity: unitsInput.current?.valueAsNumber })
     if (draft.text !== '' && fault.value === undefined) return
@@ -109,7 +108,7 @@ function useBidForm({ feed, context, sale, onJoin, isLoading, isCompact }: BidFo
   const outcome = state.outcome === dismissed.value ? undefined : describeOutcome(state, context)
   const isInvalid = fault.value !== undefined
   const message: Message | undefined = isInvalid ? { text: fault.value ?? '', tone: 'bad' } : outcome
-  return { draft, kind, input, unitsInput, isFree, isReady, isInvalid, message, submit, clearMessage }
+  return { draft, kind, input, unitsInput, isFree, isInvalid, message, submit, clearMessage }
 }
 
 type PartProps = BidFormProps & { readonly form: ReturnType<typeof useBidForm> }
@@ -149,11 +148,11 @@ export function BidForm(props: BidFormProps): JSX.Element {
         <div class="bid-bar-summary" aria-hidden="true">
           {props.summary}
         </div>
-        {/* `disabled` would drop the focus. The label says why the button waits. */}
-        <button
-          type="submit"
+        {/* The label says why the button waits. */}
+        <SubmitButton
           class="button button-primary button-tall bid-button"
-          aria-disabled={!form.isReady}
+          isBusy={!form.isFree}
+          stake={draft.stake}
           aria-describedby="bid-shown"
         >
           {feed.app.identity === undefined
@@ -162,7 +161,7 @@ export function BidForm(props: BidFormProps): JSX.Element {
           <span id="bid-shown" class="money" aria-hidden="true">
             {typed.ok && feed.isConnected && !isPending && shortMoney(typed.amount, auction.currency)}
           </span>
-        </button>
+        </SubmitButton>
         <p class="message" id="bid-message" role="alert" data-tone={message?.tone}>
           {message?.text}
         </p>
@@ -225,6 +224,7 @@ function OtherButtons({ context: { auction, you }, feed, form, onJoin, sale }: P
           class="button button-wide"
           whyDisabled={whyDisabled}
           isBusy={!form.isFree}
+          stake={{ subject: auction.id, amount: auction.buyNow }}
           onPress={() => (onJoin === undefined ? void feed.requests.buyNow(sale) : onJoin())}
         >
           {t`Buy now for ${money(auction.buyNow, auction.currency)}`}
@@ -234,7 +234,8 @@ function OtherButtons({ context: { auction, you }, feed, form, onJoin, sale }: P
         <Button
           class="button button-quiet button-wide"
           whyDisabled={whyDisabled}
-          isBusy={!form.isReady}
+          isBusy={!form.isFree}
+          stake={{ subject: form.draft.stake.subject, isSudden: true }}
           onPress={() => void feed.requests.withdraw()}
         >
           {t`Withdraw your bid`}

@@ -1,9 +1,9 @@
 /**
- * The amount that the bid button would send, and whether a tap counts.
+ * The amount that the bid button would send, and its stake for the tap guard.
  *
  * Until the reader types or picks an amount, the button offers the next bid. It offers none to a reader whose bid
- * stands, so that a repeated tap cannot raise or replace that bid. After the offer has changed, or a bid was
- * answered, taps are ignored for a moment, because they were meant for what was there before.
+ * stands, so that a repeated tap cannot raise or replace that bid. A response to a bid counts as a new
+ * subject, because the second half of a double tap was meant for what was there before.
  */
 import { useSignal } from '@preact/signals'
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
@@ -12,10 +12,8 @@ import type { Amount } from '../../../protocol/money.ts'
 import type { BidOutcome } from '../../core/index.ts'
 import { type BidContext, hasStandingBid } from '../auction/bid-words.ts'
 import { plainAmount } from '../base/money-text.ts'
+import type { Stake } from '../base/ui/use-tap-guard.ts'
 import { isFalling } from '../base/words.ts'
-
-/** Longer than the gap of a double tap. */
-const settleMs = 700
 
 interface Entered {
   readonly text: string
@@ -26,25 +24,11 @@ interface Entered {
 export interface BidDraft {
   readonly text: string
   readonly isTyped: boolean
-  /** False while a tap may have been meant for another amount. */
-  readonly isSettled: boolean
+  readonly stake: Stake
   type(text: string): void
   pick(amount: Amount): void
   /** Call this when the bid is sent. The entry is cleared with the response, unless it has changed by then. */
   markSent(): void
-}
-
-/** Returns false for `settleMs` after any of `inputs` has changed, and at first if `startsLate`. */
-function useSettled(inputs: readonly unknown[], startsLate: boolean): boolean {
-  const offer = useMemo(() => ({}), [...inputs])
-  const settled = useSignal(startsLate ? undefined : offer)
-  useLayoutEffect(() => {
-    const timer = window.setTimeout(() => {
-      settled.value = offer
-    }, settleMs)
-    return () => window.clearTimeout(timer)
-  }, [offer])
-  return settled.value === offer
 }
 
 /** `startsLate` is for a form that may appear in the place of another lot's. */
@@ -61,15 +45,22 @@ export function useBidDraft(
   }, [outcome])
 
   const offered = hasStandingBid(auction, you) ? '' : plainAmount(least, auction.currency)
-  // A price that falls with the clock only gets better for the reader.
-  const isSettled = useSettled([auction.schedule === undefined && offered, outcome], startsLate)
+  const subject = useMemo(() => ({}), [auction.id, auction.version, outcome])
   const picked = entered.value?.picked
   const isPassed = picked !== undefined && (isFalling(auction) ? picked > least : picked < least)
   const own = isPassed ? undefined : entered.value
+  // A price that falls with the clock only gets better for the reader.
+  const canWorsen = own === undefined && offered !== '' && auction.schedule === undefined
+  const cost = isFalling(auction) ? -least : least
   return {
     text: own?.text ?? offered,
     isTyped: own !== undefined && picked === undefined,
-    isSettled: own !== undefined || isSettled,
+    stake: {
+      subject,
+      amount: canWorsen ? cost : undefined,
+      isChosen: own !== undefined,
+      isSudden: startsLate,
+    },
     type(text) {
       entered.value = { text }
     },

@@ -1,7 +1,6 @@
 /** The button with which an outbid guest bids the asking amount in one tap. It announces the bid with a `noticebid` event. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { acceptedWords, rejectedWords } from '../auction/bid-words.ts'
 import { sentenceFor } from '../base/app.ts'
@@ -9,9 +8,7 @@ import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Button } from '../base/ui/button.tsx'
-
-/** A button that has just appeared or changed its amount ignores taps, which were meant for what was there before. */
-const settleMs = 600
+import { isFalling } from '../base/words.ts'
 
 interface BidAgainProps {
   readonly auction: AuctionView
@@ -22,15 +19,7 @@ interface BidAgainProps {
 export function BidAgain({ auction, onLead }: BidAgainProps): JSX.Element {
   const { say, session } = useApp()
   const { askingBid: amount, currency, id: auctionId, version } = auction
-  const readyAmount = useSignal<number | undefined>(undefined)
   const isSending = useSignal(false)
-  useLayoutEffect(() => {
-    const timer = window.setTimeout(() => {
-      readyAmount.value = amount
-    }, settleMs)
-    return () => window.clearTimeout(timer)
-  }, [amount])
-  const isReady = readyAmount.value === amount && !isSending.value
 
   async function bid(): Promise<void> {
     isSending.value = true
@@ -53,7 +42,12 @@ export function BidAgain({ auction, onLead }: BidAgainProps): JSX.Element {
   return (
     <Button
       class="button button-primary notice-action"
-      isBusy={!isReady}
+      isBusy={isSending.value}
+      stake={{
+        subject: `${auctionId} ${version}`,
+        amount: isFalling(auction) ? -amount : amount,
+        isSudden: true,
+      }}
       onPress={() => !isSending.value && void bid()}
     >
       {isSending.value ? t`Sending your bid…` : t`Bid ${money(amount, currency)}`}

@@ -7,6 +7,12 @@ export const spanish: Readonly<Record<string, string>> = {
   'Your bid was not placed': 'Tu puja no se realizó',
   'A lot was corrected after you bid': 'Se corrigió un lote después de tu puja',
   'Another bidder is still ahead of you.': 'Otro postor sigue por delante de ti.',
+  'The amount just changed, so nothing was sent. Check it and tap again.':
+    'El importe acaba de cambiar, así que no se envió nada. Revísalo y vuelve a pulsar.',
+  'This button just moved, so nothing was sent. Check it and tap again.':
+    'Este botón acaba de moverse, así que no se envió nada. Revísalo y vuelve a pulsar.',
+  'This button just changed, so nothing was sent. Check it and tap again.':
+    'Este botón acaba de cambiar, así que no se envió nada. Revísalo y vuelve a pulsar.',
   'Dismiss all': 'Descartar todo',
   'Dismiss: {0}': 'Descartar: {0}',
   Notices: 'Avisos',

@@ -1,6 +1,7 @@
 /** A confirmation dialog for irreversible actions. Pages open it with `app.ask`. */
 import { render } from 'preact'
 import { t } from '../text.ts'
+import { SubmitButton } from './button.tsx'
 
 /**
  * Resolves with true only if the confirm button is pressed. `deed` labels that button, and `home` is a parent in
@@ -10,15 +11,17 @@ export function askTwice(question: string, deed: string, home: Node = document.b
   const dialog = home.appendChild(document.createElement('dialog'))
   dialog.className = 'dialog'
   dialog.setAttribute('aria-labelledby', 'question')
+  const confirm = (event: Event): void => {
+    event.preventDefault()
+    dialog.close(deed)
+  }
   render(
     <>
       <p id="question">{question}</p>
-      <div class="dialog-buttons">
+      <form class="dialog-buttons" onSubmit={confirm}>
         <button type="button" class="button button-quiet" onClick={() => dialog.close()}>{t`Go back`}</button>
-        <button type="button" class="button button-primary" onClick={() => dialog.close(deed)}>
-          {deed}
-        </button>
-      </div>
+        <SubmitButton>{deed}</SubmitButton>
+      </form>
     </>,
     dialog,
   )

@@ -5,7 +5,8 @@ import { useContext, useId } from 'preact/hooks'
 import { messageOf } from '../errors.ts'
 import { t } from '../text.ts'
 import { useApp } from './app-context.ts'
-import { Button, type WhyDisabled } from './button.tsx'
+import { Button, SubmitButton, type WhyDisabled } from './button.tsx'
+import type { Stake } from './use-tap-guard.ts'
 
 /** Thrown by a form's `onSubmit` to show `message` under the field with that `name`. */
 export class FieldError extends Error {
@@ -27,10 +28,12 @@ interface FormProps {
   readonly buttons?: ComponentChildren
   /** Keeps the submit button in view on an office page. In a dialog it always is. */
   readonly isLong?: boolean
+  /** Name it if the button commits money. */
+  readonly stake?: Stake | undefined
   readonly children?: ComponentChildren
 }
 
-export function Form({ submit, onSubmit, buttons, isLong, children }: FormProps): JSX.Element {
+export function Form({ submit, onSubmit, buttons, isLong, stake, children }: FormProps): JSX.Element {
   const isBusy = useSignal(false)
   const fieldError = useSignal<FieldError | undefined>(undefined)
   const message = useSignal({ text: '', tone: 'good' })
@@ -69,10 +72,9 @@ export function Form({ submit, onSubmit, buttons, isLong, children }: FormProps)
     >
       <FieldErrorContext.Provider value={fieldError.value}>{children}</FieldErrorContext.Provider>
       <div class="actions">
-        {/* `disabled` would drop the focus. */}
-        <button type="submit" class="button button-primary" aria-disabled={isBusy.value}>
+        <SubmitButton isBusy={isBusy.value} stake={stake}>
           {submit}
-        </button>
+        </SubmitButton>
         {buttons}
         <p class="message" role="status" data-tone={message.value.tone}>
           {message.value.text}
@@ -216,6 +218,8 @@ interface ActionButtonProps {
   /** Names the button's row for screen readers. */
   readonly about?: string
   readonly class?: string
+  /** Name it if the button commits money. */
+  readonly stake?: Stake | undefined
   readonly onPress: () => Promise<unknown>
 }
 
@@ -224,6 +228,7 @@ export function ActionButton({
   label,
   about,
   class: classes = 'button',
+  stake,
   onPress,
 }: ActionButtonProps): JSX.Element {
   const app = useApp()
@@ -242,6 +247,7 @@ export function ActionButton({
   return (
     <Button
       class={classes}
+      stake={stake}
       aria-label={about === undefined ? undefined : `${label} ${about}`}
       isBusy={isBusy.value}
       onPress={() => void press()}
