@@ -48,6 +48,11 @@ export function serverMetrics(
       name: 'martillo_server_http_request_seconds',
       help: 'Time from an HTTP request to its response',
     }),
+    liveReadRuns: metrics.counter({
+      name: 'martillo_server_live_read_runs_total',
+      help: 'Responses computed for live reads, changed or not, by audience',
+      labels: { audience: ['staff', 'public', 'account'] },
+    }),
     frames: metrics.counter({ name: 'martillo_server_frames_total', help: 'Frames received' }),
     frameErrors: metrics.counter({
       name: 'martillo_server_frame_errors_total',

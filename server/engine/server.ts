@@ -46,6 +46,7 @@ import { ExportPace } from './limits/export-pace.ts'
 import { ReadQueue } from './limits/read-queue.ts'
 import { Tally } from './limits/tally.ts'
 import { type Listener, listen } from './listener.ts'
+import { LiveReads } from './live/live-reads.ts'
 import { type ServerMetrics, serverMetrics } from './metrics.ts'
 import { loadPages, type Pages } from './pages/pages.ts'
 import type { EngineOptions, RunningEngine, ServerLoad } from './server-options.ts'
@@ -107,6 +108,7 @@ class Server<O extends Office> {
   readonly #streams: StreamReaders
   readonly #catalogues: Catalogues
   readonly #topics: Topics
+  readonly #liveReads: LiveReads
   readonly #books: BookFanOut
   readonly #scheduler: Scheduler
   readonly #readQueue: ReadQueue
@@ -214,6 +216,7 @@ class Server<O extends Office> {
     )
     this.#routes = new Map(this.#http.routes.map((route) => [route.id, route]))
     this.#topics = this.#newTopics([...own.topics, ...this.office.topics], sweeps)
+    this.#liveReads = this.#newLiveReads(sweeps)
     this.#gateway = this.#newGateway()
   }
 
@@ -331,6 +334,20 @@ class Server<O extends Office> {
     })
   }
 
+  #newLiveReads(sweeps: TaskScheduler): LiveReads {
+    return new LiveReads({
+      clock: this.#options.clock,
+      http: this.#http,
+      topics: this.#topics,
+      tokens: this.#tokens,
+      admission: this.#admission,
+      queue: this.#scheduler.openQueue(),
+      sweeps,
+      metrics: this.#metrics,
+      fault: this.#faults.report,
+    })
+  }
+
   #newGateway(): Gateway {
     const { config, cluster } = this.#options
     const ofCommands = {
@@ -355,6 +372,7 @@ class Server<O extends Office> {
       streams: this.#streams,
       books: this.#books,
       topics: this.#topics,
+      liveReads: this.#liveReads,
       orders: new Orders(ofOrders, commands),
       isEnding: () => this.#isEnding,
     }
@@ -452,7 +470,10 @@ class Server<O extends Office> {
       isDraining: () => this.#isDraining,
       revoked: () => this.#revocations.look(),
       watchersOf: (auctionId) => this.#watchers.of(auctionId),
-      bidChanged: (subject, auctionId) => this.#fanOut.refreshes.afterBid(subject, auctionId),
+      bidChanged: (subject, auctionId) => {
+        this.#fanOut.refreshes.afterBid(subject, auctionId)
+        this.#liveReads.noteBid(subject)
+      },
       paddleBidChanged: (saleId, paddle) => void this.#fanOut.refreshes.afterPaddle(saleId, paddle),
       dueAt: (auctionId, atMs) => {
         const groupId = cluster.groupOf(auctionId)
@@ -477,6 +498,7 @@ class Server<O extends Office> {
       get buildPayUrl() {
         return office.buildPayUrl
       },
+      wrote: (identity) => this.#liveReads.noteWrite(identity),
       readOwnOrigins: () => listOrigins(this.#readServerUrls()),
       page,
       routes,
@@ -495,6 +517,7 @@ class Server<O extends Office> {
           this.#books.deliver(batch)
           this.#catalogues.deliver(batch)
           this.#topics.deliver(batch)
+          this.#liveReads.deliver(batch)
           this.#corrections.deliver(batch)
         })
         this.#arrivals.fed(batch.groupId, batch.events)
@@ -512,6 +535,7 @@ class Server<O extends Office> {
   #resetDelivery(groups: readonly GroupId[]): void {
     this.#gateway.closeAll(1012)
     this.#catalogues.clear()
+    this.#liveReads.noteGap()
     for (const groupId of groups) this.#books.missed(groupId)
   }
 
@@ -574,6 +598,7 @@ class Server<O extends Office> {
     if (!this.#hasReleased) await this.#release()
     for (const end of this.#endFeeds) end()
     this.#cancelTending()
+    this.#liveReads.stop()
     this.#watchers.stop()
     this.#cutOff.stop()
     this.#endTokenKeys()

@@ -13,7 +13,6 @@ import type { ProblemCode } from '../../../protocol/http/problems.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { bodyBytesMax, discardedBytesMax, pictureBytesMax } from '../../../protocol/limits.ts'
 import { listRoles } from '../../../protocol/operations/operation.ts'
-import type { Role } from '../../../protocol/socket/server-frames.ts'
 import type { Admission } from '../auth/admission.ts'
 import { bearerToken, hasRole, type Identity, type TokenCheck, type Tokens } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
@@ -41,6 +40,8 @@ export interface HttpContext {
   readonly following: Following
   readonly clusterFor: (holder: Holder, isAbandoned?: () => boolean) => Call['cluster']
   readonly buildPayUrl?: Call['buildPayUrl']
+  /** Called after a signed-in client's write, other than a bid. */
+  readonly wrote: (identity: Identity) => void
   /** A page of the web client, or `undefined` when there is none at this path. */
   readonly page: (request: HttpRequest, ownOrigins: readonly string[]) => HttpAnswer | undefined
   /** The origins of the deployment's servers, between which an open page may move. */
@@ -63,7 +64,7 @@ interface SocketCaller {
   readonly identity: Identity | undefined
 }
 
-interface Match {
+export interface Match {
   readonly route: Route
   readonly params: Readonly<Record<string, string>>
 }
@@ -123,21 +124,42 @@ export class Http {
       })
   }
 
-  /** Handles a GET request that arrived on a socket, whose token has been verified. `target` is a path and a query. */
-  async answerSocket(target: string, { address, holder, identity }: SocketCaller): Promise<HttpAnswer> {
-    const { slots } = this.#context.admission
+  /** Finds the GET route of `target`, which is a path and a query. */
+  findGet(target: string): Match | undefined {
     const [path = ''] = target.split('?')
-    const match = this.#match(path).find(({ route }) => route.operation.method === 'GET')
-    if (match === undefined) return problemAnswer('not_found')
-    if (!slots.hold(holder)) return problemAnswer('overloaded')
+    return this.#match(path).find(({ route }) => route.operation.method === 'GET')
+  }
 
-    const query = target.slice(path.length + 1)
-    const request = { method: 'GET', path, query, peerAddress: address, header: () => '', has: () => false }
+  /** Handles a GET request that arrived on a socket, whose token has been verified. */
+  async answerSocket(
+    target: string,
+    match: Match,
+    { address, holder, identity }: SocketCaller,
+  ): Promise<HttpAnswer> {
+    const { slots } = this.#context.admission
+    if (!slots.hold(holder)) return problemAnswer('overloaded')
     try {
-      return await this.#admit(request, match, '', identity)
+      return await this.#admit(buildSocketRequest(target, address), match, '', identity)
     } finally {
       slots.release(holder)
     }
+  }
+
+  /** Runs a live read. The server chooses how often, so a run is neither logged nor charged to the client's rate limit. */
+  answerLive(target: string, match: Match, { address, holder, identity }: SocketCaller): Outcome {
+    const { buildPayUrl, clusterFor } = this.#context
+    const request = buildSocketRequest(target, address)
+    const call = {
+      request,
+      params: this.#resolveAlias(match),
+      query: new URLSearchParams(request.query),
+      identity,
+      address,
+      requestId: newRequestId(),
+      cluster: clusterFor(holder),
+      buildPayUrl,
+    }
+    return checkRole(match.route, identity) ?? handled(match.route, call, '')
   }
 
   /** Resolves when no request is in flight, or after `ms`. */
@@ -313,7 +335,12 @@ export class Http {
   #checked(request: HttpRequest, match: Match, body: Content, verified: TokenCheck): Outcome {
     // The token may have been revoked while the body was arriving.
     const check = this.#context.tokens.recheck(verified)
-    if (check.ok) return this.#admit(request, match, body, check.identity)
+    if (check.ok) {
+      const outcome = this.#admit(request, match, body, check.identity)
+      if (methodOf(request) === 'GET' || isBid(match)) return outcome
+      return Promise.resolve(outcome).finally(() => this.#context.wrote(check.identity))
+    }
+
     const { clock, admission } = this.#context
     const waitMs = admission.request(undefined, admission.addressOf(request), clock.monotonicMs())
     if (waitMs > 0) return rateAnswer(waitMs)
@@ -344,8 +371,8 @@ export class Http {
         return rateAnswer(waitMs)
       }
     }
-    if (allow !== undefined && !listRoles(route.operation)?.some((role) => hasRole(identity, role)))
-      return refusedRole(allow, identity)
+    const refusal = checkRole(route, identity)
+    if (refusal !== undefined) return refusal
     // Some clients always send the header, and leave it empty when they have no key.
     const key = request.header('idempotency-key')
     const requestId = key === '' ? newRequestId() : requestIdOf(key)
@@ -488,7 +515,16 @@ function overloaded(request: HttpRequest): HttpAnswer {
   return { ...problemAnswer('overloaded'), isLast: hasBody(request) }
 }
 
-function refusedRole(allow: readonly Role[], identity: Identity | undefined): HttpAnswer {
+function buildSocketRequest(target: string, peerAddress: string): HttpRequest {
+  const [path = ''] = target.split('?')
+  const query = target.slice(path.length + 1)
+  return { method: 'GET', path, query, peerAddress, header: () => '', has: () => false }
+}
+
+/** Returns the refusal for a caller who has none of the route's roles. */
+function checkRole({ operation }: Route, identity: Identity | undefined): HttpAnswer | undefined {
+  const { allow } = operation
+  if (allow === undefined || listRoles(operation)?.some((role) => hasRole(identity, role))) return undefined
   if (identity === undefined) return problemAnswer('token_missing')
   const isForBidders = allow.length === 1 && allow[0] === 'bidder'
   const code: ProblemCode = isForBidders ? 'not_a_bidder' : 'role_missing'

@@ -1,4 +1,4 @@
-/** Runs the features' event handlers and followers, but only while a topic with keys has a listener. */
+/** Runs the features' event handlers and followers, but only while a topic with keys or a live read needs them. */
 import type { FeedBatch, StreamEvent } from '../../../state-cluster/engine.ts'
 import type { TopicSet, Watch } from './topic-set.ts'
 

@@ -55,6 +55,7 @@ export class Topics {
   readonly #sources: ReadonlyMap<string, Source>
   readonly #changes: ChangeWatch
   #periodicCount = 0
+  #onKey: ((key: string) => void) | undefined
 
   constructor(context: TopicsContext) {
     this.#context = context
@@ -64,6 +65,7 @@ export class Topics {
       cluster: context.clusterFor('/topics'),
       failed: (error) => this.#fail(error),
       changed: (key) => {
+        this.#onKey?.(key)
         for (const topic of this.#byKey.get(key) ?? []) {
           topic.changes += 1
           this.#wake(topic)
@@ -112,7 +114,21 @@ export class Topics {
       this.#byKey.get(key)?.delete(topic)
       if (this.#byKey.get(key)?.size === 0) this.#byKey.delete(key)
     }
-    if (this.#byKey.size === 0) this.#changes.stop()
+    this.#stopIfUnused()
+  }
+
+  /** Reports every changed key to one follower, until the returned function is called. A key with a subject is `KIND ID`. */
+  followKeys(onKey: (key: string) => void): () => void {
+    this.#onKey = onKey
+    this.#changes.start()
+    return () => {
+      this.#onKey = undefined
+      this.#stopIfUnused()
+    }
+  }
+
+  #stopIfUnused(): void {
+    if (this.#byKey.size === 0 && this.#onKey === undefined) this.#changes.stop()
   }
 
   leave(session: SocketSession): void {

@@ -42,7 +42,13 @@ export interface FrameContext extends CommandContext {
   readonly cluster: Cluster
   readonly admission: Admission
   readonly fanOut: FanOut
-  readonly http: Pick<Http, 'answerSocket'>
+  readonly http: Pick<Http, 'findGet' | 'answerSocket'>
+  readonly liveReads: {
+    open(session: SocketSession, frame: ClientFrameOf<'read'>): Promise<void>
+    end(session: SocketSession, frame: ClientFrameOf<'end_read'>): void
+    sync(session: SocketSession, frame: ClientFrameOf<'sync_reads'>): Promise<void>
+    noteBid(subject: string): void
+  }
   readonly streams: StreamReaders
   readonly topics: {
     listen(session: SocketSession, frame: ClientFrameOf<'listen'>): void
@@ -77,7 +83,7 @@ export function spreadOf(sessionCount: number): { readonly spreadMs?: number } {
 export function frameHandlers(
   context: FrameContext,
 ): ClientFrameHandlers<SocketSession, void | Promise<void>> {
-  const { clock, fanOut, streams } = context
+  const { clock, fanOut, liveReads, streams } = context
   return {
     subscribe(session, frame) {
       session.wantsRefresh ||= frame.wantsRefresh === true
@@ -93,11 +99,10 @@ export function frameHandlers(
     // The gateway passes on each of its frames, as if it had come alone.
     batch: (session, { id }) => session.send(encodeServerFrame({ type: 'batched', replyTo: id })),
 
-    read: (session, frame) => answerRead(context.http, session, frame),
-
-    end_read: (session, { id }) => session.send(encodeServerFrame({ type: 'read_ended', replyTo: id })),
-
-    sync_reads: (session, { id }) => session.send(encodeServerFrame({ type: 'reads_synced', replyTo: id })),
+    read: (session, frame) =>
+      frame.live ? liveReads.open(session, frame) : answerRead(context.http, session, frame),
+    end_read: (session, frame) => liveReads.end(session, frame),
+    sync_reads: (session, frame) => liveReads.sync(session, frame),
 
     listen: (session, frame) => context.topics.listen(session, frame),
 
@@ -174,8 +179,10 @@ function bidHandlers(
   const answer: Answer<BidFrame> = (asked, outcome) => {
     respond(asked, outcome)
     const { frame, session } = asked
-    if (typeof outcome !== 'string' && outcome.ok && session.identity !== undefined)
+    if (typeof outcome !== 'string' && outcome.ok && session.identity !== undefined) {
       context.fanOut.refreshes.afterBid(session.identity.subject, frame.auctionId, session)
+      context.liveReads.noteBid(session.identity.subject)
+    }
   }
   const handle = (session: SocketSession, frame: BidFrame): void => bid(context, answer, session, frame)
   return { place_bid: handle, buy_now: handle, withdraw_bid: handle, commit_bid: handle, reveal_bid: handle }

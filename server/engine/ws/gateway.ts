@@ -42,6 +42,7 @@ export interface GatewayContext extends Omit<SessionContext, 'closing'>, Incomin
   readonly fanOut: FanOut
   readonly streams: StreamReaders
   readonly topics?: { leave(session: SocketSession): void }
+  readonly liveReads?: { leave(session: SocketSession): void }
   readonly books: BookFanOut
   readonly orders: Orders
   /** Called when a client has connected. */
@@ -258,6 +259,7 @@ export class Gateway {
         canResume: true,
         canRefresh: true,
         canBatch: true,
+        canReadLive: true,
         ...(identity === undefined ? {} : { you: { id: identity.subject, roles: [...identity.roles] } }),
         ...(cutOff && { cutOff }),
         ...(otherUrls.length > 0 && { otherUrls }),
@@ -355,7 +357,7 @@ export class Gateway {
 
   /** Removes all of the session's subscriptions, and cancels the orders that are tied to it. */
   #leave(session: SocketSession): void {
-    const { books, fanOut, orders, scheduler, streams, topics } = this.#context
+    const { books, fanOut, liveReads, orders, scheduler, streams, topics } = this.#context
     this.#incoming.leave(session)
     orders.leave(session)
 
@@ -364,6 +366,7 @@ export class Gateway {
       fanOut.leave(session)
       streams.leave(session)
       topics?.leave(session)
+      liveReads?.leave(session)
       books.leave(session)
     }
     if (scheduler.mayRunNow()) unsubscribe()
