@@ -119,7 +119,7 @@ test('FRESH1 every GET of JSON without an audit event can be live, and no other'
 
 test('FRESH2 a change without an event, made through another server, arrives too', async () => {
   const guest = await admitGuest()
-  const auctionId = await house.createAuction({ format: 'sealed_first_price' })
+  const auctionId = await house.createAuction({ format: 'sealed' })
   const phone = await connect(guest.token)
   const office = await connect(house.operatorToken)
   await readLive(phone, '/bids')
@@ -158,7 +158,7 @@ test('FRESH3 each shared operation responds to a bidder as it does to anybody', 
 
 test("FRESH4 a sealed bid reaches its bidder, and sends nothing to a rival's reads", async () => {
   const bidder = await admitGuest()
-  const auctionId = await house.createAuction({ format: 'sealed_first_price' })
+  const auctionId = await house.createAuction({ format: 'sealed' })
   const own = await connect(bidder.token)
   const rival = await connect((await admitGuest()).token)
   for (const path of ['/bids', `/auctions/${auctionId}`, `/auctions/${auctionId}/bids`])
