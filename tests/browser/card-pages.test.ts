@@ -383,7 +383,7 @@ describe.runIf(hasChromium())('card pages', () => {
     expect(await getInvoice(http, invoiceId)).toMatchObject({ credited: 5_000, balance: 0 })
   })
 
-  test('ROOM12 an invoice shows a payment that arrives before its page is listening', async () => {
+  test('ROOM12 an invoice shows a payment that arrives before its page is subscribed', async () => {
     const { invoiceId } = await sell('Ben', 7_000)
     const page = await open(house.operatorToken(), 'office/payments', 'desktop')
     const held: (() => void)[] = []
@@ -391,8 +391,8 @@ describe.runIf(hasChromium())('card pages', () => {
     await page.routeWebSocket(/\/ws$/, (socket) => {
       const server = socket.connectToServer()
       socket.onMessage((frame) => {
-        isConnected ||= frame.includes('"listen"')
-        if (frame.includes(`invoice/${invoiceId}`)) held.push(() => server.send(frame))
+        isConnected ||= frame.includes('"read"')
+        if (frame.includes(`/invoices/${encodeURIComponent(invoiceId)}`)) held.push(() => server.send(frame))
         else server.send(frame)
       })
     })
@@ -401,13 +401,13 @@ describe.runIf(hasChromium())('card pages', () => {
 
     await page.goto(`${house.url}/#/manage/${invoiceId}/invoice`)
     const balance = page.locator('.invoice-balance')
-    await waitForText(balance, '$70.00')
+    await expect.poll(() => held.length).toBeGreaterThan(0)
     await recordPayment(http, invoiceId, { amount: 7_000, method: 'cash' })
 
     await expect
       .poll(() => {
         for (const send of held.splice(0)) send()
-        return balance.textContent()
+        return balance.allTextContents().then(String)
       })
       .toContain('$0.00')
     await page.close()

@@ -126,6 +126,8 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
     await page.getByRole('radio', { name: 'Cheque' }).check()
     await page.getByLabel('Reference').fill('77')
     await page.getByLabel('Amount received').fill('500')
+    await waitForText(page, 'This bill has changed since you opened it.')
+    await inspect(page, 'changed-bill')
     await findButton(page, 'Record payment').click()
     await waitForText(page, 'Enter at most $115.00.')
     await page.getByLabel('Amount received').fill('115')

@@ -11,6 +11,11 @@ test.runIf(hasChromium())('WATCH14 the page withdraws its verdict while no respo
   const browser = await openChromium()
   onTestFinished(() => browser.close())
   const page = await browser.newPage()
+  let frozen = Promise.resolve()
+  await page.route('**/house/servers', (route) => frozen.then(() => route.continue()))
+  await page.routeWebSocket(/\/ws$/, (socket) => {
+    socket.connectToServer().onMessage((frame) => void frozen.then(() => socket.send(frame)))
+  })
   const { code } = (await house.ask('/sign-in/codes', { token: house.operatorToken, body: {} })).body
   await page.goto(`${house.server.url}/#/sign-in/${code}`)
   await page.getByText('Set up your first sale').waitFor()
@@ -19,10 +24,9 @@ test.runIf(hasChromium())('WATCH14 the page withdraws its verdict while no respo
   await expect.poll(verdict).toBe('Everything is running')
 
   let thaw = (): void => {}
-  const frozen = new Promise<void>((resolve) => {
+  frozen = new Promise<void>((resolve) => {
     thaw = resolve
   })
-  await page.route('**/house/servers', (route) => frozen.then(() => route.continue()))
   await expect.poll(verdict, { timeout: 20_000 }).toBe('The state of the cluster is unknown')
   expect(await page.getByRole('alert').textContent()).toContain('This view is not current.')
 

@@ -30,6 +30,9 @@ test.runIf(hasChromium())('SEARCH1: one box leads to an invoice, a guest and a l
     const page = await browser.newPage({ viewport, locale: 'en-US', reducedMotion: 'reduce' })
     const searches: string[] = []
     page.on('request', (request) => request.url().includes('/search?') && searches.push(request.url()))
+    page.on('websocket', (socket) =>
+      socket.on('framesent', ({ payload }) => payload.includes('/search?') && searches.push(String(payload))),
+    )
     await page.goto(`${house.url}/#/sign-in/${token}`)
     await page.getByText('You are signed in.').waitFor()
     await page.evaluate("location.hash = '#/office'")

@@ -93,6 +93,24 @@ test.runIf(here)(
   },
 )
 
+test.runIf(here)(
+  'a dialog keeps its text and its version when a colleague’s change removes its button',
+  async () => {
+    const { id, page } = await openGala()
+    await findButton(page, 'Extend everything').click()
+    await page.getByLabel('Minutes to add').fill('25')
+
+    await http.send('POST', `/sales/${id}/extend`, { byMs: 60_000 })
+    await http.send('POST', `/sales/${id}/close`)
+    await waitForText(page, 'Take the payments')
+    expect(await page.getByLabel('Minutes to add').inputValue()).toBe('25')
+
+    await findButton(page, 'Extend the lots').click()
+    await waitForText(page.getByRole('dialog'), 'Someone else has just changed this sale.')
+    await page.close()
+  },
+)
+
 test.runIf(here)('a premium is lowered when half the invoices are paid', async () => {
   const { id, page } = await openGala()
   await http.send('POST', `/sales/${id}/close`)
