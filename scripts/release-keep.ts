@@ -96,7 +96,7 @@ async function keep(version: string): Promise<number> {
   const release: Release = { version, build: hash, packages: packagesOf(build), ...data }
   if (isRelease) cutRelease(root, version, new Date().toISOString().slice(0, 10))
   writeFileSync(join(folder, 'release.json'), `${JSON.stringify(release, null, 2)}\n`)
-  for (const script of ['scripts/keep-start.ts', 'scripts/keep-sale-day.ts']) {
+  for (const script of ['scripts/keep-start.ts', 'scripts/keep-sale-day.ts', 'scripts/keep-members.ts']) {
     const args = ['--import', 'tsx', script, version]
     if (spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' }).status !== 0) return 1
   }

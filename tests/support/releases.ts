@@ -47,13 +47,14 @@ export interface Release {
 /** File contents by path within dist/, sorted by path. */
 export type Build = ReadonlyMap<string, string>
 
-/** The parts that begin with `start` are described in tests/support/kept-start.ts, and `sale-day` in kept-sale-day.ts. */
+/** kept-start.ts, kept-sale-day.ts and kept-members.ts describe the parts that begin with their names. */
 type Part =
   | 'build'
   | 'folder'
   | 'backup'
   | `start-${'stopped' | 'killed' | 'backup' | 'answers'}`
   | `sale-day-${'killed' | 'archive' | 'continuous' | 'answers'}`
+  | `members-${'killed' | 'answers'}`
 
 const partFile = (version: string, part: Part): string => join(releasesFolder, version, `${part}.br`)
 
@@ -96,6 +97,8 @@ export function writePart(version: string, part: Part, bytes: Uint8Array): void 
   }
   writeFileSync(partFile(version, part), brotliCompressSync(bytes, { params }))
 }
+
+export const hasPart = (version: string, part: Part): boolean => existsSync(partFile(version, part))
 
 export function readPart(version: string, part: Part): Buffer {
   return brotliDecompressSync(readFileSync(partFile(version, part)))
