@@ -8,7 +8,7 @@ if (names.includes(name)) {
   const args = ['run', '--project', 'e2e', '--reporter', 'verbose', `tests/e2e/${name}-journey`]
   const { status } = spawnSync(process.execPath, ['node_modules/vitest/vitest.mjs', ...args], {
     stdio: 'inherit',
-    env: { ...process.env, TEST_SHOTS: '1' },
+    env: { ...process.env, TEST_LONG: '1', TEST_SHOTS: '1' },
   })
   process.exitCode = status ?? 1
 } else {

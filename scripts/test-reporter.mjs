@@ -1,5 +1,5 @@
 /** A Vitest reporter that prints each failure as it happens, and writes the results for test.mjs to TEST_REPORT_FILE. */
-import { writeFileSync } from 'node:fs'
+import { appendFileSync, writeFileSync } from 'node:fs'
 
 /** The name of a test, and the first lines of its error. */
 function describe(file, name, error) {
@@ -32,7 +32,10 @@ export default class Reporter {
       else if (state !== 'failed') this.#report.skipped.push(describe(file, test.fullName))
     }
     const { collectDuration, duration } = module.diagnostic()
-    this.#report.durations.push({ name: file, ms: collectDuration + duration })
+    const ms = collectDuration + duration
+    this.#report.durations.push({ name: file, ms })
+    if (process.env.TEST_DURATIONS_FILE)
+      appendFileSync(process.env.TEST_DURATIONS_FILE, `${(ms / 1000).toFixed(1)}\t${file}\n`)
   }
 
   onTestRunEnd(_modules, unhandledErrors) {

@@ -40,7 +40,6 @@ const peers = [
   'tests/chaos/after-sale-house.test.ts',
   'tests/chaos/books.test.ts',
   'tests/chaos/linearizability/',
-  'tests/chaos/member-last-second.test.ts',
   'tests/e2e/cluster-members.test.ts',
   'tests/e2e/compose.test.ts',
   'tests/e2e/install-from-git.test.ts',
@@ -126,6 +125,9 @@ const canSkip = /\.(runIf|skipIf|skip)\(/
 const needsOwnProcess =
   /\bvi\.(?!fn\b|spyOn|restoreAllMocks|waitFor|waitUntil)|\bprocess\.(?!env\['\w+'\](?! =[^=])|execPath)|\bglobalThis\b|testing\/postgres/
 
+/** These share workers in the same way, which loads Playwright once per worker. */
+const sharingEndToEnd = ['tests/browser/']
+
 /** These take long, so they run beside the end-to-end tests instead of holding up a shared worker. */
 const longUnit = ['tests/sim/']
 
@@ -149,25 +151,33 @@ export const longestFirst = [
 
 export const covers = (entry, file) => (entry.endsWith('/') ? file.startsWith(entry) : file === entry)
 
+const readSource = (file) => readFileSync(join(root, file), 'utf8')
+
 function chooseStep(file) {
   const isIn = (list) => list.some((entry) => covers(entry, file))
   if (isIn(peers)) return 'peers'
 
-  const source = readFileSync(join(root, file), 'utf8')
+  const source = readSource(file)
   const isQuick = (isIn(mainPaths) || (isIn(engine) && !isIn(notQuick))) && !canSkip.test(source)
-  if (!isIn(unitFolders)) return isQuick ? 'smoke' : 'slow'
+  if (!isIn(unitFolders) && !isIn(sharingEndToEnd)) return isQuick ? 'smoke' : 'slow'
 
   const step = isQuick ? 'unit' : 'slow'
   const canShare = !isIn(longUnit) && !needsOwnProcess.test(source)
   return canShare ? `${step}-shared` : step
 }
 
-/** Lists the test files of a step of scripts/test.mjs. Each file belongs to exactly one step. */
-export function listFiles(step) {
+function listAllFiles() {
   const files = [...unitFolders, 'tests/'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true })
       .filter((name) => name.endsWith('.test.ts') && !name.includes('node_modules'))
       .map((name) => folder + name.replaceAll(sep, '/')),
   )
-  return [...new Set(files)].filter((file) => chooseStep(file) === step).sort()
+  return [...new Set(files)].sort()
 }
+
+/** Lists the test files of a step of scripts/test.mjs. Each file belongs to exactly one step. */
+export const listFiles = (step) => listAllFiles().filter((file) => chooseStep(file) === step)
+
+/** Lists the files that run some of their cases only in `npm run test:peers`. */
+export const listShortenedFiles = () =>
+  listAllFiles().filter((file) => readSource(file).includes('/long-run.ts'))

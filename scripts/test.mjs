@@ -1,6 +1,7 @@
 /**
  * `npm test` runs the quick suite, which needs only Node. `npm run test:all` adds the static checks and the other
- * tests, and `npm run test:peers` runs those against heavy outside programs. test-suites.mjs says which file belongs where.
+ * tests, and `npm run test:peers` runs the long ones, and those against heavy outside programs.
+ * test-suites.mjs says which file belongs where.
  *
  * The last line is `N passed, N failed`. A test case counts as one, and so does a step such as the linter. The exit
  * code is 0 only when tests ran and nothing failed.
@@ -12,7 +13,7 @@ import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { listFiles } from './test-suites.mjs'
+import { listFiles, listShortenedFiles } from './test-suites.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const bin = (path) => join('node_modules', path)
@@ -34,9 +35,9 @@ const steps = {
   unit: { vitest: ['--project', 'unit', extraWorker, ...listFiles('unit')] },
   smoke: { vitest: ['--project', 'e2e', extraWorker, ...listFiles('smoke')] },
   'node-carrier': { vitest: ['--project', 'node-carrier', extraWorker] },
-  'slow-shared': { vitest: ['--project', 'unit', '--no-isolate', extraWorker, ...listFiles('slow-shared')] },
+  'slow-shared': { vitest: [...projects, '--no-isolate', extraWorker, ...listFiles('slow-shared')] },
   slow: { vitest: [...projects, extraWorker, ...listFiles('slow')] },
-  peers: { vitest: [...projects, ...listFiles('peers')] },
+  peers: { vitest: [...projects, ...listFiles('peers'), ...listShortenedFiles()], env: { TEST_LONG: '1' } },
   schemathesis: { node: [tsx, 'scripts/interface-fuzz.ts', '--examples', '5'] },
 }
 const quickSteps = ['build', 'unit-shared', 'unit', 'smoke']
@@ -49,7 +50,9 @@ const usage = `Usage: npm test [-- --only STEP]… [-- --skip STEP]…
 
 Steps of npm test:       ${quickSteps.join(', ')}
 Added by test:all:       ${slowSteps.join(', ')}
-Steps of test:peers:     ${peerSteps.join(', ')}`
+Steps of test:peers:     ${peerSteps.join(', ')}
+
+With TEST_DURATIONS_FILE=FILE, the seconds that each test file took are appended to FILE.`
 
 function chooseSteps() {
   const flag = { type: 'boolean' }
@@ -92,10 +95,11 @@ async function runNode(args, env = {}) {
 }
 
 /** Resolves with whether Vitest succeeded, and with the failures that it reported. */
-async function runVitest(name, args) {
+async function runVitest(name, args, env) {
   const file = join(scratch, `${name}.json`)
   const reporters = ['--reporter=default', '--reporter=./scripts/test-reporter.mjs']
   const code = await runNode([bin('vitest/vitest.mjs'), 'run', ...reporters, ...args], {
+    ...env,
     TEST_REPORT_FILE: file,
   })
   if (!existsSync(file)) return { ok: false }
@@ -107,12 +111,12 @@ async function runVitest(name, args) {
 }
 
 async function runStep(name) {
-  const { node, vitest } = steps[name]
+  const { env, node, vitest } = steps[name]
   const started = Date.now()
   console.log(`\n== ${name}`)
   const code = node && (await runNode(node))
   if (code === skippedCode) return void skipped.push(`${name}: see its output above`)
-  const { ok, reported = [] } = vitest ? await runVitest(name, vitest) : { ok: code === 0 }
+  const { ok, reported = [] } = vitest ? await runVitest(name, vitest, env) : { ok: code === 0 }
   if (node && ok) passed++
   failures.push(...(ok || reported.length > 0 ? reported : [`${name}: see its output above`]))
   const line = `${name}: ${ok ? 'ok' : 'FAILED'} in ${((Date.now() - started) / 1000).toFixed(1)} s`

@@ -32,7 +32,7 @@ jobs:
   test:
     if: github.event_name == 'push'
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 240
     outputs:
       passed: ${{ steps.test.outputs.passed }}
     steps:
@@ -57,10 +57,11 @@ jobs:
           set -o pipefail
           npm run --silent test:all | tee "$RUNNER_TEMP/test.log"
           echo "passed=$(grep -oP '^\d+(?= passed, 0 failed)' "$RUNNER_TEMP/test.log" | tail -1)" >> "$GITHUB_OUTPUT"
-      - run: npm run --silent test:peers
       - run: npm run --silent tool -- audit --audit-level=high
       - run: npm run --silent bench -- guard
       - run: npm run --silent k8s:check
+      # The journey of three members needs root for its network namespaces.
+      - run: sudo --preserve-env env "PATH=$PATH" npm run --silent test:peers
 
   certify:
     needs: test

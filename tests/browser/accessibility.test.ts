@@ -1,15 +1,19 @@
 /**
  * Checks every view in Chromium with axe for accessibility problems: contrast, names, order and focus.
  *
- * It covers both themes and languages, on a desktop and a phone. Skipped if Chromium is not
+ * The long run covers both themes and languages, on a desktop and a phone. Skipped if Chromium is not
  * installed.
  */
 
 import { chmodSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Browser, hasChromium, openChromium } from '../support/browser.ts'
+import { isLongRun } from '../support/long-run.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { findingsOn, furnish, screens, visit } from './views.ts'
+
+const desktop = { locale: 'en-US', colorScheme: 'light', viewport: screens.desktop } as const
+const phone = { locale: 'es-PE', colorScheme: 'dark', viewport: screens.phone } as const
 
 const here = hasChromium()
 const dataDir = temporaryFolder()
@@ -29,17 +33,11 @@ afterAll(async () => {
   removeFolder(dataDir)
 })
 
-test.runIf(here)(
-  'CLIENT41 and CLIENT43 nobody is kept out of any view, in both colours and languages',
-  async () => {
-    const views = await furnish(house)
-    const found: string[] = []
-    for (const look of [
-      { locale: 'en-US', colorScheme: 'light', viewport: screens.desktop },
-      { locale: 'es-PE', colorScheme: 'dark', viewport: screens.phone },
-    ] as const)
-      for await (const { name, page } of visit(browser, house.url, views, look))
-        for (const finding of await findingsOn(page)) found.push(`${name} (${look.locale}) ${finding}`)
-    expect(found).toEqual([])
-  },
-)
+test.runIf(here)('CLIENT41 and CLIENT43 nobody is kept out of any view', async () => {
+  const views = await furnish(house)
+  const found: string[] = []
+  for (const look of isLongRun ? [desktop, phone] : [phone])
+    for await (const { name, page } of visit(browser, house.url, views, look))
+      for (const finding of await findingsOn(page)) found.push(`${name} (${look.locale}) ${finding}`)
+  expect(found).toEqual([])
+})

@@ -119,11 +119,11 @@ describe.runIf(here)('with two servers', () => {
     const hasLoadedLastPart = `performance.getEntriesByType('resource').some(({ name }) => name.includes('price-chart'))`
     await until('the pages are loaded ahead', async () => (await ada.evaluate(hasLoadedLastPart)) === true)
     const ben = await signIn(other.url, await issueToken(operator, 'ben'))
-    const { id, closesAt } = await createLot('A clock', 15_000)
+    // Any close within the recovery time is extended. tests/sim/last-second.test.ts covers the very last second.
+    const { id, closesAt } = await createLot('A clock', 20_000)
     for (const page of [ada, ben]) await goTo(page, `#/auction/${id}`)
     await typeBid(ada, '50')
 
-    await until('three seconds are left', () => Date.now() >= closesAt - 3_000)
     hers.pause()
     await pressBid(ada)
     await waitForText(ada, 'You are in the lead with a maximum of $50.00.')

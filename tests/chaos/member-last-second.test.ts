@@ -1,9 +1,16 @@
 /** The last-second check (last-second.ts) on three members. */
 import { expect, onTestFinished, test } from 'vitest'
+import { isLongRun } from '../support/long-run.ts'
 import { type Machine, Members } from '../support/members.ts'
 import { openLimits } from './drill.ts'
 import { LastSecondBidders } from './last-second.ts'
-import { healMembers, prepareFault, sortByRole } from './member-faults.ts'
+import { healMembers, type MemberFault, prepareFault, sortByRole } from './member-faults.ts'
+
+const faults: readonly MemberFault[] = isLongRun
+  ? ['kill', 'freeze', 'freeze its server', 'freeze its replica']
+  : ['kill']
+/** The leader is at place 0. */
+const places = isLongRun ? [0, 1] : [0]
 
 test('FAIR3 no bid that was sent in time is late when a member dies or freezes', {
   timeout: 600_000,
@@ -14,8 +21,8 @@ test('FAIR3 no bid that was sent in time is late when a member dies or freezes',
   const urls = all.map(({ url }) => url)
   const bidders = new LastSecondBidders(urls, all[0].house.operatorToken())
 
-  for (const fault of ['kill', 'freeze', 'freeze its server', 'freeze its replica'] as const)
-    for (const place of [0, 1]) {
+  for (const fault of faults)
+    for (const place of places) {
       const victim = (await sortByRole(all))[place] as Machine
       await bidders.play(prepareFault(victim, fault))
       await healMembers(all, fault === 'kill' ? [victim] : [])

@@ -8,6 +8,7 @@ import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { isLongRun } from '../support/long-run.ts'
 import { builtMain, collect, hasTool, removeFolder, root, temporaryFolder } from '../support/processes.ts'
 import { writeScript } from './guides/script.ts'
 
@@ -36,7 +37,9 @@ function findPages(folder: string): string[] {
   })
 }
 
-const pages = findPages('')
+const firstPages = ['README.md', 'docs/guides/quick-start.md', 'docs/operating/members.md']
+
+const pages = (isLongRun ? findPages('') : firstPages)
   .map((page) => [page, writeScript(readFileSync(join(root, page), 'utf8'), page)] as const)
   .filter(([, script]) => script !== '')
 

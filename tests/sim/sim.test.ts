@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { Random } from '../../lib/runtime/random.ts'
+import { isLongRun } from '../support/long-run.ts'
+import { testSeed } from '../support/seed.ts'
 import { type Hunt, hunt, huntSeedsMax, isCaught } from './hunt.ts'
 import { drawOptions, faultNames } from './options.ts'
 import type { Plant } from './planted.ts'
@@ -7,7 +9,7 @@ import type { RunResult } from './run.ts'
 import { loadSimulator } from './testing/bundled.ts'
 import { judge } from './testing/outside-checker.ts'
 
-const { again, codeSeed, plantNamed, plants, play } = await loadSimulator()
+const { again, plantNamed, plants, play } = await loadSimulator()
 
 /** The first seed that finds an injected bug, where that is not 1. A stale entry only costs time. */
 const knownSeeds: Readonly<Record<string, number>> = {
@@ -80,8 +82,8 @@ describe('the simulator', { timeout: 600_000 }, () => {
     expect(Object.keys(counts).filter((name) => name.startsWith('fault.') && counts[name] !== 0)).toEqual([])
   })
 
-  it('SIM2: new seeds, and seeds that once broke a rule, break none', async () => {
-    const random = new Random(codeSeed)
+  it('SIM2: seeds drawn from TEST_SEED, and seeds that once broke a rule, break none', async () => {
+    const random = new Random(testSeed)
     // 1577069255 abandons a replacement after the first of two groups.
     // 1543171706 switches on an index of the office in the entry of a heartbeat.
     for (const seed of [1_577_069_255, 1_543_171_706, random.below(2 ** 31), random.below(2 ** 31)]) {
@@ -90,34 +92,42 @@ describe('the simulator', { timeout: 600_000 }, () => {
     }
   })
 
-  it('SIM3: planted faults are found, in worlds that break no rule without them', async () => {
-    // The bugs that are found fastest. `npm run sim -- --planted` tries all of them.
-    const quick = [
-      'applied-index-in-another-transaction',
-      'retry-counted-twice',
-      'close-by-local-clock',
-      'failed-fsync-ignored',
-      'limit-of-each-lot-alone',
-      'refused-outside-the-log',
-    ]
-    for (const name of quick) {
-      const result = await huntFromKnownSeed(name, 1)
-      expect(isCaught(result), `${name}, ${result.tried} seeds`).toBe(true)
-    }
-  })
+  it.runIf(isLongRun)(
+    'SIM3: planted faults are found, in worlds that break no rule without them',
+    async () => {
+      // The bugs that are found fastest. `npm run sim -- --planted` tries all of them.
+      const quick = [
+        'applied-index-in-another-transaction',
+        'retry-counted-twice',
+        'close-by-local-clock',
+        'failed-fsync-ignored',
+        'limit-of-each-lot-alone',
+        'refused-outside-the-log',
+      ]
+      for (const name of quick) {
+        const result = await huntFromKnownSeed(name, 1)
+        expect(isCaught(result), `${name}, ${result.tried} seeds`).toBe(true)
+      }
+    },
+  )
 
-  it('SIM3 and IDENT1 to IDENT5: a folder in the place of a lost one, and an old copy, are found when they count', async () => {
-    for (const [name, rules] of [
-      ['incarnation-not-drawn', ['a lost folder takes no part', 'nothing ends without a cause']],
-      ['old-copy-not-noticed', ['progress under load', 'progress']],
-    ] as const) {
-      const result = await huntFromKnownSeed(name, 0.5)
-      expect(rules, name).toContain(result.found?.violation?.rule)
-      expect(isCaught(result), `${name}, ${result.tried} seeds`).toBe(true)
-      const folders = ['fault.folderLost', 'fault.oldCopy'].map((fault) => result.without?.counts[fault] ?? 0)
-      expect(Math.max(...folders), name).toBeGreaterThan(0)
-    }
-  })
+  it.runIf(isLongRun)(
+    'SIM3 and IDENT1 to IDENT5: a folder in the place of a lost one, and an old copy, are found when they count',
+    async () => {
+      for (const [name, rules] of [
+        ['incarnation-not-drawn', ['a lost folder takes no part', 'nothing ends without a cause']],
+        ['old-copy-not-noticed', ['progress under load', 'progress']],
+      ] as const) {
+        const result = await huntFromKnownSeed(name, 0.5)
+        expect(rules, name).toContain(result.found?.violation?.rule)
+        expect(isCaught(result), `${name}, ${result.tried} seeds`).toBe(true)
+        const folders = ['fault.folderLost', 'fault.oldCopy'].map(
+          (fault) => result.without?.counts[fault] ?? 0,
+        )
+        expect(Math.max(...folders), name).toBeGreaterThan(0)
+      }
+    },
+  )
 
   it('SIM2 and REBUILD1: nodes that lose their folders are brought back, and no bid is lost', async () => {
     const { counts, violation } = await play({ seed: 1, minutes: 1, faults: ['folderLost', 'dataLost'] })
@@ -143,35 +153,41 @@ describe('the simulator', { timeout: 600_000 }, () => {
     for (const count of withBids) expect(count).toBeGreaterThan(5)
   })
 
-  it('SIM3 and ARCHIVE5 to ARCHIVE8: history that goes too early, or stays on one replica, is found', async () => {
-    for (const [name, rule] of [
-      ['removed-before-its-age', 'the auditor agrees'],
-      ['removed-history-stays', 'removed history is gone'],
-      ['removed-history-beside-a-snapshot', 'removed history is gone'],
-    ] as const) {
-      const result = await huntFromKnownSeed(name, 0.6)
-      expect(result.found?.violation?.rule, name).toBe(rule)
-      expect(isCaught(result), `${name}, ${result.tried} seeds`).toBe(true)
-      expect(result.without?.counts['auctions.removed'], name).toBeGreaterThan(2)
-    }
-  })
+  it.runIf(isLongRun)(
+    'SIM3 and ARCHIVE5 to ARCHIVE8: history that goes too early, or stays on one replica, is found',
+    async () => {
+      for (const [name, rule] of [
+        ['removed-before-its-age', 'the auditor agrees'],
+        ['removed-history-stays', 'removed history is gone'],
+        ['removed-history-beside-a-snapshot', 'removed history is gone'],
+      ] as const) {
+        const result = await huntFromKnownSeed(name, 0.6)
+        expect(result.found?.violation?.rule, name).toBe(rule)
+        expect(isCaught(result), `${name}, ${result.tried} seeds`).toBe(true)
+        expect(result.without?.counts['auctions.removed'], name).toBeGreaterThan(2)
+      }
+    },
+  )
 
-  it('SIM3 and TIME7: stamps that follow a wrong clock are found, and right ones keep to true time', async () => {
-    const result = await huntFromKnownSeed('a-node-believes-its-own-clock', 0.7)
-    expect(result.found?.violation?.rule).toBe('stamps keep to true time')
-    expect(isCaught(result), `${result.tried} seeds`).toBe(true)
-    expect(result.without?.counts['clocks.ofNodes']).toBeGreaterThan(3)
-  })
+  it.runIf(isLongRun)(
+    'SIM3 and TIME7: stamps that follow a wrong clock are found, and right ones keep to true time',
+    async () => {
+      const result = await huntFromKnownSeed('a-node-believes-its-own-clock', 0.7)
+      expect(result.found?.violation?.rule).toBe('stamps keep to true time')
+      expect(isCaught(result), `${result.tried} seeds`).toBe(true)
+      expect(result.without?.counts['clocks.ofNodes']).toBeGreaterThan(3)
+    },
+  )
 
-  it('SIM3: worlds that are drawn for a planted fault break no rule without it', async () => {
-    // Runs another subset after each change of the code. `npm run sim -- --planted` runs all of them.
-    const worlds = plants.filter(({ tune }) => tune !== undefined)
-    const first = codeSeed % worlds.length
-    for (const world of [...worlds, ...worlds].slice(first, first + 10)) {
-      const result = await play({ seed: 1, minutes: 0.25, world })
-      expect(result.violation, `${again(result)} --world ${world.name}`).toBeNull()
-    }
-  })
+  it.runIf(isLongRun)(
+    'SIM3: worlds that are drawn for a planted fault break no rule without it',
+    async () => {
+      for (const world of plants.filter(({ tune }) => tune !== undefined)) {
+        const result = await play({ seed: 1, minutes: 0.25, world })
+        expect(result.violation, `${again(result)} --world ${world.name}`).toBeNull()
+      }
+    },
+  )
 
   it('SIM3: a planted fault that breaks no rule is missed, and one in a world that is broken without it is not caught', async () => {
     const plant: Plant = { name: 'none', description: 'nothing is wrong', needs: [] }
@@ -206,16 +222,24 @@ describe('the simulator', { timeout: 600_000 }, () => {
     expect(counts['members.promoted']).toBeGreaterThan(0)
   })
 
-  it('SIM2, INCIDENT5 and INCIDENT7: bids throw on all nodes or on some, and nothing is lost', async () => {
-    let unseen = ['rare.incident.command', 'rare.entry_kept', 'bugs.crashesInRecovery', 'bugs.withoutFeature']
-    // Each change of the workload changes what a seed produces, so the rare cases may need further seeds.
-    for (let seed = 3; seed <= 30 && unseen.length > 0; seed++) {
-      const result = await play({ seed, minutes: 0.5, world: plantNamed('failure-mark-not-kept') })
-      expect(result.violation, `${again(result)} --world failure-mark-not-kept`).toBeNull()
-      unseen = unseen.filter((name) => !result.counts[name])
-    }
-    expect(unseen).toEqual([])
-  })
+  it.runIf(isLongRun)(
+    'SIM2, INCIDENT5 and INCIDENT7: bids throw on all nodes or on some, and nothing is lost',
+    async () => {
+      let unseen = [
+        'rare.incident.command',
+        'rare.entry_kept',
+        'bugs.crashesInRecovery',
+        'bugs.withoutFeature',
+      ]
+      // Each change of the workload changes what a seed produces, so the rare cases may need further seeds.
+      for (let seed = 3; seed <= 30 && unseen.length > 0; seed++) {
+        const result = await play({ seed, minutes: 0.5, world: plantNamed('failure-mark-not-kept') })
+        expect(result.violation, `${again(result)} --world failure-mark-not-kept`).toBeNull()
+        unseen = unseen.filter((name) => !result.counts[name])
+      }
+      expect(unseen).toEqual([])
+    },
+  )
 
   it('SIM3: each planted fault has its own name, and needs only faults that exist', () => {
     expect(new Set(plants.map(({ name }) => name)).size).toBe(plants.length)

@@ -1,0 +1,37 @@
+name: long
+
+# Each night: the tests that are too long for every commit, and the usual ones with a new seed.
+# To repeat a failure, set TEST_SEED to the number of the run.
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: [all, peers]
+    env:
+      TEST_SEED: ${{ github.run_number }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version-file: .nvmrc
+          cache: npm
+      - run: .github/prepare-runner.sh ${{ matrix.suite }}
+      - run: npm run --silent test:all
+        if: matrix.suite == 'all'
+      # The journey of three members needs root for its network namespaces.
+      - run: sudo --preserve-env env "PATH=$PATH" npm run --silent test:peers
+        if: matrix.suite == 'peers'
