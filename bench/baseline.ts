@@ -39,10 +39,27 @@ export function withRelease<Result>(
 
     const commit = git('log', '-1', '--format=%H', '--', join(releasesFolder, version, 'build.br'))
     const archive = join(sources, 'sources.tar')
-    git('archive', '--output', archive, commit, 'clients/core', 'clients/web', 'protocol', 'lib')
+    git(
+      'archive',
+      '--output',
+      archive,
+      commit,
+      'clients/core',
+      'clients/web',
+      'protocol',
+      'lib',
+      'tsconfig.json',
+      'vite.config.ts',
+    )
     execFileSync('tar', ['-xf', archive, '-C', sources])
     return use({ main, sources })
   })
+}
+
+/** Builds a release's pages where its server looks for them. A fixture has none. */
+export function buildPages({ sources }: Build): void {
+  const vite = join(root, 'node_modules/vite/bin/vite.js')
+  execFileSync(process.execPath, [vite, 'build', '--logLevel', 'error'], { cwd: sources })
 }
 
 /** Measures the baseline and the current build in turn. `measure` gets the path of a `main.js`. */

@@ -12,7 +12,7 @@ const benches: readonly Bench[] = [
   {
     name: 'room',
     description:
-      '5,000 guests who send what the pages send, through a restart, compared with release 0.6.0 (needs a build)',
+      '5,000 guests who send what the pages send, and 20 office pages, through a restart, compared with release 0.7.0 (needs a build)',
     run: async (options) => (await import('./room/room.ts')).room(options),
   },
   {
@@ -209,6 +209,7 @@ Options:
   --seconds N    how long each run takes: second-core 2, commit, fanout, members and stack 4,
                  exhaust and guard 10, payments 20, stalls and notify 30, exchange and room 60, latency 300 by default
   --guests N     for room and failover: 5,000 by default
+  --baseline V   for room: 0.7.0 by default, or 0.6.0, which runs without office pages
   --lots N       for room: 3,000 by default
   --rounds N     how often each is measured: failover and second-core 3, commit, fanout and stack 5, members 6, guard 7 by default
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
@@ -232,6 +233,7 @@ async function main(): Promise<number> {
         bids: { type: 'string' },
         auctions: { type: 'string' },
         seconds: { type: 'string' },
+        baseline: { type: 'string' },
         guests: { type: 'string' },
         lots: { type: 'string' },
         rounds: { type: 'string' },
@@ -257,6 +259,7 @@ async function main(): Promise<number> {
       ...countOf('bids', values.bids),
       ...countOf('auctions', values.auctions),
       ...smallOf('seconds', values.seconds),
+      ...(values.baseline !== undefined && { baseline: values.baseline }),
       ...smallOf('guests', values.guests),
       ...smallOf('lots', values.lots),
       ...smallOf('rounds', values.rounds),

@@ -12,6 +12,8 @@ export interface BenchOptions {
   readonly bids?: number
   /** The number of auctions, for benchmarks that accept it. */
   readonly auctions?: number
+  /** The release with which the room is compared. */
+  readonly baseline?: string
   /** The size of the room. */
   readonly guests?: number
   readonly lots?: number

@@ -34,6 +34,7 @@ function crowdsOf([busy, long, ...others]: readonly string[]): Readonly<Record<s
   const stream = `auction/${busy}`
   const book = frame('subscribe_book', { bookId: bookOf(0), depth: 100 })
   const resume = frame('subscribe', { auctionId: long, since: { epoch: 0, seq: 0 } })
+  const readLive = (path: string, id = 0): string => frame('read', { id, path, live: true })
   const bidsOn = (lots: readonly string[]): Crowd => {
     const bid = (at: number) => ({ auctionId: lots[at % lots.length], amount: 1, requestId: `late-${at}` })
     const frames = Array.from({ length: 1_500 }, (_, at) => frame('place_bid', bid(at)))
@@ -56,6 +57,16 @@ function crowdsOf([busy, long, ...others]: readonly string[]): Readonly<Record<s
     '200 ask for the time 20,000 times each': {
       count: 200,
       frames: Array(20_000).fill(frame('sync_time', { t0: 1 })),
+    },
+    '10,000 read an auction live': { count: 10_000, frames: [readLive(`/auctions/${busy}`)] },
+    '50 hold 500 different live reads each': {
+      count: 50,
+      frames: Array.from({ length: 500 }, (_, at) => readLive(`/auctions/${busy}/bids?limit=${at + 1}`, at)),
+    },
+    '1,000 sync a live catalogue again and again': {
+      count: 1_000,
+      frames: [readLive('/auctions?limit=1000'), frame('sync_reads', {})],
+      isRepeated: true,
     },
     '1,000 read pages of a stream': { count: 1_000, paths: [`/streams/auction/${long}?limit=1000`] },
     '1,000 read pages of bids': { count: 1_000, paths: [`/auctions/${long}/bids?limit=1000`] },

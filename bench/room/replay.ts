@@ -117,7 +117,7 @@ export class Replayer {
     const moved = text
       .replaceAll(original.id, own.id)
       .replace(this.#lotId, move)
-      .replace(/(?<=[?&]lots=)[^&]+/, (ranges) =>
+      .replace(/(?<=[?&]lots=)[^&"]+/g, (ranges) =>
         writeLotRanges((readLotRanges(decodeURIComponent(ranges), cardsMax) ?? []).map(move)),
       )
     if (!invoiceId.test(moved)) return moved

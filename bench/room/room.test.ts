@@ -41,7 +41,7 @@ const overloadedRelease = createEvening(
 )
 
 it('an overloaded release gives ratios, and its failures are not held against the current build', () => {
-  expect(compareEvenings(createEvening({}), overloadedRelease)).toMatchObject({
+  expect(compareEvenings(createEvening({}), overloadedRelease, '0.6.0')).toMatchObject({
     passed: true,
     ratios: {
       restartCpuMs: 0.2,
@@ -55,7 +55,7 @@ it('an overloaded release gives ratios, and its failures are not held against th
 })
 
 it('a build that is no better than the release misses every ratio', () => {
-  expect(compareEvenings(createEvening({}), createEvening({})).missed).toEqual([
+  expect(compareEvenings(createEvening({}), createEvening({}), '0.6.0').missed).toEqual([
     "0.25 of release 0.6.0's CPU for a restart",
     "0.25 of release 0.6.0's time until 99% of the pages are current",
     "0.5 of release 0.6.0's CPU for an arrival",
@@ -69,9 +69,19 @@ it.each([
   [{ generatorCpuMs: 58_000 }, 'a load generator that keeps up'],
   [{ lateP99Ms: 400 }, 'a load generator that keeps up'],
 ])('a restart with %o misses a target, and keeps its ratios', (restart, target) => {
-  expect(compareEvenings(createEvening(restart), overloadedRelease)).toMatchObject({
+  expect(compareEvenings(createEvening(restart), overloadedRelease, '0.6.0')).toMatchObject({
     passed: false,
     missed: [target],
     ratios: { currentMs: 0.25 },
   })
+})
+
+it.each([
+  [{ cpuMs: 21_900, officeRequests: 0 }, []],
+  [{ cpuMs: 22_100 }, ["1.1 of release 0.7.0's CPU for bidding"]],
+  [{ officeRequests: 1 }, ['no request from an idle office page']],
+])('bidding with %o beside the office misses %o', (figures, missed) => {
+  const before = createEvening({})
+  const now = { ...before, phases: { ...before.phases, lastMinute: { ...minute, ...figures } } }
+  expect(compareEvenings(now, before, '0.7.0').missed).toEqual(missed)
 })

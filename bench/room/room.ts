@@ -2,7 +2,7 @@
  * An evening in a full room against one process: arrival, browsing, the last minute, a restart, the close and the invoices.
  *
  * Each guest has 20 cards near the screen and, every 30 s, opens one, bids and comes back. Most guests are replayed (replay.ts),
- * and their bids are timed. The baseline is the same evening with the server and the pages of release 0.6.0.
+ * and their bids are timed. The baseline is the same evening with the server and the pages of an earlier release.
  */
 import { fileURLToPath } from 'node:url'
 import { mapValues, round, sumBy } from 'es-toolkit'
@@ -10,12 +10,13 @@ import { houseHttp } from '../../tests/support/bidder.ts'
 import { hasChromium, openChromium } from '../../tests/support/browser.ts'
 import { freePort } from '../../tests/support/ports.ts'
 import { builtMain, removeFolder, root, startHouse, temporaryFolder } from '../../tests/support/processes.ts'
-import { type Build, withRelease } from '../baseline.ts'
+import { type Build, buildPages, withRelease } from '../baseline.ts'
 import { Child } from '../child.ts'
 import type { BenchOptions } from '../report.ts'
 import { cpuMsOf, ownBytesOf } from '../usage.ts'
 import { createClosingAuctions, createGala } from './gala.ts'
 import type { Phase, Setting } from './guests.ts'
+import { OpenOffice } from './office.ts'
 import { measurePhone, openPhone, type PhoneFigures } from './phone.ts'
 import type { Recovery, Traffic } from './traffic.ts'
 
@@ -32,14 +33,31 @@ const memorySampleMs = 250
 /** By default, a restart keeps every lot open for this long. */
 const recoveryMsMax = 30_000
 
-const baseline = '0.6.0'
-/** The highest ratio to the baseline that meets each target. */
-const ratioTargets = [
-  ['restartCpuMs', 0.25, 'CPU for a restart'],
-  ['currentMs', 0.25, 'time until 99% of the pages are current'],
-  ['arrivalCpuMs', 0.5, 'CPU for an arrival'],
-  ['ownBytes', 0.6, 'peak memory'],
-] as const
+interface Comparison {
+  /** Whether 20 office pages are open from the last minute on. */
+  readonly hasOffice: boolean
+  /** The highest ratio to the baseline that meets each target. */
+  readonly ratioTargets: readonly (readonly [keyof Costs, most: number, what: string])[]
+}
+
+/** By baseline. */
+const comparisons: Readonly<Record<string, Comparison>> = {
+  '0.7.0': { hasOffice: true, ratioTargets: [['biddingCpuMs', 1.1, 'CPU for bidding']] },
+  '0.6.0': {
+    hasOffice: false,
+    ratioTargets: [
+      ['restartCpuMs', 0.25, 'CPU for a restart'],
+      ['currentMs', 0.25, 'time until 99% of the pages are current'],
+      ['arrivalCpuMs', 0.5, 'CPU for an arrival'],
+      ['ownBytes', 0.6, 'peak memory'],
+    ],
+  },
+}
+
+function findComparison(baseline: string): Comparison {
+  if (Object.hasOwn(comparisons, baseline)) return comparisons[baseline] as Comparison
+  throw new Error(`--baseline must be ${Object.keys(comparisons).join(' or ')}`)
+}
 
 interface PhaseFigures extends Traffic {
   readonly ms: number
@@ -47,6 +65,8 @@ interface PhaseFigures extends Traffic {
   readonly generatorCpuMs: number
   /** The server's peak memory. */
   readonly ownBytes: number
+  /** The HTTP requests of the office pages, while those are open. */
+  readonly officeRequests?: number | undefined
   /** Present for the restart. */
   readonly recovery?: Recovery
 }
@@ -85,9 +105,10 @@ async function visitInChromium({ saleId, seconds, url }: Setting): Promise<Phone
   }
 }
 
-/** Without `release`, it runs the current build, which Chromium visits too. A release fixture serves no pages. */
+/** Without `release`, it runs the current build, which a guest visits in Chromium too. */
 export async function runEvening(
   size: Pick<Setting, 'guests' | 'lots' | 'seconds'>,
+  hasOffice: boolean,
   release?: Build,
 ): Promise<Evening> {
   const { main, sources } = release ?? { main: builtMain(), sources: root }
@@ -95,6 +116,7 @@ export async function runEvening(
   const port = await freePort()
   let house = await startHouse({ dataDir, env, main, port })
   let child: Child | undefined
+  let office: OpenOffice | undefined
 
   async function measure(phase: Phase, first?: () => Promise<unknown>): Promise<PhaseFigures> {
     const readCpu = (pid: number | undefined): number => cpuMsOf([pid]) ?? Number.NaN
@@ -102,7 +124,9 @@ export async function runEvening(
     const sinceMs = performance.now()
     const server = readCpu(pid)
     const generator = readCpu(child?.pid)
-    process.stderr.write(`room: ${size.guests} pages of ${release ? baseline : 'this build'}, ${phase}\n`)
+    process.stderr.write(
+      `room: ${size.guests} pages of ${release ? 'the release' : 'this build'}, ${phase}\n`,
+    )
 
     const memory: number[] = []
     const sampleMemory = (): unknown => memory.push(ownBytesOf([pid]) ?? Number.NaN)
@@ -118,6 +142,7 @@ export async function runEvening(
       cpuMs: readCpu(pid) - server,
       generatorCpuMs: readCpu(child?.pid) - generator,
       ownBytes: Math.max(...memory),
+      officeRequests: office?.takeRequestCount(),
     }
     process.stderr.write(`${JSON.stringify(figures)}\n`)
     return figures
@@ -133,6 +158,7 @@ export async function runEvening(
     const countCloses = await createClosingAuctions(http, 4_000 * size.seconds)
     const arrival = await measure('arrival')
     const browsing = await measure('browsing')
+    if (hasOffice) office = await OpenOffice.open(http, setting)
     const lastMinute = await measure('lastMinute')
     const closes = await countCloses()
 
@@ -146,6 +172,7 @@ export async function runEvening(
     return { phases: { arrival, browsing, lastMinute, restart, close, invoices }, phone, closes }
   } finally {
     child?.stop()
+    await office?.close()
     await house.stop('SIGKILL')
     removeFolder(dataDir)
   }
@@ -164,14 +191,18 @@ function judgePhone({ phases, phone }: Evening): readonly (string | false)[] {
   ]
 }
 
-export async function room({ guests = 5_000, lots = 3_000, seconds = 60 }: BenchOptions) {
+export async function room({ baseline = '0.7.0', guests = 5_000, lots = 3_000, seconds = 60 }: BenchOptions) {
   if (guests < 100 || lots < lotsMin)
     throw new Error(`the room needs at least 100 guests and ${lotsMin} lots`)
 
   const size = { guests, lots, seconds }
-  const now = await runEvening(size)
-  const before = await withRelease(baseline, (release) => runEvening(size, release))
-  return { ...size, baseline, ...compareEvenings(now, before) }
+  const { hasOffice } = findComparison(baseline)
+  const now = await runEvening(size, hasOffice)
+  const before = await withRelease(baseline, (release) => {
+    if (hasOffice) buildPages(release)
+    return runEvening(size, hasOffice, release)
+  })
+  return { ...size, baseline, ...compareEvenings(now, before, baseline) }
 }
 
 function summarise(evening: Evening) {
@@ -201,13 +232,13 @@ function summarise(evening: Evening) {
   }
 }
 
-export function compareEvenings(current: Evening, released: Evening) {
+export function compareEvenings(current: Evening, released: Evening, baseline: string) {
   const now = summarise(current)
   const before = summarise(released)
   const ratios = mapValues(now.costs, (cost, name) => round(cost / before.costs[name], 2))
 
   const missed = [
-    ...ratioTargets.map(
+    ...findComparison(baseline).ratioTargets.map(
       ([name, most, what]) =>
         now.costs[name] > most * before.costs[name] && `${most} of release ${baseline}'s ${what}`,
     ),
@@ -216,6 +247,7 @@ export function compareEvenings(current: Evening, released: Evening) {
     now.costs.currentMs > recoveryMsMax && '99% of the pages current before an extended lot closes',
     now.closes.moved > 0 && 'no close that moves without a failure',
     now.generator.isOverloaded && 'a load generator that keeps up',
+    Boolean(current.phases.lastMinute.officeRequests) && 'no request from an idle office page',
     ...judgePhone(current),
   ].filter((target) => target !== false)
   return { passed: missed.length === 0, ratios, missed, now, before }
