@@ -18,6 +18,8 @@ export const sharedOperations: ReadonlySet<OperationId> = new Set<OperationId>([
   'listLotPrices',
   'listLots',
   'listLotTexts',
+  'listMarkets',
+  'listSales',
   'searchLots',
   'showEvening',
   'showFirstScreen',
@@ -45,7 +47,11 @@ export interface ReadPlan {
 
 export function planRead(path: string, match: Match, identity: Identity | undefined): ReadPlan {
   const { id, operation } = match.route
-  if (identity === undefined || (sharedOperations.has(id) && !hasStaffRole(identity)))
+  const query = new URLSearchParams(path.split('?')[1])
+
+  // The list of sales is the caller's own with `staffed`.
+  const isShared = sharedOperations.has(id) && !query.has('staffed')
+  if (identity === undefined || (isShared && !hasStaffRole(identity)))
     return { audience: 'public', identity: undefined, cues: [] }
 
   const { subject } = identity
@@ -53,7 +59,7 @@ export function planRead(path: string, match: Match, identity: Identity | undefi
     return {
       audience: 'staff',
       identity,
-      cues: [subject, bidsCue(subject), ...listLotCues(path, match), ...listStaffCues(match, identity)],
+      cues: [subject, bidsCue(subject), ...listLotCues(query, match), ...listStaffCues(match, identity)],
     }
 
   // Bids are frequent, and change no purchase, invoice or watch list.
@@ -66,9 +72,9 @@ export function planRead(path: string, match: Match, identity: Identity | undefi
 }
 
 /** A request names a lot by its id, or by its sale's id and `lot` in the query. */
-function listLotCues(path: string, { params: { id } }: Match): string[] {
+function listLotCues(query: URLSearchParams, { params: { id } }: Match): string[] {
   if (id === undefined) return []
-  const lot = new URLSearchParams(path.split('?')[1]).get('lot')
+  const lot = query.get('lot')
   return [lotCue(lot === null ? id : `${id}:${lot}`)]
 }
 
