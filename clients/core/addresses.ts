@@ -9,6 +9,8 @@ import type { Random } from './ports.ts'
 const isSecure = (url: string): boolean => /^(https|wss):/i.test(url)
 const trimSlashes = (url: string): string => url.replace(/\/+$/, '')
 
+export const toHttpBase = (url: string): string => trimSlashes(url.replace(/^ws/i, 'http'))
+
 export class Addresses {
   readonly #given: readonly string[]
   readonly #random: Random

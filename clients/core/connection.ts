@@ -1,9 +1,9 @@
 /**
- * Keeps a session connected: it dials, reconnects with backoff, renews tokens and moves to other servers.
+ * Keeps a session connected: it reconnects with backoff, renews tokens and moves to other servers.
  *
- * One socket is in use, and late frames from an abandoned socket are dropped. While the server is in doubt,
- * `spare-connection.ts` tries a second one. Where WebSockets are blocked, `polling.ts` stands in for the socket, and the spare
- * keeps trying a real one.
+ * `dialer.ts` opens the sockets. One is in use, and late frames from an abandoned one are dropped. While the server is in
+ * doubt, `spare-connection.ts` tries a second one. Where WebSockets are blocked, `polling.ts` stands in for the socket, and
+ * the spare keeps trying a real one.
  *
  *   connecting ──hello──▶ open ──lost, drain, heartbeat──▶ reconnecting ──hello──▶ open
  *        └────── close(), token, unreachable ──▶ closed (permanently)
@@ -13,24 +13,15 @@
 import type { ClientFrame } from '../../protocol/socket/client-frames.ts'
 import { type CloseMeaning, meaningOfClose } from '../../protocol/socket/close-codes.ts'
 import type { ServerFrame, ServerFrameOf } from '../../protocol/socket/server-frames.ts'
-import { bearerSubprotocol } from '../../protocol/socket/subprotocols.ts'
 import { Addresses } from './addresses.ts'
 import { Backoff, defaultBackoff } from './backoff.ts'
-import { jsonCodec } from './codec.ts'
-import { checkMs, Heartbeat } from './heartbeat.ts'
+import { Dialer, type Line } from './dialer.ts'
+import { Heartbeat } from './heartbeat.ts'
 import type { PendingRequests } from './pending-requests.ts'
-import type { Transport } from './ports.ts'
 import type { SessionEvents, SessionOptions, SessionReason, SessionState } from './session-types.ts'
-import { type Line, SpareConnection } from './spare-connection.ts'
+import { SpareConnection } from './spare-connection.ts'
 import { limitWait, Tokens } from './tokens.ts'
 
-const helloTimeoutMsDefault = 10_000
-/**
- * The time allowed for a socket to open, if there are other servers to try or no time to lose. It grows after every
- * `attemptsPerTimeout` failures, so that a slow network or a crowded server still connects.
- */
-const openTimeoutMs = 2_000
-const attemptsPerTimeout = 3
 /** The longest step of the backoff while a bid is pending or a lot is about to close. */
 const urgentStepMsMax = 4_000
 /**
@@ -38,11 +29,6 @@ const urgentStepMsMax = 4_000
  * it is lost.
  */
 const steadyMs = 1_000
-
-/** `http://host:8080/` as `ws://host:8080/ws`. */
-export function socketUrl(url: string): string {
-  return `${url.replace(/^http/i, 'ws').replace(/\/+$/, '')}/ws`
-}
 
 /** The session, as its connection sees it. */
 export interface ConnectionOwner {
@@ -62,6 +48,7 @@ export class Connection {
   readonly #owner: ConnectionOwner
   readonly #backoff: Backoff
   readonly #tokens: Tokens
+  readonly #dialer: Dialer
   readonly #spare: SpareConnection
   readonly heartbeat: Heartbeat
   readonly addresses: Addresses
@@ -73,8 +60,9 @@ export class Connection {
   isLive = false
   /** Whether the server says that it cannot reach the state nodes. */
   isCutOff = false
+  /** The connection in use. Its server has sent `hello`. */
   #line: Line | undefined
-  /** Incremented whenever a socket is abandoned, so that work for it can stop. */
+  /** Incremented whenever a socket is adopted or abandoned, so that earlier work can stop. */
   #generation = 0
   #openedMs = 0
   /** The address of the current or next attempt. */
@@ -90,10 +78,9 @@ export class Connection {
   #failures = 0
   /** Set while a reconnect waits for its random time within the server's `spreadMs`. A new bid or order ends the wait. */
   #isSpread = false
-  /** The servers that answered over HTTP after a socket had failed to open, each with a transport that polls it. */
-  readonly #fallbacks = new Map<string, Transport>()
-  /** The transport for the next attempt, once a further socket has failed at such a server. */
-  #polling: Transport | undefined
+  /** Whether the last connection went over HTTP, so that the next attempt need not find out again. */
+  #areSocketsBlocked = false
+  #isOnline = true
   /** Timers that are cancelled when the socket closes. */
   readonly #timers = new Set<() => void>()
 
@@ -107,14 +94,17 @@ export class Connection {
     this.#backoff = new Backoff(options.backoff ?? defaultBackoff, random)
     this.#tokens = new Tokens(options.token, clock)
 
+    this.#dialer = this.#createDialer()
     this.#spare = new SpareConnection({
       clock,
       random,
       addresses: this.addresses,
       readUrl: () => this.url,
       bids: owner.bids,
-      dial: (url, failures, onTimeout) => this.#dial(url, this.#readSpareToken(), failures, onTimeout),
-      isFailing: () => this.#isSilent || this.isCutOff || this.isPolling,
+      dial: (url, failures, needsSocket) => this.#dial(url, this.#readSpareToken(), failures, needsSocket),
+      cancelDialing: () => this.#dialer.cancel(),
+      isFailing: () => this.#isSilent || this.isCutOff,
+      isPolling: () => this.isPolling,
       move: (line, hello) => this.#move(line, hello),
     })
     this.heartbeat = new Heartbeat({
@@ -132,6 +122,33 @@ export class Connection {
       onLost: () => this.#lose('heartbeat'),
       onCheck: () => this.#reviewSpare(),
     })
+  }
+
+  /** While the session has a connection, attempts are those of the spare. */
+  #createDialer(): Dialer {
+    return new Dialer(this.#options, {
+      shouldRace: () => {
+        if (this.#line !== undefined) return true
+        const hasAttemptLeft = this.#failures + 1 < this.#attemptsMax
+        return hasAttemptLeft && (this.addresses.all.length > 1 || this.#isUrgent())
+      },
+      isCrowded: () => this.heartbeat.spreadMs !== undefined,
+      onHello: (line, hello) => (this.#line ? this.#spare.onHello(line, hello) : this.#onHello(line, hello)),
+      onFailed: (meaning) =>
+        this.#line ? this.#spare.retry(meaning.retry !== 'soon') : this.#onClose(meaning),
+      onWrongPeer: (url) => (this.#line ? this.#spare.retry() : this.#rejectPeer(url)),
+      onFrame: (line, frame) =>
+        line === this.#line ? this.#onMessage(frame) : this.#spare.onFrame(line, frame),
+      onClose: (line, meaning) => {
+        if (line === this.#line) this.#onClose(meaning)
+        else this.#spare.onLost(line, meaning.retry !== 'soon')
+      },
+    })
+  }
+
+  get #attemptsMax(): number {
+    const { attemptsMax = Number.POSITIVE_INFINITY, firstAttemptsMax = attemptsMax } = this.#options
+    return this.hello ? attemptsMax : firstAttemptsMax
   }
 
   get isPolling(): boolean {
@@ -170,13 +187,21 @@ export class Connection {
   networkChanged(isOnline: boolean): void {
     const { name, reason } = this.state
     if (name === 'closed') return
+    const isBack = isOnline && !this.#isOnline
+    this.#isOnline = isOnline
+
     if (!isOnline) this.#setLive(false)
-    else if (this.isLive || this.isCutOff) this.heartbeat.probeNow()
+    else if (this.isLive || this.isCutOff || (this.heartbeat.hasSlept && !isBack)) this.heartbeat.probeNow()
     // Reconnecting early would add to the load of an overloaded server.
-    else if (reason !== 'overloaded' && reason !== 'rate') this.#reconnectNow()
+    else if (reason !== 'overloaded' && reason !== 'rate') {
+      // Attempts that began without a network would only be in the way.
+      if (isBack) this.#dialer.cancel()
+      this.#reconnectNow()
+    }
   }
 
   end(reason: SessionReason): void {
+    this.#dialer.cancel()
     this.#abandon(reason === 'owner' ? 'done' : reason)
     this.#enter({ name: 'closed', reason })
     this.#owner.onEnded(reason)
@@ -214,9 +239,8 @@ export class Connection {
     // No handshake could carry such a token, and the failure would look like a lost connection.
     else if (/[^\w.~+-]/.test(token ?? '')) this.later(0, () => this.#onClose(meaningOfClose(4401)))
     else {
-      const onTimeout = (): void => this.#lose('connection_lost')
       this.heartbeat.noteActivity()
-      this.#line = this.#dial(this.#attemptUrl, token, this.#failures, onTimeout, this.#polling)
+      this.#dial(this.#attemptUrl, token, this.#failures)
     }
   }
 
@@ -230,49 +254,9 @@ export class Connection {
     return this.#token
   }
 
-  /** Opens a socket, for the session itself or as its spare. Calls `onTimeout` if the attempt hangs. */
-  #dial(
-    url: string,
-    token: string | undefined,
-    failures: number,
-    onTimeout: () => void,
-    polling?: Transport,
-  ): Line {
-    const { helloTimeoutMs = helloTimeoutMsDefault, transport } = this.#options
-    const codec = polling ? jsonCodec : (this.#options.codec ?? jsonCodec)
-    const offered = [codec.subprotocol, ...(token === undefined ? [] : [bearerSubprotocol(token)])]
-    const receive = (frame: ServerFrame | undefined): void => {
-      line.isGreeted ||= frame?.type === 'hello'
-      if (line === this.#line) this.#onMessage(frame)
-      else this.#spare.onFrame(line, frame)
-    }
-    const socket = (polling ?? transport).open(socketUrl(url), offered, {
-      onOpen: (selected) => {
-        line.isOpened = true
-        if (selected !== codec.subprotocol) receive(undefined)
-      },
-      onMessage: (data) => receive(codec.decode(data)),
-      onClose: (code) => {
-        const meaning = meaningOfClose(code)
-        if (line === this.#line) this.#onClose(meaning)
-        else this.#spare.onLost(line, meaning.retry !== 'soon')
-      },
-    })
-    const isPolled = polling !== undefined
-    const fallback = isPolled ? undefined : this.#fallbacks.get(url)
-    const line: Line = { url, socket, codec, isPolled, fallback, isOpened: false, isGreeted: false }
-
-    // The kernel of a frozen server still accepts connections, so only a timeout reveals it. A server that has opened
-    // the socket is alive, and gets longer to send `hello`. It may have thousands of tokens to verify first.
-    const checkOpened = (): void => {
-      if (line.isOpened) return
-      const hasChoice = line !== this.#line || this.addresses.all.length > 1 || fallback !== undefined
-      if (hasChoice || this.#isUrgent()) onTimeout()
-      else this.later(checkMs, checkOpened)
-    }
-    this.later(openTimeoutMs * (1 + Math.floor(failures / attemptsPerTimeout)), checkOpened)
-    this.later(helloTimeoutMs, () => line.isGreeted || onTimeout())
-    return line
+  #dial(url: string, token: string | undefined, failures: number, needsSocket = false): void {
+    const http = this.#areSocketsBlocked ? 'now' : 'if_blocked'
+    this.#dialer.dial({ url, token, failures, http: needsSocket ? 'never' : http })
   }
 
   /** Whether a lost second could cost the bidder a lot. */
@@ -287,18 +271,17 @@ export class Connection {
   /** Continues on the spare connection, whose server has sent `hello`. */
   #move(line: Line, hello: ServerFrameOf<'hello'>): void {
     const former = this.#line as Line
-    const reason = former.isPolled ? 'socket_restored' : this.isCutOff ? 'cut_off' : 'heartbeat'
+    const isRestored = former.isPolled && !line.isPolled
+    const reason = isRestored ? 'socket_restored' : this.isCutOff ? 'cut_off' : 'heartbeat'
     this.#line = undefined
     this.#abandon(reason)
     if (this.#owner.bids.hasBids) this.#spare.keepFormer(former)
     else former.socket.close(1000, reason)
 
     this.#line = line
-    this.#attemptUrl = line.url
-    this.heartbeat.noteActivity()
     this.#enter({ name: 'reconnecting', reason, retryInMs: 0 })
     // A listener may have closed the session.
-    if (this.#line === line) this.#onHello(hello, true)
+    if (this.#line === line) this.#onHello(line, hello, true)
   }
 
   // Losing connections.
@@ -308,7 +291,7 @@ export class Connection {
     this.#timers.clear()
   }
 
-  /** Drops the socket and everything that belonged to it. */
+  /** Drops the socket and everything that belonged to it. Attempts to open another go on. */
   #abandon(reason: string): void {
     const line = this.#line
     this.#line = undefined
@@ -332,16 +315,16 @@ export class Connection {
 
   #onClose(meaning: CloseMeaning): void {
     const reason = meaning.reason as SessionReason
-    const line = this.#line
     this.#line = undefined
     if (reason === 'token') this.#replaceToken()
     else if (meaning.retry === 'never') this.end(reason)
-    else this.#lose(reason, { isLate: meaning.retry === 'later', line })
+    else this.#lose(reason, { isLate: meaning.retry === 'later' })
   }
 
   /** If new tokens are rejected too, the backoff makes renewals less and less frequent. */
   #replaceToken(): void {
     const { renewToken } = this.#options
+    this.#dialer.cancel()
     const wasFetched = this.#tokens.forget(this.#token)
     if (renewToken !== undefined) void this.#renew(renewToken)
     else if (wasFetched) {
@@ -367,17 +350,20 @@ export class Connection {
   }
 
   /** Abandons the socket and schedules the next attempt, or closes the session if no attempts are left. */
-  #lose(reason: SessionReason, { isLate = false, line = this.#line, ...cause }: Loss = {}): void {
-    const { attemptsMax = Number.POSITIVE_INFINITY, clock, firstAttemptsMax = attemptsMax } = this.#options
+  #lose(reason: SessionReason, { isLate = false, ...cause }: Loss = {}): void {
+    const { clock } = this.#options
     this.#abandon(reason)
-    if (this.state.name !== 'open') this.#failures += 1
-    if (this.#failures >= (this.hello ? attemptsMax : firstAttemptsMax)) {
+    if (this.state.name === 'open') {
+      // The spare may have an attempt in flight, and has changed the order of the addresses.
+      this.#dialer.disown()
+      this.addresses.postpone(this.url)
+    } else this.#failures += 1
+    if (this.#failures >= this.#attemptsMax) {
       this.end(reason === 'token' ? reason : 'unreachable')
       return
     }
 
-    if (line !== undefined) this.#chooseTransport(line)
-    if (this.#polling === undefined) this.#attemptUrl = this.addresses.take()
+    this.#attemptUrl = this.addresses.take()
 
     const isSoon = !isLate && this.state.name === 'open' && clock.monotonicMs() - this.#openedMs >= steadyMs
     // After a drain, clients have already left at random times. A pending bid must not wait either.
@@ -389,25 +375,9 @@ export class Connection {
     this.#enterRetry({ reason, retryInMs, ...cause })
   }
 
-  /**
-   * Sockets count as blocked when one fails to open at a server that had already answered over HTTP. A server that is down
-   * or restarting therefore sends nobody to HTTP.
-   */
-  #chooseTransport({ fallback, isOpened, isPolled, url }: Line): void {
-    if (isOpened) return
-    this.#polling = fallback
-    this.#fallbacks.delete(url)
-    if (isPolled || fallback !== undefined) return
-
-    this.#options.fallback?.(url).then(
-      (transport) => this.state.name !== 'open' && this.#fallbacks.set(url, transport),
-      () => undefined,
-    )
-  }
-
   /** The peer does not speak the protocol. That ends the session only at an address that the caller chose. */
-  #rejectPeer(): void {
-    if (this.addresses.isGiven(this.#attemptUrl)) this.end('not_a_house')
+  #rejectPeer(url: string): void {
+    if (this.addresses.isGiven(url)) this.end('not_a_house')
     else this.#lose('connection_lost')
   }
 
@@ -433,23 +403,18 @@ export class Connection {
   #onMessage(frame: ServerFrame | undefined): void {
     this.heartbeat.noteActivity()
     this.#isSilent = false
-    if (frame === undefined) {
-      // An invalid message before `hello` means that the peer is not Martillo. After it, the connection is
-      // broken.
-      if (this.state.name === 'open') this.#lose('connection_lost')
-      else this.#rejectPeer()
-    } else if (this.state.name === 'open') this.#onFrame(frame)
-    else if (frame.type === 'hello') this.#onHello(frame)
+    if (frame === undefined) this.#lose('connection_lost')
+    else this.#onFrame(frame)
   }
 
   #onFrame(frame: ServerFrame): void {
     if (frame.type === 'server_status') this.#takeStatus(frame)
-    this.#setLive(!this.isCutOff)
+    else if (frame.type === 'time') this.heartbeat.onTime(frame)
+    this.#setLive(!this.isCutOff && !this.heartbeat.hasSlept)
 
-    if (frame.type === 'time') this.heartbeat.onTime(frame)
-    else if (frame.type === 'server_status') this.#reviewSpare()
+    if (frame.type === 'server_status') this.#reviewSpare()
     else if (frame.type === 'drain') this.#onDrain(frame.graceMs)
-    else this.#owner.onFrame(frame)
+    else if (frame.type !== 'time') this.#owner.onFrame(frame)
   }
 
   #takeStatus({ cutOff, otherUrls }: ServerFrameOf<'hello' | 'server_status'>): void {
@@ -457,12 +422,20 @@ export class Connection {
     if (otherUrls !== undefined) this.addresses.learn(otherUrls, this.url)
   }
 
-  #onHello(hello: ServerFrameOf<'hello'>, hasMoved = this.#attemptUrl !== this.url): void {
+  #onHello(line: Line, hello: ServerFrameOf<'hello'>, hasMoved = line.url !== this.url): void {
+    // A socket that HTTP has overtaken may still open, and then becomes the spare.
+    if (!line.isPolled) this.#dialer.cancel()
     this.#cancelTimers()
     this.#backoff.reset()
     this.#failures = 0
-    this.#fallbacks.clear()
-    if (!this.isPolling) this.#polling = undefined
+    this.#isSpread = false
+    const generation = ++this.#generation
+
+    this.#line = line
+    this.#token = line.token
+    this.#attemptUrl = line.url
+    this.#areSocketsBlocked = line.isPolled
+    this.heartbeat.noteActivity()
 
     this.hello = hello
     this.#openedMs = this.#options.clock.monotonicMs()
@@ -470,7 +443,6 @@ export class Connection {
     this.url = this.#attemptUrl
     this.#takeStatus(hello)
 
-    const generation = this.#generation
     if (hasMoved) this.#owner.emit('moved', this.url)
     this.#enter({ name: 'open', reason: 'hello' })
     // A listener may have closed or reconnected the session.
@@ -494,6 +466,5 @@ export class Connection {
 interface Loss {
   /** The server is overloaded, so the next attempt gets the longest delay. */
   readonly isLate?: boolean
-  readonly line?: Line | undefined
   readonly error?: unknown
 }

@@ -21,8 +21,10 @@ const quietChecksMax = 3
 const unansweredChecksMax = 4
 /** The same, while a bid is pending and another server is known. */
 const unansweredChecksWithBidMax = 2
-/** After a network change, the connection counts as lost if a probe gets no response within this time. */
+/** After a network change, the server is silent if a probe gets no response within this time. */
 const promptMs = 2_000
+/** If the wall clock gains this much on the monotonic clock between two checks, the device may have slept. */
+const sleepMsMin = 1_000
 
 export interface HeartbeatOptions extends Pick<Channel, 'later' | 'nextFrameId' | 'send'> {
   readonly clock: Clock
@@ -30,7 +32,7 @@ export interface HeartbeatOptions extends Pick<Channel, 'later' | 'nextFrameId' 
   readonly isWaiting: () => boolean
   readonly isUrgent: () => boolean
   readonly knowsOtherServers: () => boolean
-  /** A probe is unanswered. With `shouldLeave`, it is time to look for another server. */
+  /** A probe is unanswered, or the device has slept. With `shouldLeave`, it is time to look for another server. */
   readonly onSilent: (shouldLeave: boolean) => void
   readonly onLost: () => void
   /** Called every `checkMs`. */
@@ -44,7 +46,12 @@ export class Heartbeat {
   #generation = 0
   #receivedMs = 0
   #receivedCount = 0
-  #probe: { readonly id: number; readonly sentMs: number } | undefined
+  /** When each unanswered probe was sent. On a slow network, several are in flight. */
+  readonly #probes = new Map<ServerFrameOf<'time'>['replyTo'], number>()
+  /** The wall clock minus the monotonic clock, at the last check. */
+  #wallLeadMs = 0
+  /** Whether the device may have slept since the server's time was last measured. */
+  hasSlept = false
   #samplesLeft = 0
   #keepsTime = false
   /** The period over which the server has asked its clients to spread their reconnects. */
@@ -73,7 +80,8 @@ export class Heartbeat {
   estimateTime(serverTime: number): void {
     const nowMs = this.#options.clock.monotonicMs()
     // When a crowd reconnects, its round trips would slow the server down and measure little but the queue.
-    this.#keepsTime = this.spreadMs !== undefined && this.#time.agreesWith(serverTime, nowMs)
+    this.#keepsTime =
+      !this.#detectSleep() && this.spreadMs !== undefined && this.#time.agreesWith(serverTime, nowMs)
     this.#time.restart()
     if (!this.#keepsTime) this.#time.hint(serverTime, nowMs)
   }
@@ -87,25 +95,57 @@ export class Heartbeat {
 
   stop(): void {
     this.#generation += 1
-    this.#probe = undefined
+    this.#probes.clear()
+    this.hasSlept = false
   }
 
   probeNow(): void {
-    const { clock, later, onLost } = this.#options
-    const sentMs = clock.monotonicMs()
+    if (!this.#recoverFromSleep()) this.#probePromptly()
+  }
+
+  #probePromptly(): void {
+    const { later, onCheck, onSilent } = this.#options
+    const count = this.#receivedCount
     this.#syncTime()
     later(promptMs, () => {
-      if (this.#receivedMs < sentMs) onLost()
+      if (this.#receivedCount > count && !this.hasSlept) return
+      onSilent(true)
+      onCheck()
     })
+  }
+
+  /** Whether the wall clock has jumped ahead since the last call. */
+  #detectSleep(): boolean {
+    const { clock } = this.#options
+    const beforeMs = this.#wallLeadMs
+    this.#wallLeadMs = clock.nowMs() - clock.monotonicMs()
+    return this.#wallLeadMs - beforeMs >= sleepMsMin
+  }
+
+  /** A sleep looks the same as a change of the device's date, so only the server can tell the time. Returns false if neither happened. */
+  #recoverFromSleep(): boolean {
+    if (!this.#detectSleep()) return false
+    this.hasSlept = true
+    this.#probes.clear()
+    this.#time.restart()
+    this.#samplesLeft = syncBurst
+
+    this.#probePromptly()
+    this.#options.onSilent(false)
+    return true
   }
 
   onTime(frame: ServerFrameOf<'time'>): void {
     this.spreadMs = frame.spreadMs
-    if (this.#probe?.id !== frame.replyTo) return
-    const { sentMs } = this.#probe
+    // The response may have been waiting throughout a sleep.
+    this.#recoverFromSleep()
+    const sentMs = this.#probes.get(frame.replyTo)
+    if (sentMs === undefined) return
+
     const receivedMs = this.#options.clock.monotonicMs()
     this.#time.add(sentMs, receivedMs, frame.t1, frame.t2)
-    this.#probe = undefined
+    this.#probes.clear()
+    this.hasSlept = false
 
     // A server with a crowd is spared further samples once one is good enough.
     const isEnough = this.spreadMs !== undefined && receivedMs - sentMs <= goodRoundTripMs
@@ -116,7 +156,7 @@ export class Heartbeat {
   #syncTime(): void {
     const { clock, nextFrameId, send } = this.#options
     const id = nextFrameId()
-    this.#probe = { id, sentMs: clock.monotonicMs() }
+    this.#probes.set(id, clock.monotonicMs())
     send({ type: 'sync_time', id, t0: clock.nowMs() })
   }
 
@@ -171,6 +211,7 @@ export class Heartbeat {
     /** Intervals since the first probe after which nothing has arrived, or -1 without such a probe. */
     let unanswered = -1
     this.#countSilence(checkMs, (turns) => {
+      this.#recoverFromSleep()
       if (turns === 0) unanswered = -1
       if (unanswered >= 0) unanswered += 1
       else if (isWaiting() || (turns >= quietChecksMax && isUrgent())) {

@@ -4,18 +4,22 @@
  * A write keeps the same Idempotency-Key across retries, so it takes effect once, and its error carries that key. A write
  * whose response is lost is sent again a few times, and so is any request after status 429 or 503, honouring Retry-After.
  * A bid without a response after two seconds is sent once more, beside the first attempt.
+ * With a `Failover`, retries go to another server if this one has failed.
  * An error response throws `ProblemError`, and a missing or unreadable response throws `ClientError`.
  * Source: docs/reference/spec.md CLIENT14.
  */
 import { staleHeader } from '../../protocol/http/consistency.ts'
 import { ignoredFieldsHeader, readIgnoredFields } from '../../protocol/http/ignored-fields.ts'
 import type { Problem } from '../../protocol/http/problems.ts'
+import { otherUrlsHeader, parseOtherUrls } from '../../protocol/http/server-status.ts'
 import { unkeyedWrites } from '../../protocol/http/unkeyed-writes.ts'
 import type { RequestId } from '../../protocol/ids.ts'
 import { answerDepthMax } from '../../protocol/limits.ts'
 import { readJson } from '../../protocol/socket/json.ts'
+import { toHttpBase } from './addresses.ts'
 import { Backoff, defaultBackoff } from './backoff.ts'
 import { ClientError, ProblemError } from './errors.ts'
+import type { Failover } from './failover.ts'
 import { overdueMs } from './pending-requests.ts'
 import type { Clock, Fetch, HttpRequest, HttpResponse, NewId, Random } from './ports.ts'
 import type { Session } from './session.ts'
@@ -26,6 +30,8 @@ export interface HouseHttpOptions {
   readonly url: string
   /** Requests go to the server that this session is connected to, and move with it. */
   readonly session?: Pick<Session, 'on' | 'otherUrls' | 'url'>
+  /** Chooses among a deployment's servers. Use it where there is no `session`, as `connectHttp` does. */
+  readonly failover?: Failover | undefined
   /** The token of an asynchronous function is kept until the server refuses it. */
   readonly token?: TokenSource
   readonly fetch: Fetch
@@ -34,7 +40,7 @@ export interface HouseHttpOptions {
   readonly newId: NewId
   /** The maximum number of retries after status 429 or 503. Default: 5. */
   readonly repeatsMax?: number
-  /** The maximum number of retries when no response arrives, for example during a restart. Default: 3 for a write that its key protects, else 0. */
+  /** The maximum number of retries when no response arrives, for example during a restart. Default: 3 for a write that its key protects and for a read that `failover` can send elsewhere, else 0. */
   readonly unreachableRepeatsMax?: number
   /** The time limit of each attempt, including the response's body. Default: 30 seconds, or 10 minutes for a file. */
   readonly timeoutMs?: number
@@ -117,8 +123,8 @@ export class HttpRequester {
   }
 
   get #base(): string {
-    const { session, url } = this.#options
-    return toHttpBase(session?.url ?? url)
+    const { failover, session, url } = this.#options
+    return toHttpBase((session ?? failover)?.url ?? url)
   }
 
   /** Calls any GET route that returns JSON. */
@@ -232,32 +238,50 @@ export class HttpRequester {
 
   /** Sends a request until it succeeds or has no retries left. A write's retries carry the ms since its first attempt. */
   async #repeat(path: string, first: HttpRequest, write?: Content): Promise<Received> {
-    const { clock, random } = this.#options
-    const resendsMax = write && !unkeyedWrites.test(path) ? resendsMaxDefault : 0
-    let { repeatsMax = repeatsMaxDefault, unreachableRepeatsMax = resendsMax } = this.#options
+    const { clock, failover, random } = this.#options
+    const mayResend = write ? !unkeyedWrites.test(path) : Boolean(failover?.otherUrls.length)
+    let { repeatsMax = repeatsMaxDefault, unreachableRepeatsMax = mayResend ? resendsMaxDefault : 0 } =
+      this.#options
     const backoff = new Backoff(defaultBackoff, random)
     const sentMs = clock.monotonicMs()
-    for (let request = first; ; ) {
-      const received = await this.#ask(path, request, sentMs).catch((cause: unknown) => {
-        if (unreachableRepeatsMax > 0) return undefined
-        throw new ClientError('unreachable', `no response from ${this.#base}`, { cause })
+
+    for (let request = first; ; request = this.#withAge(first, sentMs)) {
+      const base = this.#base
+      let cause: unknown
+      const received = await this.#ask(path, request, sentMs).catch((error: unknown) => {
+        cause = error
+        return undefined
       })
-      if (received === undefined || (unreachableRepeatsMax > 0 && isLostBehindProxy(received))) {
+      const isLost = received === undefined || isLostBehindProxy(received)
+      if (failover && (isLost || received.response.status === 503)) await failover.review(base)
+
+      // A write that its key does not protect may still go elsewhere, once, if it never left.
+      const isRerouted = request === first && base !== this.#base && wasNeverSent(cause)
+      if (isLost && (unreachableRepeatsMax > 0 || isRerouted)) {
         unreachableRepeatsMax -= 1
         await this.#wait(backoff.next())
-      } else {
-        const { headers, status } = received.response
-        const ignored = headers.get(ignoredFieldsHeader)
-        if (ignored) this.#options.onIgnoredFields?.(readIgnoredFields(ignored))
-        if (headers.get(staleHeader)) this.#options.onPossiblyStale?.()
-        if (status >= 200 && status < 300) return received
-        const isRepeatable = (status === 429 && !write?.reportsLimit) || status === 503
-        if (!isRepeatable || repeatsMax <= 0) throw failureOf(received)
-        repeatsMax -= 1
-        await this.#pause(headers.get('retry-after'))
+        continue
       }
-      if (write) request = this.#withAge(first, sentMs)
+      if (received === undefined) throw new ClientError('unreachable', `no response from ${base}`, { cause })
+
+      const { headers, status } = received.response
+      this.#reportWarnings(headers, base)
+      if (status >= 200 && status < 300) return received
+
+      const isRepeatable = (status === 429 && !write?.reportsLimit) || status === 503
+      if (!isRepeatable || repeatsMax <= 0) throw failureOf(received)
+      repeatsMax -= 1
+      await this.#pause(headers.get('retry-after'))
     }
+  }
+
+  #reportWarnings(headers: HttpResponse['headers'], base: string): void {
+    const ignored = headers.get(ignoredFieldsHeader)
+    if (ignored) this.#options.onIgnoredFields?.(readIgnoredFields(ignored))
+
+    if (!headers.get(staleHeader)) return
+    this.#options.onPossiblyStale?.()
+    void this.#options.failover?.review(base)
   }
 
   #withAge(write: HttpRequest, sentMs: number): HttpRequest {
@@ -275,6 +299,7 @@ export class HttpRequester {
     const hasFile = wantsFile || typeof request.body === 'object'
     const {
       clock,
+      failover,
       fetch,
       session,
       timeoutMs = hasFile ? fileTimeoutMsDefault : timeoutMsDefault,
@@ -282,6 +307,8 @@ export class HttpRequester {
     const aborter = new AbortController()
     const receive = async (base: string, sent: HttpRequest): Promise<Received> => {
       const response = await fetch(base + path, { ...sent, signal: aborter.signal } as HttpRequest)
+      const announced = failover && response.headers.get(otherUrlsHeader)
+      if (announced) failover.learn(parseOtherUrls(announced), base)
       return wantsFile && response.status === 200
         ? { response, text: '', file: await response.arrayBuffer?.() }
         : { response, text: await response.text() }
@@ -296,10 +323,16 @@ export class HttpRequester {
             received.response.status < 500 && received.response.status !== 429 && resolve(received),
           () => undefined,
         )
+      // The original's server has failed its probe, so any outcome at the new one counts.
+      const resendTo = (base: string): Promise<void> =>
+        receive(base, this.#withAge(request, sentMs)).then(resolve, reject)
 
       ends.push(clock.setTimer(timeoutMs, () => reject(new Error('the request timed out'))))
       const isRepeatable = request.method === 'GET' || (!hasFile && !unkeyedWrites.test(path))
       if (session && isRepeatable) ends.push(session.on('moved', () => sendCopy(this.#base)))
+      if (failover && (isRepeatable || hasFile)) ends.push(failover.on('moved', resendTo))
+      if (failover) ends.push(clock.setTimer(overdueMs, () => failover.review(this.#base)))
+
       const isUrgent = request.method === 'GET' ? this.#options.isUrgent : bidPaths.test(path)
       if (isUrgent) ends.push(clock.setTimer(overdueMs, () => this.#copyBid(sendCopy)))
       receive(this.#base, request).then(resolve, reject)
@@ -312,7 +345,8 @@ export class HttpRequester {
   async #copyBid(sendCopy: (base: string) => Promise<unknown>): Promise<void> {
     if (this.#isCopying) return
     this.#isCopying = true
-    await sendCopy(toHttpBase(this.#options.session?.otherUrls[0] ?? this.#base))
+    const { failover, session } = this.#options
+    await sendCopy(toHttpBase((session ?? failover)?.otherUrls[0] ?? this.#base))
     this.#isCopying = false
   }
 
@@ -329,7 +363,11 @@ export class HttpRequester {
   }
 }
 
-const toHttpBase = (url: string): string => url.replace(/^ws/i, 'http').replace(/\/+$/, '')
+/** Whether a request has certainly not reached a server. Node reports that, and browsers do not. */
+function wasNeverSent(error: unknown): boolean {
+  const code = (error as { cause?: { code?: unknown } } | undefined)?.cause?.code
+  return code === 'ECONNREFUSED' || code === 'ENOTFOUND' || code === 'UND_ERR_CONNECT_TIMEOUT'
+}
 
 function answerOf<Answer>({ response, text }: Received): Answer {
   // Callers of routes that return 204 read no fields, so an empty object is enough.

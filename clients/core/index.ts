@@ -20,6 +20,7 @@ export { askingBidAt, isEnded, viewAt } from './auction-state.ts'
 export type { BookDepth, BookWatchEvent } from './book-watches.ts'
 export { type Codec, jsonCodec, msgpackCodec } from './codec.ts'
 export { ClientError, type ClientErrorCode, ProblemError } from './errors.ts'
+export { Failover } from './failover.ts'
 export {
   type AuctionAction,
   type BidPlacedBody,
@@ -33,6 +34,7 @@ export { findStanding, type LotSnapshot, type LotStanding, type LotWatch } from 
 export { placeOrder } from './place-order.ts'
 export {
   type Connected,
+  type ConnectHttpOptions,
   type ConnectOptions,
   connect,
   connectHttp,

@@ -5,6 +5,7 @@
  * Source: WinterTC minimum common API.
  */
 import { ClientError } from './errors.ts'
+import { Failover } from './failover.ts'
 import { HouseHttp } from './http.ts'
 import { LiveStore } from './live/live-store.ts'
 import { httpFallback } from './polling.ts'
@@ -18,6 +19,7 @@ import { type WebSocketClass, webSocketTransport } from './websocket-transport.t
 interface Globals {
   readonly WebSocket?: WebSocketClass
   readonly crypto: { getRandomValues(bytes: Uint8Array): Uint8Array }
+  readonly console: { warn(message: string): void }
   readonly performance: { now(): number }
   readonly fetch: (url: string, request: object) => ReturnType<Fetch>
   setTimeout(fire: () => void, delayMs: number): unknown
@@ -66,8 +68,18 @@ export function platformTransport(given = globals.WebSocket): Transport {
 
 export const platform = { clock: platformClock, random: Math.random, newId, fetch: platformFetch }
 
+export interface ConnectHttpOptions {
+  /** Other servers of the same deployment, in addition to those that the server announces. */
+  readonly otherUrls?: readonly string[]
+  /** Called when no leader has confirmed an HTTP response, which may therefore be out of date. */
+  readonly onPossiblyStale?: () => void
+  /** Gets the dotted paths of the fields of a write that the server did not know. Default: `console.warn`, once for each. */
+  readonly onIgnoredFields?: (paths: readonly string[]) => void
+}
+
 export interface ConnectOptions
-  extends Partial<Omit<SessionOptions, 'clock' | 'newId' | 'random' | 'token' | 'transport' | 'url'>> {
+  extends ConnectHttpOptions,
+    Partial<Omit<SessionOptions, 'clock' | 'newId' | 'random' | 'token' | 'transport' | 'url'>> {
   /**
    * A token, or a function that returns or fetches one, as in `SessionOptions`. Without a token, the client can only
    * watch.
@@ -75,8 +87,6 @@ export interface ConnectOptions
   readonly token?: string | TokenSource
   /** Default: the platform's. On Node 20, the package `martillo-client` needs the class from `ws`. */
   readonly WebSocket?: WebSocketClass
-  /** Called when no leader has confirmed an HTTP response, which may therefore be out of date. */
-  readonly onPossiblyStale?: () => void
 }
 
 export interface Connected {
@@ -95,11 +105,25 @@ function commonOptions(url: string, token: ConnectOptions['token']) {
   return { ...platform, url, ...(given === undefined ? {} : { token: given }) }
 }
 
+/** The server accepts unknown fields, so a misspelled `reserve` would otherwise list a lot without one, unnoticed. */
+function createFieldWarning(): (paths: readonly string[]) => void {
+  const reported = new Set<string>()
+  return (paths) => {
+    const added = paths.filter((path) => !reported.has(path))
+    for (const path of added) reported.add(path)
+    if (added.length > 0)
+      globals.console.warn(
+        `martillo: the server ignored unknown fields: ${added.join(', ')}. Check their spelling.`,
+      )
+  }
+}
+
+function chooseWarnings({ onIgnoredFields = createFieldWarning(), onPossiblyStale }: ConnectHttpOptions) {
+  return { onIgnoredFields, ...(onPossiblyStale && { onPossiblyStale }) }
+}
+
 /** Creates a session and an HTTP client for the server at a URL such as `https://auctions.example`. */
-export function connect(
-  url: string,
-  { onPossiblyStale, token, WebSocket, ...options }: ConnectOptions = {},
-): Connected {
+export function connect(url: string, { token, WebSocket, ...options }: ConnectOptions = {}): Connected {
   const common = commonOptions(url, token)
   const session = new Session({
     fallback: httpFallback(platform),
@@ -112,12 +136,20 @@ export function connect(
     ...common,
     session,
     onListenerError: options.onListenerError,
-    ...(onPossiblyStale && { onPossiblyStale }),
+    ...chooseWarnings(options),
   })
   return { session, http: live.http, live }
 }
 
-/** Creates only an HTTP client. It needs no WebSocket, and there is nothing to close. */
-export function connectHttp(url: string, token?: ConnectOptions['token']): HouseHttp {
-  return new HouseHttp(commonOptions(url, token))
+/**
+ * Creates only an HTTP client. It needs no WebSocket, and there is nothing to close. If its server fails, it moves to another
+ * of the same deployment.
+ */
+export function connectHttp(
+  url: string,
+  token?: ConnectOptions['token'],
+  options: ConnectHttpOptions = {},
+): HouseHttp {
+  const failover = new Failover({ ...platform, url, otherUrls: options.otherUrls })
+  return new HouseHttp({ ...commonOptions(url, token), failover, ...chooseWarnings(options) })
 }

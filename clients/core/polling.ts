@@ -10,6 +10,7 @@
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import { staleHeader } from '../../protocol/http/consistency.ts'
 import type { StreamBody } from '../../protocol/http/http-answers.ts'
+import { cutOffHeader, otherUrlsHeader, parseOtherUrls } from '../../protocol/http/server-status.ts'
 import type { ClientFrame, ClientFrameOf } from '../../protocol/socket/client-frames.ts'
 import { isRetried } from '../../protocol/socket/retried-errors.ts'
 import type { ServerFrame, ServerFrameOf } from '../../protocol/socket/server-frames.ts'
@@ -25,6 +26,8 @@ import { isPrivate } from './private-events.ts'
 import { unasked } from './subscriptions.ts'
 
 type Platform = Pick<HouseHttpOptions, 'clock' | 'fetch' | 'newId' | 'random'>
+
+type Greeting = Pick<ServerFrameOf<'hello'>, 'serverTime' | 'you' | 'cutOff' | 'otherUrls'>
 
 const timeoutMs = 10_000
 const heartbeatMs = 15_000
@@ -98,14 +101,23 @@ class PolledSocket implements Socket {
     }
   }
 
-  /** Reads the server's time and the token's owner. Servers before release 0.7.0 send only `Date`. */
-  async #readServer(): Promise<Pick<ServerFrameOf<'hello'>, 'serverTime' | 'you'>> {
+  /**
+   * Reads what `hello` would say. The request also makes the server count this session as a client. Servers before release
+   * 0.7.0 send only `Date`.
+   */
+  async #readServer(): Promise<Greeting> {
     const { headers } = (await this.#http.exchange('GET', '/readyz')).response
     const midSecond = Date.parse(headers.get('date') ?? '') + 500
     const serverTime = Number(headers.get('server-time')) || midSecond || this.#options.clock.nowMs()
     const id = headers.get('token-subject')
     const roles = headers.get('token-roles')?.split(',') ?? []
-    return { serverTime, ...(id && { you: { id, roles } as never }) }
+    const otherUrls = parseOtherUrls(headers.get(otherUrlsHeader))
+    return {
+      serverTime,
+      ...(id && { you: { id, roles } as never }),
+      ...(headers.get(cutOffHeader) && { cutOff: true }),
+      ...(otherUrls.length > 0 && { otherUrls }),
+    }
   }
 
   async #greet(): Promise<void> {
@@ -131,7 +143,10 @@ class PolledSocket implements Socket {
     const replyTo = frame.id
     switch (frame.type) {
       case 'sync_time': {
-        const { serverTime } = await this.#readServer().catch(() => Promise.reject(new Error('not ready')))
+        const server = await this.#readServer().catch(() => Promise.reject(new Error('not ready')))
+        const { cutOff, otherUrls, serverTime } = server
+        // A server of release 0.7.0 names no addresses over HTTP, which must not erase those that are known.
+        this.#emit({ type: 'server_status', cutOff, otherUrls } as ServerFrame)
         return this.#emit({ type: 'time', replyTo, t0: frame.t0, t1: serverTime, t2: serverTime })
       }
       case 'subscribe':

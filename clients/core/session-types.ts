@@ -43,7 +43,7 @@ export interface SessionOptions {
   /** Gets whatever a listener throws or rejects with. Default: `console.error`. */
   readonly onListenerError?: (error: unknown) => void
   /**
-   * Called when a socket fails to open. Resolves with a transport that needs no WebSocket if the server at `url` answers
+   * Called when a socket brings no `hello`. Resolves with a transport that needs no WebSocket if the server at `url` answers
    * in that way, and rejects otherwise. `connect` passes `httpFallback`.
    */
   readonly fallback?: (url: string) => Promise<Transport>
@@ -67,10 +67,10 @@ export interface SessionOptions {
   readonly firstAttemptsMax?: number
   /**
    * How long an attempt may wait for `hello`. Default: 10,000. If other servers are known, a bid is pending or a
-   * watched lot is about to close, the socket must also open within about 2,000 ms.
+   * watched lot is about to close, another attempt races one whose socket has not opened within about 2,000 ms.
    */
   readonly helloTimeoutMs?: number
-  /** Always applies that shorter limit, for a session that is opened in order to bid. */
+  /** Always races slow attempts, for a session that is opened in order to bid. */
   readonly isUrgent?: boolean
   /**
    * How long a bid or order waits for a response, across reconnects, before it is rejected. Default: 60,000.
@@ -186,7 +186,7 @@ export interface SessionEvents {
   hello: ServerFrameOf<'hello'>
   /**
    * Whether frames are arriving from a server that is not cut off. It turns false soon after the server goes silent,
-   * long before the connection counts as lost.
+   * long before the connection counts as lost, and after the device has slept, until the server's time is known again.
    */
   live: boolean
   /** The session has left a server for another, whose base URL this is. Behind a load balancer, the URL stays the same. */

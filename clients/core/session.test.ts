@@ -104,9 +104,9 @@ describe('connecting', () => {
     clock.advance(188)
     expect(transport.last.url).toBe('ws://127.0.0.1:8080/ws')
     clock.advance(1_999)
-    expect(transport.last.closedByClient).toBeUndefined()
+    expect(states.at(-1)).toMatchObject({ retryInMs: 188 })
     clock.advance(1)
-    expect(transport.last.closedByClient).toBeDefined()
+    expect(states.at(-1)).toMatchObject({ retryInMs: 375 })
   })
 
   it('CLIENT17 a server that has opened the socket has ten seconds for its hello', () => {
@@ -1065,9 +1065,10 @@ describe('what is not current', () => {
     expect(transport.sockets).toHaveLength(1)
     session.networkChanged(true)
     clock.advance(2_100)
-    expect(first?.closedByClient).toBeDefined()
+    expect([session.isLive, first?.closedByClient]).toEqual([false, undefined])
     expect(transport.sockets).toHaveLength(2)
     transport.last.hello()
+    expect(first?.closedByClient).toBeDefined()
     session.networkChanged(false)
     session.networkChanged(true)
     expect(transport.sockets).toHaveLength(3)

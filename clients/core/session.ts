@@ -41,7 +41,7 @@ import { Subscriptions } from './subscriptions.ts'
 import { type TopicListener, Topics } from './topics.ts'
 import type { CurrentListener, WatchListener } from './watch.ts'
 
-export { socketUrl } from './connection.ts'
+export { socketUrl } from './dialer.ts'
 
 const bidPatienceMsDefault = 60_000
 

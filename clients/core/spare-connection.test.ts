@@ -140,17 +140,18 @@ describe('CLIENT47 a bid without a response', () => {
     expect([own.closedByClient?.code, session.url]).toEqual([1000, second])
   })
 
-  it('gives up an attempt that hangs on a frozen server, and tries the next', () => {
+  it('tries the next server beside an attempt that hangs on a frozen one', () => {
     const { bid, clock, transport } = open({ otherUrls: [second, third] })
     void bid()
     clock.advance(1_500)
     const hanging = transport.last
     clock.advance(2_500)
-    expect([hanging.closedByClient?.code, transport.last.url]).toEqual([1000, 'wss://c.example/ws'])
+    expect([hanging.closedByClient?.code, transport.last.url]).toEqual([undefined, 'wss://c.example/ws'])
     expect(greet(transport.last).sentOf('place_bid')).toHaveLength(1)
+    expect(hanging.closedByClient?.code).toBe(1000)
   })
 
-  it('ends a first attempt that has been hanging', () => {
+  it('races a first attempt that has been hanging', () => {
     const { bid, clock, own, transport } = open()
     own.drop()
     clock.advance(5_000)

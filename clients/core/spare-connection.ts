@@ -14,24 +14,9 @@
 import type { ServerFrame, ServerFrameOf } from '../../protocol/socket/server-frames.ts'
 import type { Addresses } from './addresses.ts'
 import { Backoff, defaultBackoff } from './backoff.ts'
-import type { Codec } from './codec.ts'
+import type { Line } from './dialer.ts'
 import type { PendingRequests } from './pending-requests.ts'
-import type { Clock, Random, Socket, Transport } from './ports.ts'
-
-/** One socket of a session. */
-export interface Line {
-  readonly url: string
-  readonly socket: Socket
-  readonly codec: Codec
-  /** Whether HTTP requests stand in for the socket. */
-  readonly isPolled: boolean
-  /** Present if the server had answered over HTTP before this attempt began. */
-  readonly fallback: Transport | undefined
-  /** Whether the WebSocket handshake has finished. */
-  isOpened: boolean
-  /** Whether `hello` has arrived. */
-  isGreeted: boolean
-}
+import type { Clock, Random } from './ports.ts'
 
 export interface SpareConnectionOptions {
   readonly clock: Clock
@@ -40,10 +25,13 @@ export interface SpareConnectionOptions {
   /** Returns the address of the session's server. */
   readonly readUrl: () => string
   readonly bids: PendingRequests
-  /** Opens a socket, and calls `onTimeout` if the attempt hangs. `failures` is the number of attempts before it. */
-  readonly dial: (url: string, failures: number, onTimeout: () => void) => Line
-  /** Whether the session's server is silent or cut off, or is reached only over HTTP. */
+  /** Starts an attempt, which leads to `onHello` or `retry`. `failures` is the number of attempts before it. */
+  readonly dial: (url: string, failures: number, needsSocket: boolean) => void
+  readonly cancelDialing: () => void
+  /** Whether the session's server is silent or cut off. */
   readonly isFailing: () => boolean
+  /** Whether the session works over HTTP, so that any socket is better. */
+  readonly isPolling: () => boolean
   /** Makes the session continue on `line`. */
   readonly move: (line: Line, hello: ServerFrameOf<'hello'>) => void
 }
@@ -60,6 +48,8 @@ export class SpareConnection {
   /** Set while the next attempt waits for its time. */
   #cancelWait: (() => void) | undefined
   #failures = 0
+  /** What the attempts are looking for, once they have begun. */
+  #goal: 'server' | 'socket' | undefined
 
   constructor(options: SpareConnectionOptions) {
     this.#options = options
@@ -71,21 +61,29 @@ export class SpareConnection {
    * open. Without a pending bid, the first attempt comes at a random time within `spreadMs`.
    */
   review(spreadMs = 0): void {
-    const { bids, isFailing, random } = this.#options
-    if (!isFailing() && !bids.hasOverdue) {
-      if (this.#line === undefined || !bids.hasCopied) this.close()
+    const { bids, cancelDialing, random } = this.#options
+    const goal = this.#chooseGoal()
+    const owesResponse = this.#line !== undefined && bids.hasCopied
+    if (goal !== 'server' && owesResponse) return
+    if (goal === undefined) {
+      cancelDialing()
+      this.close()
       return
     }
 
-    if (this.#hello !== undefined) {
-      this.#use()
-      return
-    }
+    // The search for another server must not inherit the long backoff of blocked sockets.
+    if (this.#goal !== undefined && this.#goal !== goal) this.close()
 
-    const isTrying = this.#failures > 0 || (this.#line !== undefined && !this.#isFormer)
-    if (isTrying) return
-    if (bids.size > 0 || spreadMs === 0) this.#open()
+    if (this.#hello !== undefined) this.#use()
+    else if (this.#goal !== undefined) return
+    else if (bids.size > 0 || spreadMs === 0) this.#open()
     else if (this.#cancelWait === undefined) this.#openLater(spreadMs * random())
+  }
+
+  #chooseGoal(): 'server' | 'socket' | undefined {
+    const { bids, isFailing, isPolling } = this.#options
+    if (isFailing() || bids.hasOverdue) return 'server'
+    return isPolling() ? 'socket' : undefined
   }
 
   /** Keeps the connection that the session has just left, for the responses that it still owes. */
@@ -96,30 +94,46 @@ export class SpareConnection {
 
   close(): void {
     this.#drop()
+    this.#goal = undefined
     this.#failures = 0
     this.#backoff.reset()
+  }
+
+  /** Takes the line of an attempt that has succeeded. */
+  onHello(line: Line, hello: ServerFrameOf<'hello'>): void {
+    this.#drop()
+    this.#line = line
+    if (hello.cutOff) {
+      this.onLost(line)
+      return
+    }
+
+    if (!line.isPolled) this.#options.cancelDialing()
+    this.#goal = 'server'
+    this.#hello = hello
+    this.#use()
   }
 
   onFrame(line: Line, frame: ServerFrame | undefined): void {
     if (line !== this.#line) return
 
     if (frame === undefined || ('cutOff' in frame && frame.cutOff)) this.onLost(line)
-    else if (frame.type === 'hello') {
-      this.#hello = frame
-      this.#use()
-    } else if (frame.type === 'bid_accepted' || frame.type === 'bid_rejected') {
+    else if (frame.type === 'bid_accepted' || frame.type === 'bid_rejected') {
       // The copy was sent seconds after the original, so a server that answers it first is the better one.
       if (this.#options.bids.answered(frame) && !this.#isFormer) this.#move()
     }
   }
 
-  /** `isLate`: the server is overloaded, so the next attempt gets the longest delay. */
   onLost(line: Line, isLate = false): void {
     if (line !== this.#line) return
     const wasAttempt = !this.#isFormer
     this.#drop()
-    if (!wasAttempt) return
+    if (wasAttempt) this.retry(isLate)
+  }
 
+  /** Schedules the next attempt. `isLate`: the server is overloaded, so it gets the longest delay. */
+  retry(isLate = false): void {
+    this.#cancelWait?.()
     this.#failures += 1
     this.#openLater(this.#backoff.next(isLate))
   }
@@ -132,14 +146,14 @@ export class SpareConnection {
     const { addresses, dial, readUrl } = this.#options
     this.#drop()
     if (this.#failures === 0) addresses.postpone(readUrl())
-    const line: Line = dial(addresses.take(), this.#failures, () => this.onLost(line))
-    this.#line = line
+    this.#goal = this.#chooseGoal()
+    dial(addresses.take(), this.#failures, this.#goal !== 'server')
   }
 
   /** A server that still talks keeps the session and its watches, and only the overdue bids go to the spare. */
   #use(): void {
-    const { bids, isFailing } = this.#options
-    if (isFailing()) this.#move()
+    const { bids, isFailing, isPolling } = this.#options
+    if (isFailing() || (isPolling() && !this.#line?.isPolled)) this.#move()
     else bids.copyOverdue((frame) => this.#line?.socket.send(this.#line.codec.encode(frame)))
   }
 

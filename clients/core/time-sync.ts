@@ -3,12 +3,14 @@
  *
  * The estimate is the median offset of the recent samples with the shortest round trips, because network
  * delay distorts those least. The offset is relative to the local monotonic clock, so a jump of the wall
- * clock does not move a countdown.
+ * clock does not move a countdown. That clock stands still while a device sleeps, so a sample replaces all that it contradicts.
  * Source: RFC 5905 §10 (clock filter), simplified.
  */
 
 const samplesMax = 8
 const bestMax = 3
+/** Allows for coarse clocks and their drift when two samples are compared. */
+const toleranceMs = 100
 /** A frame agrees with the estimate if its delay appears to be in this range. The estimate itself has some error. */
 const plausibleDelayMs = { from: -100, to: 1_000 }
 
@@ -19,7 +21,7 @@ interface Sample {
 }
 
 export class TimeSync {
-  readonly #samples: Sample[] = []
+  #samples: Sample[] = []
   #offsetMs: number | undefined
 
   /**
@@ -29,8 +31,14 @@ export class TimeSync {
   add(sentMs: number, receivedMs: number, t1: number, t2: number): void {
     const roundTripMs = Math.max(0, receivedMs - sentMs - (t2 - t1))
     const offsetMs = (t1 - sentMs + (t2 - receivedMs)) / 2
+
+    // A sample is off by at most half of its round trip. If two differ by more, one of the clocks has jumped.
+    this.#samples = this.#samples.filter(
+      (old) => Math.abs(old.offsetMs - offsetMs) <= (old.roundTripMs + roundTripMs) / 2 + toleranceMs,
+    )
     this.#samples.push({ roundTripMs, offsetMs })
     if (this.#samples.length > samplesMax) this.#samples.shift()
+
     const best = this.#samples.toSorted((a, b) => a.roundTripMs - b.roundTripMs).slice(0, bestMax)
     const offsets = best.map((sample) => sample.offsetMs).sort((a, b) => a - b)
     this.#offsetMs = offsets[offsets.length >> 1]
@@ -48,7 +56,7 @@ export class TimeSync {
   }
 
   /**
-   * Discards the samples, because a new connection may go to another server. The current estimate is kept.
+   * Discards the samples, after a sleep or on a new connection. The current estimate is kept.
    */
   restart(): void {
     this.#samples.length = 0

@@ -7,7 +7,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { BookBody } from '../../protocol/exchange/exchange-answers.ts'
-import { type Fetch, HouseHttp, Session, type Transport } from '../core/index.ts'
+import { Failover, HouseHttp, Session, type Transport } from '../core/index.ts'
 
 export interface House {
   readonly http: HouseHttp
@@ -29,23 +29,8 @@ export function openHouse(
   const [url, ...otherUrls] = urls
   const shared = { url, token: () => token, clock, random: Math.random, newId: randomUUID }
   return {
-    http: new HouseHttp({ ...shared, fetch: anyOf(urls) }),
+    http: new HouseHttp({ ...shared, fetch, failover: new Failover({ ...shared, fetch, otherUrls }) }),
     session: new Session({ ...shared, otherUrls, transport, bidPatienceMs: orderPatienceMs }),
-  }
-}
-
-function anyOf(urls: readonly string[]): Fetch {
-  const [first = ''] = urls
-  return async (url, request) => {
-    const path = url.slice(first.length)
-    let fault: unknown
-    for (const base of urls)
-      try {
-        return await fetch(`${base}${path}`, request)
-      } catch (error) {
-        fault = error
-      }
-    throw fault
   }
 }
 
