@@ -85,7 +85,8 @@ function nameFile(name: string | undefined): string {
   return `bidder-${name}.token`
 }
 
-function nameServer(address: string): string {
+/** Returns a file name for a server's address. */
+export function nameServer(address: string): string {
   const url = new URL(address)
   if (loopbackNames.has(url.hostname)) url.hostname = '127.0.0.1'
   return encodeURIComponent(url.href.replace(/\/$/, ''))

@@ -19,6 +19,7 @@ import {
 import { type BidderPlace, BidderTokens, readToken } from './bidder-tokens.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note } from './io.ts'
+import { KnownServers } from './known-servers.ts'
 import { nodeTransport } from './node-transport.ts'
 import { locateProfile, readProfile } from './profiles.ts'
 import { readDuration } from './values.ts'
@@ -85,6 +86,11 @@ export async function waitUntilReady(options: TargetOptions, io: Io): Promise<vo
   }
 }
 
+/** Reads one address, or several of one deployment that are separated by commas. */
+export function readUrls(text: string): [string, ...string[]] {
+  return text.split(/,\s*(?=\w+:\/\/)/).map(readUrl) as [string, ...string[]]
+}
+
 export function readUrl(text: string): string {
   let url: URL
   try {
@@ -99,7 +105,7 @@ export function readUrl(text: string): string {
 }
 
 export class Target {
-  readonly url: string
+  readonly #servers: KnownServers
   readonly #dataDir: string
   readonly #bidderPlace: BidderPlace
   readonly #options: TargetOptions
@@ -112,12 +118,17 @@ export class Target {
     const options = given.house === undefined ? given : { ...readProfile(given.house, io), ...given }
     this.#options = options
     this.#io = io
-    this.url = readUrl(options.url ?? io.env['MARTILLO_URL'] ?? urlDefault)
+    this.#servers = new KnownServers(readUrls(options.url ?? io.env['MARTILLO_URL'] ?? urlDefault), io)
 
     const named =
       options.data ?? (given.house === undefined ? io.env['MARTILLO_DATA_DIR'] || undefined : undefined)
     this.#dataDir = named ?? (given.house === undefined ? './data' : locateProfile(given.house, io))
     this.#bidderPlace = { url: this.url, dataDir: this.#dataDir, isDataDirGiven: named !== undefined }
+  }
+
+  /** The server that the user named first, or the one that has taken over from it. */
+  get url(): string {
+    return this.#servers.failover.url
   }
 
   get isJson(): boolean {
@@ -153,7 +164,8 @@ export class Target {
     return new HouseHttp({
       url: this.url,
       ...(token === undefined ? {} : { token: () => token }),
-      fetch,
+      fetch: this.#servers.fetch,
+      failover: options.session ? undefined : this.#servers.failover,
       clock: systemClock,
       random: Math.random,
       newId: randomUUID,
@@ -171,18 +183,22 @@ export class Target {
   }
 
   session(token: string | undefined, options: Partial<SessionOptions> = {}): Session {
-    return new Session({
+    const { otherUrls } = this.#servers.failover
+    const session = new Session({
       url: this.url,
+      otherUrls,
       ...(token === undefined ? {} : { token: () => token }),
       transport: nodeTransport,
       clock: systemClock,
       random: Math.random,
       newId: randomUUID,
-      firstAttemptsMax: 1,
       attemptsMax: 10,
       bidPatienceMs: 30_000,
       ...options,
+      firstAttemptsMax: (options.firstAttemptsMax ?? 1) + otherUrls.length,
     })
+    session.on('hello', (hello) => this.#servers.remember(session.url, hello.otherUrls ?? []))
+    return session
   }
 
   /**
@@ -192,7 +208,7 @@ export class Target {
   async bidder(name: string | undefined): Promise<{ readonly token: string }> {
     const token = await this.#findOrRegister(name)
 
-    // A server names the others only on a socket. A command that needs only HTTP must work without one.
+    // A server of release 0.7.0 names the others only on a socket. A command that needs only HTTP must work without one.
     const session = this.session(undefined, { helloTimeoutMs: addressesTimeoutMs })
     this.#shareOnHello(session, name, token)
     await session.opened().catch(() => {})
@@ -220,7 +236,9 @@ export class Target {
 
   #shareOnHello(session: Session, name: string | undefined, token: string): void {
     const tokens = new BidderTokens(this.#bidderPlace, name, this.#io)
-    session.on('hello', () => tokens.share(token, [session.url, ...session.otherUrls]))
+    session.on('hello', ({ otherUrls = [] }) =>
+      tokens.share(token, [session.url, ...session.otherUrls.filter((url) => otherUrls.includes(url))]),
+    )
   }
 
   /** Returns a bidder's stored token, if the server accepts one. Unlike `bidder`, it never registers a buyer. */

@@ -3,27 +3,29 @@
 A write keeps the same Idempotency-Key across retries, so it takes effect once, and its error carries that key. A write
 whose response is lost is sent again a few times, and so is any request after status 429 or 503, honouring Retry-After.
 A bid without a response after two seconds is sent once more, beside the first attempt.
-Source: docs/reference/spec.md CLIENT14, CLIENT50.
+Retries go to another server if this one has failed.
+Source: docs/reference/spec.md CLIENT14, CLIENT50, CLIENT60.
 """
 
 from __future__ import annotations
 
 import asyncio
 import json
+import logging
 import random
 import re
-import threading
 import uuid
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
-from concurrent.futures import Future
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from email.message import Message
 from http.client import HTTPException
 from typing import Any, Literal, NamedTuple, ParamSpec, TypeVar
 from urllib.error import HTTPError
-from urllib.parse import quote, urlencode
+from urllib.parse import quote, unquote, urlencode
 from urllib.request import Request, urlopen
 
 from .bids import OVERDUE_S, ClientError
 from .codes import UNKEYED_WRITES
+from .failover import Failover, run_detached
 from .session import Session
 from .timing import monotonic_ms
 
@@ -55,7 +57,7 @@ class _Response(NamedTuple):
     status: int
     text: bytes
     pause_s: float
-    is_possibly_stale: bool
+    headers: Message
 
 
 class House:
@@ -66,21 +68,28 @@ class House:
         url: str,
         token: str | None = None,
         *,
+        other_urls: Sequence[str] = (),
         timeout_s: float = TIMEOUT_S,
         session: Session | None = None,
         on_possibly_stale: Callable[[], None] | None = None,
     ) -> None:
         """An attempt fails when the server has sent nothing for `timeout_s` seconds.
 
-        With `session`, each attempt goes to the server that the session is connected to. `on_possibly_stale` is called
+        With `session`, each attempt goes to the server that the session is connected to. Otherwise the client moves
+        from a failed server to one of `other_urls`, or to one that responses have named. `on_possibly_stale` is called
         when no leader has confirmed a response, which may therefore be out of date.
         """
         self._session = session
         self._on_possibly_stale = on_possibly_stale
         self._is_copying = False
         self._timeout_s = timeout_s
-        self._url = url.rstrip("/")
+        self._failover = Failover([url, *other_urls])
+        self._reported_fields: set[str] = set()
         self._token = token
+
+    @property
+    def _url(self) -> str:
+        return _to_http((self._session or self._failover).url)
 
     async def get(self, path: str, **query: str | int) -> Any:
         return await self.request("GET", path, query=query)
@@ -130,19 +139,30 @@ class House:
         """Sends a request until it is decided or has no retries left."""
         is_write = request.method != "GET"
         is_keyed = is_write and not re.search(UNKEYED_WRITES, request.selector)
+        can_move = self._session is None and bool(self._failover.other_urls)
+        is_repeatable = is_keyed or (can_move and not is_write)
         began_ms = monotonic_ms()
         repeats = resends = 0
         while True:
-            may_resend = is_keyed and resends < RESENDS_MAX
-            if self._session is not None:
-                request.full_url = _to_http(self._session.url) + path
+            may_resend = is_repeatable and resends < RESENDS_MAX
+            base = self._url
+            # urllib adds a Host header to a request that it sends, which would be wrong at another server.
+            request = Request(base + path, request.data, request.headers, method=request.get_method())
             try:
-                status, text, pause_s, is_possibly_stale = await self._attempt(path, request, began_ms)
-                if is_possibly_stale and self._on_possibly_stale is not None:
-                    self._on_possibly_stale()
+                attempt = self._attempt(path, request, began_ms)
+                status, text, pause_s, headers = await (
+                    self._failover.supervise(attempt) if can_move and is_repeatable else attempt
+                )
+                self._take_headers(headers, base)
                 # A proxy responds with 502 or 504 when the server dies. The server's own errors are problems.
                 is_lost = status in (502, 504) and _read_problem(text) is None
+                if is_lost or status == 503 or "Possibly-Stale" in headers:
+                    await self._failover.review(base)
             except (OSError, HTTPException) as error:
+                await self._failover.review(base)
+                # A write that its key does not protect may still go elsewhere, once, if it never left.
+                was_refused = isinstance(getattr(error, "reason", None), ConnectionRefusedError)
+                may_resend = may_resend or (was_refused and resends == 0 and self._url != base)
                 if not may_resend:
                     raise ClientError("unreachable", f"no response from {request.full_url}") from error
                 is_lost = True
@@ -157,9 +177,23 @@ class House:
             if is_write:
                 request.add_header("Idempotency-Age", _format_age(began_ms))
 
+    def _take_headers(self, headers: Message, base: str) -> None:
+        if self._session is None:
+            self._failover.learn(_split_list(headers, "Other-Urls"), base)
+        if "Possibly-Stale" in headers and self._on_possibly_stale is not None:
+            self._on_possibly_stale()
+
+        ignored = set(map(unquote, _split_list(headers, "Ignored-Fields"))) - self._reported_fields
+        if ignored:
+            self._reported_fields |= ignored
+            logging.getLogger("martillo").warning("the server ignored unknown fields: %s", ", ".join(sorted(ignored)))
+
     async def _attempt(self, path: str, request: Request, began_ms: float) -> _Response:
         """Makes one attempt. A copy of an overdue bid races the original, for one bid at a time."""
         if request.method != "POST" or not re.fullmatch(BID_PATHS, path):
+            # Requests that hang on a frozen server would fill the pool of threads, and hold up those to the next.
+            if self._failover.other_urls:
+                return await _ask_detached(request, self._timeout_s)
             return await asyncio.to_thread(_ask, request, self._timeout_s)
 
         original = _ask_detached(request, self._timeout_s)
@@ -167,7 +201,7 @@ class House:
         if original.done() or self._is_copying:
             return await original
 
-        others = [] if self._session is None else self._session.other_urls
+        others = (self._session or self._failover).other_urls
         url = _to_http(others[0]) + path if others else request.full_url
         headers = {**request.headers, "Idempotency-age": _format_age(began_ms)}
         copy = _ask_detached(Request(url, request.data, headers, method="POST"), self._timeout_s)
@@ -216,26 +250,19 @@ def _format_age(began_ms: float) -> str:
 def _ask(request: Request, timeout_s: float) -> _Response:
     try:
         with urlopen(request, timeout=timeout_s) as response:
-            return _Response(response.status, response.read(), 0.0, "Possibly-Stale" in response.headers)
+            return _Response(response.status, response.read(), 0.0, response.headers)
     except HTTPError as refusal:
         with refusal:
             after = refusal.headers.get("Retry-After", "")
-            return _Response(refusal.code, refusal.read(), float(after) if after.isdigit() else 0.5, False)
+            return _Response(refusal.code, refusal.read(), float(after) if after.isdigit() else 0.5, refusal.headers)
 
 
 def _ask_detached(request: Request, timeout_s: float) -> asyncio.Future[_Response]:
-    """Uses a daemon thread, so that an attempt that hangs on a frozen server does not keep the program from exiting."""
-    result: Future[_Response] = Future()
-    result.set_running_or_notify_cancel()
+    return run_detached(lambda: _ask(request, timeout_s))
 
-    def run() -> None:
-        try:
-            result.set_result(_ask(request, timeout_s))
-        except Exception as error:  # noqa: BLE001 (raised again by whoever awaits the result)
-            result.set_exception(error)
 
-    threading.Thread(target=run, daemon=True).start()
-    return asyncio.wrap_future(result)
+def _split_list(headers: Message, name: str) -> list[str]:
+    return re.findall(r"[^\s,]+", headers.get(name, ""))
 
 
 def _read_problem(text: bytes) -> dict[str, Any] | None:
