@@ -6,7 +6,7 @@ import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { type Io, printJson, printLine } from './io.ts'
 import { type Profile, profileNames, readProfile, removeProfile, writeProfile } from './profiles.ts'
-import { readUrl, type TargetOptions } from './target.ts'
+import { readUrls, type TargetOptions } from './target.ts'
 
 export function registerProfileVerbs(program: Command, io: Io): void {
   const profile = program
@@ -31,7 +31,7 @@ export function registerProfileVerbs(program: Command, io: Io): void {
     .option('--data <dir>', "server's data folder, if it is on this machine")
     .action((name: string, options: TargetOptions & Profile) => {
       const { data, token } = options
-      const url = readUrl(options.url)
+      const url = readUrls(options.url).join()
       writeProfile(name, { url, ...(token && { token }), ...(data && { data: resolve(data) }) }, io)
       print(options, { name, url }, `saved; try it: martillo auction list --house ${name}`)
     })

@@ -91,7 +91,7 @@ export function readUrls(text: string): [string, ...string[]] {
   return text.split(/,\s*(?=\w+:\/\/)/).map(readUrl) as [string, ...string[]]
 }
 
-export function readUrl(text: string): string {
+function readUrl(text: string): string {
   let url: URL
   try {
     url = new URL(text)

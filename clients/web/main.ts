@@ -31,9 +31,7 @@ const main = document.getElementById('main') as HTMLElement
 const houseUrl = houseUrlOf(location.href)
 /** Whether the reader must be told that a session has ended without their signing out. */
 let hasSessionEnded = false
-const identities = identityStore(localStore, Date.now, houseUrl, () => {
-  hasSessionEnded = true
-})
+const identities = identityStore(localStore, houseUrl)
 /**
  * Uses the token in a sign-in link (`martillo token` prints one) or an invitation, and removes it from the browser's history.
  */

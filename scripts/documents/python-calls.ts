@@ -92,8 +92,9 @@ from .http import House, path_of
 class Api:
     """Path parameters and the body are positional arguments. Query parameters are keyword arguments."""
 
-    def __init__(self, url: str, token: str | None = None) -> None:
-        self._house = House(url, token)
+    def __init__(self, url: str, token: str | None = None, **options: Any) -> None:
+        """Takes the options of House, such as other_urls."""
+        self._house = House(url, token, **options)
 ${calls.join('')}`
   return { api, models: types.formatModule() }
 }

@@ -144,7 +144,7 @@ function StaffSignIn(): JSX.Element {
     const identity = identityOf(token.value)
     if (identity === undefined)
       throw new FieldError('token', t`This token is not valid. Check that you copied all of it.`)
-    if ((identity.expiresAtMs ?? Number.POSITIVE_INFINITY) <= Date.now())
+    if ((identity.expiresAtMs ?? Number.POSITIVE_INFINITY) <= app.session.serverNowMs())
       throw new FieldError('token', t`This token has expired.`)
     app.signIn(identity.token)
     app.say(t`Signed in as ${nameOf(identity) ?? identity.id}.`, 'good')

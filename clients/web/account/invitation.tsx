@@ -3,9 +3,9 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { InvitationBody } from '../../../protocol/office/identity.ts'
 import { callRoute } from '../../core/api/call.ts'
-import { connectHttp, type HouseHttp, newId, ProblemError } from '../../core/index.ts'
+import { HouseHttp, newId, ProblemError } from '../../core/index.ts'
+import { platform } from '../../core/platform.ts'
 import { type App, sentenceFor } from '../base/app.ts'
-import { houseUrlOf } from '../base/route.ts'
 import { localStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -25,7 +25,7 @@ async function callOrAnonymously<Body>(app: App, call: (http: HouseHttp) => Prom
     return await call(app.http)
   } catch (error) {
     if (!isRefused(error) || app.identity === undefined) throw error
-    return await call(connectHttp(houseUrlOf(location.href)))
+    return await call(new HouseHttp({ ...platform, url: app.session.url }))
   }
 }
 

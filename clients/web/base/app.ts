@@ -116,6 +116,8 @@ export function connect({ before, currentToken, fallback, identity, keep, renewT
     () => session.serverNowMs(),
     () => document.hidden,
   )
+  // After a sleep, the time is corrected as the session becomes live.
+  session.on('live', () => ticker.refresh())
   const sealedBids = new SealedBids({ session, http, keep, randomBytes })
   return { session, http, live, sealedBids, ticker, identity }
 }

@@ -38,23 +38,21 @@ describe('who is signed in', () => {
     },
   )
 
-  it('is kept in the browser until it expires', () => {
+  it('is kept in the browser whatever the device’s date', () => {
     const storage = memory()
-    let clock = nowMs
-    const store = identityStore(storage, () => clock)
+    const store = identityStore(storage)
     expect(store.read()).toBeUndefined()
     expect(store.write('nonsense')).toBeUndefined()
     expect(storage.items.size).toBe(0)
     store.write(token, 'Ana')
     expect(store.read()).toMatchObject({ id: 'buyer-ñ', name: 'Ana' })
-    clock += 60_000
-    expect(store.read()).toBeUndefined()
-    expect(storage.items.size).toBe(0)
+    store.write(tokenOf({ sub: 'seems-expired', exp: 1 }))
+    expect(store.read()?.id).toBe('seems-expired')
   })
 
   it('CLIENT40 is not shared by two houses behind different paths of one origin', () => {
     const storage = memory()
-    const at = (houseUrl?: string) => identityStore(storage, () => nowMs, houseUrl)
+    const at = (houseUrl?: string) => identityStore(storage, houseUrl)
     at('https://example.com').write(token, 'Ana')
     expect(at('https://example.com/sales').read()).toBeUndefined()
     at('https://example.com/sales').write(token, 'Ben')
@@ -63,7 +61,7 @@ describe('who is signed in', () => {
 
   it('is nobody when the stored value is damaged, and nobody after signing out', () => {
     const storage = memory()
-    const store = identityStore(storage, () => nowMs)
+    const store = identityStore(storage)
     for (const text of ['', '{', '[]', '{"token":5}', '{"token":"x"}']) {
       storage.items.set('martillo.identity', text)
       expect(store.read()).toBeUndefined()

@@ -74,14 +74,12 @@ function claimsOf(part: string): Record<string, unknown> | undefined {
 }
 
 /**
- * Keeps the identity in `localStorage` or a compatible store, and drops an expired token. Deployments under
- * different path prefixes of one origin have separate identities.
+ * Keeps the identity in `localStorage` or a compatible store. Deployments under different path prefixes of one origin
+ * have separate identities. Only the server decides that a token has expired, because a phone's date may be wrong.
  */
 export function identityStore(
   storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>,
-  nowMs: () => number,
   houseUrl = '',
-  onExpired?: () => void,
 ): IdentityStore {
   const [, path = ''] = /^https?:\/\/[^/]+\/(.+)$/i.exec(houseUrl) ?? []
   const storageKey = path === '' ? storageKeyAtRoot : `${storageKeyAtRoot}:/${path}`
@@ -91,11 +89,8 @@ export function identityStore(
       if (text === null) return undefined
       const kept = keptOf(text)
       const identity = kept && identityOf(kept.token, kept.name)
-      if (identity !== undefined && (identity.expiresAtMs ?? Number.POSITIVE_INFINITY) > nowMs())
-        return identity
-      storage.removeItem(storageKey)
-      if (identity !== undefined) onExpired?.()
-      return undefined
+      if (identity === undefined) storage.removeItem(storageKey)
+      return identity
     },
     write(token, name) {
       const identity = identityOf(token, name)

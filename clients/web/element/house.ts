@@ -19,6 +19,9 @@ export type HouseUser = (house: Connected) => void
 
 const retryMs = 1_000
 const retryMsMax = 15_000
+/** Renewals in a row that may bring something else than a token, before the reader goes on anonymously. */
+const badRenewalsMax = 5
+const notAToken = 'the token function returned something else than a token, such as an error page'
 
 class SharedHouse {
   readonly #url: string
@@ -52,15 +55,40 @@ class SharedHouse {
     this.#connected?.session.close()
   }
 
+  /** Returns `undefined` for a reader who is signed out, and throws if the host page has failed. */
+  async #fetchToken(refused: string | undefined, isRenewal: boolean): Promise<string | undefined> {
+    const text = (await this.#tokens()?.(isRenewal)) ?? undefined
+    // An empty text where there was a token may be an error without a body.
+    if (text === undefined || (text === '' && refused === undefined)) return undefined
+
+    const token = identityOf(text)?.token
+    if (token === undefined) throw new Error(notAToken)
+    if (token === refused) throw new Error('the server has refused this token')
+    return token
+  }
+
+  /** The session retries a renewal that throws, and keeps its pending bids meanwhile. */
+  #createRenewal(): () => Promise<string | undefined> {
+    let failures = 0
+    return async () => {
+      const text = (await this.#tokens()?.(true)) ?? undefined
+      const token = text === undefined ? undefined : identityOf(text)?.token
+      if (text !== undefined && token === undefined && ++failures <= badRenewalsMax)
+        throw new Error(notAToken)
+      failures = 0
+      return token
+    }
+  }
+
   /** Gets a token from the host page and connects with it. If that fails, it tries again with backoff. */
-  async connect(failures = 0): Promise<void> {
+  async connect(failures = 0, refused?: string): Promise<void> {
     const attempt = ++this.#attempt
     let token: string | undefined
     try {
-      token = await this.#tokens()?.(false)
+      token = await this.#fetchToken(refused, refused !== undefined && failures > 0)
     } catch (error) {
       console.error('martillo-auction: the page has no token for its reader', error)
-      const retry = (): void => void (attempt === this.#attempt && this.connect(failures + 1))
+      const retry = (): void => void (attempt === this.#attempt && this.connect(failures + 1, refused))
       setTimeout(retry, Math.min(retryMsMax, retryMs * 2 ** failures))
       // The reader can watch anonymously meanwhile.
       if (failures > 0) return
@@ -74,13 +102,13 @@ class SharedHouse {
       identity: token === undefined ? undefined : identityOf(token),
       fallback: httpFallback(platform),
       keep: durableStore,
-      // The session retries a renewal that fails.
-      renewToken: async () => await this.#tokens()?.(true),
+      renewToken: this.#createRenewal(),
     })
     this.#connected = connected
     connected.session.on('state', ({ name, reason }) => {
       // The token could not be renewed, so the reader has changed or signed out.
-      if (name === 'closed' && reason === 'token' && connected === this.#connected) void this.connect()
+      if (name === 'closed' && reason === 'token' && connected === this.#connected)
+        void this.connect(0, token)
     })
     for (const user of [...this.#users]) user(connected)
     before?.session.close()
