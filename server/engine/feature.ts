@@ -100,6 +100,9 @@ export interface Engine extends Omit<EngineOptions, 'metrics'> {
   /** Cluster time, which is what clients are told. */
   readonly readAuctionTime: () => number
   readonly isDraining: () => boolean
+  readonly isCutOff: () => boolean
+  /** Counts a session without a socket as a client of this server for a while. */
+  readonly notePollingClient: () => void
   /** Applies the latest revocations to this server. */
   readonly revoked: () => Promise<void>
   /** Counts the sockets that watch an auction, on all servers. */

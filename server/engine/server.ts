@@ -69,6 +69,8 @@ import { TaskScheduler } from './ws/task-scheduler.ts'
 const closeGraceMs = 5000
 /** The shortest pause between two checks of the sockets; usually it is a quarter of a heartbeat. */
 const tendMsMin = 25
+/** A polling session sends a heartbeat every five seconds, and counts as a client for this long after each. */
+const pollingClientMs = 20_000
 
 /**
  * Rejects with `ListenError`, `EdgeUnavailableError`, `TlsFilesError` or `SecretFileError`, and then leaves
@@ -139,6 +141,7 @@ class Server<O extends Office> {
   #isDraining = false
   /** The last server's clients are still waiting for it after the drain has sent them away. */
   #hadClientsAtDrain = false
+  #lastPolledMs = Number.NEGATIVE_INFINITY
   /** Whether new bids are refused. */
   #isEnding = false
   #hasReleased = false
@@ -419,7 +422,7 @@ class Server<O extends Office> {
       ...(groupId === cluster.groups[0] && {
         stamped: this.#houseTime.stamped.bind(this.#houseTime),
       }),
-      hasClients: () => this.#hadClientsAtDrain || this.#gateway.sessionCount > 0,
+      hasClients: () => this.#hadClientsAtDrain || this.#hasClients(),
       fault: this.#faults.reportBackground,
       // Buyers are stored in the first group, so the others cannot tell who has a webhook.
       webhooksOnly: (sink === undefined || sink.webhooksOnly === true) && groupId === cluster.groups[0],
@@ -468,6 +471,8 @@ class Server<O extends Office> {
       findRoute: (id) => this.#routes.get(id) as Route,
       readAuctionTime: () => this.#houseTime.nowMs(),
       isDraining: () => this.#isDraining,
+      isCutOff: () => this.#cutOff.isCutOff,
+      notePollingClient: () => this.#notePollingClient(),
       revoked: () => this.#revocations.look(),
       watchersOf: (auctionId) => this.#watchers.of(auctionId),
       bidChanged: (subject, auctionId) => {
@@ -499,6 +504,7 @@ class Server<O extends Office> {
         return office.buildPayUrl
       },
       wrote: (identity) => this.#liveReads.noteWrite(identity),
+      readOtherUrls: () => listOtherUrls(this.#readServerUrls(), config.serverId),
       readOwnOrigins: () => listOrigins(this.#readServerUrls()),
       page,
       routes,
@@ -537,6 +543,17 @@ class Server<O extends Office> {
     this.#catalogues.clear()
     this.#liveReads.noteGap()
     for (const groupId of groups) this.#books.missed(groupId)
+  }
+
+  /** Whether anybody would need time to reconnect if this server failed. */
+  #hasClients(): boolean {
+    const sincePollMs = this.#options.clock.monotonicMs() - this.#lastPolledMs
+    return this.#gateway.sessionCount > 0 || sincePollMs < pollingClientMs
+  }
+
+  #notePollingClient(): void {
+    this.#lastPolledMs = this.#options.clock.monotonicMs()
+    for (const group of this.#groups) group.reportClients()
   }
 
   #onCutOff(isCutOff: boolean): void {
@@ -578,7 +595,7 @@ class Server<O extends Office> {
   async #drain(graceMs: number): Promise<void> {
     const gateway = this.#gateway
     this.#isDraining = true
-    this.#hadClientsAtDrain = gateway.sessionCount > 0
+    this.#hadClientsAtDrain = this.#hasClients()
     this.#http.isDraining = true
     this.#options.logger.info('server_draining', { graceMs, sockets: gateway.sessionCount })
     gateway.announceDrain(graceMs)

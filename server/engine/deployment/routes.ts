@@ -1,5 +1,6 @@
 import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { Metrics } from '../../../lib/runtime/metrics.ts'
+import { cutOffHeader } from '../../../protocol/http/server-status.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
 import { faultMessage, jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { senderOf } from '../http/call-parts.ts'
@@ -13,6 +14,8 @@ export interface DeploymentContext {
   readonly registry: Metrics
   readonly beforeUpgrade?: (() => Promise<void>) | undefined
   readonly isDraining: () => boolean
+  readonly isCutOff: () => boolean
+  readonly notePollingClient: () => void
   readonly readAuctionTime: () => number
 }
 
@@ -20,7 +23,9 @@ export interface DeploymentContext {
 export function processHandlers({
   cluster,
   drill,
+  isCutOff,
   isDraining,
+  notePollingClient,
   readAuctionTime,
   registry,
 }: DeploymentContext) {
@@ -35,9 +40,13 @@ export function processHandlers({
       if (drill?.reason === 'replaced')
         return problemAnswer('unavailable', { detail: faultMessage('replaced') })
 
+      // This request is the heartbeat of a polling session. A load balancer's check has no token.
+      if (identity !== undefined) notePollingClient()
+
       // A client without WebSockets learns from these headers what `hello` tells the others.
       const headers = {
         'Server-Time': String(Math.round(readAuctionTime())),
+        ...(isCutOff() && { [cutOffHeader]: 'true' }),
         ...(identity && { 'Token-Subject': identity.subject, 'Token-Roles': [...identity.roles].join() }),
       }
       return cluster.status().ready

@@ -10,6 +10,7 @@ import { groupBy } from 'es-toolkit'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Scheduler } from '../../../lib/runtime/scheduler.ts'
 import type { ProblemCode } from '../../../protocol/http/problems.ts'
+import { otherUrlsHeader } from '../../../protocol/http/server-status.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { bodyBytesMax, discardedBytesMax, pictureBytesMax } from '../../../protocol/limits.ts'
 import { listRoles } from '../../../protocol/operations/operation.ts'
@@ -46,6 +47,8 @@ export interface HttpContext {
   readonly page: (request: HttpRequest, ownOrigins: readonly string[]) => HttpAnswer | undefined
   /** The origins of the deployment's servers, between which an open page may move. */
   readonly readOwnOrigins: () => readonly string[]
+  /** The base URLs of the other servers, to which a client may move. */
+  readonly readOtherUrls: () => readonly string[]
 }
 
 type Token = TokenCheck | Promise<TokenCheck> | undefined
@@ -457,8 +460,12 @@ export class Http {
       headers['Access-Control-Allow-Origin'] = isForAll ? '*' : origin
       headers['Access-Control-Expose-Headers'] =
         'ETag, Location, Retry-After, Ignored-Fields, Content-Disposition, Missing-Glyphs, Possibly-Stale, ' +
-        'Server-Time, Token-Subject, Token-Roles'
+        'Server-Time, Token-Subject, Token-Roles, Other-Urls, Cut-Off'
     }
+
+    // A cache would keep the addresses of servers that have been removed.
+    const otherUrls = isCacheable ? [] : this.#context.readOtherUrls()
+    if (otherUrls.length > 0) headers[otherUrlsHeader] = otherUrls.join(', ')
     return { ...answer, headers, isLast }
   }
 

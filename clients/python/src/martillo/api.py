@@ -11,8 +11,9 @@ from .http import House, path_of
 class Api:
     """Path parameters and the body are positional arguments. Query parameters are keyword arguments."""
 
-    def __init__(self, url: str, token: str | None = None) -> None:
-        self._house = House(url, token)
+    def __init__(self, url: str, token: str | None = None, **options: Any) -> None:
+        """Takes the options of House, such as other_urls."""
+        self._house = House(url, token, **options)
 
     async def list_auctions(self, *, status: Literal['scheduled', 'open', 'paused', 'sold', 'passed', 'cancelled'] | None = None, tag: str | None = None, q: str | None = None, item: Literal['picture'] | None = None, currency: str | None = None, order: Literal['closing'] | None = None, after: str | None = None, limit: int | None = None) -> models.AuctionsBody:
         """Lists auctions; a page ends early at 1 MiB."""
