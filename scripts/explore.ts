@@ -1,4 +1,4 @@
-/** `npm run explore`: stories that check the ten laws, and random walks over every operation. See docs/internals/explore.md. */
+/** `npm run explore`: stories that check the laws, and random walks over every operation. See docs/internals/explore.md. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Command, InvalidArgumentError, Option } from 'commander'
@@ -31,6 +31,12 @@ const program = new Command('npm run explore --')
   .option('--seed <number>', 'the seed of the first round; each further round takes the next', integer, 1)
   .option('--minutes <number>', 'keep going for this long (default: one round)', decimal)
   .option('--stories <number>', 'the stories of each round', integer, 70)
+  .option(
+    '--pages <number>',
+    'the pages that stay open in a story, besides one for each role; 0 opens none',
+    integer,
+    8,
+  )
   .option('--steps <number>', "the length of each round's walk", integer, 6_000)
   .addOption(new Option('--focus <kind>', 'prefer one kind of episode in the walk').choices(episodeKinds))
   .option(
@@ -45,6 +51,7 @@ const program = new Command('npm run explore --')
 const options = program.opts<
   Plan & {
     stories: number
+    pages: number
     repeatable: boolean
     minutes?: number
     shortenMinutes: number
@@ -115,7 +122,7 @@ async function tellStories(theatre: Theatre, seed: number, isTimeUp: () => boole
   const reports: Report[] = []
   let told = 0
   while (told < options.stories && !isTimeUp())
-    reports.push(...(await theatre.improvise(seed, told++, options.repeatable)))
+    reports.push(...(await theatre.improvise(seed, told++, options.repeatable, options.pages)))
   await concludeStories(theatre, `seed ${seed}, ${told} stories`, reports)
 }
 

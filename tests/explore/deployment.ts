@@ -102,10 +102,10 @@ export class Deployment {
 
   /** Throws a `Finding` for a 500, and if no response arrives. */
   async send(step: Request): Promise<Reply> {
-    let reply = await this.#exchange(step, step.token ?? (await this.#findToken(step.caller)))
+    let reply = await this.#exchange(step, step.token ?? (await this.findToken(step.caller)))
     // The walk revokes tokens too.
     if (reply.status === 401 && this.#tokens.delete(JSON.stringify(step.caller)))
-      reply = await this.#exchange(step, await this.#findToken(step.caller))
+      reply = await this.#exchange(step, await this.findToken(step.caller))
     if (reply.status === 500) throw this.explain(`500 ${reply.body.code}`, formatStep(step))
     return reply
   }
@@ -116,7 +116,7 @@ export class Deployment {
 
   /** Resolves with `undefined` if the server has no such file. */
   async download(path: string): Promise<Buffer | undefined> {
-    const response = await this.#open({ method: 'GET', path }, await this.#findToken(operator))
+    const response = await this.#open({ method: 'GET', path }, await this.findToken(operator))
     const bytes = await buffer(response)
     if (response.statusCode === 500) throw this.explain('500 for a file', `GET ${path}`)
     return response.statusCode === 200 ? bytes : undefined
@@ -169,7 +169,7 @@ export class Deployment {
   }
 
   async takeBackup(): Promise<void> {
-    const response = await this.#open({ method: 'POST', path: '/backups' }, await this.#findToken(operator))
+    const response = await this.#open({ method: 'POST', path: '/backups' }, await this.findToken(operator))
     await pipeline(response, createWriteStream(this.#backupFile))
   }
 
@@ -235,7 +235,7 @@ export class Deployment {
     })
   }
 
-  async #findToken(caller: Caller | undefined): Promise<string | undefined> {
+  async findToken(caller: Caller | undefined): Promise<string | undefined> {
     if (caller === undefined) return undefined
     const name = JSON.stringify(caller)
     if (!this.#tokens.has(name)) {

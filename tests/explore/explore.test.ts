@@ -56,7 +56,7 @@ test('stories break no law', { timeout: 900_000 }, async () => {
   const coverage = new Coverage()
   const reports: Report[] = []
   await Theatre.use({}, coverage, async (theatre) => {
-    for (const number of range(stories)) reports.push(...(await theatre.improvise(1, number, true)))
+    for (const number of range(stories)) reports.push(...(await theatre.improvise(1, number, true, 0)))
     for (const moves of [paymentAfterMerges, debtLeftByJoin, lotRegainedByJoin])
       reports.push(...(await theatre.replay(moves)))
   })

@@ -33,15 +33,17 @@ const laws: readonly (readonly [string, ...Check[]])[] = [
 ]
 
 export interface Violation {
-  /** From 1 to 10, or 0 if the server itself failed. */
+  /** From 1 to 10, 12 for an open page, or 0 if the server itself failed. */
   readonly law: number
   /** The part of the law that was broken. It has no ids or amounts. */
   readonly rule: string
   readonly detail: string
 }
 
-export const formatLaw = (law: number): string =>
-  law === 0 ? 'The server failed' : `Law ${law}, ${laws[law - 1]?.[0]}`
+export function formatLaw(law: number): string {
+  if (law === 0) return 'The server failed'
+  return `Law ${law}, ${law === 12 ? 'What looks live is live' : laws[law - 1]?.[0]}`
+}
 
 export class Observer {
   readonly #stage: Stage

@@ -44,8 +44,7 @@ export async function visitAs(
     token: device.secret,
   })
   if (status !== 200) return []
-  const address = new URL(`#/${hash}`, stage.deployment.url)
-  return await stage.browser.visit(address, device.secret, (page) => [...inspect(page)])
+  return await stage.browser.visit(`#/${hash}`, device.secret, (page) => [...inspect(page)])
 }
 
 /** Whether a part of a page links to the page `#/kind/id`. */

@@ -1,4 +1,4 @@
-/** As much of a document as Preact needs to render a page, and the explorer to read it. Nothing has a size or a style. */
+/** As much of a document as Preact needs to render a page, and the explorer to read it. Nothing has a style. */
 
 const inlineTags = new Set(['a', 'b', 'bdi', 'em', 'span', 'strong', 'time'])
 
@@ -7,6 +7,9 @@ export class PageNode extends EventTarget {
   readonly namespaceURI: string
   readonly childNodes: PageNode[] = []
   readonly style = { setProperty: (): void => {} }
+  readonly dataset: Record<string, string> = {}
+  /** Pages change this list only for animations. */
+  readonly classList = { add(): void {}, remove(): void {}, toggle(): void {} }
   readonly #attributes = new Map<string, string>()
   parentNode: PageNode | null = null
   /** The content of a text node. */
@@ -37,6 +40,10 @@ export class PageNode extends EventTarget {
     child.parentNode = this
   }
 
+  append(child: PageNode): void {
+    this.insertBefore(child, null)
+  }
+
   remove(): void {
     this.parentNode?.childNodes.splice(this.parentNode.childNodes.indexOf(this), 1)
     this.parentNode = null
@@ -54,6 +61,15 @@ export class PageNode extends EventTarget {
     this.#attributes.delete(name)
   }
 
+  hasClass(name: string): boolean {
+    return this.getAttribute('class')?.split(' ').includes(name) === true
+  }
+
+  /** Every element fits on the screen, so a long list renders all its rows. */
+  getBoundingClientRect(): Record<string, number> {
+    return { top: 0, left: 0, bottom: 100, right: 100, width: 100, height: 100 }
+  }
+
   /** Pages search the document only to measure it, or to move the focus. */
   closest(): null {
     return null
@@ -63,11 +79,29 @@ export class PageNode extends EventTarget {
     return null
   }
 
+  querySelectorAll(): PageNode[] {
+    return []
+  }
+
+  contains(): boolean {
+    return false
+  }
+
   matches(): boolean {
     return false
   }
 
   focus(): void {}
+
+  select(): void {}
+
+  scrollIntoView(): void {}
+
+  showModal(): void {}
+
+  close(): void {}
+
+  scrollTo(): void {}
 
   /** The visible elements below this one that pass a test, in the order of the page. */
   findAll(test: (node: PageNode) => boolean): PageNode[] {
@@ -78,70 +112,20 @@ export class PageNode extends EventTarget {
 
   /** The visible text, with a line for each block. */
   get text(): string {
-    return this.#collectText()
+    return this.readText(() => false)
+  }
+
+  readText(isLeftOut: (node: PageNode) => boolean): string {
+    return this.#collectText(isLeftOut)
       .replace(/[^\S\n]+/g, ' ')
       .replace(/ ?\n\s*/g, '\n')
       .trim()
   }
 
-  #collectText(): string {
+  #collectText(isLeftOut: (node: PageNode) => boolean): string {
     if (this.nodeType === 3) return String(this.data)
-    if (this.getAttribute('hidden') !== undefined) return ''
+    if (this.getAttribute('hidden') !== undefined || isLeftOut(this)) return ''
     const gap = inlineTags.has(this.localName) ? ' ' : '\n'
-    return gap + this.childNodes.map((child) => child.#collectText()).join('') + gap
-  }
-}
-
-class SilentObserver {
-  observe(): void {}
-  unobserve(): void {}
-  disconnect(): void {}
-}
-
-/** The globals of a browser that the pages use, apart from the network. */
-export function createWindow(): Record<string, unknown> {
-  const events = new EventTarget()
-  const document = Object.assign(new PageNode('#document'), {
-    hidden: false,
-    documentElement: new PageNode('html'),
-    body: new PageNode('body'),
-    createElement: (name: string) => new PageNode(name),
-    createElementNS: (namespace: string, name: string) => new PageNode(name, namespace),
-    createTextNode: (data: string) => Object.assign(new PageNode('#text'), { data }),
-    getElementById: () => null,
-  })
-  // A timer that a page leaves behind must not keep the explorer running.
-  const setTimer = (fire: () => void, delayMs?: number): NodeJS.Timeout => setTimeout(fire, delayMs).unref()
-  return {
-    document,
-    location: new URL('http://auction.invalid/'),
-    navigator: { language: 'en-US', languages: ['en-US'], userAgent: '' },
-    addEventListener: events.addEventListener.bind(events),
-    removeEventListener: events.removeEventListener.bind(events),
-    matchMedia: () => Object.assign(new EventTarget(), { matches: false }),
-    setTimeout: setTimer,
-    clearTimeout,
-    setInterval: (fire: () => void, delayMs: number) => setInterval(fire, delayMs).unref(),
-    clearInterval,
-    requestAnimationFrame: setTimer,
-    cancelAnimationFrame: clearTimeout,
-    queueMicrotask,
-    structuredClone,
-    performance,
-    crypto,
-    atob,
-    btoa,
-    AbortController,
-    CustomEvent: Event,
-    Event,
-    EventTarget,
-    HTMLElement: PageNode,
-    IntersectionObserver: SilentObserver,
-    ResizeObserver: SilentObserver,
-    MessageChannel,
-    TextDecoder,
-    TextEncoder,
-    URL,
-    URLSearchParams,
+    return gap + this.childNodes.map((child) => child.#collectText(isLeftOut)).join('') + gap
   }
 }

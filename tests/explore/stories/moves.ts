@@ -5,6 +5,7 @@
 import { httpBodies } from '../../../protocol/http/http-bodies.ts'
 import { operationGroups, operations } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
+import type { Mishap } from '../pages/network.ts'
 import type { Json } from '../steps.ts'
 import type { Guest, Name } from './cast.ts'
 
@@ -42,6 +43,19 @@ export interface Fault {
   readonly at: number
 }
 
+export type Reader = Name | 'visitor'
+
+/** Opens a page and leaves it open, takes a reader's pages offline for one move, or compares all pages with fresh copies. */
+export type PageMove =
+  | {
+      readonly act: 'open'
+      readonly address: string
+      readonly reader: Reader
+      readonly mishap?: Mishap['kind'] | undefined
+    }
+  | { readonly act: 'disconnect'; readonly reader: Reader }
+  | { readonly act: 'compare' }
+
 export interface Move {
   /** An operation or a deed. */
   readonly name: string
@@ -57,6 +71,8 @@ export interface Move {
   /** Replaces fields of the body. */
   readonly fixed?: Json
   readonly fault?: Fault
+  /** Takes the place of an operation or a deed. */
+  readonly page?: PageMove
 }
 
 export const hasField = ({ body }: Operation, name: string): boolean =>

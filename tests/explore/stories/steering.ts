@@ -24,6 +24,7 @@ export class Coverage {
   readonly #met = new Map<string, number>()
   readonly #outcomes = new Map<string, { tries: number; changes: number }>()
   episodes = 0
+  pageComparisons = 0
   /** How often each kind of fault has struck. */
   readonly faults = { exception: 0, kill: 0, backup: 0 }
 
@@ -60,6 +61,7 @@ export class Coverage {
       ...unmet.flatMap(({ one, others }) => (others.length > 0 ? `  ${one}: ${others.join(', ')}` : [])),
       `${this.#outcomes.size} of ${featureByMove.size} moves succeeded. These never did: ${never.join(', ')}`,
       `Faults in mid-work: ${exception} exceptions, ${kill} kills, ${backup} backups.`,
+      `Open pages were compared with fresh ones ${this.pageComparisons} times.`,
     ].join('\n')
   }
 }
@@ -108,6 +110,12 @@ export class Steering {
     const mayBeLive = !isListed && this.#theme !== 'accounts'
     const ordinary = mayBeLive && random.chance(0.3) ? 'spring' : 'gala'
     this.#sale = this.#guest === 'ann' && random.chance(0.15) ? 'market' : ordinary
+  }
+
+  /** The people and the sale that the story is about. */
+  get focus(): Move {
+    const people = { colleague: this.#colleague, guest: this.#guest, other: this.#other }
+    return { name: 'page', staff: 'olga', ...people, sale: this.#sale, seed: 0 }
   }
 
   /** Two guests buy, and some of them are invoiced and pay. */

@@ -4,6 +4,7 @@ import { builtMain } from '../../support/processes.ts'
 import { type Build, Deployment } from '../deployment.ts'
 import { formatLaw } from '../laws/observer.ts'
 import { Browser } from '../pages/browser.ts'
+import { Audience } from './audience.ts'
 import type { Fault, Move } from './moves.ts'
 import { Coverage, Steering } from './steering.ts'
 import { type Report, Story } from './story.ts'
@@ -28,10 +29,10 @@ export class Theatre {
     coverage: Coverage,
     work: (theatre: Theatre) => Promise<Result>,
   ): Promise<Result> {
-    const browser = await Browser.start(build.main ?? builtMain())
-    return await Deployment.use({ ...build, isInstrumented: true }, (deployment) =>
-      work(new Theatre(deployment, browser, coverage)),
-    )
+    return await Deployment.use({ ...build, isInstrumented: true }, async (deployment) => {
+      const browser = await Browser.start(build.main ?? builtMain(), deployment)
+      return await work(new Theatre(deployment, browser, coverage)).finally(() => browser?.stop())
+    })
   }
 
   async #tell(work: (story: Story) => Promise<void>): Promise<Report[]> {
@@ -39,15 +40,18 @@ export class Theatre {
     await work(story).finally(() => {
       story.cast.closeSockets()
       story.topics.close()
+      story.pages?.close()
+      this.coverage.pageComparisons += story.pages?.comparisons ?? 0
     })
     return story.reports
   }
 
   /**
    * The story's `number` chooses its theme. A repeatable story learns nothing from earlier ones, and takes no backup in
-   * mid-work, because the content of that backup depends on the machine's speed.
+   * mid-work, because the content of that backup depends on the machine's speed. `pages` is the number of the
+   * router's pages that stay open.
    */
-  improvise(seed: number, number: number, isRepeatable: boolean): Promise<Report[]> {
+  improvise(seed: number, number: number, isRepeatable: boolean, pages: number): Promise<Report[]> {
     const faults: Fault['kind'][] = isRepeatable ? ['exception', 'kill'] : ['exception', 'kill', 'backup']
     return this.#tell(async (story) => {
       const steering = new Steering(seed, number, story.cast, isRepeatable ? new Coverage() : this.coverage)
@@ -59,13 +63,22 @@ export class Theatre {
         if (played.struck !== undefined) this.coverage.faults[played.struck]++
         return played.hasChanged
       }
+      const audience = new Audience(seed, number, pages, steering.focus)
+
+      for (const move of audience.drawBeforeBuying()) await play(move)
       for (const move of steering.drawBeginning()) await play(move)
+      for (const move of audience.drawAfterBuying()) await play(move)
+
       for (
         let played = 0, tries = 0;
         played < storyLength && tries < 10 * storyLength && !story.isOver;
         tries++
-      )
-        if (await play(steering.drawNext(story.view, faults))) played++
+      ) {
+        if (!(await play(steering.drawNext(story.view, faults)))) continue
+        played++
+        for (const move of audience.drawBetweenMoves()) await play(move)
+      }
+      await play(audience.compare())
     })
   }
 

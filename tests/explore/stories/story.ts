@@ -5,11 +5,12 @@ import type { Deployment } from '../deployment.ts'
 import { listDifferences } from '../differences.ts'
 import { LiveTopics } from '../laws/live-topics.ts'
 import { Observer, type Violation } from '../laws/observer.ts'
+import { OpenPages } from '../laws/open-pages.ts'
 import type { Browser } from '../pages/browser.ts'
 import { Finding, type Json } from '../steps.ts'
 import { Cast } from './cast.ts'
 import { plays } from './deeds.ts'
-import { type Deed, type Fault, featureByMove, type Move } from './moves.ts'
+import { type Deed, type Fault, featureByMove, type Move, type PageMove } from './moves.ts'
 import { setScene } from './opening.ts'
 import { type Act, type Refusal, Stage } from './stage.ts'
 import { isPractice, View } from './view.ts'
@@ -69,6 +70,7 @@ const omitLots = ({ auctions, people, sales }: View): unknown => [
 export class Story {
   readonly cast: Cast
   readonly topics: LiveTopics
+  readonly pages: OpenPages | undefined
   readonly reports: Report[] = []
   /** After a restore, Stripe, the mailbox and the devices know more than the server, so the story cannot go on. */
   isOver = false
@@ -83,6 +85,7 @@ export class Story {
   private constructor(stage: Stage, view: View) {
     this.cast = stage.cast
     this.topics = new LiveTopics(stage.deployment, stage.cast)
+    this.pages = stage.browser && new OpenPages(stage, stage.browser)
     this.#stage = stage
     this.#view = view
     this.#observer = new Observer(stage)
@@ -103,9 +106,14 @@ export class Story {
   /** Resolves with `undefined` if the move was refused, or had nothing to act on. */
   async play(move: Move): Promise<Played | undefined> {
     try {
+      if (move.page !== undefined) return await this.#playOnPages(move, move.page)
+
       await this.topics.listen()
       const played = await this.#playEpisode(move)
-      if (played !== undefined) this.#report(await this.topics.check())
+      if (played === undefined) return undefined
+
+      this.pages?.recover()
+      this.#report(await this.topics.check())
       return played
     } catch (error) {
       if (!(error instanceof Finding)) throw error
@@ -114,6 +122,13 @@ export class Story {
       await this.#stage.deployment.interrupt('crash')
       return undefined
     }
+  }
+
+  async #playOnPages(move: Move, page: PageMove): Promise<undefined> {
+    this.#moves.push(move)
+    if (page.act === 'disconnect') this.#lines.push(`(${page.reader} is offline during the next move)`)
+    if (page.act === 'open') this.#lines.push(`(${page.reader} opens ${page.address})`)
+    this.#report((await this.pages?.play(move, page, this.#view)) ?? [])
   }
 
   #report(violations: readonly Violation[], last?: Move, lastLines: readonly string[] = []): void {

@@ -1,0 +1,148 @@
+/** Law 12: a page that stayed open during a story's moves shows the same as a copy that is opened afterwards. */
+import { setTimeout } from 'node:timers/promises'
+import { chunk, difference } from 'es-toolkit'
+import { Random } from '../../../lib/runtime/random.ts'
+import { findRecordKind } from '../pages/addresses.ts'
+import type { Browser } from '../pages/browser.ts'
+import type { PageNode } from '../pages/dom.ts'
+import type { Mishap } from '../pages/network.ts'
+import type { PageWindow } from '../pages/window.ts'
+import { operator } from '../steps.ts'
+import type { Move, PageMove } from '../stories/moves.ts'
+import type { Stage } from '../stories/stage.ts'
+import type { View } from '../stories/view.ts'
+import type { Violation } from './observer.ts'
+
+/** Allows for the server's slowest timer on a busy machine. */
+const catchUpTimeoutMs = 30_000
+const comparedTogether = 6
+
+type Opening = Extract<PageMove, { act: 'open' }>
+
+interface OpenPage {
+  readonly opening: Opening
+  readonly hash: string
+  readonly token: string | undefined
+  readonly tab: PageWindow
+}
+
+/** Leaves out what depends on when a page was opened: toasts, the ages of bids, and which of several notices is on top. */
+function readLines({ body }: PageWindow): string[] {
+  const hasFoldedNotices = body
+    .findAll((node) => node.hasClass('notice-stack'))
+    .some(({ text }) => /Show \d+ more/.test(text))
+  const isLeftOut = (node: PageNode): boolean =>
+    node.getAttribute('id') === 'toasts' ||
+    node.hasClass('history-when') ||
+    (hasFoldedNotices && node.hasClass('notice'))
+  return body.readText(isLeftOut).split('\n')
+}
+
+function describeDifference(open: readonly string[], fresh: readonly string[]): string | undefined {
+  const at = [...open, ''].findIndex((line, index) => line !== (fresh[index] ?? ''))
+  if (at === -1) return undefined
+
+  const quote = (lines: readonly string[]): string => JSON.stringify(lines.slice(0, 8)).slice(0, 400)
+  return [
+    `after ${quote(open.slice(Math.max(0, at - 2), at))}, it has ${quote(open.slice(at, at + 2))} for ${quote(fresh.slice(at, at + 2))}`,
+    `only on the open page: ${quote(difference(open, fresh))}`,
+    `only on the fresh page: ${quote(difference(fresh, open))}`,
+  ].join('\n     ')
+}
+
+export class OpenPages {
+  comparisons = 0
+  readonly #stage: Stage
+  readonly #browser: Browser
+  readonly #pages = new Set<OpenPage>()
+
+  constructor(stage: Stage, browser: Browser) {
+    this.#stage = stage
+    this.#browser = browser
+  }
+
+  async play(move: Move, page: PageMove, view: View): Promise<Violation[]> {
+    if (page.act === 'compare') return await this.#compareAll()
+    if (page.act === 'open') await this.#open(move, page, view)
+    else
+      for (const { opening, tab } of this.#pages) if (opening.reader === page.reader) tab.network.disconnect()
+    return []
+  }
+
+  /** Call this after each move, so that a delay or a lost connection spans exactly one change. */
+  recover(): void {
+    for (const { tab } of this.#pages) tab.recover()
+  }
+
+  close(): void {
+    for (const { tab } of this.#pages) tab.close()
+  }
+
+  async #open(move: Move, opening: Opening, view: View): Promise<void> {
+    const { cast, deployment } = this.#stage
+    const { address, reader } = opening
+    const random = new Random(move.seed, 0)
+    const personId = cast.findId(move.guest)
+    const { id = 'none', invoices = [], lots = [] } = view.findSale(cast.findId(move.sale)) ?? {}
+    const ids = {
+      sale: id,
+      lot: (lots.find(({ bidCount }) => bidCount > 0) ?? lots[0])?.id,
+      invoice: (invoices.findLast(({ bidderId }) => bidderId === personId) ?? invoices[0])?.id,
+    }
+    const hash = address
+      .replace('PERSON', encodeURIComponent(personId))
+      .replace('/ID', `/${encodeURIComponent(ids[findRecordKind(address)] ?? id)}`)
+    const device = reader === 'visitor' ? undefined : cast.listDevices(reader).at(-1)
+    const token = reader === 'olga' ? await deployment.findToken(operator) : device?.secret
+
+    let mishap: Mishap | undefined
+    if (opening.mishap !== undefined) {
+      // A first visit counts the reads, so that the mishap can strike any of them.
+      const trial = await this.#browser.open(hash, token)
+      trial.close()
+      mishap = { kind: opening.mishap, at: 1 + random.below(Math.max(1, trial.network.readCount)) }
+    }
+    this.#pages.add({ opening, hash, token, tab: await this.#browser.open(hash, token, mishap) })
+  }
+
+  async #compareAll(): Promise<Violation[]> {
+    const deadlineMs = performance.now() + catchUpTimeoutMs
+    const differences = new Map([...this.#pages].map((page) => [page, '']))
+    this.comparisons += differences.size
+
+    // Each round takes new copies, because background work may outdate a copy too.
+    for (let waitMs = 500, isLast = false; differences.size > 0 && !isLast; waitMs = 3_000) {
+      isLast = performance.now() > deadlineMs
+      for (const pages of chunk([...differences.keys()], comparedTogether))
+        await Promise.all(
+          pages.map(async (page) => {
+            const found = await this.#compare(page, waitMs)
+            if (found === undefined) differences.delete(page)
+            else differences.set(page, found)
+          }),
+        )
+    }
+
+    return [...differences].map(([page, found]) => {
+      const { hash, opening, tab } = page
+      tab.close()
+      this.#pages.delete(page)
+      const mishap = tab.network.struckPath ? ` (${opening.mishap} ${tab.network.struckPath})` : ''
+      const detail = `${opening.reader} at ${hash}${mishap}: ${found}`
+      return { law: 12, rule: `the open page ${opening.address} equals a fresh one`, detail }
+    })
+  }
+
+  async #compare({ hash, tab, token }: OpenPage, waitMs: number): Promise<string | undefined> {
+    const fresh = await this.#browser.open(hash, token)
+    try {
+      for (const endMs = performance.now() + waitMs; ; await setTimeout(50)) {
+        tab.recover()
+        const found = describeDifference(readLines(tab), readLines(fresh))
+        if (found === undefined || performance.now() > endMs) return found
+      }
+    } finally {
+      fresh.close()
+    }
+  }
+}
