@@ -85,6 +85,7 @@ const versions = z
     "Whether a bid's receipt carries the versions of the lot and the conditions that the bid is bound to",
   )
 
+const purchaseCursor = /^\d{1,15}(\.\d{1,15}\.\d{1,15})?$/
 const include = z
   .enum(['void'], { error: 'must be void' })
   .exactOptional()
@@ -184,7 +185,13 @@ export const httpQueries = {
     after: after(lotNumberShape, 'must be the number of a lot'),
     limit,
   }),
-  purchaseRecords: z.object({ include, after: after(/^\d{1,15}(\.\d{1,15}\.\d{1,15})?$/), limit }),
+  purchaseRecords: z.object({ include, after: after(purchaseCursor), limit }),
+  buyerPurchases: z.object({
+    saleId: word(idShape, 'must be the id of a sale').exactOptional().describe('Only purchases in this sale'),
+    include,
+    after: after(purchaseCursor),
+    limit,
+  }),
   blocks: z.object({ after: after(idShape, 'must be the id of a bidder'), limit }),
   invoices: z.object({
     bidderId: word(idShape, 'must be the id of a buyer')

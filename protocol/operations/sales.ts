@@ -341,7 +341,7 @@ export const saleOperations = {
     allowsOwn: true,
     link: 'list',
     audit: 'none',
-    query: 'purchaseRecords',
+    query: 'buyerPurchases',
     status: 200,
     answer: purchaseRecordsBody,
     refusals: ['not_found'],

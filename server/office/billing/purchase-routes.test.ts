@@ -112,6 +112,9 @@ test("PURCHASE7: a person's purchases come from every group, and the owner of a 
   const tender = await sellAlone(cy, { format: 'reverse' })
   const all = await readAll('/buyers/cy', cy)
   expect(all.map(({ auctionId }) => auctionId).sort()).toEqual([...ids, tender].sort())
+  const ofSale = await readAll('/buyers/cy', cy, `&saleId=${sale}`)
+  expect(ofSale.map(({ auctionId }) => auctionId)).toEqual(ids.slice(-3))
+  expect(await readAll('/buyers/cy', cy, '&saleId=none')).toEqual([])
   expect(await readAll('/buyers/sam', sam)).toMatchObject([
     { auctionId: tender, payerId: 'sam', payeeId: 'cy' },
   ])

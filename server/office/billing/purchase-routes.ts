@@ -110,18 +110,27 @@ async function listOfAuction(
   return jsonAnswer(200, answer)
 }
 
-async function listOfBuyer(call: Call<HttpQueryOf<'purchaseRecords'>>): Promise<HttpAnswer> {
+async function listOfBuyer(call: Call<HttpQueryOf<'buyerPurchases'>>): Promise<HttpAnswer> {
   const { cluster, params, query } = call
 
   const id = params['id'] as SubjectId
   if (!isId(id)) return problemAnswer('not_found', { detail: 'there is no such buyer' })
   const refusal = unreadyAnswer(await readReadiness(cluster))
   if (refusal !== undefined) return refusal
-  const { next, purchases } = await readPurchasesOf(cluster, id, query.after, query.limit)
+
+  const { after, limit, saleId } = query
+  const { next, purchases } = await (saleId === undefined
+    ? readPurchasesOf(cluster, id, after, limit)
+    : cluster.read(reads.bookPurchases, {
+        bookId: saleId as SaleId,
+        personId: id,
+        after: Number.parseInt(after ?? '0', 10),
+        limit,
+      }))
   const shown = purchases.filter(({ voided }) => query.include === 'void' || !voided)
   const answer: PurchaseRecordsBody = {
     purchases: shown.map((one) => purchaseRecord(one, may(call.identity, 'money.read'))),
-    ...(next !== undefined && { next }),
+    ...(next !== undefined && { next: String(next) }),
   }
   return jsonAnswer(200, answer)
 }
