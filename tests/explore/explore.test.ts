@@ -2,9 +2,11 @@ import { range } from 'es-toolkit'
 import { expect, test } from 'vitest'
 import { operations } from '../../protocol/operations/index.ts'
 import { type Outcome, runWalk } from './explore.ts'
+import { addresses, isForStaff } from './pages/addresses.ts'
+import type { Mishap } from './pages/network.ts'
 import { shorten } from './shorten.ts'
 import { Finding, type Step } from './steps.ts'
-import type { Move } from './stories/moves.ts'
+import type { Move, Reader } from './stories/moves.ts'
 import { Coverage } from './stories/steering.ts'
 import { formatReport, Theatre } from './stories/stories.ts'
 import type { Report } from './stories/story.ts'
@@ -65,6 +67,47 @@ test('stories break no law', { timeout: 900_000 }, async () => {
     `npm run explore -- --stories ${stories} --steps 0 --repeatable`,
   ).toBe('')
   expect(coverage.episodes, coverage.format()).toBeGreaterThan(15 * stories)
+})
+
+const open = (address: string, reader: Reader, sale = 'gala', mishap?: Mishap['kind']) =>
+  ({ name: 'page', sale, page: { act: 'open', address, reader, mishap } }) as const
+const disconnect = (reader: Reader) => ({ name: 'page', page: { act: 'disconnect', reader } }) as const
+const compare = { name: 'page', page: { act: 'compare' } } as const
+
+const mishaps = [undefined, 'fail', 'delay'] as const
+
+/** Sockets drop early, because a reconnect would hide a change that a page had missed. */
+const eveningWithEveryPage = writeStory([
+  { name: 'win' },
+  { name: 'issueInvoices' },
+  ...addresses.map((address, at) =>
+    open(address, isForStaff(address) ? 'olga' : 'ann', 'gala', mishaps[at % 3]),
+  ),
+  open('#/bids', 'cy', 'gala', 'fail'),
+  open('#/auction/ID', 'cy', 'spring', 'delay'),
+  open('#/sale/ID', 'visitor'),
+  open('#/desk/ID', 'omar', 'spring'),
+  open('#/manage/ID/door', 'vera'),
+  open('#/manage/ID/checkout', 'carl'),
+  open('#/manage/ID', 'sol', 'market'),
+  disconnect('ann'),
+  disconnect('carl'),
+  { name: 'loseLot' },
+  { name: 'payAtDesk' },
+  { name: 'donate', fixed: { amount: 5_000 } },
+  { name: 'checkIn', guest: 'dee' },
+  { name: 'editSale', fixed: { title: 'Winter gala' } },
+  { name: 'bidOnSocket', sale: 'spring' },
+  { name: 'win', sale: 'market' },
+  compare,
+])
+
+test('every page that stays open equals a fresh one', { timeout: 900_000 }, async () => {
+  const coverage = new Coverage()
+  const reports = await Theatre.use({}, coverage, (theatre) => theatre.replay(eveningWithEveryPage))
+  expect(reports.map(({ detail }) => detail).join('\n')).toBe('')
+  expect(addresses).toEqual(expect.arrayContaining(['#/bids', '#/desk/ID', '#/manage/ID/guests/PERSON']))
+  expect(coverage.pageComparisons).toBeGreaterThan(addresses.length)
 })
 
 test('a short walk is clean, and most operations succeed', { timeout: 900_000 }, async () => {
