@@ -279,9 +279,9 @@ class Api:
         """Lists the purchases of an auction or lot; winners see only their own."""
         return cast(models.PurchaseRecordsBody, await self._house.request("GET", path_of("auctions", id, "purchases"), result="json", query={"include": include, "after": after, "limit": limit}))
 
-    async def list_buyer_purchases(self, id: str, *, include: Literal['void'] | None = None, after: str | None = None, limit: int | None = None) -> models.PurchaseRecordsBody:
+    async def list_buyer_purchases(self, id: str, *, sale_id: str | None = None, include: Literal['void'] | None = None, after: str | None = None, limit: int | None = None) -> models.PurchaseRecordsBody:
         """Lists what a person has won or pays for, to that person or an operator."""
-        return cast(models.PurchaseRecordsBody, await self._house.request("GET", path_of("buyers", id, "purchases"), result="json", query={"include": include, "after": after, "limit": limit}))
+        return cast(models.PurchaseRecordsBody, await self._house.request("GET", path_of("buyers", id, "purchases"), result="json", query={"saleId": sale_id, "include": include, "after": after, "limit": limit}))
 
     async def block_bidder(self, body: models.BlockBidderRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.BlockBody:
         """Blocks a bidder from all sales and auctions, or unblocks them."""
