@@ -11,7 +11,7 @@ import { type App, type Connected, connect, heedBrowser } from './base/app.ts'
 import { identityStore } from './base/identity.ts'
 import { loadFallback } from './base/load-fallback.ts'
 import { waitForNextTask } from './base/next-task.ts'
-import { loadOrganisation, organisation } from './base/organisation.ts'
+import { followOrganisation } from './base/organisation.ts'
 import { pictureBase } from './base/picture-address.ts'
 import { houseUrlOf, routeOf } from './base/route.ts'
 import { durableStore, localStore } from './base/storage.ts'
@@ -137,6 +137,8 @@ function followOtherTabs(): void {
 
 /** Starts what belongs to an identity and its session. */
 function follow(): void {
+  // A sale's page gets the organisation with its first screen.
+  followOrganisation(house, routeOf(location.hash).page === 'sale')
   revealElsewhere({
     ...house,
     isShown(auctionId) {
@@ -191,8 +193,6 @@ function render(): void {
   if (route.page === 'account' && routeOf(lastHash).page !== 'account') cameFrom = lastHash
   lastHash = location.hash
   if (route.page === 'office' || route.page === 'manage') lastOfficePage = lastHash
-  // A sale's page gets the organisation with its first screen.
-  if (organisation.peek() === undefined && route.page !== 'sale') void loadOrganisation(house.http)
   showPage(app(), route)
 }
 

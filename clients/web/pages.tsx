@@ -18,12 +18,14 @@ export async function loadPage(app: App, route: Route): Promise<JSX.Element> {
   switch (route.page) {
     case 'auction': {
       const id = route.id as AuctionId
-      // Staff get a preview if the lot belongs to a draft.
-      const preview =
-        maySell(app.identity) && (await (await import('./lot/draft-preview.tsx')).loadPreview(app, id))
-      if (preview) return preview
       const { LotPage } = await import('./lot/lot-page.tsx')
-      return <LotPage auctionId={id} />
+      if (!maySell(app.identity)) return <LotPage auctionId={id} />
+      const { DraftPreview } = await import('./lot/draft-preview.tsx')
+      return (
+        <DraftPreview id={id}>
+          <LotPage auctionId={id} />
+        </DraftPreview>
+      )
     }
     case 'bids': {
       const { BidsPage } = await import('./account/bids-page.tsx')

@@ -22,6 +22,8 @@ const syncWaitMs = 4_000
 
 export interface LiveStoreOptions extends HouseHttpOptions {
   readonly session: Session
+  /** The application shows its bids from the session's frames, so the server need not hurry any read after a bid. */
+  readonly showsBidsFromFrames?: boolean
   /** Gets whatever a subscriber throws. Default: `console.error`. */
   readonly onListenerError?: ((error: unknown) => void) | undefined
 }
@@ -68,6 +70,7 @@ export class LiveStore {
     session.on('live', () => this.#updateSoon())
     session.on('state', ({ name }) => name === 'closed' && this.#sweep())
     session.on('bid', ({ frame, outcome }) => {
+      if (options.showsBidsFromFrames && session.readFrames.isAvailable) return
       const sync = (): Promise<void> => this.#syncBids(frame.auctionId)
       void outcome.then(sync, sync)
     })

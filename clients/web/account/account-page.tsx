@@ -1,4 +1,5 @@
 /** The account page: registration and sign-in for a visitor, and the bids, orders and settings of a signed-in user. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
@@ -8,7 +9,8 @@ import { type Identity, identityOf, nameOf, usesOffice } from '../base/identity.
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, FieldError, Form, TextField } from '../base/ui/form.tsx'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Loaded } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { OrdersPanel, sidesOf } from '../orders/orders-panel.tsx'
 import { BidsAndBills } from './bids-page.tsx'
@@ -32,8 +34,7 @@ export function AccountPage(): JSX.Element {
 }
 
 function Visitor(): JSX.Element {
-  const { http } = useApp()
-  const methods = useLoad(() => http.signInMethods())
+  const methods = useLive((http) => http.signInMethods())
   return (
     <div class="panel">
       <Loaded from={methods}>{(offered) => <WaysIn methods={offered} />}</Loaded>
@@ -50,11 +51,10 @@ interface Account {
 const isBuyer = ({ roles }: Identity): boolean => roles.includes('bidder') && !roles.includes('operator')
 
 function SignedIn({ identity }: { readonly identity: Identity }): JSX.Element {
-  const app = useApp()
-  const account = useLoad(async (): Promise<Account> => {
+  const account = useLive(async (http): Promise<Account> => {
     const [methods, buyer] = await Promise.all([
-      app.http.signInMethods(),
-      isBuyer(identity) ? app.http.buyer(identity.id as SubjectId).catch(ifMissing) : undefined,
+      http.signInMethods(),
+      isBuyer(identity) ? http.buyer(identity.id as SubjectId).catch(ifMissing) : undefined,
     ])
     return { methods, buyer }
   })
@@ -72,8 +72,8 @@ function SignedIn({ identity }: { readonly identity: Identity }): JSX.Element {
         <Loaded from={account}>
           {({ buyer, methods }) => (
             <>
-              <ContactPanel buyer={buyer} methods={methods} reload={account.reload} />
-              {buyer && <NotificationsPanel buyer={buyer} methods={methods} reload={account.reload} />}
+              <ContactPanel buyer={buyer} methods={methods} />
+              {buyer && <NotificationsPanel buyer={buyer} methods={methods} />}
               {buyer && <DataPanel id={buyer.id} />}
             </>
           )}

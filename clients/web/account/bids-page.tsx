@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { useLoad } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { InvoicesAndOffers } from '../invoices/account-panels.tsx'
 import { OwnBills } from '../invoices/own-bills.tsx'
@@ -13,15 +13,14 @@ import { SecondChances } from './second-chances.tsx'
 
 /** The panels that the account page shares with this one. */
 export function BidsAndBills({ buyerId }: { readonly buyerId: string }): JSX.Element {
-  const { http } = useApp()
-  const methods = useLoad(() => http.signInMethods()).data
+  const methods = useLive((http) => http.signInMethods()).data
   const hasBills = methods && !methods.featuresOff?.includes('whole_gala')
   return (
     <>
       {hasBills && <OwnBills buyerId={buyerId} />}
       {methods && !methods.featuresOff?.includes('invoices') && <InvoicesAndOffers buyerId={buyerId} />}
       <SecondChances buyerId={buyerId} />
-      <OwnBids showsCosts={hasBills === false} />
+      <OwnBids buyerId={buyerId} showsCosts={hasBills === false} />
     </>
   )
 }

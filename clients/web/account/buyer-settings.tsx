@@ -1,6 +1,8 @@
 /** A buyer's own record: contact details, notifications, export and erasure. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { useRef } from 'preact/hooks'
 import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { buyerDataOf } from '../../core/audit.ts'
@@ -10,7 +12,8 @@ import { language, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Dialog } from '../base/ui/dialog.tsx'
 import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Loaded } from '../base/ui/load.tsx'
+import { useSnapshot } from '../base/ui/use-snapshot.ts'
 import { download } from '../proofs/parts.ts'
 import { CodeDialog } from './code-dialog.tsx'
 import { awaitCode } from './code-prompt.tsx'
@@ -22,20 +25,21 @@ import { Webhooks } from './webhooks.tsx'
 interface SettingsProps {
   readonly buyer: BuyerProfileBody
   readonly methods: SignInMethodsBody
-  readonly reload: () => Promise<void>
 }
 
 /** `buyer` is absent for a bidder who came by a token or single sign-on and has not saved any details yet. */
 export function ContactPanel(
   props: Omit<SettingsProps, 'buyer'> & { readonly buyer: BuyerProfileBody | undefined },
 ): JSX.Element {
-  const { buyer, methods, reload } = props
+  const { buyer, methods } = props
   const app = useApp()
   const identity = app.identity as Identity
   const form = useContactForm(buyer ?? { name: identity.name ?? '' })
+  // Only the fields that were edited here are sent, so a change that staff have made in the meantime stays.
+  const saved = useRef<Partial<BuyerProfileBody> | undefined>(buyer)
 
   async function save(): Promise<string> {
-    const details = readContactForm(form, methods.required, buyer)
+    const details = readContactForm(form, methods.required, saved.current)
     const changes = { ...details, language }
     if (buyer === undefined) await app.http.registerBuyer(changes)
     else
@@ -51,8 +55,8 @@ export function ContactPanel(
         })
       })
     if (methods.email && changes.email !== undefined) awaitCode(identity.id, changes.email)
-    if (changes.name === identity.name) await reload()
-    else {
+    saved.current = { ...saved.current, ...details }
+    if (changes.name !== identity.name) {
       app.rename(changes.name)
       app.say(t`Saved.`, 'good')
     }
@@ -83,14 +87,13 @@ export function UnconfirmedEmail({ email }: { readonly email: string }): JSX.Ele
   )
 }
 
-export function NotificationsPanel({ buyer, methods, reload }: SettingsProps): JSX.Element {
+export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Element {
   const app = useApp()
   const { endpoint, id, mailOptOut, name } = buyer
   const interests = useSignal(buyer.interests.join(', '))
 
   async function switchMail(): Promise<void> {
     await app.http.changeBuyer(id, { mailOptOut: !mailOptOut })
-    await reload()
   }
   async function saveInterests(): Promise<string> {
     await app.http.registerBuyer({
@@ -166,7 +169,7 @@ export function DataPanel({ id }: { readonly id: SubjectId }): JSX.Element {
 
 function PushSwitch({ buyerId }: { readonly buyerId: SubjectId }): JSX.Element {
   const app = useApp()
-  const push = useLoad(() => readPush(app, buyerId))
+  const push = useSnapshot(() => readPush(app, buyerId))
   return (
     <Loaded from={push}>
       {(state) =>
@@ -176,7 +179,7 @@ function PushSwitch({ buyerId }: { readonly buyerId: SubjectId }): JSX.Element {
               label={state.isOn ? t`Turn off notifications` : t`Turn on notifications`}
               onPress={async () => {
                 await (state.isOn ? stopPush(app, buyerId) : startPush(app, buyerId, state.publicKey))
-                await push.reload()
+                await push.retake()
               }}
             />
             <p class="hint">{t`On this device, when you are outbid or win.`}</p>

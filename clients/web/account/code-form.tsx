@@ -12,7 +12,7 @@ import { identityOf, usesOffice } from '../base/identity.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
-import { useLoad } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { askWhoYouAre } from './who-are-you.tsx'
 
 const isLimited = (error: unknown): boolean => error instanceof ProblemError && error.problem.status === 429
@@ -64,7 +64,7 @@ export function CodeForm({ email, next, onConfirmed }: CodeFormProps): JSX.Eleme
   const code = useSignal('')
   const signOutOthers = useSignal(false)
   const note = useSignal('')
-  const methods = useLoad(() => app.http.signInMethods()).data
+  const methods = useLive((http) => http.signInMethods()).data
   const canSignOut = methods !== undefined && methods.upgradeWaits !== true
   const box = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => box.current?.querySelector('input')?.focus(), [])

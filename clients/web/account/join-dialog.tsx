@@ -1,4 +1,5 @@
 /** The dialog in which a visitor registers, or a bidder accepts a sale's conditions. It is loaded when it is opened. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
@@ -8,7 +9,8 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Dialog } from '../base/ui/dialog.tsx'
 import { Form } from '../base/ui/form.tsx'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Loaded } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { WaysIn } from './ways-in.tsx'
 
 interface JoinDialogProps {
@@ -37,8 +39,7 @@ export function JoinDialog({ visit, note, onClose }: JoinDialogProps): JSX.Eleme
 }
 
 function Register({ sale }: { readonly sale: SaleBody | undefined }): JSX.Element {
-  const { http } = useApp()
-  const methods = useLoad(() => http.signInMethods())
+  const methods = useLive((http) => http.signInMethods())
   return (
     <Loaded from={methods}>
       {(offered) => <WaysIn methods={offered} sale={sale} next={location.hash || '#/'} />}

@@ -3,38 +3,45 @@
  *
  * Source: docs/reference/protocol.md, "Streams"; docs/reference/spec.md LIST2.
  */
+
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
-import { useRef } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { addCapped } from '../../../protocol/money.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { PurchasesBody } from '../../../protocol/sales/sale-answers.ts'
+import type { HouseHttp } from '../../core/index.ts'
+import { byRelevance } from '../auction/auction-card.ts'
 import { LotTime } from '../auction/lot-card.tsx'
 import {
   markInWords,
-  markOf,
   markOutcome,
+  markView,
   type OwnMark,
   type OwnResult,
   outdateMark,
 } from '../auction/own-mark.ts'
+import { readRunningBids, shareRunningBids } from '../auction/running-bids.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
 import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
+import { staleAfterMs } from '../base/stale-mark.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Loaded } from '../base/ui/load.tsx'
 import { Money } from '../base/ui/money.tsx'
 import { Picture } from '../base/ui/picture.tsx'
+import { useLive } from '../base/ui/use-live.ts'
+import { useShared } from '../base/ui/use-shared.ts'
 import { useSteadyRows } from '../base/ui/use-steady-rows.ts'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { isSecret } from '../base/words.ts'
 import { BidAgain } from '../notices/bid-again.tsx'
-import { useOwnBids } from './use-own-bids.ts'
+import { readResults } from './own-results.ts'
 import './account.css'
 
 const linesStep = 20
@@ -88,9 +95,11 @@ function RunningLine({
 }): JSX.Element {
   const { auction: watched, isStale } = useWatchedLot(own.id, own)
   const isOutdated = isStale || mayBeStale
+  // The standing and the price come from one view, so they never contradict each other.
   const auction = watched !== undefined && watched.seq >= own.seq ? watched : own
-  const mark = isOutdated ? outdateMark(markOf(own)) : markOf(own)
-  const { maxBid } = own.you ?? {}
+  const standing = markView(auction)
+  const mark = isOutdated ? outdateMark(standing) : standing
+  const { maxBid } = auction.you ?? {}
   const note = maxBid !== undefined && t`Your bid: ${money(maxBid, own.currency)}`
   return (
     <Line
@@ -111,9 +120,8 @@ function RunningLine({
 }
 
 function ResultLine({ result }: { readonly result: OwnResult }): JSX.Element | null {
-  const { http } = useApp()
-  const { auctionId, atMs, status } = result
-  const { data: auction, error } = useLoad(() => http.auction(auctionId), [status, atMs])
+  const { auctionId, status } = result
+  const { data: auction, error } = useLive((http) => http.auction(auctionId), [auctionId])
   // The reader's events keep a partner's win after their link is undone.
   if (status === 'won' && auction?.you?.status === 'none') return null
 
@@ -125,9 +133,44 @@ function ResultLine({ result }: { readonly result: OwnResult }): JSX.Element | n
   return <Line id={auctionId} auction={auction} mark={mark} price={price} />
 }
 
+/** The running auctions in order of closing, and the results of the others, newest first. */
+function useOwnBids(buyerId: string) {
+  const app = useApp()
+  const auctions = useShared(() => shareRunningBids(app)).auctions.value
+  const { data, error, isLive } = useLive(
+    (http) => Promise.all([readRunningBids(http), readResults(http, buyerId)]),
+    [buyerId],
+  )
+  const mayBeStale = useIsStale(isLive || data === undefined)
+  if (data === undefined) return { error }
+
+  // A lot that has just closed keeps its line until its result has arrived.
+  const [listed, past] = data
+  const byId = new Map([...listed.map((one) => [one.id, one] as const), ...auctions])
+  const running = [...byId.values()].sort(byRelevance)
+  const results = past.filter(({ auctionId }) => !byId.has(auctionId)).reverse()
+  return { data: { running, results, mayBeStale } }
+}
+
+/** Ignores the moment for which a read is not live after each write. */
+function useIsStale(isLive: boolean): boolean {
+  const [isStale, setStale] = useState(false)
+  useLayoutEffect(() => {
+    const timer = window.setTimeout(() => setStale(!isLive), isLive ? 0 : staleAfterMs)
+    return () => window.clearTimeout(timer)
+  }, [isLive])
+  return isStale
+}
+
 /** `showsCosts` adds the cost of the wins in each sale, for a deployment that has no bills until its upgrade is finished. */
-export function OwnBids({ showsCosts }: { readonly showsCosts: boolean }): JSX.Element {
-  const { data, error } = useOwnBids()
+export function OwnBids({
+  buyerId,
+  showsCosts,
+}: {
+  readonly buyerId: string
+  readonly showsCosts: boolean
+}): JSX.Element {
+  const { data, error } = useOwnBids(buyerId)
   const count = useSignal(linesStep)
   const { mayBeStale = false, results = [], running = [] } = data ?? {}
   // Rows stay in place from the first bid button until the last lot has closed.
@@ -169,7 +212,7 @@ export function OwnBids({ showsCosts }: { readonly showsCosts: boolean }): JSX.E
   )
 }
 
-async function readCost({ http, identity }: App, id: SaleId) {
+async function readCost(http: HouseHttp, { identity }: App, id: SaleId) {
   const sale = await http.sale(id)
   const pages = await allPages<string, PurchasesBody>((query) => http.purchases(id, query))
   const own = pages
@@ -181,11 +224,14 @@ async function readCost({ http, identity }: App, id: SaleId) {
 /** Amounts in different currencies are never added up. */
 function Costs({ won }: { readonly won: readonly AuctionId[] }): JSX.Element {
   const app = useApp()
-  const load = useLoad(async () => {
-    const sales = [...new Set(won.flatMap((id) => lotOfId(id)?.saleId ?? []))].slice(0, salesMax)
-    const costs = await Promise.all(sales.map((id) => readCost(app, id).catch(ifMissing)))
-    return costs.filter((cost) => cost !== undefined)
-  }, [won.join()])
+  const load = useLive(
+    async (http) => {
+      const sales = [...new Set(won.flatMap((id) => lotOfId(id)?.saleId ?? []))].slice(0, salesMax)
+      const costs = await Promise.all(sales.map((id) => readCost(http, app, id).catch(ifMissing)))
+      return costs.filter((cost) => cost !== undefined)
+    },
+    [won.join()],
+  )
   return (
     <section class="panel stack" aria-label={t`Totals by sale`}>
       <h2>{t`Totals by sale`}</h2>

@@ -4,83 +4,60 @@
  * The panel shows only while an offer is open. Accepting asks first, because it is a purchase.
  * Source: docs/guides/after-sale.md, "Unpaid lots".
  */
-import { useSignal } from '@preact/signals'
+
 import type { JSX } from 'preact'
-import { useLayoutEffect } from 'preact/hooks'
-import type { AuctionId } from '../../../protocol/ids.ts'
 import type { OfferBody } from '../../../protocol/office/after-sale.ts'
 import { listBuyerOffers } from '../../core/billing/resale.ts'
+import type { HouseHttp } from '../../core/index.ts'
 import { ProblemError } from '../../core/index.ts'
-import type { App } from '../base/app.ts'
-import { auctionLookup } from '../base/auction-lookup.ts'
-import { poll } from '../base/polled.ts'
+import { findAuction } from '../base/auction-lookup.ts'
+import { ifMissing } from '../base/buyer-panels.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
+import { useLive } from '../base/ui/use-live.ts'
 import { OfferView } from '../invoices/account-panels.tsx'
-
-const pauseMs = 10_000
 
 interface Offer extends OfferBody {
   readonly title: string
 }
 
 /** With invoices, an offer has its own panel. */
-async function listBookedLots({ http }: App, buyerId: string): Promise<readonly string[]> {
+async function listBookedLots(http: HouseHttp, buyerId: string): Promise<readonly string[]> {
   const { offers } = await listBuyerOffers(http, buyerId).catch((error: unknown) => {
-    if (!(error instanceof ProblemError) || error.problem.code === 'unavailable') throw error
+    if (!(error instanceof ProblemError)) throw error
     return { offers: [] }
   })
   return offers.map(({ auctionId }) => auctionId)
 }
 
+async function readOffers(http: HouseHttp, buyerId: string): Promise<readonly Offer[]> {
+  // A deployment may run without orders.
+  const { offers = [] } = (await http.offers().catch(ifMissing)) ?? {}
+  const open = offers.filter(({ status }) => status === 'open')
+  const booked = open.length === 0 ? [] : await listBookedLots(http, buyerId)
+
+  const addTitle = async (offer: OfferBody): Promise<Offer> => ({
+    ...offer,
+    title: (await findAuction(http, offer.auctionId))?.title ?? t`An auction`,
+  })
+  return Promise.all(open.filter(({ auctionId }) => !booked.includes(auctionId)).map(addTitle))
+}
+
 export function SecondChances({ buyerId }: { readonly buyerId: string }): JSX.Element {
   const app = useApp()
-  const shown = useSignal<readonly Offer[]>([])
-  const answered = useSignal<readonly string[]>([])
-  useLayoutEffect(() => {
-    const lookUp = auctionLookup(app)
-    const titled = async (offer: OfferBody): Promise<Offer> => ({
-      ...offer,
-      title: (await lookUp(offer.auctionId as AuctionId))?.title ?? t`An auction`,
-    })
-    async function ask(): Promise<readonly Offer[]> {
-      const { offers } = await app.http.offers().catch((error: unknown) => {
-        if (!(error instanceof ProblemError && error.problem.code === 'not_found')) throw error
-        // The deployment runs without orders.
-        stop()
-        return { offers: [] }
-      })
-      const open = offers.filter(({ status }) => status === 'open')
-      const booked = open.length === 0 ? [] : await listBookedLots(app, buyerId)
-      return await Promise.all(open.filter(({ auctionId }) => !booked.includes(auctionId)).map(titled))
-    }
-    const show = (offers: readonly Offer[]): void => {
-      shown.value = offers
-    }
-    // The panel of orders reports a server that cannot answer.
-    const stop = poll({ ask, show, fail: () => undefined, pauseMs: () => pauseMs })
-    return stop
-  }, [])
-
-  async function send(id: string, accept: boolean): Promise<string> {
-    const { status } = await app.http.answerOffer(id, accept)
-    answered.value = [...answered.value, id]
-    return status
-  }
+  const { data: offers = [] } = useLive((http) => readOffers(http, buyerId), [buyerId])
   return (
     <>
-      {shown.value
-        .filter(({ id }) => !answered.value.includes(id))
-        .map((offer) => (
-          <OfferView
-            key={offer.id}
-            heading={t`Second-chance offer`}
-            offer={offer}
-            note={t`The winner did not pay, and yours was the next best bid.`}
-            confirmation={t`Purchase confirmed. Your order will appear here shortly.`}
-            send={(accept) => send(offer.id, accept)}
-          />
-        ))}
+      {offers.map((offer) => (
+        <OfferView
+          key={offer.id}
+          heading={t`Second-chance offer`}
+          offer={offer}
+          note={t`The winner did not pay, and yours was the next best bid.`}
+          confirmation={t`Purchase confirmed. Your order will appear here shortly.`}
+          send={async (accept) => (await app.http.answerOffer(offer.id, accept)).status}
+        />
+      ))}
     </>
   )
 }

@@ -3,6 +3,7 @@
  *
  * A secret is shown once and never stored. Source: docs/reference/spec.md ENDPOINT1.
  */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'
@@ -13,7 +14,8 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { CopyField } from '../base/ui/copy-field.tsx'
 import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Loaded } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { Table } from '../staff/table.tsx'
 
 interface WebhooksProps {
@@ -24,14 +26,13 @@ interface WebhooksProps {
 
 export function Webhooks({ buyerId, first }: WebhooksProps): JSX.Element {
   const { http } = useApp()
-  const list = useLoad(() => http.endpoints(buyerId), [buyerId])
+  const list = useLive((http) => http.endpoints(buyerId), [buyerId])
   const address = useSignal('')
   const secret = useSignal<string | undefined>(undefined)
   async function add(): Promise<string> {
     const made = await http.setEndpoint(buyerId, newId().slice(0, 16), { url: address.value.trim() })
     address.value = ''
     secret.value = made.secret
-    await list.reload()
     return t`Saved.`
   }
   function showButtons({ id, kinds, paused, url }: EndpointBody): JSX.Element {
@@ -42,17 +43,9 @@ export function Webhooks({ buyerId, first }: WebhooksProps): JSX.Element {
     }
     return (
       <div class="actions">
-        <ActionButton
-          {...button}
-          label={paused ? t`Resume` : t`Pause`}
-          onPress={() => toggle().then(list.reload)}
-        />
+        <ActionButton {...button} label={paused ? t`Resume` : t`Pause`} onPress={toggle} />
         <ActionButton {...button} label={t`New secret`} onPress={rotate} />
-        <ActionButton
-          {...button}
-          label={t`Remove`}
-          onPress={() => http.removeEndpoint(buyerId, id).then(list.reload)}
-        />
+        <ActionButton {...button} label={t`Remove`} onPress={() => http.removeEndpoint(buyerId, id)} />
       </div>
     )
   }

@@ -1,27 +1,19 @@
-/** The events of the reader's account that a page has missed. The notices and a catalogue's cards both read them on each new socket. */
-import type { Session } from '../../core/index.ts'
-import type { App } from '../base/app.ts'
+import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
+import type { HouseHttp, StreamQuery } from '../../core/http.ts'
 
-type Page = Awaited<ReturnType<App['http']['stream']>>
+/** The server sends the last page again after each new event, so pages are kept short. */
+const pageSize = 250
 
-/** Events in the first page. Most guests have fewer, so one request is enough for them. */
-const limit = 100
-
-const lastReads = new WeakMap<Session, { readonly after: string; readonly page: Promise<Page> }>()
-
-/** Reads the first page after a cursor. Callers share one response for as long as the open socket has reported no newer event. */
-export function readAccountEvents({ http, session }: App, after: string): Promise<Page> {
-  const last = lastReads.get(session)
-  if (last?.after === after) return last.page
-  const page = http.stream('account', { after, limit })
-  if (!session.isLive) return page
-
-  const forget = (): void => {
-    for (const stop of stops) stop()
-    if (lastReads.get(session)?.page === page) lastReads.delete(session)
+/** Reads the events of the reader's account that match `filter`, oldest first. */
+export async function readAccountEvents(
+  http: HouseHttp,
+  filter: StreamQuery,
+): Promise<readonly StreamEventBody[]> {
+  const events: StreamEventBody[] = []
+  for (let after = '0'; ; ) {
+    const page = await http.stream('account', { ...filter, after, limit: pageSize })
+    events.push(...page.events.map(({ event }) => event))
+    if (page.isEnd) return events
+    after = page.next
   }
-  const stops = [session.on('private', forget), session.on('state', forget)]
-  lastReads.set(session, { after, page })
-  page.catch(forget)
-  return page
 }

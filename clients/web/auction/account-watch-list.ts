@@ -1,13 +1,15 @@
 /** The watch list of a signed-in bidder, which the server keeps. Lots that this browser watched before are moved into it. */
+
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
+import type { HouseHttp } from '../../core/index.ts'
 import { ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'
+import { followLive } from '../base/follow-live.ts'
+import { type Share, share } from '../base/shared.ts'
 import { setWatched, watchedIds } from './watch-list.ts'
 
 /** By HTTP client, of which each session has its own. */
 const merges = new WeakMap<App['http'], Promise<void>>()
-
-const lastRead = new WeakMap<App['http'], Set<AuctionId>>()
 
 const accountOf = ({ identity }: App): SubjectId | undefined =>
   identity?.roles.includes('bidder') ? (identity.id as SubjectId) : undefined
@@ -40,24 +42,27 @@ export function mergeWatchList(app: App): Promise<void> {
 const hasNoList = (error: unknown): boolean => isRefusal(error) && error.problem.code === 'not_found'
 
 /** The newest first. */
-export async function readWatchList(app: App): Promise<readonly AuctionId[]> {
+export async function readWatchList(http: HouseHttp, app: App): Promise<readonly AuctionId[]> {
   const id = accountOf(app)
   if (id === undefined) return watchedIds()
   await mergeWatchList(app)
   try {
-    const ids = [...new Set([...(await app.http.watchList(id)).auctionIds.toReversed(), ...watchedIds()])]
-    lastRead.set(app.http, new Set(ids))
-    return ids
+    return [...new Set([...(await http.watchList(id)).auctionIds.toReversed(), ...watchedIds()])]
   } catch (error) {
     if (hasNoList(error)) return watchedIds()
     throw error
   }
 }
 
-/** Reads the list once per session. A change on another device shows after the watch list has been opened. */
-export async function isOnWatchList(app: App, auctionId: AuctionId): Promise<boolean> {
-  return lastRead.get(app.http)?.has(auctionId) ?? (await readWatchList(app)).includes(auctionId)
-}
+/** Keeps the list live from one lot's page to the next. */
+export const shareWatchList = (app: App): Share<unknown> =>
+  share(app.session, 'watching', () => ({
+    leave: followLive(
+      app,
+      (http) => readWatchList(http, app),
+      () => undefined,
+    ),
+  }))
 
 export async function changeWatchList(app: App, auctionId: AuctionId, isWatched: boolean): Promise<void> {
   const id = accountOf(app)
@@ -65,7 +70,6 @@ export async function changeWatchList(app: App, auctionId: AuctionId, isWatched:
   await mergeWatchList(app)
   try {
     await app.http.setWatching(id, auctionId, isWatched)
-    lastRead.get(app.http)?.[isWatched ? 'add' : 'delete'](auctionId)
     setWatched(auctionId, false)
   } catch (error) {
     if (!hasNoList(error)) throw error

@@ -1,6 +1,6 @@
 /** The picture card of a lot or an auction, and the grid that keeps the cards near the screen up to date. */
 import type { JSX } from 'preact'
-import { useLayoutEffect, useState } from 'preact/hooks'
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
@@ -14,8 +14,8 @@ import { Picture } from '../base/ui/picture.tsx'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { VirtualList } from '../base/ui/virtual-list.tsx'
 import { bidsInWords } from '../base/words.ts'
-import { headline, statusInWords } from './auction-card.ts'
-import { markInWords, markOn, type OwnMark, outdateMark } from './own-mark.ts'
+import { byRelevance, headline, statusInWords } from './auction-card.ts'
+import { markCard, markInWords, type OwnMark, outdateMark } from './own-mark.ts'
 import '../browse/browse.css'
 
 /** A card is watched only after it has been near the screen this long, so that scrolling past it causes no server load. */
@@ -50,7 +50,7 @@ export function LotCard({ lot, isStale = false, mark, isDraft }: LotCardProps): 
   const number = lotOfId(lot.id)?.number
   const isOutdated = isStale && !isEnded(lot)
   const { amount, label } = headline(lot, isOutdated)
-  const own = isOutdated ? outdateMark(markOn(lot, mark)) : markOn(lot, mark)
+  const own = isOutdated ? outdateMark(markCard(lot, mark)) : markCard(lot, mark)
   const hasTime = !isDraft && !(lot.live && lot.status === 'scheduled')
   return (
     <a
@@ -84,24 +84,22 @@ export function LotCard({ lot, isStale = false, mark, isDraft }: LotCardProps): 
   )
 }
 
-interface WatchedCardProps extends LotCardProps {
+interface WatchedCardProps extends Pick<LotCardProps, 'lot' | 'mark'> {
   /** Called with each newer view of the lot. */
   readonly learned?: (lot: AuctionView) => void
 }
 
-export function WatchedCard({ lot, learned, mark, isDraft }: WatchedCardProps): JSX.Element {
+export function WatchedCard({ lot, learned, mark }: WatchedCardProps): JSX.Element {
   const [hasStayed, setStayed] = useState(false)
   useLayoutEffect(() => {
     const timer = window.setTimeout(() => setStayed(true), stayMs)
     return () => window.clearTimeout(timer)
   }, [])
-  const { auction = lot, isStale } = useWatchedLot(hasStayed && !isDraft ? lot.id : undefined, lot)
+  const { auction = lot, isStale } = useWatchedLot(hasStayed ? lot.id : undefined, lot)
   useLayoutEffect(() => {
     if (auction.seq > lot.seq) learned?.(auction)
   }, [auction])
-  return (
-    <LotCard lot={hasStayed && !isDraft ? auction : lot} isStale={isStale} mark={mark} isDraft={isDraft} />
-  )
+  return <LotCard lot={hasStayed ? auction : lot} isStale={isStale} mark={mark} />
 }
 
 interface LotGridProps {
@@ -109,10 +107,20 @@ interface LotGridProps {
   readonly lots: readonly AuctionView[]
 }
 
+/** Sorts only when lots come, go or change their status, so that a bid does not move a card under the reader's finger. */
 export function LotGrid({ label, lots }: LotGridProps): JSX.Element {
+  const members = lots
+    .map(({ id, status }) => `${id} ${status}`)
+    .sort()
+    .join()
+  const order = useMemo(() => lots.toSorted(byRelevance), [members])
+  const sorted = useMemo(() => {
+    const latest = new Map(lots.map((lot) => [lot.id, lot]))
+    return order.map((lot) => latest.get(lot.id) ?? lot)
+  }, [lots])
   return (
     <div class="lot-grid-frame">
-      <VirtualList class="lot-cards" label={label} items={lots} keyOf={({ id }) => id}>
+      <VirtualList class="lot-cards" label={label} items={sorted} keyOf={({ id }) => id}>
         {(lot) => <WatchedCard lot={lot} />}
       </VirtualList>
     </div>

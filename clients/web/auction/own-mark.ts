@@ -44,6 +44,18 @@ export function markOutcome(outcome: LotOutcome): OwnMark {
   return { status: outcome.type === 'outbid' ? 'lost' : outcome.type }
 }
 
+/** Returns the mark that a watched view gives by itself, which therefore agrees with its price. */
+export const markView = (lot: AuctionView): OwnMark =>
+  lot.outcome ? markOutcome(lot.outcome) : markOn(lot, markOf(lot))
+
+/** A card's own view decides, if it has a standing. Only the list knows what became of a purchase after the close. */
+export function markCard(lot: AuctionView, listed: OwnMark | undefined): OwnMark {
+  const fitted = markOn(lot, listed)
+  if (lot.you === undefined || (isEnded(lot) && fitted.status !== 'none')) return fitted
+  const own = markView(lot)
+  return own.status === 'none' && fitted.status === 'bid' ? fitted : own
+}
+
 /**
  * Fits a mark from a list to the lot as it is now. A mark that the lot has overtaken is dropped: a lead in a lot that has
  * ended, or a result of a lot that is open again.

@@ -1,123 +1,92 @@
 /**
- * The running auctions in which the reader has bid, with their standing. They are read once per socket, and then follow
- * the session's frames. Anything unusual, such as a correction, has them read again.
+ * The running auctions in which the reader has bid, with their standing.
+ *
+ * The list is a live read. In a crowd the server pushes it late, so the session's own frames update it in the meantime.
  */
-
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionsBody } from '../../../protocol/http/http-answers.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { PrivateEventFrame } from '../../../protocol/socket/server-frames.ts'
-import { type BidOutcome, isEnded } from '../../core/index.ts'
-import type { SessionEvents } from '../../core/session-types.ts'
+import { type BidOutcome, type HouseHttp, isEnded } from '../../core/index.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { LotApp } from '../base/app.ts'
+import { followLive } from '../base/follow-live.ts'
 import { isShownHere } from '../base/rehearsal.ts'
-import { Rereading } from '../base/rereading.ts'
 import { type Share, share } from '../base/shared.ts'
-import { markOf } from './own-mark.ts'
+
+export async function readRunningBids(http: HouseHttp): Promise<readonly AuctionView[]> {
+  const pages = await allPages<string, AuctionsBody>((query) => http.ownBids(query))
+  return pages.flatMap(({ auctions }) => auctions.filter(({ id }) => isShownHere(id)))
+}
 
 export class RunningBids {
   readonly auctions = signal<ReadonlyMap<AuctionId, AuctionView>>(new Map())
   readonly #app: LotApp
-  readonly #reading = new Rereading(() => this.#read())
   readonly #ends: readonly (() => void)[] = []
-  /** Counts changes of standing, because a read during which one arrived may be older than it. */
-  #changes = 0
-  /** How many of the reader's bids on this socket are accounted for. */
-  #bidCount = 0
 
   constructor(app: LotApp) {
     const { identity, session } = app
     this.#app = app
     if (!identity?.roles.includes('bidder')) return
-    const { request, stop } = this.#reading
+
     this.#ends = [
-      stop,
-      session.on('state', ({ name }) => (name === 'open' ? request() : name === 'closed' && stop())),
+      followLive(app, readRunningBids, (listed) => this.#onList(listed)),
       session.on('private', (event) => this.#onPrivate(event)),
-      session.listen('bids', identity.id, (count) => this.#onBidCount(count ?? 0)),
-      session.on('view', (view) => this.#onView(view)),
-      session.on(
-        'bid',
-        ({ auction, outcome }) => void outcome.then((one) => this.#onOutcome(one, auction), request),
+      session.on('view', ({ auction }) => isEnded(auction) && this.#remove(auction.id, auction.seq)),
+      session.on('bid', ({ auction, outcome }) =>
+        outcome.then(
+          (one) => this.#onOutcome(one, auction),
+          () => app.live.sync(),
+        ),
       ),
     ]
-    if (session.state.name === 'open') request()
   }
 
   leave(): void {
     for (const end of this.#ends) end()
   }
 
-  #set(id: AuctionId, auction: AuctionView | undefined): void {
+  #onList(listed: readonly AuctionView[]): void {
+    const before = this.auctions.peek()
+    this.auctions.value = new Map(
+      listed.map((one) => {
+        const known = before.get(one.id)
+        return [one.id, known !== undefined && known.seq > one.seq ? known : one]
+      }),
+    )
+  }
+
+  #set(auction: AuctionView): void {
+    this.auctions.value = new Map(this.auctions.peek()).set(auction.id, auction)
+  }
+
+  #remove(id: AuctionId, seq: number): void {
     const auctions = new Map(this.auctions.peek())
-    if (auctions.get(id)?.you?.status !== auction?.you?.status) this.#changes += 1
-    if (auction === undefined) auctions.delete(id)
-    else auctions.set(id, auction)
-    this.auctions.value = auctions
+    if (seq >= (auctions.get(id)?.seq ?? 0) && auctions.delete(id)) this.auctions.value = auctions
   }
 
+  /** A resumed watch replays old events, so each is compared with the `seq` that is known. */
   #onPrivate(event: PrivateEventFrame): void {
+    if (event.type === 'won' || event.type === 'lost') this.#remove(event.auctionId, event.seq)
     const known = this.auctions.peek().get(event.auctionId)
-    // A resumed watch replays old events.
-    if (event.type !== 'terms_corrected' && event.seq < (known?.seq ?? 0)) {
-      if ('you' in event && event.you.status !== known?.you?.status) this.#reading.request()
-    } else if (event.type === 'won' || event.type === 'lost') this.#set(event.auctionId, undefined)
-    else if (event.type === 'outbid' && known?.status === 'open' && event.askingBid !== undefined) {
-      const { askingBid, price, seq, you } = event
-      this.#set(known.id, { ...known, askingBid, price, seq, you: { ...known.you, ...you } })
-    } else this.#reading.request()
-  }
+    if (event.type !== 'outbid' || known?.status !== 'open' || event.seq <= known.seq) return
 
-  #onView({ auction, event }: SessionEvents['view']): void {
-    const known = this.auctions.peek().get(auction.id)
-    if (auction.seq < (known?.seq ?? 0)) return
-    if (
-      isEnded(auction) ||
-      (event === undefined && markOf(auction).status === 'none' && !auction.you?.corrected)
-    ) {
-      if (known !== undefined) this.#set(auction.id, undefined)
-    } else if (event === undefined) this.#set(auction.id, auction)
-    else if (known?.you !== undefined) {
-      this.#set(auction.id, { ...auction, you: known.you })
-      if (event.type !== 'bid_placed' && event.type !== 'auction_extended') this.#reading.request()
-    }
-  }
-
-  /** A bid from another device, or through a clerk, has no private event. */
-  #onBidCount(count: number): void {
-    if (count > this.#bidCount) this.#reading.request()
-    this.#bidCount = count
+    const { askingBid = known.askingBid, price, seq, you } = event
+    this.#set({ ...known, askingBid, price, seq, you: { ...known.you, ...you } })
   }
 
   #onOutcome(outcome: BidOutcome, watched: AuctionView | undefined): void {
     const known = this.auctions.peek().get(outcome.auctionId) ?? watched
-    if (outcome.type === 'bid_rejected' && outcome.code === 'bid_too_low' && watched !== undefined) return
-    if (
-      outcome.type === 'bid_rejected' ||
-      known === undefined ||
-      known.seq > outcome.seq ||
-      !['winning', 'outbid'].includes(outcome.you.status)
-    )
-      this.#reading.request()
-    else {
+    if (outcome.type === 'bid_rejected') {
+      // The refusal may show that the page has old terms or an old paddle.
+      if (outcome.code !== 'bid_too_low') void this.#app.live.sync()
+    } else if (known === undefined || !['winning', 'outbid'].includes(outcome.you.status))
+      void this.#app.live.sync()
+    else if (outcome.seq >= known.seq) {
       const { askingBid, price, seq, you } = outcome
-      if (known.you?.status !== 'winning') this.#bidCount += 1
-      this.#set(known.id, { ...known, askingBid, price, seq, you })
+      this.#set({ ...known, askingBid, price, seq, you })
     }
-  }
-
-  async #read(): Promise<void> {
-    const changes = this.#changes
-    const pages = await allPages<string, AuctionsBody>((query) => this.#app.http.ownBids(query))
-    const before = this.auctions.peek()
-    const read = pages.flatMap(({ auctions }) => auctions.filter(({ id }) => isShownHere(id)))
-    if (changes !== this.#changes || read.some(({ id, seq }) => seq < (before.get(id)?.seq ?? 0)))
-      this.#reading.request()
-    this.auctions.value = new Map(
-      read.map((one) => [one.id, { ...one, item: before.get(one.id)?.item ?? null }]),
-    )
   }
 }
 

@@ -4,16 +4,18 @@
  * Prices come from watching individual lots.
  * Source: docs/reference/protocol.md, "Sales"; spec SALE4, SALE5.
  */
+
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { type App, sentenceFor } from '../base/app.ts'
+import { CardLoader } from './card-loader.ts'
 import { SaleLots } from './sale-lots.ts'
 import type { SaleEvent } from './sale-visit.ts'
 
 /** The first page is small so that it shows soon. */
 const lotsAtFirst = 100
 const lotsPerRequest = 500
-const againMs = 3_000
 
 export interface SaleFeedListener {
   /** Called when lots are added or change status. */
@@ -24,37 +26,47 @@ export interface SaleFeedListener {
 
 export class SaleFeed {
   readonly lots = new SaleLots()
-  readonly #http: App['http']
+  readonly #app: App
   readonly #saleId: SaleId
   readonly #listener: SaleFeedListener
   readonly #timers = new Set<number>()
+  readonly #loader = new CardLoader(() => this.#readAll())
+  #stopIndex: (() => void) | undefined
   #hasLeft = false
 
-  constructor({ http }: App, saleId: SaleId, listener: SaleFeedListener) {
-    this.#http = http
+  constructor(app: App, saleId: SaleId, listener: SaleFeedListener) {
+    this.#app = app
     this.#saleId = saleId
     this.#listener = listener
   }
 
-  /** Reads the catalogue page by page; each page is shown as it comes. */
-  async load(after?: string): Promise<void> {
-    let next = after
-    try {
-      do {
-        const query = next === undefined ? { limit: lotsAtFirst } : { limit: lotsPerRequest, after: next }
-        const page = await this.#http.lots(this.#saleId, query)
-        if (this.#hasLeft) return
-        this.lots.add(page.lots)
-        next = page.next
-        this.lots.isComplete = next === undefined
-        this.#listener.arranged()
-      } while (next !== undefined)
-    } catch (error) {
-      // The masthead shows a lost connection, and the load is retried. `sentenceFor` rethrows programming
-      // errors.
-      sentenceFor(error)
-      this.later(againMs, () => void this.load(next))
-    }
+  /** Call after following the sale's stream. The catalogue is read again whenever its texts have changed. */
+  load(): void {
+    const index = this.#app.live.query((http) =>
+      callRoute(http, 'GET /sales/:id/index', { id: this.#saleId }),
+    )
+    let version: string | undefined
+    this.#stopIndex = index.subscribe(() => {
+      // A read from before the stream has started can miss a change, so only a live version counts.
+      const { data, isLive } = index.getSnapshot()
+      const latest = isLive ? data?.summary.version : (version ?? '')
+      if (latest !== version) this.#loader.request()
+      version = latest
+    })
+  }
+
+  /** Each page is shown as it comes. */
+  async #readAll(): Promise<void> {
+    let next: string | undefined
+    do {
+      const query = next === undefined ? { limit: lotsAtFirst } : { limit: lotsPerRequest, after: next }
+      const page = await this.#app.http.lots(this.#saleId, query)
+      if (this.#hasLeft) return
+      this.lots.add(page.lots.filter(({ id, seq }) => seq >= (this.lots.get(id)?.seq ?? 0)))
+      next = page.next
+      this.lots.isComplete ||= next === undefined
+      this.#listener.arranged()
+    } while (next !== undefined)
   }
 
   /** Applies an event from the sale's stream. */
@@ -80,13 +92,15 @@ export class SaleFeed {
 
   leave(): void {
     this.#hasLeft = true
+    this.#loader.stop()
+    this.#stopIndex?.()
     for (const timer of this.#timers) window.clearTimeout(timer)
   }
 
   /** Fetches a lot that was added or edited after the catalogue was read. */
   async #meet(id: AuctionId): Promise<void> {
     try {
-      const lot = await this.#http.auction(id)
+      const lot = await this.#app.http.auction(id)
       if (this.#hasLeft) return
       const known = this.lots.get(id)
       if (known !== undefined && known.seq > lot.seq) return
@@ -94,8 +108,9 @@ export class SaleFeed {
       if (known !== undefined) this.#listener.changed(id)
       this.#listener.arranged()
     } catch (error) {
-      // The lot's next event retries. `sentenceFor` rethrows programming errors.
+      // `sentenceFor` rethrows programming errors.
       sentenceFor(error)
+      this.#loader.request()
     }
   }
 }

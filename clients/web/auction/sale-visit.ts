@@ -1,27 +1,21 @@
 /**
  * Tracks one sale for the reader: its terms, its events and the reader's paddle.
  *
- * While the sale is unpublished or the paddle is not approved, the server pushes the change.
  * Source: docs/reference/protocol.md, "Sales"; spec PADDLE1, PADDLE4, SALE5.
  */
 
 import { signal } from '@preact/signals'
 import type { SaleId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
-import { type BidOutcome, ProblemError, type Session } from '../../core/index.ts'
+import { type LiveLoad, ProblemError, type Session } from '../../core/index.ts'
 import { acceptConditions } from '../../core/live-sales.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
-import { onOwnChange } from '../base/rereading.ts'
+import { followLive } from '../base/follow-live.ts'
 import { dropAllShared, dropShared, findShared, type Share, share } from '../base/shared.ts'
 import { t } from '../base/text.ts'
 import { lacksAcceptance } from './paddle-words.ts'
 
-/** How often staff read a draft again, and how soon a failed read is retried. */
-const lookAgainMs = 4_000
-/** How long the first read of the paddle waits for the socket. */
-const socketWaitMs = 1_000
 /** Long enough for the next page to load its code on a slow network, and take a visit over. */
 const handOverMs = 10_000
 
@@ -43,25 +37,27 @@ export interface SaleListener {
   readonly isBrief?: boolean
 }
 
+interface SaleNews {
+  readonly sale?: SaleBody | null
+  readonly paddle?: PaddleBody | null
+}
+
+function ifAbsent(error: unknown): null {
+  if (error instanceof ProblemError && ['sale_not_found', 'not_admitted'].includes(error.code)) return null
+  throw error
+}
+
 export class SaleVisit {
   readonly saleId: SaleId
   readonly #sale = signal<SaleBody | null | undefined>(undefined)
   readonly #paddle = signal<PaddleBody | null | undefined>(undefined)
   readonly #app: LotApp
   readonly #listener: SaleListener
-  readonly #ends: readonly (() => void)[]
+  readonly #ends: (() => void)[] = []
   #stopFollowing: () => void
   #hasLeft = false
-  #isLooking = false
-  #isLookDue = false
-  #isSaleStale = false
-  #hasFailed = false
-  /** Settles when changes of the paddle are reported, or after `socketWaitMs`. A read before that has to be repeated. */
-  readonly #listening: Promise<void> | undefined
-  /** A read of the sale that the page has started beside this visit. It replaces the visit's first read. */
+  /** A read of the sale that the page has started beside this visit. It is shown until the live read has a response. */
   offered: Promise<SaleBody | undefined> | undefined
-  #hasReadSale = false
-  readonly #awaited = new Map<string, () => void>()
 
   constructor(app: LotApp, saleId: SaleId, listener: SaleListener) {
     this.#app = app
@@ -69,30 +65,9 @@ export class SaleVisit {
     this.#listener = listener
     // A session has one follower for each stream.
     dropShared(app.session, `visit/${saleId}`)
-    const timer = window.setInterval(() => {
-      if (!document.hidden && (this.#hasFailed || this.sale?.draft)) this.look(true)
-    }, lookAgainMs)
     this.#stopFollowing = this.#follow()
-    let onListening = (): void => undefined
-    if (this.#isBidder && !app.session.isLive)
-      this.#listening = new Promise((resolve) => {
-        onListening = resolve
-        setTimeout(resolve, socketWaitMs)
-      })
-    const onPaddles = (): void => {
-      this.look()
-      onListening()
-    }
-    this.#ends = [
-      () => window.clearInterval(timer),
-      () => this.#stopFollowing(),
-      ...(this.#isBidder ? [onOwnChange(app.session, 'paddles', app.identity?.id ?? '', onPaddles)] : []),
-      app.session.on('private', ({ auctionId, type }) => {
-        const matters = this.#hasLimit || (type !== 'lost' && type !== 'outbid') || Boolean(this.paddle?.won)
-        if (matters && lotOfId(auctionId)?.saleId === saleId) this.look(type === 'terms_corrected')
-      }),
-    ]
-    this.look()
+    // Lets the rest of the page start, which may offer the sale.
+    queueMicrotask(() => void this.#start())
   }
 
   /** `null` if the sale does not exist, and `undefined` until the server has responded. Backed by a signal. */
@@ -113,26 +88,6 @@ export class SaleVisit {
     )
   }
 
-  /** Reads the paddle again, because what the bidder owes may have changed. `withSale` reads the sale's terms too. */
-  look(withSale = false): void {
-    this.#isSaleStale ||= withSale
-    this.#isLookDue = true
-    if (!this.#isLooking) void this.#lookWhileDue()
-  }
-
-  /** A bid may have changed what is left of the limit, or show that the bidder is no longer admitted. */
-  noteOutcome(outcome: BidOutcome): void {
-    if (outcome.type === 'bid_rejected') {
-      if (outcome.code !== 'bid_too_low') this.look(true)
-    } else if (this.#hasLimit || outcome.you.status === 'none') this.look()
-  }
-
-  /** Call when another page takes the visit over. */
-  lookIfUnsure(): void {
-    const isStaff = this.sale?.auctioneers !== undefined
-    if (!this.#isLooking && (isStaff || this.#hasLimit || !this.isAdmitted)) this.look(isStaff)
-  }
-
   /** Requests a paddle, accepts the conditions that the reader saw in `seen`, and shows any refusal to the reader. */
   async enter(seen = this.sale): Promise<void> {
     const { http } = this.#app
@@ -147,7 +102,9 @@ export class SaleVisit {
             return http.enterSale(this.saleId)
           })
     try {
-      this.#learn({ paddle: await request })
+      const paddle = await request
+      // Once the live read has a paddle, it may be newer than this response.
+      if (this.paddle == null) this.#learn({ paddle })
     } catch (error) {
       if (this.#hasLeft) return
       this.#app.say(
@@ -156,13 +113,13 @@ export class SaleVisit {
           : sentenceFor(error),
         'bad',
       )
-      if (isChanged(error)) this.look(true)
     }
   }
 
   leave(): void {
     this.#hasLeft = true
-    for (const end of [...this.#ends, ...this.#awaited.values()]) end()
+    this.#stopFollowing()
+    for (const end of this.#ends) end()
   }
 
   #follow(): () => void {
@@ -170,7 +127,6 @@ export class SaleVisit {
       `sale/${this.saleId}`,
       (heard) => {
         if (heard.type === 'event' && 'lot' in heard.event) this.#listener.happened(heard.event)
-        else if (heard.type === 'event') this.look(true)
         // The deployment was restored from a backup, so the page's state is invalid and the view starts again.
         if (heard.type === 'refused' && heard.code === 'cursor_unknown') {
           dropAllShared(this.#app.session)
@@ -182,73 +138,26 @@ export class SaleVisit {
     )
   }
 
-  get #hasLimit(): boolean {
-    return this.#paddle.peek()?.limit !== undefined
-  }
+  async #start(): Promise<void> {
+    const { offered, saleId } = this
+    void offered?.then((sale) => sale && this.sale === undefined && this.#learn({ sale }))
+    this.#keepLive(async (http) => ({ sale: await http.sale(saleId).catch(ifAbsent) }), offered !== undefined)
+    if (!this.#app.identity?.roles.includes('bidder')) return
 
-  /** Listens for a change that the sale's stream does not report, for as long as it is awaited. */
-  #await(kind: 'sale' | 'paddle', isAwaited: boolean): void {
-    if (!isAwaited) {
-      this.#awaited.get(kind)?.()
-      this.#awaited.delete(kind)
-    } else if (!this.#awaited.has(kind))
-      this.#awaited.set(
-        kind,
-        this.#app.session.listen(kind, this.saleId, (value) => value && this.look(kind === 'sale')),
-      )
-  }
-
-  get #isBidder(): boolean {
-    return this.#app.identity?.roles.includes('bidder') === true
-  }
-
-  async #lookWhileDue(): Promise<void> {
-    this.#isLooking = true
-    while (this.#isLookDue && !this.#hasLeft) {
-      this.#isLookDue = false
-      this.#hasFailed = false
-      try {
-        const isStale = this.#isSaleStale
-        this.#isSaleStale = false
-        if (this.#sale.peek() == null || isStale) this.#learn({ sale: await this.#readSale() })
-        if (this.#isBidder && entryAfterSignIn?.id === this.saleId) {
-          const seen = entryAfterSignIn
-          entryAfterSignIn = undefined
-          await this.enter(seen)
-          if (this.paddle !== undefined) continue
-        }
-        await this.#listening
-        if (this.#hasLeft) break
-        // The next read covers every change so far.
-        this.#isLookDue = this.#isSaleStale
-        if (this.#isBidder) this.#learn({ paddle: await this.#app.http.paddle(this.saleId) })
-      } catch (error) {
-        this.#failed(error)
-      }
+    if (entryAfterSignIn?.id === saleId) {
+      const seen = entryAfterSignIn
+      entryAfterSignIn = undefined
+      await this.enter(seen)
     }
-    this.#isLooking = false
+    this.#keepLive(async (http) => ({ paddle: await http.paddle(saleId).catch(ifAbsent) }), true)
   }
 
-  async #readSale(): Promise<SaleBody> {
-    // Lets the rest of the page start, which may offer the sale.
-    await Promise.resolve()
-    const offered = this.#hasReadSale ? undefined : this.offered
-    this.#hasReadSale = true
-    return (await offered) ?? (await this.#app.http.sale(this.saleId))
+  #keepLive(load: LiveLoad<SaleNews>, waitsForSocket: boolean): void {
+    if (!this.#hasLeft)
+      this.#ends.push(followLive(this.#app, load, (news) => this.#learn(news), { waitsForSocket }))
   }
 
-  #failed(error: unknown): void {
-    const code = error instanceof ProblemError ? error.problem.code : undefined
-    if (code === 'sale_not_found') this.#learn({ sale: null })
-    else if (code === 'not_admitted') this.#learn({ paddle: null })
-    else {
-      // The masthead shows a lost connection, and the timer retries. `sentenceFor` rethrows programming errors.
-      sentenceFor(error)
-      this.#hasFailed = true
-    }
-  }
-
-  #learn(news: { readonly sale?: SaleBody | null; readonly paddle?: PaddleBody | null }): void {
+  #learn(news: SaleNews): void {
     if (this.#hasLeft) return
     if (news.sale?.draft === false && (this.sale === null || this.sale?.draft)) {
       // The stream of a sale that was not published yet has been refused.
@@ -257,8 +166,6 @@ export class SaleVisit {
     }
     if (news.sale !== undefined) this.#sale.value = news.sale
     if (news.paddle !== undefined) this.#paddle.value = news.paddle
-    this.#await('sale', this.sale === null || Boolean(this.sale?.unpublishedLots))
-    this.#await('paddle', this.paddle != null && !this.isAdmitted)
     this.#listener.changed?.()
   }
 }
@@ -280,7 +187,6 @@ export function shareVisit(
     return { visit, listeners, leave: () => visit.leave() }
   })
   value.listeners.add(happened)
-  value.visit.lookIfUnsure()
   return {
     value: value.visit,
     release() {
@@ -290,7 +196,7 @@ export function shareVisit(
   }
 }
 
-/** Saves a visit that has just been shared its first request. */
+/** Lets a visit that has just been shared show the sale before its socket is open. */
 export function offerSale(session: Session, saleId: SaleId, sale: SaleVisit['offered']): void {
   const shared = findShared(session, `visit/${saleId}`) as { readonly visit: SaleVisit } | undefined
   if (shared !== undefined) shared.visit.offered = sale

@@ -109,7 +109,7 @@ export function connect({ before, currentToken, fallback, identity, keep, renewT
   const onPossiblyStale = (): void => {
     unconfirmedCount += 1
   }
-  const live = new LiveStore({ ...common, session, onPossiblyStale })
+  const live = new LiveStore({ ...common, session, showsBidsFromFrames: true, onPossiblyStale })
   const { http } = live
   const ticker = new Ticker(
     platformClock,

@@ -1,8 +1,8 @@
 /** What every visitor may know about the organisation, and the title of the page that is shown. */
 import { signal } from '@preact/signals'
 import type { SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
-import type { HouseHttp } from '../../core/index.ts'
-import { sentenceFor } from './app.ts'
+import type { App } from './app.ts'
+import { followLive } from './follow-live.ts'
 
 export type Organisation = SignInMethodsBody['organisation']
 
@@ -21,9 +21,6 @@ export const publicUrl = signal<string | undefined>(undefined)
 /** Whether guests can save a card and pay by card. */
 export const takesCards = signal(false)
 
-/** Whether the feature `invoices` is known to be on. A feature that is on stays on. */
-export const keepsInvoices = signal(false)
-
 /** Pages set it with `useTitle`. */
 export const pageTitle = signal('')
 
@@ -31,15 +28,9 @@ export function setOrganisation(site: SignInMethodsBody): void {
   organisation.value = site.organisation
   publicUrl.value = site.publicUrl
   takesCards.value = site.cards === true
-  keepsInvoices.value = site.featuresOff?.includes('invoices') !== true
 }
 
-/** If the server cannot be reached, the last known details stay. */
-export async function loadOrganisation(http: HouseHttp): Promise<void> {
-  try {
-    setOrganisation(await http.signInMethods())
-  } catch (error) {
-    // Rethrows programming errors.
-    sentenceFor(error)
-  }
+/** Keeps these signals up to date for as long as the session lasts. */
+export function followOrganisation(app: Pick<App, 'live'>, waitsForSocket: boolean): void {
+  followLive(app, (http) => http.signInMethods(), setOrganisation, { waitsForSocket })
 }

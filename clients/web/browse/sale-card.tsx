@@ -1,9 +1,11 @@
 /** The picture card of a sale, and the read that lists sales. */
+
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import type { SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.ts'
 import { callRoute } from '../../core/api/call.ts'
+import type { HouseHttp } from '../../core/index.ts'
 import { isEnded } from '../../core/index.ts'
 import { describeKind, describeSchedule } from '../auction/sale-words.ts'
 import { allPages } from '../base/all-pages.ts'
@@ -11,22 +13,23 @@ import type { App } from '../base/app.ts'
 import { hashOf } from '../base/route.ts'
 import { plural, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { useLoad } from '../base/ui/load.tsx'
 import { Picture } from '../base/ui/picture.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import './browse.css'
 
 /** A sale without a cover borrows the first picture among this many lots. */
 const lotsSearched = 4
 
 /** Newest first. The server lists the oldest first. */
-export async function readSales({ http }: Pick<App, 'http'>): Promise<readonly SaleBody[]> {
+export async function readSales(http: HouseHttp): Promise<readonly SaleBody[]> {
   const pages = await allPages<string, SalesBody>((query) => http.sales(query))
   return pages.flatMap(({ sales }) => sales).reverse()
 }
 
 /** Whether staff have closed every lot before the announced time. The first lots rule that out for most sales, without a request. */
 async function hasEndedEarly(
-  { http, session }: App,
+  http: HouseHttp,
+  { session }: App,
   sale: SaleBody,
   first: readonly AuctionView[],
 ): Promise<boolean> {
@@ -39,10 +42,13 @@ async function hasEndedEarly(
 
 function SaleCard({ sale, isLarge }: { readonly sale: SaleBody; readonly isLarge: boolean }): JSX.Element {
   const app = useApp()
-  const { http, session } = app
+  const { session } = app
   const { coverPicture, description, draft, id, lots, place, title } = sale
-  const first = useLoad(() => http.lots(id, { limit: lotsSearched })).data?.lots ?? []
-  const hasEnded = useLoad(() => hasEndedEarly(app, sale, first), [sale, first.length]).data
+  const first = useLive((http) => http.lots(id, { limit: lotsSearched }), [id]).data?.lots ?? []
+  const hasEnded = useLive(
+    (http) => hasEndedEarly(http, app, sale, first),
+    [sale, first.length, first.every(isEnded)],
+  ).data
   const image = coverPicture ?? first.flatMap(({ item }) => detailsOf(item).images ?? [])[0]
   const facts = [
     draft ? t`Draft` : describeKind(sale),

@@ -1,19 +1,18 @@
 /** The list of sales, newest first. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
 import { Loaded } from '../base/ui/load.tsx'
-import { useReloaded } from '../base/ui/use-pushed.ts'
+import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { readSales, SaleCards } from './sale-card.tsx'
 
 const cardsStep = 24
 
 export function SalesPage(): JSX.Element {
-  const app = useApp()
   useTitle(t`Sales`)
-  const load = useReloaded('listings', 'all', () => readSales(app))
+  const load = useLive(readSales)
   const count = useSignal(cardsStep)
   const shown = count.value
   return (

@@ -1,38 +1,39 @@
 /** The watch list. An auction is dropped automatically only when the server reports that it no longer exists. */
+
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
-import { ProblemError } from '../../core/index.ts'
+import { useLayoutEffect } from 'preact/hooks'
+import type { HouseHttp } from '../../core/index.ts'
 import { changeWatchList, readWatchList } from '../auction/account-watch-list.ts'
-import { byRelevance } from '../auction/auction-card.ts'
 import { LotGrid } from '../auction/lot-card.tsx'
-import type { App } from '../base/app.ts'
+import { type App, sentenceFor } from '../base/app.ts'
+import { findAuction } from '../base/auction-lookup.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Loaded } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 
-async function readWatched(app: App): Promise<readonly AuctionView[]> {
-  const asked = (await readWatchList(app)).filter(isShownHere).map((id) =>
-    app.http.auction(id).catch(async (error: unknown) => {
-      if (!(error instanceof ProblemError && [404, 410].includes(error.problem.status))) throw error
-      await changeWatchList(app, id, false)
-      return []
-    }),
-  )
-  return (await Promise.all(asked)).flat().sort(byRelevance)
+async function readWatched(http: HouseHttp, app: App) {
+  const ids = (await readWatchList(http, app)).filter(isShownHere)
+  const found = await Promise.all(ids.map((id) => findAuction(http, id)))
+  return { lots: found.filter((lot) => lot !== null), removed: ids.filter((_, at) => found[at] === null) }
 }
 
 export function WatchingPage(): JSX.Element {
   const app = useApp()
   const title = t`Watch list`
   useTitle(title)
-  const load = useLoad(() => readWatched(app))
+  const load = useLive((http) => readWatched(http, app))
+  const removed = load.data?.removed ?? []
+  useLayoutEffect(() => {
+    for (const id of removed) changeWatchList(app, id, false).catch(sentenceFor)
+  }, [removed.join()])
   return (
     <section class="page browse">
       <h1>{title}</h1>
       <Loaded from={load}>
-        {(lots) =>
+        {({ lots }) =>
           lots.length > 0 ? (
             <LotGrid label={title} lots={lots} />
           ) : (

@@ -1,8 +1,10 @@
 /** Shows a sale's announcement above every page. Pages that belong to no sale, such as My bids, follow the last one visited. */
+
 import { useSignal } from '@preact/signals'
 import { type JSX, render } from 'preact'
 import type { EveningBody } from '../../../protocol/office/evening.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { lastNoteShown } from '../auction/announcements.tsx'
 import type { App } from '../base/app.ts'
 import type { Route } from '../base/route.ts'
@@ -10,7 +12,7 @@ import { localStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
 import { AppContext } from '../base/ui/app-context.ts'
 import { useTick } from '../base/ui/countdown.tsx'
-import { usePushed } from '../base/ui/use-pushed.ts'
+import { useLive } from '../base/ui/use-live.ts'
 import { momentInWords } from '../base/words.ts'
 import './evening.css'
 
@@ -51,7 +53,10 @@ export function useAnnouncement(evening: EveningBody | undefined): EveningBody['
 }
 
 function Bar({ saleId }: { readonly saleId: string }): JSX.Element | null {
-  const announcement = useAnnouncement(usePushed('evening', saleId))
+  const evening = useLive((http) => callRoute(http, 'GET /sales/:id/evening', { id: saleId }), [saleId], {
+    waitsForSocket: true,
+  })
+  const announcement = useAnnouncement(evening.data)
   const hiddenAt = useSignal(0)
   if (announcement === undefined || [hiddenAt.value, lastNoteShown.value].includes(announcement.at))
     return null

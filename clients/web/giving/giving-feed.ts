@@ -1,70 +1,63 @@
 /** What a sale asks for, what it has raised, and the guest's own pledges. The server pushes the changes. */
+
 import { signal } from '@preact/signals'
 import type { GivingBody, PledgeBody } from '../../../protocol/office/billing/giving.ts'
 import { getGiving, listDonations, listItemOrders } from '../../core/billing/giving.ts'
-import { type LotApp, sentenceFor } from '../base/app.ts'
-import { onOwnChange, Rereading } from '../base/rereading.ts'
+import type { HouseHttp } from '../../core/index.ts'
+import type { LotApp } from '../base/app.ts'
+import { ifMissing } from '../base/buyer-panels.ts'
+import { followLive } from '../base/follow-live.ts'
 import { type Share, share } from '../base/shared.ts'
+
+const readGiving = async (http: HouseHttp, saleId: string): Promise<GivingBody | null> =>
+  (await getGiving(http, saleId).catch(ifMissing)) ?? null
+
+async function readPledges(
+  http: HouseHttp,
+  { identity }: LotApp,
+  saleId: string,
+): Promise<readonly PledgeBody[]> {
+  const giving = await readGiving(http, saleId)
+  const isAsking = giving !== null && (giving.donations || giving.appeals.length + giving.items.length > 0)
+  if (!isAsking || !identity?.roles.includes('bidder')) return []
+
+  const own = { bidderId: identity.id }
+  const [{ donations }, items] = await Promise.all([
+    listDonations(http, saleId, own),
+    giving.items.length > 0 ? listItemOrders(http, saleId, own) : undefined,
+  ])
+  return [...donations, ...(items?.orders ?? [])].filter(({ status }) => status !== 'cancelled')
+}
 
 class GivingFeed {
   readonly giving = signal<GivingBody | null>(null)
   /** Known only if the sale has a goal. */
   readonly raised = signal<number | undefined>(undefined)
   readonly pledges = signal<readonly PledgeBody[]>([])
-  readonly #app: LotApp
-  readonly #saleId: string
-  readonly #reading = new Rereading(() => this.#readPledges())
-  readonly #stopGiving: () => void
+  readonly #ends: readonly (() => void)[]
   #stopRaised: (() => void) | undefined
-  #stopPledges: (() => void) | undefined
-  #stopInvoices: (() => void) | undefined
-  #hasLeft = false
 
   constructor(app: LotApp, saleId: string) {
-    this.#app = app
-    this.#saleId = saleId
-    this.#stopGiving = app.session.listen('giving', saleId, (giving) => this.#learn(giving))
-  }
-
-  /** Shows the guest's own pledge without waiting for the next push. */
-  readonly reload = async (): Promise<void> => {
-    this.#reading.request()
-    await getGiving(this.#app.http, this.#saleId).then((giving) => this.#learn(giving), sentenceFor)
+    const showGiving = (giving: GivingBody | null): void => {
+      this.giving.value = giving
+      if (giving?.goal === undefined) return
+      // The only route with this total also lists lots, which is too much to push to a whole room after each bid.
+      this.#stopRaised ??= app.session.listen('raised', saleId, (progress) => {
+        this.raised.value = progress?.raised
+      })
+    }
+    const showPledges = (pledges: readonly PledgeBody[]): void => {
+      this.pledges.value = pledges
+    }
+    this.#ends = [
+      followLive(app, (http) => readGiving(http, saleId), showGiving),
+      followLive(app, (http) => readPledges(http, app, saleId), showPledges),
+    ]
   }
 
   leave(): void {
-    this.#hasLeft = true
-    this.#reading.stop()
-    for (const stop of [this.#stopGiving, this.#stopRaised, this.#stopPledges, this.#stopInvoices]) stop?.()
-  }
-
-  #learn(giving: GivingBody | null): void {
-    const { identity, session } = this.#app
-    this.giving.value = giving
-    if (giving?.goal !== undefined)
-      this.#stopRaised ??= session.listen('raised', this.#saleId, (progress) => {
-        this.raised.value = progress?.raised
-      })
-    const isAsking = giving !== null && (giving.donations || giving.appeals.length + giving.items.length > 0)
-    if (!isAsking || !identity?.roles.includes('bidder') || this.#stopPledges !== undefined) return
-    this.#stopPledges = onOwnChange(session, 'holdings', identity.id, this.#reading.request)
-    this.#reading.request()
-  }
-
-  async #readPledges(): Promise<void> {
-    const { http, identity, session } = this.#app
-    if (identity === undefined) return
-    const own = { bidderId: identity.id }
-    const [{ donations }, items] = await Promise.all([
-      listDonations(http, this.#saleId, own),
-      this.giving.peek()?.items.length ? listItemOrders(http, this.#saleId, own) : undefined,
-    ])
-    this.pledges.value = [...donations, ...(items?.orders ?? [])].filter(
-      ({ status }) => status !== 'cancelled',
-    )
-    // Each pledge links to its invoice, and `holdings` does not report new invoices.
-    if (this.pledges.peek().length > 0 && !this.#hasLeft)
-      this.#stopInvoices ??= session.listen('account', identity.id, this.#reading.request)
+    this.#stopRaised?.()
+    for (const end of this.#ends) end()
   }
 }
 

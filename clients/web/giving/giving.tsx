@@ -63,12 +63,13 @@ export function Giving({ saleId, canPledge, onJoin }: GivingProps): JSX.Element 
   function close(): void {
     choice.value = undefined
     interrupted = undefined
-    void feed.reload()
   }
   return (
     <section class="giving" aria-label={t`Give`}>
       <h2>{t`Give`}</h2>
-      {raised !== undefined && <GoalBar raised={raised} goal={giving.goal} currency={currency} />}
+      {raised !== undefined && giving.goal !== undefined && (
+        <GoalBar raised={raised} goal={giving.goal} currency={currency} />
+      )}
       <div class="giving-cards">
         {appeals.map((appeal) => (
           <Card key={appeal.id} title={appeal.title} text={appeal.description}>
@@ -91,15 +92,9 @@ export function Giving({ saleId, canPledge, onJoin }: GivingProps): JSX.Element 
           </Card>
         ))}
       </div>
-      {pledges.length > 0 && <OwnPledges saleId={saleId} pledges={pledges} reload={feed.reload} />}
+      {pledges.length > 0 && <OwnPledges saleId={saleId} pledges={pledges} />}
       {canPledge && choice.value && (
-        <PledgeDialog
-          saleId={saleId}
-          giving={giving}
-          choice={choice.value}
-          reload={feed.reload}
-          onClose={close}
-        />
+        <PledgeDialog saleId={saleId} giving={giving} choice={choice.value} onClose={close} />
       )}
     </section>
   )
@@ -171,15 +166,14 @@ function ItemOffer({ item, currency, onChoose }: ItemOfferProps): JSX.Element {
 interface OwnPledgesProps {
   readonly saleId: string
   readonly pledges: readonly PledgeBody[]
-  reload(): Promise<void>
 }
 
-function OwnPledges({ saleId, pledges, reload }: OwnPledgesProps): JSX.Element {
+function OwnPledges({ saleId, pledges }: OwnPledgesProps): JSX.Element {
   const app = useApp()
   async function cancel(pledge: PledgeBody): Promise<void> {
     const question = t`Take back “${describePledge(pledge)}” (${money(pledge.total, pledge.currency)})?`
     if (!(await app.ask(question, t`Take it back`))) return
-    await cancelPledge(app.http, saleId, pledge).finally(reload)
+    await cancelPledge(app.http, saleId, pledge)
   }
   return (
     <section class="panel giving-own" aria-label={t`Your gifts and orders`}>

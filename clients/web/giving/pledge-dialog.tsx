@@ -24,18 +24,11 @@ interface PledgeDialogProps {
   readonly giving: GivingBody
   readonly choice: Choice
   readonly onClose: () => void
-  reload(): Promise<void>
 }
 
 type Send<Request> = (request: Request & { again?: true }, key: RequestId) => Promise<PledgeMadeBody>
 
-export function PledgeDialog({
-  saleId,
-  giving,
-  choice,
-  reload,
-  onClose,
-}: PledgeDialogProps): JSX.Element | null {
+export function PledgeDialog({ saleId, giving, choice, onClose }: PledgeDialogProps): JSX.Element | null {
   const app = useApp()
   const sendOnce = useSendOnce()
   const { currency } = giving
@@ -62,7 +55,6 @@ export function PledgeDialog({
       if (findCode(error) === 'limit_exceeded')
         throw new InputError(t`That is over the limit for one guest. Please ask the staff.`)
       if (findCode(error) !== 'state_changed' && findCode(error) !== 'not_found') throw error
-      await reload()
       throw new InputError(t`This has just changed or is no longer available. Please check it again.`)
     }
   }

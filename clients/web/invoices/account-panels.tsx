@@ -15,14 +15,13 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
 import { Loaded } from '../base/ui/load.tsx'
-import { useReloaded } from '../base/ui/use-pushed.ts'
+import { useLive } from '../base/ui/use-live.ts'
 import { momentInWords } from '../base/words.ts'
 import { canPayByCard, describeCard, PayByCardButton } from './card-payment.tsx'
 import { AmountRow, StatusPill } from './invoice-parts.tsx'
 
 export function InvoicesAndOffers({ buyerId }: { readonly buyerId: string }): JSX.Element {
-  const { http } = useApp()
-  const load = useReloaded('account', buyerId, async () => {
+  const load = useLive(async (http) => {
     const [{ offers }, pages] = await Promise.all([
       listBuyerOffers(http, buyerId),
       allPages<string, InvoicesBody>(({ after }) => listBuyerInvoices(http, buyerId, after ? { after } : {})),
@@ -38,7 +37,7 @@ export function InvoicesAndOffers({ buyerId }: { readonly buyerId: string }): JS
       {({ invoices, offers }) => (
         <>
           {offers.map((offer) => (
-            <OfferPanel key={offer.id} offer={offer} onAnswered={load.reload} />
+            <OfferPanel key={offer.id} offer={offer} />
           ))}
           {invoices.length > 0 && <InvoicesPanel invoices={invoices} />}
         </>
@@ -77,12 +76,7 @@ function InvoicesPanel({ invoices }: { readonly invoices: readonly InvoiceBody[]
   )
 }
 
-interface OfferProps {
-  readonly offer: PurchaseOffer
-  readonly onAnswered: () => Promise<void>
-}
-
-export function OfferPanel({ offer, onAnswered }: OfferProps): JSX.Element {
+export function OfferPanel({ offer }: { readonly offer: PurchaseOffer }): JSX.Element {
   const { http } = useApp()
   const { currency, id, kind, price, quantity, total } = offer
   return (
@@ -98,7 +92,7 @@ export function OfferPanel({ offer, onAnswered }: OfferProps): JSX.Element {
       quantity={quantity}
       note={total !== price && t`The price is ${money(price, currency)} before charges and tax.`}
       confirmation={t`Purchase confirmed. Your invoice will appear on your account page.`}
-      send={async (accept) => (await answerOffer(http, id, accept).finally(onAnswered)).status}
+      send={async (accept) => (await answerOffer(http, id, accept)).status}
     />
   )
 }

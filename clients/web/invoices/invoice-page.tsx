@@ -1,6 +1,6 @@
 /** A buyer's invoice: what is still owed, how to pay, and the documents. */
+
 import type { JSX } from 'preact'
-import { useRef } from 'preact/hooks'
 import { ignoreWriteOff } from '../../../protocol/office/billing/ignore-write-off.ts'
 import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import { checkCardPayment } from '../../core/billing/cards.ts'
@@ -9,8 +9,9 @@ import { ifMissing } from '../base/buyer-panels.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
-import { usePushed } from '../base/ui/use-pushed.ts'
+import { Loaded } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
+import { useSnapshot } from '../base/ui/use-snapshot.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { CardNotice, canPayByCard, isBackFromStripe, PayByCardButton } from './card-payment.tsx'
 import {
@@ -48,19 +49,15 @@ function Unavailable({ text, link }: { readonly text: string; readonly link: str
 }
 
 function OwnInvoice({ id }: { readonly id: string }): JSX.Element {
-  const { http } = useApp()
-  const asksStripe = useRef(isBackFromStripe())
-  const load = useLoad(async () => {
-    // If Stripe does not respond, the server finds the payment later by itself.
-    const checked = asksStripe.current ? await checkCardPayment(http, id).catch(() => undefined) : undefined
-    asksStripe.current = false
-    return checked ?? (await getInvoice(http, id).catch(ifMissing)) ?? null
-  })
-  const pushed = usePushed('invoice', id)
+  const load = useLive(async (http) => (await getInvoice(http, id).catch(ifMissing)) ?? null, [id])
   // A buyer who has just paid must not see the old balance while Stripe is being asked.
-  const isPushed = pushed !== undefined && !asksStripe.current
+  const check = useSnapshot(async (http) => {
+    // If Stripe does not respond, the server finds the payment later by itself.
+    if (isBackFromStripe()) await checkCardPayment(http, id).catch(() => undefined)
+    return true
+  })
   return (
-    <Loaded from={isPushed ? { ...load, data: pushed, error: undefined } : load}>
+    <Loaded from={check.data ? load : { ...load, data: undefined }}>
       {(invoice) =>
         invoice === null ? (
           <Unavailable
@@ -76,8 +73,7 @@ function OwnInvoice({ id }: { readonly id: string }): JSX.Element {
 }
 
 function Invoice({ invoice }: { readonly invoice: InvoiceBody }): JSX.Element {
-  const { http } = useApp()
-  const sale = useLoad(async () => invoice.saleId && http.sale(invoice.saleId)).data
+  const sale = useLive(async (http) => invoice.saleId && http.sale(invoice.saleId)).data
   return (
     <>
       <div class="page-head">

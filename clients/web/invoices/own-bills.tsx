@@ -14,7 +14,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, Checkbox } from '../base/ui/form.tsx'
 import { Loaded } from '../base/ui/load.tsx'
-import { useReloaded } from '../base/ui/use-pushed.ts'
+import { useLive } from '../base/ui/use-live.ts'
 import { CardOffer } from './card-offer.tsx'
 import { buildReturnAddress, goToStripe } from './card-payment.tsx'
 import { findCode } from './giving-words.ts'
@@ -22,10 +22,7 @@ import { AmountRow, Balance, Collection, LineRow } from './invoice-parts.tsx'
 import { formatSigned } from './words.ts'
 
 export function OwnBills({ buyerId }: { readonly buyerId: string }): JSX.Element {
-  const { http } = useApp()
-  const load = useReloaded('account', buyerId, () =>
-    callRoute(http, 'GET /buyers/:id/bills', { id: buyerId }),
-  )
+  const load = useLive((http) => callRoute(http, 'GET /buyers/:id/bills', { id: buyerId }))
   return (
     <Loaded from={load}>
       {({ bills, cardSales = [] }) => (
@@ -33,7 +30,7 @@ export function OwnBills({ buyerId }: { readonly buyerId: string }): JSX.Element
           {bills
             .filter(({ id }) => isShownHere(id))
             .map((bill) => (
-              <Bill key={bill.id} bill={bill} reload={load.reload} />
+              <Bill key={bill.id} bill={bill} />
             ))}
           {cardSales
             .filter(({ id }) => isShownHere(id))
@@ -48,10 +45,9 @@ export function OwnBills({ buyerId }: { readonly buyerId: string }): JSX.Element
 
 interface BillProps {
   readonly bill: BillBody
-  reload(): Promise<void>
 }
 
-function Bill({ bill, reload }: BillProps): JSX.Element {
+function Bill({ bill }: BillProps): JSX.Element {
   const { card, collection, credited = 0, currency, depositToRefund, id, lines, mayWinMore, title } = bill
   const position = toPayerView(bill.position)
   const owed = netPosition(position)
@@ -79,14 +75,14 @@ function Bill({ bill, reload }: BillProps): JSX.Element {
       {card === 'pending' ? (
         <p>{t`Your card payment is waiting for the bank. Please do not pay again.`}</p>
       ) : (
-        owed > 0 && <Payment bill={bill} reload={reload} />
+        owed > 0 && <Payment bill={bill} />
       )}
       <Collection text={collection} lines={lines} />
     </section>
   )
 }
 
-function Payment({ bill, reload }: BillProps): JSX.Element {
+function Payment({ bill }: BillProps): JSX.Element {
   const app = useApp()
   const { balance, card, currency, feeCover = 0, hasUninvoiced, id, paymentInstructions, unpaidCover } = bill
   const coversFee = useSignal(unpaidCover > 0)
@@ -103,8 +99,6 @@ function Payment({ bill, reload }: BillProps): JSX.Element {
       throw findCode(error) === 'balance_changed'
         ? new InputError(t`Your bill has just changed. Please check it again.`)
         : error
-    } finally {
-      void reload()
     }
   }
   async function pay(): Promise<void> {

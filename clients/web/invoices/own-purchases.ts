@@ -5,41 +5,39 @@ import type { AuctionView, Standing } from '../../../protocol/auctions/auction-v
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/office/billing/purchases.ts'
 import { callRoute } from '../../core/api/call.ts'
-import { ProblemError } from '../../core/index.ts'
+import type { HouseHttp } from '../../core/index.ts'
 import type { OwnResult } from '../auction/own-mark.ts'
 import type { StandingLine } from '../auction/standing.ts'
 import { allPages } from '../base/all-pages.ts'
-import type { App } from '../base/app.ts'
+import { ifMissing } from '../base/buyer-panels.ts'
 import { money } from '../base/money-text.ts'
-import { keepsInvoices } from '../base/organisation.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
 
-export async function hasInvoices({ http }: App): Promise<boolean> {
-  if (keepsInvoices.peek()) return true
-  keepsInvoices.value = (await http.signInMethods()).featuresOff?.includes('invoices') !== true
-  return keepsInvoices.peek()
-}
+export const hasInvoices = async (http: HouseHttp): Promise<boolean> =>
+  (await http.signInMethods()).featuresOff?.includes('invoices') !== true
 
-/** Returns the live and void purchases that the reader won, of one auction or of all. Empty while the feature is off. */
-export async function readOwnPurchases(app: App, auctionId?: string): Promise<readonly PurchaseRecord[]> {
-  const buyerId = app.identity?.id
-  if (buyerId === undefined || !app.identity?.roles.includes('bidder') || !(await hasInvoices(app))) return []
+/** Returns the live and void purchases that the buyer won, of one auction, one sale or all. Empty while the feature is off. */
+export async function readOwnPurchases(
+  http: HouseHttp,
+  buyerId: string,
+  { auctionId, ...filter }: { readonly auctionId?: string; readonly saleId?: string },
+): Promise<readonly PurchaseRecord[]> {
+  if (!(await hasInvoices(http))) return []
   const owner = auctionId === undefined ? 'buyers' : 'auctions'
   try {
     const pages = await allPages<string, PurchaseRecordsBody>((page) =>
-      callRoute(app.http, `GET /${owner}/:id/purchases`, {
+      callRoute(http, `GET /${owner}/:id/purchases`, {
         id: auctionId ?? buyerId,
-        query: { ...page, include: 'void' },
+        query: { ...page, ...filter, include: 'void' },
       }),
     )
     return pages
       .flatMap(({ purchases }) => purchases.filter(({ id }) => isShownHere(id)))
       .filter(({ bidderId, sharedWith = [] }) => [bidderId, ...sharedWith].some((id) => id === buyerId))
   } catch (error) {
-    // 404: the reader bought nothing there. 503: an upgraded server is still deriving earlier purchases.
-    if (error instanceof ProblemError && [404, 503].includes(error.problem.status)) return []
-    throw error
+    // The reader bought nothing there.
+    return ifMissing(error) ?? []
   }
 }
 

@@ -1,4 +1,5 @@
 /** Saving a card for a sale. The page states what the bidder agrees to before Stripe asks for the card. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../protocol/ids.ts'
@@ -12,7 +13,8 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Checkbox, Form } from '../base/ui/form.tsx'
 import { Loaded } from '../base/ui/load.tsx'
-import { useReloaded } from '../base/ui/use-pushed.ts'
+import { useLive } from '../base/ui/use-live.ts'
+import { useSnapshot } from '../base/ui/use-snapshot.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { goToStripe } from './card-payment.tsx'
 import { describeSavedCard } from './words.ts'
@@ -34,10 +36,9 @@ export function SaveCardPage({ saleId }: { readonly saleId: SaleId }): JSX.Eleme
 }
 
 function SavedCard({ saleId }: { readonly saleId: SaleId }): JSX.Element {
-  const { http } = useApp()
-  const load = useReloaded('paddle', saleId, async () => {
-    // The bidder may just have come back from Stripe. If this fails, the server finds the card later by itself.
-    await checkSavedCard(http, saleId).catch(() => undefined)
+  // The bidder may just have come back from Stripe. If this fails, the server finds the card later by itself.
+  const check = useSnapshot((http) => Promise.allSettled([checkSavedCard(http, saleId)]))
+  const load = useLive(async (http) => {
     const [sale, paddle, { cards, organisation }] = await Promise.all([
       http.sale(saleId),
       http.paddle(saleId).catch((error: unknown) => {
@@ -49,7 +50,7 @@ function SavedCard({ saleId }: { readonly saleId: SaleId }): JSX.Element {
     return { sale, paddle, isOn: cards === true, payee: organisation.name ?? t`the organiser` }
   })
   return (
-    <Loaded from={load}>
+    <Loaded from={check.data ? load : { ...load, data: undefined }}>
       {({ isOn, paddle, payee, sale }) => (
         <>
           {paddle?.card && (

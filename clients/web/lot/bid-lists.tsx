@@ -1,12 +1,12 @@
-/** Lists of bids that no public event carries: the reader's own, and a ranking that is read over HTTP. */
+/** Lists of bids that no public event carries: the reader's own, and a ranking that is a live read. */
+
 import type { JSX } from 'preact'
-import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { showsRanks } from '../../../protocol/auctions/formats.ts'
 import type { Identity } from '../base/identity.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
-import { useLoad } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { aliasInWords, unitsOf } from '../base/words.ts'
 import type { LotFeed } from './lot-feed.ts'
 
@@ -19,7 +19,7 @@ export function BidLists({ feed, auction }: ListProps): JSX.Element | false {
   const { identity } = feed.app
   if (unitsOf(auction) !== undefined)
     return identity !== undefined && <UnitBids feed={feed} auction={auction} />
-  return showsRanks(auction) && mayReadRanking(auction, identity) && <Ranking feed={feed} auction={auction} />
+  return showsRanks(auction) && mayReadRanking(auction, identity) && <Ranking auction={auction} />
 }
 
 /** The reader's bids in a multi-unit auction. Source: docs/reference/spec.md UNITS5. */
@@ -64,21 +64,8 @@ function mayReadRanking(
 }
 
 /** All bids of an auction in which bidders see only their own rank. */
-function Ranking({ feed, auction: { currency, id, seq } }: ListProps): JSX.Element | null {
-  const { http, session } = feed.app
-  const { data, reload } = useLoad(() => http.auction(id), [seq])
-  useLayoutEffect(() => {
-    const ends = [
-      session.on('private', ({ auctionId, type }) => {
-        if (type === 'offer_made' && auctionId === id) void reload()
-      }),
-      // Offers made while the connection was down are not replayed.
-      session.on('hello', () => void reload()),
-    ]
-    return () => {
-      for (const end of ends) end()
-    }
-  }, [])
+function Ranking({ auction: { currency, id } }: Pick<ListProps, 'auction'>): JSX.Element | null {
+  const { data } = useLive((http) => http.auction(id), [id])
   if (!data?.ranking?.length) return null
   return (
     <section class="lot-section" aria-labelledby="offers-title">

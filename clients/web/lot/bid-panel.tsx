@@ -41,9 +41,6 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
   const { identity } = feed.app
   const state = feed.state.value
   const { auction, outcome } = state
-  useLayoutEffect(() => {
-    if (outcome !== undefined) visit?.noteOutcome(outcome)
-  }, [outcome])
   if (auction === undefined) return null
 
   const stale = isStale(state)

@@ -1,4 +1,5 @@
 /** The dated corrections of a lot, and the earlier bidder's way out. It is loaded only for a lot or sale that was edited. */
+
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { VersionsBody } from '../../../protocol/ledger/answers.ts'
@@ -8,9 +9,8 @@ import { allPages } from '../base/all-pages.ts'
 import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
 import { Button } from '../base/ui/button.tsx'
-import { useLoad } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { momentInWords } from '../base/words.ts'
 import { Description } from './description.tsx'
 import type { LotFeed } from './lot-feed.ts'
@@ -37,16 +37,18 @@ export function CorrectionList({
   readonly auction: AuctionView
   readonly timeZone: string | undefined
 }): JSX.Element | null {
-  const { http } = useApp()
   const { corrections = [], id } = auction
-  const versions = useLoad(async () => {
-    const [oldest] = corrections
-    if (oldest === undefined) return []
-    const pages = await allPages<number, VersionsBody>(({ after }) =>
-      callRoute(http, 'GET /auctions/:id/versions', { id, query: { after: after ?? oldest.version - 2 } }),
-    )
-    return pages.flatMap((page) => page.versions)
-  }, [corrections.at(-1)?.version])
+  const versions = useLive(
+    async (http) => {
+      const [oldest] = corrections
+      if (oldest === undefined) return []
+      const pages = await allPages<number, VersionsBody>(({ after }) =>
+        callRoute(http, 'GET /auctions/:id/versions', { id, query: { after: after ?? oldest.version - 2 } }),
+      )
+      return pages.flatMap((page) => page.versions)
+    },
+    [corrections.at(-1)?.version],
+  )
   if (corrections.length === 0) return null
   return (
     <section class="panel corrections" aria-labelledby="corrections-title">

@@ -3,20 +3,23 @@
  *
  * The shared address is the one with a link preview. Source: docs/reference/spec.md PAGE1, PAGE12.
  */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { isEnded } from '../../core/index.ts'
-import { changeWatchList, isOnWatchList } from '../auction/account-watch-list.ts'
-import { setWatched, watchedIds } from '../auction/watch-list.ts'
+import { changeWatchList, readWatchList, shareWatchList } from '../auction/account-watch-list.ts'
+import { watchedIds } from '../auction/watch-list.ts'
 import { sentenceFor } from '../base/app.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { CopyLink } from '../base/ui/copy-link.tsx'
 import { Icon } from '../base/ui/icon.tsx'
-import { usePushed } from '../base/ui/use-pushed.ts'
+import { useLive } from '../base/ui/use-live.ts'
+import { useShared } from '../base/ui/use-shared.ts'
 
 export function LotActions({ auction }: { readonly auction: AuctionView }): JSX.Element {
   return (
@@ -33,27 +36,25 @@ function WatchButton({ id }: { readonly id: AuctionId }): JSX.Element {
   const isWatched = useSignal(watchedIds().includes(id))
   // Changes are sent one after another, so that the last tap wins.
   const changing = useRef<Promise<void> | undefined>(undefined)
+  useShared(() => shareWatchList(app))
+  const listed = useLive((http) => readWatchList(http, app), [], { waitsForSocket: true }).data
   useLayoutEffect(() => {
-    if (app.identity === undefined) return
-    isOnWatchList(app, id)
-      .then((isListed) => {
-        if (changing.current === undefined) isWatched.value = isListed
-      })
-      // The masthead shows a lost connection, and the button still works.
-      .catch(() => undefined)
-  }, [])
+    if (listed !== undefined && changing.current === undefined) isWatched.value = listed.includes(id)
+  }, [listed])
 
   function toggle(): void {
     const next = !isWatched.value
     isWatched.value = next
-    if (app.identity === undefined) setWatched(id, next)
-    else
-      changing.current = Promise.resolve(changing.current)
-        .then(() => changeWatchList(app, id, next))
-        .catch((error: unknown) => {
-          isWatched.value = !next
-          app.say(sentenceFor(error), 'bad')
-        })
+    const change = Promise.resolve(changing.current)
+      .then(() => changeWatchList(app, id, next))
+      .catch((error: unknown) => {
+        isWatched.value = !next
+        app.say(sentenceFor(error), 'bad')
+      })
+      .finally(() => {
+        if (changing.current === change) changing.current = undefined
+      })
+    changing.current = change
   }
   return (
     <button type="button" class="button button-quiet" aria-pressed={isWatched.value} onClick={toggle}>
@@ -64,6 +65,9 @@ function WatchButton({ id }: { readonly id: AuctionId }): JSX.Element {
 }
 
 function Watchers({ id }: { readonly id: AuctionId }): JSX.Element {
-  const count = usePushed('watchers', id)?.watchers ?? 0
+  const { data } = useLive((http) => callRoute(http, 'GET /auctions/:id/watchers', { id }), [id], {
+    waitsForSocket: true,
+  })
+  const count = data?.watchers ?? 0
   return <span class="hint">{count > 1 && t`${count} watching`}</span>
 }

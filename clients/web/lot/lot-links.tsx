@@ -1,4 +1,5 @@
 /** The way back from a lot to its sale, and to the previous and the next lot. */
+
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
@@ -6,7 +7,7 @@ import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Icon } from '../base/ui/icon.tsx'
-import { useLoad } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { findLotIds, findNeighbours } from './neighbours.ts'
 
 export function LotLinks({
@@ -17,8 +18,8 @@ export function LotLinks({
   readonly sale: SaleBody | undefined
 }): JSX.Element {
   const app = useApp()
-  const { data } = useLoad(
-    async () => sale && findNeighbours(app.http, auction.id, findLotIds(app.session, sale.id)),
+  const { data } = useLive(
+    async (http) => sale && findNeighbours(http, auction.id, findLotIds(app.session, sale.id)),
     [sale?.lots],
   )
   const step = (id: string | undefined, label: string, icon: 'back' | 'next'): JSX.Element =>

@@ -3,6 +3,7 @@
  *
  * An auction keeps its result when staff correct or cancel a purchase, so the purchases decide what the reader is told.
  */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
@@ -12,16 +13,15 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { listInvoices } from '../../core/billing/invoices.ts'
 import { listBuyerOffers } from '../../core/billing/resale.ts'
+import type { HouseHttp } from '../../core/index.ts'
 import type { StandingLine } from '../auction/standing.ts'
 import { allPages } from '../base/all-pages.ts'
-import type { App } from '../base/app.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
 import type { Identity } from '../base/identity.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
-import { useReloaded } from '../base/ui/use-pushed.ts'
+import { useLive } from '../base/ui/use-live.ts'
 import { OfferPanel } from '../invoices/account-panels.tsx'
 import { describePurchase, hasInvoices, readOwnPurchases } from '../invoices/own-purchases.ts'
 import { LotOrders } from '../orders/lot-orders.tsx'
@@ -47,22 +47,19 @@ export function LotPurchase(props: LotPurchaseProps): JSX.Element {
 }
 
 function OwnPurchase({ auction, you, identity, onStanding }: LotPurchaseProps): JSX.Element {
-  const app = useApp()
-  const { data, reload } = useReloaded('account', identity.id, async () => {
-    if (!(await hasInvoices(app))) return undefined
+  const { data } = useLive(async (http) => {
+    if (!(await hasInvoices(http))) return undefined
     const [purchases, { offers }] = await Promise.all([
-      readOwnPurchases(app, auction.id),
-      listBuyerOffers(app.http, identity.id),
+      readOwnPurchases(http, identity.id, { auctionId: auction.id }),
+      listBuyerOffers(http, identity.id),
     ])
     // Listing the invoices of a standalone auction issues them.
     const needsInvoice =
       lotOfId(auction.id) === undefined &&
       purchases.some((one) => one.status === 'live' && one.invoiceId === undefined)
-    const issued = needsInvoice
-      ? await listInvoices(app.http, { auctionId: auction.id }).catch(ifMissing)
-      : undefined
+    if (needsInvoice) await listInvoices(http, { auctionId: auction.id }).catch(ifMissing)
     return {
-      purchases: issued === undefined ? purchases : await readOwnPurchases(app, auction.id),
+      purchases,
       offers: offers.filter((one) => one.auctionId === auction.id && one.status === 'open'),
     }
   })
@@ -79,7 +76,7 @@ function OwnPurchase({ auction, you, identity, onStanding }: LotPurchaseProps): 
   return (
     <>
       {data?.offers.map((offer) => (
-        <OfferPanel key={offer.id} offer={offer} onAnswered={reload} />
+        <OfferPanel key={offer.id} offer={offer} />
       ))}
       {invoiceIds.map((id) => (
         <a
@@ -96,7 +93,7 @@ function OwnPurchase({ auction, you, identity, onStanding }: LotPurchaseProps): 
 }
 
 /** Returns an auction's live purchases, or else the last cancelled one, which can still go to the underbidder. */
-async function listChangeable({ http }: App, auctionId: string): Promise<readonly PurchaseRecord[]> {
+async function listChangeable(http: HouseHttp, auctionId: string): Promise<readonly PurchaseRecord[]> {
   const pages = await allPages<string, PurchaseRecordsBody>((page) =>
     callRoute(http, 'GET /auctions/:id/purchases', { id: auctionId, query: { ...page, include: 'void' } }),
   )
@@ -107,23 +104,19 @@ async function listChangeable({ http }: App, auctionId: string): Promise<readonl
 
 /** A standalone auction has no office page that lists its invoices and purchases. */
 function SellerInvoices({ auction }: LotPurchaseProps): JSX.Element {
-  const app = useApp()
   const dialog = useSignal<JSX.Element | undefined>(undefined)
-  const { data, reload } = useReloaded('purchases', auction.id, async () => {
-    if (!(await hasInvoices(app))) return undefined
-    const listed = await listInvoices(app.http, { auctionId: auction.id }).catch(ifMissing)
-    return listed && { ...listed, purchases: await listChangeable(app, auction.id) }
+  const { data } = useLive(async (http) => {
+    if (!(await hasInvoices(http))) return undefined
+    const listed = await listInvoices(http, { auctionId: auction.id }).catch(ifMissing)
+    return listed && { ...listed, purchases: await listChangeable(http, auction.id) }
   })
   function close(): void {
     dialog.value = undefined
-    void reload()
   }
   async function change(purchase: PurchaseRecord): Promise<void> {
     // Buyers load this module too, and do not need the office's code.
     const { AuctionPurchaseDialog } = await import('../staff/auction-purchase.tsx')
-    // The button looks the same before and after a change, so it may have been pressed during a reload.
-    const current = (await listChangeable(app, auction.id)).find(({ id }) => id === purchase.id)
-    dialog.value = <AuctionPurchaseDialog purchase={current ?? purchase} onClose={close} />
+    dialog.value = <AuctionPurchaseDialog purchase={purchase} onClose={close} />
   }
   return (
     <>

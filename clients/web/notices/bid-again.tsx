@@ -1,4 +1,4 @@
-/** The button with which an outbid guest bids the asking amount in one tap. It announces the bid with a `noticebid` event. */
+/** The button with which an outbid guest bids the asking amount in one tap. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
@@ -35,7 +35,6 @@ export function BidAgain({ auction, onLead }: BidAgainProps): JSX.Element {
       say(sentenceFor(error), 'bad')
     } finally {
       isSending.value = false
-      document.dispatchEvent(new Event('noticebid'))
     }
   }
 

@@ -8,17 +8,19 @@ import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import { ProblemError } from '../../core/index.ts'
+import type { HouseHttp } from '../../core/index.ts'
 import { readAccountEvents } from '../auction/account-events.ts'
 import { type RunningBids, shareRunningBids } from '../auction/running-bids.ts'
 import type { App } from '../base/app.ts'
-import { Rereading } from '../base/rereading.ts'
+import { findAuction } from '../base/auction-lookup.ts'
+import { followLive } from '../base/follow-live.ts'
 import { houseUrlOf, routeOf } from '../base/route.ts'
 import { localStore } from '../base/storage.ts'
 
 /** How far back a page that has just loaded looks for wins. */
 const recentWinMs = 7 * 86_400_000
-const winsPerRead = 50
+const hourMs = 3_600_000
+const winsMax = 50
 const rememberedDismissals = 500
 
 export interface BidNotice {
@@ -65,15 +67,9 @@ export class BidNotices {
   readonly notices = signal<readonly BidNotice[]>([])
   readonly #app: App
   readonly #storageKey: string
-  readonly #wins = new Map<AuctionId, AuctionView>()
-  /** Lots that may have been won or reopened since the last read. */
-  readonly #winsToCheck = new Set<AuctionId>()
+  #wins: readonly AuctionView[] = []
   readonly #ends: readonly (() => void)[]
   readonly #running: RunningBids
-  readonly #reading = new Rereading(() => this.#readWins().then(() => this.#update()))
-  #needsWinHistory = true
-  /** How far the account's events have been read. */
-  #cursor = '0'
   #hasStopped = false
   #lot = shownLot()
 
@@ -87,22 +83,21 @@ export class BidNotices {
       this.#update()
     }
     window.addEventListener('hashchange', navigated)
+    // A whole hour keeps the request the same across a reload, so the server can tell that nothing has changed.
+    const from = Math.floor((app.session.serverNowMs() - recentWinMs) / hourMs) * hourMs
     this.#ends = [
       () => running.release(0),
-      this.#reading.stop,
       () => window.removeEventListener('hashchange', navigated),
       running.value.auctions.subscribe(() => this.#update()),
-      app.session.on('hello', () => {
-        this.#needsWinHistory = true
-        this.#reading.request()
-      }),
-      app.session.on('private', ({ auctionId, type }) => {
-        if (type !== 'won' && !this.#wins.has(auctionId)) return
-        this.#winsToCheck.add(auctionId)
-        this.#reading.request()
-      }),
+      followLive(
+        app,
+        (http) => this.#readWins(http, from),
+        (wins) => {
+          this.#wins = wins
+          this.#update()
+        },
+      ),
     ]
-    if (app.session.state.name === 'open') this.#reading.request()
   }
 
   /** Hides notices in this browser, also after a reload. */
@@ -111,7 +106,6 @@ export class BidNotices {
     const keys = notices.map(({ key }) => key)
     const kept = [...new Set([...keys, ...this.#dismissed()])].slice(0, rememberedDismissals)
     localStore.setItem(this.#storageKey, kept.join(' '))
-    for (const { auction } of notices) this.#wins.delete(auction.id)
     this.notices.value = this.notices.value.filter(({ key }) => !keys.includes(key))
   }
 
@@ -132,46 +126,17 @@ export class BidNotices {
   #update(): void {
     const own = [...this.#running.auctions.peek().values()]
     const corrections = new Map(own.flatMap(toCorrections).map((notice) => [notice.key, notice]))
-    this.#show([...[...own, ...this.#wins.values()].flatMap(toNotices), ...corrections.values()])
+    this.#show([...[...own, ...this.#wins].flatMap(toNotices), ...corrections.values()])
   }
 
-  /** Finds the lots that the bidder has won, or may have lost again, while no socket was open. */
-  async #readWinHistory(): Promise<void> {
-    const { http, session } = this.#app
-    const from = Math.round(session.serverNowMs() - recentWinMs)
+  async #readWins(http: HouseHttp, from: number): Promise<readonly AuctionView[]> {
+    const events = await readAccountEvents(http, { type: 'won', from })
     const dismissed = this.#dismissed()
+    const ids = new Set(events.flatMap((event) => (event.type === 'won' ? event.auctionId : [])))
+    const unseen = [...ids].filter((id) => !dismissed.includes(`${id}/won`)).slice(-winsMax)
 
-    let page = await readAccountEvents(this.#app, this.#cursor).catch((error: unknown) => {
-      // The deployment was restored from a backup.
-      if (error instanceof ProblemError && error.code === 'cursor_unknown')
-        return readAccountEvents(this.#app, '0')
-      throw error
-    })
-    for (;;) {
-      for (const { event } of page.events)
-        if (event.type === 'won' && event.serverTime >= from && !dismissed.includes(`${event.auctionId}/won`))
-          this.#winsToCheck.add(event.auctionId)
-      if (page.isEnd) break
-      page = await http.stream('account', { type: 'won', from, limit: 1_000, after: page.next })
-    }
-
-    for (const id of this.#wins.keys()) this.#winsToCheck.add(id)
-    this.#cursor = page.next
-    this.#needsWinHistory = false
-  }
-
-  async #readWins(): Promise<void> {
-    const { http } = this.#app
-    if (this.#needsWinHistory) await this.#readWinHistory()
-
-    const ids = [...this.#winsToCheck].slice(-winsPerRead)
-    const auctions = await Promise.all(ids.map((id) => http.auction(id).catch(ignoreRemoved)))
-    for (const [at, id] of ids.entries()) {
-      const auction = auctions[at]
-      this.#winsToCheck.delete(id)
-      if (auction?.you?.status === 'won') this.#wins.set(id, auction)
-      else this.#wins.delete(id)
-    }
+    const auctions = await Promise.all(unseen.map((id) => findAuction(http, id)))
+    return auctions.flatMap((auction) => (auction?.you?.status === 'won' ? auction : []))
   }
 
   #show(current: readonly BidNotice[]): void {
@@ -185,8 +150,4 @@ export class BidNotices {
       .filter((notice) => !isOnPage(notice) && !dismissed.includes(notice.key))
       .sort((one, other) => order.indexOf(one.key) - order.indexOf(other.key))
   }
-}
-
-function ignoreRemoved(error: unknown): undefined {
-  if (!(error instanceof ProblemError && [404, 410].includes(error.problem.status))) throw error
 }

@@ -101,10 +101,12 @@ function Notice({
 }: {
   readonly notice: BidNotice
   readonly tracker: BidNotices
-}): JSX.Element {
+}): JSX.Element | null {
   const { auction, kind } = notice
   // The watch keeps the asking bid current, and brings the picture, which the list of a bidder's bids lacks.
   const watched = useWatchedLot(kind === 'won' ? undefined : auction.id).auction ?? auction
+  // A bid from another device reaches the watch first. The button must not offer to beat that bid.
+  if (kind === 'outbid' && watched.seq > auction.seq && watched.you?.status === 'winning') return null
   return (
     <div class="notice notice-lot" data-kind={kind}>
       <Picture item={watched.item} />

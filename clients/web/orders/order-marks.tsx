@@ -24,17 +24,18 @@ const labels: Readonly<Record<AwaitedMark['mark'], string>> = {
 interface MarkFormProps {
   readonly order: SaleOrderBody
   readonly awaited: AwaitedMark
-  readonly onMarked: (order: SaleOrderBody) => void
 }
 
-function MarkForm({ order, awaited: { canFail, mark, step }, onMarked }: MarkFormProps): JSX.Element {
+function MarkForm({ order, awaited: { canFail, mark, step } }: MarkFormProps): JSX.Element {
   const app = useApp()
   const method = useSignal<PaymentMethod>('transfer')
   const tracking = useSignal('')
   const reason = useSignal('')
   const isFailing = useSignal(false)
-  const send = async (request: OrderMarkRequest): Promise<void> =>
-    onMarked(await markOrder(app.http, order.id, request))
+
+  async function send(request: OrderMarkRequest): Promise<void> {
+    await markOrder(app.http, order.id, request)
+  }
 
   async function markDone(): Promise<void> {
     const total = money(order.total, order.currency)
@@ -106,11 +107,11 @@ function MarkForm({ order, awaited: { canFail, mark, step }, onMarked }: MarkFor
   )
 }
 
-export function OrderMarks({ order, onMarked }: Omit<MarkFormProps, 'awaited'>): JSX.Element | null {
+export function OrderMarks({ order }: Omit<MarkFormProps, 'awaited'>): JSX.Element | null {
   const { identity } = useApp()
   const awaited = order.waitsForStaff && findAwaitedMark(order)
   if (!awaited || identity === undefined) return null
   const isSeller = identity.roles.includes('seller') && identity.id === order.sellerId
   if (!isSeller && !identity.roles.includes('operator')) return null
-  return <MarkForm key={awaited.mark} order={order} awaited={awaited} onMarked={onMarked} />
+  return <MarkForm key={awaited.mark} order={order} awaited={awaited} />
 }

@@ -1,81 +1,58 @@
 /** The live page of one order. To a reader who may not see it, the server responds as if it did not exist. */
-import { useSignal } from '@preact/signals'
+
 import type { JSX } from 'preact'
-import { useLayoutEffect } from 'preact/hooks'
-import type { AuctionId } from '../../../protocol/ids.ts'
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
-import { auctionLookup } from '../base/auction-lookup.ts'
+import { findAuction } from '../base/auction-lookup.ts'
+import { ifMissing } from '../base/buyer-panels.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Icon } from '../base/ui/icon.tsx'
-import { useLoad } from '../base/ui/load.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { Terms } from '../base/ui/terms.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { momentInWords, sentenceOf } from '../base/words.ts'
-import { followOrder } from './order-feed.ts'
 import { OrderMarks } from './order-marks.tsx'
 import { orderTerms, paymentInWords } from './order-steps.ts'
 import { OrderView } from './order-view.tsx'
 import './orders.css'
 
 export function OrderPage({ id }: { readonly id: string }): JSX.Element {
-  const app = useApp()
-  const isKnown = app.identity !== undefined
-  const order = useSignal<SaleOrderBody | undefined>(undefined)
-  const note = useSignal(isKnown ? t`Loading…` : sentenceOf('token_missing'))
-  const marks = useSignal(0)
+  const isKnown = useApp().identity !== undefined
   useTitle(t`Order`)
-  // Polling starts again after a mark, because a response that is still on its way would show the order as it was.
-  useLayoutEffect(() => {
-    if (!isKnown) return
-    const say = (text: string): void => {
-      note.value = text
-    }
-    return followOrder(app, id, {
-      changed([next]) {
-        order.value = next
-      },
-      absent: () => say(t`This order does not exist or belongs to another account.`),
-      failed: say,
-    })
-  }, [id, marks.value])
-  function showMarked(next: SaleOrderBody): void {
-    order.value = next
-    marks.value += 1
-  }
+  const { data: order, error } = useLive(
+    async (http) => (isKnown && (await http.saleOrder(id).catch(ifMissing))) || null,
+    [id],
+  )
+  const whyMissing = isKnown
+    ? t`This order does not exist or belongs to another account.`
+    : sentenceOf('token_missing')
   return (
     <section class="page page-narrow">
       <a class="back" href={hashOf({ page: 'account' })}>
         <Icon name="back" />
         <span>{t`Your account`}</span>
       </a>
-      {order.value === undefined ? (
+      {order == null ? (
         <>
           <div class="page-head">
             <h1>{t`An order`}</h1>
           </div>
           <p class="hint" role="status">
-            {note.value}
+            {order === null ? whyMissing : (error ?? t`Loading…`)}
           </p>
         </>
       ) : (
-        <Order order={order.value} onMarked={showMarked} />
+        <Order order={order} />
       )}
     </section>
   )
 }
 
-interface OrderProps {
-  readonly order: SaleOrderBody
-  readonly onMarked: (order: SaleOrderBody) => void
-}
-
-function Order({ order, onMarked }: OrderProps): JSX.Element {
-  const app = useApp()
+function Order({ order }: { readonly order: SaleOrderBody }): JSX.Element {
   const { auctionId } = order
-  const auction = useLoad(() => auctionLookup(app)(auctionId as AuctionId), [auctionId]).data
+  const auction = useLive((http) => findAuction(http, auctionId), [auctionId]).data
   return (
     <>
       <div class="page-head order-head">
@@ -89,7 +66,7 @@ function Order({ order, onMarked }: OrderProps): JSX.Element {
           <a class="button" href={hashOf({ page: 'auction', id: auctionId })}>{t`View auction`}</a>
         </div>
       </section>
-      <OrderMarks order={order} onMarked={onMarked} />
+      <OrderMarks order={order} />
       <BillSheet order={order} title={auction?.title ?? t`Auction ${auctionId}`} />
     </>
   )

@@ -3,19 +3,20 @@
  *
  * A receipt is shown and offered for download only after it was verified here. Source: docs/reference/spec.md LEDGER8.
  */
+
 import type { JSX } from 'preact'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { readPolicy } from '../../../protocol/ledger/checkpoint.ts'
 import { verifyText } from '../../../protocol/ledger/verify.ts'
 import { callRoute } from '../../core/api/call.ts'
+import type { HouseHttp } from '../../core/index.ts'
 import { ProblemError } from '../../core/index.ts'
-import type { App } from '../base/app.ts'
 import { InputError } from '../base/errors.ts'
 import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Loaded } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { browserCrypto, download, faultSentence, trustedKeys } from './parts.ts'
 import { PromisedTexts, ProofPage, Timeline } from './timeline.tsx'
 
@@ -32,7 +33,7 @@ const reasons: Readonly<Record<string, string>> = {
 }
 
 /** Returns null if the bid has no receipt yet. */
-async function loadReceipts({ http }: App, id: AuctionId) {
+async function loadReceipts(http: HouseHttp, id: AuctionId) {
   try {
     const { currency, title } = await http.auction(id)
     const { lost, receipt } = await callRoute(http, 'GET /auctions/:id/outcome', { id })
@@ -48,8 +49,7 @@ async function loadReceipts({ http }: App, id: AuctionId) {
 }
 
 export function ReceiptPage({ id }: { readonly id: AuctionId }): JSX.Element {
-  const app = useApp()
-  const receipts = useLoad(() => loadReceipts(app, id))
+  const receipts = useLive((http) => loadReceipts(http, id), [id])
   return (
     <ProofPage title={t`Your receipt`}>
       <Loaded from={receipts}>

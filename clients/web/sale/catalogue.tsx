@@ -1,23 +1,28 @@
 /** The lots of a sale as a picture grid with search and filters. Going back from a lot returns to its card. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { WatchedCard } from '../auction/lot-card.tsx'
-import { markOn, type OwnMarks } from '../auction/own-mark.ts'
+import { LotCard, WatchedCard } from '../auction/lot-card.tsx'
+import { markCard, type OwnMarks } from '../auction/own-mark.ts'
 import { isSilent } from '../auction/sale-words.ts'
 import { typedAmount } from '../base/money-text.ts'
-import { Rereading } from '../base/rereading.ts'
 import { routeOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Field, TextField } from '../base/ui/form.tsx'
 import { Icon } from '../base/ui/icon.tsx'
-import { useLoad } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
+import { useModule } from '../base/ui/use-module.ts'
 import { VirtualList, type VirtualListHandle } from '../base/ui/virtual-list.tsx'
 import { buildQuery, type Choices, readChoices, writeChoices } from './catalogue-filters.ts'
 import type { ShownLots } from './shown-lots.ts'
+
+/** Keys that follow each other faster than this share one search. */
+const typingPauseMs = 120
 
 const parts = new Map([
   ['', { label: t`All lots`, empty: t`There are no lots yet.` }],
@@ -117,25 +122,22 @@ function useSearch(
   lots: ShownLots,
   query: object | undefined,
 ): { readonly ids: readonly AuctionId[]; readonly isBusy: boolean } {
-  const found = useSignal<{ readonly query?: object; readonly ids: readonly AuctionId[] }>({
-    ids: query ? [] : lots.ids,
-  })
-  const latest = useRef(query)
-  latest.current = query
-  async function search(): Promise<void> {
-    const wanted = latest.current
-    found.value = wanted ? { query: wanted, ids: (await lots.search(wanted)).ids } : { ids: lots.ids }
-  }
-  const searching = useMemo(() => new Rereading(search), [lots])
-  useLayoutEffect(() => searching.stop, [searching])
-  // Bids and closes do not change which lots a section has.
-  const followsBids = Object.entries(query ?? {}).some(
-    ([name, value]) => name !== 'section' && value !== undefined,
+  const [wanted, setWanted] = useState(query)
+  useLayoutEffect(() => {
+    const timer = window.setTimeout(() => setWanted(query), typingPauseMs)
+    return () => window.clearTimeout(timer)
+  }, [query])
+  const { data } = useLive(
+    async (http) => ({ query: wanted, ids: wanted ? (await lots.search(http, wanted)).ids : lots.ids }),
+    [lots, wanted],
   )
-  useLayoutEffect(searching.request, [query, followsBids ? lots.summary : lots.summary?.version])
-  return query
-    ? { ids: found.value.ids, isBusy: found.value.query !== query }
-    : { ids: lots.ids, isBusy: false }
+  return query ? { ids: data?.ids ?? [], isBusy: data?.query !== query } : { ids: lots.ids, isBusy: false }
+}
+
+/** A draft has no events, so its card cannot watch it. */
+function DraftCard({ lot }: { readonly lot: AuctionView }): JSX.Element {
+  const { data = lot } = useLive((http) => http.auction(lot.id), [lot.id])
+  return <LotCard lot={data} isDraft />
 }
 
 function Card({
@@ -148,9 +150,8 @@ function Card({
   useLayoutEffect(() => lots.show(id, list), [lots, list])
   const lot = lots.get(id)
   if (lot === undefined) return <div class="lot-card-waiting placeholder" />
-  return (
-    <WatchedCard lot={lot} mark={marks.get(id)} isDraft={sale.draft} learned={(newer) => lots.add([newer])} />
-  )
+  if (sale.draft) return <DraftCard lot={lot} />
+  return <WatchedCard lot={lot} mark={marks.get(id)} learned={(newer) => lots.add([newer])} />
 }
 
 export function Catalogue(props: CatalogueProps): JSX.Element {
@@ -162,13 +163,10 @@ export function Catalogue(props: CatalogueProps): JSX.Element {
   const query = useMemo(() => buildQuery(choices, sale.currency), [choices])
   const { ids, isBusy } = useSearch(lots, query)
   const summaries = lots.summary?.sections
-  const code = useLoad(
-    async () => summaries && import('../evening/section-list.tsx').catch(() => undefined),
-    [!summaries],
-  ).data
+  const code = useModule(summaries !== undefined, () => import('../evening/section-list.tsx'))
   function isOwn(id: AuctionId): boolean {
     const lot = lots.get(id)
-    return lot === undefined ? marks.has(id) : markOn(lot, marks.get(id)).status !== 'none'
+    return lot === undefined ? marks.has(id) : markCard(lot, marks.get(id)).status !== 'none'
   }
   const shown = useMemo(
     () => (choices.show === 'own' ? ids.filter(isOwn) : ids),

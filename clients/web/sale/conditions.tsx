@@ -1,4 +1,5 @@
 /** A sale's conditions and terms, folded away, and the dated changes to the conditions. */
+
 import { Fragment, type JSX } from 'preact'
 import type { ConditionsBody } from '../../../protocol/ledger/answers.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
@@ -7,8 +8,7 @@ import { chargesInWords } from '../auction/bill-words.ts'
 import { allPages } from '../base/all-pages.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
-import { useLoad } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { momentInWords } from '../base/words.ts'
 import { spanInWords } from '../lot/lot-terms.ts'
 import '../lot/corrections.css'
@@ -43,15 +43,17 @@ function Text({ text }: { readonly text: string | undefined }): JSX.Element {
 }
 
 export function Conditions({ sale }: { readonly sale: SaleBody }): JSX.Element {
-  const { http } = useApp()
   const { conditions, conditionsVersion, currency, id, timeZone } = sale
-  const { data: versions = [] } = useLoad(async () => {
-    if (conditionsVersion === 1) return []
-    const pages = await allPages<number, ConditionsBody>(({ after }) =>
-      callRoute(http, 'GET /sales/:id/conditions', { id, query: { after } }),
-    )
-    return pages.flatMap((page) => page.versions)
-  }, [conditionsVersion])
+  const { data: versions = [] } = useLive(
+    async (http) => {
+      if (conditionsVersion === 1) return []
+      const pages = await allPages<number, ConditionsBody>(({ after }) =>
+        callRoute(http, 'GET /sales/:id/conditions', { id, query: { after } }),
+      )
+      return pages.flatMap((page) => page.versions)
+    },
+    [conditionsVersion],
+  )
   const changes = versions.filter(({ version }) => version > 1).reverse()
   return (
     <section class="sale-conditions corrections">

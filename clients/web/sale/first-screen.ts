@@ -4,19 +4,20 @@ import type { FirstScreen } from '../../../protocol/sales/browsing.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { offerSale } from '../auction/sale-visit.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
-import { loadOrganisation, setOrganisation } from '../base/organisation.ts'
+import { organisation, setOrganisation } from '../base/organisation.ts'
 
-/** Resolves with `undefined` if the request fails, as it does at a server of release 0.6.0. Each part is then read by itself. */
+const waitMs = 4_000
+
+/** Resolves with `undefined` if the request fails or hangs. Each part is then read by itself. */
 export function loadFirstScreen({ http, session }: LotApp, id: SaleId): Promise<FirstScreen | undefined> {
   const loading = callRoute(http, 'GET /sales/:id/first-screen', { id }).then(
     (screen) => {
-      setOrganisation(screen.site)
+      if (organisation.peek() === undefined) setOrganisation(screen.site)
       return screen
     },
     (error: unknown) => {
       // Rethrows programming errors.
       sentenceFor(error)
-      void loadOrganisation(http)
       return undefined
     },
   )
@@ -25,5 +26,5 @@ export function loadFirstScreen({ http, session }: LotApp, id: SaleId): Promise<
     id,
     loading.then((screen) => screen?.sale),
   )
-  return loading
+  return Promise.race([loading, new Promise<undefined>((resolve) => setTimeout(resolve, waitMs))])
 }

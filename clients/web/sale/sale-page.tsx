@@ -4,6 +4,7 @@
  * Staff see a draft on the same page. A page that was opened before the sale was published comes alive by itself.
  * Source: docs/reference/protocol.md, "Sales".
  */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useMemo, useRef } from 'preact/hooks'
@@ -22,7 +23,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Icon } from '../base/ui/icon.tsx'
 import { Later } from '../base/ui/later.tsx'
-import { useLoad } from '../base/ui/load.tsx'
+import { useModule } from '../base/ui/use-module.ts'
 import { useShared } from '../base/ui/use-shared.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { Catalogue } from './catalogue.tsx'
@@ -86,7 +87,7 @@ interface SaleProps {
 
 function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
   const app = useApp()
-  const own = useShared(() => shareMarks(app)).marks.value
+  const own = useShared(() => shareMarks(app, sale.id)).marks.value
   const { paddle } = visit
   const marks = useMemo(
     (): OwnMarks =>
@@ -158,7 +159,7 @@ function DraftNotice({ id }: { readonly id: SaleId }): JSX.Element {
 
 /** Bidding works without this part, so its code loads later and a failure to load it is not reported. */
 function LaterGiving({ visit }: { readonly visit: SaleVisit }): JSX.Element | null {
-  const code = useLoad(() => import('../giving/giving.tsx').catch(() => undefined)).data
+  const code = useModule(true, () => import('../giving/giving.tsx'))
   const { dialog, join } = useJoinDialog(visit)
   if (code === undefined) return null
   return (

@@ -4,6 +4,7 @@
  * A lot here is a card: its `item` may have only a picture and the estimate. Cards on the screen watch their lots.
  * Source: docs/reference/protocol.md, "Browsing a catalogue".
  */
+
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { cardsMax, readLotRanges, writeLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
@@ -11,11 +12,13 @@ import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { CatalogueIndex, CatalogueSummary, FirstScreen } from '../../../protocol/sales/browsing.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import { callRoute } from '../../core/api/call.ts'
+import type { HouseHttp } from '../../core/index.ts'
 import { isEnded } from '../../core/index.ts'
+import { CardLoader } from '../auction/card-loader.ts'
 import { SaleLots, type SaleTotals } from '../auction/sale-lots.ts'
 import type { SaleEvent } from '../auction/sale-visit.ts'
 import type { LotApp } from '../base/app.ts'
-import { Rereading } from '../base/rereading.ts'
+import { followLive } from '../base/follow-live.ts'
 import { findShared, type Share, share } from '../base/shared.ts'
 import { loadFirstScreen } from './first-screen.ts'
 
@@ -28,7 +31,7 @@ interface FoundLots {
 }
 
 export class ShownLots extends SaleLots {
-  /** Rises when cards arrive, lots change their status, or a failure moves the close. */
+  /** Rises when cards arrive or lots change their status. */
   readonly revision = signal(0)
   /** Undefined until the first cards have arrived. */
   summary: CatalogueSummary | undefined
@@ -38,10 +41,10 @@ export class ShownLots extends SaleLots {
   readonly #saleId: SaleId
   /** The cards on the screen, each with the list that it is part of. */
   readonly #shown = new Map<AuctionId, readonly AuctionId[]>()
-  readonly #summaries = new Rereading(() => this.#readSummary())
-  readonly #cards = new Rereading(() => this.#readShown())
-  readonly #stopListening: () => void
-  #pushed: CatalogueSummary | null = null
+  readonly #summaries = new CardLoader(() => this.#readSummary())
+  readonly #cards = new CardLoader(() => this.#readShown())
+  readonly #stopIndex: () => void
+  #index: FoundLots | undefined
   #version = ''
   /** Until the first summary has been read. */
   #firstScreen: Promise<FirstScreen | undefined> | undefined
@@ -55,10 +58,14 @@ export class ShownLots extends SaleLots {
     this.#saleId = saleId
     this.#firstScreen = loadFirstScreen(app, saleId)
     this.#summaries.request()
-    this.#stopListening = app.session.listen('catalogue', saleId, (summary) => {
-      this.#pushed = summary
-      if (summary !== null) this.#summaries.request()
-    })
+    this.#stopIndex = followLive(
+      app,
+      (http) => this.search(http, {}),
+      (index) => {
+        this.#index = index
+        this.#summaries.request()
+      },
+    )
   }
 
   override get totals(): SaleTotals {
@@ -74,22 +81,12 @@ export class ShownLots extends SaleLots {
     return next === undefined || isEnded(next) ? undefined : next
   }
 
-  /** The sale's cover shows the first lot's closing time once a failure has moved it. */
-  override add(lots: readonly AuctionView[]): void {
-    const first = lots.find(({ id }) => id === this.ids[0])
-    const hasMoved = first?.extendedByOutage === true && first.closesAt !== this.get(first.id)?.closesAt
-    super.add(lots)
-    if (hasMoved) this.revise()
-  }
-
   readonly revise = (): void => {
     this.revision.value = this.revision.peek() + 1
   }
 
-  async search(query: object): Promise<FoundLots> {
-    return this.#readIndex(
-      await callRoute(this.#app.http, 'GET /sales/:id/index', { id: this.#saleId, query }),
-    )
+  async search(http: HouseHttp, query: object): Promise<FoundLots> {
+    return this.#readIndex(await callRoute(http, 'GET /sales/:id/index', { id: this.#saleId, query }))
   }
 
   #readIndex({ lots, summary }: CatalogueIndex): FoundLots {
@@ -134,7 +131,7 @@ export class ShownLots extends SaleLots {
   leave(): void {
     this.#summaries.stop()
     this.#cards.stop()
-    this.#stopListening()
+    this.#stopIndex()
     this.releaseWatches()
   }
 
@@ -143,10 +140,11 @@ export class ShownLots extends SaleLots {
     this.#firstScreen = undefined
     if (screen !== undefined) this.add(screen.cards)
 
-    let summary = this.#pushed
-    if (summary?.version !== this.#version) {
-      const index = screen ? this.#readIndex(screen.index) : await this.search({})
-      summary = index.summary
+    this.#index ??= screen && this.#readIndex(screen.index)
+    const index = this.#index
+    if (index === undefined) return
+    const { summary } = index
+    if (summary.version !== this.#version) {
       this.ids = index.ids
       this.#version = summary.version
     }

@@ -1,8 +1,11 @@
 /** The bar at the top of every page: the organisation's logo and name, and the links that this visitor can use. */
+
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import { type App, sentenceFor } from '../base/app.ts'
+import type { LiveLoad } from '../../core/index.ts'
+import type { App } from '../base/app.ts'
+import { followLive } from '../base/follow-live.ts'
 import type { IconName } from '../base/icons.ts'
 import { nameOf, usesOffice } from '../base/identity.ts'
 import { organisation } from '../base/organisation.ts'
@@ -23,13 +26,13 @@ const sections = {
   account: ['account', 'order', 'invoice'],
 } satisfies Record<string, readonly Route['page'][]>
 
-/** Whether the site has something for a link. Until it has, the server is asked again when `again` changes. */
-function useHas(ask: () => Promise<readonly unknown[]>, again: unknown): boolean {
+/** Whether the site has something for a link. The read ends once it has. */
+function useHas(app: App, list: LiveLoad<readonly unknown[]>, isInSale: boolean): boolean {
   const [has, setHas] = useState(false)
-  useEffect(() => {
-    // `sentenceFor` rethrows programming errors. Without a connection, the link stays hidden.
-    if (!has) ask().then((found) => found.length > 0 && setHas(true), sentenceFor)
-  }, [again])
+  useEffect(
+    () => (has ? undefined : followLive(app, list, (found) => setHas(found.length > 0))),
+    [app.live, has, isInSale],
+  )
   return has
 }
 
@@ -46,20 +49,18 @@ function Logo(): JSX.Element {
 }
 
 export function Masthead({ app, route }: { readonly app: App; readonly route: Route }): JSX.Element {
-  const { http, identity, session } = app
+  const { identity, session } = app
   const isStaff = usesOffice(identity)
   // The office has menus of its own.
   const isInOffice = isStaff && ['office', 'house', 'manage', 'edit'].includes(route.page)
   // A sale's pages skip both requests, because thousands of guests open them at the same time.
   const isInSale = route.page === 'sale' || (route.page === 'auction' && lotOfId(route.id) !== undefined)
   const hasSales = useHas(
-    async () => (isInSale ? [route] : (await http.sales({ limit: 1 })).sales),
-    route.page,
+    app,
+    async (http) => (isInSale ? [route] : (await http.sales({ limit: 1 })).sales),
+    isInSale,
   )
-  const hasMarkets = useHas(
-    async () => (isInSale ? [] : (await http.markets()).markets),
-    isInSale ? 'sale' : route.page === 'markets',
-  )
+  const hasMarkets = useHas(app, async (http) => (isInSale ? [] : (await http.markets()).markets), isInSale)
   const link = (to: keyof typeof sections, icon: IconName, label: string, more = ''): JSX.Element => (
     <a
       class={`nav-link ${more}`}

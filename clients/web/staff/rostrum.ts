@@ -42,7 +42,7 @@ export class Rostrum {
       changed: () => {
         if (isLoading || this.sale == null) return
         isLoading = true
-        void this.#feed.load()
+        this.#feed.load()
       },
       happened: (event) => this.#happened(event),
     })

@@ -3,13 +3,18 @@
  *
  * The benchmark fails if Chromium makes a kind of request that this guest does not.
  */
+
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { getInvoice, listBuyerInvoices } from '../../core/billing/invoices.ts'
+import type { LiveLoad } from '../../core/index.ts'
 import { shareMarks } from '../account/own-marks.ts'
-import { isOnWatchList } from '../auction/account-watch-list.ts'
+import { shareWatchList } from '../auction/account-watch-list.ts'
 import { shareVisit } from '../auction/sale-visit.ts'
 import { type App, connect } from '../base/app.ts'
+import { followLive } from '../base/follow-live.ts'
 import { identityOf } from '../base/identity.ts'
+import { followOrganisation } from '../base/organisation.ts'
 import { sessionStore } from '../base/storage.ts'
 import { shareGiving } from '../giving/giving-feed.ts'
 import { LotFeed } from '../lot/lot-feed.ts'
@@ -42,6 +47,8 @@ export class RoomGuest {
       signIn: () => false,
       signInWith: async () => undefined,
     }
+    followOrganisation(this.#app, true)
+    followLive(this.#app, (http) => callRoute(http, 'GET /sales/:id/evening', { id: saleId }), ignore)
     let stop: (() => void) | undefined
     new BidNotices(this.#app).notices.subscribe(([top]) => {
       // A watch tells its listeners apart by identity, so each needs its own function.
@@ -69,8 +76,8 @@ export class RoomGuest {
     this.#lots = lots
     this.#ends = [release, visit.release]
     await until(() => lots.isComplete)
-    this.#ends.push(shareMarks(app).release, shareGiving(app, saleId).release)
-    if (search !== undefined) await lots.search({ q: search })
+    this.#ends.push(shareMarks(app, saleId).release, shareGiving(app, saleId).release)
+    if (search !== undefined) await this.#show((http) => lots.search(http, { q: search }))
     this.#ends.push(...ids.map((id) => lots.show(id, lots.ids)))
     await until(() => ids.every((id) => lots.get(id) !== undefined))
     for (const id of ids)
@@ -87,25 +94,29 @@ export class RoomGuest {
     this.#leavePage()
     const { release, value: visit } = shareVisit(app, this.#saleId, ignore)
     const feed = new LotFeed(app, id)
-    this.#ends = [release, feed.start(), app.session.listen('watchers', id, ignore)]
+    this.#ends = [release, feed.start(), shareWatchList(app).release]
+    void this.#show((http) => callRoute(http, 'GET /auctions/:id/watchers', { id }))
     await Promise.all([
-      isOnWatchList(app, id),
-      findNeighbours(app.http, id, findLotIds(app.session, this.#saleId)),
+      this.#show((http) => findNeighbours(http, id, findLotIds(app.session, this.#saleId))),
       until(() => feed.state.value.auction !== undefined),
     ])
     await feed.requests.bid(nextAmount(), 'exact', undefined, visit.sale)
     const { outcome } = feed.state.value
     if (outcome === undefined) throw new Error('a bid got no response')
-    visit.noteOutcome(outcome)
   }
 
   async openInvoice(): Promise<void> {
-    const { http, identity, session } = this.#app
+    const { identity } = this.#app
     this.#leavePage()
-    const [invoice] = (await listBuyerInvoices(http, identity?.id ?? '', {})).invoices
+    const [invoice] = (await this.#show((http) => listBuyerInvoices(http, identity?.id ?? '', {}))).invoices
     if (invoice === undefined) return
-    this.#ends = [session.listen('invoice', invoice.id, ignore)]
-    await getInvoice(http, invoice.id)
+    this.#leavePage()
+    await this.#show((http) => getInvoice(http, invoice.id))
+  }
+
+  /** Stands for `useLive`, and resolves with the first result. */
+  #show<Data>(load: LiveLoad<Data>): Promise<Data> {
+    return new Promise((resolve) => this.#ends.push(followLive(this.#app, load, resolve)))
   }
 
   #leavePage(): void {

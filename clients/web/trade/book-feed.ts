@@ -1,15 +1,16 @@
 /** Follows one order book. However many events arrive, its signals change at most once per frame. */
+
 import { batch, signal } from '@preact/signals'
-import { addTrade, type Candle } from '../../../protocol/exchange/candles.ts'
+import type { Candle } from '../../../protocol/exchange/candles.ts'
 import type { Side } from '../../../protocol/exchange/exchange.ts'
 import type { BookBody } from '../../../protocol/exchange/exchange-answers.ts'
 import type { LevelBook } from '../../../protocol/exchange/order-book.ts'
 import type { BookWatchEvent } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
+import { followLive } from '../base/follow-live.ts'
 import { staleMark } from '../base/stale-mark.ts'
 
 const candlesShown = 120
-const candlesEveryMs = 60_000
 const depthShown = 100
 const tradesShown = 40
 
@@ -32,7 +33,6 @@ export class BookFeed {
   readonly book: BookBody
   readonly #app: App
   #latest: BookLevels
-  #candles: Candle[] = []
   /** Trades since the last frame, the oldest first. */
   #unshown: ShownTrade[] = []
   #tradeCount = 0
@@ -65,12 +65,16 @@ export class BookFeed {
         hasSnapshot = false
       }),
       session.on('live', (isLive) => mark.setCurrent(isLive && hasSnapshot)),
+      followLive(
+        this.#app,
+        (http) => http.candles(this.book.id, candlesShown),
+        ({ candles }) => {
+          this.candles.value = candles
+        },
+      ),
     ]
-    void this.#loadCandles()
-    const timer = setInterval(() => void this.#loadCandles(), candlesEveryMs)
     return () => {
       for (const end of ends) end()
-      clearInterval(timer)
       cancelAnimationFrame(this.#frame)
       mark.leave()
     }
@@ -80,11 +84,9 @@ export class BookFeed {
     const atMs = this.#app.session.serverNowMs()
     this.#latest = book
     for (const [price, lots, side] of trades) {
-      addTrade(this.#candles, atMs, price, lots)
       this.#unshown.push({ key: this.#tradeCount++, price, lots, side, atMs })
     }
-    // A hidden page has no frames, so both lists are limited here.
-    this.#candles.splice(0, this.#candles.length - candlesShown)
+    // A hidden page has no frames, so the list is limited here.
     this.#unshown.splice(0, this.#unshown.length - tradesShown)
     this.#frame ||= requestAnimationFrame(() => batch(() => this.#publish()))
   }
@@ -95,15 +97,5 @@ export class BookFeed {
     this.levels.value = { asks, bids, lastPrice, phase }
     if (this.#unshown.length === 0) return
     this.trades.value = [...this.#unshown.splice(0).reverse(), ...this.trades.value].slice(0, tradesShown)
-    this.candles.value = [...this.#candles]
-  }
-
-  /** Picks up missed trades. Between reloads, live trades update the candles. */
-  async #loadCandles(): Promise<void> {
-    // While the server is unreachable, the candles stay as they are.
-    const past = await this.#app.http.candles(this.book.id, candlesShown).catch(() => undefined)
-    if (past === undefined) return
-    this.#candles = [...past.candles]
-    this.candles.value = past.candles
   }
 }

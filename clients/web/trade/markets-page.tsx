@@ -1,23 +1,19 @@
 /** Lists the order books of all markets, each with its phase and last price. */
+
 import type { JSX } from 'preact'
 import type { MarketBody } from '../../../protocol/exchange/exchange-answers.ts'
 import { hashOf } from '../base/route.ts'
-import { useApp } from '../base/ui/app-context.ts'
 import { Loaded } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
-import { useRefreshed } from '../invoices/use-refreshed.ts'
 import { PhasePill } from './phase-pill.tsx'
 import { splitBookId } from './trade-model.ts'
 import { words } from './trade-words.ts'
 import './trade.css'
 
-/** How often prices are polled while the page is visible. */
-const refreshMs = 5_000
-
 export function MarketsPage(): JSX.Element {
   useTitle(words.markets)
-  const { http } = useApp()
-  const list = useRefreshed(() => http.markets(), refreshMs)
+  const list = useLive((http) => http.markets())
   return (
     <section class="page">
       <div class="page-head">

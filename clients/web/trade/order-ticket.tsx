@@ -60,7 +60,6 @@ export function OrderTicket({ book, trader, price }: OrderTicketProps): JSX.Elem
     } finally {
       isPending.value = false
       trader.isRetrying.value = false
-      trader.requests.look()
     }
   }
 

@@ -23,9 +23,7 @@ export function OwnOrders({
   const here = orders.filter(({ bookId }) => bookId === book.id).reverse()
   const formatPrice = (price: number): string => figure(price, book.quote, locale)
   const finish = (request: Promise<void>): Promise<void> =>
-    request
-      .catch((error: unknown) => Promise.reject(new InputError(words.failure(error))))
-      .finally(() => requests.look())
+    request.catch((error: unknown) => Promise.reject(new InputError(words.failure(error))))
   return (
     <section class="panel" aria-label={words.mine}>
       <div class="ticket-head">

@@ -1,4 +1,5 @@
 /** The live page of one order book, with the trader's order form and account. Source: docs/guides/exchange.md. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
@@ -8,7 +9,8 @@ import { hashOf } from '../base/route.ts'
 import { locale } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Icon } from '../base/ui/icon.tsx'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Loaded } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { BookFeed } from './book-feed.ts'
 import { Charts, Ladder, Tape } from './book-panels.tsx'
@@ -22,8 +24,7 @@ import './trade.css'
 
 export function TradePage({ bookId }: { readonly bookId: string }): JSX.Element {
   useTitle(splitBookId(bookId).name)
-  const { http } = useApp()
-  const book = useLoad(() =>
+  const book = useLive((http) =>
     http.book(bookId, 0).catch((error: unknown) => Promise.reject(new InputError(words.failure(error)))),
   )
   return (
@@ -40,7 +41,7 @@ export function TradePage({ bookId }: { readonly bookId: string }): JSX.Element 
 /** Only the panels read the feed's levels, so a busy book does not render the order form again. */
 function Book({ book }: { readonly book: BookBody }): JSX.Element {
   const app = useApp()
-  const feed = useMemo(() => new BookFeed(app, book), [book])
+  const feed = useMemo(() => new BookFeed(app, book), [book.id])
   useLayoutEffect(() => feed.start(), [feed])
   const trader = useTrader(splitBookId(book.id).marketId)
   const hasAccount = trader !== undefined && !trader.isMissing.value

@@ -1,10 +1,9 @@
 /**
- * The requests of the trading page: read the account, place orders and cancel them.
+ * The requests of the trading page: place orders and cancel them.
  *
- * An order without a response is retried for a while under the same number, so it is placed only once. The
- * account is reloaded after every change.
+ * An order without a response is retried for a while under the same number, so it is placed only once.
  */
-import type { AccountBody, OwnOrderBody } from '../../../protocol/exchange/exchange-answers.ts'
+import type { OwnOrderBody } from '../../../protocol/exchange/exchange-answers.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { ClientError, placeOrder } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
@@ -13,8 +12,6 @@ import type { NewOrder } from './trade-model.ts'
 const repeatMs = 1_000
 /** Retries stop after this long, because the price may have moved and the trader should decide again. */
 const patienceMs = 30_000
-/** Events within this interval share one reload. */
-const togetherMs = 150
 
 export interface OrderOutcome {
   /** The number of lots left resting in the book. */
@@ -27,9 +24,6 @@ export interface OrderOutcome {
 
 export interface TradeRequestsOptions {
   readonly marketId: string
-  readonly onAccount: (account: AccountBody) => void
-  /** Called when the account cannot be read. */
-  readonly onFailure: (error: unknown) => void
   /** Called when an order got no response and is being retried. */
   readonly onSilence: () => void
 }
@@ -37,29 +31,11 @@ export interface TradeRequestsOptions {
 export class TradeRequests {
   readonly #app: App
   readonly #options: TradeRequestsOptions
-  #timer: number | undefined
   #hasLeft = false
 
   constructor(app: App, options: TradeRequestsOptions) {
     this.#app = app
     this.#options = options
-  }
-
-  /** Schedules a reload of the account. */
-  look(): void {
-    this.#timer ??= window.setTimeout(() => {
-      this.#timer = undefined
-      void this.#read()
-    }, togetherMs)
-  }
-
-  async #read(): Promise<void> {
-    try {
-      const account = await this.#app.http.account(this.#options.marketId)
-      if (!this.#hasLeft) this.#options.onAccount(account)
-    } catch (error) {
-      if (!this.#hasLeft) this.#options.onFailure(error)
-    }
   }
 
   /** Rejects with the server's error if the order is refused. */
@@ -90,6 +66,5 @@ export class TradeRequests {
 
   leave(): void {
     this.#hasLeft = true
-    window.clearTimeout(this.#timer)
   }
 }

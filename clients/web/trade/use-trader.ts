@@ -1,8 +1,10 @@
 /** Keeps a trader's account in one market up to date. */
+
 import { type Signal, useSignal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
 import type { AccountBody } from '../../../protocol/exchange/exchange-answers.ts'
-import { ProblemError } from '../../core/index.ts'
+import { ifMissing } from '../base/buyer-panels.ts'
+import { followLive } from '../base/follow-live.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { TradeRequests } from './trade-requests.ts'
 
@@ -29,13 +31,6 @@ export function useTrader(marketId: string): Trader | undefined {
     () =>
       new TradeRequests(app, {
         marketId,
-        onAccount(next) {
-          account.value = next
-          isMissing.value = false
-        },
-        onFailure(error) {
-          isMissing.value = error instanceof ProblemError && error.problem.code === 'account_not_found'
-        },
         onSilence() {
           isRetrying.value = true
         },
@@ -45,17 +40,18 @@ export function useTrader(marketId: string): Trader | undefined {
   useLayoutEffect(() => {
     if (!mayTrade) return
     const ends = [
-      session.follow('account', (update) => {
-        const isChange =
-          update.type === 'event' && ('session' in update.event || update.event.type === 'funds_moved')
-        if (isChange || update.type === 'following') requests.look()
-      }),
+      followLive(
+        app,
+        async (http) => (await http.account(marketId).catch(ifMissing)) ?? null,
+        (next) => {
+          account.value = next ?? undefined
+          isMissing.value = next === null
+        },
+      ),
       session.on('live', (isLive) => {
         isConnected.value = isLive
-        if (isLive) requests.look()
       }),
     ]
-    requests.look()
     return () => {
       for (const end of ends) end()
       requests.leave()
