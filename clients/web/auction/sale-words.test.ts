@@ -26,6 +26,6 @@ it('treats a sale without a mode as silent if it has a closing time', () => {
 })
 
 it('after a failure has moved the lots, a sale shows their new closing time', () => {
-  const first = view({ opensAt: 0, closesAt: 3 * hourMs, extendedByOutage: true })
-  expect(describeSchedule(sale({ closesAt: 2 * hourMs }), first, hourMs)).toMatch(/^Bidding closes: .*12:00/)
+  const moved = sale({ closesAt: 2 * hourMs, effectiveClosesAt: 3 * hourMs })
+  expect(describeSchedule(moved, undefined, hourMs)).toMatch(/^Bidding closes: .*12:00/)
 })

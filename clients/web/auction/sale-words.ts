@@ -23,10 +23,7 @@ export const describeKind = ({ mode, sections }: SaleBody): string | undefined =
     : mode && { silent: t`Silent auction`, live: t`Live auction` }[mode]
 
 /** A failure moves the lots, and leaves the sale's terms as they were announced. */
-export function findClosingTime(sale: SaleBody, first: AuctionView | undefined): number | undefined {
-  const hasMoved = first?.extendedByOutage === true && sale.closesAt !== undefined
-  return hasMoved ? first.closesAt : sale.closesAt
-}
+export const findClosingTime = (sale: SaleBody): number | undefined => sale.effectiveClosesAt ?? sale.closesAt
 
 /** The one date that a guest needs, in the sale's time zone. `first` is the first lot, if it is known. */
 export function describeSchedule(
@@ -35,7 +32,7 @@ export function describeSchedule(
   nowMs: number,
 ): string | undefined {
   const { closesEveryMs, mode, timeZone } = sale
-  const closesAt = findClosingTime(sale, first)
+  const closesAt = findClosingTime(sale)
   const at = (ms: number): string => momentInWords(ms, timeZone)
   if (sale.pausedAt !== undefined) return t`Paused`
   // The lots of a live sale have no times of their own.

@@ -40,7 +40,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
   const { feed, visit, said = [], onJoin, isCompact = false } = props
   const { identity } = feed.app
   const state = feed.state.value
-  const { auction, outcome } = state
+  const { auction } = state
   if (auction === undefined) return null
 
   const stale = isStale(state)

@@ -65,7 +65,6 @@ function shownLot(): string | undefined {
 export class BidNotices {
   /** Newest first. */
   readonly notices = signal<readonly BidNotice[]>([])
-  readonly #app: App
   readonly #storageKey: string
   #wins: readonly AuctionView[] = []
   readonly #ends: readonly (() => void)[]
@@ -74,7 +73,6 @@ export class BidNotices {
   #lot = shownLot()
 
   constructor(app: App) {
-    this.#app = app
     this.#storageKey = `martillo.dismissed:${houseUrlOf(location.href)}:${app.identity?.id}`
     const running = shareRunningBids(app)
     this.#running = running.value

@@ -79,7 +79,7 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
     stage === 'over' && t`Sale ended`,
   ]
   const schedule = stage === 'over' || sale.sections ? undefined : describeSchedule(sale, all[0], nowMs)
-  const closesAt = findClosingTime(sale, all[0])
+  const closesAt = findClosingTime(sale)
   const isCounting =
     stage === 'open' &&
     !draft &&
