@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
-import { markInWords, markOf, markOn, noteResult, type OwnResult } from './own-mark.ts'
+import { markCard, markInWords, markOf, markOn, noteResult, type OwnResult } from './own-mark.ts'
 
 const view = (fields: Partial<AuctionView>) => fields as AuctionView
 
@@ -39,4 +39,12 @@ it('of each auction the last result counts, and comes last', () => {
     { auctionId: 'b', status: 'outbid', price: 2, atMs: 2 },
     { auctionId: 'a', status: 'won', price: 3, atMs: 3 },
   ])
+})
+
+it('a card takes its standing from the view that has its price, and a cancelled purchase from the list', () => {
+  expect(markCard(view({ you: { status: 'outbid' } }), { status: 'winning' }).status).toBe('outbid')
+  expect(markCard(view({}), { status: 'winning' }).status).toBe('winning')
+  expect(markCard(view({ status: 'sold', you: { status: 'won' } }), { status: 'cancelled' }).status).toBe(
+    'cancelled',
+  )
 })

@@ -5,7 +5,7 @@ import type { HouseSettings } from '../../../../protocol/http/http-answers.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { messageOf } from '../../base/errors.ts'
 import { zoneName } from '../../base/local-moment.ts'
-import { loadOrganisation, organisation } from '../../base/organisation.ts'
+import { organisation } from '../../base/organisation.ts'
 import { pictureAddress } from '../../base/picture-address.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -57,7 +57,6 @@ export function useSite(settings: HouseSettings): Site {
         paperSize: site.paperSize.value === 'a4' ? '' : site.paperSize.value,
         ...others,
       })
-      await loadOrganisation(http)
     },
   }
   return site
