@@ -285,7 +285,13 @@ test.runIf(here)('a staff session is renewed after half of its life', async () =
   const page = await openPhone(withoutMail, `#/sign-in/${token}`)
   await until('the token is renewed', async () => (await identityIn(page)).token !== token)
   const renewed = (await identityIn(page)).token
-  const [request] = await Promise.all([page.waitForRequest(/\/sales/), go(page, '#/office')])
+  await go(page, '#/account')
+  const signOutOthers = { name: 'Sign out my other devices' }
+  await page.getByRole('button', signOutOthers).click()
+  const [request] = await Promise.all([
+    page.waitForRequest(/end-others/),
+    page.locator('dialog').getByRole('button', signOutOthers).click(),
+  ])
   expect(request.headers()['authorization']).toBe(`Bearer ${renewed}`)
 })
 
