@@ -3,6 +3,7 @@
  *
  * Invariant: nothing is inlined, so that the page runs under `default-src 'self'`.
  */
+import { fileURLToPath } from 'node:url'
 import { defineConfig, type Plugin } from 'vite'
 
 const house = process.env['MARTILLO_URL'] ?? 'http://127.0.0.1:8080'
@@ -20,10 +21,53 @@ const nameBidderPages: Plugin = {
   },
 }
 
+/** Vite wraps every `import()` in a helper that loads its files once. This puts ours, which retries, in its place. */
+const retryImports: Plugin = {
+  name: 'retry-imports',
+  apply: 'build',
+  enforce: 'pre',
+  load: {
+    filter: { id: /vite\/preload-helper/ },
+    handler() {
+      const loader = fileURLToPath(new URL('clients/web/base/load-code.ts', import.meta.url))
+      return `export { loadCode as __vitePreload } from ${JSON.stringify(loader)}`
+    },
+  },
+}
+
+/** A page in Spanish has loaded its texts before it starts. */
+const notForBidders = /clients\/web\/((office|desk|staff)\/|base\/all-spanish)/
+
+/** Tells preload.ts every file that a bidder's page can come to need, nearest to the entry point first. */
+const listBidderFiles: Plugin = {
+  name: 'list-bidder-files',
+  generateBundle: {
+    order: 'post',
+    handler(_, bundle) {
+      const chunks = Object.values(bundle).filter((file) => file.type === 'chunk')
+      const findNames = (source: RegExp): string[] =>
+        chunks
+          .filter(({ facadeModuleId }) => source.test(facadeModuleId ?? ''))
+          .map(({ fileName }) => fileName)
+      const leftOut = findNames(notForBidders)
+      const files = new Set(findNames(/clients\/web\/index\.html$/))
+      for (const name of files) {
+        const chunk = bundle[name]
+        if (chunk?.type !== 'chunk') continue
+        const later = chunk.dynamicImports.filter((other) => !leftOut.includes(other))
+        for (const other of [...chunk.imports, ...(chunk.viteMetadata?.importedCss ?? []), ...later])
+          files.add(other)
+      }
+      const source = JSON.stringify([...files].filter((name) => name in bundle))
+      this.emitFile({ type: 'asset', fileName: 'bidder-files.json', source })
+    },
+  },
+}
+
 export default defineConfig({
   root: 'clients/web',
   base: './',
-  plugins: [nameBidderPages],
+  plugins: [nameBidderPages, retryImports, listBidderFiles],
   build: {
     outDir: '../../dist/web',
     emptyOutDir: true,
@@ -32,7 +76,12 @@ export default defineConfig({
     license: { fileName: 'packages.json' },
     // In kB. The API reference and the video player are large, and load on demand. `web:size` guards a bidder's first load.
     chunkSizeWarningLimit: 2_000,
-    modulePreload: { polyfill: false },
+    modulePreload: {
+      polyfill: false,
+      // Vite names no files for a script without dependencies, which would then not be retried.
+      resolveDependencies: (file, files, { hostType }) =>
+        hostType === 'js' && files.length === 0 ? [file] : files,
+    },
     rollupOptions: {
       input: ['clients/web/index.html', 'clients/web/docs/index.html', 'clients/web/video/index.html'],
       // The client's entry point also names its code for polling, which pages load on demand.

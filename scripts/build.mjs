@@ -20,7 +20,7 @@ import {
 } from 'node:fs'
 import { extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { gzipSync } from 'node:zlib'
+import { brotliCompressSync, gzipSync } from 'node:zlib'
 import { buildClient } from './build-client.mjs'
 import { formatLicences, formatSbom } from './shipped-packages.mjs'
 
@@ -58,6 +58,10 @@ function compress(folder) {
     const zipped = gzipSync(bytes, { level: 9 })
     if (zipped.length < bytes.length) writeFileSync(join(folder, `${name}.gz`), zipped)
   }
+
+  // Brotli is smaller but slow to write, so only the files of a first visit get that copy too.
+  for (const name of readFileSync(join(folder, 'index.html'), 'utf8').match(/assets\/[\w.-]+/g))
+    writeFileSync(join(folder, `${name}.br`), brotliCompressSync(readFileSync(join(folder, name))))
 }
 
 const fontPackage = join(root, 'node_modules/dejavu-fonts-ttf')

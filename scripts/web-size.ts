@@ -20,7 +20,9 @@ const named = {
   '.js': /(?:from|import)\s*"(\.[^"]+\.js)"/g,
 }
 
-const measureFile = (path: string): number => statSync(existsSync(`${path}.gz`) ? `${path}.gz` : path).size
+/** The size of the first of a file's copies that exists, which is the one that the server sends. */
+const measureFile = (path: string, suffixes = ['.br', '.gz']): number =>
+  statSync(suffixes.map((suffix) => path + suffix).find(existsSync) ?? path).size
 
 function sumAssets(pattern: RegExp): number {
   return readdirSync(join(web, 'assets'))
@@ -51,6 +53,8 @@ const sizes = firstLoad()
 for (const [name, bytes] of [...sizes].sort(([, a], [, b]) => b - a)) console.log(`${kB(bytes)}  ${name}`)
 const total = [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0)
 console.log(`${kB(total)}  before a bid, at most ${firstLoadBytesMax / 1_000} kB`)
+const gzipped = [...sizes.keys()].reduce((sum, name) => sum + measureFile(join(web, name), ['.gz']), 0)
+console.log(`${kB(gzipped)}  the same over plain HTTP, where browsers take gzip instead of Brotli`)
 console.log(`${kB(sumAssets(/-latin-\d+-.*\.woff2$/))}  fonts for English, after it`)
 // Any operation that only the office calls will do.
 const withRoutes = [...sizes.keys()].find((name) =>

@@ -19,13 +19,17 @@ import { language, t } from './base/text.ts'
 import { askTwice } from './base/ui/confirm.tsx'
 import { askToDiscard, unsavedForms } from './base/unsaved.ts'
 import { revealElsewhere } from './lot/reveal-elsewhere.ts'
-import { preloadBidderPages } from './preload.ts'
+import { mayBeFromCache, prepareForFailover, recallAddresses } from './preload.ts'
 import { applyBrand } from './shell/brand.ts'
 import { leavePage, showFrame, showPage } from './shell/frame.tsx'
+import { checkRelease, reloadWhileAway } from './shell/release.ts'
 import { toast } from './shell/toasts.tsx'
 
 // Starting up in one task would block a slow phone for a fifth of a second.
 await waitForNextTask()
+
+/** A room that reconnects together should get its prices back first. */
+const releaseCheckSpreadMs = 3_000
 
 const main = document.getElementById('main') as HTMLElement
 const houseUrl = houseUrlOf(location.href)
@@ -36,18 +40,25 @@ const identities = identityStore(localStore, houseUrl)
  * Uses the token in a sign-in link (`martillo token` prints one) or an invitation, and removes it from the browser's history.
  */
 function takeLink(): boolean {
+  const link = location.hash
+  // The page then asks for a reload, which must find the link again.
+  const putBack = (): void => history.replaceState(null, '', link)
   const [page, invitation] = location.hash.split('?invitation=')
   if (invitation !== undefined) {
     history.replaceState(null, '', page)
-    void import('./account/invitation.tsx').then(({ openInvitation }) => openInvitation(app(), invitation))
+    void import('./account/invitation.tsx').then(
+      ({ openInvitation }) => openInvitation(app(), invitation),
+      putBack,
+    )
   }
   const [, token, confirm] = /^#\/sign-in\/([\w.-]+)(\/confirm)?$/.exec(location.hash) ?? []
   if (token === undefined) return false
   history.replaceState(null, '', '#/')
   // A token has dots; a one-time code (`martillo start` prints one) has none.
   if (!token.includes('.'))
-    void import('./account/sign-in.ts').then(({ redeemCode }) =>
-      redeemCode(app(), token, confirm !== undefined),
+    void import('./account/sign-in.ts').then(
+      ({ redeemCode }) => redeemCode(app(), token, confirm !== undefined),
+      putBack,
     )
   return identities.write(token) !== undefined
 }
@@ -81,6 +92,7 @@ function connected(before?: Connected): Connected {
     currentToken,
     renewToken,
     before: before?.session,
+    otherUrls: recallAddresses(),
   })
 }
 let house = connected()
@@ -150,7 +162,13 @@ function follow(): void {
   house.session.on('moved', (url) => {
     pictureBase.value = url === houseUrl ? '.' : url
   })
-  house.session.on('hello', ({ otherUrls }) => otherUrls && preloadBidderPages())
+  // An upgrade restarts the server, so the page finds out when it connects again.
+  let mayBeOutdated = mayBeFromCache
+  house.session.on('hello', ({ otherUrls }) => {
+    if (otherUrls) prepareForFailover([house.session.url, ...house.session.otherUrls])
+    if (mayBeOutdated) window.setTimeout(checkRelease, releaseCheckSpreadMs * Math.random())
+    mayBeOutdated = true
+  })
   house.session.on('state', ({ name, reason }) => {
     if (name !== 'closed' || reason !== 'token') return
     // The server no longer accepts this token, so continue without it.
@@ -176,7 +194,7 @@ function startNotices(): void {
     ({ showNotices }) => {
       if (house === current) stopNotices = showNotices(app(), identities)
     },
-    // Bidding works without notices. The page of each lot still shows the bidder's standing.
+    // `CodeSign` reports the failure.
     () => undefined,
   )
 }
@@ -222,6 +240,7 @@ window.addEventListener('hashchange', async () => {
 // A page that the browser has frozen or cached misses the first of these.
 for (const type of ['storage', 'pageshow', 'focus']) window.addEventListener(type, followOtherTabs)
 heedBrowser(() => house)
+reloadWhileAway()
 await waitForNextTask()
 showFrame()
 await waitForNextTask()

@@ -8,6 +8,7 @@ import type { JSX } from 'preact'
 import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { lacksAcceptance, lacksCard, paddleLine } from '../auction/paddle-words.ts'
 import type { SaleVisit } from '../auction/sale-visit.ts'
+import { describeMissingCode } from '../base/app.ts'
 import { takesCards } from '../base/organisation.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -44,7 +45,7 @@ export function useJoinDialog(
       if (sale.conditions === undefined) return await visit?.enter().then(onEnd)
     }
     const code = await import('./join-dialog.tsx').catch(() => undefined)
-    if (code === undefined) say(t`Cannot reach the server. Check your connection.`, 'bad')
+    if (code === undefined) say(describeMissingCode(), 'bad')
     shown.value = code && <code.JoinDialog visit={visit} note={note} onClose={close} />
   }
   const close = (): void => {

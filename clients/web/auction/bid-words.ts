@@ -111,3 +111,9 @@ export function rejectedWords(code: string, askingBid: Amount | undefined, aucti
     ? t`${sentence} Bid ${money(askingBid, auction.currency)} ${wayInWords(auction).orBetter}.`
     : sentence
 }
+
+/** Whether a lot that refused a bid as too late has time left after all, as when a failure has extended it. */
+export const hasTimeAgain = (auction: AuctionView, nowMs: number): boolean =>
+  auction.status === 'open' && !auction.live && !auction.revealing && auction.closesAt > nowMs
+
+export const bidAgainWords = t`Your bid came too late, but bidding has been extended. You can bid again.`

@@ -15,6 +15,7 @@ import {
 } from '../../core/index.ts'
 import { platform, platformClock, platformTransport, randomBytes } from '../../core/platform.ts'
 import type { Identity } from './identity.ts'
+import { MissingCodeError, reloadReason } from './load-code.ts'
 import { StorageBlockedError } from './storage.ts'
 import { t } from './text.ts'
 import { Ticker } from './ticker.ts'
@@ -78,6 +79,8 @@ export interface HouseOptions {
   readonly fallback?: (url: string) => Promise<Transport>
   /** The session that this one replaces. It may have moved away from `url`, whose server may be gone. */
   readonly before?: Session | undefined
+  /** The deployment's other servers, if they are known before `url` has answered. */
+  readonly otherUrls?: readonly string[]
 }
 
 let unconfirmedCount = 0
@@ -89,7 +92,16 @@ export function watchForStaleReads(): () => boolean {
 }
 
 /** The parts of an `App` that belong to one identity. */
-export function connect({ before, currentToken, fallback, identity, keep, renewToken, url }: HouseOptions) {
+export function connect({
+  before,
+  currentToken,
+  fallback,
+  identity,
+  keep,
+  otherUrls = [],
+  renewToken,
+  url,
+}: HouseOptions) {
   let token = identity?.token
   const renew = async (): Promise<boolean> => {
     const next = await renewToken?.()
@@ -101,7 +113,7 @@ export function connect({ before, currentToken, fallback, identity, keep, renewT
   const session = new Session({
     ...common,
     transport: platformTransport(),
-    otherUrls: [...(before?.otherUrls ?? []), url],
+    otherUrls: [...(before?.otherUrls ?? otherUrls), url],
     renewToken: renew,
     batches: true,
     ...(fallback && { fallback }),
@@ -162,6 +174,11 @@ const codesWithManyCauses: ReadonlySet<string> = new Set([
   'exists_already',
 ])
 
+export const describeMissingCode = (): string =>
+  reloadReason.peek() === 'upgraded'
+    ? t`This site has been updated. Please reload the page.`
+    : t`Part of this page is missing. Please reload the page.`
+
 /** What went wrong, as a sentence for the reader. */
 export function sentenceFor(error: unknown): string {
   if (error instanceof ProblemError) {
@@ -172,6 +189,7 @@ export function sentenceFor(error: unknown): string {
       ? t`The request failed: ${detail}.`
       : sentenceOf(code)
   }
+  if (error instanceof MissingCodeError) return describeMissingCode()
   if (error instanceof StorageBlockedError)
     return t`This browser blocks storage, so it cannot keep your secret bid. Allow cookies for this site, or use another browser.`
   if (error instanceof ClientError) {

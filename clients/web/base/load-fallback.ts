@@ -4,7 +4,7 @@ import { HouseHttp, type Transport } from '../../core/index.ts'
 import { platform } from '../../core/platform.ts'
 
 export async function loadFallback(url: string): Promise<Transport> {
-  // A browser remembers a failed import, so the server must answer first.
+  // The response tells a blocked socket from a dead server.
   await callRoute(new HouseHttp({ ...platform, url, repeatsMax: 0 }), 'GET /readyz', {})
   const { createPollingTransport } = await import('../../core/polling.ts')
   return createPollingTransport(platform, url)

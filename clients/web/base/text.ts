@@ -48,15 +48,21 @@ export function changeLanguage(next: Language): void {
   location.reload()
 }
 
+const catalogueTimeoutMs = 15_000
+
+/** If the catalogue does not arrive, the page still works in English. */
+function loadSpanish(): Promise<Readonly<Record<string, string>>> {
+  return new Promise((resolve) => {
+    setTimeout(() => resolve({}), catalogueTimeoutMs)
+    import('./all-spanish.ts').then(
+      ({ spanish }) => resolve(spanish),
+      () => resolve({}),
+    )
+  })
+}
+
 /** Maps English texts to their translations. `{0}` stands for the first value. */
-const catalogue: Readonly<Record<string, string>> =
-  language === 'en'
-    ? {}
-    : await import('./all-spanish.ts').then(
-        ({ spanish }) => spanish,
-        // If the catalogue fails to load, the page still works in English.
-        () => ({}),
-      )
+const catalogue = language === 'en' ? {} : await loadSpanish()
 
 /** Translates a product text that is defined outside the web client. */
 export function translated(english: string): string {

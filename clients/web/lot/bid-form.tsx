@@ -15,7 +15,9 @@ import type { BidOutcome } from '../../core/index.ts'
 import {
   acceptedWords,
   type BidContext,
+  bidAgainWords,
   hasSealedBid,
+  hasTimeAgain,
   readBid,
   rejectedWords,
   submitWords,
@@ -51,9 +53,11 @@ interface Message {
 }
 
 /** Describes the last bid's outcome. A confirmation holds only as long as the standing that it describes. */
-function describeOutcome(state: LotState, { auction, you }: BidContext): Message | undefined {
+function describeOutcome(state: LotState, { auction, you }: BidContext, nowMs: number): Message | undefined {
   const { outcome } = state
   if (outcome === undefined) return undefined
+  if (outcome.type === 'bid_rejected' && outcome.code === 'auction_closed' && hasTimeAgain(auction, nowMs))
+    return { text: bidAgainWords, tone: 'bad' }
   if (outcome.type === 'bid_rejected')
     return { text: rejectedWords(outcome.code, outcome.askingBid, auction), tone: 'bad' }
   if (isStale(state) || you.status !== outcome.you.status) return undefined
@@ -105,7 +109,10 @@ function useBidForm({ feed, context, sale, onJoin, isLoading, isCompact }: BidFo
     else fault.value = sentenceOf('state_changed')
   }, [isFree, onJoin === undefined])
 
-  const outcome = state.outcome === dismissed.value ? undefined : describeOutcome(state, context)
+  const outcome =
+    state.outcome === dismissed.value
+      ? undefined
+      : describeOutcome(state, context, feed.app.session.serverNowMs())
   const isInvalid = fault.value !== undefined
   const message: Message | undefined = isInvalid ? { text: fault.value ?? '', tone: 'bad' } : outcome
   return { draft, kind, input, unitsInput, isFree, isInvalid, message, submit, clearMessage }

@@ -7,8 +7,9 @@
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { ClientError, ProblemError } from '../../core/index.ts'
+import { ClientError, isEnded, ProblemError } from '../../core/index.ts'
 import type { SessionEvents } from '../../core/session-types.ts'
+import { bidAgainWords, hasTimeAgain } from '../auction/bid-words.ts'
 import { type App, sentenceFor, watchForStaleReads } from '../base/app.ts'
 import { sessionStore } from '../base/storage.ts'
 import { sentenceOf } from '../base/words.ts'
@@ -38,6 +39,8 @@ export class SentBids {
   readonly #app: App
   readonly #storageKey: string
   readonly #unsettled = new Map<AuctionId, SentBid>()
+  /** Ends the watch on each lot that refused a bid as too late. */
+  readonly #lateWatches = new Map<AuctionId, () => void>()
   readonly #stopListening: () => void
 
   constructor(app: App) {
@@ -56,6 +59,7 @@ export class SentBids {
 
   stop(): void {
     this.#stopListening()
+    for (const stop of this.#lateWatches.values()) stop()
     this.#unsettled.clear()
   }
 
@@ -93,6 +97,7 @@ export class SentBids {
       status: 'sending',
     }
     const page = location.hash
+    this.#lateWatches.get(bid.auctionId)?.()
     this.dismiss(bid.auctionId)
     this.#unsettled.set(bid.auctionId, bid)
     this.#save()
@@ -101,9 +106,12 @@ export class SentBids {
     window.addEventListener('hashchange', showSending)
     try {
       const answer = await outcome
+      const isTooLate =
+        this.#isLatest(bid) && answer.type === 'bid_rejected' && answer.code === 'auction_closed'
       if (location.hash === page && !this.shown.peek().includes(bid)) this.#settle(bid)
       else if (answer.type === 'bid_accepted') this.#settle(bid, { status: 'accepted' })
       else this.#settle(bid, { status: 'not_placed', reason: sentenceOf(answer.code) })
+      if (isTooLate) this.#watchForExtension(bid, auction?.closesAt)
     } catch (error) {
       if (error instanceof ClientError && error.code === 'outcome_unknown') await this.#lookUp(bid)
       else this.#settle(bid, { status: 'not_placed', reason: sentenceFor(error) })
@@ -111,6 +119,35 @@ export class SentBids {
       clearTimeout(timer)
       window.removeEventListener('hashchange', showSending)
     }
+  }
+
+  /** A failure can extend a lot just after it has refused a bid. Source: docs/reference/spec.md TAP7. */
+  #watchForExtension(bid: SentBid, missedClose = 0): void {
+    const { session } = this.#app
+    const lot = session.lot(bid.auctionId)
+    let isInvited = false
+    const look = (): void => {
+      const { auction } = lot.getSnapshot()
+      if (auction === undefined) return
+      if (isEnded(auction)) {
+        if (isInvited) this.dismiss(bid.auctionId)
+        this.#lateWatches.get(bid.auctionId)?.()
+      } else if (
+        !isInvited &&
+        auction.closesAt > missedClose &&
+        hasTimeAgain(auction, session.serverNowMs())
+      ) {
+        isInvited = true
+        this.#show({ ...bid, title: auction.title, status: 'not_placed', reason: bidAgainWords })
+      }
+    }
+
+    const unsubscribe = lot.subscribe(look)
+    this.#lateWatches.set(bid.auctionId, () => {
+      this.#lateWatches.delete(bid.auctionId)
+      unsubscribe()
+    })
+    look()
   }
 
   async #lookUp(bid: SentBid): Promise<void> {

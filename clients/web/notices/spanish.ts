@@ -13,6 +13,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Este botón acaba de moverse, así que no se envió nada. Revísalo y vuelve a pulsar.',
   'This button just changed, so nothing was sent. Check it and tap again.':
     'Este botón acaba de cambiar, así que no se envió nada. Revísalo y vuelve a pulsar.',
+  'Your bid came too late, but bidding has been extended. You can bid again.':
+    'Tu puja llegó tarde, pero se ha ampliado el plazo. Puedes volver a pujar.',
   'Dismiss all': 'Descartar todo',
   'Dismiss: {0}': 'Descartar: {0}',
   Notices: 'Avisos',

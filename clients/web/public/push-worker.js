@@ -1,9 +1,11 @@
 /**
- * Shows push notifications, and opens the lot when one is clicked.
+ * The service worker. It shows push notifications, and opens the lot when one is clicked.
  *
  * Its texts come in its own address, so that they are in the reader's language.
- * Invariant: it handles no requests and caches nothing, so a price is never stale. Source: docs/reference/spec.md PUSH2.
+ * Source: docs/reference/spec.md PUSH2.
  */
+importScripts('./page-cache.js')
+
 const texts = new URLSearchParams(self.location.search)
 
 self.addEventListener('install', () => self.skipWaiting())

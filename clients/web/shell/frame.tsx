@@ -3,6 +3,7 @@
 import { type ComponentChildren, type JSX, render } from 'preact'
 import { useErrorBoundary } from 'preact/hooks'
 import type { App } from '../base/app.ts'
+import { MissingCodeError } from '../base/load-code.ts'
 import { waitForNextTask } from '../base/next-task.ts'
 import { pageTitle } from '../base/organisation.ts'
 import { followRehearsal } from '../base/rehearsal.ts'
@@ -10,14 +11,17 @@ import type { Route } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { AppContext } from '../base/ui/app-context.ts'
 import { loadPage } from '../pages.tsx'
+import { CodeSign } from './code-sign.tsx'
 import { Footer } from './footer.tsx'
 import { Masthead } from './masthead.tsx'
+import { reloadIfSafe } from './release.ts'
 import { Toasts } from './toasts.tsx'
 
 const fill = (id: string, content: ComponentChildren): void =>
   render(content, document.getElementById(id) as HTMLElement)
 
 export function showFrame(): void {
+  fill('code-sign', <CodeSign />)
   fill('toasts', <Toasts />)
   fill('footer', <Footer />)
 }
@@ -49,14 +53,14 @@ export function showPage(app: App, route: Route): void {
             <Guarded>{page}</Guarded>
           </AppContext.Provider>,
         )
-      // Bidding works without this part, and the next page tries to load it again.
+      // `CodeSign` reports a failure.
       const bar = await import('../evening/announcement-bar.tsx').catch(() => undefined)
       if (turn === visit) bar?.showAnnouncements(app, route)
     },
     (error: unknown) => {
       if (turn === visit) fill('main', <NotLoaded />)
-      // The server has been upgraded or cannot be reached. Other errors are bugs.
-      if (!(error instanceof TypeError)) throw error
+      if (!(error instanceof MissingCodeError)) throw error
+      void reloadIfSafe(() => turn === visit)
     },
   )
 }

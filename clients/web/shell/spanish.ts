@@ -1,6 +1,13 @@
 /** Spanish texts of the frame around the pages. */
 export const spanish: Readonly<Record<string, string>> = {
   'My bids': 'Mis pujas',
+  Reload: 'Recargar',
+  'This site has been updated. Please reload the page.':
+    'Este sitio se ha actualizado. Vuelve a cargar la página.',
+  'Part of this page is missing. Please reload the page.':
+    'Falta una parte de esta página. Vuelve a cargarla.',
+  'Part of this page has not loaded yet. Retrying.':
+    'Una parte de esta página aún no se ha cargado. Reintentando.',
   Home: 'Inicio',
   'The site cannot take bids right now': 'El sitio no puede aceptar pujas ahora',
   'The site is not responding. Retrying': 'El sitio no responde. Reintentando',

@@ -4,7 +4,7 @@ import { LRUCache } from 'lru-cache'
 import { cardsMax, readLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
 import type { CardPrices, CardTexts, CatalogueIndex } from '../../../protocol/sales/browsing.ts'
 import { jsonAnswer } from '../http/answers.ts'
-import { acceptsGzip } from '../http/compression.ts'
+import { acceptsCoding } from '../http/compression.ts'
 import type { Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import type { Catalogues } from './catalogues.ts'
@@ -29,7 +29,7 @@ export function browsingHandlers(catalogues: Catalogues) {
       const index = await catalogues.read(sale)
       const list = (): CardTexts => ({ lots: index.pick(readNumbers(query.lots)).map(({ text }) => text) })
       if (sale.stage === 'draft' || query.version !== index.version) return jsonAnswer(200, list())
-      if (!acceptsGzip(request)) return jsonAnswer(200, list(), cacheable)
+      if (!acceptsCoding(request, 'gzip')) return jsonAnswer(200, list(), cacheable)
       const key = `${sale.id} ${index.version} ${query.lots}`
       const known = encoded.get(key)
       if (known !== undefined) return known

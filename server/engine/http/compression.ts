@@ -20,14 +20,21 @@ const publicLists: ReadonlySet<OperationId> = new Set([
 /** The shortest response that is compressed. Shorter ones fit in a few packets anyway. */
 const lengthMin = 4_096
 
-export const acceptsGzip = (request: HttpRequest): boolean =>
-  /\bgzip\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))/i.test(request.header('accept-encoding'))
+const offers = {
+  br: /\bbr\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))/i,
+  gzip: /\bgzip\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))/i,
+}
+
+export type ContentCoding = keyof typeof offers
+
+export const acceptsCoding = (request: HttpRequest, coding: ContentCoding): boolean =>
+  offers[coding].test(request.header('accept-encoding'))
 
 export function compressed(id: OperationId, request: HttpRequest, answer: HttpAnswer): HttpAnswer {
   const { body, headers } = answer
   if (!publicLists.has(id) || typeof body !== 'string' || body.length < lengthMin) return answer
   const varied = { ...headers, Vary: 'Accept-Encoding' }
-  if (!acceptsGzip(request)) return { ...answer, headers: varied }
+  if (!acceptsCoding(request, 'gzip')) return { ...answer, headers: varied }
   return {
     ...answer,
     headers: { ...varied, 'Content-Encoding': 'gzip' },

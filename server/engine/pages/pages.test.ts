@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { gzipSync } from 'node:zlib'
+import { brotliCompressSync, gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { TestHouse } from '../../testing/test-server.ts'
 
@@ -14,6 +14,7 @@ beforeAll(async () => {
   const page = `<!doctype html><title>Martillo</title>${'<p>lots</p>'.repeat(50)}`
   await writeFile(join(web, 'index.html'), page)
   await writeFile(join(web, 'index.html.gz'), gzipSync(page))
+  await writeFile(join(web, 'index.html.br'), brotliCompressSync(page))
   await writeFile(join(web, 'assets', 'app-1a2b3c.js'), 'console.log(1)\n'.repeat(100))
   await writeFile(join(web, 'icon.png'), Buffer.from([0x89, 0x50, 0x4e, 0x47]))
   await mkdir(join(web, 'docs'))
@@ -92,6 +93,9 @@ describe('the page', () => {
     expect(zipped.headers.get('vary')).toBe('Accept-Encoding')
     expect(await zipped.text()).toBe(await plain.text())
     expect(zipped.headers.get('etag')).not.toBe(plain.headers.get('etag'))
+    const smallest = await fetch(`${house.server.url}/`, { headers: { 'accept-encoding': 'gzip, br' } })
+    expect(smallest.headers.get('content-encoding')).toBe('br')
+    expect(await smallest.text()).toContain('<p>lots</p>')
     const picture = await fetch(`${house.server.url}/icon.png`, { headers: { 'accept-encoding': 'gzip' } })
     expect(picture.headers.get('content-encoding')).toBeNull()
     expect(picture.headers.get('content-type')).toBe('image/png')

@@ -9,7 +9,7 @@
 import { createHash } from 'node:crypto'
 import { readdir, readFile } from 'node:fs/promises'
 import { extname, join, sep } from 'node:path'
-import { acceptsGzip } from '../http/compression.ts'
+import { acceptsCoding, type ContentCoding } from '../http/compression.ts'
 import type { HttpAnswer, HttpRequest } from '../transport/socket.ts'
 import { createVideoPolicy } from './video-policy.ts'
 
@@ -25,8 +25,11 @@ const contentTypes: Readonly<Record<string, string>> = {
   '.woff2': 'font/woff2',
   '.txt': 'text/plain; charset=utf-8',
 }
-/** The suffix of the compressed copy that the build puts beside a file. */
-const zippedEnding = '.gz'
+/** The compressed copies that the build may put beside a file, smallest first. */
+const codings = [
+  { coding: 'br', suffix: '.br' },
+  { coding: 'gzip', suffix: '.gz' },
+] as const
 
 /** Views of the web client that also have a short URL. */
 const views = new Set(['/audit', '/verify', '/logs', '/reports'])
@@ -58,7 +61,7 @@ function createPagePolicy(ownOrigins: readonly string[]): string {
 
 interface Page {
   readonly bytes: Uint8Array
-  readonly zipped: Uint8Array | undefined
+  readonly copies: readonly { readonly coding: ContentCoding; readonly bytes: Uint8Array }[]
   readonly etag: string
   readonly headers: Readonly<Record<string, string>>
 }
@@ -90,8 +93,12 @@ export async function loadPages(folder: string): Promise<Pages> {
   }
   const pages = new Map<string, Page>()
   for (const [path, bytes] of files) {
-    if (path.endsWith(zippedEnding)) continue
-    const page = pageOf(path, bytes, files.get(`${path}${zippedEnding}`))
+    if (codings.some(({ suffix }) => path.endsWith(suffix))) continue
+    const copies = codings.flatMap(({ coding, suffix }) => {
+      const copy = files.get(path + suffix)
+      return copy === undefined ? [] : [{ coding, bytes: copy }]
+    })
+    const page = pageOf(path, bytes, copies)
     pages.set(path, page)
     if (path.endsWith('/index.html')) pages.set(path.slice(0, -'index.html'.length), page)
   }
@@ -138,12 +145,12 @@ async function filesIn(folder: string): Promise<readonly string[]> {
   }
 }
 
-function pageOf(path: string, bytes: Uint8Array, zipped: Uint8Array | undefined): Page {
+function pageOf(path: string, bytes: Uint8Array, copies: Page['copies']): Page {
   const extension = extname(path)
   const isHashed = path.startsWith('/assets/')
   return {
     bytes,
-    zipped,
+    copies,
     etag: computeEtag(bytes),
     headers: {
       'Content-Type': contentTypes[extension] ?? 'application/octet-stream',
@@ -174,18 +181,18 @@ function withVideoPolicy(page: Page, request: HttpRequest): Page {
 }
 
 function answer(page: Page, request: HttpRequest): HttpAnswer {
-  const isZipped = page.zipped !== undefined && acceptsGzip(request)
-  const etag = `"${page.etag}${isZipped ? '-gzip' : ''}"`
+  const copy = page.copies.find(({ coding }) => acceptsCoding(request, coding))
+  const etag = `"${page.etag}${copy ? `-${copy.coding}` : ''}"`
   const headers = {
     ...page.headers,
     ETag: etag,
-    ...(page.zipped === undefined ? {} : { Vary: 'Accept-Encoding' }),
-    ...(isZipped ? { 'Content-Encoding': 'gzip' } : {}),
+    ...(page.copies.length === 0 ? {} : { Vary: 'Accept-Encoding' }),
+    ...(copy ? { 'Content-Encoding': copy.coding } : {}),
   }
   const known = request
     .header('if-none-match')
     .split(',')
     .map((tag) => tag.trim().replace(/^W\//, ''))
   if (known.includes(etag)) return { status: 304, headers, body: '' }
-  return { status: 200, headers, body: isZipped && page.zipped !== undefined ? page.zipped : page.bytes }
+  return { status: 200, headers, body: (copy ?? page).bytes }
 }

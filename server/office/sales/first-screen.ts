@@ -6,7 +6,7 @@ import { cardsMax } from '../../../protocol/auctions/lot-ranges.ts'
 import type { FirstScreen } from '../../../protocol/sales/browsing.ts'
 import type { Engine } from '../../engine/feature.ts'
 import { jsonAnswer } from '../../engine/http/answers.ts'
-import { acceptsGzip } from '../../engine/http/compression.ts'
+import { acceptsCoding } from '../../engine/http/compression.ts'
 import type { Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer, HttpRequest } from '../../engine/transport/socket.ts'
 
@@ -23,7 +23,7 @@ export function firstScreenHandlers({ catalogues, findRoute }: Pick<Engine, 'cat
     const headers = { ETag: `W/${tag}`, 'Cache-Control': 'public, no-cache', Vary: 'Accept-Encoding' }
 
     if (request.header('if-none-match').includes(tag)) return { status: 304, headers, body: '' }
-    if (!acceptsGzip(request)) return jsonAnswer(200, screen, headers)
+    if (!acceptsCoding(request, 'gzip')) return jsonAnswer(200, screen, headers)
 
     const known = compressedByTag.get(tag)
     if (known !== undefined) return known

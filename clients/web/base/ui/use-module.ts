@@ -1,10 +1,7 @@
 import { useSignal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
 
-/**
- * Loads code that few readers need, once `isWanted`. Loading fails while the server is unreachable, and is then
- * tried again with the next render.
- */
+/** Loads code that few readers need, once `isWanted`. `load-code.ts` retries the download, and reports a failure. */
 export function useModule<Module>(isWanted: boolean, load: () => Promise<Module>): Module | undefined {
   const loaded = useSignal<Module | undefined>(undefined)
   useLayoutEffect(() => {
@@ -15,6 +12,6 @@ export function useModule<Module>(isWanted: boolean, load: () => Promise<Module>
       },
       () => undefined,
     )
-  })
+  }, [isWanted])
   return isWanted ? loaded.value : undefined
 }
