@@ -91,9 +91,10 @@ async function startHouse(
 
   const startTopology = await chooseTopology(options)
   const topology = await startTopology(start, options, logSpans(tracesOf('state'), clock, followed))
-  const { certificate, cluster } = topology
+  const { certificate, cluster, inheritance, settingsStore } = topology
 
-  const office = new OfficeSettings(config, await readSavedSettings(dataDir), options, topology.settingsStore)
+  const saved = await readSavedSettings(dataDir, settingsStore)
+  const office = new OfficeSettings(config, saved, options, settingsStore, inheritance)
   const backups = await startBackups(start, options, topology, office)
   const { drill } = backups
 
@@ -110,7 +111,7 @@ async function startHouse(
   // The after-sale services start after the server, so the server gets their desk through a function.
   let orders: { readonly desk: OrderDesk; readonly providers: Providers } | undefined
   const server = await startServing(start, options, topology, {
-    config: { ...places.config, ...office.mail, ...office.cards },
+    config: { ...places.config, ...office.mail, ...office.cards, ...office.registration },
     ...forServer,
     mailer: notifier.mailer,
     pictureStores,
@@ -328,6 +329,7 @@ function officeService(
   backup: () => Promise<void>,
 ): Service<void> {
   const cards = (): void => server.changeCards(office.cards)
+  const registration = (): void => server.changeRegistration(office.registration)
   async function mail(): Promise<void> {
     await notifier.changeMail(office.mail)
     server.changeMail(office.mail, notifier.mailer)
@@ -335,7 +337,7 @@ function officeService(
   return {
     ...deadlines,
     name: 'office setup',
-    start: async () => office.open({ backup, cards, mail }),
+    start: async () => office.open({ backup, cards, mail, registration }),
     stop: () => office.close(),
   }
 }

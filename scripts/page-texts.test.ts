@@ -11,10 +11,9 @@ const said = pageTexts(fileURLToPath(new URL('../clients/web', import.meta.url))
 const shown = [
   ...historyLines.values(),
   ...['english', 'reverse', 'sealed', 'vickrey'].map((name) => factsOfFormat(name).words),
-  ...textsOf(
-    readFileSync(new URL('../protocol/operating/cluster-picture.ts', import.meta.url), 'utf8'),
-    'ts',
-  ),
+  ...['cluster-picture', 'member-problems'].flatMap((name) => [
+    ...textsOf(readFileSync(new URL(`../protocol/operating/${name}.ts`, import.meta.url), 'utf8'), 'ts'),
+  ]),
 ]
 const valuesIn = (text: string): readonly string[] => [...text.matchAll(/\{\d\}/g)].map(String).sort()
 

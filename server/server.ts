@@ -24,5 +24,10 @@ export async function startServer(given: ServerOptions): Promise<RunningServer> 
   const { cluster, drill } = given
   const options = drill === undefined ? given : { ...given, cluster: refuseWhileReplaced(cluster, drill) }
   const { engine, office } = await startEngine(options, (parts) => openOffice(parts, options))
-  return { ...engine, changeMail: office.changeMail, changeCards: office.changeCards }
+  return {
+    ...engine,
+    changeMail: office.changeMail,
+    changeCards: office.changeCards,
+    changeRegistration: office.changeRegistration,
+  }
 }

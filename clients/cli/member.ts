@@ -1,5 +1,7 @@
 /** `martillo member invite`, `list` and `remove`. */
+
 import type { Command } from 'commander'
+import { describeProblem } from '../../protocol/operating/member-problems.ts'
 import type { MemberBody, MembersBody } from '../../protocol/operating/members.ts'
 import { apiOf } from '../core/api/index.ts'
 import { type Io, printJson, printLine } from './io.ts'
@@ -11,9 +13,12 @@ const afterRemoval = `It is refused from now on, and the members change their ke
 data, the keys for tokens and webhooks, and the passwords for mail, cards and the backup. Erase it,
 or change them: see "Secrets that a removed member knows" in docs/operating/members.md.`
 
-function describeState({ downSince, state }: MemberBody): string {
+/** A member of release 0.7.0 sends no `problems`. */
+function describeState({ downSince, health, problems = [], state }: MemberBody): string {
   if (downSince !== undefined) return `down since ${momentText(downSince)}`
-  return state === 'starting' ? 'not serving' : state
+  const labels = problems.map((problem) => plain(describeProblem(problem).label))
+  if (health === 'fault') return labels.join(', ')
+  return [state === 'starting' ? 'not serving' : state, ...labels].join(', ')
 }
 
 function describeRole({ isLeader, votes }: MemberBody, hasLeader: boolean): string {
@@ -31,7 +36,7 @@ function describeSafety({ canLose, isReplaced, members }: MembersBody): string {
     return `Bidding goes on if any ${canLose === 1 ? 'one member fails' : `${canLose} members fail`}.`
   if (members.length < 3)
     return 'No member may fail yet: that takes three. Add one with martillo member invite.'
-  return 'No further member may fail until all are up and vote.'
+  return 'No further member may fail until all are healthy and vote.'
 }
 
 function printMembers(io: Io, body: MembersBody): void {
@@ -55,8 +60,13 @@ function printMembers(io: Io, body: MembersBody): void {
   ])
   printLine(io, table(columns, rows))
   printLine(io, `\n${describeSafety(body)}`)
+  for (const { name, problems = [] } of body.members)
+    for (const problem of problems) printLine(io, plain(`${name}: ${describeProblem(problem).advice}`))
   if (body.keyAwaits?.length)
-    printLine(io, `The members' new key has not reached ${body.keyAwaits.join(', ')} yet.`)
+    printLine(
+      io,
+      `The members' new key has not reached ${body.keyAwaits.join(', ')} yet. Each must be up, and newer than 0.7.0.`,
+    )
 }
 
 export function registerMemberVerbs(program: Command, io: Io): void {
@@ -81,6 +91,10 @@ export function registerMemberVerbs(program: Command, io: Io): void {
       const ownName = made.command.includes('OWN_NAME') ? ', and its own name in place of OWN_NAME' : ''
       printLine(io, `Run this on the next machine, with that machine's address in place of HOST${ownName}:\n`)
       printLine(io, `  ${plain(made.command)}\n`)
+      if (made.settings?.length) {
+        printLine(io, 'First give that machine these settings, with the same values as on the members:\n')
+        printLine(io, made.settings.map((name) => `  ${plain(name)}\n`).join(''))
+      }
       printLine(
         io,
         `It works once, until ${momentText(made.expiresAt)}. Keep it secret: it gives access to all data.`,

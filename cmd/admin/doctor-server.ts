@@ -13,6 +13,7 @@ import type {
   UnfinishedWork,
   UnfinishedWorkBody,
 } from '../../protocol/operating/incidents.ts'
+import { describeProblem } from '../../protocol/operating/member-problems.ts'
 import type { Readiness } from '../../protocol/operating/readiness.ts'
 import { formatMoney } from '../../protocol/values/local-formats.ts'
 import { checkClock } from '../../server/index.ts'
@@ -97,6 +98,9 @@ function judgeCluster(view: ClusterView | undefined): readonly Finding[] {
   const states = { healthy: 'well', degraded: 'warning', stopped: 'fault' } as const
   const findings: Finding[] = [
     { name: 'cluster', state: states[view.status], text: `${headline}. ${summary}` },
+    ...(view.members ?? []).flatMap(({ name, problems }) =>
+      problems.map((problem): Finding => ({ name, state: 'warning', text: describeProblem(problem).advice })),
+    ),
     ...tiers.map(({ cards, kind, margin }): Finding => {
       const members = cards.map(({ facts, name, status }) => `${name} (${[status, ...facts].join(', ')})`)
       const state = cards.some(({ tone }) => tone === 'down') ? 'warning' : 'well'

@@ -200,7 +200,7 @@ async function houseFindings(url: string, isNamed: boolean): Promise<readonly Fi
     : {
         name: 'house',
         state: 'fault',
-        text: `${url} responded with ${response.status}: the server has no leader that commits, is shutting down, or was replaced by a restored copy`,
+        text: `${url} responded with ${response.status}: the server has no leader that commits, is shutting down, lacks its data disk, or was replaced by a restored copy`,
       }
   const date = Date.parse(response.headers.get('date') ?? '')
   if (Number.isNaN(date)) return [house]

@@ -60,7 +60,17 @@ export class Supervisor {
     const { all, monitors, servers } = this.#deployment
     if (view === undefined || this.#openDeaths > 0 || !all.every(({ isRunning }) => isRunning)) return false
     const isComplete = view.servers.length >= servers.length && view.monitors.length >= monitors.length
-    return isComplete && view.status === 'healthy' && view.monitors.some(({ status }) => status === 'active')
+
+    // A warning, such as of little disk space, does not go away by waiting.
+    const hasOnlyWarnings =
+      view.status === 'degraded' &&
+      view.spare.nodes > 0 &&
+      view.members?.some(({ health }) => health === 'warning') === true
+    return (
+      isComplete &&
+      (view.status === 'healthy' || hasOnlyWarnings) &&
+      view.monitors.some(({ status }) => status === 'active')
+    )
   }
 
   /** Resolves with false if the signal came first. */

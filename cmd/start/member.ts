@@ -1,16 +1,20 @@
 import { certificateService } from '../../deployment/certificates/certificate-keeper.ts'
 import { administerMembers } from '../../deployment/members/admin.ts'
 import { MemberBackup } from '../../deployment/members/backup.ts'
-import { shareCertificates } from '../../deployment/members/certificates.ts'
+import { shareCertificates, startAccountRetirement } from '../../deployment/members/certificates.ts'
 import { findDirectUrl, followUrls } from '../../deployment/members/client-urls.ts'
+import { judgeMembers, measureHealth } from '../../deployment/members/health.ts'
 import { startSigners } from '../../deployment/members/ledger-signers.ts'
 import { MemberNotifications } from '../../deployment/members/notifications.ts'
 import { startPictures } from '../../deployment/members/pictures.ts'
+import { watchForSecondSite } from '../../deployment/members/second-site.ts'
 import { reportToMonitors, servingService } from '../../deployment/members/serving.ts'
 import { shareOfficeSettings } from '../../deployment/members/shared-office.ts'
+import { SharedSettings } from '../../deployment/members/shared-settings.ts'
 import { startMember } from '../../deployment/members/start-member.ts'
+import { listDeploymentValues } from '../../lib/runtime/config.ts'
 import type { StartService } from '../../lib/runtime/services.ts'
-import type { Options } from './settings.ts'
+import { type Options, sections } from './settings.ts'
 import type { Topology } from './topology.ts'
 
 export async function startAsMember(
@@ -20,6 +24,10 @@ export async function startAsMember(
 ): Promise<Topology> {
   const { config, metrics } = options
   const member = await startMember(start, options, replica)
+  const settings = await SharedSettings.start(start, member, config, listDeploymentValues(sections, config))
+  measureHealth(metrics, () => judgeMembers(member.list(), settings))
+
+  await startAccountRetirement(start, member, config)
   const certificate = await start(certificateService({ ...options, sharing: shareCertificates(member) }))
 
   return {
@@ -29,14 +37,16 @@ export async function startAsMember(
     isShared: true,
     facts: { member: member.name },
     settingsStore: shareOfficeSettings(member),
+    inheritance: settings,
     startBackup: ({ deployment, folder }) => MemberBackup.start(start, member, folder, deployment),
     openState: () => member.callReplica(member.name, 'snapshot', new Uint8Array()),
     startPictures: (pictures) => startPictures(start, member, { ...config.server, pictures }),
-    shareNotifications: () => new MemberNotifications(member),
+    shareNotifications: () => new MemberNotifications(member, settings),
     prepareServer: async (drill) => ({
       listSigners: await startSigners(start, config.server.dataDir, member),
+      isSecondSite: await watchForSecondSite(start, member),
       metrics: member.addReplicaMetrics(metrics),
-      members: administerMembers(member, {
+      members: administerMembers(member, settings, {
         mayInvite: config.backup.backupDownloads,
         drill,
         domain: config.domain.domain,

@@ -16,6 +16,7 @@ import { tracesSection } from '../wiring/traces.ts'
 const processSection = configSection('process', {
   logLevel: {
     is: choice(logLevels).optional(),
+    scope: 'machine',
     doc: 'Minimum log level. Default: warn for `martillo start`',
   },
   healthToken: roleSection.settings.healthToken,
@@ -25,12 +26,14 @@ const processSection = configSection('process', {
 const stateSection = configSection('state', {
   groupCount: {
     is: integer(1, 1024).default(1),
+    scope: 'machine',
     doc: 'Number of Raft groups in a new data folder. An existing folder keeps its number',
   },
   acceptClock: acceptClockSetting,
   ledger: ledgerSetting,
   upgradeBackup: {
     is: flag().default(true),
+    scope: 'machine',
     doc: 'Write a backup to before-upgrade/ in the data folder at the first start of a new version, and before new features are switched on',
   },
 })

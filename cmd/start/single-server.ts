@@ -8,6 +8,7 @@ import { prepareAlone } from '../../deployment/members/prepare.ts'
 import { takeOverService } from '../../deployment/members/take-over.ts'
 import { rareEvents } from '../../deployment/process/rare-events.ts'
 import { deadlines, loadDeadlineMs } from '../../deployment/process/settings.ts'
+import { readInheritedGuards } from '../../deployment/settings/inherited-settings.ts'
 import { openSingleNode } from '../../state-cluster/index.ts'
 import type { StartTopology } from './topology.ts'
 
@@ -41,8 +42,17 @@ export const startSingleServer: StartTopology = async (start, options, onTraces)
     stop: (cluster) => cluster.close(),
   })
 
+  const inherited = await readInheritedGuards(dataDir, config.member.dropSettings)
+  if (Object.keys(inherited).length > 0)
+    logger.warn('settings_inherited', {
+      settings: Object.keys(inherited).join(', '),
+      remedy:
+        'these settings of former members still apply: to end them, start once with their names in MARTILLO_DROP_SETTINGS',
+    })
+
   return {
     cluster,
+    inheritance: { read: () => inherited },
     certificate,
     serverId,
     isShared: false,

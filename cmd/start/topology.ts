@@ -6,6 +6,7 @@ import type { BackupConfig } from '../../deployment/backup/settings.ts'
 import type { Bytes } from '../../deployment/backup/streams.ts'
 import type { CertificateKeeper } from '../../deployment/certificates/certificate-keeper.ts'
 import type { MemberNotifications } from '../../deployment/members/notifications.ts'
+import type { Inheritance } from '../../deployment/settings/inherited-settings.ts'
 import type { SettingsStore } from '../../deployment/settings/saved-settings.ts'
 import type { Drill } from '../../lib/runtime/drill.ts'
 import type { StartService } from '../../lib/runtime/services.ts'
@@ -34,6 +35,7 @@ export interface Topology {
   /** Added to the line that the process prints at startup. */
   readonly facts?: { readonly member: string }
   readonly settingsStore?: SettingsStore
+  readonly inheritance: Inheritance
 
   startBackup(options: BackupParts): Promise<RunningBackup>
   /** Opens a snapshot of the state, for an archive. */
@@ -43,7 +45,7 @@ export interface Topology {
   /** Resolves with the server's options that depend on the topology. */
   prepareServer(
     drill: Drill,
-  ): Promise<Pick<ServerOptions, 'listSigners' | 'members' | 'metrics' | 'readServerUrls'>>
+  ): Promise<Pick<ServerOptions, 'isSecondSite' | 'listSigners' | 'members' | 'metrics' | 'readServerUrls'>>
   reportToMonitors?(server: RunningServer): Pick<Heartbeats, 'close' | 'leave'>
   /** Without monitors, the server takes over the work of any earlier servers. */
   takeOver?(): Promise<void>

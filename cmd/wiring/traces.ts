@@ -19,16 +19,19 @@ export const tracesSection = configSection('traces', {
   otlpEndpoint: {
     is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
     env: 'OTEL_EXPORTER_OTLP_ENDPOINT',
+    scope: 'machine',
     doc: 'URL of an OTLP/HTTP trace collector, such as http://collector:4318. Default: traces are not exported',
   },
   otlpProtocol: otlpProtocolSetting,
   otlpTracesProtocol: {
     is: text().optional(),
     env: 'OTEL_EXPORTER_OTLP_TRACES_PROTOCOL',
+    scope: 'machine',
     doc: 'Overrides OTEL_EXPORTER_OTLP_PROTOCOL for traces',
   },
   traceEvery: {
     is: integer(0, 1_000_000_000).default(100),
+    scope: 'machine',
     doc: 'With a collector, trace one in this many requests, in addition to those whose client asks for a trace. 0 turns sampling off',
   },
 })

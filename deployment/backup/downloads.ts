@@ -1,6 +1,6 @@
 /** Gives a server the archives that operators download. The code that writes them is loaded on first use. */
 import type { Clock } from '../../lib/runtime/clock.ts'
-import type { OpenBackup } from '../../server/index.ts'
+import type { OpenBackup, ServerOptions } from '../../server/index.ts'
 import type { BackupSource } from '../../state-cluster/index.ts'
 import { BackupError } from './backup-error.ts'
 import type { BackupConfig } from './settings.ts'
@@ -14,9 +14,11 @@ export interface DownloadOptions {
   readonly openState: () => Promise<Bytes>
 }
 
-/** Returns the server's options: none if downloads are turned off. */
-export function backupDownloads(options: DownloadOptions): { readonly openBackup?: OpenBackup } {
-  return options.config.backupDownloads ? { openBackup: () => openArchive(options) } : {}
+/** Returns the server's options. A member's `config` can change while it runs. */
+export function backupDownloads(
+  options: DownloadOptions,
+): Pick<ServerOptions, 'offersBackups' | 'openBackup'> {
+  return { offersBackups: () => options.config.backupDownloads, openBackup: () => openArchive(options) }
 }
 
 export async function openArchive({

@@ -1,5 +1,7 @@
 /** The account at a certificate authority, and how a single server keeps it. */
+
 import { readFile, rm } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import { jsonOf } from '../../lib/runtime/log-search.ts'
 import { publishFile, streamOf, unlessAbsent } from '../backup/streams.ts'
@@ -15,6 +17,9 @@ export interface AccountStore {
   /** Forgets an account that the authority no longer accepts. */
   forget(account: AcmeAccount): Promise<void>
 }
+
+export const findAccountFile = (certificateFile: string): string =>
+  join(dirname(certificateFile), 'account.json')
 
 export function keepAccountInFile(path: string): AccountStore {
   return {

@@ -13,6 +13,7 @@ acme.axios.interceptors.request.clear()
 acme.axios.interceptors.response.clear()
 acme.axios.defaults.timeout = 30_000
 
+const accountGone = /account.*(not found|not exist|deactivated)/i
 const backoff = { backoffMin: 500, backoffMax: 10_000, backoffAttempts: 15 }
 
 export interface Order {
@@ -59,13 +60,20 @@ export async function orderCertificate(order: Order): Promise<void> {
   } catch (cause) {
     const reason = (cause as Error).message.replace(/\p{C}/gu, ' ').slice(0, 400)
     // The next attempt registers again.
-    if (account !== undefined && /account.*(not found|not exist|deactivated)/i.test(reason))
-      await accounts.forget(account)
+    if (account !== undefined && accountGone.test(reason)) await accounts.forget(account)
     const error = new Error(`${advise(cause as Error, order)} (${reason})`, { cause })
     throw Object.assign(error, { retryAfterMs: retryAfter.remainingMs })
   } finally {
     retryAfter.end()
   }
+}
+
+/** Ends an account for good, with its authorisations. Its certificates stay valid. */
+export async function deactivateAccount(directoryUrl: string, account: AcmeAccount): Promise<void> {
+  const client = new acme.Client({ ...backoff, directoryUrl, ...account })
+  await client.updateAccount({ status: 'deactivated' }).catch((error: Error) => {
+    if (!accountGone.test(error.message)) throw error
+  })
 }
 
 async function registerAccount({ accounts, directoryUrl }: Order): Promise<AcmeAccount> {

@@ -9,7 +9,6 @@
 import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
-import { dirname, join } from 'node:path'
 import { readSmallFile } from '../../lib/runtime/bounded-file.ts'
 import { checkCertificates } from '../../lib/runtime/certificates.ts'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
@@ -17,7 +16,7 @@ import type { Logger } from '../../lib/runtime/logger.ts'
 import type { Service } from '../../lib/runtime/services.ts'
 import { ListenError, type ServerConfig } from '../../server/index.ts'
 import { deadlines } from '../process/settings.ts'
-import { type AccountStore, keepAccountInFile } from './account.ts'
+import { type AccountStore, findAccountFile, keepAccountInFile } from './account.ts'
 import type { DomainConfig } from './settings.ts'
 
 /** The file and the wall clock are read again this often, because both can change during a long wait. */
@@ -127,7 +126,7 @@ export class CertificateKeeper {
     const { acmeDirectory: directoryUrl, acmeRetryMs, domain = '', memberDomain } = config.domain
     const { signal } = this.#stopping
 
-    const ownAccount = keepAccountInFile(join(dirname(this.#file), 'account.json'))
+    const ownAccount = keepAccountInFile(findAccountFile(this.#file))
     const order = {
       domain,
       memberDomain,

@@ -26,6 +26,7 @@ export const domainSection = configSection('domain', {
     is: text()
       .refine(isDomain, 'must be a name such as a.bids.example.org, without https:// or a port')
       .optional(),
+    scope: 'machine',
     doc: 'With a domain that all members share: name that points to this member alone. Open pages move to it when their own member fails',
   },
   acmeDirectory: {
@@ -36,10 +37,12 @@ export const domainSection = configSection('domain', {
   },
   acmeRetryMs: {
     is: integer(100, 3_600_000).default(120_000),
+    scope: 'machine',
     doc: 'Delay after a failed request for a certificate. It doubles with each failure, up to 32 times this value',
   },
   httpPort: {
     is: integer(1, 65_535).default(80),
+    scope: 'machine',
     doc: "With a domain: port that responds to the authority's challenges, and redirects everything else to HTTPS",
   },
 })

@@ -21,7 +21,7 @@ import { createMemberKey, deriveInvitationKey, nameKey } from './keys.ts'
 import type { MemberFile } from './member-file.ts'
 import { formatGuest, MemberNetwork } from './network.ts'
 import { MemberPort } from './port.ts'
-import { editMember, type Roster, rosterPart, rosterSchema } from './roster.ts'
+import { concealId, editMember, type Roster, rosterPart, rosterSchema } from './roster.ts'
 import { fingerprintTokenKey, sharedKeysPart, sharedKeysSchema } from './shared-keys.ts'
 import { SharedRecord, writeParts } from './shared-record.ts'
 
@@ -61,7 +61,11 @@ async function openMember(lifeMs = 3_600_000) {
     nextNodeId: 2,
     members: [{ nodeId: 1, address }],
   }
-  const directory = new Directory(folder, file, () => undefined)
+  const directory = new Directory(
+    async () => undefined,
+    file,
+    () => undefined,
+  )
   const openRecord = () =>
     SharedRecord.open({ cluster, readFile: directory.read, clock, logger: silentLogger })
   const record = await openRecord()
@@ -76,6 +80,7 @@ async function openMember(lifeMs = 3_600_000) {
     address,
     hints: [],
     isServing: () => true,
+    condition: { current: { problems: [], votes: true } },
   })
   admitGuests({ ...parts, cluster, record, greetings })
   await port.open(parseAddress(address))
@@ -188,4 +193,20 @@ it('MEMBERS4: concurrent changes of the shared record by several members all cou
 
   expect((await parts[0]?.read())?.toSorted()).toEqual([0, 1, 2])
   expect(await member.roster.read()).toMatchObject({ nextNodeId: 2 })
+})
+
+it('MEMBERS6: a removal ends the invitations that the removed member could know, and no others', async () => {
+  const member = await openMember()
+  async function joinAfterRemoval(changes: Partial<Roster['invitations'][number]>): Promise<MemberFile> {
+    await member.roster.change((roster) => {
+      const invitations = roster?.invitations.map((one) => ({ ...one, ...changes })) ?? []
+      return roster && { ...roster, nextNodeId: 3, invitations }
+    })
+    return await member.join(await freeAddress())
+  }
+
+  const revoked = { code: 'invitation_revoked' }
+  await expect(joinAfterRemoval({})).rejects.toMatchObject(revoked)
+  await expect(joinAfterRemoval({ id: concealId('one'), madeOn: 2 })).rejects.toMatchObject(revoked)
+  expect(await joinAfterRemoval({ madeOn: 1 })).toMatchObject({ nodeId: 3 })
 })

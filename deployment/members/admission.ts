@@ -20,7 +20,7 @@ import { deriveInvitationKey, nameKey } from './keys.ts'
 import { type MemberFile, nameMember } from './member-file.ts'
 import type { GuestCaller, MemberNetwork } from './network.ts'
 import type { MemberPort } from './port.ts'
-import { findNewestKey, type Roster, rosterPart, rosterSchema } from './roster.ts'
+import { concealId, findNewestKey, isKeyExposed, type Roster, rosterPart, rosterSchema } from './roster.ts'
 import { findOtherKey, fingerprintTokenKey, sharedKeysPart, sharedKeysSchema } from './shared-keys.ts'
 import type { SharedRecord } from './shared-record.ts'
 
@@ -30,6 +30,8 @@ const probeTimeoutMs = 2_000
 const newInvitation = 'run `martillo member invite` on a member for a new one'
 
 const probe = z.object({ address: z.string(), keyName: z.string(), invitationId: z.string() })
+
+type Invited = Roster['invitations'][number]
 
 export interface AdmissionParts {
   readonly cluster: Cluster
@@ -71,14 +73,14 @@ async function admit(parts: AdmissionParts, guest: GuestCaller, request: JoinReq
   directory.follow(roster.value as Roster, record.version)
   await directory.save()
 
-  const nodeId = after.invitations.find(({ id }) => id === guest.invitationId)?.nodeId as number
+  const nodeId = findInvitation(after, guest)?.nodeId as number
   return { ...directory.read(), stage: 'joining', nodeId, invitationId: guest.invitationId, retiredKeys: [] }
 }
 
 /** Returns the roster with the guest as a member. Throws CallError. */
 export function claimInvitation(
   roster: Roster,
-  { invitationId, keyName }: Omit<GuestCaller, 'kind'>,
+  guest: Omit<GuestCaller, 'kind'>,
   address: string,
   {
     nowMs,
@@ -86,7 +88,7 @@ export function claimInvitation(
     tokenKey,
   }: { readonly nowMs: number; readonly revoked: RevokedTokens; readonly tokenKey: string },
 ): Roster {
-  const invitation = roster.invitations.find((one) => one.id === invitationId && one.keyName === keyName)
+  const invitation = findInvitation(roster, guest)
   const claimant = roster.members.find(({ nodeId }) => nodeId === invitation?.nodeId)
   const isRepeat = claimant?.hasJoined === false && claimant.address === address
   if (invitation?.nodeId !== undefined && !isRepeat)
@@ -100,6 +102,11 @@ export function claimInvitation(
     throw new CallError(
       'invitation_revoked',
       `the operator who made the invitation has been signed out since: ${newInvitation}`,
+    )
+  if (isKnownToRemoved(invitation, roster))
+    throw new CallError(
+      'invitation_revoked',
+      `a member that knew the invitation has been removed: ${newInvitation}`,
     )
   if (isRepeat) return roster
 
@@ -115,7 +122,21 @@ export function claimInvitation(
   }
 }
 
-function hasLostAccess({ by, createdAt }: Roster['invitations'][number], revoked: RevokedTokens): boolean {
+function findInvitation(
+  roster: Roster,
+  { invitationId, keyName }: Omit<GuestCaller, 'kind'>,
+): Invited | undefined {
+  const ids = [concealId(invitationId), invitationId]
+  return roster.invitations.find((one) => ids.includes(one.id) && one.keyName === keyName)
+}
+
+/** Only its maker has seen an invitation, but any holder of the key can compute one that release 0.7.0 made. */
+function isKnownToRemoved({ keyName, madeOn }: Invited, roster: Roster): boolean {
+  if (madeOn !== undefined) return !roster.members.some(({ nodeId }) => nodeId === madeOn)
+  return isKeyExposed(roster) || keyName !== nameKey(findNewestKey(roster))
+}
+
+function hasLostAccess({ by, createdAt }: Invited, revoked: RevokedTokens): boolean {
   const { allUntilMs, signOuts = [], subjects } = revoked
   return (
     allUntilMs >= createdAt ||

@@ -7,20 +7,25 @@
  *
  * Source: docs/reference/spec.md MEMBERS15.
  */
-import { z } from 'zod'
-import { scaleTimeout } from '../../lib/wire/timing.ts'
-import { type AccountStore, type AcmeAccount, acmeAccount } from '../certificates/account.ts'
-import type { CertificateSharing } from '../certificates/certificate-keeper.ts'
-import { decodeJson, encodeJson } from './calls.ts'
-import type { RunningMember } from './running-member.ts'
 
+import { z } from 'zod'
+import type { StartService } from '../../lib/runtime/services.ts'
+import { scaleTimeout } from '../../lib/wire/timing.ts'
+import type { ServerConfig } from '../../server/index.ts'
+import { type AcmeAccount, findAccountFile, keepAccountInFile } from '../certificates/account.ts'
+import type { CertificateSharing } from '../certificates/certificate-keeper.ts'
+import type { DomainConfig } from '../certificates/settings.ts'
+import { decodeJson, encodeJson } from './calls.ts'
+import { loopService } from './link.ts'
+import type { RunningMember } from './running-member.ts'
+import { SharedAccounts } from './shared-accounts.ts'
+
+const retireEveryMs = 1_000
 const announceTimeoutMs = 3_000
 /** Longer than an order takes. */
 const challengeLifeMs = 15 * 60_000
 
 const challenge = z.object({ token: z.string(), response: z.string() })
-/** By the authority's directory, so that a trial with a staging authority has an account of its own. */
-const accounts = z.record(z.string(), z.object({ account: acmeAccount, removals: z.int() }))
 
 export function shareCertificates(member: RunningMember): CertificateSharing {
   const { timing } = member.parts
@@ -35,7 +40,7 @@ export function shareCertificates(member: RunningMember): CertificateSharing {
   })
 
   return {
-    shareAccount: (directoryUrl, own) => shareAccount(member, directoryUrl, own),
+    shareAccount: (directoryUrl, own) => new SharedAccounts(member, directoryUrl, own),
     findResponse: (token) => announced.get(token)?.response,
     async announce(token, response) {
       // A member that is down cannot be asked by the authority either.
@@ -47,48 +52,38 @@ export function shareCertificates(member: RunningMember): CertificateSharing {
   }
 }
 
-/**
- * Keeps the account in the shared record. After a removal it counts as absent, so the next order registers one that
- * the removed member does not know. `own` has the account of a member that was a single server before.
- */
-export function shareAccount(
-  member: Pick<RunningMember, 'file' | 'share'>,
-  directoryUrl: string,
-  own: AccountStore,
-): AccountStore {
-  const part = member.share('acme', accounts)
-  // Node ids start at 1, and are never reused.
-  const countRemovals = (): number => member.file.nextNodeId - 1 - member.file.members.length
+/** Starts the job that deactivates the accounts that a removed member knows. */
+export async function startAccountRetirement(
+  start: StartService,
+  member: RunningMember,
+  { domain, server }: { readonly domain: DomainConfig; readonly server: ServerConfig },
+): Promise<void> {
+  if (domain.domain === undefined) return
+  const { logger, timing } = member.parts
+  const own = keepAccountInFile(findAccountFile(server.serverTlsCert as string))
+  const accounts = new SharedAccounts(member, domain.acmeDirectory, own)
 
-  function findCurrent(all: z.infer<typeof accounts> | undefined): AcmeAccount | undefined {
-    const saved = all?.[directoryUrl]
-    return saved !== undefined && saved.removals >= countRemovals() ? saved.account : undefined
-  }
-
-  async function save(account: AcmeAccount): Promise<AcmeAccount> {
-    const entry = { account, removals: countRemovals() }
-    const all = await part.change((old) => (findCurrent(old) ? old : { ...old, [directoryUrl]: entry }))
-    return findCurrent(all) ?? account
-  }
-
-  return {
-    save,
-    async load() {
-      // The last known value needs no majority.
-      const shared = findCurrent(part.value) ?? findCurrent(await part.read())
-      if (shared !== undefined || countRemovals() > 0) return shared
-
-      const earlier = await own.load()
-      return earlier && (await save(earlier))
-    },
-    async forget(account) {
-      await own.forget(account)
-      await part.change((all = {}) => {
-        const kept = Object.entries(all).filter(
-          ([, saved]) => saved.account.accountUrl !== account.accountUrl,
-        )
-        return Object.fromEntries(kept)
+  let retryAtMs = 0
+  async function deactivate(directoryUrl: string, account: AcmeAccount): Promise<boolean> {
+    try {
+      const { deactivateAccount } = await import('../certificates/acme.ts')
+      await deactivateAccount(directoryUrl, account)
+      logger.info('acme_account_deactivated', { account: account.accountUrl })
+      return true
+    } catch (error) {
+      retryAtMs = timing.clock.monotonicMs() + domain.acmeRetryMs
+      logger.error('acme_account_still_active', {
+        account: account.accountUrl,
+        reason: (error as Error).message,
       })
-    },
+      return false
+    }
   }
+
+  await start(
+    loopService('certificate accounts', member.parts, retireEveryMs, async () => {
+      await accounts.shareOwn()
+      if (member.isActing() && timing.clock.monotonicMs() >= retryAtMs) await accounts.retire(deactivate)
+    }),
+  )
 }

@@ -1,4 +1,5 @@
 /** The choice of the member that delivers, and the mail that it sends about the others. */
+
 import { expect, it } from 'vitest'
 import { MailError } from '../../lib/mail/mail-error.ts'
 import type { Mail } from '../../lib/mail/mailer.ts'
@@ -6,7 +7,8 @@ import { ManualClock } from '../../lib/runtime/clock.ts'
 import { silentLogger } from '../../lib/runtime/logger.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
 import { Deliverer } from './deliverer.ts'
-import { DownMail } from './down-mail.ts'
+import { judgeMembers } from './health.ts'
+import { HealthMail } from './health-mail.ts'
 import type { Member, SharedPart } from './member.ts'
 
 const names = ['member-1', 'member-2', 'member-3']
@@ -14,6 +16,7 @@ const names = ['member-1', 'member-2', 'member-3']
 /** Members with one shared record, of which the test decides which are live. */
 function createMembers(staff: readonly object[] = []) {
   const live = new Set(names)
+  const problems = new Map<string, string[]>()
   const record = new Map<string, unknown>()
   const share = (name: string): SharedPart<unknown> => ({
     get value() {
@@ -38,8 +41,13 @@ function createMembers(staff: readonly object[] = []) {
       address: `10.0.0.${at + 1}:7400`,
       isUp: live.has(name),
       isServing: live.has(name),
+      condition: { problems: problems.get(name) ?? [], votes: true },
     }))
-  return { live, connect: (name: string) => ({ name, cluster, list, share: share as Member['share'] }) }
+  return {
+    live,
+    problems,
+    connect: (name: string) => ({ name, cluster, list, share: share as Member['share'] }),
+  }
 }
 
 it('MEMBERS10 a member delivers until its server is no longer live, and one that returns does not take the job back', async () => {
@@ -72,16 +80,19 @@ function watch({ connect }: ReturnType<typeof createMembers>) {
     if (state.isMailDown) throw new MailError('The mail server did not respond.', true)
     state.sent.push(`${to}: ${subject}`)
   }
-  const watchers = ['member-1', 'member-2'].map(
-    (name) =>
-      new DownMail({
-        member: connect(name),
-        afterMs: 300_000,
-        findMailer: () => (state.sender === name ? { send } : undefined),
-        readUrl: () => 'https://gala.example',
-        clock,
-        logger: silentLogger,
-      }),
+  const watchers = ['member-1', 'member-2'].flatMap((name) =>
+    (['fault', 'warning'] as const).map(
+      (severity) =>
+        new HealthMail(severity, {
+          judge: () => judgeMembers(connect(name).list()),
+          member: connect(name),
+          afterMs: 300_000,
+          findMailer: () => (state.sender === name ? { send } : undefined),
+          readUrl: () => 'https://gala.example',
+          clock,
+          logger: silentLogger,
+        }),
+    ),
   )
 
   /** Returns what was sent in these minutes. */
@@ -130,4 +141,18 @@ it('MEMBERS14 without an operator who has an address, the contact address is tol
   expect(await pass(10)).toEqual([])
   state.isMailDown = false
   expect(await pass(10)).toEqual(['desk@example.org: The machine member-3 is down'])
+})
+
+it('MEMBERS14 operators hear of a disk that fills up, first as a warning and then as a fault', async () => {
+  const members = createMembers([{ id: 'olga', role: 'operator', email: 'olga@example.org' }])
+  const { pass } = watch(members)
+  for (const [problems, subject] of [
+    [['disk_low'], 'tiene un problema: poco espacio en disco'],
+    [['disk_full'], 'tiene un problema: disco lleno'],
+    [['disk_low'], 'vuelve a funcionar'],
+    [[], 'ya no tiene problemas'],
+  ] as const) {
+    members.problems.set('member-3', [...problems])
+    expect(await pass(10)).toEqual([`olga@example.org: La máquina member-3 ${subject}`])
+  }
 })

@@ -46,8 +46,8 @@ export class Deliverer {
     return this.#part.value === this.#member.name && this.#fromMs <= nowMs && nowMs < this.#untilMs
   }
 
-  /** Call this every `electEveryMs`. Rejects with `ClusterError`. */
-  async elect(): Promise<void> {
+  /** Call this every `electEveryMs`. It also takes the job from a live holder that it `outranks`. Rejects with `ClusterError`. */
+  async elect(outranks: (holder: string) => boolean = () => false): Promise<void> {
     const { cluster, name: self } = this.#member
     const askedMs = this.#clock.monotonicMs()
     const holder = await this.#part.read()
@@ -60,7 +60,7 @@ export class Deliverer {
     const live = servers.flatMap(({ serverId, standing }): string[] =>
       standing === 'live' ? [serverId] : [],
     )
-    if (!live.includes(self) || (holder !== undefined && live.includes(holder))) return
+    if (!live.includes(self) || (holder !== undefined && live.includes(holder) && !outranks(holder))) return
 
     this.#untilMs = 0
     try {

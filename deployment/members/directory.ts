@@ -1,18 +1,18 @@
 /** The replica process's copy of `member.json`. A change is in effect immediately, and written in order. */
 import { isDeepStrictEqual } from 'node:util'
 import { compact } from '../../state-cluster/index.ts'
-import { type MemberFile, replaceKeys, wasRemoved, writeMemberFile } from './member-file.ts'
+import { type MemberFile, replaceKeys, wasRemoved } from './member-file.ts'
 import type { Roster } from './roster.ts'
 
 export class Directory {
-  readonly #dataDir: string
+  readonly #write: (file: MemberFile) => Promise<void>
   readonly #onChange: () => void
   #file: MemberFile
   #saved: MemberFile
   #saving: Promise<unknown> = Promise.resolve()
 
-  constructor(dataDir: string, file: MemberFile, onChange: () => void) {
-    this.#dataDir = dataDir
+  constructor(write: (file: MemberFile) => Promise<void>, file: MemberFile, onChange: () => void) {
+    this.#write = write
     this.#file = file
     this.#saved = file
     this.#onChange = onChange
@@ -31,7 +31,7 @@ export class Directory {
   save(): Promise<void> {
     const saved = this.#saving.then(async () => {
       const file = this.#file
-      if (file !== this.#saved) await writeMemberFile(this.#dataDir, file)
+      if (file !== this.#saved) await this.#write(file)
       this.#saved = file
     })
     this.#saving = saved.catch(() => undefined)

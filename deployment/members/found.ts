@@ -33,7 +33,7 @@ import { type MemberFile, nameInRaft, nameMember, writeMemberFile } from './memb
 import { parseCaller } from './network.ts'
 import { listKeyFiles, type MemberOptions } from './options.ts'
 import { planListening } from './port.ts'
-import { type Roster, rosterPart } from './roster.ts'
+import { countRemovals, type Roster, rosterPart } from './roster.ts'
 import { MemberError } from './settings.ts'
 import { readKeyTexts, sharedKeysPart } from './shared-keys.ts'
 import { officePart } from './shared-office.ts'
@@ -51,6 +51,7 @@ export async function foundCluster(
   const { clock, config, logger, onFatal, onProgress } = options
   const { dataDir } = config.server
   const nodeId = earlier?.nodeId ?? 1
+  const wasFoundedEmpty = !existsSync(join(dataDir, 'state'))
   const office = await readSavedSettings(dataDir)
   await refuseSeparateRoles(dataDir, nodeId, clock.nowMs())
   // An address that cannot be used must fail before the features are switched on, which is final.
@@ -76,7 +77,7 @@ export async function foundCluster(
     const roster: Roster = { keys: [key], nextNodeId, members: [self], invitations: [] }
     const { version } = await node.read(reads.sharedRecord, { known: 0 })
     await writeParts(node, version, {
-      [rosterPart]: roster,
+      [rosterPart]: { ...roster, keyRemovals: countRemovals(roster) },
       [sharedKeysPart]: keys,
       [officePart]: office,
       [signersPart]: await readSignersFile(dataDir),
@@ -86,6 +87,7 @@ export async function foundCluster(
       retiredKeys: [],
       ...earlier,
       stage: 'member',
+      wasFoundedEmpty,
       nodeId,
       cluster: nameIdOf(node.clusterId),
       groupCount: node.groups.length,

@@ -7,11 +7,14 @@
  *
  * Source: docs/reference/spec.md MEMBERS5, MEMBERS6.
  */
+
 import { z } from 'zod'
 import type { Logger } from '../../lib/runtime/logger.ts'
+import { isKeyRefusal } from '../../lib/wire/psk.ts'
 import { scaleTimeout, type Timing } from '../../lib/wire/timing.ts'
 import { compact } from '../../state-cluster/index.ts'
 import { type CallClient, CallError, decodeJson, encodeJson, readBody } from './calls.ts'
+import { type Condition, conditionSchema } from './condition.ts'
 import type { Directory } from './directory.ts'
 import type { KnownMember } from './member.ts'
 import { nameMember } from './member-file.ts'
@@ -29,6 +32,7 @@ const welcome = z.object({
   ...identity.shape,
   version: z.string(),
   isServing: z.boolean(),
+  condition: conditionSchema.optional(),
   /** The members that it reaches. */
   reached: z.array(z.object({ nodeId: z.int(), address: z.string() })),
 })
@@ -47,12 +51,15 @@ export interface GreetingsOptions {
   /** Addresses at which members may be found that have moved. */
   readonly hints: readonly string[]
   readonly isServing: () => boolean
+  readonly condition: { readonly current: Condition }
 }
 
 export class Greetings {
   readonly #options: GreetingsOptions
   /** By node id: the last response, and since when there has been none. */
   readonly #heard = new Map<number, { readonly last?: Welcome | undefined; readonly downSince?: number }>()
+  /** The node ids whose last greeting failed because the other side refused the key. */
+  readonly #withOtherKey = new Set<number>()
   readonly #startedMs: number
 
   constructor(options: GreetingsOptions) {
@@ -64,16 +71,24 @@ export class Greetings {
   }
 
   list(): KnownMember[] {
-    const { directory, isServing, version } = this.#options
+    const { condition, directory, isServing, version } = this.#options
     const { members, nodeId: self } = directory.read()
     return members.map((member) => {
       const known = { ...member, name: nameMember(member.nodeId) }
-      if (member.nodeId === self) return compact({ ...known, version, isUp: true, isServing: isServing() })
+      if (member.nodeId === self)
+        return compact({
+          ...known,
+          version,
+          isUp: true,
+          isServing: isServing(),
+          condition: condition.current,
+        })
 
       const { downSince, last } = this.#heard.get(member.nodeId) ?? { downSince: this.#startedMs }
       const isUp = downSince === undefined
       const state = { isUp, isServing: isUp && last?.isServing === true, downSince }
-      return compact({ ...known, ...state, version: last?.version })
+      const hasOtherKey = !isUp && this.#withOtherKey.has(member.nodeId)
+      return compact({ ...known, ...state, version: last?.version, hasOtherKey, condition: last?.condition })
     })
   }
 
@@ -119,13 +134,17 @@ export class Greetings {
     }
   }
 
-  #noteSilence(nodeId: number, { message: reason }: Error): void {
+  #noteSilence(nodeId: number, { cause, message: reason }: Error): void {
     const { logger, timing } = this.#options
     const heard = this.#heard.get(nodeId)
-    if (heard?.downSince !== undefined) return
+    const hasOtherKey = isKeyRefusal(cause)
+    if (heard?.downSince !== undefined && hasOtherKey === this.#withOtherKey.has(nodeId)) return
 
-    this.#heard.set(nodeId, { last: heard?.last, downSince: heard ? timing.clock.nowMs() : this.#startedMs })
-    logger.warn('member_down', { member: nameMember(nodeId), reason })
+    if (hasOtherKey) this.#withOtherKey.add(nodeId)
+    else this.#withOtherKey.delete(nodeId)
+    const downSince = heard === undefined ? this.#startedMs : (heard.downSince ?? timing.clock.nowMs())
+    this.#heard.set(nodeId, { last: heard?.last, downSince })
+    logger.warn(hasOtherKey ? 'member_has_other_key' : 'member_down', { member: nameMember(nodeId), reason })
   }
 
   async #welcome(body: Buffer, { nodeId, run }: MemberCaller): Promise<Welcome> {
@@ -150,6 +169,7 @@ export class Greetings {
       run: this.#options.run,
       version,
       isServing: isServing(),
+      condition: this.#options.condition.current,
       reached: reached.map(({ address, nodeId }) => ({ nodeId, address })),
     }
   }

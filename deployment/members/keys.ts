@@ -4,7 +4,7 @@
  * It comes with the join and lives in `member.json`, which no backup holds. Each purpose has a key of its own, so that
  * an invitation reveals nothing about the port or the record.
  */
-import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:crypto'
+import { createCipheriv, createDecipheriv, createECDH, createHmac, type ECDH, randomBytes } from 'node:crypto'
 
 const nonceBytes = 12
 const tagBytes = 16
@@ -39,4 +39,26 @@ export function unseal(keys: readonly string[], version: number, sealed: string)
   const decipher = createDecipheriv('aes-256-gcm', derive(key, 'record'), bytes.subarray(0, nonceBytes))
   decipher.setAAD(Buffer.from(`${version}`)).setAuthTag(bytes.subarray(nonceBytes, nonceBytes + tagBytes))
   return Buffer.concat([decipher.update(bytes.subarray(nonceBytes + tagBytes)), decipher.final()]).toString()
+}
+
+/** A pair with which one run of a member receives new keys. Its private half is never stored. */
+export function createKeyPair(): ECDH {
+  const pair = createECDH('prime256v1')
+  pair.generateKeys()
+  return pair
+}
+
+export const formatPublicKey = (pair: ECDH): string => pair.getPublicKey('base64url')
+
+/** Encrypts a key so that only the holder of one pair can read it. */
+export function wrapKey(key: string, publicKey: string): string {
+  const sender = createKeyPair()
+  const secret = sender.computeSecret(publicKey, 'base64url', 'base64url')
+  return `${formatPublicKey(sender)} ${seal(secret, 0, key)}`
+}
+
+/** Returns `undefined` if the key was wrapped for another pair. */
+export function unwrapKey(wrapped: string, pair: ECDH): string | undefined {
+  const [sender = '', sealed = ''] = wrapped.split(' ')
+  return unseal([pair.computeSecret(sender, 'base64url', 'base64url')], 0, sealed)
 }

@@ -15,7 +15,7 @@ import {
   type Survey,
 } from '../../state-cluster/index.ts'
 import { deadlines, linkFault } from '../process/settings.ts'
-import { type MemberFile, nameInRaft, parseMemberName } from './member-file.ts'
+import { type MemberFile, nameInRaft, nameMembersIn, parseMemberName } from './member-file.ts'
 import type { MemberNetwork } from './network.ts'
 
 const startTimeoutMs = 45_000
@@ -45,7 +45,7 @@ export function connectMembers({
     nodes: nodeIds.map(nameInRaft),
     dial: network.dial('state'),
     limits: { startTimeoutMs, ...options.limits },
-    fault: linkFault(logger, options.timing.clock),
+    fault: linkFault(logger, options.timing.clock, nameMembersIn),
   })
 }
 
@@ -59,7 +59,7 @@ export async function changeRaftMembers(
   const identity = { principal: 'tool:members', instance: `members.${file.nodeId}` }
   const cluster = await connectMembers({ logger, network, timing, nodeIds, ...identity })
   try {
-    const say = (step: string): void => logger.info('members_changing', { step })
+    const say = (step: string): void => logger.info('members_changing', { step: nameMembersIn(step) })
     await change(new MembershipClient({ cluster, timing, say, by }))
   } finally {
     await cluster.close()

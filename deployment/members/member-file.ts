@@ -23,10 +23,16 @@ export const memberFile = z.object({
   /** The first part of the cluster's id. */
   cluster: z.string(),
   groupCount: z.int(),
+  /** The folder had no data when it founded its cluster, as happens if the data disk is not mounted. */
+  wasFoundedEmpty: z.boolean().optional(),
+  /** A leader has found that the folder lacks entries that this member acknowledged. A later leader could not tell. */
+  isOldCopy: z.boolean().optional(),
   /** The invitation that this folder used. */
   invitationId: z.string().optional(),
   /** The members' key, followed by newer ones while it is being changed. */
   keys: z.array(z.string()),
+  /** The key that replaces them once every member has stored it. */
+  nextKey: z.string().optional(),
   /** Earlier keys. They serve only to tell a removed member that it was removed. */
   retiredKeys: z.array(z.string()),
   /** The version of the shared record that the fields below reflect. */
@@ -39,6 +45,12 @@ export type MemberFile = z.infer<typeof memberFile>
 
 export const nameMember = (nodeId: number): string => `member-${nodeId}`
 
+/** Rewrites a message of the state cluster, which knows members as nodes. */
+export const nameMembersIn = (message: string): string =>
+  message
+    .replace(/\bnode (\d+(?:, \d+(?=,| first|$))*)/g, (_, ids: string) => ids.replace(/\d+/g, 'member-$&'))
+    .replace(/\b(member-\d+):1\b/g, '$1')
+
 export function parseMemberName(name: string): number | undefined {
   const [, digits] = /^member-([1-9]\d{0,8})$/.exec(name) ?? []
   return digits === undefined ? undefined : Number(digits)
@@ -49,6 +61,10 @@ export const nameInRaft = (nodeId: number): Address => ({ host: nameMember(nodeI
 
 export const wasRemoved = ({ members, nextNodeId }: MemberFile, nodeId: number): boolean =>
   nodeId < nextNodeId && !members.some((one) => one.nodeId === nodeId)
+
+/** The keys that the other members may be using, the likeliest last. */
+export const listKeys = ({ keys, nextKey }: MemberFile): readonly string[] =>
+  nextKey === undefined ? keys : [nextKey, ...keys]
 
 export function replaceKeys(file: MemberFile, keys: readonly string[]): MemberFile {
   const retired = file.keys.filter((key) => !keys.includes(key))
@@ -83,9 +99,24 @@ export const describeRemoval = (nodeId: number, dataDir: string): MemberError =>
       `To use this machine again, delete ${dataDir} and join with a new invitation`,
   )
 
+export const describeOldCopy = (nodeId: number, dataDir: string): MemberError =>
+  new MemberError(
+    'old_copy',
+    `${dataDir} is an old copy of ${nameMember(nodeId)}'s data, such as a snapshot of its machine, and lacks changes that ` +
+      `it acknowledged. Mount the current disk. If that is lost, run \`martillo member remove ${nameMember(nodeId)}\` on ` +
+      'another member, move this folder away, and join again with a new invitation',
+  )
+
 /** The file of a folder that goes on without the others. They count as removed, should one of them call. */
 export function leaveAlone(file: MemberFile): MemberFile {
   const nextNodeId = Math.max(file.nextNodeId, ...file.members.map(({ nodeId }) => nodeId + 1))
   const members = file.members.filter(({ nodeId }) => nodeId === file.nodeId)
-  return { ...replaceKeys(file, []), stage: 'alone', nextNodeId, members }
+  return {
+    ...replaceKeys(file, []),
+    nextKey: undefined,
+    isOldCopy: undefined,
+    stage: 'alone',
+    nextNodeId,
+    members,
+  }
 }

@@ -4,9 +4,11 @@
  *
  * Source: ARCHITECTURE.md, "Members".
  */
+
 import type { Readable } from 'node:stream'
 import type { z } from 'zod'
 import type { RemoteCluster } from '../../state-cluster/index.ts'
+import type { Condition } from './condition.ts'
 
 /** One member, as this member last heard of it. */
 export interface KnownMember {
@@ -25,6 +27,10 @@ export interface KnownMember {
   readonly isServing: boolean
   /** Since when this member has had no response from it, or else since this member started. */
   readonly downSince?: number
+  /** Something responds at its address, but does not know the members' key. */
+  readonly hasOtherKey?: boolean
+  /** What it last reported of itself. Release 0.7.0 reports nothing. */
+  readonly condition?: Condition
 }
 
 /** A named part of the shared record. Its value is JSON, and small: the whole record holds at most 256 KiB. */

@@ -11,7 +11,7 @@ import { type Dial, parseAddress } from '../../lib/wire/stream.ts'
 import { wrapTrustedSocket } from '../../lib/wire/tcp.ts'
 import type { Route } from './calls.ts'
 import { derivePortKey, nameKey } from './keys.ts'
-import { type MemberFile, nameMember, parseMemberName } from './member-file.ts'
+import { listKeys, type MemberFile, nameMember, parseMemberName } from './member-file.ts'
 
 /** `state`: Raft and the link. `monitor`: a server's heartbeats. `calls`: requests, as HTTP. */
 const channels = ['state', 'monitor', 'calls'] as const
@@ -81,7 +81,8 @@ export class MemberNetwork {
   /** Rejects with TransportError. */
   async connect(to: Destination, channel: Channel, signal: AbortSignal): Promise<TLSSocket> {
     const { readFile, run } = this.#options
-    const { keys, nodeId } = readFile()
+    const { nodeId } = readFile()
+    const keys = listKeys(readFile())
     const address = parseAddress(this.findAddress(to))
 
     // While the key is being changed, the other side may have only the old one, or only the new one.

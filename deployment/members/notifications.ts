@@ -5,6 +5,7 @@
  * attempts. With a queue, every member publishes its own entries and delivers from the queue, as the separate roles do.
  * Source: docs/reference/spec.md MEMBERS10, MEMBERS11, MEMBERS13.
  */
+
 import type { Drill } from '../../lib/runtime/drill.ts'
 import type { StartService } from '../../lib/runtime/services.ts'
 import type { ServerConfig, ServerOptions } from '../../server/index.ts'
@@ -17,12 +18,14 @@ import {
 import { deadlines } from '../process/settings.ts'
 import { SharedDeadLetters } from './dead-letters.ts'
 import { Deliverer, electEveryMs } from './deliverer.ts'
-import { checkDownEveryMs, DownMail } from './down-mail.ts'
+import { judgeMembers } from './health.ts'
+import { checkHealthEveryMs, HealthMail } from './health-mail.ts'
 import { loopService } from './link.ts'
 import { listOthersUp } from './majority.ts'
 import type { RunningMember } from './running-member.ts'
 import type { MemberConfig } from './settings.ts'
 import { DeliverersMail, SharedQuota } from './shared-mail.ts'
+import type { SharedSettings } from './shared-settings.ts'
 
 const shareEveryMs = 1_000
 const fetchLettersEveryMs = 5_000
@@ -44,13 +47,15 @@ interface SingleServerParts {
 export class MemberNotifications {
   readonly #deliverer: Deliverer
   readonly #member: RunningMember
+  readonly #settings: SharedSettings
   readonly #quota: SharedQuota
   #letters: SharedDeadLetters | undefined
   #attempts: string[] = []
 
-  constructor(member: RunningMember) {
+  constructor(member: RunningMember, settings: SharedSettings) {
     const { logger, timing } = member.parts
     this.#member = member
+    this.#settings = settings
     this.#quota = new SharedQuota(member, timing.clock)
     this.#deliverer = new Deliverer(member, timing.clock, logger)
   }
@@ -90,12 +95,13 @@ export class MemberNotifications {
       await notifier.eraseRemoved()
       return new Uint8Array()
     })
-    await repeat('deliverer', electEveryMs, () => this.#deliverer.elect())
+    await repeat('deliverer', electEveryMs, () =>
+      this.#deliverer.elect((holder) => this.#settings.isBetterSenderThan(holder)),
+    )
     await repeat('mail quota', shareEveryMs, () => this.#quota.save())
     await repeat('attempts', shareEveryMs, () => this.#copyAttempts())
-    const downMail = this.#createDownMail(notifier, single)
-    if (downMail !== undefined)
-      await repeat('down mail', checkDownEveryMs, (signal) => downMail.check(signal))
+    for (const mail of this.#createHealthMail(notifier, single))
+      await repeat('health mail', checkHealthEveryMs, (signal) => mail.check(signal))
 
     const eraseRemoved = async (): Promise<void> => {
       // Attempts that are not copied yet would otherwise arrive after the erasure.
@@ -122,8 +128,11 @@ export class MemberNotifications {
       shareSettled: (line) => letters.share(line),
     })
 
+    // A publisher without a mailer discards mail, so it waits until an inherited account is in use.
+    const isMailReady = (): boolean => notifier.mailer !== undefined || !this.#settings.hasMailAccount
+
     return {
-      publishesForAll: this.#deliverer.isSelf,
+      publishesForAll: () => this.#deliverer.isSelf() && isMailReady(),
       notifications: {
         ...notifications,
         readMailElsewhere: () => mail.progress,
@@ -135,21 +144,23 @@ export class MemberNotifications {
     }
   }
 
-  #createDownMail(notifier: RunningNotifier, { config, drill }: SingleServerParts): DownMail | undefined {
+  #createHealthMail(notifier: RunningNotifier, { config, drill }: SingleServerParts): HealthMail[] {
     const afterMs = config.member.memberDownMailMs
-    if (afterMs === 0) return undefined
+    if (afterMs === 0) return []
 
     const member = this.#member
     const { logger, timing } = member.parts
     const readOwnUrl = () => member.list().find(({ name }) => name === member.name)?.url ?? ''
-    return new DownMail({
+    const parts = {
+      judge: () => judgeMembers(member.list(), this.#settings),
       member,
       afterMs,
       findMailer: () => (this.#deliverer.isSelf() && !drill.isOn ? notifier.mailer : undefined),
       readUrl: () => config.server.publicUrl?.replace(/\/$/, '') ?? readOwnUrl(),
       clock: timing.clock,
       logger,
-    })
+    }
+    return [new HealthMail('fault', parts), new HealthMail('warning', parts)]
   }
 
   async #copyAttempts(): Promise<void> {

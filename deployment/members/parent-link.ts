@@ -1,12 +1,18 @@
 /** A replica process's view of its main process: where its log lines go, who responds to calls, and whether it serves. */
+
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { LogFacts, Logger } from '../../lib/runtime/logger.ts'
 import { CallError } from './calls.ts'
+import { nameMembersIn } from './member-file.ts'
 import type { Failure, FromReplica, Serving, ToReplica } from './replica-messages.ts'
 
 /** Cloning would drop an error's code. */
-const flatten = (_: string, value: unknown): unknown =>
-  value instanceof Error ? { ...value, type: value.name, message: value.message, stack: value.stack } : value
+function flatten(_: string, value: unknown): unknown {
+  if (typeof value === 'string') return nameMembersIn(value)
+  return value instanceof Error
+    ? { ...value, type: value.name, message: value.message, stack: value.stack }
+    : value
+}
 
 export class ParentLink {
   readonly send: (message: FromReplica) => void

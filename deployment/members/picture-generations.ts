@@ -6,10 +6,12 @@
  * A picture's generation is odd while it is deleted, and the higher generation wins, so no clocks are compared. Only
  * pictures that were ever deleted have an entry.
  */
+
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import pLimit from 'p-limit'
 import { z } from 'zod'
+import { jsonOf } from '../../lib/runtime/log-search.ts'
 import { syncPath } from '../../lib/runtime/sync-path.ts'
 
 export const generationsSchema = z.record(z.string(), z.int().nonnegative())
@@ -25,13 +27,13 @@ export class PictureGenerations {
   readonly #inTurn = pLimit(1)
   #isSaved = true
 
-  /** `present` names the pictures in the folder. Rejects if the file is damaged. */
+  /** `present` names the pictures in the folder. With a damaged file, the member copies the marks as a new one does. */
   static async open(dataDir: string, present: readonly string[]): Promise<PictureGenerations> {
     const path = join(dataDir, 'deleted-pictures.json')
     const text = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw error
     })
-    const known = text === undefined ? { hasCopied: false, generations: {} } : stored.parse(JSON.parse(text))
+    const known = stored.safeParse(jsonOf(text ?? '')).data ?? { hasCopied: false, generations: {} }
     const opened = new PictureGenerations(path, known)
 
     // A deletion is saved only after the file is gone. So this one was uploaded again, as to a single server.

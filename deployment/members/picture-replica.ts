@@ -44,12 +44,14 @@ export interface ReplicaPlaces {
   readonly store: PictureStore
   /** Deletes what was made from a picture. It is called once the original is gone. */
   readonly removeCopies: (file: PictureFile) => Promise<void>
+  readonly onDamaged?: (file: PictureFile) => void
 }
 
 export class PictureReplica {
   readonly generations: PictureGenerations
   readonly #places: ReplicaPlaces
   readonly #present: Set<string>
+  readonly #damaged = new Set<string>()
   readonly #inTurn = pLimit(1)
   /** Changes with every change of the pictures, and with every start. */
   #version = randomUUID()
@@ -95,9 +97,15 @@ export class PictureReplica {
 
   async read(file: PictureFile): Promise<Uint8Array | undefined> {
     const bytes = await this.#places.store.get(file)
-    // Somebody removed the file by hand, so it must be copied again.
-    if (bytes === undefined) this.#present.delete(file.name)
-    return bytes
+    if (bytes !== undefined && matchesName(file.name, bytes)) return bytes
+
+    // The file was removed by hand or is damaged, so it must be copied again.
+    if (bytes !== undefined && !this.#damaged.has(file.name)) {
+      this.#damaged.add(file.name)
+      this.#places.onDamaged?.(file)
+    }
+    this.#present.delete(file.name)
+    return undefined
   }
 
   /** Resolves when the picture is durable here, or is known to have been deleted since. */
@@ -107,6 +115,7 @@ export class PictureReplica {
     const outcome = await this.#inTurn(async () => {
       if (generation < this.generations.get(file.name) && isDeleted(this.generations.get(file.name)))
         return 'stored'
+      if (this.#damaged.delete(file.name)) await this.#places.store.remove(file)
       if ((await this.#places.store.put(file, bytes)) === 'full') return 'full'
       this.#present.add(file.name)
       this.raise(file, generation)

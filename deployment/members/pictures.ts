@@ -5,6 +5,7 @@
  * has it. Each member also copies what it lacks from the others: at its start, every few seconds, and on a read.
  * Source: docs/reference/spec.md MEMBERS12.
  */
+import { join } from 'node:path'
 import pLimit from 'p-limit'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
@@ -241,7 +242,12 @@ export async function startPictures(
 
   const store = await openStore(folder, config)
   const removeCopies = (file: PictureFile): Promise<void> => copies.remove(file)
-  const replica = await PictureReplica.open({ dataDir, folder, store, removeCopies })
+  const onDamaged = ({ name }: PictureFile): void =>
+    logger.warn('member_file_damaged', {
+      path: join(folder, name),
+      effect: 'it is fetched from the other members. If none has it, upload the picture again',
+    })
+  const replica = await PictureReplica.open({ dataDir, folder, store, removeCopies, onDamaged })
   const originals = new SharedPictures({ member, replica, clock, logger })
   const copies = await openScaledCopies(folder, originals, { clock, config, logger })
   replica.serve(member)

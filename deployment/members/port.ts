@@ -23,7 +23,7 @@ import {
 import { wrapTrustedSocket } from '../../lib/wire/tcp.ts'
 import { CallError, type CallResult, serveCalls } from './calls.ts'
 import { deriveInvitationKey, derivePortKey, nameKey } from './keys.ts'
-import { type MemberFile, nameMember, wasRemoved } from './member-file.ts'
+import { listKeys, type MemberFile, nameMember, wasRemoved } from './member-file.ts'
 import { type Caller, type Channel, type GuestCaller, type MemberCaller, parseCaller } from './network.ts'
 
 /** The handlers that any run of a member may call. */
@@ -46,6 +46,11 @@ export function planListening(memberAddress: string): { readonly listen: Address
   }
 }
 
+/** A present or former member of this cluster may call with a key that is too old or too new. */
+function isForeign(caller: Caller, { nextNodeId }: MemberFile): boolean {
+  return caller.kind === 'member' && caller.to !== 0 && caller.nodeId >= nextNodeId
+}
+
 export type ReplicaHandler = (body: Buffer, from: string, caller: MemberCaller) => Promise<CallResult>
 
 export class MemberPort {
@@ -53,6 +58,8 @@ export class MemberPort {
   onGuest: ((body: Buffer, guest: GuestCaller) => Promise<CallResult>) | undefined
   /** Responds to calls for which no handler is registered here. */
   onOtherCall: ((handler: string, body: Buffer, from: string) => Promise<CallResult>) | undefined
+  /** Called when somebody with an unknown key expects a member here. Anybody can claim that. */
+  onForeignCall: (() => void) | undefined
 
   readonly #readFile: () => MemberFile
   readonly #handlers = new Map<string, ReplicaHandler>()
@@ -122,9 +129,12 @@ export class MemberPort {
 
     // The roster says whether an invitation still counts, whichever key it was made with.
     const mayUseRetired = caller.kind === 'guest' || wasRemoved(file, caller.nodeId)
-    const keys = mayUseRetired ? [...file.keys, ...file.retiredKeys] : file.keys
+    const keys = mayUseRetired ? [...listKeys(file), ...file.retiredKeys] : listKeys(file)
     const key = keys.find((one) => nameKey(one) === caller.keyName)
-    if (key === undefined) return undefined
+    if (key === undefined) {
+      if (isForeign(caller, file)) this.onForeignCall?.()
+      return undefined
+    }
 
     const psk = caller.kind === 'guest' ? deriveInvitationKey(key, caller.invitationId) : derivePortKey(key)
     return { psk, caller }

@@ -13,6 +13,7 @@ import { describeCopy } from './greetings.ts'
 import { parseInvitation } from './invitation.ts'
 import { describeOtherData, joinCluster } from './join.ts'
 import {
+  describeOldCopy,
   describeRemoval,
   leaveAlone,
   type MemberFile,
@@ -79,8 +80,9 @@ export async function prepareAlone({ clock, config }: MemberOptions): Promise<nu
   return nodeId
 }
 
-/** An empty replica under a member's name would start a second, empty cluster. */
-function refuseLostState({ nodeId, stage }: MemberFile, dataDir: string): void {
+/** An empty replica under a member's name would start a second, empty cluster, and an old one could vote twice. */
+function refuseLostState({ isOldCopy, nodeId, stage }: MemberFile, dataDir: string): void {
+  if (isOldCopy) throw describeOldCopy(nodeId, dataDir)
   if (stage === 'joining' || existsSync(join(dataDir, 'state'))) return
   const name = nameMember(nodeId)
   throw new MemberError(

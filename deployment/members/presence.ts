@@ -1,27 +1,27 @@
 /** Makes a member known to the others, and keeps its `member.json`, its entry in the roster and its main process current. */
+
 import { isDeepStrictEqual } from 'node:util'
 import type { StartService } from '../../lib/runtime/services.ts'
 import { scaleTimeout } from '../../lib/wire/timing.ts'
 import { readVersion } from '../process/installation.ts'
 import { deadlines } from '../process/settings.ts'
 import { CallClient } from './calls.ts'
+import { OwnCondition } from './condition.ts'
 import { Directory } from './directory.ts'
 import { Greetings } from './greetings.ts'
-import { nameKey } from './keys.ts'
 import { loopService } from './link.ts'
-import { describeRemoval, type MemberFile, readMemberFile, wasRemoved } from './member-file.ts'
+import {
+  describeRemoval,
+  type MemberFile,
+  readMemberFile,
+  wasRemoved,
+  writeMemberFile,
+} from './member-file.ts'
 import { MemberNetwork } from './network.ts'
 import { MemberPort, planListening } from './port.ts'
 import type { FromReplica } from './replica-messages.ts'
 import type { Presence, ReplicaContext, ReplicaParts } from './replica-parts.ts'
-import {
-  editMember,
-  findNewestKey,
-  finishKeyChange,
-  type Roster,
-  rosterPart,
-  rosterSchema,
-} from './roster.ts'
+import { editMember, type Roster, rosterPart, rosterSchema } from './roster.ts'
 import type { MemberError } from './settings.ts'
 
 const greetEveryMs = 1_000
@@ -72,10 +72,14 @@ export async function startPresence(start: StartService, context: ReplicaContext
 
 function createPresence({ logger, parent, settings, timing }: ReplicaContext, file: MemberFile): Presence {
   const { address, dataDir, hints, run } = settings
-  const directory = new Directory(dataDir, file, () => {
-    port.closeRemoved()
-    report()
-  })
+  const directory = new Directory(
+    (changed) => writeMemberFile(dataDir, changed),
+    file,
+    () => {
+      port.closeRemoved()
+      report()
+    },
+  )
   const network = new MemberNetwork({
     run,
     readFile: directory.read,
@@ -83,12 +87,14 @@ function createPresence({ logger, parent, settings, timing }: ReplicaContext, fi
   })
   const port = new MemberPort(directory.read, run)
   port.onOtherCall = (handler, body, from) => parent.call(handler, body, from)
+  const condition = new OwnCondition(dataDir, timing)
+  port.onForeignCall = () => condition.noteForeignCall()
 
   const client = new CallClient()
   const version = readVersion()
   const isServing = (): boolean =>
     parent.serving !== undefined && parent.silentMs < scaleTimeout(timing, parentSilenceMs)
-  const parts = { directory, network, client, port, version }
+  const parts = { directory, network, client, port, version, condition }
   const greetings = new Greetings({ ...parts, logger, timing, run, address, hints, isServing })
 
   let reported: FromReplica | undefined
@@ -111,7 +117,7 @@ export async function saveRoster({ directory, record }: ReplicaParts): Promise<v
   await directory.save()
 }
 
-/** Follows the roster, and writes into it what only this member knows: its addresses, and which key it has stored. */
+/** Follows the roster, and writes into it what only this member knows: its addresses, and whether it has joined. */
 export async function keepRoster({
   directory,
   parent,
@@ -126,12 +132,11 @@ export async function keepRoster({
   if (roster === undefined) return
   directory.follow(roster, record.version)
 
-  const keyName = nameKey(findNewestKey(directory.read()))
   const hasJoined = directory.read().stage !== 'joining'
   await directory.save()
 
-  const own = { address: settings.address, keyName, hasJoined, ...parent.serving }
-  const update = (before: Roster): Roster => finishKeyChange(editMember(before, self.nodeId, own))
+  const own = { address: settings.address, hasJoined, ...parent.serving }
+  const update = (before: Roster): Roster => editMember(before, self.nodeId, own)
   if (JSON.stringify(update(roster)) !== JSON.stringify(roster))
     await part.change((before) => before && update(before))
 }

@@ -2,7 +2,7 @@
 import type { LogFacts } from '../../lib/runtime/logger.ts'
 import type { StartProgress, StateNodeOptions } from '../../state-cluster/index.ts'
 import type { KnownMember } from './member.ts'
-import type { MemberFile } from './member-file.ts'
+import { type MemberFile, nameMembersIn } from './member-file.ts'
 
 export interface ReplicaSettings {
   readonly dataDir: string
@@ -22,7 +22,7 @@ export interface Failure {
 
 export function describeFailure(error: unknown): Failure {
   const { code, message = String(error) } = Object(error)
-  return { code: typeof code === 'string' ? code : 'failed', message }
+  return { code: typeof code === 'string' ? code : 'failed', message: nameMembersIn(message) }
 }
 
 export type Traced = Parameters<NonNullable<StateNodeOptions['onTraces']>>

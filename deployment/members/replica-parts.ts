@@ -1,9 +1,11 @@
 /** The parts of a member's replica process, in the order in which they start. */
+
 import type { Logger } from '../../lib/runtime/logger.ts'
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
 import type { RemoteCluster, StateNode } from '../../state-cluster/index.ts'
 import type { CallClient } from './calls.ts'
+import type { OwnCondition } from './condition.ts'
 import type { Directory } from './directory.ts'
 import type { Greetings } from './greetings.ts'
 import type { MemberNetwork } from './network.ts'
@@ -28,6 +30,7 @@ export interface Presence {
   readonly port: MemberPort
   readonly greetings: Greetings
   readonly version: string
+  readonly condition: OwnCondition
   /** Tells the main process of any change among the members. */
   readonly report: () => void
 }

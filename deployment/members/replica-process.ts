@@ -7,6 +7,7 @@
  *
  * Source: ARCHITECTURE.md, "Members"; docs/reference/spec.md MEMBERS1.
  */
+
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
 import { type RunningServices, type StartService, startServices } from '../../lib/runtime/services.ts'
@@ -21,8 +22,9 @@ import { createTiming, deadlines, loadDeadlineMs } from '../process/settings.ts'
 import { admitGuests } from './admission.ts'
 import { shippingService } from './backup-shipping.ts'
 import { catchUp, leaveEarlierAttempt } from './catch-up.ts'
+import { KeyChanger } from './key-change.ts'
 import { connectMembers, loopService } from './link.ts'
-import { nameInRaft, nameMember } from './member-file.ts'
+import { describeOldCopy, nameInRaft, nameMember } from './member-file.ts'
 import type { ParentLink } from './parent-link.ts'
 import { keepRoster, saveRoster, startPresence } from './presence.ts'
 import type { ReplicaSettings } from './replica-messages.ts'
@@ -31,6 +33,7 @@ import { MemberError } from './settings.ts'
 import { SharedRecord } from './shared-record.ts'
 
 const pulseMs = 200
+const measureEveryMs = 500
 const leaderWaitMs = 3_000
 
 export function startReplica(
@@ -46,7 +49,11 @@ export function startReplica(
   return startServices({ clock, logger }, async (start) => {
     const parts = await startState(start, context, await startPresence(start, context))
     await start({ ...deadlines, name: 'member file', start: async () => parts, stop: saveRoster })
-    await start(loopService('roster', parts, pulseMs, () => keepRoster(parts)))
+    await start(
+      loopService('condition', parts, measureEveryMs, async () => parts.condition.measure(parts.node())),
+    )
+    const keys = new KeyChanger(parts.directory, parts.record)
+    await start(loopService('roster', parts, pulseMs, () => keepRoster(parts).then(() => keys.step())))
     await start({
       ...deadlines,
       name: 'catching up',
@@ -125,7 +132,12 @@ async function openNode(
   const { acceptClock, dataDir, opensLedger } = settings
   const { cluster, groupCount, members, nodeId, stage } = directory.read()
   const onRare = rareEvents({ ...context, clock: timing.clock })
-  const advise = (error: unknown): unknown => addAdvice(error, nodeId, dataDir)
+  async function explain(error: unknown): Promise<unknown> {
+    if (Object(error).code !== 'old_copy') return addAdvice(error, nodeId, dataDir)
+    directory.change({ isOldCopy: true })
+    await directory.save()
+    return describeOldCopy(nodeId, dataDir)
+  }
 
   const open = (_: number, onFatal: (error: Error) => void): Promise<StateNode> =>
     openStateNode({
@@ -145,11 +157,11 @@ async function openNode(
       onRare,
       onFatal,
     })
-  const onFatal = (error: unknown): void => context.onFatal(advise(error))
+  const onFatal = (error: unknown): void => void explain(error).then(context.onFatal, context.onFatal)
   try {
     return await ResumingNode.open({ open, port: 0, dataDir, hasRoom, clock: timing.clock, logger, onFatal })
   } catch (error) {
-    throw advise(error)
+    throw await explain(error)
   }
 }
 

@@ -1,12 +1,10 @@
 /**
  * The part of the shared record that lists the members, the invitations and the members' key.
  *
- * A removal starts a change of the key, so that the removed machine's copy of it becomes useless:
- *
- *   [old] ──removal──► [old, new] ──every member has stored the new key──► [new]
- *
- * The first key seals the record, and the port accepts all of them.
+ * The first key seals the record, and key-change.ts replaces it after a removal. Release 0.7.0 appends a key instead,
+ * and drops the older ones once every member has stored it. The removed member can read that key, so it is replaced too.
  */
+import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import { createMemberKey, nameKey } from './keys.ts'
 
@@ -14,6 +12,22 @@ export const rosterPart = 'members'
 
 export const rosterSchema = z.looseObject({
   keys: z.array(z.string()).min(1),
+  /** How many members had been removed when the key was made. None of those can know it. */
+  keyRemovals: z.int().optional(),
+  keyChange: z
+    .object({
+      removals: z.int(),
+      /** By node id. */
+      publicKeys: z.record(z.string(), z.string()),
+      offer: z
+        .object({
+          keyName: z.string(),
+          wrapped: z.record(z.string(), z.string()),
+          storedBy: z.array(z.int()),
+        })
+        .optional(),
+    })
+    .optional(),
   nextNodeId: z.int(),
   members: z.array(
     z.looseObject({
@@ -28,7 +42,10 @@ export const rosterSchema = z.looseObject({
   ),
   invitations: z.array(
     z.looseObject({
+      /** The result of `concealId`. Release 0.7.0 stores the id itself. */
       id: z.string(),
+      /** The member that made it. Release 0.7.0 does not note that. */
+      madeOn: z.int().optional(),
       keyName: z.string(),
       by: z.string(),
       /** The fingerprint of the token key when it was made. */
@@ -50,17 +67,32 @@ export function editMember(roster: Roster, nodeId: number, changes: Partial<Rost
   return { ...roster, members }
 }
 
-export function dropMember(roster: Roster, nodeId: number): Roster {
+/** Node ids start at 1, and are never reused. */
+export const countRemovals = (roster: {
+  readonly nextNodeId: number
+  readonly members: readonly unknown[]
+}): number => roster.nextNodeId - 1 - roster.members.length
+
+/** Whether a removed member may know the key that seals the record. */
+export const isKeyExposed = (roster: Roster): boolean => countRemovals(roster) > (roster.keyRemovals ?? 0)
+
+/**
+ * An invitation follows from its id and the members' key, so a removed member must not find the id in its copy of the
+ * roster. A guest cannot give the result as an id, because a dot ends the id in its identity.
+ */
+export const concealId = (invitationId: string): string =>
+  `sha256.${createHash('sha256').update(invitationId).digest('base64url')}`
+
+/** A member of release 0.7.0 takes no part in key-change.ts, so with `hasOlderMember` an interim key is appended. */
+export function dropMember(roster: Roster, nodeId: number, hasOlderMember: boolean): Roster {
   const members = roster.members.filter((one) => one.nodeId !== nodeId)
   if (members.length === roster.members.length) return roster
-  return { ...roster, members, keys: [...roster.keys, createMemberKey()] }
+  return { ...roster, members, keys: hasOlderMember ? [...roster.keys, createMemberKey()] : roster.keys }
 }
 
-export function listWithoutNewestKey(roster: Roster): readonly RosterMember[] {
-  const newest = nameKey(findNewestKey(roster))
-  return roster.members.filter(({ keyName }) => keyName !== newest)
-}
-
-export function finishKeyChange(roster: Roster): Roster {
-  return listWithoutNewestKey(roster).length > 0 ? roster : { ...roster, keys: [findNewestKey(roster)] }
+export function dropOlderKeys(roster: Roster): Roster {
+  const newest = findNewestKey(roster)
+  return roster.members.every(({ keyName }) => keyName === nameKey(newest))
+    ? { ...roster, keys: [newest] }
+    : roster
 }

@@ -1,6 +1,8 @@
 /** The settings that make `martillo start` a member. */
+
 import { type ConfigOf, configSection, integer, list, text } from '../../lib/runtime/config.ts'
 import { addressOf } from '../process/settings.ts'
+import { inheritedVariables } from '../settings/inherited-settings.ts'
 
 function isMemberAddress(value: string): boolean {
   const address = addressOf(value)
@@ -12,20 +14,31 @@ const addressRule = 'must be host:port at which the other machines reach this on
 export const memberSection = configSection('member', {
   memberAddress: {
     is: text().refine(isMemberAddress, addressRule).optional(),
+    scope: 'machine',
     doc: 'Runs this server as a member of a cluster. The other members reach it at this host:port',
   },
   invitation: {
     is: text().optional(),
     secret: true,
+    scope: 'machine',
     doc: 'Invitation with which an empty data folder joins a cluster (`martillo member invite`). Later starts ignore it',
   },
   findMembers: {
     is: list(isMemberAddress, 'must be host:port').default([]),
+    scope: 'machine',
     doc: 'New addresses of other members, separated by commas. Needed once, and only if all members have moved',
+  },
+  dropSettings: {
+    is: list(
+      (name) => inheritedVariables.includes(name),
+      `must name some of ${inheritedVariables.join(', ')}`,
+    ).default([]),
+    scope: 'machine',
+    doc: 'Inherited settings that end once no member sets them, such as MARTILLO_BACKUP_RECIPIENT (docs/operating/members.md)',
   },
   memberDownMailMs: {
     is: integer(0, 86_400_000).default(300_000),
-    doc: 'How long a member must be down before the operators get an e-mail. 0 turns the e-mail off',
+    doc: 'How long a member must be down, or have another problem, before the operators get an e-mail. 0 turns the e-mail off',
   },
 })
 

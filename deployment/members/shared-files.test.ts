@@ -158,6 +158,17 @@ describe('pictures', () => {
     expect(readFileSync((await start(network, 3)).path)).toEqual(bytes)
   })
 
+  it('MEMBERS23 a picture and the list of deletions are fetched again if they are cut short', async () => {
+    const network = new Network()
+    const [a] = await startThree(network)
+    await a.put(await nameFile(), bytes)
+    writeFileSync(a.path, bytes.subarray(0, 5))
+    writeFileSync(join(network.openFolder(1), 'deleted-pictures.json'), '{"hasCop')
+
+    expect(await (await start(network, 1)).get(await nameFile())).toEqual(bytes)
+    expect(readFileSync(a.path)).toEqual(bytes)
+  })
+
   it('MEMBERS12 a member without a vote is not needed, and full disks are reported', async () => {
     const file = await nameFile()
     const two = new Network([1, 2], [1])

@@ -8,20 +8,25 @@
  *
  * Source: docs/reference/spec.md MEMBERS4.
  */
+
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
+import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import { jsonOf } from '../../lib/runtime/log-search.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import { publishFile, streamOf, unlessAbsent } from '../backup/streams.ts'
 import type { SharedPart } from './member.ts'
+import { MemberError } from './settings.ts'
 
 export const sharedKeysPart = 'keys'
 /** The text of each key file, by its name. */
 export const sharedKeysSchema = z.record(z.string(), z.string())
 type Texts = z.infer<typeof sharedKeysSchema>
 
+/** A shell empties a file a moment before it writes a new key into it. */
+const rewriteMs = 1_000
 const matchedFile = 'member-keys.json'
 const settingOfFile: Texts = {
   'jwt.secret': 'MARTILLO_JWT_SECRET',
@@ -75,6 +80,7 @@ export interface KeySyncOptions {
   readonly files: readonly KeyFile[]
   readonly part: SharedPart<Texts>
   readonly logger: Logger
+  readonly clock: Clock
   /** Called after a file was replaced by a newer key. */
   readonly onReplaced: (name: string) => void
 }
@@ -88,8 +94,8 @@ export async function matchKeys(options: KeySyncOptions, mayPublish: boolean): P
 
   for (const file of files) {
     const { name } = file
-    const own = await readText(file)
     const shared = part.value?.[name]
+    const own = await readUnlessDamaged(file, shared, options)
     if (shared === undefined) continue
 
     const wasChangedHere = own !== undefined && name in matched && matched[name] !== hash(own)
@@ -107,6 +113,35 @@ export async function matchKeys(options: KeySyncOptions, mayPublish: boolean): P
   }
 
   if (JSON.stringify(matched) !== stored) await writeText(path, JSON.stringify(matched))
+}
+
+/** A damaged file counts as absent, so that it is fetched again. Rejects with MemberError if that is not possible yet. */
+async function readUnlessDamaged(
+  file: KeyFile,
+  shared: string | undefined,
+  { clock, logger }: KeySyncOptions,
+): Promise<string | undefined> {
+  for (;;) {
+    const own = await readText(file)
+    if (own === undefined || own === shared || file.given !== undefined) return own
+
+    // A file that has lost only its second line is still valid, but would sign out the holders of the previous key.
+    const isValid = await file.check().then(
+      () => true,
+      () => false,
+    )
+    if (isValid && shared?.startsWith(own) !== true) return own
+
+    await sleep(clock, rewriteMs)
+    if ((await readText(file)) !== own) continue
+    if (shared === undefined)
+      throw new MemberError(
+        'member_damaged',
+        `${file.path} is damaged: delete it, and start this member while the others are running`,
+      )
+    logger.warn('member_file_damaged', { path: file.path, effect: 'it is fetched from the other members' })
+    return undefined
+  }
 }
 
 const writeText = (path: string, text: string): Promise<number> =>

@@ -14,7 +14,7 @@ import type { GroupId } from '../../protocol/ids.ts'
 import { type Cluster, ClusterError, reads, sharedRecordLengthMax } from '../../state-cluster/index.ts'
 import { seal, unseal } from './keys.ts'
 import type { SharedPart } from './member.ts'
-import type { MemberFile } from './member-file.ts'
+import { listKeys, type MemberFile } from './member-file.ts'
 import { rosterPart, rosterSchema } from './roster.ts'
 import { MemberError } from './settings.ts'
 
@@ -145,7 +145,7 @@ export class SharedRecord {
   async #look(): Promise<number> {
     const { cluster, readFile } = this.#options
     const { sealed, version } = await cluster.read(reads.sharedRecord, { known: this.#version })
-    const text = sealed && unseal(readFile().keys, version, sealed)
+    const text = sealed && unseal(listKeys(readFile()), version, sealed)
     if (text) this.#take(version, JSON.parse(text))
     return version
   }

@@ -90,6 +90,7 @@ async function startSharedKeys(
     dataDir: config.server.dataDir,
     files,
     part: member.share(sharedKeysPart, sharedKeysSchema),
+    clock,
     logger,
     onReplaced(name: string): void {
       // The server follows the token key by itself.

@@ -51,10 +51,12 @@ export const afterSaleSection = configSection(
     },
     carrierWebhookPort: {
       is: integer(1, 65_535).optional(),
+      scope: 'machine',
       doc: "Port for the shipping carrier's webhooks. Default: off",
     },
     carrierWebhookHost: {
       is: text().default('127.0.0.1'),
+      scope: 'machine',
       doc: "Address to listen on for the shipping carrier's webhooks",
     },
     carrierWebhookSecret: {
@@ -92,6 +94,7 @@ export const afterSaleSection = configSection(
     },
     pulsarCaFile: {
       is: text().optional(),
+      scope: 'machine',
       doc: "PEM file of Pulsar's private certificate authority",
     },
     outboxRelay: {

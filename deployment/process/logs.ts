@@ -16,25 +16,30 @@ import { chooseOtlpProtocol, otlpProtocolSetting } from './otlp-protocol.ts'
 export const logsSection = configSection('logs', {
   logDir: {
     is: text().optional(),
+    scope: 'machine',
     doc: 'Folder for log files; several processes may share it. Default: logs/ in the data folder',
   },
   logMegabytesMax: {
     is: integer(0, 1_024).default(32),
+    scope: 'machine',
     doc: "Disk space in megabytes for this process's log files; 0 turns log files off",
   },
   logPeers: {
     is: list(isHttpUrl, 'must be an http or https address').default([]),
+    scope: 'machine',
     doc: 'Health ports (http://host:port) of other processes to include in log searches, separated by commas',
   },
   otlpProtocol: otlpProtocolSetting,
   otlpLogsProtocol: {
     is: text().optional(),
     env: 'OTEL_EXPORTER_OTLP_LOGS_PROTOCOL',
+    scope: 'machine',
     doc: 'Overrides OTEL_EXPORTER_OTLP_PROTOCOL for logs',
   },
   otlpLogsEndpoint: {
     is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
     env: 'OTEL_EXPORTER_OTLP_LOGS_ENDPOINT',
+    scope: 'machine',
     doc: 'Full URL of an OTLP/HTTP logs endpoint, such as http://collector:4318/v1/logs. Default: logs are not exported',
   },
 })

@@ -6,6 +6,7 @@ import type { OtlpProtocol } from '../../lib/runtime/otlp.ts'
 export const otlpProtocolSetting = {
   is: text().optional(),
   env: 'OTEL_EXPORTER_OTLP_PROTOCOL',
+  scope: 'machine' as const,
   doc: 'Encoding of exported traces and logs: http/json or http/protobuf. Default: http/json',
 } as const
 

@@ -69,6 +69,7 @@ export const folderSection = configSection('folder', {
 /** A setting of every role that holds the replicated state. */
 export const acceptClockSetting = {
   is: flag().default(false),
+  scope: 'machine' as const,
   doc:
     'Skip the clock check when starting as the only node. The check refuses a clock that is before the ' +
     'last log entry, or more than 30 days after it',
@@ -190,10 +191,11 @@ const faultNoteEveryMs = 5_000
 const faultKindsMax = 100
 
 /** Logs a state node that cannot be reached or breaks the protocol. */
-export function linkFault(logger: Logger, clock: Clock) {
+export function linkFault(logger: Logger, clock: Clock, reword = (text: string): string => text) {
   const limit = new NoteLimit({ clock, everyMs: faultNoteEveryMs, kindsMax: faultKindsMax })
-  return ({ host, port }: Address, { code, message: reason }: { code: string; message: string }): void => {
-    const node = `${host}:${port}`
+  return ({ host, port }: Address, { code, message }: { code: string; message: string }): void => {
+    const node = reword(`${host}:${port}`)
+    const reason = reword(message)
     const omitted = limit.pass(`${node} ${code}`)
     if (omitted !== undefined)
       logger.warn('state_node_fault', { node, code, reason, ...(omitted > 0 && { omitted }) })

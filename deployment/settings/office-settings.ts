@@ -6,6 +6,7 @@
  * Changes run one at a time, and a failure in the first two steps leaves everything as it was. A member writes
  * the shared store instead, and every member then copies the change to its file and uses it.
  */
+
 import { isDeepStrictEqual } from 'node:util'
 import pLimit from 'p-limit'
 import { configSection, flag } from '../../lib/runtime/config.ts'
@@ -16,6 +17,7 @@ import type { SetupPart } from '../../protocol/office/setup.ts'
 import { type OfficeSetup, type ServerConfig, SetupRefusal } from '../../server/index.ts'
 import { describeError } from '../backup/backup-error.ts'
 import type { BackupConfig } from '../backup/settings.ts'
+import type { Inheritance, InheritedSettings } from './inherited-settings.ts'
 import {
   mergeBackup,
   mergeMail,
@@ -41,7 +43,7 @@ interface Given {
 }
 
 /** Hands the current settings of a part to the services that use them. */
-type Appliers = Readonly<Record<SetupPart, () => unknown>>
+type Appliers = Readonly<Record<SetupPart | 'registration', () => unknown>>
 
 const listSet = (values: Readonly<Record<string, unknown>>): string[] =>
   Object.keys(values).filter((name) => values[name] !== undefined)
@@ -57,14 +59,19 @@ export class OfficeSettings implements OfficeSetup {
   /** Separate from `#inTurn`, so that two members that change settings together do not wait for each other. */
   readonly #taking = pLimit(1)
   #inFile: SavedSettings
-  #endFollowing: (() => void) | undefined
+  readonly #inheritance: Inheritance | undefined
+  #inherited: InheritedSettings
+  #endsOfFollowing: readonly ((() => void) | undefined)[] = []
 
   constructor(
     given: Given,
     saved: SavedSettings,
     { clock, logger }: Pick<TrialParts, 'clock' | 'logger'>,
     store?: SettingsStore,
+    inheritance?: Inheritance,
   ) {
+    this.#inheritance = inheritance
+    this.#inherited = inheritance?.read() ?? {}
     this.#given = given
     this.#store = store
     this.#inFile = saved
@@ -74,7 +81,21 @@ export class OfficeSettings implements OfficeSetup {
   }
 
   get mail(): ReturnType<typeof mergeMail> {
-    return mergeMail(this.#given.server, this.#saved.mail)
+    const own = mergeMail(this.#given.server, this.#saved.mail)
+    const account = this.#inherited.MARTILLO_SMTP_URL
+    if (own.smtpUrl !== undefined || account === undefined) return own
+    return {
+      smtpUrl: account.url,
+      mailFrom: account.from,
+      mailDailyQuota: account.dailyQuota,
+      isMailInherited: true,
+    }
+  }
+
+  get registration(): Pick<ServerConfig, 'registrationOpen'> {
+    return {
+      registrationOpen: this.#inherited.MARTILLO_REGISTRATION_OPEN ?? this.#given.server.registrationOpen,
+    }
   }
 
   get cards(): Pick<ServerConfig, 'stripeKey' | 'stripeWebhookSecret'> {
@@ -84,23 +105,28 @@ export class OfficeSettings implements OfficeSetup {
   }
 
   get backup(): BackupConfig {
-    return mergeBackup(this.#given.backup, this.#saved.backup)
+    const own = mergeBackup(this.#given.backup, this.#saved.backup)
+    return {
+      ...own,
+      backupRecipient: own.backupRecipient ?? this.#inherited.MARTILLO_BACKUP_RECIPIENT,
+      backupDownloads: this.#inherited.MARTILLO_BACKUP_DOWNLOADS ?? own.backupDownloads,
+    }
   }
 
   /** Changes are accepted from `open` until `close`. */
   open(appliers: Appliers): void {
     this.#appliers = appliers
-    this.#endFollowing = this.#store?.follow(() =>
+    const take = (): Promise<void> =>
       this.#takeShared().catch((error: unknown) =>
         this.#parts.logger.error('shared_settings_failed', { error }),
-      ),
-    )
+      )
+    this.#endsOfFollowing = [this.#store?.follow(take), this.#inheritance?.follow?.(take)]
   }
 
   /** Waits for the change in flight. */
   async close(): Promise<void> {
     this.#appliers = undefined
-    this.#endFollowing?.()
+    for (const end of this.#endsOfFollowing) end?.()
     await this.#inTurn(() => undefined)
     await this.#taking(() => undefined)
   }
@@ -112,7 +138,7 @@ export class OfficeSettings implements OfficeSetup {
       server,
       setup,
     } = this.#given
-    const isLocked = !setup.officeSetup
+    const isLocked = !(this.#inherited.MARTILLO_OFFICE_SETUP ?? setup.officeSetup)
     const { backupRecipient, backupS3Endpoint, backupTo, s3Access } = this.backup
     const mail = server.smtpUrl === undefined ? this.#saved.mail : undefined
     // Without a Stripe key, that address belongs to another payment provider.
@@ -130,7 +156,7 @@ export class OfficeSettings implements OfficeSetup {
       },
       backup: {
         // An operator who may not download a backup may not have one sent elsewhere either.
-        fixed: isLocked || backup.backupTo !== undefined || !backup.backupDownloads,
+        fixed: isLocked || backup.backupTo !== undefined || !this.backup.backupDownloads,
         fixedFields: listSet({ endpoint: backup.backupS3Endpoint, recipient: backup.backupRecipient }),
         location: backupTo,
         endpoint: backupS3Endpoint?.replace(/\/\/.*@/, '//'),
@@ -234,10 +260,12 @@ export class OfficeSettings implements OfficeSetup {
       const appliers = this.#appliers
       if (shared === undefined || appliers === undefined) return
 
-      const before = this.#saved
+      const { backup, cards, mail, registration } = this
+      const before = { backup, cards, mail, registration }
       this.#saved = shared
-      for (const part of ['mail', 'cards', 'backup'] as const)
-        if (!isDeepStrictEqual(before[part], shared[part])) await appliers[part]()
+      this.#inherited = this.#inheritance?.read() ?? {}
+      for (const part of ['registration', 'mail', 'cards', 'backup'] as const)
+        if (!isDeepStrictEqual(before[part], this[part])) await appliers[part]()
 
       if (!isDeepStrictEqual(this.#inFile, shared)) await writeSavedSettings(this.#parts.dataFolder, shared)
       this.#inFile = shared

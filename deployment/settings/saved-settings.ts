@@ -32,8 +32,11 @@ export interface SettingsStore {
   follow(onChange: () => Promise<void>): () => void
 }
 
-/** Rejects with `ConfigError` for a damaged file, because starting without it would silently end the backup. */
-export async function readSavedSettings(dataDir: string): Promise<SavedSettings> {
+/**
+ * A damaged file is replaced from the `store`. Otherwise this rejects with `ConfigError`, because starting without the
+ * file would silently end the backup.
+ */
+export async function readSavedSettings(dataDir: string, store?: SettingsStore): Promise<SavedSettings> {
   const path = join(dataDir, fileName)
   const text = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return '{}'
@@ -41,9 +44,17 @@ export async function readSavedSettings(dataDir: string): Promise<SavedSettings>
   })
   const { data } = savedSettings.safeParse(jsonOf(text))
   if (data !== undefined) return data
-  throw new ConfigError([
-    `${path} is damaged: delete it, and set up mail, cards and the backup again in the office`,
-  ])
+
+  const shared = store?.read()
+  if (shared !== undefined) {
+    await writeSavedSettings(dataDir, shared)
+    return shared
+  }
+  const remedy =
+    store === undefined
+      ? 'set up mail, cards and the backup again in the office'
+      : 'this member fetches it from the others'
+  throw new ConfigError([`${path} is damaged: delete it, and ${remedy}`])
 }
 
 export async function writeSavedSettings(dataDir: string, saved: SavedSettings): Promise<void> {

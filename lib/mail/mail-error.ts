@@ -73,3 +73,12 @@ export function explainFailure(error: unknown, to: string, password = ''): MailE
     ? new MailError(`The mail server refused the message: ${detail}`, false, responseCode)
     : new MailError(`The mail server asked to try again later: ${detail}`, true, responseCode)
 }
+
+/** With another member's account, a failure to connect or to relay may be this machine's fault. The message then waits. */
+export function blameInheritedAccount(failure: MailError): MailError {
+  const { message, problem, status } = failure
+  if (problem !== undefined || (status !== undefined && !/relay|client host/i.test(message))) return failure
+  const advice =
+    "This member uses another member's mail account. Start that member, or set MARTILLO_SMTP_URL here."
+  return new MailError(`${advice} ${message}`, true, status, 'login')
+}

@@ -9,7 +9,7 @@ import type { Clock } from '../runtime/clock.ts'
 import type { Drill } from '../runtime/drill.ts'
 import type { Logger } from '../runtime/logger.ts'
 import { layOutMail, logoContentId, type MailContent, type MailLook, toOneLine } from './layout.ts'
-import { explainFailure, MailError } from './mail-error.ts'
+import { blameInheritedAccount, explainFailure, MailError } from './mail-error.ts'
 import { type MailRefusals, RefusalRecord } from './refusal-record.ts'
 import { type MailPriority, SendQueue } from './send-queue.ts'
 import { SentCount, type SharedCount } from './sent-count.ts'
@@ -107,7 +107,15 @@ function openAccount(config: MailConfig, clock: Clock) {
   } as const
   // Loaded here, so that a server without mail starts sooner.
   const transport = import('nodemailer').then(({ createTransport }) => createTransport(settings))
-  return { sender, server, intervalMs, transport, record: new RefusalRecord(sender.address, clock) }
+  const isInherited = config.isMailInherited === true
+  return {
+    sender,
+    server,
+    intervalMs,
+    isInherited,
+    transport,
+    record: new RefusalRecord(sender.address, clock),
+  }
 }
 
 /** Returns undefined if no mail server is configured. */
@@ -131,7 +139,7 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
   async function transmit(mail: Mail, attempt: AbortController): Promise<void> {
     checkRecipient(mail.to)
     const { signal } = attempt
-    const { record, sender, server, transport } = account
+    const { isInherited, record, sender, server, transport } = account
     const look = await parts.readLook?.().catch(() => undefined)
     const timer = setTimeout(() => attempt.abort(timedOut(timeoutMs)), timeoutMs)
     try {
@@ -139,9 +147,10 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
       unreachable = undefined
       record.note(mail.to, undefined)
     } catch (error) {
-      const failure: MailError = signal.aborted
+      const cause: MailError = signal.aborted
         ? signal.reason
         : explainFailure(error, mail.to, server.auth?.pass)
+      const failure = isInherited ? blameInheritedAccount(cause) : cause
       if (transport === account.transport)
         unreachable = failure.status === undefined ? failure.message : undefined
       if (!failure.retryable) record.note(mail.to, failure.message)

@@ -29,7 +29,10 @@ export const mailSettings = {
   },
 } as const
 
-export type MailConfig = ConfigOf<typeof mailSettings>
+export type MailConfig = ConfigOf<typeof mailSettings> & {
+  /** The account is another member's, and may work only on that machine, as a local relay does. */
+  readonly isMailInherited?: boolean
+}
 
 export const mailRule = {
   reason: 'MARTILLO_SMTP_URL needs a sender; set MARTILLO_MAIL_FROM too',

@@ -1,12 +1,13 @@
 /** The setting for extra PDF fonts. Servers, notifiers and `martillo reports` read it. */
 import { closeSync, openSync, readSync } from 'node:fs'
-import { list } from '../runtime/config.ts'
+import { isGiven, list } from '../runtime/config.ts'
 
 export const fontFileError = 'must list readable TrueType or OpenType font files (.ttf, .otf or .ttc)'
 
 export const pdfSettings = {
   pdfFonts: {
     is: list(isFontFile, fontFileError).default([]),
+    compared: isGiven,
     doc: 'Font files (.ttf, .otf or .ttc) for scripts that the built-in font lacks, such as Chinese or Hindi, separated by commas. Set it on servers and notifiers',
   },
 } as const

@@ -16,6 +16,10 @@ export interface Setting {
   /** The variable's name, if it is not derived from the key, such as `SQS_QUEUE_URL`. */
   readonly env?: string
   readonly secret?: boolean
+  /** Members compare the settings of the `deployment`, which is the default. Those of a `machine` may differ. */
+  readonly scope?: 'machine' | 'deployment'
+  /** The part of a value that members must agree on, if it is not the whole. */
+  readonly compared?: (value: unknown) => unknown
 }
 
 export const text = () => z.string().min(1)
@@ -25,6 +29,9 @@ export const choice = <const Choice extends string>(choices: readonly Choice[]) 
 /** A comma-separated list. `isEntry` validates each entry. */
 export const list = (isEntry: (entry: string) => boolean = () => true, message = '') =>
   z.array(z.string().refine(isEntry, message)).readonly()
+
+/** For `compared`: every member needs the file, but may keep it at another path. */
+export const isGiven = (value: unknown): boolean => String(value ?? '') !== ''
 
 /** For `refine`: an http or https address. */
 export const isHttpUrl = (value: string): boolean => /^https?:\/\//.test(value) && URL.canParse(value)
@@ -177,6 +184,22 @@ function undeclared(sections: ConfigSections, { env, overrides = {}, known = [] 
       .filter((key) => !keys.has(key))
       .map((key) => `option ${key} is not a setting`),
   ]
+}
+
+/** By variable, the values of the deployment's settings that differ from their defaults, as JSON. Secrets are among them. */
+export function listDeploymentValues(
+  sections: ConfigSections,
+  loaded: Readonly<Record<string, Readonly<Record<string, unknown>>>>,
+): Record<string, string> {
+  const values: Record<string, string> = {}
+  for (const [name, { settings }] of Object.entries(sections))
+    for (const [key, setting] of Object.entries(settings)) {
+      const { compared = (value) => value, is, scope } = setting
+      const value = JSON.stringify(compared(loaded[name]?.[key]))
+      if (scope !== 'machine' && value !== JSON.stringify(compared(is.parse(undefined))))
+        values[variableOf(key, setting)] = value
+    }
+  return values
 }
 
 /** What `check-config` prints of one setting. */

@@ -115,17 +115,22 @@ export class Connection {
         const how = fault === undefined ? `${remote} closed the connection` : `${remote}: ${fault.message}`
         if (this.#greeted) this.fail(new TransportError('closed', how, { cause: fault }))
         else {
-          // A greeting that could be read proves that both sides agree about TLS.
-          const why = this.#greeting.hasArrived
-            ? 'it is stopping, or the handshake was too slow (MARTILLO_TIMEOUT_SCALE gives busy machines more time)'
-            : 'do both sides use TLS, or neither, with certificates from the same CA?'
-          const text = `${how} before identifying itself: ${why}`
+          const text = `${how} before identifying itself: ${this.#explainEarlyClose()}`
           this.fail(new TransportError('not_greeted', text, { cause: fault }))
         }
       },
     })
     this.#scheduleTick()
     this.#limitGreeting()
+  }
+
+  #explainEarlyClose(): string {
+    // A greeting that could be read proves that both sides agree about TLS.
+    if (this.#greeting.hasArrived)
+      return 'it is stopping, or the handshake was too slow (MARTILLO_TIMEOUT_SCALE gives busy machines more time)'
+    return this.#stream.trust.hasSharedKey
+      ? 'that member is starting or stopping, or its replica is not running'
+      : 'do both sides use TLS, or neither, with certificates from the same CA?'
   }
 
   get remote(): string {

@@ -65,6 +65,12 @@ export function connectWithKey(address: Address, key: PreSharedKey, signal: Abor
   })
 }
 
+/** Whether the other side refused the key in the handshake. A proxy or a dying process merely closes the connection. */
+export function isKeyRefusal(error: unknown): boolean {
+  const { cause, code } = Object(error)
+  return code === 'untrusted' && /^ERR_SSL_.*ALERT/.test(Object(cause).code)
+}
+
 export interface KeyListener<Caller> {
   /** Returns the key of an identity and what the identity says, or `undefined` to refuse the connection. */
   readonly identify: (identity: string) => { readonly psk: Buffer; readonly caller: Caller } | undefined

@@ -27,6 +27,8 @@ export interface Trust {
   readonly secrets: readonly ClusterSecret[]
   /** The identities that the other side's certificate grants. Absent without TLS. */
   readonly principals?: readonly string[]
+  /** Both sides have proved a pre-shared key, so certificates play no part. */
+  readonly hasSharedKey?: true
 }
 
 export interface ByteStream {

@@ -116,7 +116,11 @@ class SocketStream implements ByteStream {
 
 /** Wraps a socket whose other side has proved itself already, so that the handshake needs no secret. */
 export function wrapTrustedSocket(socket: Socket, isDialled: boolean): ByteStream {
-  return new SocketStream(socket, { remote: remoteOf(socket), isDialled, trust: { secrets: [] } })
+  return new SocketStream(socket, {
+    remote: remoteOf(socket),
+    isDialled,
+    trust: { secrets: [], hasSharedKey: true },
+  })
 }
 
 export function tcpDial(options: TcpOptions = {}): Dial {

@@ -4,8 +4,7 @@
  * The web pages pass their translating template tag as `t`, so every text here needs its Spanish.
  */
 import type { ClusterView, Failover } from './cluster-view.ts'
-
-type Tag = (parts: TemplateStringsArray, ...values: readonly (string | number)[]) => string
+import { describeProblem, english, type Tag } from './member-problems.ts'
 
 export interface MemberCard {
   readonly name: string
@@ -34,21 +33,22 @@ export interface ClusterPicture {
   readonly failovers: readonly { readonly ago: string; readonly text: string }[]
 }
 
-const english: Tag = (parts, ...values) => String.raw({ raw: parts }, ...values)
-
 export function describeCluster(view: ClusterView, t: Tag = english): ClusterPicture {
-  const tiers = [describeServers, describeNodes, describeMonitors, describeQueue].map((one) => one(view, t))
+  const tiers = [describeServers, describeNodes, describeMonitors, describeQueue].map((one) =>
+    addProblems(one(view, t), view, t),
+  )
   const down = tiers.flatMap(({ cards }) => cards.filter(({ tone }) => tone === 'down'))
 
   // A member's server, node and monitor fail together, so the headline names the member once.
-  const known = new Set([...view.servers, ...view.monitors].map(({ id }) => id))
-  const members = view.nodes.filter(({ id }) => known.has(`member-${id}`))
-  const memberOf = new Map(members.map(({ id }) => [t`node ${id}`, `member-${id}`]))
-  const names = [...new Set(down.map(({ name }) => memberOf.get(name) ?? name))].join(', ')
+  const unwell = (view.members ?? []).filter(({ health }) => health !== 'well')
+  const missing = [...down, ...unwell.filter(({ health }) => health === 'fault')]
+  const names = [...new Set(missing.map(({ name }) => name))].join(', ')
+  const toCheck = unwell.map(({ name }) => name).join(', ')
 
   const headlines = {
     healthy: t`Everything is running`,
-    degraded: t`Bidding continues without ${names}`,
+    degraded:
+      names === '' ? t`Bidding continues, but check ${toCheck}` : t`Bidding continues without ${names}`,
     stopped: t`Bidding has stopped`,
   }
   return {
@@ -57,7 +57,7 @@ export function describeCluster(view: ClusterView, t: Tag = english): ClusterPic
     tiers,
     failovers: view.failovers.map((one) => ({
       ago: t`${formatSpan(view.at - one.at)} ago`,
-      text: describeFailover(one, t) + (view.groups > 1 ? ` (${t`group ${one.group}`})` : ''),
+      text: describeFailover(one, view, t) + (view.groups > 1 ? ` (${t`group ${one.group}`})` : ''),
     })),
   }
 }
@@ -76,6 +76,30 @@ export function listClusterLines(view: ClusterView): string[] {
   ]
 }
 
+/** A member of release 0.7.0 sends no `members`, and is known by the names of its processes. */
+const isOfMembers = ({ members, monitors }: ClusterView): boolean =>
+  members !== undefined || monitors.some(({ id }) => /^member-\d+$/.test(id))
+
+const nameMembers = (ids: readonly (string | number)[]): string => ids.map((id) => `member-${id}`).join(', ')
+
+/** Says why a part of a member is out of service, or else adds the member's problems to its state node. */
+function addProblems(tier: ClusterTier, { members }: ClusterView, t: Tag): ClusterTier {
+  const cards = tier.cards.map((card): MemberCard => {
+    const { health, problems = [] } = members?.find(({ name }) => name === card.name) ?? {}
+    if (problems.some(({ code }) => code === 'down')) return card
+
+    const labels = problems.map((problem) => describeProblem(problem, t).label)
+    if (card.tone === 'down' && health === 'fault') return { ...card, status: labels.join(', ') }
+    return tier.kind === 'nodes' ? { ...card, facts: [...card.facts, ...labels] } : card
+  })
+  return { ...tier, cards }
+}
+
+function nameLeaders(ids: readonly number[], view: ClusterView, t: Tag): string {
+  if (isOfMembers(view)) return t`Led by ${nameMembers(ids)}.`
+  return ids.length === 1 ? t`Node ${ids.join()} leads.` : t`Nodes ${ids.join(', ')} lead.`
+}
+
 function summarize(view: ClusterView, t: Tag): string {
   const { commits, groups, isOneProcess, nodes, spare } = view
   if (isOneProcess && commits === false) return t`Nothing can be saved. Check the disk and the log.`
@@ -86,8 +110,8 @@ function summarize(view: ClusterView, t: Tag): string {
   const leaders = nodes.filter(({ status }) => status === 'leader')
   if (leaders.flatMap(({ leads }) => leads).length < groups)
     return `${t`There is no leader.`} ${count} ${t`An election needs ${Math.floor(voters.length / 2) + 1}.`}`
-  const ids = leaders.map(({ id }) => id).join(', ')
-  const who = leaders.length === 1 ? t`Node ${ids} leads.` : t`Nodes ${ids} lead.`
+  const ids = leaders.map(({ id }) => id)
+  const who = nameLeaders(ids, view, t)
   if (view.status === 'stopped') return `${who} ${count} ${explainStop(view, t)}`
   const margin =
     spare.nodes === 0 ? t`If one more fails, bidding stops.` : t`The cluster can lose ${spare.nodes} more.`
@@ -127,7 +151,7 @@ function describeNodes(view: ClusterView, t: Tag): ClusterTier {
   const statuses = { leader: t`leader`, follower: t`follower`, learner: t`joining` }
   const cards = view.nodes.map((node): MemberCard => {
     const { address, downSince, id, isStalled, lag, leads, status, unapplied } = node
-    const name = t`node ${id}`
+    const name = isOfMembers(view) ? nameMembers([id]) : t`node ${id}`
     const facts = address === undefined ? [] : [address]
     if (status === 'down') return { ...describeDown(name, downSince, view, t), facts }
     if (view.groups > 1 && leads.length > 0) facts.push(t`groups: ${leads.join(', ')}`)
@@ -195,8 +219,10 @@ function describeMargin(cards: readonly MemberCard[], spare: number, view: Clust
   return { margin: isAnyUp ? t`none to spare` : t`none is known to be up`, isAtRisk: true }
 }
 
-function describeFailover({ auctions = 0, from, kind, to }: Failover, t: Tag): string {
+function describeFailover({ auctions = 0, from, kind, to }: Failover, view: ClusterView, t: Tag): string {
   const heirs = to.join(', ')
+  if (kind === 'leader' && isOfMembers(view))
+    return t`${nameMembers(to)} replaced ${nameMembers([from])} as leader`
   if (kind === 'leader') return t`Node ${heirs} replaced node ${from} as leader`
   if (kind === 'monitor') return t`${heirs} replaced ${from} as the active monitor`
   return t`${heirs} took over from ${from}; auctions moved: ${auctions}`

@@ -3,8 +3,10 @@
  *
  * Source: docs/reference/spec.md WATCH12.
  */
+
 import { z } from 'zod'
 import { count, instantMs } from '../values/fields.ts'
+import { memberVerdict } from './members.ts'
 
 const downSince = instantMs.exactOptional().describe('When it was lost, if a running state node saw that')
 
@@ -51,7 +53,9 @@ export const clusterView = z.strictObject({
   at: instantMs,
   status: z
     .enum(['healthy', 'degraded', 'stopped'])
-    .describe('`degraded`: a member is down, stalled or cut off. `stopped`: a bid would not commit'),
+    .describe(
+      '`degraded`: a member is down, stalled or cut off, or has another problem. `stopped`: a bid would not commit',
+    ),
   commits: z
     .boolean()
     .exactOptional()
@@ -63,6 +67,10 @@ export const clusterView = z.strictObject({
   spare: z
     .strictObject({ nodes: count, servers: count, monitors: count })
     .describe('How many more of each can fail while the others still do their work'),
+  members: z
+    .array(memberVerdict)
+    .exactOptional()
+    .describe('The health of each machine, in a cluster of members'),
   nodes: z.array(node),
   servers: z.array(server),
   monitors: z.array(monitor),

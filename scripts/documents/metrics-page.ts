@@ -8,6 +8,7 @@ import { type RoleName, roleNames } from '../../cmd/roles.ts'
 import { lostSpansMetric } from '../../cmd/wiring/traces.ts'
 import { measureBackup } from '../../deployment/backup/continuous-backup.ts'
 import { measureDrill } from '../../deployment/backup/drill-mode.ts'
+import { measureHealth } from '../../deployment/members/health.ts'
 import { logFailuresMetric } from '../../deployment/process/logs.ts'
 import { countReassignments, measureMonitor } from '../../deployment/process/monitoring.ts'
 import { linkCounter, measureNode } from '../../deployment/process/node-metrics.ts'
@@ -47,6 +48,12 @@ const sources: readonly Source[] = [
   { topic: 'Servers', servedBy: ['server'], declare: linkCounter },
   { topic: 'State nodes', servedBy: ['state'], declare: (metrics) => measureNode(metrics, unread) },
   { topic: 'State nodes', servedBy: ['start', 'state'], declare: rareCounters },
+  {
+    topic: 'Members',
+    servedBy: ['start'],
+    only: 'as a member',
+    declare: (metrics) => measureHealth(metrics, unread),
+  },
   { topic: 'Monitors', servedBy: ['monitor'], declare: (metrics) => measureMonitor(metrics, unread) },
   { topic: 'Monitors', servedBy: ['monitor'], declare: countReassignments },
   { topic: 'Notifications', servedBy: ['start', 'notifier'], declare: notifierCounters },

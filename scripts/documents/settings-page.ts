@@ -1,7 +1,7 @@
 /** Generates docs/reference/settings.md from the settings that each role declares. */
 import { type RoleName, roleNames, roles } from '../../cmd/roles.ts'
 import { assert } from '../../lib/runtime/assert.ts'
-import { type ConfigLine, describeConfig } from '../../lib/runtime/config.ts'
+import { type ConfigLine, describeConfig, variableOf } from '../../lib/runtime/config.ts'
 import { formatCode, formatRoles, formatTable, generatedNote } from './markdown.ts'
 
 /** The settings that a production deployment sets, by key, and when it needs them. */
@@ -91,6 +91,9 @@ export async function writeSettingsPage(): Promise<string> {
     )
     return `## ${topic[0]}\n\n${formatTable(['variable', 'type', 'default', 'description', 'roles'], own.map(formatRow))}`
   })
+  const ofMachine = Object.values((await roles.start.load()).sections)
+    .flatMap(({ settings }) => Object.entries(settings))
+    .flatMap(([key, setting]) => (setting.scope === 'machine' ? [formatCode(variableOf(key, setting))] : []))
   return `# Settings
 
 ${generatedNote}
@@ -109,6 +112,12 @@ These are marked ★ below. The other defaults suit most deployments.
 ${formatTable(['variable', 'when to set it'], needed)}
 
 ${sections.join('\n\n')}
+
+## Settings of one machine
+
+[Members compare](../operating/members.md#settings) all settings except these, which may differ from machine to machine:
+
+${[...new Set(ofMachine)].sort().join(', ')}.
 
 ## Other variables
 

@@ -13,6 +13,7 @@ import {
   configSection,
   flag,
   integer,
+  isGiven,
   isHttpUrl,
   list,
   text,
@@ -27,8 +28,12 @@ import { parseServerUrl } from './server-urls.ts'
 export const serverSection = configSection(
   'server',
   {
-    host: { is: text().default('127.0.0.1'), doc: 'Address to listen on' },
-    port: { is: integer(0, 65_535).default(8080), doc: 'Port to listen on; 0 picks a free one' },
+    host: { is: text().default('127.0.0.1'), scope: 'machine', doc: 'Address to listen on' },
+    port: {
+      is: integer(0, 65_535).default(8080),
+      scope: 'machine',
+      doc: 'Port to listen on; 0 picks a free one',
+    },
     publicUrl: {
       is: text()
         .refine(
@@ -48,40 +53,48 @@ export const serverSection = configSection(
     carrier: {
       env: 'MARTILLO_SERVER_CARRIER',
       is: choice(['auto', 'uws', 'node']).default('auto'),
+      scope: 'machine',
       doc: 'HTTP and WebSocket transport: uws (uWebSockets.js), node (node:http and ws) or auto (uws if it is available)',
     },
     serverTlsCert: {
       is: text().optional(),
+      scope: 'machine',
       doc: 'TLS certificate file (PEM, including the chain) for client connections. Default: no TLS',
     },
     serverTlsKey: {
       is: text().optional(),
+      scope: 'machine',
       doc: 'Private key file (PEM) for serverTlsCert. Both files are reloaded when they change',
     },
-    dataDir: { is: text().default('./data'), doc: 'Folder for all persistent data' },
+    dataDir: { is: text().default('./data'), scope: 'machine', doc: 'Folder for all persistent data' },
     logRequests: {
       is: choice(['traced', 'acts', 'all']).default('acts'),
+      scope: 'machine',
       doc: 'Which requests are logged: traced (requests with a traceparent), acts (also operator and seller actions) or all (also bids)',
     },
     serverId: {
       is: text().refine(isId, 'must be 1 to 128 characters of A-Z a-z 0-9 . _ : @ -').default('server-1'),
+      scope: 'machine',
       doc: 'Name of this server, unique among the running servers of the cluster',
     },
 
     jwtSecret: {
       is: text().refine(isKey, 'must be base64url of at least 32 bytes').optional(),
       secret: true,
+      scope: 'machine',
       doc: 'Token signing key: at least 32 bytes, in base64url. Default: generated at first start and stored in the data folder',
     },
     jwtSecretOther: {
       is: text().refine(isKey, 'must be base64url of at least 32 bytes').optional(),
       secret: true,
+      scope: 'machine',
       doc: 'Second key whose tokens are also accepted, for rotating jwtSecret: the new key before the switch, the old key after it',
     },
     jwtSecretOtherUntil: {
       is: text()
         .refine((value) => momentOf(value) !== undefined, 'must be a timestamp such as 2027-03-01T00:00:00Z')
         .optional(),
+      scope: 'machine',
       doc: 'Timestamp, with time zone, until which tokens signed with jwtSecretOther are accepted',
     },
     tokenAudience: { is: text().default('martillo'), doc: 'The `aud` that tokens must carry' },
@@ -111,7 +124,11 @@ export const serverSection = configSection(
       is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
       doc: "URL of the identity provider's public keys (JWKS)",
     },
-    jwksFile: { is: text().optional(), doc: "File containing the identity provider's public keys (JWKS)" },
+    jwksFile: {
+      is: text().optional(),
+      compared: isGiven,
+      doc: "File containing the identity provider's public keys (JWKS)",
+    },
     tokenToleranceSeconds: {
       is: integer(0, 300).default(5),
       doc: "Clock skew allowed when checking a token's expiry",
@@ -122,6 +139,7 @@ export const serverSection = configSection(
     },
     tokensCachedMax: {
       is: integer(1, 1_000_000).default(20_000),
+      scope: 'machine',
       doc: 'Maximum number of verified tokens to cache',
     },
     oidcClientId: {
@@ -149,6 +167,7 @@ export const serverSection = configSection(
 
     pictures: {
       is: text().refine(isStorageLocation, 'must be a folder, or s3://bucket/prefix').optional(),
+      compared: (place: unknown) => (String(place).startsWith('s3://') ? place : undefined),
       doc:
         'Folder or s3://bucket/prefix for uploaded pictures, shared by all servers. Default: `martillo ' +
         'start` uses pictures/ in the data folder, and `martillo server` accepts no uploads',
@@ -184,6 +203,7 @@ export const serverSection = configSection(
         '127.0.0.0/8',
         '::1/128',
       ]),
+      scope: 'machine',
       doc: 'Addresses or networks that may read /metrics without an operator token',
     },
     corsOrigins: {
@@ -193,6 +213,7 @@ export const serverSection = configSection(
 
     socketsMax: {
       is: integer(1, 1_000_000).default(50_000),
+      scope: 'machine',
       doc: "Maximum number of WebSockets on this server. Further sockets are closed (1013), except operators'",
     },
     socketsPerAddressMax: {
@@ -205,6 +226,7 @@ export const serverSection = configSection(
     },
     subscriptionsMax: {
       is: integer(1, 100_000_000).default(1_000_000),
+      scope: 'machine',
       doc: 'Maximum number of auction subscriptions across all sockets of this server. Further ones get overloaded',
     },
     commandsPerSocketMax: {
@@ -213,6 +235,7 @@ export const serverSection = configSection(
     },
     requestsMax: {
       is: integer(1, 1_000_000).default(20_000),
+      scope: 'machine',
       doc: 'Maximum number of in-flight HTTP requests on this server. Further ones get 503, except probes and operators',
     },
     requestsPerAddressMax: {
@@ -225,6 +248,7 @@ export const serverSection = configSection(
     },
     heldBytesMax: {
       is: integer(64 * 1024, 1024 * 1024 * 1024).default(256 * 1024 * 1024),
+      scope: 'machine',
       doc: 'Maximum bytes buffered across all clients for request bodies and for frames awaiting token verification. Beyond it: 503, except for operators',
     },
     bytesPerSecond: {
@@ -275,6 +299,7 @@ export const serverSection = configSection(
     },
     ratedKeysMax: {
       is: integer(100, 10_000_000).default(100_000),
+      scope: 'machine',
       doc: 'Maximum number of addresses or bidders that each rate limiter tracks. The longest-unused one is forgotten',
     },
 
@@ -300,6 +325,7 @@ export const serverSection = configSection(
     },
     drainGraceMs: {
       is: integer(0, 600_000).default(5000),
+      scope: 'machine',
       doc: 'Time between sending the drain frame and closing all sockets when the server stops',
     },
 

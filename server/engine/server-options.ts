@@ -38,6 +38,8 @@ export interface EngineOptions {
   readonly traces?: Traces
   /** Absent if this server offers no backups. */
   readonly openBackup?: OpenBackup
+  /** While this returns false, `openBackup` counts as absent. */
+  readonly offersBackups?: () => boolean
   /** Absent if this server knows nothing about the continuous backup. */
   readonly readBackupHealth?: () => Promise<BackupHealth>
   /** Runs before new features are switched on. If it rejects, they stay off, and the operator sees its message. */
@@ -46,6 +48,8 @@ export interface EngineOptions {
   readonly listSigners?: () => readonly PastSigners[]
   /** Absent unless this server is a member. */
   readonly members?: MemberAdmin | undefined
+  /** While this returns true, the server is not ready, because it seems to be a member that has lost its data. */
+  readonly isSecondSite?: () => boolean
   /** In drill mode, notifications stay in the outbox, and neither the mail server nor Stripe is called. */
   readonly drill?: Drill
   /** Returns the current address of every server, this one included. It is called often. Default: `config.serverUrls`. */

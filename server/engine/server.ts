@@ -280,7 +280,7 @@ class Server<O extends Office> {
 
   isReady(): boolean {
     const { cluster, drill } = this.#options
-    if (this.#cutOff.isCutOff) return false
+    if (this.#cutOff.isCutOff || this.#options.isSecondSite?.()) return false
     return !this.#isDraining && drill?.reason !== 'replaced' && cluster.status().ready
   }
 

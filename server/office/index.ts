@@ -59,6 +59,7 @@ export interface OfficeOptions {
 export interface OfficeControls {
   /** Follows a change of the `mailer` in the options. */
   changeMail(config: MailConfig, mailer: Mailer | undefined): void
+  changeRegistration(config: Pick<ServerConfig, 'registrationOpen'>): void
   /** Work in flight with the previous key is abandoned, as at a restart. */
   changeCards(config: Pick<ServerConfig, 'stripeKey' | 'stripeWebhookSecret'>): void
 }
@@ -147,6 +148,7 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
       context.emailSignIn.changeMailer(next)
       noteMailer()
     },
+    changeRegistration: (changed) => void Object.assign(config, changed),
     changeCards(changed) {
       const isSameKey = changed.stripeKey === config.stripeKey
       Object.assign(config, changed)

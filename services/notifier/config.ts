@@ -41,11 +41,13 @@ export const notifierConfig = configSection(
     sqsAccessKeyId: {
       is: text().optional(),
       secret: true,
+      scope: 'machine',
       doc: 'Access key for the queue alone, if it differs from that of the buckets. Default: the credentials of the AWS SDK.',
     },
     sqsSecretAccessKey: {
       is: text().optional(),
       secret: true,
+      scope: 'machine',
       doc: 'The secret of MARTILLO_SQS_ACCESS_KEY_ID.',
     },
     sqsCreateQueues: {
@@ -58,6 +60,7 @@ export const notifierConfig = configSection(
     },
     notifierPollers: {
       is: integer(1, 256).default(8),
+      scope: 'machine',
       doc: 'Number of notifications delivered concurrently, not counting those to slow webhooks.',
     },
     notifierVisibilityTimeoutS: {
@@ -66,6 +69,7 @@ export const notifierConfig = configSection(
     },
     notifierStopGraceMs: {
       is: integer(0, 600_000).default(5_000),
+      scope: 'machine',
       doc: 'How long to wait for in-flight deliveries at shutdown.',
     },
     webhookTimeoutMs: {
@@ -94,6 +98,7 @@ export const notifierConfig = configSection(
     },
     webhookAttemptsMb: {
       is: integer(0, 1_048_576).default(128),
+      scope: 'machine',
       doc: 'Maximum size in MB of the log of delivery attempts (`martillo notifications attempts`). The oldest entries are deleted first. 0 turns the log off.',
     },
     pushContact: {
@@ -119,6 +124,7 @@ export const notifierConfig = configSection(
     ...pdfSettings,
     webhookKeyFile: {
       is: text().optional(),
+      scope: 'machine',
       doc: 'File with the key that signs webhooks. All servers and notifiers need the same key. Default: webhook.key in the data directory, created at the first start. Separate processes derive the key from MARTILLO_JWT_SECRET if that is set.',
     },
   },

@@ -1,4 +1,6 @@
 /** Spanish for the picture of the cluster. Most of its texts are in protocol/operating/cluster-picture.ts. */
+import { spanishProblems } from '../../../protocol/operating/member-problems-spanish.ts'
+
 export const spanish: Readonly<Record<string, string>> = {
   Cluster: 'Clúster',
   'This view is not current.': 'Esta vista no está al día.',
@@ -23,8 +25,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Con tres máquinas, las pujas continúan aunque falle cualquiera de ellas.',
   'Machines that can fail while bidding continues: {0}.':
     'Máquinas que pueden fallar sin que se detengan las pujas: {0}.',
-  'No machine is spare now. Start or replace the one that is not serving bidders.':
-    'Ahora no hay ninguna máquina de reserva. Inicia o sustituye la que no atiende a los postores.',
   'First restart this server with the option below, then return here. Replace HOST with the address at which the other machines reach it.':
     'Primero reinicia este servidor con la opción de abajo y vuelve aquí. Sustituye HOST por la dirección con la que lo alcanzan las demás máquinas.',
   'Option for martillo start': 'Opción de martillo start',
@@ -42,6 +42,15 @@ export const spanish: Readonly<Record<string, string>> = {
   '{0} was removed.': 'Se ha eliminado {0}.',
   '{0} was not removed, because too few of the other machines are running. Start them first.':
     'No se ha eliminado {0}, porque hay muy pocas de las demás máquinas en servicio. Inícialas primero.',
+  ...spanishProblems,
+  'Bidding continues, but check {0}': 'Las pujas continúan, pero revisa {0}',
+  'Led by {0}.': 'Lidera: {0}.',
+  '{0} replaced {1} as leader': '{0} sustituyó a {1} como líder',
+  'Needs repair': 'Necesita reparación',
+  'No machine is spare now. Repair or replace the one that has a problem.':
+    'Ahora no sobra ninguna máquina. Repara o sustituye la que tiene un problema.',
+  'First give it these settings, with the same values as on the other machines: {0}':
+    'Antes, ponle estos ajustes con los mismos valores que en las demás máquinas: {0}',
   'Recent failovers': 'Relevos recientes',
   'Everything is running': 'Todo funciona',
   'Bidding continues without {0}': 'Las pujas continúan sin {0}',

@@ -31,6 +31,7 @@ export interface BackupContext {
   readonly logger: Logger
   /** Absent if this server offers no backups. */
   readonly openBackup?: OpenBackup | undefined
+  readonly offersBackups?: (() => boolean) | undefined
   readonly readBackupHealth?: (() => Promise<BackupHealth>) | undefined
   readonly drill?: Drill | undefined
 }
@@ -47,6 +48,7 @@ function describeFailure(
 export function backupHandlers({
   clock,
   logger,
+  offersBackups,
   openBackup,
   readBackupHealth,
   drill = noDrill,
@@ -72,7 +74,7 @@ export function backupHandlers({
       return await showBackupStatus()
     },
     async downloadBackup(call) {
-      if (openBackup === undefined)
+      if (openBackup === undefined || offersBackups?.() === false)
         return problemAnswer('not_found', {
           detail:
             'backup downloads are turned off (MARTILLO_BACKUP_DOWNLOADS), or this server of a cluster has no MARTILLO_BACKUP_NODES',

@@ -1,6 +1,8 @@
 /** Lists, invites and removes the members of a cluster. The process that runs the server does the work. */
+
 import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
+import type { ClusterView } from '../../../protocol/operating/cluster-view.ts'
 import type { InvitationBody, MembersBody } from '../../../protocol/operating/members.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
@@ -23,6 +25,17 @@ export interface MemberAdmin {
   list(): Promise<MembersBody>
   invite(by: SubjectId, ttlSeconds: number | undefined): Promise<InvitationBody>
   remove(name: string, by: SubjectId): Promise<MembersBody>
+}
+
+/** A member's processes fail together, so the view of a cluster of members has one margin, which is theirs. */
+export function addMemberVerdicts(view: ClusterView, { canLose, members }: MembersBody): ClusterView {
+  const isUnwell = view.status === 'healthy' && members.some(({ health }) => health !== 'well')
+  return {
+    ...view,
+    status: isUnwell ? 'degraded' : view.status,
+    spare: { nodes: canLose, servers: canLose, monitors: canLose },
+    members: members.map(({ health, name, problems }) => ({ name, health, problems })),
+  }
 }
 
 const noMembers: MembersBody = { isMember: false, canLose: 0, members: [] }

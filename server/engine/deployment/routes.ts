@@ -16,6 +16,7 @@ export interface DeploymentContext {
   readonly isDraining: () => boolean
   readonly isCutOff: () => boolean
   readonly notePollingClient: () => void
+  readonly isSecondSite?: (() => boolean) | undefined
   readonly readAuctionTime: () => number
 }
 
@@ -26,6 +27,7 @@ export function processHandlers({
   isCutOff,
   isDraining,
   notePollingClient,
+  isSecondSite,
   readAuctionTime,
   registry,
 }: DeploymentContext) {
@@ -39,6 +41,11 @@ export function processHandlers({
       if (isDraining()) return problemAnswer('draining')
       if (drill?.reason === 'replaced')
         return problemAnswer('unavailable', { detail: faultMessage('replaced') })
+      if (isSecondSite?.())
+        return problemAnswer('unavailable', {
+          detail:
+            'this server is empty, and another cluster expects a member here: is its data disk mounted?',
+        })
 
       // This request is the heartbeat of a polling session. A load balancer's check has no token.
       if (identity !== undefined) notePollingClient()

@@ -13,6 +13,7 @@ import type { Admission } from '../../engine/auth/admission.ts'
 import type { Catalogues } from '../../engine/catalogue/catalogues.ts'
 import { browsingHandlers } from '../../engine/catalogue/routes.ts'
 import type { ServerConfig } from '../../engine/config.ts'
+import { addMemberVerdicts, type MemberAdmin } from '../../engine/deployment/member-routes.ts'
 import { wireView } from '../../engine/frames/frames.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import type { Handlers } from '../../engine/http/route.ts'
@@ -25,10 +26,11 @@ interface PageContext {
   readonly catalogues: Catalogues
   readonly clock: Clock
   readonly config: ServerConfig
+  readonly members?: MemberAdmin | undefined
   readonly watchersOf: (auctionId: AuctionId) => Promise<number>
 }
 
-export function pageHandlers({ admission, catalogues, clock, config, watchersOf }: PageContext) {
+export function pageHandlers({ admission, catalogues, clock, config, members, watchersOf }: PageContext) {
   return {
     ...browsingHandlers(catalogues),
     showConnection: ({ address, request }) => jsonAnswer(200, { address, ...admission.proxyOf(request) }),
@@ -71,7 +73,12 @@ export function pageHandlers({ admission, catalogues, clock, config, watchersOf 
         }))
         return { group: groupId, ready, servers }
       })
-      const [listed, view] = await Promise.all([Promise.all(groups), readClusterView(cluster, clock.nowMs())])
+      const [listed, processes, machines] = await Promise.all([
+        Promise.all(groups),
+        readClusterView(cluster, clock.nowMs()),
+        members?.list(),
+      ])
+      const view = processes && machines ? addMemberVerdicts(processes, machines) : processes
       return jsonAnswer(200, { groups: listed, ...(view && { cluster: view }) } satisfies ServersBody)
     },
   } satisfies Partial<Handlers>

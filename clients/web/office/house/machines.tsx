@@ -1,6 +1,8 @@
 /** The machines of a cluster of members, where an operator adds and removes them. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { describeProblem } from '../../../../protocol/operating/member-problems.ts'
 import type { InvitationBody, MemberBody, MembersBody } from '../../../../protocol/operating/members.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { ProblemError } from '../../../core/index.ts'
@@ -29,6 +31,15 @@ export function MachinesPanel({ isOneProcess }: { readonly isOneProcess: boolean
     <Panel title={t`Machines`}>
       {isOld && <p class="office-warning">{t`This list is not current.`}</p>}
       <p>{describeMargin(data)}</p>
+      {data.members.flatMap(({ name, problems = [] }) =>
+        problems
+          .filter(({ code }) => code !== 'down')
+          .map((problem) => (
+            <p key={`${name} ${problem.code}`} class="office-warning cluster-problem">
+              <b>{name}:</b> {describeProblem(problem, t).advice}
+            </p>
+          )),
+      )}
       {data.isMember && <MachineTable cluster={data} />}
       <div class="actions">
         <button type="button" class="button" onClick={() => showDialog(true)}>{t`Add a machine`}</button>
@@ -45,8 +56,8 @@ export function MachinesPanel({ isOneProcess }: { readonly isOneProcess: boolean
 function describeMargin({ canLose, isReplaced, members }: MembersBody): string {
   if (isReplaced) return t`No bid is taken here, because a restored copy has replaced this cluster.`
   if (canLose > 0) return t`Machines that can fail while bidding continues: ${canLose}.`
-  if (members.length >= 3 && members.some(({ state }) => state !== 'up'))
-    return t`No machine is spare now. Start or replace the one that is not serving bidders.`
+  if (members.length >= 3 && members.some(({ health, state }) => state !== 'up' || health === 'fault'))
+    return t`No machine is spare now. Repair or replace the one that has a problem.`
   return t`With three machines, bidding continues when any one of them fails.`
 }
 
@@ -103,15 +114,20 @@ function MachineTable({ cluster: { members, self } }: { readonly cluster: Member
 }
 
 function MachineStatus({
-  member: { downSince, state, votes },
+  member: { downSince, health, problems = [], state, votes },
 }: {
   readonly member: MemberBody
 }): JSX.Element {
   const down =
     downSince === undefined ? t`Not responding` : t`Not responding since ${momentInWords(downSince)}`
+  const isBroken = health === 'fault' && !['down', 'not_serving'].includes(problems[0]?.code ?? '')
   return (
-    <span class="cluster-machine" data-state={state}>
-      <span>{{ up: t`Serving bidders`, starting: t`Not serving bidders`, down }[state]}</span>
+    <span class="cluster-machine" data-state={isBroken ? 'down' : state}>
+      <span>
+        {isBroken
+          ? t`Needs repair`
+          : { up: t`Serving bidders`, starting: t`Not serving bidders`, down }[state]}
+      </span>
       {!votes && state !== 'down' && <small>{t`Does not vote yet`}</small>}
     </span>
   )
@@ -121,6 +137,7 @@ function MachineStatus({
 function Invitation(): JSX.Element {
   const { http } = useApp()
   const invitation = useSignal<InvitationBody | undefined>(undefined)
+  const settings = invitation.value?.settings?.join(', ')
   async function invite(): Promise<undefined> {
     invitation.value = await apiOf(http).inviteMember({ body: {} })
   }
@@ -128,6 +145,9 @@ function Invitation(): JSX.Element {
   return (
     <>
       <p>{t`Install the same release of Martillo on the new machine. An invitation lets one machine join, and gives it all data and keys.`}</p>
+      {settings && (
+        <p class="cluster-problem">{t`First give it these settings, with the same values as on the other machines: ${settings}`}</p>
+      )}
       {invitation.value === undefined ? (
         <Form submit={t`Create invitation`} onSubmit={invite}>
           {null}

@@ -40,14 +40,14 @@ interface SignInContext {
 }
 
 export function signInHandlers(context: SignInContext) {
-  const { oidcClientId, registrationOpen } = context.config
+  const { oidcClientId } = context.config
   return {
     showSignInMethods: async ({ cluster }) => {
       const { features, settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
       const { organisationName: name, timeZone = 'UTC', requiredContact: required = [] } = settings
       const featuresOff = pageFeatures.filter((one) => !features.map(featureNameOf).includes(one))
       return jsonAnswer(200, {
-        registration: registrationOpen,
+        registration: context.config.registrationOpen,
         oidc: oidcClientId !== undefined,
         email: context.config.smtpUrl !== undefined && !featuresOff.includes('people'),
         ...(context.config.stripeKey !== undefined && {

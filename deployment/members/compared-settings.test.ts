@@ -1,0 +1,62 @@
+import { mapValues } from 'es-toolkit'
+import { expect, it } from 'vitest'
+import { blameInheritedAccount, MailError } from '../../lib/mail/mail-error.ts'
+import type { InheritedSettings } from '../settings/inherited-settings.ts'
+import { type Compared, listDiffering, noteSettings } from './compared-settings.ts'
+
+const guards = { MARTILLO_BACKUP_RECIPIENT: 'age1a', MARTILLO_REGISTRATION_OPEN: false } as const
+
+function openCluster() {
+  const names = ['a', 'b', 'c']
+  let compared: Compared = { digests: {}, inherited: {} }
+
+  /** Returns what members inherit after that start. */
+  function start(name: string, inheritable: InheritedSettings = {}, dropped: string[] = []): unknown {
+    const digests = mapValues(inheritable, String)
+    compared = noteSettings(compared, { name, digests, inheritable, dropped }, names)
+    return mapValues(compared.inherited, ({ value }) => value)
+  }
+  return { names, start, compare: () => names.map((name) => listDiffering(compared, name)) }
+}
+
+it('MEMBERS19 a member differs if it lacks a setting or is outvoted, but not if it has reported nothing', () => {
+  const { compare, start } = openCluster()
+  start('a', { ...guards, MARTILLO_BACKUP_RECIPIENT: 'age1b' })
+  start('b')
+  expect(compare()).toEqual([[], Object.keys(guards), []])
+
+  start('b', guards)
+  start('c', guards)
+  expect(compare()).toEqual([['MARTILLO_BACKUP_RECIPIENT'], [], []])
+})
+
+it('MEMBERS20 a guard ends when its last setter starts without it, but encryption only when it is dropped', () => {
+  const { start } = openCluster()
+  start('a', guards)
+  start('b', guards)
+  expect(start('a', {}, Object.keys(guards))).toEqual(guards)
+  expect(start('b')).toEqual({ MARTILLO_BACKUP_RECIPIENT: 'age1a' })
+  expect(start('c', {}, ['MARTILLO_BACKUP_RECIPIENT'])).toEqual({})
+})
+
+it('MEMBERS20 guards outlive the removal of the member that set them', () => {
+  const { names, start } = openCluster()
+  start('a', guards)
+  names.shift()
+  expect(start('b')).toEqual(guards)
+  expect(start('c', { MARTILLO_BACKUP_RECIPIENT: 'age1b' })).toEqual({
+    ...guards,
+    MARTILLO_BACKUP_RECIPIENT: 'age1b',
+  })
+})
+
+it.each([
+  ['ECONNREFUSED', undefined, true],
+  ['554 5.7.1 Relay access denied', 554, true],
+  ['550 5.1.1 No such user', 550, false],
+])(
+  'MEMBERS20 an inherited mail account pauses only for a fault of this machine: %s',
+  (reply, status, pauses) => {
+    expect(blameInheritedAccount(new MailError(reply, false, status)).problem !== undefined).toBe(pauses)
+  },
+)

@@ -1,0 +1,68 @@
+/**
+ * The part of the shared record in which members compare their settings, and the rules for changing it.
+ *
+ * Source: docs/reference/spec.md MEMBERS19, MEMBERS20.
+ */
+import { maxBy } from 'es-toolkit'
+import { z } from 'zod'
+import { type InheritedSettings, inheritedVariables } from '../settings/inherited-settings.ts'
+
+export const comparedSchema = z.looseObject({
+  /** By member, then by variable: a digest of each value that is not the default. */
+  digests: z.record(z.string(), z.record(z.string(), z.string())),
+  /** By variable: the value that members inherit, and the member that set it, which may be gone. */
+  inherited: z.record(z.string(), z.object({ value: z.unknown(), from: z.string().optional() })),
+})
+export type Compared = z.infer<typeof comparedSchema>
+
+export interface OwnSettings {
+  readonly name: string
+  readonly digests: Readonly<Record<string, string>>
+  readonly inheritable: InheritedSettings
+  /** The variables of MARTILLO_DROP_SETTINGS. */
+  readonly dropped: readonly string[]
+}
+
+/** A backup that was written in the clear cannot be taken back, so a missing line in a file must not cause one. */
+const endsOnlyIfDropped = 'MARTILLO_BACKUP_RECIPIENT'
+
+/** Returns the part with one member's settings. `names` are those of all present members. */
+export function noteSettings(before: Compared, own: OwnSettings, names: readonly string[]): Compared {
+  const all = Object.entries({ ...before.digests, [own.name]: own.digests })
+  const digests = Object.fromEntries(all.filter(([name]) => names.includes(name)))
+
+  const inherited = { ...before.inherited }
+  for (const variable of inheritedVariables) {
+    const value = own.inheritable[variable as keyof InheritedSettings]
+    const setters = names.filter((name) => digests[name]?.[variable] !== undefined)
+    const wasSetHere = before.digests[own.name]?.[variable] !== undefined
+    const { from = '' } = inherited[variable] ?? {}
+
+    // The loss or the removal of a machine ends nothing. An operator does, by restarting the last setter without it.
+    const isEnded = own.dropped.includes(variable) || (wasSetHere && variable !== endsOnlyIfDropped)
+    if (value !== undefined && (from === own.name || !setters.includes(from)))
+      inherited[variable] = { value, from: own.name }
+    else if (setters.length === 0 && isEnded) delete inherited[variable]
+  }
+  return { ...before, digests, inherited }
+}
+
+/** The variables that any member sets or inherits. */
+export function listVariables({ digests, inherited }: Compared): string[] {
+  return [...new Set([inherited, ...Object.values(digests)].flatMap((one) => Object.keys(one)))].sort()
+}
+
+/**
+ * The variables that a member lacks, or gives another value than most that set them. A member of release 0.7.0 has
+ * none, because it reports nothing.
+ */
+export function listDiffering(compared: Compared, name: string): string[] {
+  const own = compared.digests[name]
+  if (own === undefined) return []
+
+  return listVariables(compared).filter((variable) => {
+    const values = Object.values(compared.digests).flatMap((one) => one[variable] ?? [])
+    const usual = maxBy(values, (value) => values.filter((other) => other === value).length)
+    return own[variable] === undefined || own[variable] !== usual
+  })
+}

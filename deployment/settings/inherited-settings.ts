@@ -1,0 +1,81 @@
+/**
+ * The settings that a member takes from the others if it lacks them, because it would otherwise lose mail or lower a guard.
+ *
+ * The guards are also kept in a file, for a start without the shared record and for a later single server.
+ * Source: docs/reference/spec.md MEMBERS20.
+ */
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { omitBy } from 'es-toolkit'
+import { z } from 'zod'
+import type { MailConfig } from '../../lib/mail/settings.ts'
+import { ConfigError } from '../../lib/runtime/config.ts'
+import { jsonOf } from '../../lib/runtime/log-search.ts'
+import type { BackupConfig } from '../backup/settings.ts'
+import { publishFile, streamOf, unlessAbsent } from '../backup/streams.ts'
+
+const fileName = 'inherited-settings.json'
+
+export const inheritedSettings = z.object({
+  MARTILLO_SMTP_URL: z
+    .object({ url: z.string(), from: z.string().optional(), dailyQuota: z.int().optional() })
+    .optional(),
+  MARTILLO_REGISTRATION_OPEN: z.literal(false).optional(),
+  MARTILLO_BACKUP_RECIPIENT: z.string().optional(),
+  MARTILLO_BACKUP_DOWNLOADS: z.literal(false).optional(),
+  MARTILLO_OFFICE_SETUP: z.literal(false).optional(),
+})
+export type InheritedSettings = z.infer<typeof inheritedSettings>
+
+export const inheritedVariables: readonly string[] = Object.keys(inheritedSettings.shape)
+
+export interface Inheritance {
+  read(): InheritedSettings
+  /** Calls `onChange` now, and after each change. Returns a function that ends this. */
+  follow?(onChange: () => void): () => void
+}
+
+export interface InheritableConfig {
+  readonly server: MailConfig & { readonly registrationOpen: boolean }
+  readonly backup: Pick<BackupConfig, 'backupDownloads' | 'backupRecipient'>
+  readonly setup: { readonly officeSetup: boolean }
+}
+
+/** The settings that the others inherit from a member with this configuration. */
+export function listInheritable({ backup, server, setup }: InheritableConfig): InheritedSettings {
+  const { mailDailyQuota: dailyQuota, mailFrom: from, smtpUrl: url } = server
+  const keepIfOff = (isOn: boolean): false | undefined => (isOn ? undefined : false)
+  const all: InheritedSettings = {
+    MARTILLO_SMTP_URL: url === undefined ? undefined : { url, from, dailyQuota },
+    MARTILLO_REGISTRATION_OPEN: keepIfOff(server.registrationOpen),
+    MARTILLO_BACKUP_RECIPIENT: backup.backupRecipient,
+    MARTILLO_BACKUP_DOWNLOADS: keepIfOff(backup.backupDownloads),
+    MARTILLO_OFFICE_SETUP: keepIfOff(setup.officeSetup),
+  }
+  return omitBy(all, (value) => value === undefined)
+}
+
+/** Leaves the `dropped` variables out, for good. Rejects with `ConfigError` for a damaged file. */
+export async function readInheritedGuards(
+  dataDir: string,
+  dropped: readonly string[],
+): Promise<InheritedSettings> {
+  const path = join(dataDir, fileName)
+  const { data } = inheritedSettings.safeParse(
+    jsonOf((await readFile(path, 'utf8').catch(unlessAbsent)) ?? '{}'),
+  )
+  if (data === undefined)
+    throw new ConfigError([
+      `${path} is damaged: give this machine all of the deployment's settings, and delete the file`,
+    ])
+
+  const kept = omitBy(data, (_, variable) => dropped.includes(variable))
+  if (dropped.some((variable) => variable in data)) await writeInheritedGuards(dataDir, kept)
+  return kept
+}
+
+/** The mail account is left out, so that its password is on no further disk in the clear. */
+export async function writeInheritedGuards(dataDir: string, inherited: InheritedSettings): Promise<void> {
+  const text = JSON.stringify({ ...inherited, MARTILLO_SMTP_URL: undefined }, undefined, 2)
+  await publishFile(join(dataDir, fileName), streamOf(Buffer.from(`${text}\n`)), { replace: true })
+}
