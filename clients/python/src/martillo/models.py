@@ -3295,6 +3295,17 @@ _ServersBody_cluster_spare = TypedDict("_ServersBody_cluster_spare", {
     "monitors": "int",
 })
 
+_ServersBody_cluster_members_problems = TypedDict("_ServersBody_cluster_members_problems", {
+    "code": "str",
+    "settings": "NotRequired[list[str]]",
+})
+
+_ServersBody_cluster_members = TypedDict("_ServersBody_cluster_members", {
+    "name": "str",
+    "health": "Literal['well', 'warning', 'fault']",
+    "problems": "list[_ServersBody_cluster_members_problems]",
+})
+
 _ServersBody_cluster_nodes = TypedDict("_ServersBody_cluster_nodes", {
     "id": "int",
     "address": "NotRequired[str]",
@@ -3343,6 +3354,7 @@ _ServersBody_cluster = TypedDict("_ServersBody_cluster", {
     "isOneProcess": "bool",
     "groups": "int",
     "spare": "_ServersBody_cluster_spare",
+    "members": "NotRequired[list[_ServersBody_cluster_members]]",
     "nodes": "list[_ServersBody_cluster_nodes]",
     "servers": "list[_ServersBody_cluster_servers]",
     "monitors": "list[_ServersBody_cluster_monitors]",
@@ -5065,6 +5077,8 @@ StreamBody = TypedDict("StreamBody", {
 
 _ListMembersResponse_members = TypedDict("_ListMembersResponse_members", {
     "name": "str",
+    "health": "Literal['well', 'warning', 'fault']",
+    "problems": "list[_ServersBody_cluster_members_problems]",
     "address": "str",
     "url": "NotRequired[str]",
     "state": "Literal['up', 'starting', 'down']",
@@ -5091,6 +5105,7 @@ InviteMemberResponse = TypedDict("InviteMemberResponse", {
     "invitation": "str",
     "expiresAt": "int",
     "command": "str",
+    "settings": "list[str]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
