@@ -271,7 +271,13 @@ export class LiveReads {
   async #refreshOne(reader: Reader): Promise<void> {
     const { read, session } = reader
     if (read.readers.size === 1) this.#registry.pacerOf(read).noteRun(read)
-    this.#offer(reader, await this.#run(read, session))
+    const result = await this.#run(read, session)
+
+    // A crowd may have waited for the same run, and must not all be served in one task.
+    const { queue } = this.#context
+    if (read.readers.size > fewReaders && !queue.mayContinue())
+      await queue.waitForTurn(clientOf(session.holder))
+    this.#offer(reader, result)
   }
 
   async #refreshAll(read: LiveRead): Promise<void> {

@@ -134,8 +134,11 @@ export class ReadSender {
 
   async #untilRoom(): Promise<void> {
     const { clock, queue } = this.#context
-    if (this.#hasRoom()) return
-    await queue.waitForTurn(clientOf(this.#session.holder))
-    while (!this.#hasRoom()) await sleep(clock, fullSocketMs)
+    const client = clientOf(this.#session.holder)
+    await queue.waitForTurn(client)
+    while (!this.#hasRoom()) {
+      await sleep(clock, fullSocketMs)
+      if (this.#hasRoom()) await queue.waitForTurn(client)
+    }
   }
 }
