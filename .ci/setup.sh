@@ -23,16 +23,11 @@ command -v openssl >/dev/null || need+=(openssl)
 /usr/bin/python3 -c 'import mypy' 2>/dev/null || need+=(mypy)
 # The alert rules are tested with promtool, and one of them with a running Prometheus.
 { command -v promtool && command -v prometheus; } >/dev/null || need+=(prometheus)
-command -v pebble >/dev/null || need+=(pebble)
 command -v hledger >/dev/null || need+=(hledger)
 command -v pdftoppm >/dev/null || need+=(poppler-utils)
 command -v ps >/dev/null || need+=(procps)
 # For .ci/only-node.
 command -v bwrap >/dev/null || need+=(bubblewrap)
-# The image is built and run with podman, on a base that debootstrap assembles unless TEST_BASE_IMAGE names one.
-command -v podman >/dev/null || need+=(podman)
-command -v runc >/dev/null || need+=(runc)
-[ -x /usr/sbin/debootstrap ] || need+=(debootstrap)
 command -v stripe-mock >/dev/null || command -v go >/dev/null || [ -x /usr/local/go/bin/go ] || need+=(golang-go)
 
 if [ "${1:-}" = peers ]; then
@@ -46,6 +41,11 @@ if [ "${1:-}" = peers ]; then
   command -v xvfb-run >/dev/null || need+=(xvfb xauth)
   command -v go >/dev/null || [ -x /usr/local/go/bin/go ] || need+=(golang-go)
   export PATH=$PATH:/usr/local/go/bin
+  command -v pebble >/dev/null || need+=(pebble)
+  # The image is built and run with podman, on a base that debootstrap assembles unless TEST_BASE_IMAGE names one.
+  command -v podman >/dev/null || need+=(podman)
+  command -v runc >/dev/null || need+=(runc)
+  [ -x /usr/sbin/debootstrap ] || need+=(debootstrap)
   # The network between the services of compose.yaml, and the init process of its queue.
   [ -x /usr/lib/podman/netavark ] || need+=(netavark)
   [ -x /usr/lib/podman/aardvark-dns ] || need+=(aardvark-dns)

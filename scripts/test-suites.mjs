@@ -53,6 +53,59 @@ const peers = [
   'tests/e2e/sqs/foreign-endpoints.test.ts',
 ]
 
+/**
+ * Long tests of code that seldom changes, which are also left to `npm run test:peers`. The tests of upgrades and of
+ * earlier releases' data stay in `test:all`, with the journeys of the gala and the marketplace.
+ */
+const long = [
+  'scripts/raft.test.ts',
+  'tests/browser/documents-page.test.ts',
+  'tests/browser/logs-page.test.ts',
+  'tests/browser/machines.test.ts',
+  'tests/browser/market-page.test.ts',
+  'tests/browser/platforms.test.ts',
+  'tests/chaos/dutch.test.ts',
+  'tests/chaos/grow.test.ts',
+  'tests/chaos/last-second.test.ts',
+  'tests/chaos/mail.test.ts',
+  'tests/chaos/slow-disk.test.ts',
+  'tests/e2e/after-sale.test.ts',
+  'tests/e2e/cluster-command.test.ts',
+  'tests/e2e/committed-bids.test.ts',
+  'tests/e2e/container.test.ts',
+  'tests/e2e/continuous-backup.test.ts',
+  'tests/e2e/copies.test.ts',
+  'tests/e2e/data-file.test.ts',
+  'tests/e2e/demo.test.ts',
+  'tests/e2e/disk.test.ts',
+  'tests/e2e/domain.test.ts',
+  'tests/e2e/drill-mode.test.ts',
+  'tests/e2e/every-read.test.ts',
+  'tests/e2e/gala-journey-evening.test.ts',
+  'tests/e2e/image.test.ts',
+  'tests/e2e/install.test.ts',
+  'tests/e2e/ledger.test.ts',
+  'tests/e2e/lost-disk.test.ts',
+  'tests/e2e/manual-orders.test.ts',
+  'tests/e2e/member-backup.test.ts',
+  'tests/e2e/members.test.ts',
+  'tests/e2e/monitor.test.ts',
+  'tests/e2e/next-sale.test.ts',
+  'tests/e2e/operator-journey.test.ts',
+  'tests/e2e/operator-journey-site.test.ts',
+  'tests/e2e/removal.test.ts',
+  'tests/e2e/saleroom-journey.test.ts',
+  'tests/e2e/shop-example.test.ts',
+  'tests/e2e/slow-line.test.ts',
+  'tests/e2e/streams.test.ts',
+  'tests/e2e/terminal.test.ts',
+  'tests/e2e/traces.test.ts',
+  'tests/e2e/wrong-clock.test.ts',
+  'tests/security/mutual-tls.test.ts',
+  'tests/security/token-secret.test.ts',
+  'tests/sim/history.test.ts',
+]
+
 /** The engine, whose unit tests are in `npm test`: what a bid passes through, from the client to the disk and out as a notification. */
 const engine = [
   'clients/core/',
@@ -144,6 +197,10 @@ export const longestFirst = [
   'tests/e2e/marketplace-journey.test.ts',
   'tests/e2e/continuous-backup.test.ts',
   'tests/e2e/ledger.test.ts',
+  'tests/e2e/older-data.test.ts',
+  'tests/e2e/older-sale-day.test.ts',
+  'tests/chaos/',
+  'tests/browser/failing-server.test.ts',
   'tests/browser/accessibility.test.ts',
   'tests/sim/',
   'tests/',
@@ -155,7 +212,7 @@ const readSource = (file) => readFileSync(join(root, file), 'utf8')
 
 function chooseStep(file) {
   const isIn = (list) => list.some((entry) => covers(entry, file))
-  if (isIn(peers)) return 'peers'
+  if (isIn(peers) || isIn(long)) return 'peers'
 
   const source = readSource(file)
   const isQuick = (isIn(mainPaths) || (isIn(engine) && !isIn(notQuick))) && !canSkip.test(source)

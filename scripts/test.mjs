@@ -23,6 +23,8 @@ const skippedCode = 77
 const projects = ['--project', 'unit', '--project', 'e2e']
 /** Tests of real processes spend part of their time waiting, which an extra worker puts to use. */
 const extraWorker = `--maxWorkers=${availableParallelism() + 1}`
+/** The slow files that share workers wait for timers and pages much of the time. */
+const twoExtraWorkers = `--maxWorkers=${availableParallelism() + 2}`
 
 /** A step is the arguments of a Node.js process, or of Vitest. Checks run concurrently, and other steps one at a time. */
 const steps = {
@@ -35,7 +37,7 @@ const steps = {
   unit: { vitest: ['--project', 'unit', extraWorker, ...listFiles('unit')] },
   smoke: { vitest: ['--project', 'e2e', extraWorker, ...listFiles('smoke')] },
   'node-carrier': { vitest: ['--project', 'node-carrier', extraWorker] },
-  'slow-shared': { vitest: [...projects, '--no-isolate', extraWorker, ...listFiles('slow-shared')] },
+  'slow-shared': { vitest: [...projects, '--no-isolate', twoExtraWorkers, ...listFiles('slow-shared')] },
   slow: { vitest: [...projects, extraWorker, ...listFiles('slow')] },
   peers: { vitest: [...projects, ...listFiles('peers'), ...listShortenedFiles()], env: { TEST_LONG: '1' } },
   schemathesis: { node: [tsx, 'scripts/interface-fuzz.ts', '--examples', '5'] },
