@@ -2,7 +2,8 @@
  * Chaos test: one failure at a time in the last seconds of several lots, judged from the bidders' side.
  *
  * Every role suffers every kind of failure. The lots of a round close from just over a second to ten seconds after the failure,
- * and bidders on every server bid on each of them just in time, with the real client. Cuts need network namespaces.
+ * and bidders on every server bid on each of them just in time, with the real client: one on a socket, and one polling.
+ * Cuts need network namespaces.
  */
 import { randomUUID } from 'node:crypto'
 import { type BidRecord, compareWithHistory } from '../../clients/cli/demo/bid-records.ts'
@@ -13,8 +14,10 @@ import {
   type AuctionId,
   connectHttp,
   type HouseHttp,
+  httpFallback,
   type RequestId,
   Session,
+  type Transport,
 } from '../../clients/core/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { TestCluster } from '../support/cluster.ts'
@@ -36,6 +39,16 @@ const leadsMs = [1_300, 2_200, 4_000, 7_000, 10_000]
 /** The time for creating and watching a round's lots. */
 const setUpMs = 3_000
 const staleMsMax = 5_500
+
+type Network = 'sockets' | 'polling'
+
+/** A network that refuses every WebSocket. */
+const blockedTransport: Transport = {
+  open: (_url, _subprotocols, { onClose }) => ({
+    send: () => undefined,
+    close: systemClock.setTimer(0, () => onClose(1006, '')),
+  }),
+}
 
 interface Bidder {
   readonly session: Session
@@ -64,10 +77,14 @@ export class LastSecondBidders {
   }
 
   /** Creates lots on the first server, calls `fail` before they close, and resolves when every bid has its outcome. */
-  async play(fail: () => void, closesAfterMs: readonly number[] = leadsMs): Promise<void> {
+  async play(
+    fail: () => void,
+    closesAfterMs: readonly number[] = leadsMs,
+    networks: readonly Network[] = ['sockets', 'polling'],
+  ): Promise<void> {
     const operator = connectHttp(this.#urls[0] as string, this.#operatorToken)
     const bidders = await Promise.all(
-      this.#urls.flatMap((url) => [url, url]).map((url) => this.#connect(url)),
+      this.#urls.flatMap((url) => networks.map((network) => this.#connect(url, network))),
     )
     const failsAt = Date.now() + setUpMs
     const lots = await Promise.all(closesAfterMs.map((ms) => createLot(operator, failsAt + ms)))
@@ -106,12 +123,16 @@ export class LastSecondBidders {
       this.#accepted.push({ token, auctionId, record: { ...bid, outcome: 'accepted', seq: outcome.seq } })
   }
 
-  async #connect(url: string): Promise<Bidder> {
+  async #connect(url: string, network: Network): Promise<Bidder> {
     const key = randomUUID() as RequestId
     const { token } = await persist(() => connectHttp(url).registerBuyer({ name: 'A bidder' }, key))
-    const platform = { transport: nodeTransport, clock: systemClock, random: Math.random, newId: randomUUID }
+    const platform = { fetch, clock: systemClock, random: Math.random, newId: randomUUID }
+    const way =
+      network === 'sockets'
+        ? { transport: nodeTransport }
+        : { transport: blockedTransport, fallback: httpFallback(platform) }
     const otherUrls = this.#urls.filter((other) => other !== url)
-    const session = new Session({ ...platform, url, otherUrls, token: () => token, batches: true })
+    const session = new Session({ ...platform, ...way, url, otherUrls, token: () => token, batches: true })
     await until('a bidder is connected', () => session.isLive)
     return { session, token }
   }

@@ -21,6 +21,11 @@ test('FAIR3 no bid that was sent in time is late when a member dies or freezes',
   const urls = all.map(({ url }) => url)
   const bidders = new LastSecondBidders(urls, all[0].house.operatorToken())
 
+  // With no socket anywhere, only polling tells the cluster that the member had clients.
+  await bidders.play(prepareFault(all[2], 'freeze'), [1_300], ['polling'])
+  await healMembers(all, [])
+  expect(bidders.read(), 'only polling').toMatchObject({ refusedAsLate: 0, neverJudged: 0 })
+
   for (const fault of faults)
     for (const place of places) {
       const victim = (await sortByRole(all))[place] as Machine
