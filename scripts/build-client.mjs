@@ -3,7 +3,7 @@
  * entry point, and type declarations. The JavaScript imports nothing. The types need `zod`, because the frames' types refer to it.
  */
 import { spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'vite'
@@ -19,7 +19,14 @@ export const clientEntries = {
 }
 
 /**
- * Writes the client into `folder`, and the types of its entry points and of `nodeSources` into its subfolder `types`.
+ * Jest cannot load an ES module by default, so each entry point has a copy in CommonJS. The packages' `module-sync`
+ * condition keeps Node's own `require` on the ES module, so that a program has only one copy of each class.
+ * @type {(file: string) => string}
+ */
+export const nameCommonJs = (file) => file.replace(/\.js$/, '.cjs')
+
+/**
+ * Writes the client and its guide into `folder`, and the types of its entry points and of `nodeSources` into its subfolder `types`.
  * @type {(folder: string, nodeSources?: readonly string[]) => Promise<void>}
  */
 export async function buildClient(folder, nodeSources = []) {
@@ -37,11 +44,44 @@ export async function buildClient(folder, nodeSources = []) {
         rolldownOptions: {
           input,
           preserveEntrySignatures: 'strict',
-          output: { format: 'es', entryFileNames },
+          output: [
+            { format: 'es', entryFileNames },
+            { format: 'cjs', entryFileNames: nameCommonJs(entryFileNames) },
+          ],
         },
       },
     })
   writeTypes(folder, nodeSources)
+  copyFileSync(join(root, 'clients/core/README.md'), join(folder, 'README.md'))
+  if (nodeSources.length > 0) await buildNodeCommonJs(join(folder, '..'))
+}
+
+/**
+ * Writes the CommonJS copies of the entry points for Node, beside the ES modules of vite.server.config.ts.
+ * @type {(outDir: string) => Promise<unknown>}
+ */
+function buildNodeCommonJs(outDir) {
+  return build({
+    root,
+    configFile: false,
+    logLevel: 'warn',
+    publicDir: false,
+    ssr: { noExternal: true },
+    build: {
+      ssr: true,
+      target: 'node20.19',
+      outDir,
+      emptyOutDir: false,
+      rolldownOptions: {
+        input: {
+          'node-client': 'clients/node/index.ts',
+          webhooks: 'clients/node/webhooks.ts',
+          'test-server': 'cmd/test-server.ts',
+        },
+        output: { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames: '[name]-[hash].cjs' },
+      },
+    },
+  })
 }
 
 /** @type {(folder: string, nodeSources: readonly string[]) => void} */

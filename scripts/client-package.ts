@@ -8,20 +8,22 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { buildClient, clientEntries } from './build-client.mjs'
+import { buildClient, clientEntries, nameCommonJs } from './build-client.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 
 /** Writes the package into a folder that exists. */
 export async function makeClientPackage(folder: string): Promise<void> {
   await buildClient(folder)
-  for (const [from, to] of [
-    ['clients/core/README.md', 'README.md'],
-    ['LICENSE', 'LICENSE'],
-  ] as const)
-    cpSync(join(root, from), join(folder, to))
+  cpSync(join(root, 'LICENSE'), join(folder, 'LICENSE'))
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest(), null, 2)}\n`)
 }
+
+const listFormats = (file: string): object => ({
+  'module-sync': file,
+  require: nameCommonJs(file),
+  default: file,
+})
 
 function manifest(): object {
   const own = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
@@ -41,10 +43,10 @@ function manifest(): object {
     main: './index.js',
     types: './types/clients/core/index.d.ts',
     exports: {
-      '.': { types: './types/clients/core/index.d.ts', default: './index.js' },
-      './api': { types: './types/clients/core/api/index.d.ts', default: './api.js' },
-      './billing': { types: './types/clients/core/billing/index.d.ts', default: './billing.js' },
-      './live': { types: './types/clients/core/live-sales.d.ts', default: './live.js' },
+      '.': { types: './types/clients/core/index.d.ts', ...listFormats('./index.js') },
+      './api': { types: './types/clients/core/api/index.d.ts', ...listFormats('./api.js') },
+      './billing': { types: './types/clients/core/billing/index.d.ts', ...listFormats('./billing.js') },
+      './live': { types: './types/clients/core/live-sales.d.ts', ...listFormats('./live.js') },
     },
     typesVersions: {
       '*': {
@@ -53,7 +55,7 @@ function manifest(): object {
         live: ['./types/clients/core/live-sales.d.ts'],
       },
     },
-    files: [...Object.keys(clientEntries), 'types'],
+    files: [...Object.keys(clientEntries).flatMap((file) => [file, nameCommonJs(file)]), 'types'],
     dependencies: { zod: own.dependencies['zod'] },
   }
 }

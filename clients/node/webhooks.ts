@@ -14,9 +14,11 @@ export type WebhookHeaders =
  * wrong, or its timestamp is more than five minutes off. An event can arrive twice, with the same `id`.
  */
 export function readWebhook(secret: string, body: string | Uint8Array, headers: WebhookHeaders): SiteEvent {
-  if (typeof body !== 'string' && !(body instanceof Uint8Array))
+  // `instanceof` fails for a Buffer in Jest's sandbox.
+  if (typeof body !== 'string' && !ArrayBuffer.isView(body))
     throw new TypeError(
-      'the signature covers the exact text of the body: pass it before any JSON parser has read it',
+      'the signature covers the exact text of the body: pass it before any JSON parser has read it. ' +
+        "In Express, use express.raw({ type: 'application/cloudevents+json' })",
     )
 
   const text = typeof body === 'string' ? body : new TextDecoder().decode(body)

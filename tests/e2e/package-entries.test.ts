@@ -65,3 +65,17 @@ test('CLIENT70 every entry point loads, and so do the paths that resolved before
     console.log(String(onNode) === String(Object.keys(await import('martillo/dist/client/index.js'))))`
   expect(succeeded(await run(program)).stdout).toBe('true\n')
 })
+
+test('CLIENT70 every entry point works where `require` loads no ES module, as in Jest', async () => {
+  const program = `import { createRequire } from 'node:module'
+    const require = createRequire(process.cwd() + '/')
+    for (const name of ['client/api', 'client/billing', 'client/live', 'webhooks']) require('martillo/' + name)
+    const { stop, url } = await require('martillo/testing').startServer()
+    const { session } = require('martillo/client').connect(url)
+    await session.opened()
+    console.log(session.state.name)
+    session.close()
+    await stop()`
+  const { stdout } = succeeded(await run(program, { NODE_OPTIONS: '--no-experimental-require-module' }))
+  expect(stdout).toBe('open\n')
+})
