@@ -75,7 +75,9 @@ export const imageSideMax = 20_000
 export const languagesMax = 16
 /** Entries in a lot's provenance. */
 export const provenanceMax = 64
-/** Bytes of an uploaded picture (413). The web page scales photos down first. */
+/** Bytes of an uploaded picture (413). */
+export const uploadBytesMax = 12 * 1024 * 1024
+/** Bytes of a stored picture. A larger upload is scaled down. */
 export const pictureBytesMax = 2 * 1024 * 1024
 /** Width times height of an uploaded picture. */
 export const picturePixelsMax = 25_000_000

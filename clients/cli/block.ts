@@ -4,9 +4,11 @@
  * Requires an operator token. The reason is stored with the block.
  * Source: docs/reference/spec.md PADDLE5.
  */
+
 import type { Command } from 'commander'
-import { isId, type SubjectId } from '../../protocol/ids.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
 import type { BlocksBody } from '../../protocol/sales/sale-answers.ts'
+import { isUserId } from '../../protocol/user-ids.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
@@ -31,7 +33,7 @@ export function registerBlockVerbs(buyer: Command, io: Io): void {
     )
       .addHelpText('after', `\nExample:\n  $ martillo buyer ${verb} ID --reason "two invoices unpaid"`)
       .action(async (id: string, { reason, ...options }: BlockOptions) => {
-        if (!isId(id)) throw usageFailure(`not a bidder id: ${id}`)
+        if (!isUserId(id)) throw usageFailure(`not a bidder id: ${id}`)
         const target = new Target(options, io)
         const http = target.http(await target.requireManagingToken())
         const wanted = { bidderId: id as SubjectId, blocked, ...(reason !== undefined && { reason }) }

@@ -1,8 +1,10 @@
 /** `martillo buyer show` and `buyer edit`, and the contact options that `buyer add` shares with them. */
+
 import { type Command, Option } from 'commander'
 import type { HttpRequestOf } from '../../protocol/http/http-bodies.ts'
 import type { BuyerProfileBody } from '../../protocol/http/page-answers.ts'
-import { isId, type SubjectId } from '../../protocol/ids.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
+import { isUserId } from '../../protocol/user-ids.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
@@ -95,7 +97,7 @@ async function printBuyer(
   changes: HttpRequestOf<'changeBuyer'> | undefined,
   io: Io,
 ): Promise<void> {
-  if (!isId(id)) throw usageFailure(`not a buyer id: ${id}`)
+  if (!isUserId(id)) throw usageFailure(`not a buyer id: ${id}`)
   const http = target.http(await target.requireManagingToken())
   const buyerId = id as SubjectId
   const buyer = await (changes === undefined ? http.buyer(buyerId) : http.changeBuyer(buyerId, changes))

@@ -4,9 +4,10 @@
  */
 
 import type { Command } from 'commander'
-import { isId, type SubjectId } from '../../protocol/ids.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
 import { tokenTtlSecondsMax } from '../../protocol/limits.ts'
 import { type Role, roles } from '../../protocol/socket/server-frames.ts'
+import { isUserId, userIdRule } from '../../protocol/user-ids.ts'
 import { buyerDataOf } from '../core/audit.ts'
 import { registerBlockVerbs } from './block.ts'
 import {
@@ -121,8 +122,8 @@ async function revokeTokens(target: Target, options: RevokeOptions, io: Io): Pro
   const { subject, outside, all } = options
   if ([subject, outside, all].filter((given) => given !== undefined).length !== 1)
     throw usageFailure('specify --subject, --outside or --all')
-  if (subject !== undefined && !isId(subject))
-    throw usageFailure(`not a subject: ${subject} (1 to 128 characters of A-Z a-z 0-9 . _ : @ -)`)
+  if (subject !== undefined && !isUserId(subject))
+    throw usageFailure(`not a subject: ${subject} (use ${userIdRule})`)
   const token = await target.requireManagingToken()
   const wanted = {
     ...(subject === undefined ? {} : { subject: subject as SubjectId }),
@@ -157,7 +158,7 @@ async function addBuyer(target: Target, options: AddOptions, io: Io): Promise<vo
 }
 
 async function removeBuyer(target: Target, id: string, io: Io): Promise<void> {
-  if (!isId(id)) throw usageFailure(`not a buyer id: ${id}`)
+  if (!isUserId(id)) throw usageFailure(`not a buyer id: ${id}`)
   const token = await target.requireManagingToken()
   await target.http(token).removeBuyer(id as SubjectId)
   if (target.isJson) printJson(io, { id, removed: true })
@@ -171,8 +172,7 @@ async function issueToken(target: Target, options: TokenOptions, io: Io): Promis
     return known
   })
   const { name, subject } = options
-  if (!isId(subject))
-    throw usageFailure(`not a subject: ${subject} (1 to 128 characters of A-Z a-z 0-9 . _ : @ -)`)
+  if (!isUserId(subject)) throw usageFailure(`not a subject: ${subject} (use ${userIdRule})`)
   const ttlSeconds = Math.ceil(readDuration(options.ttl) / 1000)
   if (ttlSeconds > tokenTtlSecondsMax) throw usageFailure(`--ttl is too long: ${options.ttl} (at most 366d)`)
   const token = await target.requireManagingToken()

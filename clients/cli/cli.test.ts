@@ -253,7 +253,7 @@ describe('CLI6 exit codes', () => {
     [['auction', 'list', '--limit', '0'], /--limit/],
     [['auction', 'extend', 'a1', '0s'], /0s/],
     [['token', '--role', 'king', '--subject', 'x'], /king/],
-    [['token', '--role', 'seller', '--subject', 'a b'], /a b/],
+    [['token', '--role', 'seller', '--subject', 'a b '], /a b/],
     [['token', '--role', 'seller', '--subject', 'x', '--ttl', '9000d'], /9000d/],
     [['rehearse', 'no-such-file.csv'], /no-such-file\.csv/],
     [['rehearse', 'x.csv', '--concurrency', 'many'], /many/],

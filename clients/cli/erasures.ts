@@ -1,7 +1,9 @@
 /** `martillo buyer erasures | finish-erasure`: erasures that wait for an unpaid purchase. */
+
 import type { Command } from 'commander'
-import { isId, type SubjectId } from '../../protocol/ids.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
 import type { ErasuresBody } from '../../protocol/office/personal-data.ts'
+import { isUserId } from '../../protocol/user-ids.ts'
 import { apiOf } from '../core/api/index.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
@@ -22,7 +24,7 @@ export function registerErasureVerbs(buyer: Command, io: Io): void {
   )
     .addHelpText('after', '\nExample:\n  $ martillo buyer finish-erasure abcdefghijklmnopqrst')
     .action(async (id: string, options: TargetOptions) => {
-      if (!isId(id)) throw usageFailure(`not a buyer id: ${id}`)
+      if (!isUserId(id)) throw usageFailure(`not a buyer id: ${id}`)
       const target = new Target(options, io)
       await target.http(await target.requireManagingToken()).finishErasure(id as SubjectId)
       if (target.isJson) printJson(io, { id, finished: true })

@@ -1,13 +1,13 @@
-/** The photos in the folder of `martillo sale import --pictures`. They are uploaded without their metadata, and are not scaled. */
+/** The photos in the folder of `martillo sale import --pictures`. They are uploaded without their metadata, and the server scales large ones. */
 import { readdirSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { extname, join } from 'node:path'
+import { removeMetadata } from '../../lib/photos/metadata.ts'
 import type { LotImage } from '../../protocol/auctions/lot-details.ts'
-import { pictureBytesMax } from '../../protocol/limits.ts'
+import { uploadBytesMax } from '../../protocol/limits.ts'
 import type { Photo } from '../core/catalogue/photos.ts'
 import { type HouseHttp, ProblemError } from '../core/index.ts'
 import { usageFailure } from './failure.ts'
-import { removeMetadata } from './photo-metadata.ts'
 
 export interface PhotoFile extends Photo {
   readonly path: string
@@ -48,17 +48,19 @@ export function listPhotos(folder: string): PhotoFile[] {
 /** Says why the server would refuse a photo, or returns `undefined`. */
 export function checkPhoto({ name, path, size }: PhotoFile): string | undefined {
   if (types[extname(name).toLowerCase()] === undefined) return `${path}: save it as JPEG, PNG or WebP`
-  if (size <= pictureBytesMax) return undefined
-  return `${path}: larger than ${pictureBytesMax / 2 ** 20} MB: scale it down, or import in the office, which scales photos`
+  if (size <= uploadBytesMax) return undefined
+  return `${path}: larger than ${uploadBytesMax / 2 ** 20} MB: scale it down, or import in the office, which scales photos`
 }
 
 export async function uploadPhoto(http: HouseHttp, photo: PhotoFile): Promise<LotImage> {
   try {
-    return await http.uploadPicture(
+    const { height, url, width } = await http.uploadPicture(
       new Uint8Array(removeMetadata(Buffer.from(await photo.arrayBuffer()))),
       types[extname(photo.name).toLowerCase()] ?? '',
     )
+    return { url, width, height }
   } catch (error) {
+    if (error instanceof RangeError) throw usageFailure(`${photo.path}: ${error.message}; no lot was changed`)
     if (!(error instanceof ProblemError && [400, 413, 415].includes(error.problem.status))) throw error
     throw usageFailure(`${photo.path}: ${error.problem.detail ?? error.problem.title}; no lot was changed`)
   }

@@ -58,6 +58,8 @@ export class Connection {
   /** The address of the last server that sent `hello`. */
   url: string
   isLive = false
+  /** The server's reason for refusing the token, once that has closed the session. */
+  refusal: string | undefined
   /** Whether the server says that it cannot reach the state nodes. */
   isCutOff = false
   /** The connection in use. Its server has sent `hello`. */
@@ -234,8 +236,8 @@ export class Connection {
   #connectWith(token: string | undefined): void {
     const refused = this.#refusedToken
     this.#refusedToken = undefined
-    this.#token = token
-    if (refused !== undefined && (token ?? refused) === refused) this.end('token')
+    this.#token = token ?? refused
+    if (refused !== undefined && (token ?? refused) === refused) this.#endForToken()
     // No handshake could carry such a token, and the failure would look like a lost connection.
     else if (/[^\w.~+-]/.test(token ?? '')) this.later(0, () => this.#onClose(meaningOfClose(4401)))
     else {
@@ -330,7 +332,26 @@ export class Connection {
     else if (wasFetched) {
       this.#refusedToken = this.#token
       this.#lose('token')
-    } else this.end('token')
+    } else this.#endForToken()
+  }
+
+  /** A socket's close code does not say what is wrong with a token. */
+  #endForToken(): void {
+    const { explainRefusal } = this.#options
+    if (explainRefusal === undefined) {
+      this.end('token')
+      return
+    }
+
+    this.#abandon('token')
+    const generation = this.#generation
+    void explainRefusal(this.#attemptUrl, this.#token)
+      .catch(() => undefined)
+      .then((refusal) => {
+        if (generation !== this.#generation) return
+        this.refusal = refusal
+        this.end('token')
+      })
   }
 
   async #renew(renewToken: () => Promise<boolean>): Promise<void> {
@@ -342,7 +363,7 @@ export class Connection {
       const isRenewed = await limitWait(this.#options.clock, Promise.resolve(renewToken()))
       if (generation !== this.#generation) return
       if (isRenewed) this.#lose('token')
-      else this.end('token')
+      else this.#endForToken()
     } catch (error) {
       // The next attempt is refused again, and leads to the next renewal.
       if (generation === this.#generation) this.#lose('token_unavailable', { error })

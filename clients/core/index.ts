@@ -7,6 +7,7 @@
 
 export type { AuctionView, LotOutcome, Standing } from '../../protocol/auctions/auction-view.ts'
 export type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
+export { decodeUserId, encodeUserId } from '../../protocol/user-ids.ts'
 export { type Moment, parseMoment } from '../../protocol/values/moments.ts'
 export {
   type AmountNotation,

@@ -4,8 +4,10 @@
  *
  * Source: spec CLIENT52.
  */
+
 import type { AuctionView, LotOutcome } from '../../protocol/auctions/auction-view.ts'
 import type { FrameErrorCode } from '../../protocol/socket/frame-errors.ts'
+import type { ClientError } from './errors.ts'
 import { type Notify, visitEach } from './listeners.ts'
 import type { WatchEvent, Watcher } from './watch.ts'
 
@@ -25,6 +27,8 @@ export interface LotSnapshot {
   readonly isLive: boolean
   /** Why the server has refused the watch, for example `auction_not_found`. */
   readonly refusal: { readonly code: FrameErrorCode; readonly message: string } | undefined
+  /** Why the session has closed by itself, such as a refused token, or why it cannot fetch a token. */
+  readonly error?: ClientError | undefined
 }
 
 const unloaded: LotSnapshot = Object.freeze({
@@ -67,6 +71,9 @@ export class LotWatch {
   /** Returns the same object until something changes. */
   readonly getSnapshot = (): LotSnapshot => this.#snapshot
 
+  /** The snapshot before anything has loaded. React needs it to render on a server, and to hydrate that HTML. */
+  readonly getServerSnapshot = (): LotSnapshot => unloaded
+
   /** Calls `onChange` after each change, until the returned function is called. The lot is watched while it has a subscriber. */
   readonly subscribe = (onChange: () => void): (() => void) => {
     const subscriber = { onChange }
@@ -80,8 +87,15 @@ export class LotWatch {
     return () => {
       if (!this.#subscribers.delete(subscriber) || this.hasSubscribers) return
       this.#stop?.()
+      const { error } = this.#snapshot
       this.#snapshot = unloaded
+      this.setError(error)
     }
+  }
+
+  /** For the session's use. */
+  setError(error: ClientError | undefined): void {
+    if (error !== this.#snapshot.error) this.#update({ error })
   }
 
   #take(event: WatchEvent): void {

@@ -4,7 +4,7 @@
  * Globals are read only when they are needed, so the module also loads on platforms that lack some of them.
  * Source: WinterTC minimum common API.
  */
-import { ClientError } from './errors.ts'
+import { ClientError, ProblemError } from './errors.ts'
 import { Failover } from './failover.ts'
 import { HouseHttp } from './http.ts'
 import { LiveStore } from './live/live-store.ts'
@@ -122,12 +122,21 @@ function chooseWarnings({ onIgnoredFields = createFieldWarning(), onPossiblyStal
   return { onIgnoredFields, ...(onPossiblyStale && { onPossiblyStale }) }
 }
 
+async function explainRefusal(url: string, token: string | undefined): Promise<string | undefined> {
+  const http = new HouseHttp({ ...commonOptions(url, token), timeoutMs: 2_000, repeatsMax: 0 })
+  const outcome = await http.get('/readyz').catch((error: unknown) => error)
+  return outcome instanceof ProblemError && outcome.code === 'token_invalid'
+    ? outcome.problem.detail
+    : undefined
+}
+
 /** Creates a session and an HTTP client for the server at a URL such as `https://auctions.example`. */
 export function connect(url: string, { token, WebSocket, ...options }: ConnectOptions = {}): Connected {
   const common = commonOptions(url, token)
   const session = new Session({
     fallback: httpFallback(platform),
     batches: true,
+    explainRefusal,
     ...options,
     ...common,
     transport: platformTransport(WebSocket),

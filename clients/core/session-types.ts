@@ -40,6 +40,8 @@ export interface SessionOptions {
    * session reconnects. If it resolves with false, the session closes. If it rejects, it is retried with backoff.
    */
   readonly renewToken?: () => Promise<boolean>
+  /** Asks the server why it has refused a token, for the error with which the session closes. `connect` passes it. */
+  readonly explainRefusal?: (url: string, token: string | undefined) => Promise<string | undefined>
   /** Gets whatever a listener throws or rejects with. Default: `console.error`. */
   readonly onListenerError?: (error: unknown) => void
   /**

@@ -135,6 +135,8 @@ export class Session {
     this.#books = new BookWatches(channel)
     this.#topics = new Topics(channel)
 
+    this.on('state', (state) => this.#explainToLots(state))
+
     // Connect last, when every part that receives frames exists.
     this.#connection.connect()
   }
@@ -519,13 +521,27 @@ export class Session {
     if (!this.readFrames.onFrame(error)) this.#emit('error', error)
   }
 
+  /** Without this, a page could not tell a refused token from a slow connection. */
+  #explainToLots({ error: cause, name, reason }: SessionState): void {
+    let error: ClientError | undefined
+    if (name === 'closed' && reason !== 'owner') error = this.#closedError(reason)
+    else if (reason === 'token_unavailable') {
+      const detail = cause instanceof Error ? `: ${cause.message}` : ''
+      error = new ClientError('unreachable', `the token could not be fetched${detail}`, { cause })
+    }
+    this.#subscriptions.setError(error)
+  }
+
   #closedError(reason: SessionReason): ClientError {
     const url = this.#connection.addresses.all.toSorted().join(', ')
     if (reason === 'unreachable') return new ClientError('unreachable', `no response from ${url}`)
     if (reason === 'not_a_house')
       return new ClientError('unexpected_answer', `the server at ${url} does not speak the Martillo protocol`)
     if (reason === 'token')
-      return new ClientError('closed', 'the token is not valid: it may have expired or been revoked')
+      return new ClientError(
+        'closed',
+        `the token is not valid: ${this.#connection.refusal ?? 'it may have expired or been revoked'}`,
+      )
     return new ClientError('closed', `the session is closed (${reason})`)
   }
 }

@@ -16,6 +16,7 @@ import type {
   ServerFrameOf,
 } from '../../protocol/socket/server-frames.ts'
 import type { Channel } from './channel.ts'
+import type { ClientError } from './errors.ts'
 import { findStanding, LotWatch } from './lot-watch.ts'
 import { hasStake } from './own-standing.ts'
 import { type Since, Watch, type Watcher } from './watch.ts'
@@ -60,6 +61,7 @@ export class Subscriptions {
   #isLive = false
   /** The `resume` frame in flight, with the ids of its entries. */
   #resuming: { readonly id: number; readonly entries: readonly number[] } | undefined
+  #error: ClientError | undefined
 
   constructor(options: Channel, canRefresh: () => boolean) {
     this.#options = options
@@ -77,6 +79,7 @@ export class Subscriptions {
       () => this.#watches.get(auctionId)?.isCurrent === true,
       this.#options.notify,
     )
+    lot.setError(this.#error)
     this.#lots.set(auctionId, lot)
     return lot
   }
@@ -175,6 +178,12 @@ export class Subscriptions {
       watch.setLive(isLive)
       this.#confirm(watch)
     }
+  }
+
+  /** Tells every lot why the session cannot connect, or that the reason is gone. */
+  setError(error: ClientError | undefined): void {
+    this.#error = error
+    for (const lot of this.#lots.values()) lot.setError(error)
   }
 
   /** Ends all watches. */

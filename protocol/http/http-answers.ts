@@ -20,6 +20,7 @@ import {
   instantMs,
   list,
   requestId,
+  siteUserId,
   subjectId,
 } from '../values/fields.ts'
 import { forEver } from './http-bodies.ts'
@@ -82,7 +83,7 @@ export type TokensRevokedBody = z.infer<typeof tokensRevoked>
 /** 201 of POST /tokens and POST /tokens/renew. */
 export const tokenIssued = z.strictObject({
   token: z.string(),
-  subject: subjectId,
+  subject: siteUserId,
   roles: list(z.enum(roles)),
   expiresAt: instantMs,
 })

@@ -52,11 +52,12 @@ import {
   line,
   lotNumber,
   mayLower,
+  namedSubject,
   nonce,
   quantity,
   saleId,
   seenVersions,
-  subjectId,
+  siteUserId,
   tags,
 } from '../values/fields.ts'
 import { isVisibleText, withoutLayout } from '../values/visible-text.ts'
@@ -121,7 +122,7 @@ export const httpBodies = {
   setPlatformFee: z.object(platformFeeBody.shape),
   /** POST /marketplace/sellers */
   saveSeller: z.object({
-    subject: subjectId.describe("The subject of the seller's tokens"),
+    subject: namedSubject.describe("The subject of the seller's tokens"),
     name: line(limits.nameLengthMax),
   }),
   /** POST /marketplace/webhooks */
@@ -181,7 +182,7 @@ export const httpBodies = {
   reportRun,
   /** POST /sales/:id/paddles */
   admitBidder: z.object({
-    bidderId: subjectId,
+    bidderId: namedSubject,
     status: z
       .enum(paddleStatuses, { error: `must be one of ${paddleStatuses.join(', ')}` })
       .exactOptional()
@@ -202,7 +203,7 @@ export const httpBodies = {
   }),
   /** POST /sales/:id/deposits */
   recordDeposit: z.object({
-    bidderId: subjectId,
+    bidderId: namedSubject,
     kind: z.enum(depositKinds, { error: `must be one of ${depositKinds.join(', ')}` }),
     amount,
     reference: z
@@ -212,7 +213,7 @@ export const httpBodies = {
   }),
   /** POST /blocks */
   blockBidder: z.object({
-    bidderId: subjectId,
+    bidderId: namedSubject,
     blocked: z
       .boolean({ error: 'must be true or false' })
       .exactOptional()
@@ -286,7 +287,7 @@ export const httpBodies = {
     .describe("The time to set the cluster's clock to (epoch ms)"),
   /** POST /tokens */
   issueToken: z.object({
-    subject: subjectId,
+    subject: siteUserId,
     roles: z
       .array(z.enum(roles, { error: `must be one of ${roles.join(', ')}` }), {
         error: 'must be an array of roles',
@@ -338,7 +339,7 @@ export const httpBodies = {
   renewToken: z.object({}),
   revokeTokens: z
     .object({
-      subject: subjectId.exactOptional(),
+      subject: namedSubject.exactOptional(),
       outsideSubject: z.string({ error: 'must be text' }).exactOptional(),
       issuedUntil: integer(0, limits.timestampMsMax, 'milliseconds').exactOptional(),
       reason,

@@ -28,7 +28,7 @@ import { lotNumberShape } from '../sales/lots.ts'
 import { chosenSection } from '../sales/sections.ts'
 import { type StreamEventBody, streamEventTypes } from '../socket/server-frames.ts'
 import { firstCursor, cursor as streamCursor } from '../socket/streams.ts'
-import { firstFault, integer, subjectId } from '../values/fields.ts'
+import { firstFault, integer, namedSubject, subjectId } from '../values/fields.ts'
 import { pictureWidths } from './picture-widths.ts'
 
 /**
@@ -116,14 +116,12 @@ export const httpQueries = {
     language: language.describe('Default: English'),
     from: after(lotNumberShape, 'must be the number of a lot').describe('The first lot to print'),
     to: after(lotNumberShape, 'must be the number of a lot').describe('The last lot to print'),
-    consignorId: word(idShape, 'must be an id')
+    consignorId: namedSubject
       .exactOptional()
       .describe('For consignment receipts: only that of this consignor'),
   }),
   pledges: z.object({
-    bidderId: word(idShape, 'must be an id')
-      .exactOptional()
-      .describe('For staff: only the pledges of this person'),
+    bidderId: namedSubject.exactOptional().describe('For staff: only the pledges of this person'),
     after: after(/^\d{1,15}$/),
   }),
   outcome: z.object({ disclose, versions }),
@@ -134,7 +132,7 @@ export const httpQueries = {
   }),
   audit: z.object({
     size: numeral(0, Number.MAX_SAFE_INTEGER).describe('Size of the checkpoint that the proofs lead to'),
-    bidder: word(idShape, 'must be the id of a bidder').exactOptional().describe("Only this bidder's bids"),
+    bidder: namedSubject.exactOptional().describe("Only this bidder's bids"),
     after: afterNumber,
     limit,
   }),
@@ -194,9 +192,7 @@ export const httpQueries = {
   }),
   blocks: z.object({ after: after(idShape, 'must be the id of a bidder'), limit }),
   invoices: z.object({
-    bidderId: word(idShape, 'must be the id of a buyer')
-      .exactOptional()
-      .describe("Only this payer's invoices"),
+    bidderId: namedSubject.exactOptional().describe("Only this payer's invoices"),
     status: z
       .enum(invoiceStatuses, { error: `must be one of ${invoiceStatuses.join(', ')}` })
       .exactOptional(),
@@ -213,9 +209,7 @@ export const httpQueries = {
       .describe(
         'A paddle number, or words of a name or e-mail address. Default: everybody who has not settled',
       ),
-    bidderId: word(idShape, 'must be the id of a buyer')
-      .exactOptional()
-      .describe('Instead of `q`: this buyer'),
+    bidderId: namedSubject.exactOptional().describe('Instead of `q`: this buyer'),
   }),
   door: doorQuery,
   preview: previewQuery,
@@ -340,8 +334,8 @@ export const httpQueries = {
   }),
   candles: z.object({ limit }),
   saleOrders: z.object({
-    buyer: word(idShape, 'must be the id of a bidder').exactOptional().describe("Only this buyer's orders"),
-    seller: word(idShape, 'must be the id of a seller')
+    buyer: namedSubject.exactOptional().describe("Only this buyer's orders"),
+    seller: namedSubject
       .exactOptional()
       .describe("Only this seller's orders; sellers pass their own id to list what they sold"),
     auction: word(idShape, 'must be the id of an auction')

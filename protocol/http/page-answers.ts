@@ -11,6 +11,7 @@ import { count, instantMs, list, subjectId } from '../values/fields.ts'
 
 export const pictureStored = z.strictObject({
   url: z.string().describe('A path on this server, for `item.images`'),
+  absoluteUrl: z.string().describe('The same picture, for pages of another origin'),
   width: count,
   height: count,
 })

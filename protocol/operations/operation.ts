@@ -76,7 +76,7 @@ interface Definition {
   readonly body?: HttpBodyName
   /** The fields of the body in which staff name a person. The rules and the handler get the id that a merge has kept. */
   readonly personFields?: readonly string[]
-  /** Instead of `body`: the request is a file of one of these media types, of at most `pictureBytesMax`. */
+  /** Instead of `body`: the request is a file of one of these media types, of at most `uploadBytesMax`. */
   readonly upload?: readonly string[]
   /** The media types of a response that is not JSON. */
   readonly mediaTypes?: readonly string[]

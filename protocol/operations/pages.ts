@@ -29,7 +29,7 @@ export const pageOperations = {
   uploadPicture: {
     method: 'POST',
     path: '/pictures',
-    summary: 'Stores a picture for lots; the same bytes always get the same address',
+    summary: 'Stores a picture for lots, without its metadata; the same bytes always get the same address',
     allow: ['seller', 'operator'],
     resource: 'none',
     permission: 'pictures.upload',

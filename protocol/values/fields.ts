@@ -4,6 +4,7 @@
  * A valid field is within the limits of `limits.ts`. An error message says what was expected and never
  * repeats the input. Source: docs/reference/protocol.md, "Values".
  */
+
 import { z } from 'zod'
 import { commitmentShape, nonceShape } from '../auctions/commitments.ts'
 import type { PriceSchedule } from '../auctions/price-schedule.ts'
@@ -28,6 +29,7 @@ import {
 import { type RejectionCode, rejections } from '../rejection-codes.ts'
 import { chargesFault, classNameLengthMax, isTaxRate, marginGoods, taxBases } from '../sales/charges.ts'
 import { lotNumberShape } from '../sales/lots.ts'
+import { encodeUserId, isUserId, userIdRule } from '../user-ids.ts'
 import { visibleTextFault, withoutLayout } from './visible-text.ts'
 
 /** The reason why the state machine rejected a request. */
@@ -83,6 +85,13 @@ function id<Kind extends string>() {
 
 export const auctionId = id<AuctionId>()
 export const subjectId = id<SubjectId>()
+/** A site's own id for a user, as the site writes it. */
+export const siteUserId = z
+  .string({ error: `must be ${userIdRule}` })
+  .refine(isUserId, { error: `must be ${userIdRule}` })
+  .meta({ minLength: 1, maxLength: idLengthMax }) as unknown as z.ZodType<SubjectId, SubjectId>
+/** A person in a request, named by subject or by the site's own id. It is parsed to the subject. */
+export const namedSubject = siteUserId.overwrite(encodeUserId)
 export const saleId = id<SaleId>()
 export const requestId = shaped<RequestId>(
   requestIdShape,

@@ -51,7 +51,7 @@ http {
   ${servers.length === 0 ? '' : `upstream servers { ${upstream} keepalive 320; }`}
   server {
     listen 127.0.0.1:${this.#port};
-    client_max_body_size 2m;
+    client_max_body_size 12m;
     location / {
       ${servers.length === 0 ? 'return 503;' : 'proxy_pass http://servers;'}
       proxy_http_version 1.1;

@@ -1,15 +1,14 @@
 /** Helpers for backup tests: put data into a deployment, and read it back from a restored one. */
+
 import { randomUUID } from 'node:crypto'
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { startLocalS3 } from './local-queue.ts'
+import { padPng, smallPng } from './pictures.ts'
 import {
   call,
   type House,
   martillo,
   removeFolder,
-  root,
   startHouse,
   succeeded,
   temporaryFolder,
@@ -43,10 +42,7 @@ export interface Lot {
 
 /** Creates an auction with a unique picture. */
 export async function createLot(url: string, token: string): Promise<Lot> {
-  const bytes = Buffer.concat([
-    readFileSync(join(root, 'clients/web/public/icon-192.png')),
-    Buffer.from(randomUUID()),
-  ])
+  const bytes = padPng(smallPng.length + 100, randomUUID())
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'image/png' }
   const stored = (await (
     await fetch(`${url}/pictures`, { method: 'POST', headers, body: bytes })

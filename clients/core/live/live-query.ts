@@ -48,6 +48,9 @@ export class LiveQuery<Data> {
   /** Returns the same object until something changes. */
   readonly getSnapshot = (): LiveSnapshot<Data> => this.#snapshot
 
+  /** The snapshot before anything has loaded, for React's rendering on a server. */
+  readonly getServerSnapshot = (): LiveSnapshot<Data> => unloaded
+
   /** Calls `onChange` after each change, until the returned function is called. The query reads while it has a subscriber. */
   readonly subscribe = (onChange: () => void): (() => void) => {
     const subscriber = { onChange }

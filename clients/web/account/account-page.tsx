@@ -4,6 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
+import { isEncodedUserId } from '../../../protocol/user-ids.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
 import { type Identity, identityOf, nameOf, usesOffice } from '../base/identity.ts'
 import { t } from '../base/text.ts'
@@ -85,7 +86,7 @@ function SignedIn({ identity }: { readonly identity: Identity }): JSX.Element {
 
 /** Returns undefined if the reader can sign in again without help. */
 function warnOfSignOut(identity: Identity, account: Account | undefined): string | undefined {
-  if (identity.id.startsWith('ext:')) return undefined
+  if (identity.id.startsWith('ext:') && !isEncodedUserId(identity.id)) return undefined
   if (!isBuyer(identity)) return t`To sign in again, you will need a new sign-in link. Sign out?`
   if (!account?.methods.email || account.buyer?.email === undefined)
     return t`To get back to your paddle and bids, you will have to ask a member of staff for a QR code. Sign out?`

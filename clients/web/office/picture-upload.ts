@@ -24,7 +24,8 @@ export async function uploadPicture(http: HouseHttp, file: File) {
     return await http.uploadPicture(new Uint8Array(await blob.arrayBuffer()), blob.type)
   }
   try {
-    return { ...(await upload(pictureSide)), thumbnail: (await upload(thumbnailSide)).url }
+    const { height, url, width } = await upload(pictureSide)
+    return { url, width, height, thumbnail: (await upload(thumbnailSide)).url }
   } finally {
     bitmap.close()
   }

@@ -6,7 +6,7 @@ metadata:
     # Sockets are pinged after 15 s of silence, so a live socket never reaches these timeouts.
     nginx.ingress.kubernetes.io/proxy-read-timeout: "3600"
     nginx.ingress.kubernetes.io/proxy-send-timeout: "3600"
-    nginx.ingress.kubernetes.io/proxy-body-size: 2m
+    nginx.ingress.kubernetes.io/proxy-body-size: 12m
     nginx.ingress.kubernetes.io/proxy-connect-timeout: "2"
 spec:
   ingressClassName: nginx

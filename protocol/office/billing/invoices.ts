@@ -18,6 +18,7 @@ import {
   integer,
   line,
   list,
+  namedSubject,
   saleId,
   subjectId,
 } from '../../values/fields.ts'
@@ -423,14 +424,14 @@ export const invoiceBodies = {
   ...cardBodies,
   /** POST /sales/:id/invoices */
   issueInvoices: z.object({
-    bidderId: subjectId.exactOptional().describe('Issues only the invoice of this buyer'),
+    bidderId: namedSubject.exactOptional().describe('Issues only the invoice of this buyer'),
     send: flag
       .exactOptional()
       .describe('Also sends each new invoice by e-mail. Default: true if e-mail is set up'),
   }),
   /** POST /sales/:id/invoice-lines */
   addInvoiceLine: z.object({
-    bidderId: subjectId,
+    bidderId: namedSubject,
     kind: z.enum(extraLineKinds, { error: `must be one of ${extraLineKinds.join(', ')}` }),
     description: line(invoiceTextLengthMax).exactOptional().describe('Default: the name of the kind'),
     amount: positive.describe('Before tax. Positive for a discount too'),
@@ -446,7 +447,7 @@ export const invoiceBodies = {
   recordPayment: z.object(payment),
   /** POST /sales/:id/payments */
   payAccount: z.object({
-    bidderId: subjectId,
+    bidderId: namedSubject,
     paidBy: subjectId
       .exactOptional()
       .describe('The partner who pays a shared bill, and gets the receipt too. Default: `bidderId`'),
@@ -463,7 +464,7 @@ export const invoiceBodies = {
   /** POST /invoices/:id/payments/:paymentId/move */
   movePayment: z.object({
     ...undoing,
-    bidderId: subjectId
+    bidderId: namedSubject
       .exactOptional()
       .describe('The buyer who made the payment. Any missing invoice is issued first'),
     invoiceId: line(256).exactOptional().describe('One invoice of the same sale, instead of a buyer'),

@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import type { AuctionId, SubjectId } from '../../ids.ts'
 import type { Amount } from '../../money.ts'
-import { amount, auctionId, count, currency, instantMs, subjectId } from '../../values/fields.ts'
+import { amount, auctionId, count, currency, instantMs, siteUserId, subjectId } from '../../values/fields.ts'
 import { consignorBody, statementBody } from './consignors.ts'
 
 const fee = consignorBody.shape.commission
@@ -44,17 +44,17 @@ const moneyEvent = z.object({
   kind: z.enum(moneyEventKinds),
   at: instantMs,
   bookId: z.string().describe('The id of the sale, or of the standalone auction'),
-  sellerId: subjectId,
+  sellerId: siteUserId,
   currency,
   amount: amount.describe('The total of the purchase, invoice or credit note, or the money that moved'),
-  payerId: subjectId.exactOptional(),
+  payerId: siteUserId.exactOptional(),
   auctionId: auctionId.exactOptional(),
   purchaseId: recordId,
   commission: amount.exactOptional().describe("A purchase's platform fee or commission"),
   invoiceId: recordId,
   paymentId: recordId,
   payoutId: recordId,
-  consignorId: subjectId.exactOptional().describe('The seller or consignor of a payout'),
+  consignorId: siteUserId.exactOptional().describe('The seller or consignor of a payout'),
   method: z.string().exactOptional(),
 })
 export type MoneyEvent = z.output<typeof moneyEvent>

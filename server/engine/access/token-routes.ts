@@ -3,6 +3,7 @@
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { TokenIssuedBody, TokensRevokedBody } from '../../../protocol/http/http-answers.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import { decodeUserId, encodeUserId, isEncodedUserId } from '../../../protocol/user-ids.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
 import type { Tokens } from '../auth/auth.ts'
 import { isOutside, outsideSubject } from '../auth/outside.ts'
@@ -46,7 +47,11 @@ async function issueToken(
   call: Call,
   body: HttpBodyOf<'issueToken'>,
 ): Promise<HttpAnswer> {
-  const { subject, roles } = body
+  const { roles } = body
+  const subject = encodeUserId(body.subject)
+  // A user who could choose this id on the site would get another user's account.
+  if (isEncodedUserId(body.subject))
+    return invalid('subject is the stored form of a user id: pass the id that your site uses')
   if (isOutside(subject))
     return invalid('this subject belongs to the identity provider, which issues its tokens')
   const { subject: actor, ...by } = senderOf(call, body.reason)
@@ -65,7 +70,7 @@ async function issueToken(
   const ttlSeconds = body.ttlSeconds ?? config.tokenTtlSeconds
   const sponsor = toSponsor(revoked, actor) ?? identityOf(call).sponsor
   const { token, expiresAtMs } = await tokens.issue(subject, roles, ttlSeconds, startedMs, { sponsor })
-  const answer: TokenIssuedBody = { token, subject, roles, expiresAt: expiresAtMs }
+  const answer: TokenIssuedBody = { token, subject: decodeUserId(subject), roles, expiresAt: expiresAtMs }
   return jsonAnswer(201, answer)
 }
 
@@ -88,7 +93,7 @@ async function renewToken({ clock, cluster, tokens, config }: TokenContext, call
     startedMs,
     identityOf(call),
   )
-  const answer: TokenIssuedBody = { token, subject, roles, expiresAt: until }
+  const answer: TokenIssuedBody = { token, subject: decodeUserId(subject), roles, expiresAt: until }
   return jsonAnswer(201, answer)
 }
 
@@ -108,7 +113,12 @@ async function endOtherSessions(
   await revoked()
   const ttlSeconds = Math.max(1, Math.floor((expiresAtMs - clock.nowMs()) / 1000))
   const issued = await tokens.issue(subject, roles, ttlSeconds, dateAfter(after, subject, 0), caller)
-  const answer: TokenIssuedBody = { token: issued.token, subject, roles, expiresAt: issued.expiresAtMs }
+  const answer: TokenIssuedBody = {
+    token: issued.token,
+    subject: decodeUserId(subject),
+    roles,
+    expiresAt: issued.expiresAtMs,
+  }
   return jsonAnswer(201, answer)
 }
 

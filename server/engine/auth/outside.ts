@@ -5,9 +5,11 @@
  * Roles come only from the configured mapping.
  * Source: docs/reference/spec.md AUTH13, AUTH14; RFC 7519 §4.1.2.
  */
+
 import { createHash } from 'node:crypto'
 import { idLengthMax, type SubjectId } from '../../../protocol/ids.ts'
 import { type Role, roles } from '../../../protocol/socket/server-frames.ts'
+import { isEncodedUserId } from '../../../protocol/user-ids.ts'
 
 /*
  * An external subject's id has one of two forms:
@@ -31,6 +33,7 @@ export function outsideSubject(subject: unknown): SubjectId | undefined {
 
 /** Whether a subject belongs to an identity provider. */
 export function isOutside(subject: SubjectId): boolean {
+  if (isEncodedUserId(subject)) return false
   return subject.startsWith(prefix) || subject.startsWith(hashedPrefix)
 }
 

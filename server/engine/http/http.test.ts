@@ -693,7 +693,7 @@ describe('tokens over HTTP', () => {
       'token_missing',
     )
     const bad = (body: object) => house.ask('/tokens', { token: house.operatorToken, body })
-    expectProblem(await bad({ subject: 'a b', roles: ['bidder'] }), 400, 'field_invalid')
+    expectProblem(await bad({ subject: 'a\nb', roles: ['bidder'] }), 400, 'field_invalid')
     expectProblem(await bad({ subject: 'zoe', roles: [] }), 400, 'field_invalid')
     expectProblem(await bad({ subject: 'zoe', roles: ['root'] }), 400, 'field_invalid')
     expectProblem(await bad({ subject: 'zoe', roles: ['bidder'], ttlSeconds: 0 }), 400, 'field_invalid')

@@ -12,8 +12,9 @@ import type { Scheduler } from '../../../lib/runtime/scheduler.ts'
 import type { ProblemCode } from '../../../protocol/http/problems.ts'
 import { otherUrlsHeader } from '../../../protocol/http/server-status.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { bodyBytesMax, discardedBytesMax, pictureBytesMax } from '../../../protocol/limits.ts'
+import { bodyBytesMax, discardedBytesMax, uploadBytesMax } from '../../../protocol/limits.ts'
 import { listRoles } from '../../../protocol/operations/operation.ts'
+import { encodeUserId } from '../../../protocol/user-ids.ts'
 import type { Admission } from '../auth/admission.ts'
 import { bearerToken, hasRole, type Identity, type TokenCheck, type Tokens } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
@@ -71,6 +72,9 @@ export interface Match {
   readonly route: Route
   readonly params: Readonly<Record<string, string>>
 }
+
+/** Finds the parameter of a route's path that names a person. */
+const personParameter = /\/(?:buyers|customers|people|sellers|consignors|paddles|statements)\/:(\w+)/
 
 const utf8 = new TextDecoder('utf-8', { fatal: true })
 
@@ -353,8 +357,12 @@ export class Http {
     return problemAnswer('unavailable', facts, { 'Retry-After': String(seconds) })
   }
 
-  /** The id of a merged record leads to its person. */
-  #resolveAlias({ params, route }: Match): Match['params'] {
+  /** A site's own user id, and the id of a merged record, lead to their person. */
+  #resolveAlias({ params: given, route }: Match): Match['params'] {
+    const person = personParameter.exec(route.operation.path)?.[1]
+    if (person === undefined) return given
+    const params = { ...given, [person]: encodeUserId(given[person] as string) }
+
     const { aliases } = this.#context.tokens
     const name =
       aliases.size === 0 ? undefined : /^\/(?:buyers|customers)\/:(\w+)/.exec(route.operation.path)?.[1]
@@ -509,7 +517,7 @@ function handled(route: Route, call: Parameters<Route['handle']>[0], body: Conte
 
 /** The maximum body size of an operation, or 0 if it takes no body. */
 function bytesMaxOf({ route: { operation } }: Match): number {
-  if (operation.upload !== undefined) return pictureBytesMax
+  if (operation.upload !== undefined) return uploadBytesMax
   return operation.body === undefined ? 0 : bodyBytesMax
 }
 

@@ -8,6 +8,7 @@ import type { GroupId, SubjectId } from '../../../protocol/ids.ts'
 import type { MoneyEvent } from '../../../protocol/office/billing/marketplace.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import type { Place } from '../../../protocol/socket/streams.ts'
+import { decodeUserId } from '../../../protocol/user-ids.ts'
 import { type BillingBookView, type BookEvent, type Cluster, reads } from '../../../state-cluster/index.ts'
 import { type Issuer, issueIfStandalone } from '../billing/issue-invoices.ts'
 
@@ -107,7 +108,14 @@ export async function readMoneyPage(
     if (details)
       events.push({
         position,
-        event: { id: nameEvent(groupId, position, at), at, bookId, sellerId, currency, ...details },
+        event: restoreUserIds({
+          id: nameEvent(groupId, position, at),
+          at,
+          bookId,
+          sellerId,
+          currency,
+          ...details,
+        }),
       })
     if (event.type !== 'purchase_recorded' || book.kind !== 'auction') continue
     // A standalone auction is invoiced when somebody asks, and a listener must not have to.
@@ -115,4 +123,15 @@ export async function readMoneyPage(
     isEnd = false
   }
   return { events, place: { timeline: page.timeline, position: Math.max(after, page.next) }, isEnd }
+}
+
+const personFields = new Set(['bidderId', 'consignorId', 'payerId', 'sellerId'])
+
+/** Names the people in an event as the site named them when it asked for their tokens. */
+export function restoreUserIds<Event extends object>(event: Event): Event {
+  const fields = Object.entries(event).map(([name, value]) => [
+    name,
+    personFields.has(name) && typeof value === 'string' ? decodeUserId(value) : value,
+  ])
+  return Object.fromEntries(fields) as Event
 }

@@ -14,7 +14,7 @@ import {
 import { type Cluster, type Command, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import type { Issuer } from '../billing/issue-invoices.ts'
-import { nameEvent, readMoneyPage } from './money-events.ts'
+import { nameEvent, readMoneyPage, restoreUserIds } from './money-events.ts'
 
 export type SiteWebhook = Extract<Command, { readonly type: 'save_site_webhook' }>['webhook']
 
@@ -86,7 +86,7 @@ async function readLotPage(
 
   const described = events.map(({ event: { type: _, atMs: at, kind, ...facts }, position }) => ({
     position,
-    event: { id: nameEvent(groupId, position, at), kind, at, ...facts } as LotEvent,
+    event: restoreUserIds({ id: nameEvent(groupId, position, at), kind, at, ...facts } as LotEvent),
   }))
   return { events: described, next, isEnd }
 }

@@ -147,3 +147,30 @@ test.each(['/marketplace/webhooks', '/buyers'])(
     expect(body['detail']).not.toContain('secret')
   },
 )
+
+test('AUTH30 any user id gets a token, names its user in requests, and comes back in the webhook', async () => {
+  const url = 'https://site.invalid/any-id'
+  const loser = 'auth0|123'
+  const winner = "o'neil+shop/é 1@example.org"
+  await ask('/marketplace/webhooks', { url, kinds: ['outbid', 'sold', 'purchase_recorded'] })
+  const auctionId = await list()
+  const token = await issue(loser, 'Ada')
+  await bid(token, auctionId, 1_000)
+  await bid(await issue(winner, 'Neil'), auctionId, 2_000)
+  await ask(`/auctions/${auctionId}/close`, {})
+  await expect.poll(() => received.get(url)?.length, { timeout: 60_000 }).toBe(3)
+  expect(received.get(url)?.toSorted((a, b) => a.kind.localeCompare(b.kind))).toMatchObject([
+    { bidderId: loser },
+    { payerId: winner },
+    { bidderId: winner },
+  ])
+
+  expect((await ask(`/buyers/${encodeURIComponent(winner)}`)).body).toMatchObject({ name: 'Neil' })
+  expect((await ask('/tokens/renew', {}, token)).body).toMatchObject({ subject: loser })
+  const impostor = { subject: decodeJwt(token).sub, name: 'Eve', roles: ['bidder'] }
+  expect((await ask('/tokens', impostor)).status).toBe(400)
+  expect((await ask(`/buyers/${impostor.subject}`)).body).toMatchObject({ name: 'Ada' })
+
+  await ask('/blocks', { bidderId: loser })
+  expect((await bid(token, await list(), 1_000)).body).toMatchObject({ code: 'bidder_blocked' })
+})

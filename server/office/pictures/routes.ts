@@ -12,6 +12,7 @@ import type { Logger } from '../../../lib/runtime/logger.ts'
 import { KeyedBuckets, TokenBucket } from '../../../lib/runtime/token-bucket.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { PictureStoredBody } from '../../../protocol/http/page-answers.ts'
+import { pictureBytesMax } from '../../../protocol/limits.ts'
 import type { Admission } from '../../engine/auth/admission.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
 import type { ServerConfig } from '../../engine/config.ts'
@@ -22,6 +23,7 @@ import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { bytesOnDisk } from './folder-store.ts'
 import { openScaledCopies, openStore, type PictureStores } from './open-store.ts'
 import { fileNamed, inspect, type PictureStore } from './picture.ts'
+import { prepareUpload } from './prepare-upload.ts'
 import type { ScaledCopies } from './scaled-copies.ts'
 
 interface PictureContext {
@@ -29,6 +31,7 @@ interface PictureContext {
   readonly admission: Admission
   readonly clock: Clock
   readonly logger: Logger
+  readonly readUrl: () => string
   readonly drill?: Drill | undefined
   readonly readFreeBytes?: ReadFreeBytes | undefined
   readonly pictureStores?: PictureStores | undefined
@@ -64,10 +67,13 @@ export function pictureHandlers(context: PictureContext) {
 
   return {
     uploadPicture: (call, bytes) => {
+      const storedBytes = bytesOnDisk(Math.min(bytes.length, pictureBytesMax))
       const waitMs = hasRole(call.identity, 'operator')
         ? 0
-        : uploads.take(identityOf(call).subject, clock.monotonicMs(), bytesOnDisk(bytes.length))
-      return waitMs > 0 ? rateAnswer(waitMs) : withStore((store) => upload(store, bytes))
+        : uploads.take(identityOf(call).subject, clock.monotonicMs(), storedBytes)
+      return waitMs > 0
+        ? rateAnswer(waitMs)
+        : withStore((store) => upload(store, bytes, findBaseUrl(context, call)))
     },
     readPicture: (call) => withStore((store, copies) => download(context, store, copies, call)),
     removePicture: (call) =>
@@ -85,7 +91,24 @@ export function pictureHandlers(context: PictureContext) {
   } satisfies Partial<Handlers>
 }
 
-async function upload(store: PictureStore, bytes: Uint8Array): Promise<HttpAnswer> {
+/** Without a public address, the best guess is the one that the uploader has used. */
+function findBaseUrl({ config, readUrl }: PictureContext, { request }: Pick<Call, 'request'>): string {
+  if (config.publicUrl !== undefined) return config.publicUrl.replace(/\/+$/, '')
+  const isSecure = readUrl().startsWith('https:') || request.header('x-forwarded-proto') === 'https'
+  const used = `${isSecure ? 'https' : 'http'}://${request.header('host')}`
+  return URL.canParse(used) ? new URL(used).origin : readUrl()
+}
+
+async function upload(store: PictureStore, sent: Uint8Array, baseUrl: string): Promise<HttpAnswer> {
+  // The header is checked first, so that no other format and no oversized picture reaches a decoder.
+  const original = await inspect(sent)
+  if ('fault' in original) return invalid(original.fault)
+  const bytes = await prepareUpload(sent, original.file).catch(() => undefined)
+  if (bytes === undefined)
+    return invalid(
+      `the picture could not be processed: export it again, with at most ${pictureBytesMax} bytes`,
+    )
+
   const picture = await inspect(bytes)
   if ('fault' in picture) return invalid(picture.fault)
   const { file, height, width } = picture
@@ -93,7 +116,9 @@ async function upload(store: PictureStore, bytes: Uint8Array): Promise<HttpAnswe
     return problemAnswer('limit_exceeded', {
       detail: 'no space for pictures: free disk space, or raise MARTILLO_PICTURES_FOLDER_BYTES_MAX',
     })
-  return jsonAnswer(201, { url: `/pictures/uploads/${file.name}`, width, height } satisfies PictureStoredBody)
+
+  const url = `/pictures/uploads/${file.name}`
+  return jsonAnswer(201, { url, absoluteUrl: baseUrl + url, width, height } satisfies PictureStoredBody)
 }
 
 async function download(

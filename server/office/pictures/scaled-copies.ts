@@ -5,6 +5,7 @@
  */
 import { LRUCache } from 'lru-cache'
 import pLimit from 'p-limit'
+import type { Sharp } from 'sharp'
 import { pictureWidths } from '../../../protocol/http/picture-widths.ts'
 import { picturePixelsMax } from '../../../protocol/limits.ts'
 import type { PictureFile, PictureStore } from './picture.ts'
@@ -15,14 +16,20 @@ const cachedMs = 60_000
 /** Marks a picture that cannot be scaled, so that it is not decoded again for each reader. */
 const unscalable = new Uint8Array()
 
-async function scale(original: Uint8Array, width: number): Promise<Uint8Array> {
+/** Returns an upright picture to scale, within limits on pixels, threads and time. */
+export async function openPicture(original: Uint8Array): Promise<Sharp> {
   const { default: sharp } = await import('sharp')
   sharp.cache(false)
   sharp.concurrency(1)
-  return sharp(original, { limitInputPixels: picturePixelsMax, failOn: 'error', autoOrient: true })
+  return sharp(original, { limitInputPixels: picturePixelsMax, failOn: 'error', autoOrient: true }).timeout({
+    seconds: 20,
+  })
+}
+
+async function scale(original: Uint8Array, width: number): Promise<Uint8Array> {
+  return (await openPicture(original))
     .resize({ width, height: 2 * width, fit: 'inside', withoutEnlargement: true })
     .webp({ quality: 72, effort: 2 })
-    .timeout({ seconds: 20 })
     .toBuffer()
 }
 

@@ -1,14 +1,12 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { type Clock, systemClock } from '../../../lib/runtime/clock.ts'
-import { pictureBytesMax } from '../../../protocol/limits.ts'
+import { pictureBytesMax, uploadBytesMax } from '../../../protocol/limits.ts'
 import { startLocalQueue, variablesOf } from '../../../tests/support/local-queue.ts'
+import { padPng, smallPng as png } from '../../../tests/support/pictures.ts'
 import { removeFolder, temporaryFolder } from '../../../tests/support/processes.ts'
 import { TestHouse } from '../../testing/test-server.ts'
-
-const png = readFileSync(new URL('../../../clients/web/public/icon-192.png', import.meta.url))
-const padded = (length: number): Buffer => Buffer.concat([png], length)
 
 async function open(settings = {}, clock: Clock = systemClock) {
   const pictures = temporaryFolder()
@@ -25,7 +23,7 @@ async function open(settings = {}, clock: Clock = systemClock) {
 describe('pictures', () => {
   it('PICTURE1 are stored once, and served as what they are, whatever the uploader said', async () => {
     const { house, pictures, remove, seller, upload } = await open()
-    const bytes = padded(pictureBytesMax)
+    const bytes = padPng(pictureBytesMax)
     const { body } = await upload(bytes)
     expect(body).toMatchObject({ width: 192, height: 192 })
     expect((await upload(bytes)).body).toEqual(body)
@@ -45,7 +43,7 @@ describe('pictures', () => {
     const { house, pictures, remove, upload } = await open()
     expect((await house.ask('/pictures', { body: png })).status).toBe(401)
     expect((await upload(png, await house.tokenFor('ann', 'bidder'))).status).toBe(403)
-    expect((await upload(padded(pictureBytesMax + 1))).status).toBe(413)
+    expect((await upload(padPng(uploadBytesMax + 1))).status).toBe(413)
     const bomb = Buffer.from(png)
     for (const offset of [16, 20]) bomb.writeUInt32BE(10_000, offset)
     const emptyJpeg = Buffer.concat([Buffer.from('ffd8ff', 'hex')], pictureBytesMax)
@@ -61,7 +59,7 @@ describe('pictures', () => {
     const outside = `/pictures/uploads/${encodeURIComponent(join('../../../..', house.dataDir, 'operator.token'))}`
     expect([(await house.ask(outside)).status, (await remove(outside)).status]).toEqual([404, 404])
     // The larger bound is for this operation only.
-    expect((await house.ask('/buyers', { body: padded(100_000) })).status).toBe(413)
+    expect((await house.ask('/buyers', { body: padPng(100_000) })).status).toBe(413)
   })
 
   it('PICTURE3 are bounded for each seller, for the folder, and for each reader', async () => {
@@ -71,13 +69,13 @@ describe('pictures', () => {
       bytesBurst: 6_000_000,
       bytesPerSecond: 1_024,
     })
-    const { url } = (await upload(padded(1_500_000))).body
-    expect((await upload(padded(1_000_000))).status).toBe(429)
-    expect((await upload(padded(1_000_000), house.operatorToken)).body['code']).toBe('limit_exceeded')
+    const { url } = (await upload(padPng(1_500_000))).body
+    expect((await upload(padPng(1_000_000))).status).toBe(429)
+    expect((await upload(padPng(1_000_000), house.operatorToken)).body['code']).toBe('limit_exceeded')
     const reads = await Promise.all([1, 2, 3, 4, 5].map(() => house.ask(String(url))))
     expect(new Set(reads.map(({ status }) => status))).toEqual(new Set([200, 429]))
     await remove(url)
-    expect((await upload(padded(1_000_000), house.operatorToken)).status).toBe(201)
+    expect((await upload(padPng(1_000_000), house.operatorToken)).status).toBe(201)
   })
 
   it('PICTURE4 are shared between servers through S3, whose failure is a 503', async () => {

@@ -776,7 +776,7 @@ class Api:
         return cast(models.ListLotPricesResponse, await self._house.request("GET", path_of("sales", id, "index", "prices"), result="json", query={"lots": lots}))
 
     async def upload_picture(self, file: bytes, media_type: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PictureStored:
-        """Stores a picture for lots; the same bytes always get the same address."""
+        """Stores a picture for lots, without its metadata; the same bytes always get the same address."""
         return cast(models.PictureStored, await self._house.request("POST", path_of("pictures"), result="json", body=file, media_type=media_type, key=idempotency_key, headers=headers))
 
     async def read_picture(self, name: str, *, width: Literal['200', '400', '800', '1200'] | None = None) -> bytes:

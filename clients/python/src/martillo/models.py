@@ -3187,6 +3187,7 @@ ListLotPricesResponse = TypedDict("ListLotPricesResponse", {
 
 PictureStored = TypedDict("PictureStored", {
     "url": "str",
+    "absoluteUrl": "str",
     "width": "int",
     "height": "int",
 })

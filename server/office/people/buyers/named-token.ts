@@ -3,6 +3,7 @@
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
+import { encodeUserId, isEncodedUserId } from '../../../../protocol/user-ids.ts'
 import { reads } from '../../../../state-cluster/index.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import type { Verdict } from '../../../engine/access/rules.ts'
@@ -17,10 +18,11 @@ import { noteErased } from './erasure.ts'
 export async function registerNamedUser(
   { config, tokens }: Pick<Engine, 'config' | 'tokens'>,
   call: Call,
-  { name, subject }: HttpBodyOf<'issueToken'>,
+  { name, subject: userId }: HttpBodyOf<'issueToken'>,
 ): Promise<Verdict> {
-  // The handler refuses the subjects of an identity provider.
-  if (name === undefined || isOutside(subject)) return undefined
+  const subject = encodeUserId(userId)
+  // The handler refuses the subjects of an identity provider, and the stored form of a user id.
+  if (name === undefined || isOutside(subject) || isEncodedUserId(userId)) return undefined
   if (findRehearsalOf(subject) !== undefined) return invalid('subject is a guest of a practice sale')
 
   const { cluster } = call

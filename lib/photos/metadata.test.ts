@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
 import { expect, it } from 'vitest'
-import { removeMetadata } from './photo-metadata.ts'
+import { removeMetadata } from './metadata.ts'
 
 const hex = (text: string) => Buffer.from(text.replaceAll(' ', ''), 'hex')
 const join = (...parts: (Buffer | string)[]) => Buffer.concat(parts.map((part) => Buffer.from(part)))
@@ -43,7 +43,7 @@ function pngChunk(type: string, data: Buffer | string) {
   chunk.writeUInt32BE(crc32(join(type, data)), chunk.length - 4)
   return chunk
 }
-const icon = removeMetadata(readFileSync(new URL('../web/public/icon-192.png', import.meta.url)))
+const icon = removeMetadata(readFileSync(new URL('../../clients/web/public/icon-192.png', import.meta.url)))
 const buildPng = (...chunks: Buffer[]) => join(icon.subarray(0, 33), ...chunks, icon.subarray(33))
 const png = join(buildPng(pngChunk('eXIf', exif), pngChunk('iTXt', gps)), gps)
 
@@ -75,4 +75,8 @@ it('leaks nothing from a file that was cut short', () => {
   for (const file of [jpeg, png, webp])
     for (let length = 0; length < 300; length++)
       expect(removeMetadata(file.subarray(0, length)).includes('GPS')).toBe(false)
+})
+
+it('refuses a file of countless tiny segments, instead of working through them', () => {
+  expect(() => removeMetadata(hex(`ffd8${'fffe0002'.repeat(20_000)}`))).toThrow('too many parts')
 })

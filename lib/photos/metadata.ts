@@ -18,10 +18,17 @@ const jpegColourSegments: Readonly<Record<number, string>> = {
   238: 'Adobe',
 }
 
+/** Limits the work on a crafted file. A photo has some dozen parts, and a large PNG a few thousand. */
+const partsMax = 10_000
+
+function checkPartCount(count: number): void {
+  if (count > partsMax) throw new RangeError('the picture has too many parts')
+}
+
 const hasText = (bytes: Buffer, text: string, at = 0): boolean =>
   bytes.toString('latin1', at, at + text.length) === text
 
-/** Returns a file of any other format unchanged. The server refuses those. */
+/** Returns a file of any other format unchanged. Throws `RangeError` for one with too many parts. */
 export function removeMetadata(file: Buffer): Buffer {
   if (hasText(file, '\xff\xd8\xff')) return cleanJpeg(file)
   if (hasText(file, '\x89PNG\r\n\x1a\n')) return cleanPng(file)
@@ -36,7 +43,8 @@ function reduceExif(exif: Buffer): Buffer | undefined {
     return hasText(tiff, 'II') ? tiff.readUIntLE(at, bytes) : tiff.readUIntBE(at, bytes)
   }
   const directory = read(4, 4)
-  for (let index = 0; index < read(directory, 2); index++) {
+  const entryCount = Math.min(read(directory, 2), tiff.length / 12)
+  for (let index = 0; index < entryCount; index++) {
     const entry = directory + 2 + index * 12
     const orientation = read(entry, 2) === orientationTag ? read(entry + 8, 2) : 0
     // A big-endian header, and a directory whose one entry is a 16-bit number.
@@ -48,7 +56,8 @@ function reduceExif(exif: Buffer): Buffer | undefined {
 
 function cleanJpeg(file: Buffer): Buffer {
   const parts = [file.subarray(0, 2)]
-  for (let at = findMarker(file, 2); at < file.length; ) {
+  for (let at = findMarker(file, 2), count = 0; at < file.length; count++) {
+    checkPartCount(count)
     const marker = file.readUInt8(at + 1)
     if (marker === 0xd9 || at + 4 > file.length) break
     const end = at + 2 + file.readUInt16BE(at + 2)
@@ -82,7 +91,8 @@ function cleanSegment(marker: number, segment: Buffer): readonly Buffer[] {
 
 function cleanPng(file: Buffer): Buffer {
   const parts = [file.subarray(0, 8)]
-  for (let at = 8, type = ''; at + 12 <= file.length && type !== 'IEND'; ) {
+  for (let at = 8, type = '', count = 0; at + 12 <= file.length && type !== 'IEND'; count++) {
+    checkPartCount(count)
     const end = at + 12 + file.readUInt32BE(at)
     type = file.toString('latin1', at + 4, at + 8)
     const exif = type === 'eXIf' ? reduceExif(file.subarray(at + 8, end - 4)) : undefined
@@ -101,7 +111,8 @@ function cleanWebp(file: Buffer): Buffer {
   const parts = [file.subarray(0, 12)]
   const length = Math.min(file.length, 8 + file.readUInt32LE(4))
   let exif: Buffer | undefined
-  for (let at = 12; at + 8 <= length; ) {
+  for (let at = 12, count = 0; at + 8 <= length; count++) {
+    checkPartCount(count)
     const type = file.toString('latin1', at, at + 4)
     const size = file.readUInt32LE(at + 4)
     const end = at + 8 + size + (size % 2)
