@@ -72,6 +72,14 @@ async function typeBid(page: Page, amount: string): Promise<void> {
   await page.locator('.bid-button[aria-disabled=false]').waitFor()
 }
 
+async function waitForStoredCode(page: Page): Promise<void> {
+  const isStored = `fetch('./bidder-files.json')
+    .then((response) => response.json())
+    .then((names) => Promise.all([navigator.serviceWorker.ready, ...['./', ...names].map((name) => caches.match(name))]))
+    .then((found) => found.every(Boolean))`
+  await until('the pages are loaded ahead', async () => (await page.evaluate(isStored)) === true)
+}
+
 const pressBid = (page: Page): Promise<void> => page.locator('.bid-button').click()
 
 describe.runIf(here)('with two servers', () => {
@@ -116,8 +124,7 @@ describe.runIf(here)('with two servers', () => {
     const { url } = await operator.uploadPicture(new Uint8Array(buffer), mimeType)
     const vase = await createLot('A vase', hourMs, { images: [{ url }] })
     const ada = await signIn(hers.url, await issueToken(operator, 'ada'))
-    const hasLoadedLastPart = `performance.getEntriesByType('resource').some(({ name }) => name.includes('price-chart'))`
-    await until('the pages are loaded ahead', async () => (await ada.evaluate(hasLoadedLastPart)) === true)
+    await waitForStoredCode(ada)
     const ben = await signIn(other.url, await issueToken(operator, 'ben'))
     // Any close within the recovery time is extended. tests/sim/last-second.test.ts covers the very last second.
     const { id, closesAt } = await createLot('A clock', 20_000)
@@ -141,6 +148,42 @@ describe.runIf(here)('with two servers', () => {
     const readPicture = `[...document.images].find(({ naturalWidth, src }) => naturalWidth > 0 && src.includes('uploads'))?.src`
     await expect.poll(() => ada.evaluate(readPicture)).toBe(other.url + url)
     await keepScreenshot(ada, 'failing-1-moved')
+  })
+
+  test('TAP6 she reloads while her server is frozen, and then dead: the page starts and takes her bid', async () => {
+    const sale = await operator.createSale({
+      title: 'Spring gala',
+      mode: 'silent',
+      closesAt: Date.now() + hourMs,
+    })
+    await operator.send('POST', `/sales/${sale.id}/lots`, { lot: '1', title: 'A quilt', openingBid: 1_000 })
+    const token = await issueToken(operator, 'ivy')
+    await houseHttp(other.url, token).enterSale(sale.id)
+    const page = await signIn(hers.url, token)
+    await goTo(page, `#/auction/${sale.id}:1`)
+    await waitForStoredCode(page)
+    const stored = await page.evaluate<string[]>(`caches.keys()
+      .then(([name]) => caches.open(name))
+      .then((cache) => cache.keys())
+      .then((requests) => requests.map(({ url }) => new URL(url).pathname))`)
+    expect(stored.filter((path) => !path.startsWith('/assets/'))).toEqual(['/'])
+    expect(stored.filter((path) => /office-|desk-page/.test(path))).toEqual([])
+
+    hers.pause()
+    await page.reload({ waitUntil: 'commit' })
+    await typeBid(page, '50')
+    await pressBid(page)
+    await waitForText(page, 'You are in the lead with a maximum of $50.00.')
+
+    await hers.kill()
+    for (const hash of ['#/bids', `#/sale/${sale.id}`, `#/auction/${sale.id}:1`]) {
+      await goTo(page, hash)
+      await page.reload({ waitUntil: 'commit' })
+      await waitForText(page, 'A quilt')
+    }
+    await typeBid(page, '60')
+    await pressBid(page)
+    await waitForText(page, 'You are in the lead with a maximum of $60.00.')
   })
 
   test('CLIENT48 her server is cut off while she leads and is outbid: she learns of it in time to bid again', async () => {

@@ -52,6 +52,7 @@ export function BookButtons(props: BookProps & { readonly rostrum: Rostrum }): J
           class="button button-small"
           label={label}
           about={t`paddle ${paddle}`}
+          stake={{ subject: `${id} ${paddle}`, amount: terms.amount ?? props.bid.amount }}
           onPress={() =>
             executeWrittenBid(app.http, id, { paddle, ...terms, expect: { seq } }).then(
               (lot) => props.rostrum.learn(lot),

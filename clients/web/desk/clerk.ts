@@ -77,7 +77,7 @@ export class Clerk {
   /** The latest bid that appeared on the screen, and when. */
   #arrival: { readonly lot: AuctionView; readonly atMs: number } | undefined
   /** The latest state that the clerk caused or was warned of. */
-  #foreseen: AuctionView | undefined
+  readonly #foreseen = signal<AuctionView | undefined>(undefined)
   /** The lot that the clerk may end although online bidders are reconnecting, because the desk has warned of that. */
   #warnedFor: AuctionView['id'] | undefined
 
@@ -114,6 +114,12 @@ export class Clerk {
   type(text: string): void {
     if (this.prompt.peek() === undefined) this.#typedFor = this.#rostrum.lot.peek()?.id
     this.entry.value = text.normalize('NFKC')
+  }
+
+  /** Whether the clerk caused this state of the lot, or was warned of it. */
+  hasForeseen({ id, seq }: AuctionView): boolean {
+    const foreseen = this.#foreseen.value
+    return foreseen?.id === id && foreseen.seq >= seq
   }
 
   /** `seen` is the lot as the screen showed it at the first key. */
@@ -277,8 +283,8 @@ export class Clerk {
   #refuseCrossing(lot: AuctionView): void {
     const arrival = this.#arrival
     if (arrival?.lot.id !== lot.id || performance.now() - arrival.atMs > crossingMs) return
-    if (this.#foreseen?.id === lot.id && this.#foreseen.seq >= Math.min(lot.seq, arrival.lot.seq)) return
-    this.#foreseen = lot
+    if (this.hasForeseen(lot) || this.hasForeseen(arrival.lot)) return
+    this.#foreseen.value = lot
     const short = (amount: Amount): string => shortMoney(amount, lot.currency)
     throw new InputError(
       t`Another bid has just made it ${short(lot.price ?? 0)}, so yours was not recorded. Repeat it to bid ${short(lot.askingBid)}, or first press U to retract the other bid.`,
@@ -352,7 +358,7 @@ export class Clerk {
   async #send(request: Promise<AuctionView>, price?: Amount | null): Promise<Outcome> {
     this.#clear()
     const lot = await request
-    this.#foreseen = lot
+    this.#foreseen.value = lot
     this.#rostrum.learn(lot)
     const isUnforeseen = price !== undefined && lot.price !== price && this.queue.peek().length > 1
     return { lot, surprise: isUnforeseen ? t`A new bid has just arrived.` : undefined }

@@ -14,6 +14,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Button, type WhyDisabled } from '../base/ui/button.tsx'
 import { useLive } from '../base/ui/use-live.ts'
+import type { Stake } from '../base/ui/use-tap-guard.ts'
 import { sentences } from '../base/words.ts'
 import { type DeskAct, findLowerAsk, keyOfAct, listActs, lotToOpen } from '../staff/desk-model.ts'
 import { describeHammer, explainRefusal, explainUnavailable, warnIfFinal } from '../staff/desk-words.ts'
@@ -41,6 +42,7 @@ function KeyButton(props: {
   readonly label: string
   readonly class?: string
   readonly whyDisabled?: WhyDisabled
+  readonly stake?: Stake
   /** Asked before the key is pressed. */
   readonly confirm?: (() => Promise<boolean>) | undefined
 }): JSX.Element {
@@ -52,6 +54,7 @@ function KeyButton(props: {
     <Button
       class={`button ${props.class ?? ''}`}
       whyDisabled={props.whyDisabled}
+      stake={props.stake}
       aria-keyshortcuts={keyName}
       onPress={() => void press()}
     >
@@ -91,6 +94,11 @@ export function Controls(props: ControlsProps): JSX.Element {
   const confirmClose = async (): Promise<boolean> =>
     (await app.ask(t`End the bidding on lot ${numberOf(lot)} before its time?`, t`Close now`)) &&
     rostrum.lot.peek()?.id === lot.id
+  // `Clerk` itself stops a room bid that crosses another, so a run of bids never waits.
+  const findStake = (act: DeskAct): Stake => ({
+    subject: act === 'hammer' || act === 'undo' ? `${lot.id} ${lot.highBidder} ${lot.price}` : lot.id,
+    isChosen: clerk.hasForeseen(lot),
+  })
   const primary = available.includes('hammer') ? 'hammer' : available.includes('open') ? 'open' : undefined
   return (
     <>
@@ -104,6 +112,7 @@ export function Controls(props: ControlsProps): JSX.Element {
             label={labels[act]}
             class={`desk-${act} ${act === primary ? 'button-primary' : ''}`}
             whyDisabled={!available.includes(act) && explainUnavailable(keyOfAct[act], lot)}
+            stake={findStake(act)}
             confirm={act === 'hammer' && isSilent ? confirmClose : undefined}
           />
         ))}

@@ -42,10 +42,18 @@ function useUntilLapsed(hold: Hold | undefined): Hold | undefined {
   const lapsed = useSignal<Hold | undefined>(undefined)
   useLayoutEffect(() => {
     if (hold === undefined) return
-    const timer = window.setTimeout(() => {
+    const lapse = (): void => {
       lapsed.value = hold
-    }, holdMs)
-    return () => window.clearTimeout(timer)
+    }
+    // The time counts from the frame that shows the change, which a slow phone draws late.
+    let timer = 0
+    const frame = requestAnimationFrame(() => {
+      timer = window.setTimeout(lapse, holdMs)
+    })
+    return () => {
+      cancelAnimationFrame(frame)
+      window.clearTimeout(timer)
+    }
   }, [hold])
   return lapsed.value === hold ? undefined : hold
 }

@@ -69,7 +69,7 @@ export function CardRefundDialog({ invoice, card, retake, onClose }: CardRefundP
       )}
       <ReservedCredit invoice={invoice} />
       <DebtWarning personId={invoice.bidderId} debts={invoice.otherDebts} />
-      <Form submit={t`Refund through Stripe`} onSubmit={refund}>
+      <Form submit={t`Refund through Stripe`} stake={{ subject: invoice.id }} onSubmit={refund}>
         <TextField label={t`Amount`} name="amount" value={amount} inputMode="decimal" />
         <TextField label={t`Reason`} name="reason" value={reason} maxLength={invoiceTextLengthMax} optional />
       </Form>

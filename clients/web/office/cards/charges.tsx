@@ -29,7 +29,7 @@ export function ChargeAllPanel({ saleId }: { readonly saleId: string }): JSX.Ele
   return (
     <Panel title={t`Saved cards`}>
       <p>{t`This charges the balance of each issued invoice. Buyers without a saved card are skipped. It is safe to repeat: nobody is charged twice.`}</p>
-      <Form submit={t`Charge all saved cards`} onSubmit={chargeAll} />
+      <Form submit={t`Charge all saved cards`} stake={{ subject: saleId }} onSubmit={chargeAll} />
       <SetOffOffer customers={inCredit.map(({ bidderId: id, name }) => ({ id, name }))} />
       {withoutReceipt.length > 0 && (
         <p class="office-warning">
@@ -54,7 +54,14 @@ export function ChargeButton({ invoice }: { readonly invoice: InvoiceBody }): JS
     const { outcome } = await chargeInvoice(app.http, id)
     app.say(outcomeWords[outcome], outcome === 'charged' ? 'good' : outcome === 'pending' ? 'plain' : 'bad')
   }
-  return <ActionButton label={t`Charge saved card`} about={number} onPress={charge} />
+  return (
+    <ActionButton
+      label={t`Charge saved card`}
+      about={number}
+      stake={{ subject: id, amount: position.toAsk }}
+      onPress={charge}
+    />
+  )
 }
 
 const disputeWords = { open: problemWords.dispute, won: t`Dispute won`, lost: t`Dispute lost` } as const

@@ -42,7 +42,7 @@ export function DepositRefund({
       <p class="office-warning">{t`${money(amount, currency)} of the deposit was not needed. Pay it back to this buyer.`}</p>
       <Permitted to="payments.record">
         <div class="actions">
-          <ActionButton label={label} onPress={record} />
+          <ActionButton label={label} stake={{ subject: bidderId, amount }} onPress={record} />
         </div>
       </Permitted>
     </>

@@ -124,7 +124,12 @@ export function MoneyForm({
   }
 
   return (
-    <Form submit={kind === 'payment' ? t`Record payment` : t`Record refund`} onSubmit={submit} isLong>
+    <Form
+      submit={kind === 'payment' ? t`Record payment` : t`Record refund`}
+      stake={{ subject: kind, amount: like && suggested }}
+      onSubmit={submit}
+      isLong
+    >
       <MethodField method={method} />
       {hasCards && kind === 'payment' && method.value === 'card' && (
         <p class="hint">{t`This records a payment that you took on your own terminal. It charges no card.`}</p>

@@ -285,7 +285,13 @@ function EntryLine({ saleId, entry, send, undo, dismiss }: EntryLineProps): JSX.
       <bdi>{summary}</bdi>
       <span class="pledge-result">{text}</span>
       {label && press && (
-        <ActionButton class="button button-small" label={label} about={who} onPress={press} />
+        <ActionButton
+          class="button button-small"
+          label={label}
+          about={who}
+          stake={{ subject: `${entry.key} ${label}` }}
+          onPress={press}
+        />
       )}
     </li>
   )

@@ -1,0 +1,222 @@
+/** A finger on a phone, in Chromium, while the page changes under it or lacks some of its code. */
+
+import fc from 'fast-check'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import type { HouseHttp } from '../../clients/core/index.ts'
+import type { AuctionId } from '../../protocol/ids.ts'
+import { houseHttp } from '../support/bidder.ts'
+import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
+import { aimAt } from '../support/finger.ts'
+import { findButton, findLink, waitForText } from '../support/journey.ts'
+import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
+import { testSeed } from '../support/seed.ts'
+
+const here = hasChromium()
+const dataDir = temporaryFolder()
+const hourMs = 3_600_000
+let browser: Browser
+let house: House
+let operator: HouseHttp
+let rival: HouseHttp
+
+async function register(name: string): Promise<{ readonly token: string; readonly http: HouseHttp }> {
+  const { token } = await operator.registerBuyer({ name, interests: [] })
+  return { token, http: houseHttp(house.url, token) }
+}
+
+beforeAll(async () => {
+  if (!here) return
+  browser = await openChromium()
+  house = await startHouse({ dataDir })
+  operator = houseHttp(house.url, house.operatorToken())
+  rival = (await register('Ben')).http
+})
+afterAll(async () => {
+  await browser?.close()
+  await house?.stop()
+  removeFolder(dataDir)
+})
+
+async function openPhone(token?: string): Promise<Page> {
+  const localStorage = token ? [{ name: 'martillo.identity', value: JSON.stringify({ token }) }] : []
+  const context = await browser.newContext({
+    viewport: { width: 390, height: 844 },
+    hasTouch: true,
+    locale: 'en-US',
+    storageState: { cookies: [], origins: [{ origin: house.url, localStorage }] },
+  })
+  context.setDefaultTimeout(60_000)
+  onTestFinished(() => context.close())
+  return await context.newPage()
+}
+
+const createLot = async (title: string, openingBid = 1_000): Promise<AuctionId> =>
+  (await operator.createAuction({ title, tags: [], openingBid, durationMs: hourMs })).id
+
+async function raise(bidder: HouseHttp, auctionId: AuctionId): Promise<void> {
+  const { askingBid } = await operator.auction(auctionId)
+  await bidder.placeBid({ auctionId, amount: askingBid, kind: 'exact' })
+}
+
+/** Creates lots on which the bidder has been outbid, in order of closing. */
+async function loseLots(bidder: HouseHttp, count: number): Promise<AuctionId[]> {
+  const ids: AuctionId[] = []
+  for (let number = 1; number <= count; number++) {
+    const id = await createLot(`Prize ${number}`, number * 10_000)
+    await raise(bidder, id)
+    await raise(rival, id)
+    ids.push(id)
+  }
+  return ids
+}
+
+describe.runIf(here)('a tap', () => {
+  test.each([
+    ['My bids', '#/bids'],
+    ['the notices', '#/watching'],
+  ])('TAP1 in %s bids only what was under the finger, while lots close and prices rise', async (_, hash) => {
+    const [ada, third] = await Promise.all([register('Ada'), register('Cy')])
+    const page = await openPhone(ada.token)
+    await page.goto(`${house.url}/${hash}`)
+    await page.locator('.notice-stack').waitFor({ state: 'attached' })
+    await loseLots(ada.http, 6)
+    const disturbances = {
+      nothing: async () => undefined,
+      close: (id: AuctionId) => operator.manage(id, 'close'),
+      price: (id: AuctionId) => raise(third.http, id),
+      notice: () => loseLots(ada.http, 1),
+      banner: () => page.evaluate(`document.body.style.paddingTop = '140px'`),
+    }
+    const kinds = Object.keys(disturbances) as (keyof typeof disturbances)[]
+    const [order = []] = fc.sample(fc.shuffledSubarray(kinds, { minLength: kinds.length }), {
+      seed: testSeed,
+      numRuns: 1,
+    })
+    const reactions = fc.sample(fc.nat(400), { seed: testSeed, numRuns: kinds.length })
+
+    let placedCount = 0
+    for (const [round, kind] of order.entries()) {
+      const finger = await aimAt(page, '.notice-action', { row: 1, reactionMs: reactions[round] })
+      await disturbances[kind](finger.seen.auctionId)
+      const { bids } = await finger.tap()
+      for (const bid of bids) expect(bid, `after "${kind}"`).toEqual(finger.seen)
+      placedCount += bids.length
+    }
+    expect(placedCount).toBeGreaterThan(0)
+  })
+
+  test('TAP1 on a price that has just risen does nothing, says why, and works when repeated', async () => {
+    const page = await openPhone((await register('Ada')).token)
+    const id = await createLot('A lamp')
+    await page.goto(`${house.url}/#/auction/${id}`)
+    const finger = await aimAt(page, '.bid-button', { awaitsChange: true })
+    await raise(rival, id)
+    expect(await finger.tap()).toEqual({ bids: [], said: expect.stringContaining('The amount just changed') })
+    await keepScreenshot(page, 'tap-refused')
+    await page.locator('.bid-button').tap()
+    await waitForText(page, 'You are in the lead')
+  })
+
+  test('TAP2 finds each of five lots where it was, as she defends them and they close', async () => {
+    const ada = await register('Ada')
+    const ids = await loseLots(ada.http, 5)
+    const page = await openPhone(ada.token)
+    await page.goto(`${house.url}/#/bids`)
+    const findRow = (id: AuctionId) => page.locator(`[data-row="${id}"]`)
+    const readPlaces = () =>
+      Promise.all(ids.map((id) => page.evaluate(`document.querySelector('[data-row="${id}"]')?.offsetTop`)))
+    await findButton(page, /^Bid/).nth(4).waitFor()
+    await page.evaluate('document.fonts.ready')
+    const places = await readPlaces()
+    for (const id of ids) {
+      await expect.poll(readPlaces).toEqual(places)
+      await findButton(findRow(id), /^Bid/).tap()
+      await findRow(id).locator('[data-own=winning]').waitFor()
+      await operator.manage(id, 'close')
+      await findRow(id).locator('[data-own=won]').waitFor()
+    }
+  })
+
+  test('TAP3 on the hammer sells nothing to a bidder who has just taken the lead', async () => {
+    const sale = await operator.createSale({ title: 'Autumn', mode: 'live' })
+    await operator.send('POST', `/sales/${sale.id}/lots`, { lot: '1', title: 'A clock', openingBid: 1_000 })
+    const id = `${sale.id}:1` as AuctionId
+    const ada = await register('Ada')
+    for (const bidder of [ada.http, rival]) await bidder.enterSale(sale.id)
+    const page = await openPhone(house.operatorToken())
+    await page.goto(`${house.url}/#/desk/${sale.id}`)
+    await findButton(page, 'Open lot 1').tap()
+    await page.locator('.desk-room[aria-disabled=false]').waitFor()
+    await raise(ada.http, id)
+    await waitForText(page.locator('.desk-hammer'), '$10')
+
+    const finger = await aimAt(page, '.desk-hammer', { awaitsChange: true })
+    await raise(rival, id)
+    expect((await finger.tap()).said).toContain('nothing was sent')
+    expect(await operator.auction(id)).toMatchObject({ status: 'open' })
+    await page.locator('.desk-hammer').tap()
+    await findButton(page, 'Reopen lot 1').waitFor()
+  })
+
+  test('TAP7 that was refused as too late brings an invitation once the lot is extended', async () => {
+    const ada = await register('Ada')
+    const [id] = (await loseLots(ada.http, 1)) as [AuctionId]
+    const page = await openPhone(ada.token)
+    // A real refusal comes before a real extension only within a fraction of a second.
+    await page.routeWebSocket(/\/ws$/, (socket) => {
+      const server = socket.connectToServer()
+      socket.onMessage((text) => server.send(String(text).replace(/"amount":\d+/, '"amount":1')))
+      server.onMessage((text) => socket.send(String(text).replace('bid_too_low', 'auction_closed')))
+    })
+    await page.goto(`${house.url}/#/bids`)
+    await findButton(page, /^Bid/).tap()
+    await waitForText(page, 'Bidding has already closed.')
+    const invitation = page.getByText('You can bid again.')
+    expect(await invitation.count()).toBe(0)
+
+    await operator.extend(id, { byMs: 30_000 })
+    await invitation.waitFor()
+    await operator.manage(id, 'close')
+    await invitation.waitFor({ state: 'detached' })
+  })
+})
+
+describe.runIf(here)('a page that lacks code', () => {
+  test('TAP4 says so, and works without a reload once its scripts and styles arrive', async () => {
+    const ada = await register('Ada')
+    await loseLots(ada.http, 1)
+    const page = await openPhone(ada.token)
+    const lost = /assets\/(background-.*js|account-.*css)$/
+    await page.route(lost, (route) => route.abort('connectionreset'))
+    await page.goto(`${house.url}/#/bids`)
+    await waitForText(page, 'Part of this page has not loaded yet.')
+
+    await page.unroute(lost)
+    await waitForText(page, 'Prize 1')
+    await page.locator('.notice-stack').waitFor({ state: 'attached' })
+    await page.locator('.code-sign').waitFor({ state: 'detached' })
+    expect(await page.evaluate(`getComputedStyle(document.querySelector('.my-bid')).display`)).toBe('grid')
+  })
+
+  test('TAP5 after an upgrade keeps what she typed, and reloads when she goes to another page', async () => {
+    const page = await openPhone()
+    await page.goto(`${house.url}/#/auction/${await createLot('A vase')}`)
+    await page.locator('#bid-amount').fill('25')
+    let hasReloaded = false
+    page.on('request', (request) => {
+      hasReloaded ||= request.isNavigationRequest()
+    })
+    await page.route('**/assets/*.js', (route) =>
+      hasReloaded ? route.continue() : route.fulfill({ status: 404 }),
+    )
+    await page.locator('.bid-button').tap()
+    await waitForText(page.locator('#toasts'), 'This site has been updated.')
+    await keepScreenshot(page, 'tap-upgraded')
+    expect(await page.locator('#bid-amount').inputValue()).toBe('25')
+
+    await page.evaluate(`location.hash = '#/bids'`)
+    await findLink(page, 'Register or sign in').waitFor()
+    expect(hasReloaded).toBe(true)
+  })
+})
