@@ -8,7 +8,7 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { aimAt } from '../support/finger.ts'
 import { findButton, findLink, waitForText } from '../support/journey.ts'
-import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { type House, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 import { testSeed } from '../support/seed.ts'
 
@@ -95,15 +95,22 @@ describe.runIf(here)('a tap', () => {
     })
     const reactions = fc.sample(fc.nat(400), { seed: testSeed, numRuns: kinds.length })
 
-    let placedCount = 0
     for (const [round, kind] of order.entries()) {
       const finger = await aimAt(page, '.notice-action', { row: 1, reactionMs: reactions[round] })
       await disturbances[kind](finger.seen.auctionId)
       const { bids } = await finger.tap()
       for (const bid of bids) expect(bid, `after "${kind}"`).toEqual(finger.seen)
-      placedCount += bids.length
+      // The next round must not aim at a lot that has closed.
+      const row = page
+        .locator('li, .notice')
+        .filter({ has: page.locator(`[href$="${finger.seen.auctionId}"]`) })
+      if (kind === 'close') await row.locator('.notice-action').waitFor({ state: 'detached' })
     }
-    expect(placedCount).toBeGreaterThan(0)
+
+    await until('a tap on a page that has come to rest places its bid', async () => {
+      const finger = await aimAt(page, '.notice-action', {})
+      return (await finger.tap()).bids[0]?.amount === finger.seen.amount
+    })
   })
 
   test('TAP1 on a price that has just risen does nothing, says why, and works when repeated', async () => {

@@ -101,7 +101,11 @@ export function PledgeDialog({ saleId, giving, choice, onClose }: PledgeDialogPr
   const each = money(price, currency)
   return (
     <Dialog title={item.title} onClose={onClose}>
-      <Form submit={total === undefined ? t`Buy` : t`Buy for ${money(total, currency)}`} onSubmit={submit}>
+      <Form
+        submit={total === undefined ? t`Buy` : t`Buy for ${money(total, currency)}`}
+        stake={{ subject: itemId, amount: total }}
+        onSubmit={submit}
+      >
         <p>{taxBasisPoints > 0 ? t`${each} each, plus tax.` : t`${each} each.`}</p>
         {item.perPerson && <p>{t`Up to ${item.perPerson} for each guest.`}</p>}
         <TextField

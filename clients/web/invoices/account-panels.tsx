@@ -146,6 +146,7 @@ export function OfferView({
           class="button button-primary"
           label={t`Accept`}
           about={title}
+          stake={{ subject: auctionId, amount: total }}
           onPress={() => answer(true)}
         />
         <ActionButton label={t`Decline`} about={title} onPress={() => answer(false)} />

@@ -122,6 +122,7 @@ function Payment({ bill }: BillProps): JSX.Element {
         <ActionButton
           class="button button-primary button-wide"
           label={t`Pay ${money(balance + (coversFee.value ? feeCover : 0), currency)}`}
+          stake={{ subject: 'bill', amount: balance }}
           onPress={pay}
         />
       )}

@@ -2,6 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { useRef } from 'preact/hooks'
 import type { ChargesBody } from '../../../../protocol/office/billing/cards.ts'
 import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { chargeAllInvoices, chargeInvoice } from '../../../core/billing/cards.ts'
@@ -43,6 +44,8 @@ export function ChargeAllPanel({ saleId }: { readonly saleId: string }): JSX.Ele
 export function ChargeButton({ invoice }: { readonly invoice: InvoiceBody }): JSX.Element {
   const app = useApp()
   const { currency, id, number, position } = invoice
+  const dueNow = useRef(0)
+  dueNow.current = position.toAsk
   async function charge(): Promise<void> {
     if (
       !(await app.ask(
@@ -51,6 +54,9 @@ export function ChargeButton({ invoice }: { readonly invoice: InvoiceBody }): JS
       ))
     )
       return
+    // The invoice can change behind the open question.
+    if (dueNow.current > position.toAsk)
+      return app.say(t`The amount just changed, so nothing was sent. Check it and tap again.`, 'bad')
     const { outcome } = await chargeInvoice(app.http, id)
     app.say(outcomeWords[outcome], outcome === 'charged' ? 'good' : outcome === 'pending' ? 'plain' : 'bad')
   }
