@@ -67,7 +67,8 @@ test.runIf(here)('CLIENT28 a page on another origin bids through <martillo-aucti
   const bids = await operator.bids(auction.id, {})
   expect(bids.bids).toMatchObject([{ price: 10_000 }])
 
-  // A rival bids higher. The reader's token stops working, and the host page supplies a new one.
+  // A rival bids higher. The reader's token stops working, and the host page supplies a new one after two error pages.
+  await page.route('**/token*', (route) => route.fulfill({ body: '<h1>Back soon</h1>' }), { times: 2 })
   const { token } = await operator.issueToken({ subject: 'ben' as never, roles: ['bidder'] })
   await houseHttp(house.url, token).placeBid({ auctionId: auction.id, amount: 20_000 })
   await page.getByText('You have been outbid', { exact: true }).waitFor()

@@ -25,7 +25,7 @@ const { session } = connect(martilloUrl, { token: fetchToken })
 
 function useLot(id: string): LotSnapshot {
   const lot = session.lot(id)
-  return useSyncExternalStore(lot.subscribe, lot.getSnapshot)
+  return useSyncExternalStore(lot.subscribe, lot.getSnapshot, lot.getServerSnapshot)
 }
 
 const standings: Record<LotStanding, string> = {
