@@ -1,5 +1,5 @@
 /**
- * Shows dialogs on behalf of buttons that live data can remove, such as those in a row.
+ * Shows one dialog at a time, on behalf of buttons that live data can remove, such as those in a row.
  *
  * A dialog keeps the values with which it was opened, and stays until its user closes it or leaves the page.
  */
@@ -9,34 +9,35 @@ import { useContext } from 'preact/hooks'
 import { sentenceFor } from '../base/app.ts'
 import { SalePermissions } from './permissions.tsx'
 
-const OpenDialogs = createContext<Signal<readonly JSX.Element[]> | undefined>(undefined)
+const ShownDialog = createContext<Signal<JSX.Element | undefined> | undefined>(undefined)
 
 export function DialogHost({ children }: { readonly children: ComponentChildren }): JSX.Element {
-  const dialogs = useSignal<readonly JSX.Element[]>([])
+  const shown = useSignal<JSX.Element | undefined>(undefined)
   return (
-    <OpenDialogs.Provider value={dialogs}>
+    <ShownDialog.Provider value={shown}>
       {children}
-      {dialogs.value}
-    </OpenDialogs.Provider>
+      {shown.value}
+    </ShownDialog.Provider>
   )
 }
 
 /** The returned function opens the dialog that `render` returns. It needs a `DialogHost` around the caller. */
 export function useOpenDialog(): (render: (close: () => void) => JSX.Element) => Promise<void> {
-  const dialogs = useContext(OpenDialogs)
+  const shown = useContext(ShownDialog)
   const permissions = useContext(SalePermissions)
-  if (dialogs === undefined) throw new Error('this page has no DialogHost')
+  if (shown === undefined) throw new Error('this page has no DialogHost')
 
   return async (render) => {
     const close = (): void => {
-      dialogs.value = dialogs.value.filter((one) => one !== dialog)
+      if (shown.value === dialog) shown.value = undefined
     }
     const dialog = (
       <SalePermissions.Provider key={close} value={permissions}>
         {render(close)}
       </SalePermissions.Provider>
     )
-    dialogs.value = [...dialogs.value, dialog]
+    // A second tap, made while the first snapshot was loading, opens nothing.
+    shown.value ??= dialog
   }
 }
 

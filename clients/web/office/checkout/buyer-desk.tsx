@@ -80,6 +80,7 @@ export function ServedBuyer({
           currency={served.currency}
           buyer={served.buyer}
           retake={() => queue.retake(served.buyer.bidderId)}
+          onInput={() => queue.holdAmount()}
           onPaid={(payment) => queue.showPayment(served.buyer.bidderId, payment)}
         >
           <BillChanges saleId={saleId} bidderId={served.buyer.bidderId} queue={queue} />
@@ -128,11 +129,15 @@ export function BillPosition({ buyer, currency }: Pick<BuyerDeskProps, 'buyer' |
   )
 }
 
-function BuyerDesk({ children, ...props }: BuyerDeskProps & { readonly children: JSX.Element }): JSX.Element {
+function BuyerDesk({
+  children,
+  onInput,
+  ...props
+}: BuyerDeskProps & { readonly onInput: () => void; readonly children: JSX.Element }): JSX.Element {
   const { buyer, currency } = props
   return (
     <section class="checkout-desk" aria-label={nameBuyer(buyer)}>
-      <div class="panel stack checkout-payment">
+      <div class="panel stack checkout-payment" onInput={onInput}>
         <div>
           <h2>
             <PersonLink id={buyer.bidderId} saleId={props.saleId}>
@@ -146,9 +151,9 @@ function BuyerDesk({ children, ...props }: BuyerDeskProps & { readonly children:
         )}
         <DebtWarning personId={buyer.bidderId} debts={buyer.otherDebts} />
         <BillPosition buyer={buyer} currency={currency} />
+        {children}
         <DepositRefund {...props} onRecorded={props.retake} />
         <Payment {...props} />
-        {children}
       </div>
       <div class="stack">
         {buyer.invoices.map((invoice) => (

@@ -28,6 +28,7 @@ export class CheckoutQueue {
   readonly #http: HouseHttp
   readonly #saleId: string
   #visits = 0
+  #isAmountHeld = false
 
   constructor(http: HouseHttp, saleId: string) {
     this.#http = http
@@ -70,12 +71,19 @@ export class CheckoutQueue {
   follow(buyer: CheckoutBuyerBody): void {
     const shown = this.served.value?.buyer
     if (shown === undefined) return
-    if (sumCharges(buyer) < sumCharges(shown)) this.#update(buyer.bidderId, { buyer, payment: undefined })
+    if (!this.#isAmountHeld && sumCharges(buyer) < sumCharges(shown))
+      this.#update(buyer.bidderId, { buyer, payment: undefined })
     else if (buyer.balance === shown.balance) this.#update(buyer.bidderId, { buyer })
+  }
+
+  /** Call when the cashier fills in the payment. Not even a lower total then replaces what was typed. */
+  holdAmount(): void {
+    this.#isAmountHeld = true
   }
 
   /** After a full payment the focus returns to the search, while the change and the receipt stay in view. */
   showPayment(bidderId: string, payment: TakenPayment): void {
+    this.#isAmountHeld = false
     if (this.#update(bidderId, { payment }))
       this.focus.value = { on: payment.left > 0 ? 'payment' : 'search' }
   }
@@ -89,6 +97,7 @@ export class CheckoutQueue {
   }
 
   #show(served: Served | undefined): void {
+    this.#isAmountHeld = false
     batch(() => {
       this.served.value = served
       this.matches.value = undefined

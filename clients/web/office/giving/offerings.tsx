@@ -14,6 +14,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { readQuantity, readRequiredAmount } from '../../giving/typed.ts'
+import { useEdits } from '../../staff/edits.ts'
 import { Menu } from '../../staff/menu.tsx'
 import { Panel } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
@@ -30,12 +31,14 @@ const formatField = (amount: number | undefined, currency: string): string =>
 function DonationSettings({ saleId, giving }: OfferingsProps): JSX.Element {
   const app = useApp()
   const { currency } = giving
-  const donations = useSignal(giving.donations)
-  const goal = useSignal(formatField(giving.goal, currency))
+  const edits = useEdits({ donations: giving.donations, goal: formatField(giving.goal, currency) })
+  const donations = edits.bind('donations')
+  const goal = edits.bind('goal')
 
   async function save(): Promise<string> {
     const request = { donations: donations.value, goal: readAmountField('goal', goal.value, currency) ?? 0 }
     await setGiving(app.http, saleId, request)
+    edits.clear()
     return t`Saved.`
   }
 
