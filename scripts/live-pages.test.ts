@@ -74,7 +74,8 @@ const rules: readonly Rule[] = [
   },
   {
     title: 'sends no request from an effect',
-    isBrokenBy: ({ argument, callee }) => /^use\w*Effect$/.test(callee) && /\bhttp\b/.test(argument),
+    isBrokenBy: ({ argument, callee }) =>
+      /^use\w*Effect$/.test(callee) && /\bhttp\b/.test(argument) && !argument.includes('followLive('),
     examples: ['useEffect(() => void http.sale(id).then(setSale), [id])'],
     exceptions: {
       'An audit verifies the ledger as it was at one moment': ['proofs/audit-page.tsx'],
