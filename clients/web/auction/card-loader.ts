@@ -1,5 +1,5 @@
 /**
- * Loads the first views of a catalogue's lots, which numbered events then keep up to date.
+ * Loads the first views of a catalogue's lots, or a lot's earlier bids, which numbered events then keep up to date.
  *
  * These are not live reads, because each bid would send a whole page of lots again, and no cache could keep their texts.
  */

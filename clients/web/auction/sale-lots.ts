@@ -92,6 +92,11 @@ export class SaleLots {
     return this.#lots.get(id)
   }
 
+  /** Whether an event has reported a new status of the lot at or after this time. */
+  hasChangedSince(id: AuctionId, atMs: number): boolean {
+    return (this.#changes.get(id)?.serverTime ?? -1) >= atMs
+  }
+
   /** Records the auctioneer's fair warning on a lot. */
   warned(id: AuctionId): void {
     this.#led = id

@@ -38,23 +38,24 @@ export function useResults(sale: SaleBody, rostrum: Rostrum): Results {
     [sale.id, sale.mode],
   )
 
-  const { byLot, seconds, seqs } = useMemo(() => {
+  const { byLot, seconds } = useMemo(() => {
     const all = data ?? []
     const firsts = all.filter(({ via }) => via !== 'second_one')
     return {
       // A live purchase takes the place of the cancelled ones.
       byLot: new Map([...firsts, ...firsts.filter(isLive)].map((one) => [one.lot, one])),
       seconds: all.filter((one) => one.via === 'second_one' && isLive(one)),
-      seqs: new Map(rostrum.lots.all.map(({ id, seq }) => [id, seq])),
     }
-  }, [data, rostrum.all.value.length])
+  }, [data])
 
   function amend(lot: AuctionView): AmendedLot {
     const purchase = byLot.get(numberOf(lot))
     if (!purchase || !isEnded(lot) || lot.status === 'cancelled' || lot.format !== 'english') return lot
 
     // A reopened lot that is sold again must not look unsold while its new purchase is on the way.
-    return isLive(purchase) || seqs.get(lot.id) === lot.seq ? applyPurchase(lot, purchase) : lot
+    const isOvertaken =
+      purchase.voidedAt !== undefined && rostrum.lots.hasChangedSince(lot.id, purchase.voidedAt)
+    return isOvertaken ? lot : applyPurchase(lot, purchase)
   }
 
   return { amend, seconds }

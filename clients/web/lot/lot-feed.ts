@@ -7,6 +7,7 @@ import { signal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { viewAt, type WatchEvent } from '../../core/index.ts'
+import { CardLoader } from '../auction/card-loader.ts'
 import { emptyLot, isStale, type LotAction, type LotState, lotReducer } from '../auction/lot-model.ts'
 import type { LotApp } from '../base/app.ts'
 import { staleMark } from '../base/stale-mark.ts'
@@ -14,6 +15,13 @@ import { throttled } from '../base/throttle.ts'
 import { LotRequests } from './lot-requests.ts'
 
 const idleMs = 1_000
+
+/** Only the history says which bids are the reader's, if the first came from another device or through a clerk. */
+const hasBidElsewhere = (before: LotState, { you }: LotState): boolean =>
+  before.pending === undefined &&
+  before.outcome?.type !== 'bid_accepted' &&
+  before.you.status === 'none' &&
+  you.status !== 'none'
 
 export class LotFeed {
   /** The state on the screen. During a flood of bids it changes ten times per second. */
@@ -23,6 +31,7 @@ export class LotFeed {
   readonly requests: LotRequests
   readonly #isOpen = signal(false)
   readonly #publishSoon = throttled(() => this.#publish())
+  readonly #history = new CardLoader(() => this.requests.loadHistory())
   #latest: LotState = emptyLot
   #hasLeft = false
 
@@ -72,6 +81,7 @@ export class LotFeed {
     ]
     return () => {
       this.#hasLeft = true
+      this.#history.stop()
       mark.leave()
       for (const end of ends) end()
     }
@@ -83,12 +93,15 @@ export class LotFeed {
       this.#dispatch({ type: 'event', auction: event.auction, event: event.event })
     else {
       this.#dispatch({ type: 'snapshot', auction: event.auction })
-      if (!event.isRefresh) void this.requests.loadHistory(event.auction)
+      if (!event.isRefresh) this.#history.request()
     }
   }
 
   #dispatch(action: LotAction): void {
-    this.#latest = lotReducer(this.#latest, action)
+    const before = this.#latest
+    this.#latest = lotReducer(before, action)
+    if (hasBidElsewhere(before, this.#latest)) this.#history.request()
+
     // Bids can arrive by the hundred, so they are throttled. A change in the reader's standing is not.
     const isBid = action.type === 'event' && action.event.type === 'bid_placed'
     if (isBid && this.#latest.you.status === this.state.peek().you.status) this.#publishSoon()

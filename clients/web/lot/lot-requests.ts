@@ -58,6 +58,8 @@ export class LotRequests {
   readonly #app: LotApp
   readonly #auctionId: AuctionId
   readonly #store: LotStore
+  /** False until a page of bids has loaded. Events can bring some bids before that. */
+  #hasHistory = false
 
   constructor(app: LotApp, auctionId: AuctionId, store: LotStore) {
     this.#app = app
@@ -67,18 +69,21 @@ export class LotRequests {
 
   /**
    * Loads the bids that are missing after a snapshot: the latest ones at first, and the missed ones after a
-   * gap.
+   * gap. Rejects if a request fails.
    */
-  async loadHistory(auction: AuctionView): Promise<void> {
-    const { history, hasEarlier: hadEarlier } = this.#store.state()
+  async loadHistory(): Promise<void> {
+    const { auction, history, hasEarlier: hadEarlier } = this.#store.state()
+    if (auction === undefined) return
+
     const known = history.at(-1)?.seq
     // Recent bids are read again, because staff may have struck some out.
     const after = Math.min(known ?? auction.seq, Math.max(0, auction.seq - historyPage))
-    const hasEarlier = known === undefined ? after > 0 : hadEarlier
+    const hasEarlier = this.#hasHistory && known !== undefined ? hadEarlier : after > 0
     for (let from = after; ; ) {
       const page = await this.#bidsAfter(from)
       if (page === undefined) return
       this.#store.dispatch({ type: 'history', bids: page.bids, hasEarlier })
+      this.#hasHistory = true
       if (page.next === undefined) return
       from = page.next
     }
@@ -89,7 +94,7 @@ export class LotRequests {
     const first = this.#store.state().history[0]?.seq
     if (first === undefined) return
     const after = Math.max(0, first - 1 - historyPage)
-    const page = await this.#bidsAfter(after)
+    const page = await this.#answered(this.#bidsAfter(after))
     if (page !== undefined) this.#store.dispatch({ type: 'history', bids: page.bids, hasEarlier: after > 0 })
   }
 
@@ -178,7 +183,11 @@ export class LotRequests {
   }
 
   #bidsAfter(after: number) {
-    return this.#answered(this.#app.http.bids(this.#auctionId, { after, limit: historyPage }))
+    return this.#app.http.bids(this.#auctionId, { after, limit: historyPage }).catch((error: unknown) => {
+      if (!(error instanceof ProblemError && error.problem.code === 'history_removed')) throw error
+      this.#store.dispatch({ type: 'history_removed' })
+      return undefined
+    })
   }
 
   /** Returns the response. On failure, shows the error and returns `undefined`. */
