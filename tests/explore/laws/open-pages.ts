@@ -1,10 +1,10 @@
 /** Law 12: a page that stayed open during a story's moves shows the same as a copy that is opened afterwards. */
 import { setTimeout } from 'node:timers/promises'
-import { chunk, difference } from 'es-toolkit'
+import { chunk } from 'es-toolkit'
 import { Random } from '../../../lib/runtime/random.ts'
 import { findRecordKind } from '../pages/addresses.ts'
 import type { Browser } from '../pages/browser.ts'
-import type { PageNode } from '../pages/dom.ts'
+import { describeDifference } from '../pages/compare.ts'
 import type { Mishap } from '../pages/network.ts'
 import type { PageWindow } from '../pages/window.ts'
 import { operator } from '../steps.ts'
@@ -14,7 +14,7 @@ import type { View } from '../stories/view.ts'
 import type { Violation } from './observer.ts'
 
 /** Allows for the server's slowest timer on a busy machine. */
-const catchUpTimeoutMs = 30_000
+const catchUpTimeoutMs = 20_000
 const comparedTogether = 6
 
 type Opening = Extract<PageMove, { act: 'open' }>
@@ -24,30 +24,6 @@ interface OpenPage {
   readonly hash: string
   readonly token: string | undefined
   readonly tab: PageWindow
-}
-
-/** Leaves out what depends on when a page was opened: toasts, the ages of bids, and which of several notices is on top. */
-function readLines({ body }: PageWindow): string[] {
-  const hasFoldedNotices = body
-    .findAll((node) => node.hasClass('notice-stack'))
-    .some(({ text }) => /Show \d+ more/.test(text))
-  const isLeftOut = (node: PageNode): boolean =>
-    node.getAttribute('id') === 'toasts' ||
-    node.hasClass('history-when') ||
-    (hasFoldedNotices && node.hasClass('notice'))
-  return body.readText(isLeftOut).split('\n')
-}
-
-function describeDifference(open: readonly string[], fresh: readonly string[]): string | undefined {
-  const at = [...open, ''].findIndex((line, index) => line !== (fresh[index] ?? ''))
-  if (at === -1) return undefined
-
-  const quote = (lines: readonly string[]): string => JSON.stringify(lines.slice(0, 8)).slice(0, 400)
-  return [
-    `after ${quote(open.slice(Math.max(0, at - 2), at))}, it has ${quote(open.slice(at, at + 2))} for ${quote(fresh.slice(at, at + 2))}`,
-    `only on the open page: ${quote(difference(open, fresh))}`,
-    `only on the fresh page: ${quote(difference(fresh, open))}`,
-  ].join('\n     ')
 }
 
 export class OpenPages {
@@ -106,7 +82,7 @@ export class OpenPages {
   }
 
   async #compareAll(): Promise<Violation[]> {
-    const deadlineMs = performance.now() + catchUpTimeoutMs
+    let deadlineMs = Number.POSITIVE_INFINITY
     const differences = new Map([...this.#pages].map((page) => [page, '']))
     this.comparisons += differences.size
 
@@ -121,6 +97,7 @@ export class OpenPages {
             else differences.set(page, found)
           }),
         )
+      deadlineMs = Math.min(deadlineMs, performance.now() + catchUpTimeoutMs)
     }
 
     return [...differences].map(([page, found]) => {
@@ -136,9 +113,9 @@ export class OpenPages {
   async #compare({ hash, tab, token }: OpenPage, waitMs: number): Promise<string | undefined> {
     const fresh = await this.#browser.open(hash, token)
     try {
-      for (const endMs = performance.now() + waitMs; ; await setTimeout(50)) {
+      for (const endMs = performance.now() + waitMs; ; await setTimeout(150)) {
         tab.recover()
-        const found = describeDifference(readLines(tab), readLines(fresh))
+        const found = describeDifference(tab, fresh)
         if (found === undefined || performance.now() > endMs) return found
       }
     } finally {

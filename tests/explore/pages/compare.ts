@@ -1,0 +1,52 @@
+/** Compares the text of two tabs. This file has every part of a page that may depend on when it was opened. */
+import { difference } from 'es-toolkit'
+import type { PageNode } from './dom.ts'
+import type { PageWindow } from './window.ts'
+
+/** These forms keep their starting values, so that nothing changes under somebody who is typing. */
+const pagesWithStillForms = /^#\/(edit\/|office\/new-sale)/
+
+/** Toasts, the auctioneer's calls, words for screen readers, and the ticking ages of bids. */
+const isPassing = (node: PageNode): boolean =>
+  node.getAttribute('id') === 'toasts' ||
+  node.hasClass('announcements') ||
+  (node.hasClass('visually-hidden') && node.getAttribute('aria-live') !== undefined) ||
+  node.hasClass('history-when')
+
+/** A page stays with the lot that it features, where a fresh one may choose another. */
+const isFeatured = (node: PageNode): boolean =>
+  ['front', 'room-lot', 'desk-main', 'desk-lot'].some((name) => node.hasClass(name))
+
+const findFeaturedLot = ({ main }: PageWindow): string | undefined =>
+  main.findAll(isFeatured)[0]?.text.match(/.*\bLot \S+/)?.[0]
+
+/** The notice that arrived last is on top, and hides the others. */
+const hasFoldedNotices = ({ body }: PageWindow): boolean =>
+  body.findAll((node) => node.hasClass('notice-stack')).some(({ text }) => /Show \d+ more/.test(text))
+
+const quote = (lines: readonly string[]): string => JSON.stringify(lines.slice(0, 8)).slice(0, 400)
+
+/** Returns undefined if both tabs show the same. */
+export function describeDifference(open: PageWindow, fresh: PageWindow): string | undefined {
+  const featured = [open, fresh].map(findFeaturedLot)
+  const featuresOther = !featured.includes(undefined) && featured[0] !== featured[1]
+  const isFolded = hasFoldedNotices(open)
+  const hasStillForm = pagesWithStillForms.test(open.location.hash)
+  const isLeftOut = (node: PageNode): boolean =>
+    isPassing(node) ||
+    (featuresOther && isFeatured(node)) ||
+    (isFolded && node.hasClass('notice')) ||
+    (hasStillForm && node.localName === 'form')
+
+  const openLines = open.body.readText(isLeftOut).split('\n')
+  const freshLines = fresh.body.readText(isLeftOut).split('\n')
+  const at = [...openLines, ''].findIndex((line, index) => line !== (freshLines[index] ?? ''))
+  if (at === -1) return undefined
+
+  const before = quote(openLines.slice(Math.max(0, at - 2), at))
+  return [
+    `after ${before}, it has ${quote(openLines.slice(at, at + 2))} for ${quote(freshLines.slice(at, at + 2))}`,
+    `only on the open page: ${quote(difference(openLines, freshLines))}`,
+    `only on the fresh page: ${quote(difference(freshLines, openLines))}`,
+  ].join('\n     ')
+}
