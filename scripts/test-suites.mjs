@@ -86,7 +86,6 @@ const long = [
   'tests/e2e/install.test.ts',
   'tests/e2e/ledger.test.ts',
   'tests/e2e/lost-disk.test.ts',
-  'tests/e2e/manual-orders.test.ts',
   'tests/e2e/member-backup.test.ts',
   'tests/e2e/members.test.ts',
   'tests/e2e/monitor.test.ts',
