@@ -19,6 +19,7 @@ import { formatLocalTime } from '../../../protocol/values/local-time.ts'
 import { visibleTextFault, withoutLayout } from '../../../protocol/values/visible-text.ts'
 import { amountText, formatAmount } from '../amounts.ts'
 import { cellAt, quote, type Row } from '../tables/table.ts'
+import { findWithheldField } from './anonymous-donors.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
 import {
   AmountReader,
@@ -258,6 +259,15 @@ class RowReader {
     const cell = cellAt(this.#row, column)
     const text = ((target !== 'lot' && cell.shown) || cell.text).replace(/\r\n?/g, '\n')
     const name = withoutPrefix(heading).slice(0, privateHeadingLengthMax).trim() || `Column ${letter}`
+    const withheld = findWithheldField(column, this.#row, this.#mapping)
+    if (withheld !== undefined) {
+      // The empty fact removes a name that an earlier import published. The mark also holds against the sale's own switch.
+      draft.facts[name] = ''
+      draft.private['Anonymous'] = 'yes'
+      this.#readDetail({ ...column, target: withheld }, draft, name, text)
+      return
+    }
+
     if (isAlsoPublic || target === 'public') draft.facts[name] = text
     switch (target) {
       case 'lot': {

@@ -12,7 +12,7 @@ const headings = {
   name:
     'full name, nombre completo, nombre y apellidos, nombre y apellido, apellidos y nombre, apellido y nombre, ' +
     'first and last name, name, names, display name, nombre, nombres, guest, guests, attendee, ticket holder, participant, invitado, invitada, ' +
-    'invitados, asistente, bidder, buyer, postor, pujador, comprador',
+    'invitados, asistente, bidder, buyer, postor, pujador, comprador, parent, parents, parent guardian, guardian',
   email:
     'email, email address, email 1 value, primary email, email 1, mail, correo electronico, correo, ' +
     'direccion de correo electronico, direccion de correo, direccion de email, correo e, personal email, home email, ' +
@@ -75,7 +75,8 @@ const known = new Map(
 const buyerWords = /^(ticket)?(buyer|purchaser|purchasedby|orderedby|order|booker|billing|payer)|comprador$/
 const attendeeWords =
   /^(guest|attendee|ticketholder|ticket(?=first|last|email)|participant)|(invitado|asistente)$/
-const otherWords = /^(bidder|contact|your|donor|constituent|supporter|member)|contacto$/
+const otherWords =
+  /^(bidder|contact|your|donor|constituent|supporter|member|parents?((or)?(guardian|carer))?|guardian|carer)|(contacto|padre(o?madre)?(o?tutor)?|madre|tutor)$/
 
 function recognise(heading: string): { field: GuestField; rank: number } | undefined {
   if (heading.length > 200) return undefined

@@ -12,6 +12,9 @@ it.each([
   ['Nombre,Apellidos,Correo electrónico,Teléfono móvil,Dirección,Ciudad,C.P.,N.º de paleta', 'Ana,Ruiz Paz'],
   ['Primary Email?,First,Last,Email Primary,Preferred phone,Street,City,Zip,BIDNO', 'yes,Ana,Ruiz Paz'],
   ['Guests,Guest name:,EMAIL,Phone No.,Address 1,Town,postal_code,Paddle Number', '4,Ana  Ruiz Paz'],
+  ['Student name,Parent name,Parent email,Parent phone,Street,City,Zip,Paddle', 'Tim Ruiz,Ana Ruiz Paz'],
+  ['Parent/Guardian Name,Parent or guardian e-mail,Guardian mobile,Street,City,Zip,Paddle', 'Ana Ruiz Paz'],
+  ['Nombre del tutor,Correo del padre o madre,Teléfono,Calle,Ciudad,CP,Paleta', 'Ana Ruiz Paz'],
 ])('recognises the headings %s', async (headings, name) => {
   expect(await guests(headings, `${name}, Ana@Example.COM ,612 345 678,1 Sol,Lima,01001,007`)).toEqual([
     {

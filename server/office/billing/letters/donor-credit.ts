@@ -1,5 +1,5 @@
 /** The public "Donated by" of a lot. Source: docs/reference/spec.md LETTER5. */
-import { deburr } from 'es-toolkit'
+import { asksForAnonymity } from '../../../../protocol/auctions/anonymous-donor.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import { type Cluster, reads, type SaleView } from '../../../../state-cluster/index.ts'
 
@@ -18,10 +18,7 @@ export async function readDonorCredit(
 ): Promise<string | undefined> {
   if (sale?.terms.showsDonors !== true) return undefined
   const fields = (await cluster.read(reads.staffTerms, { auctionId }))?.private ?? []
-  const saysAnonymous = (text: string): boolean => /anon[iy]m/i.test(deburr(text))
-  const isAnonymous = fields.some(
-    ([heading, value]) =>
-      saysAnonymous(value) || (saysAnonymous(heading) && !/^(no?|false|0|)$/i.test(value.trim())),
-  )
-  return isAnonymous ? undefined : cutContactDetails(new Map(fields).get('donor') ?? '') || undefined
+  return asksForAnonymity(fields)
+    ? undefined
+    : cutContactDetails(new Map(fields).get('donor') ?? '') || undefined
 }

@@ -1,0 +1,25 @@
+/** Keeps an anonymous donor private, although the import shows the donors' column to everyone. Source: docs/reference/spec.md LETTER5. */
+import { asksForAnonymity } from '../../../protocol/auctions/anonymous-donor.ts'
+import { cellAt, type Row } from '../tables/table.ts'
+import { matchHeading } from './fields.ts'
+import { isPublished, type MappedColumn, type Mapping, withoutPrefix } from './mapping.ts'
+
+/** If a column would publish the donor of this row against their wish, returns the private field that takes its cell instead. */
+export function findWithheldField(
+  column: MappedColumn,
+  row: Row,
+  { columns, currency }: Mapping,
+): 'donor' | 'contact' | undefined {
+  if (column.target !== 'public' && column.isAlsoPublic !== true) return undefined
+  const field =
+    column.target === 'public' ? matchHeading(withoutPrefix(column.heading), currency)?.field : column.target
+  if (field !== 'donor' && field !== 'contact') return undefined
+
+  // A title or a description may mention an anonymous artist.
+  const remarks = columns.filter(
+    (other) => other === column || other.target === 'public' || !isPublished(other),
+  )
+  return asksForAnonymity(remarks.map((other) => [other.heading, cellAt(row, other).text]))
+    ? field
+    : undefined
+}
