@@ -34,7 +34,10 @@ for (const { name, launch, isHere } of engines)
     await waitFor("!document.getElementById('not-started')")
     await browser.evaluate(`location.hash = '#/auction/${id}'`)
     await waitFor(bidButton)
-    await browser.evaluate(`${bidButton}.click()`)
+    // The check and the click are one step, because the button waits whenever the loading page moves it.
+    await waitFor(
+      `${bidButton}.getAttribute('aria-disabled') === 'false' && ${bidButton}.dispatchEvent(new MouseEvent('click', { cancelable: true }))`,
+    )
     await expect.poll(async () => (await operator.auction(id)).bidCount, { timeout: 60_000 }).toBe(1)
     await waitFor("document.querySelector('[data-own=winning], [data-own=true]')")
     await browser.open(`${house.url}/?martillo.language=es#/auction/${id}`)

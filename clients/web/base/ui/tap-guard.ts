@@ -57,6 +57,10 @@ const overlaps = (a: Box, b: Box): boolean =>
 const isShifted = (from: Box, to: Box): boolean =>
   Math.abs(to.x - from.x) > to.width / 3 || Math.abs(to.y - from.y) > to.height / 3
 
+/** Scrolling moves a control on the screen, a fixed one on the page, and a sticky one on both, in opposite directions. */
+const isScrolled = (from: Sighting, to: Sighting): boolean =>
+  !isShifted(from.onPage, to.onPage) || (to.onScreen.y - from.onScreen.y) * (to.onPage.y - from.onPage.y) < 0
+
 const locate = (event: MouseEvent): Box => ({ x: event.clientX, y: event.clientY, width: 1, height: 1 })
 
 function sight(element: HTMLElement): Sighting | undefined {
@@ -89,7 +93,7 @@ function survey(): void {
       now !== undefined &&
       !ownActs.has('resize') &&
       isShifted(before.onScreen, now.onScreen) &&
-      (hasShrunk || isShifted(before.onPage, now.onPage))
+      (hasShrunk || !isScrolled(before, now))
     if (before && (hasMoved || !now)) left.push({ control, box: before.onScreen, atMs })
     if (control.element.isConnected) controls.set(control, now)
     else controls.delete(control)
@@ -125,11 +129,16 @@ function checkTouch(event: PointerEvent): void {
   const touched = [...controls.keys()].find(
     (control) =>
       control.isHeld() &&
-      target.contains(control.element) &&
+      (target.contains(control.element) || control.element.contains(target)) &&
       overlaps(locate(event), control.element.getBoundingClientRect()),
   )
   isTapVoid = touched !== undefined
   touched?.explain()
+}
+
+/** A control that has moved since the last frame is held before it is pressed, rather than during the press. */
+function noteApproach(event: PointerEvent): void {
+  if ((event.composedPath()[0] as Element).closest?.('button')) survey()
 }
 
 function noteAct(event: Event): void {
@@ -145,6 +154,7 @@ function noteAct(event: Event): void {
 }
 
 function startWatching(): MutationObserver {
+  document.addEventListener('pointerover', noteApproach, true)
   document.addEventListener('pointerdown', checkTouch, true)
   for (const type of ['click', 'input']) document.addEventListener(type, noteAct, true)
   window.addEventListener('resize', noteAct)
