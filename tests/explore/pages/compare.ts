@@ -9,7 +9,7 @@ const pagesWithStillForms = /^#\/(edit\/|office\/new-sale)/
 /** Toasts, the auctioneer's calls, words for screen readers, and the ticking ages of bids. */
 const isPassing = (node: PageNode): boolean =>
   node.getAttribute('id') === 'toasts' ||
-  node.hasClass('announcements') ||
+  node.hasClass('rostrum') ||
   (node.hasClass('visually-hidden') && node.getAttribute('aria-live') !== undefined) ||
   node.hasClass('history-when')
 
