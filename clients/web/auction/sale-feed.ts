@@ -6,6 +6,7 @@
  */
 
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import type { CatalogueSummary } from '../../../protocol/sales/browsing.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { type App, sentenceFor } from '../base/app.ts'
@@ -32,6 +33,9 @@ export class SaleFeed {
   readonly #timers = new Set<number>()
   readonly #loader = new CardLoader(() => this.#readAll())
   #stopIndex: (() => void) | undefined
+  #summary: CatalogueSummary | undefined
+  /** How the server's totals last differed from those of the lots. Second ones make a lasting difference. */
+  #gap = { sold: 0, hammer: 0 }
   #hasLeft = false
 
   constructor(app: App, saleId: SaleId, listener: SaleFeedListener) {
@@ -52,7 +56,20 @@ export class SaleFeed {
       const latest = isLive ? data?.summary.version : (version ?? '')
       if (latest !== version) this.#loader.request()
       version = latest
+      this.#summary = data?.summary
+      this.#checkTotals()
     })
+  }
+
+  /** The sale's stream does not report a corrected purchase, but the server's totals show it. */
+  #checkTotals(): void {
+    const { hammer, over, sold } = this.lots.totals
+    if (!this.lots.isComplete || this.#summary?.over !== over) return
+
+    const gap = { sold: this.#summary.sold - sold, hammer: this.#summary.hammer - hammer }
+    const isNew = gap.sold !== this.#gap.sold || gap.hammer !== this.#gap.hammer
+    if (isNew && (gap.sold !== 0 || gap.hammer !== 0)) this.#loader.request()
+    this.#gap = gap
   }
 
   /** Each page is shown as it comes. */
@@ -67,6 +84,7 @@ export class SaleFeed {
       this.lots.isComplete ||= next === undefined
       this.#listener.arranged()
     } while (next !== undefined)
+    this.#checkTotals()
   }
 
   /** Applies an event from the sale's stream. */
@@ -79,6 +97,7 @@ export class SaleFeed {
     if (this.lots.change(event) === undefined) void this.#meet(id)
     else this.#listener.changed(id)
     this.#listener.arranged()
+    this.#checkTotals()
   }
 
   /** Calls `run` after a delay, unless the reader has left the page. */
