@@ -142,6 +142,10 @@ test.runIf(here)(
 
     const paths = sent.find(({ type }) => type === 'batch')?.frames?.map(({ path }) => path)
     expect(paths).toContain(`/sales/${saleId}/paddle`)
+    // A regular customer's purchases and events in earlier sales are not read.
+    const history = paths?.filter((path = '') => /purchases|streams/.test(path)) ?? []
+    expect(history).toHaveLength(3)
+    for (const path of history) expect(path).toMatch(/saleId=|from=/)
     expect(requests.filter((url) => url.includes('/bids'))).toEqual([])
     await page.close()
   },

@@ -31,11 +31,11 @@ export function PrintPage({ saleId }: { readonly saleId: string }): JSX.Element 
   return (
     <SaleFrame saleId={saleId} current="print">
       <Panel title={t`For the room`}>
-        {url && <LocalLinkWarning url={url} />}
         <ul class="papers">
           {offer('poster', t`Poster`, t`One page with a large QR code that opens the sale.`)}
           {offer('table-cards', t`Table cards`, t`A card for each lot with its own QR code, two to a page.`)}
         </ul>
+        {url && <LocalLinkWarning url={url} />}
         {url && (
           <p class="hint papers-address">{t`The codes lead to ${new URL(url).origin}. Scan one with a phone before you print them all.`}</p>
         )}
