@@ -39,7 +39,7 @@ it('the operator blocks a bidder in all sales, and unblocks it', async () => {
   expect((await operator('buyer', 'blocked')).stdout).toMatch(/cora +\S+ \S+ +two invoices unpaid/)
   expect(await operator('buyer', 'unblock', 'cora')).toMatchObject({ code: 0 })
   expect((await operator('buyer', 'blocked')).stdout).toBe('nobody is blocked\n')
-  expect(await operator('buyer', 'block', 'a b')).toMatchObject({ code: 2 })
+  expect(await operator('buyer', 'block', 'a b ')).toMatchObject({ code: 2 })
 })
 
 it('lists what closes next, where a bidder has a bid, and what it has won', async () => {

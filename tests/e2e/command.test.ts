@@ -100,7 +100,7 @@ describe('exit codes', () => {
       /only the buyer or an operator/,
     )
     succeeded(await client('buyer', 'remove', id, '--token', token))
-    expectOneClearLine(await client('buyer', 'remove', 'a b'), 2, /a b/)
+    expectOneClearLine(await client('buyer', 'remove', 'a b '), 2, /a b/)
   })
 
   test('buyer add, edit and show handle contact details', async () => {

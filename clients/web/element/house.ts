@@ -27,8 +27,8 @@ class SharedHouse {
   readonly #url: string
   readonly #tokens: () => TokenSource | undefined
   readonly #users = new Set<HouseUser>()
-  readonly #stopHeeding = heedBrowser(() => this.#connected)
   #connected: Connected | undefined
+  readonly #stopHeeding = heedBrowser(() => this.#connected)
   /** Counts connection attempts, so that the result of an outdated one is ignored. */
   #attempt = 0
 
