@@ -64,6 +64,7 @@ interface Asker {
 
 interface SocketCaller {
   readonly address: string
+  readonly host: string
   readonly holder: Holder
   readonly identity: Identity | undefined
 }
@@ -141,21 +142,21 @@ export class Http {
   async answerSocket(
     target: string,
     match: Match,
-    { address, holder, identity }: SocketCaller,
+    { address, holder, host, identity }: SocketCaller,
   ): Promise<HttpAnswer> {
     const { slots } = this.#context.admission
     if (!slots.hold(holder)) return problemAnswer('overloaded')
     try {
-      return await this.#admit(buildSocketRequest(target, address), match, '', identity)
+      return await this.#admit(buildSocketRequest(target, address, host), match, '', identity)
     } finally {
       slots.release(holder)
     }
   }
 
   /** Runs a live read. The server chooses how often, so a run is neither logged nor charged to the client's rate limit. */
-  answerLive(target: string, match: Match, { address, holder, identity }: SocketCaller): Outcome {
+  answerLive(target: string, match: Match, { address, holder, host, identity }: SocketCaller): Outcome {
     const { buildPayUrl, clusterFor } = this.#context
-    const request = buildSocketRequest(target, address)
+    const request = buildSocketRequest(target, address, host)
     const call = {
       request,
       params: this.#resolveAlias(match),
@@ -530,10 +531,17 @@ function overloaded(request: HttpRequest): HttpAnswer {
   return { ...problemAnswer('overloaded'), isLast: hasBody(request) }
 }
 
-function buildSocketRequest(target: string, peerAddress: string): HttpRequest {
+function buildSocketRequest(target: string, peerAddress: string, host: string): HttpRequest {
   const [path = ''] = target.split('?')
   const query = target.slice(path.length + 1)
-  return { method: 'GET', path, query, peerAddress, header: () => '', has: () => false }
+  return {
+    method: 'GET',
+    path,
+    query,
+    peerAddress,
+    header: (name) => (name === 'host' ? host : ''),
+    has: (name) => name === 'host',
+  }
 }
 
 /** Returns the refusal for a caller who has none of the route's roles. */

@@ -270,3 +270,12 @@ test('FRESH8 a socket has a limited number of live reads, each with its own id a
   expect(repeated).toMatchObject({ code: 'field_invalid' })
   expect(await readLive(client, path)).toMatchObject({ status: 200 })
 })
+
+test('a link in a response has the same host as over HTTP', async () => {
+  const path = `${sale}/papers`
+  const { text } = await house.ask(path, { token: house.operatorToken })
+  const client = await connect(house.operatorToken)
+
+  expect(await readLive(client, path)).toMatchObject({ status: 200, body: text })
+  expect(await client.ask({ type: 'read', path })).toMatchObject({ status: 200, body: text })
+})

@@ -66,7 +66,7 @@ interface LiveReadsContext extends Omit<SenderContext, 'memory'> {
 interface LiveSocket {
   readonly readers: Map<FrameId, Reader>
   readonly sender: ReadSender
-  /** Sockets with the same claims share their reads. */
+  /** Sockets with the same claims and host share their reads. */
   readonly claims: string
   resumesUntilMs: number
   awaitedCount: number
@@ -168,7 +168,7 @@ export class LiveReads {
     const socket = this.#sockets.get(session) ?? {
       readers: new Map(),
       sender: new ReadSender(session, this.#context),
-      claims: JSON.stringify(session.identity ?? null),
+      claims: JSON.stringify([session.identity, session.host]),
       resumesUntilMs: this.#registry.nowMs + resumingMs,
       awaitedCount: 0,
     }
@@ -256,10 +256,12 @@ export class LiveReads {
   ): Promise<ReadResponse> => {
     const { fault, http, metrics } = this.#context
     const { address, holder } = session
+    // A response that all guests share must not depend on the header of one.
+    const host = plan.identity === undefined ? '' : session.host
     metrics.liveReadRuns.add(1, { audience: plan.audience })
     try {
       return describeResponse(
-        await http.answerLive(path, match, { address, holder, identity: plan.identity }),
+        await http.answerLive(path, match, { address, holder, host, identity: plan.identity }),
       )
     } catch (error) {
       fault(error, 'live read')

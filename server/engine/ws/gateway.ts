@@ -66,6 +66,8 @@ const cutOffGraceMs = 1000
 const earlyBytesMax = 128 * 1024
 /** The memory overhead charged for each frame that is buffered during token verification. */
 const earlyFrameBytes = 256
+/** The longest DNS name, with a port. */
+const hostLengthMax = 259
 
 const text = new TextDecoder()
 
@@ -147,10 +149,12 @@ export class Gateway {
     let check = cached
     if (isNew) check = asksAuthority ? tokens.verify(token) : this.#newTokens.verify(token, holder)
 
+    const host = request.header('host')
     const session = new SocketSession(
       {
         id: randomBytes(9).toString('base64url'),
         subprotocol: subprotocol ?? jsonSubprotocol,
+        host: host.length > hostLengthMax ? '' : host,
         address,
         holder,
         asksAuthority,

@@ -37,6 +37,8 @@ export interface SessionStart {
   readonly subprotocol: Subprotocol
   /** The client's IP address. Behind trusted proxies, it is the address that they report. */
   readonly address: string
+  /** The `Host` header of the upgrade request. Reads build links from it, as they do over HTTP. */
+  readonly host?: string
   /** The client that is charged for the session until its token is verified. */
   readonly holder: Holder
   /** Whether verifying the token may have to wait for an identity provider's keys. Default: false. */
@@ -52,6 +54,7 @@ export class SocketSession {
   readonly id: string
   readonly subprotocol: Subprotocol
   readonly address: string
+  readonly host: string
   /** The client that is charged for the session's memory and traffic. */
   holder: Holder
   readonly asksAuthority: boolean
@@ -102,6 +105,7 @@ export class SocketSession {
     this.id = start.id
     this.subprotocol = start.subprotocol
     this.address = start.address
+    this.host = start.host ?? ''
     this.holder = start.holder
     this.asksAuthority = start.asksAuthority === true
     this.check = start.check
