@@ -63,7 +63,9 @@ export class Refreshes {
     const holders = await this.#cluster
       .read(reads.paddles, { saleId, after: paddle - 1, limit: 1 })
       .catch(() => [])
-    for (const { bidderId } of holders ?? [])
+    // People whose paddles are linked or joined share one standing.
+    const bidderIds = (holders ?? []).flatMap(({ bidderId, partnerIds = [] }) => [bidderId, ...partnerIds])
+    for (const bidderId of bidderIds)
       for (const session of this.#sockets.ofBidder(bidderId) ?? [])
         for (const auctionId of session.subscriptions.keys())
           if (lotOfId(auctionId)?.saleId === saleId) sendRefresh(session, auctionId)
