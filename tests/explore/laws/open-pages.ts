@@ -111,7 +111,7 @@ export class OpenPages {
   }
 
   async #compare({ hash, tab, token }: OpenPage, waitMs: number): Promise<string | undefined> {
-    const fresh = await this.#browser.open(hash, token)
+    const fresh = await this.#browser.openCopy(hash, token, tab)
     try {
       for (const endMs = performance.now() + waitMs; ; await setTimeout(150)) {
         tab.recover()

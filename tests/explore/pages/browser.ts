@@ -8,6 +8,7 @@ import type { PageNode } from './dom.ts'
 import { type Mishap, Network } from './network.ts'
 import { PageWindow } from './window.ts'
 
+const identityKey = 'martillo.identity'
 const loadTimeoutMs = 60_000
 /** A page may show one thing first, and correct it with a later response. */
 const correctionTimeoutMs = 10_000
@@ -46,7 +47,21 @@ export class Browser {
   /** Opens a page on a new device, which is signed in if there is a token. Resolves once it has loaded, or has met its mishap. */
   async open(hash: string, token: string | undefined, mishap?: Mishap): Promise<PageWindow> {
     const tab = new PageWindow(this.#html, hash, new Network(this.#server, mishap))
-    if (token !== undefined) tab.localStorage.setItem('martillo.identity', JSON.stringify({ token }))
+    if (token !== undefined) tab.localStorage.setItem(identityKey, JSON.stringify({ token }))
+    return await this.#start(hash, tab)
+  }
+
+  /** Opens a page for the same person as `like`, whose token may have been renewed. `token` counts if that tab has been signed out. */
+  openCopy(hash: string, token: string | undefined, like: PageWindow): Promise<PageWindow> {
+    const identity = like.localStorage.getItem(identityKey)
+    if (identity === null) return this.open(hash, token)
+
+    const tab = new PageWindow(this.#html, hash, new Network(this.#server, undefined))
+    tab.localStorage.setItem(identityKey, identity)
+    return this.#start(hash, tab)
+  }
+
+  async #start(hash: string, tab: PageWindow): Promise<PageWindow> {
     try {
       await this.#startClient(tab.globals)
       await this.#waitUntilLoaded(hash, tab)

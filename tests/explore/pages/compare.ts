@@ -40,6 +40,10 @@ export function describeDifference(open: PageWindow, fresh: PageWindow): string 
 
   const openLines = open.body.readText(isLeftOut).split('\n')
   const freshLines = fresh.body.readText(isLeftOut).split('\n')
+  // These lists keep their order when closing times change, so that no card moves under a finger.
+  if (open.main.findAll((node) => node.hasClass('browse')).length > 0)
+    for (const lines of [openLines, freshLines]) lines.sort()
+
   const at = [...openLines, ''].findIndex((line, index) => line !== (freshLines[index] ?? ''))
   if (at === -1) return undefined
 
