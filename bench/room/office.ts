@@ -24,7 +24,7 @@ const salePages = [
   '/history',
 ]
 const housePages = ['', '/people', '/balances', '/payments']
-/** Time for the last page's first reads, which are not part of the bidding. */
+/** Time for the last page's first reads, which are not part of any phase. */
 const settleMs = 3_000
 
 export class OpenOffice {

@@ -43,7 +43,9 @@ export async function measurePhone(page: Page, saleUrl: string, idleMs: number):
   page.on('request', (request) => {
     count += 1
     inFlight.add(request)
-    if (request.resourceType() === 'fetch') requests.push(nameRequest(request.url()))
+    // A page also fetches its own code.
+    if (request.resourceType() === 'fetch' && !request.url().includes('/assets/'))
+      requests.push(nameRequest(request.url()))
   })
   page.on('requestfinished', (request) => inFlight.delete(request))
   page.on('requestfailed', (request) => inFlight.delete(request))

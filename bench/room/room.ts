@@ -34,7 +34,7 @@ const memorySampleMs = 250
 const recoveryMsMax = 30_000
 
 interface Comparison {
-  /** Whether 20 office pages are open from the last minute on. */
+  /** Whether 20 office pages are open all evening. */
   readonly hasOffice: boolean
   /** The highest ratio to the baseline that meets each target. */
   readonly ratioTargets: readonly (readonly [keyof Costs, most: number, what: string])[]
@@ -155,10 +155,10 @@ export async function runEvening(
     const file = fileURLToPath(new URL('guests.ts', import.meta.url))
     child = (await Child.start(file, [JSON.stringify(setting)], [...process.execArgv, ...generatorFlags]))[0]
 
+    if (hasOffice) office = await OpenOffice.open(http, setting)
     const countCloses = await createClosingAuctions(http, 4_000 * size.seconds)
     const arrival = await measure('arrival')
     const browsing = await measure('browsing')
-    if (hasOffice) office = await OpenOffice.open(http, setting)
     const lastMinute = await measure('lastMinute')
     const closes = await countCloses()
 

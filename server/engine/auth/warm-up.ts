@@ -22,6 +22,8 @@ export const sampleFrames: { readonly [Type in ClientFrame['type']]: Extract<Cli
   {
     subscribe: { type: 'subscribe', id: 1, auctionId, since: { epoch: 1, seq: 1 } },
     batch: { type: 'batch', id: 1, frames: [{ type: 'read', id: 2, path: '/bids' }] },
+    end_read: { type: 'end_read', id: 2, readId: 1 },
+    sync_reads: { type: 'sync_reads', id: 1 },
     read: { type: 'read', id: 1, path: '/bids' },
     unsubscribe: { type: 'unsubscribe', id: 1, auctionId },
     subscribe_stream: { type: 'subscribe_stream', id: 1, stream: 'account', since: '1-1' },

@@ -279,3 +279,21 @@ test('a link in a response has the same host as over HTTP', async () => {
   expect(await readLive(client, path)).toMatchObject({ status: 200, body: text })
   expect(await client.ask({ type: 'read', path })).toMatchObject({ status: 200, body: text })
 })
+
+test('FRESH2 in a crowd, a guest learns of her bid from another device and of being outbid, and staff of a new paddle', async () => {
+  await Promise.all(Array.from({ length: 101 }, async () => readLive(await connect(), sale)))
+  const office = await connect(house.operatorToken)
+  await readLive(office, `${sale}/paddles`)
+  const guest = await admitGuest()
+  const phone = await connect(guest.token)
+  await readLive(phone, '/bids')
+  await readLive(phone, `${sale}/paddle`)
+
+  const auctionId = `${saleId}:3`
+  await send('POST /bids', { auctionId, amount: 4_300 }, guest.token)
+  await findPush(phone, '"winning"')
+  await findPush(phone, '"exposure":4300')
+  await send('POST /bids', { auctionId, amount: 9_000 }, (await admitGuest()).token)
+  expect(await findPush(phone, '"outbid"')).toMatchObject({ status: 200 })
+  expect(await findPush(office, guest.id)).toMatchObject({ status: 200 })
+})

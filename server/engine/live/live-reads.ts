@@ -23,7 +23,7 @@ import { describeResponse, isReadable, notReadable, type ReadResponse } from '..
 import { type FrameError, refuse } from '../ws/refuse.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import { type IncrementalTask, socketCost, type TaskScheduler } from '../ws/task-scheduler.ts'
-import { bidsCue, hasStaffRole, planRead, staffActCue } from './audience.ts'
+import { hasStaffRole, planRead, staffActCue } from './audience.ts'
 import { isFailure, LiveRead, needs, type Reader, type RunResult } from './live-read.ts'
 import { ReadRegistry } from './read-registry.ts'
 import { ReadSender, type SenderContext } from './read-sender.ts'
@@ -151,8 +151,8 @@ export class LiveReads {
   }
 
   /** Call when this server has accepted a bid, because a sealed bid has no event. */
-  noteBid(subject: string): void {
-    this.#registry.cue(bidsCue(subject))
+  noteBid(subject: string, from?: SocketSession): void {
+    this.#registry.noteBid(subject, from)
   }
 
   /** Call when events may have been missed. */
@@ -292,6 +292,11 @@ export class LiveReads {
 
     // A reader who joined during this run gets a later one, which has every write from before its request.
     const behind = [...read.readers].filter((reader) => reader.run > 0 && needs(reader, result))
+
+    // A new paddle has no event, but its sale counts it. The door's and the office's lists should not wait for their interval.
+    const { params, route } = read.match
+    if (route.id === 'showSale' && behind.length > 0) this.#registry.cue(params['id'] as string)
+
     if (behind.length <= fewReaders) {
       for (const reader of behind) this.#offer(reader, result)
     } else {

@@ -26,7 +26,7 @@ interface Pace {
 const paces: Readonly<Record<Audience, { readonly calm: Pace; readonly crowded: Pace }>> = {
   staff: { calm: { everyMs: 1_000, share: 0.15 }, crowded: { everyMs: 2_000, share: 0.01 } },
   public: { calm: { everyMs: 500, share: 0.15 }, crowded: { everyMs: 1_000, share: 0.005 } },
-  account: { calm: { everyMs: 1_500, share: 0.05 }, crowded: { everyMs: 30_000, share: 0.003 } },
+  account: { calm: { everyMs: 1_500, share: 0.05 }, crowded: { everyMs: 30_000, share: 0.002 } },
 }
 
 /** The share for staff's reads after a cue. One act may cue all of them. */
@@ -65,6 +65,8 @@ export class Pacer {
   readonly #context: PacerContext
   readonly #timings = new Map<LiveRead, Timing>()
   readonly #cued = new Set<Timing>()
+  /** Reads whose change can wait, oldest first. */
+  readonly #deferred = new Set<Timing>()
   /** Due reads, in order. */
   readonly #queued = new Set<Timing>()
   #nowMs = 0
@@ -92,6 +94,7 @@ export class Pacer {
     const timing = this.#timings.get(read) as Timing
     this.#timings.delete(read)
     this.#cued.delete(timing)
+    this.#deferred.delete(timing)
     this.#queued.delete(timing)
   }
 
@@ -101,8 +104,14 @@ export class Pacer {
     if (timing !== undefined) this.#cued.add(timing)
   }
 
+  /** Like `cue`, for a change that the reader learns of in another way. Each tick runs one such read. */
+  cueLater(read: LiveRead): void {
+    this.#deferred.add(this.#timings.get(read) as Timing)
+  }
+
   isCued(read: LiveRead): boolean {
-    return this.#cued.has(this.#timings.get(read) as Timing)
+    const timing = this.#timings.get(read) as Timing
+    return this.#cued.has(timing) || this.#deferred.has(timing)
   }
 
   /** Call when a run for all of the read's readers starts. */
@@ -110,6 +119,7 @@ export class Pacer {
     const timing = this.#timings.get(read)
     if (timing === undefined) return
     timing.ranMs = this.#nowMs
+    this.#deferred.delete(timing)
     this.#cued.delete(timing)
   }
 
@@ -121,6 +131,12 @@ export class Pacer {
 
   tick(isCrowded: boolean): void {
     this.#nowMs += tickMs
+
+    const [oldest] = this.#deferred
+    if (oldest !== undefined) {
+      this.#deferred.delete(oldest)
+      this.#cued.add(oldest)
+    }
 
     for (const timing of this.#cued) {
       const isStaff = this.#audience === 'staff'

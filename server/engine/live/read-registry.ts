@@ -7,13 +7,16 @@
 import type { CancelTimer } from '../../../lib/runtime/clock.ts'
 import { type FeedBatch, isPublic } from '../../../state-cluster/engine.ts'
 import type { Topics } from '../topics/topics.ts'
+import type { SocketSession } from '../ws/socket-session.ts'
 import { type Audience, bidsCue, lotCue, staffActCue } from './audience.ts'
-import type { LiveRead } from './live-read.ts'
+import type { LiveRead, Reader } from './live-read.ts'
 import { Pacer, type PacerContext, tickMs } from './pacer.ts'
 
 const keptMs = 5 * 60_000
 const keptCount = 50_000
 const keptPathLength = 256
+/** A bid's events reach the server within this time of its response. */
+const ownBidMs = 1_000
 
 interface RegistryContext extends PacerContext {
   readonly topics: Pick<Topics, 'followKeys'>
@@ -27,6 +30,8 @@ export class ReadRegistry {
   readonly #byCue = new Map<string, Set<LiveRead>>()
   /** The reads without a reader, oldest first, and when each is dropped. */
   readonly #kept = new Map<LiveRead, number>()
+  /** When each socket last had a bid accepted. */
+  readonly #bidMs = new WeakMap<SocketSession, number>()
   #cancelTick: CancelTimer | undefined
   #unfollow: (() => void) | undefined
   /** Counted in ticks, while there are reads. */
@@ -73,6 +78,12 @@ export class ReadRegistry {
     for (const read of this.#byCue.get(cue) ?? []) this.#cueRead(read)
   }
 
+  /** Call for a bid of this subject. `from` is the socket that sent it, if that is known. */
+  noteBid(subject: string, from?: SocketSession): void {
+    if (from !== undefined) this.#bidMs.set(from, this.nowMs)
+    this.#cueBids(subject, ({ session }) => !this.#isBidding(session))
+  }
+
   /** Call when changes may have been missed. */
   cueAll(): void {
     for (const read of this.#reads.values()) this.#cueRead(read)
@@ -83,7 +94,8 @@ export class ReadRegistry {
     for (const event of events) {
       if (isPublic(event)) this.cue(lotCue(event.auctionId))
       else if (event.type === 'act_done') this.cue(staffActCue)
-      else if (event.type === 'outbid' || event.type === 'leading') this.cue(bidsCue(event.bidderId))
+      else if (event.type === 'outbid') this.#cueBids(event.bidderId, () => true)
+      else if (event.type === 'leading') this.noteBid(event.bidderId)
       else if ('bidderId' in event && event.bidderId !== undefined) this.cue(event.bidderId)
     }
   }
@@ -98,8 +110,26 @@ export class ReadRegistry {
     this.#cancelTick = clock.setTimer(tickMs, () => this.#tick())
     this.#unfollow = topics.followKeys((key) => {
       const [kind, id] = key.split(' ')
-      if (id !== undefined) this.cue(kind === 'bids' ? bidsCue(id) : id)
+      if (id === undefined) return
+      if (kind === 'bids') this.noteBid(id)
+      else this.cue(id)
     })
+  }
+
+  /**
+   * A run of each of a bidder's reads would cost more than the bid. So in a crowd, only her list of bids runs promptly, and
+   * only if the change is news to a reader: the socket that sent a bid has its response.
+   */
+  #cueBids(subject: string, isNews: (reader: Reader) => boolean): void {
+    for (const read of this.#byCue.get(bidsCue(subject)) ?? []) {
+      const isUrgent = read.match.route.id === 'listOwnBids' && [...read.readers].some(isNews)
+      if (isUrgent || this.#kept.has(read) || !this.#context.isCrowded()) this.#cueRead(read)
+      else this.pacerOf(read).cueLater(read)
+    }
+  }
+
+  #isBidding(session: SocketSession): boolean {
+    return session.commandCount > 0 || this.nowMs - (this.#bidMs.get(session) ?? -ownBidMs) < ownBidMs
   }
 
   #cueRead(read: LiveRead): void {
