@@ -57,6 +57,8 @@ export class LiveRead {
   readonly readers = new Set<Reader>()
   /** The version of the last response, if that was a success and no run is in flight. */
   settledVersion: string | undefined
+  /** Whether the last response was a paddle with a limit, which each bid uses up or frees. */
+  showsLimit = false
   hasFailed = false
   runCount = 0
   readonly #request: ReadStart['request']
@@ -87,6 +89,7 @@ export class LiveRead {
       this.#running = undefined
       this.runCount += 1
       this.hasFailed = isFailure(response)
+      this.showsLimit = this.match.route.id === 'showPaddle' && response.body.includes('"limit":')
       if (response.status === 200 && !response.possiblyStale) this.settledVersion = response.version
       return { ...response, run: this.runCount }
     })

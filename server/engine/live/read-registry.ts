@@ -117,12 +117,13 @@ export class ReadRegistry {
   }
 
   /**
-   * A run of each of a bidder's reads would cost more than the bid. So in a crowd, only her list of bids runs promptly, and
-   * only if the change is news to a reader: the socket that sent a bid has its response.
+   * A run of each of a bidder's reads would cost more than the bid. So in a crowd, only her limit is read promptly, and
+   * her list of bids if the change is news to a reader: the socket that sent a bid has its response.
    */
   #cueBids(subject: string, isNews: (reader: Reader) => boolean): void {
     for (const read of this.#byCue.get(bidsCue(subject)) ?? []) {
-      const isUrgent = read.match.route.id === 'listOwnBids' && [...read.readers].some(isNews)
+      const isUrgent =
+        read.showsLimit || (read.match.route.id === 'listOwnBids' && [...read.readers].some(isNews))
       if (isUrgent || this.#kept.has(read) || !this.#context.isCrowded()) this.#cueRead(read)
       else this.pacerOf(read).cueLater(read)
     }
