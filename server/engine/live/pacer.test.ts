@@ -65,3 +65,11 @@ test('FRESH2 in a crowd, a cue runs only its own read, at the next tick', async 
   expect((await pass(tickMs, true)).runs).toEqual([0, 1])
   expect((await pass(5_000, true)).runs).toEqual([0, 0])
 })
+
+test("FRESH2 in a crowd, the projector's total does not wait for hundreds of other reads", async () => {
+  const { pass, reads } = openBench('public', [5, ...Array(400).fill(1)])
+  Object.assign(reads[0] as LiveRead, {
+    match: { route: { id: 'showProgress', operation: operations.showProgress } },
+  })
+  expect((await pass(20_000, true)).runs[0]).toBe(20)
+})

@@ -25,7 +25,7 @@ interface Pace {
 
 const paces: Readonly<Record<Audience, { readonly calm: Pace; readonly crowded: Pace }>> = {
   staff: { calm: { everyMs: 1_000, share: 0.15 }, crowded: { everyMs: 2_000, share: 0.01 } },
-  public: { calm: { everyMs: 500, share: 0.15 }, crowded: { everyMs: 1_000, share: 0.005 } },
+  public: { calm: { everyMs: 500, share: 0.15 }, crowded: { everyMs: 1_000, share: 0.003 } },
   account: { calm: { everyMs: 1_500, share: 0.05 }, crowded: { everyMs: 30_000, share: 0.002 } },
 }
 
@@ -35,6 +35,9 @@ const cuedStaffShare = 0.25
 const cuedRestFactor = 20
 /** Reads of the deployment may ask other processes and services, so they wait this many times as long. */
 const deploymentFactor = 2
+/** A further share for the reads that a whole room sees, such as an announcement or the projector's total. */
+const roomShare = 0.01
+const roomReaders = 100
 const costMsMin = 0.02
 const firstCostMs = 0.25
 /** More readers than this do not make a read run more often. */
@@ -59,6 +62,9 @@ export interface PacerContext {
 }
 
 const countReaders = ({ readers }: LiveRead): number => Math.min(readers.size, readersCounted)
+
+const isSeenByRoom = ({ match: { route }, readers }: LiveRead): boolean =>
+  readers.size >= roomReaders || route.id === 'showProgress' || route.id === 'showEvening'
 
 export class Pacer {
   readonly #audience: Audience
@@ -154,13 +160,19 @@ export class Pacer {
   #search({ everyMs, share }: Pace): void {
     this.#searchedMs = this.#nowMs
     this.#load = 0
-    for (const { costMs, read } of this.#timings.values())
+    let roomLoad = 0
+    for (const { costMs, read } of this.#timings.values()) {
       this.#load += Math.sqrt(costMs * countReaders(read))
+      if (isSeenByRoom(read)) roomLoad += Math.sqrt(costMs)
+    }
 
     for (const timing of this.#timings.values()) {
       const isOfDeployment = timing.read.match.route.operation.permission === 'deployment.read'
+      const roomWaitMs = isSeenByRoom(timing.read)
+        ? (Math.sqrt(timing.costMs) * roomLoad) / roomShare
+        : Number.POSITIVE_INFINITY
       const leastMs = isOfDeployment ? deploymentFactor * everyMs : everyMs
-      this.#queueAfter(timing, Math.max(leastMs, this.#findWaitMs(timing, share)))
+      this.#queueAfter(timing, Math.max(leastMs, Math.min(roomWaitMs, this.#findWaitMs(timing, share))))
     }
   }
 

@@ -94,7 +94,8 @@ export class ReadRegistry {
     for (const event of events) {
       if (isPublic(event)) this.cue(lotCue(event.auctionId))
       else if (event.type === 'act_done') this.cue(staffActCue)
-      else if (event.type === 'outbid') this.#cueBids(event.bidderId, () => true)
+      else if (event.type === 'outbid')
+        this.#cueBids(event.bidderId, ({ session }) => !session.subscriptions.has(event.auctionId))
       else if (event.type === 'leading') this.noteBid(event.bidderId)
       else if ('bidderId' in event && event.bidderId !== undefined) this.cue(event.bidderId)
     }
@@ -118,7 +119,7 @@ export class ReadRegistry {
 
   /**
    * A run of each of a bidder's reads would cost more than the bid. So in a crowd, only her limit is read promptly, and
-   * her list of bids if the change is news to a reader: the socket that sent a bid has its response.
+   * her list of bids if the change is news to a reader: a socket that sent the bid or watches the lot has been told.
    */
   #cueBids(subject: string, isNews: (reader: Reader) => boolean): void {
     for (const read of this.#byCue.get(bidsCue(subject)) ?? []) {
