@@ -38,7 +38,8 @@ export async function startAsMember(
     facts: { member: member.name },
     settingsStore: shareOfficeSettings(member),
     inheritance: settings,
-    startBackup: ({ deployment, folder }) => MemberBackup.start(start, member, folder, deployment),
+    startBackup: ({ deployment, folder }) =>
+      MemberBackup.start(start, member, settings, { deployment, folder }),
     openState: () => member.callReplica(member.name, 'snapshot', new Uint8Array()),
     startPictures: (pictures) => startPictures(start, member, { ...config.server, pictures }),
     shareNotifications: () => new MemberNotifications(member, settings),

@@ -16,6 +16,7 @@ import type { DrillState, ShippingOrder, ShippingStatus } from './backup-shippin
 import { decodeJson, encodeJson } from './calls.ts'
 import { loopService } from './link.ts'
 import type { RunningMember } from './running-member.ts'
+import type { SharedSettings } from './shared-settings.ts'
 
 const compareEveryMs = 1_000
 const statusTimeoutMs = 1_000
@@ -26,6 +27,7 @@ const lookAgainMs = 15_000
 
 export class MemberBackup {
   readonly #member: RunningMember
+  readonly #settings: SharedSettings
   readonly #folder: FolderDrill
   readonly #deployment: Deployment
   #config: BackupConfig | undefined
@@ -36,16 +38,22 @@ export class MemberBackup {
   static async start(
     start: StartService,
     member: RunningMember,
-    folder: FolderDrill,
-    deployment: Deployment,
+    settings: SharedSettings,
+    { deployment, folder }: { readonly deployment: Deployment; readonly folder: FolderDrill },
   ): Promise<MemberBackup> {
-    const backup = new MemberBackup(member, folder, deployment)
+    const backup = new MemberBackup(member, settings, folder, deployment)
     await start(loopService('drill of the members', member.parts, compareEveryMs, () => backup.#compare()))
     return backup
   }
 
-  private constructor(member: RunningMember, folder: FolderDrill, deployment: Deployment) {
+  private constructor(
+    member: RunningMember,
+    settings: SharedSettings,
+    folder: FolderDrill,
+    deployment: Deployment,
+  ) {
     this.#member = member
+    this.#settings = settings
     this.#folder = folder
     this.#deployment = deployment
     member.handle('backup.look', async () => {
@@ -71,7 +79,8 @@ export class MemberBackup {
 
   /** The health that the writer reports, whichever member that is. */
   async readHealth(): Promise<BackupHealth> {
-    const isWanted = this.#config?.backupTo !== undefined
+    const isWanted =
+      this.#config?.backupTo !== undefined || this.#settings.listNeeded().includes('MARTILLO_BACKUP_TO')
     const writer = (await this.#collectStatuses()).find(({ isWriter }) => isWriter)
     if (writer === undefined) return { state: isWanted ? 'unknown' : 'off' }
     if (writer.health.state !== 'off' || !isWanted) return writer.health

@@ -2,7 +2,7 @@ import { mapValues } from 'es-toolkit'
 import { expect, it } from 'vitest'
 import { blameInheritedAccount, MailError } from '../../lib/mail/mail-error.ts'
 import type { InheritedSettings } from '../settings/inherited-settings.ts'
-import { type Compared, listDiffering, noteSettings } from './compared-settings.ts'
+import { type Compared, listDiffering, listNeeded, noteSettings, rankSender } from './compared-settings.ts'
 
 const guards = { MARTILLO_BACKUP_RECIPIENT: 'age1a', MARTILLO_REGISTRATION_OPEN: false } as const
 
@@ -28,6 +28,21 @@ it('MEMBERS19 a member differs if it lacks a setting or is outvoted, but not if 
   start('b', guards)
   start('c', guards)
   expect(compare()).toEqual([['MARTILLO_BACKUP_RECIPIENT'], [], []])
+})
+
+it('MEMBERS19 a member that was left in drill mode is the one that differs, and the last choice to deliver', () => {
+  const mail = { MARTILLO_SMTP_URL: '1' }
+  const digests = { a: { ...mail, MARTILLO_DRILL: '1' }, b: {}, c: mail }
+  const compared: Compared = { digests, inherited: {} }
+  const names = Object.keys(digests)
+
+  expect(names.map((name) => listDiffering(compared, name))).toEqual([
+    ['MARTILLO_DRILL'],
+    ['MARTILLO_SMTP_URL'],
+    [],
+  ])
+  expect(listNeeded(compared)).toEqual(['MARTILLO_SMTP_URL'])
+  expect(names.map((name) => rankSender(compared, name))).toEqual([0, 1, 2])
 })
 
 it('MEMBERS20 a guard ends when its last setter starts without it, but encryption only when it is dropped', () => {

@@ -26,6 +26,10 @@ export interface OwnSettings {
 /** A backup that was written in the clear cannot be taken back, so a missing line in a file must not cause one. */
 const endsOnlyIfDropped = 'MARTILLO_BACKUP_RECIPIENT'
 
+/** A member that has this sends nothing, so the others must never be told to copy it. */
+const drillVariable = 'MARTILLO_DRILL'
+export const mailVariable = 'MARTILLO_SMTP_URL'
+
 /** Returns the part with one member's settings. `names` are those of all present members. */
 export function noteSettings(before: Compared, own: OwnSettings, names: readonly string[]): Compared {
   const all = Object.entries({ ...before.digests, [own.name]: own.digests })
@@ -48,8 +52,20 @@ export function noteSettings(before: Compared, own: OwnSettings, names: readonly
 }
 
 /** The variables that any member sets or inherits. */
-export function listVariables({ digests, inherited }: Compared): string[] {
+function listVariables({ digests, inherited }: Compared): string[] {
   return [...new Set([inherited, ...Object.values(digests)].flatMap((one) => Object.keys(one)))].sort()
+}
+
+/** The variables that a further member needs. */
+export function listNeeded(compared: Compared): string[] {
+  return listVariables(compared).filter((variable) => variable !== drillVariable)
+}
+
+/** The higher, the better a member can deliver notifications. An inherited mail account may not work on its machine. */
+export function rankSender({ digests }: Compared, name: string): number {
+  const own = digests[name] ?? {}
+  if (drillVariable in own) return 0
+  return mailVariable in own ? 2 : 1
 }
 
 /**
@@ -62,6 +78,9 @@ export function listDiffering(compared: Compared, name: string): string[] {
 
   return listVariables(compared).filter((variable) => {
     const values = Object.values(compared.digests).flatMap((one) => one[variable] ?? [])
+    if (variable === drillVariable)
+      return variable in own && values.length < Object.keys(compared.digests).length
+
     const usual = maxBy(values, (value) => values.filter((other) => other === value).length)
     return own[variable] === undefined || own[variable] !== usual
   })

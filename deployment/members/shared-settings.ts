@@ -16,9 +16,11 @@ import {
   type Compared,
   comparedSchema,
   listDiffering,
-  listVariables,
+  listNeeded,
+  mailVariable,
   noteSettings,
   type OwnSettings,
+  rankSender,
 } from './compared-settings.ts'
 import { loopService } from './link.ts'
 import type { SharedPart } from './member.ts'
@@ -28,7 +30,6 @@ import { type Roster, rosterPart, rosterSchema } from './roster.ts'
 import type { RunningMember } from './running-member.ts'
 
 const compareEveryMs = 500
-const mailVariable = 'MARTILLO_SMTP_URL'
 
 export class SharedSettings implements Inheritance {
   readonly #member: RunningMember
@@ -105,16 +106,16 @@ export class SharedSettings implements Inheritance {
 
   /** The variables that a further member needs. */
   listNeeded(): string[] {
-    return listVariables(this.#addOwn(this.#part.value))
+    return listNeeded(this.#addOwn(this.#part.value))
   }
 
   listDiffering(name: string): string[] {
     return listDiffering(this.#addOwn(this.#part.value), name)
   }
 
-  /** Whether this member has its own mail account, and the other has none. An inherited account may not work there. */
   isBetterSenderThan(name: string): boolean {
-    return mailVariable in this.#own.digests && this.#part.value?.digests[name]?.[mailVariable] === undefined
+    const compared = this.#addOwn(this.#part.value)
+    return rankSender(compared, this.#own.name) > rankSender(compared, name)
   }
 
   #addOwn(compared: Compared | undefined): Compared {

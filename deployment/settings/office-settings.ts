@@ -230,6 +230,15 @@ export class OfficeSettings implements OfficeSetup {
 
   turnOff(part: SetupPart): Promise<void> {
     return this.#inTurn(async () => {
+      if (
+        part === 'mail' &&
+        this.#saved.mail === undefined &&
+        this.#inherited.MARTILLO_SMTP_URL !== undefined
+      )
+        throw new SetupRefusal(
+          'This account comes from MARTILLO_SMTP_URL on another machine. Restart that machine without it. If it is gone, start this one once with MARTILLO_DROP_SETTINGS=MARTILLO_SMTP_URL.',
+        )
+
       const { cards } = this.#saved
       await this.#save(part, undefined)
       if (part === 'cards') await this.#removeWebhook(cards)

@@ -1,5 +1,5 @@
 /** Members that run, but with other settings, damaged files or the wrong folder. Each test continues the one before. */
-import { cpSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { generateKey } from '../../deployment/backup/encryption.ts'
@@ -10,6 +10,7 @@ import { call, until } from '../support/processes.ts'
 const members = new Members()
 const env = {
   MARTILLO_BACKUP_RECIPIENT: (await generateKey()).recipient,
+  MARTILLO_BACKUP_TO: join(members.folder, 'backup'),
   MARTILLO_MAIL_FROM: 'office@example.org',
   MARTILLO_REGISTRATION_OPEN: 'false',
   MARTILLO_SMTP_URL: 'smtp://office:hunter2@127.0.0.1:1',
@@ -45,7 +46,13 @@ test('MEMBERS19, MEMBERS21: the invitation, the list, the doctor and the metrics
 
 test('MEMBERS20: the others have mail, closed registration and encrypted backups, until the setting ends', async () => {
   expect(await register(second)).toBe(403)
+  const turnedOff = await second.ask('POST', '/house/setup/off', { part: 'mail' })
+  expect(turnedOff.body['detail']).toContain('MARTILLO_SMTP_URL on another machine')
+
   await first.stop()
+  await until('the backup is reported as failing, not as off', async () =>
+    JSON.stringify((await second.ask('GET', '/house/backup')).body).includes('leads, but has no destination'),
+  )
   await first.start({ env: { ...env, MARTILLO_REGISTRATION_OPEN: '', MARTILLO_BACKUP_RECIPIENT: '' } })
   await until('registration is open', async () => (await register(second)) === 201)
 
@@ -69,18 +76,33 @@ test('MEMBERS23: shared files that are empty or cut short are fetched again', as
   await until('the files are whole', () => readAll(third) === readAll(second))
 })
 
+const isMarkedAsOld = ({ dataDir }: Machine): boolean =>
+  JSON.parse(readFileSync(join(dataDir, 'member.json'), 'utf8')).isOldCopy === true
+
+async function isTakingPart(machine: Machine): Promise<boolean> {
+  return (await machine.list()).canLose === 1 && (await machine.ask('POST', '/auctions', lot)).status === 201
+}
+
+/** Resolves when the snapshot has been refused, or has gone unnoticed and caught up. */
+async function startFromSnapshot(machine: Machine): Promise<void> {
+  await machine.stop()
+  rmSync(machine.dataDir, { recursive: true })
+  cpSync(`${machine.dataDir}-snapshot`, machine.dataDir, { recursive: true })
+
+  await machine.start().catch((error: unknown) => expect(String(error)).toContain('is an old copy'))
+  await until(async () => isMarkedAsOld(machine) || (await isTakingPart(machine).catch(() => false)))
+}
+
 test('MEMBERS22: a snapshot that was refused stays refused without the leader that noticed', async () => {
-  await untilSafe(first)
-  await until(async () => (await third.ask('POST', '/auctions', lot)).status === 201)
+  await until(() => isTakingPart(third))
+  // A leader that is elected during the restart cannot notice (IDENT5), but it has then seen the member further ahead.
+  while (!isMarkedAsOld(third)) await startFromSnapshot(third)
   await third.stop()
-  rmSync(third.dataDir, { recursive: true })
-  renameSync(`${third.dataDir}-snapshot`, third.dataDir)
 
   const refused = { code: 1, stderr: expect.stringContaining("old copy of member-3's data") }
-  expect(await third.tryStart()).toMatchObject(refused)
   await Promise.all([first, second].map((machine) => machine.stop('SIGKILL')))
   expect(await third.tryStart()).toMatchObject(refused)
-})
+}, 300_000)
 
 test('MEMBERS22: a first member without its disk is not ready while it is empty, and is not listed as down', async () => {
   await first.lose()
