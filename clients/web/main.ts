@@ -16,7 +16,7 @@ import { pictureBase } from './base/picture-address.ts'
 import { houseUrlOf, routeOf } from './base/route.ts'
 import { durableStore, localStore } from './base/storage.ts'
 import { language, t } from './base/text.ts'
-import { askTwice } from './base/ui/confirm.tsx'
+import { askTwice, declineQuestions } from './base/ui/confirm.tsx'
 import { askToDiscard, unsavedForms } from './base/unsaved.ts'
 import { revealElsewhere } from './lot/reveal-elsewhere.ts'
 import { mayBeFromCache, prepareForFailover, recallAddresses } from './preload.ts'
@@ -231,6 +231,7 @@ window.addEventListener('hashchange', async () => {
     history.pushState(null, '', lastHash)
     return
   }
+  declineQuestions()
   isLinked = takeLink()
   if (isLinked) reconnect()
   render()

@@ -98,6 +98,11 @@ test.runIf(here)(
     expect(sum(await Promise.all(code))).toBeLessThan(100_000)
     await bidAndReload()
     await waitForText(page, 'Your bid was accepted')
+    const rival = houseHttp(house.url, await tokenOf(house.url, house.operatorToken(), 'gus'))
+    await rival.enterSale(saleId)
+    await rival.send('POST', '/bids', { auctionId: `${saleId}:5`, amount: 90_000 })
+    await waitForText(page, 'You have been outbid')
+    await page.getByText('Your bid was accepted').waitFor({ state: 'detached' })
 
     lost = 'place_bid'
     await findLink(page, 'Next lot').click()
@@ -105,6 +110,52 @@ test.runIf(here)(
     await waitForText(page, 'Your bid may not have arrived')
     await page.clock.fastForward(61_000)
     await waitForText(page, 'Your bid was not placed')
+    await page.close()
+  },
+  180_000,
+)
+
+test.runIf(here)(
+  'going back declines an open question, and a reload brings back no dismissed announcement',
+  async () => {
+    const operator = houseHttp(house.url, house.operatorToken())
+    const sale = await operator.createSale({ title: 'Fair', mode: 'silent' })
+    const terms = { lot: '2', title: 'A quilt', tags: [], openingBid: 2_000, durationMs: 3_600_000 }
+    const lot = await operator.createLot(sale.id, terms)
+    const token = await tokenOf(house.url, house.operatorToken(), 'hana')
+    await houseHttp(house.url, token).enterSale(sale.id)
+    const page = await browser.newPage()
+    await page.goto(`${house.url}/#/sign-in/${token}`)
+    await waitForText(page, 'You are signed in.')
+
+    await page.goto(`${house.url}/#/sale/${sale.id}`)
+    await findLink(page, /Lot 2\b/).click()
+    await page.locator('#bid-amount').fill('9000')
+    await findButton(page, /Place bid/).click()
+    await waitForText(page, 'Do you mean')
+    await page.goBack()
+    await page.getByText('Do you mean').waitFor({ state: 'detached' })
+    expect((await operator.bids(lot.id, {})).bids).toEqual([])
+
+    await operator.send('POST', `/sales/${sale.id}/announce`, { text: 'Dinner is served' })
+    await findButton(page, 'Got it').click()
+    let hasAnnouncement = false
+    page.on('websocket', (socket) =>
+      socket.on('framereceived', ({ payload }) => {
+        hasAnnouncement ||= payload.includes('Dinner is served')
+      }),
+    )
+    // A page whose socket is slow to open reads over HTTP.
+    page.on('requestfinished', (request) => {
+      hasAnnouncement ||= request.url().endsWith('/evening')
+    })
+    await page.reload()
+    await expect.poll(() => hasAnnouncement, { timeout: 60_000 }).toBe(true)
+    await findLink(page, 'My bids').click()
+    await waitForText(page, 'Your bids will appear here.')
+    expect(await findButton(page, 'Got it').count()).toBe(0)
+    await operator.send('POST', `/sales/${sale.id}/announce`, { text: 'Ten minutes left' })
+    await waitForText(page, 'Ten minutes left')
     await page.close()
   },
   180_000,

@@ -8,7 +8,7 @@ import { callRoute } from '../../core/api/call.ts'
 import { lastNoteShown } from '../auction/announcements.tsx'
 import type { App } from '../base/app.ts'
 import type { Route } from '../base/route.ts'
-import { localStore } from '../base/storage.ts'
+import { localStore, sessionStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
 import { AppContext } from '../base/ui/app-context.ts'
 import { useTick } from '../base/ui/countdown.tsx'
@@ -57,10 +57,15 @@ function Bar({ saleId }: { readonly saleId: string }): JSX.Element | null {
     waitsForSocket: true,
   })
   const announcement = useAnnouncement(evening.data)
-  const hiddenAt = useSignal(0)
+  const hiddenKey = `martillo.announcementRead:${saleId}`
+  const hiddenAt = useSignal(Number(sessionStore.getItem(hiddenKey)))
   if (announcement === undefined || [hiddenAt.value, lastNoteShown.value].includes(announcement.at))
     return null
   const { at, lot, text } = announcement
+  const hide = (): void => {
+    sessionStore.setItem(hiddenKey, String(at))
+    hiddenAt.value = at
+  }
   return (
     <div class="announcement" role="alert" key={at} data-long={text.length > 80}>
       <p>
@@ -68,7 +73,7 @@ function Bar({ saleId }: { readonly saleId: string }): JSX.Element | null {
         <strong dir="auto">{text}</strong>{' '}
         <time dateTime={new Date(at).toISOString()}>{momentInWords(at, undefined, 'minute')}</time>
       </p>
-      <button type="button" class="button" onClick={() => (hiddenAt.value = at)}>{t`Got it`}</button>
+      <button type="button" class="button" onClick={hide}>{t`Got it`}</button>
     </div>
   )
 }

@@ -10,6 +10,7 @@ import type { AuctionId } from '../../../protocol/ids.ts'
 import { ClientError, isEnded, ProblemError } from '../../core/index.ts'
 import type { SessionEvents } from '../../core/session-types.ts'
 import { bidAgainWords, hasTimeAgain } from '../auction/bid-words.ts'
+import { shareRunningBids } from '../auction/running-bids.ts'
 import { type App, sentenceFor, watchForStaleReads } from '../base/app.ts'
 import { sessionStore } from '../base/storage.ts'
 import { sentenceOf } from '../base/words.ts'
@@ -41,12 +42,17 @@ export class SentBids {
   readonly #unsettled = new Map<AuctionId, SentBid>()
   /** Ends the watch on each lot that refused a bid as too late. */
   readonly #lateWatches = new Map<AuctionId, () => void>()
-  readonly #stopListening: () => void
+  readonly #ends: readonly (() => void)[]
 
   constructor(app: App) {
     this.#app = app
     this.#storageKey = `martillo.sending:${app.identity?.id}`
-    this.#stopListening = app.session.on('bid', (bid) => void this.#follow(bid))
+    const running = shareRunningBids(app)
+    this.#ends = [
+      app.session.on('bid', (bid) => void this.#follow(bid)),
+      running.value.auctions.subscribe((auctions) => this.#dismissBeaten(auctions)),
+      () => running.release(0),
+    ]
     for (const bid of JSON.parse(sessionStore.getItem(this.#storageKey) ?? '[]') as SentBid[]) {
       this.#unsettled.set(bid.auctionId, bid)
       void this.#lookUp(bid)
@@ -58,9 +64,18 @@ export class SentBids {
   }
 
   stop(): void {
-    this.#stopListening()
+    for (const end of this.#ends) end()
     for (const stop of this.#lateWatches.values()) stop()
     this.#unsettled.clear()
+  }
+
+  /** The notice of an accepted bid looks like a lead, so it must not outlast one. */
+  #dismissBeaten(auctions: ReadonlyMap<AuctionId, AuctionView>): void {
+    for (const bid of this.shown.peek()) {
+      const auction = auctions.get(bid.auctionId)
+      if (bid.status === 'accepted' && auction?.you?.status === 'outbid' && isPlaced(bid, auction))
+        this.dismiss(bid.auctionId)
+    }
   }
 
   #isLatest(bid: SentBid): boolean {

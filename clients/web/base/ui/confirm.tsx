@@ -33,3 +33,8 @@ export function askTwice(question: string, deed: string, home: Node = document.b
     })
   })
 }
+
+/** Answers every open question with no, because the page that asked it is being left. */
+export function declineQuestions(): void {
+  for (const question of document.querySelectorAll('#question')) question.closest('dialog')?.close()
+}
