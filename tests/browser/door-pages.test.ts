@@ -225,4 +225,39 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     await waitForText(balance, '$150.00')
     await expect.poll(() => balance.textContent()).toBe('Refund due $150.00')
   })
+
+  test('a check-in keeps the number that a colleague gave while the form was open', async () => {
+    const { bidderId } = await join('Nora Number')
+    await go(office, `manage/${saleId}/door`)
+    await press(office, /Nora Number/)
+    await http.admitBidder(saleId, { bidderId, status: 'approved', number: 321 })
+    await press(office, 'Check in')
+    expect(await office.locator('.door-paddle').textContent()).toBe('Paddle 321')
+    await press(office, 'Next guest')
+  })
+
+  test('a cashier is led to the shared bill when a colleague links the guest on the screen', async () => {
+    const [holder, partner] = [await join('Hal Holder'), await join('Jo Joiner')]
+    await donate(holder.own, saleId, { amount: 1_000 })
+    await donate(partner.own, saleId, { amount: 2_000 })
+    await go(office, `manage/${saleId}/checkout`)
+    await office.getByLabel('Paddle number or name').fill('Joiner')
+    await press(office, 'Find')
+    await waitForText(office.locator('.invoice-balance'), '$20.00')
+    await http.send('POST', `/sales/${saleId}/links`, { bidderId: partner.bidderId, withId: holder.bidderId })
+    await press(office, 'Show the shared bill')
+    await waitForText(office.locator('.invoice-balance'), '$30.00')
+  })
+
+  test('a clerk is asked before leaving a pledge that is not confirmed', async () => {
+    await go(office, `manage/${saleId}/giving`)
+    await office.getByLabel('Amount', { exact: true }).fill('75')
+    await office.getByLabel('Paddle number').fill('1')
+    await office.route('**/donations', (route) => route.abort())
+    await press(office, 'Add pledge')
+    await waitForText(office, 'Not confirmed.')
+    await go(office, `manage/${saleId}/door`)
+    await press(office, 'Discard changes')
+    await office.unroute('**/donations')
+  })
 })

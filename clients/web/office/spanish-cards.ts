@@ -73,6 +73,9 @@ export const spanish: Readonly<Record<string, string>> = {
     'Pide al comprador que escanee este código. El pago aparecerá aquí cuando quede registrado.',
   'Open the link': 'Abrir el enlace',
   'Show a code to pay by card': 'Mostrar un código para pagar con tarjeta',
+  'This guest shares another guest’s bill, which this amount does not include.':
+    'Esta persona comparte la cuenta de otra, que no está incluida en este importe.',
+  'Show the shared bill': 'Mostrar la cuenta compartida',
   'This bill has changed since you opened it.': 'Esta cuenta ha cambiado desde que la abriste.',
   'Show the current bill': 'Mostrar la cuenta actual',
   'Refund to card': 'Reembolsar a la tarjeta',

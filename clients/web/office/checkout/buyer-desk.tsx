@@ -1,7 +1,7 @@
 /** One buyer at the checkout desk: their lots and invoices, and the form that takes their payment. */
 
 import { useSignal } from '@preact/signals'
-import type { JSX } from 'preact'
+import type { ComponentChildren, JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { RequestId } from '../../../../protocol/ids.ts'
 import type { CheckoutBuyerBody, InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
@@ -38,6 +38,7 @@ import { ExtraLineDialog } from './extra-line.tsx'
 import { MoneyForm } from './money-form.tsx'
 import { PaidByField } from './paid-by.tsx'
 import type { CheckoutQueue } from './queue.ts'
+import { SharedBill } from './shared-bill.tsx'
 import {
   collectAll,
   hasUninvoiced,
@@ -83,6 +84,7 @@ export function ServedBuyer({
           onInput={() => queue.holdAmount()}
           onPaid={(payment) => queue.showPayment(served.buyer.bidderId, payment)}
         >
+          <SharedBill saleId={saleId} buyer={served.buyer} queue={queue} />
           <BillChanges saleId={saleId} bidderId={served.buyer.bidderId} queue={queue} />
         </BuyerDesk>
       )}
@@ -133,7 +135,7 @@ function BuyerDesk({
   children,
   onInput,
   ...props
-}: BuyerDeskProps & { readonly onInput: () => void; readonly children: JSX.Element }): JSX.Element {
+}: BuyerDeskProps & { readonly onInput: () => void; readonly children: ComponentChildren }): JSX.Element {
   const { buyer, currency } = props
   return (
     <section class="checkout-desk" aria-label={nameBuyer(buyer)}>

@@ -29,6 +29,7 @@ function Door({ sale }: { readonly sale: SaleBody }): JSX.Element {
   const search = useSignal('')
   const filter = useSignal<'all' | 'awaited'>('all')
   const shown = useSignal<DoorGuestBody | 'walk-in' | undefined>(undefined)
+  const newPaddle = useSignal<number | undefined>(undefined)
   const q = useSettled(search.value)
   const load = useLive(
     (http) =>
@@ -44,7 +45,8 @@ function Door({ sale }: { readonly sale: SaleBody }): JSX.Element {
     field?.focus()
     field?.select()
   }, [shown.value])
-  function show(next?: typeof shown.value): void {
+  function show(next?: typeof shown.value, paddle?: number): void {
+    newPaddle.value = paddle
     shown.value = next
   }
 
@@ -70,19 +72,21 @@ function Door({ sale }: { readonly sale: SaleBody }): JSX.Element {
             />
           </ListBar>
         </div>
-        <Loaded from={load}>{(door) => <Guests door={door} onChoose={show} />}</Loaded>
+        <Loaded from={load}>{(door) => <Guests door={door} onChoose={(guest) => show(guest)} />}</Loaded>
       </ListPanel>
       {load.data && <WaitingList sale={sale} door={load.data} />}
       {shown.value === 'walk-in' ? (
         <AddPersonDialog
           sales={[sale]}
           sale={sale}
-          onAdded={show}
-          onChosen={(person, paddle) => show({ ...person, ...(paddle && { paddle }) })}
+          onAdded={(person) => show(person)}
+          onChosen={(person, paddle) => show(person, paddle)}
           onClose={() => show()}
         />
       ) : (
-        shown.value && <GuestDialog sale={sale} guest={shown.value} onClose={() => show()} />
+        shown.value && (
+          <GuestDialog sale={sale} guest={shown.value} newPaddle={newPaddle.value} onClose={() => show()} />
+        )
       )}
     </SaleFrame>
   )

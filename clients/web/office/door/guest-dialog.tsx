@@ -35,11 +35,17 @@ interface GuestProps {
   readonly guest: DoorGuestBody
 }
 
+interface DetailsProps extends GuestProps {
+  /** A number that the volunteer has typed already, and that is not saved yet. */
+  readonly newPaddle?: number | undefined
+}
+
 export function GuestDialog({
   sale,
   guest: first,
+  newPaddle,
   onClose,
-}: GuestProps & { readonly onClose: () => void }): JSX.Element {
+}: DetailsProps & { readonly onClose: () => void }): JSX.Element {
   const app = useApp()
   const current = useSignal(first)
   const step = useSignal<'details' | 'code' | 'swap'>(first.arrivedAt === undefined ? 'details' : 'code')
@@ -67,7 +73,14 @@ export function GuestDialog({
       {step.value !== 'details' && <strong class="door-paddle">{t`Paddle ${guest.paddle ?? ''}`}</strong>}
       <p>{describeSeat(guest)}</p>
       <Substitution guest={guest} />
-      {step.value === 'details' && <DetailsForm sale={sale} guest={guest} onSaved={showSaved} />}
+      {step.value === 'details' && (
+        <DetailsForm
+          sale={sale}
+          guest={guest}
+          newPaddle={guest === first ? newPaddle : undefined}
+          onSaved={showSaved}
+        />
+      )}
       {step.value === 'swap' && <SwapPaddles sale={sale} first={guest.paddle} onDone={onClose} />}
       {step.value === 'code' && (
         <>
@@ -161,8 +174,9 @@ function useSubstitution(guest: DoorGuestBody, details: ReturnType<typeof useDet
 function DetailsForm({
   sale,
   guest,
+  newPaddle,
   onSaved,
-}: GuestProps & { readonly onSaved: (guest: DoorGuestBody) => void }): JSX.Element {
+}: DetailsProps & { readonly onSaved: (guest: DoorGuestBody) => void }): JSX.Element {
   const app = useApp()
   const { http } = app
   const sendOnce = useSendOnce()
@@ -170,7 +184,7 @@ function DetailsForm({
   const isUnnamed = isStandIn(guest.name)
   // A placeholder's contact details are its host's.
   const details = useDetails(isUnnamed ? { ...guest, name: '', email: '', phone: '' } : guest)
-  const typed = useSignal(String(guest.paddle ?? ''))
+  const typed = useSignal(String(newPaddle ?? guest.paddle ?? ''))
   const table = useSignal(guest.table ?? '')
   const approves = useSignal(sale.mode === 'silent' && !sale.requiresCard)
   const { isSubstitute, maySubstitute, substitutes } = useSubstitution(guest, details)
@@ -204,7 +218,8 @@ function DetailsForm({
       bidderId,
       again,
       approve: approves.value,
-      ...(paddle && { paddle }),
+      // Sending an untouched number would undo a colleague's change to it.
+      ...(paddle && paddle !== guest.paddle && { paddle }),
       ...(table.value !== (guest.table ?? '') && { table: table.value }),
       ...(!keepsPlaceholder && readDetails(details, guest)),
     }

@@ -18,6 +18,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, type Bound, Field, Form, TextField } from '../../base/ui/form.tsx'
 import { readPaddleNumbers, readQuantity, readRequiredAmount } from '../../giving/typed.ts'
 import { findCode } from '../../invoices/giving-words.ts'
+import { useLeaveWarning } from '../../staff/edits.ts'
 import { isOutcomeUnknown } from '../../staff/failures.ts'
 import { Panel, SelectField } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
@@ -190,6 +191,8 @@ interface Entries {
 function useEntries(saleId: string, refocus: () => void): Entries {
   const { http } = useApp()
   const entries = useSignal<readonly Entry[]>([])
+  // This list may be the only record of an unconfirmed pledge.
+  useLeaveWarning(entries.value.some(({ failure }) => failure !== undefined && isOutcomeUnknown(failure)))
   function update(entry: Entry): void {
     entries.value = entries.value.map((one) => (one.id === entry.id ? entry : one))
   }
