@@ -165,6 +165,15 @@ describe('the model of one auction', () => {
     expect(state).toMatchObject({ alias: 'bidder-7' })
   })
 
+  it('a partner’s alias counts as the reader’s only while it leads', () => {
+    const see = (status: 'winning' | 'won'): LotAction => ({
+      type: 'snapshot',
+      auction: view({ highBidder: 'bidder-1', you: { status } }),
+    })
+    expect(fed(emptyLot, see('winning')).alias).toBe('bidder-1')
+    expect(fed(emptyLot, see('winning'), see('won'))).toEqual(fed(emptyLot, see('won')))
+  })
+
   it('SECOND1: the buyer of a second one does not take the winner’s alias', () => {
     const auction = view({ seq: 4, status: 'sold', highBidder: 'bidder-2', you: { status: 'won' } })
     const bids = [entry(placed(2, 'bidder-1', 800), true), entry(placed(3, 'bidder-2', 1_000))]

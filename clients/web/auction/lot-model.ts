@@ -107,12 +107,16 @@ export function lotReducer(state: LotState, action: LotAction): LotState {
 
 /**
  * Linked people bid under one alias, so the reader's alias can change without a bid of theirs. A win reveals no alias,
- * because the buyer of a second one has won too.
+ * because the buyer of a second one has won too. An alias that only the lead revealed ends with the lead, as it would on a reload.
  */
 function withView(state: LotState, auction: AuctionView): LotState {
   const { allocations, highBidder, you = state.you } = auction
   const isAhead = you.status === 'winning'
-  return { ...state, auction, you, ...(isAhead && highBidder && !allocations && { alias: highBidder }) }
+  if (isAhead && highBidder && !allocations) return { ...state, auction, you, alias: highBidder }
+
+  const { alias: known, ...rest } = state
+  const alias = known === undefined || state.usedAliases?.includes(known) ? known : state.usedAliases?.at(-1)
+  return { ...rest, auction, you, ...(alias !== undefined && { alias }) }
 }
 
 /** If the reader's alias leads and the reader does not, somebody else has that alias now. */
