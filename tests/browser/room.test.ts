@@ -161,6 +161,23 @@ test.runIf(here)(
   180_000,
 )
 
+test.runIf(here)('the leader of a lot that is withdrawn is told so in My bids', async () => {
+  const operator = houseHttp(house.url, house.operatorToken())
+  const { id } = await operator.createAuction({ title: 'A kite', openingBid: 2_000, durationMs: 3_600_000 })
+  const token = await tokenOf(house.url, house.operatorToken(), 'ines')
+  await houseHttp(house.url, token).send('POST', '/bids', { auctionId: id, amount: 2_000 })
+  const page = await browser.newPage()
+  await page.goto(`${house.url}/#/sign-in/${token}`)
+  await waitForText(page, 'You are signed in.')
+  await findLink(page, 'My bids').click()
+  await waitForText(page, 'A kite')
+  await page.locator('.notice-list[aria-relevant]').first().waitFor({ state: 'attached' })
+
+  await operator.manage(id, 'cancel')
+  await waitForText(page, '“A kite” is no longer for sale')
+  await page.close()
+})
+
 test.runIf(here)(
   'ROOM10 a phone that was offline learns in one exchange that it is outbid',
   async () => {

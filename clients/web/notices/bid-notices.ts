@@ -16,6 +16,7 @@ import { findAuction } from '../base/auction-lookup.ts'
 import { followLive } from '../base/follow-live.ts'
 import { houseUrlOf, routeOf } from '../base/route.ts'
 import { localStore } from '../base/storage.ts'
+import { announceWithdrawals } from './withdrawn-lots.ts'
 
 /** How far back a page that has just loaded looks for wins. */
 const recentWinMs = 7 * 86_400_000
@@ -87,6 +88,7 @@ export class BidNotices {
       () => running.release(0),
       () => window.removeEventListener('hashchange', navigated),
       running.value.auctions.subscribe(() => this.#update()),
+      announceWithdrawals(app, running.value),
       followLive(
         app,
         (http) => this.#readWins(http, from),

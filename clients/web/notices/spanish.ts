@@ -15,6 +15,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Este botón acaba de cambiar, así que no se envió nada. Revísalo y vuelve a pulsar.',
   'Your bid came too late, but bidding has been extended. You can bid again.':
     'Tu puja llegó tarde, pero se ha ampliado el plazo. Puedes volver a pujar.',
+  '“{0}” is no longer for sale, so your bid does not count.':
+    '«{0}» ya no está a la venta, así que tu puja no cuenta.',
   'Dismiss all': 'Descartar todo',
   'Dismiss: {0}': 'Descartar: {0}',
   Notices: 'Avisos',
