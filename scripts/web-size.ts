@@ -11,6 +11,7 @@ import { fileURLToPath } from 'node:url'
 
 const web = fileURLToPath(new URL('../dist/web', import.meta.url))
 const firstLoadBytesMax = 100_000
+const gzippedBytesMax = 108_000
 /** tests/browser/room.test.ts holds what Chromium really loads to the same limit. */
 const lotPageFiles = /^(lot-page|background)-.*\.(js|css)$/
 
@@ -54,7 +55,9 @@ for (const [name, bytes] of [...sizes].sort(([, a], [, b]) => b - a)) console.lo
 const total = [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0)
 console.log(`${kB(total)}  before a bid, at most ${firstLoadBytesMax / 1_000} kB`)
 const gzipped = [...sizes.keys()].reduce((sum, name) => sum + measureFile(join(web, name), ['.gz']), 0)
-console.log(`${kB(gzipped)}  the same over plain HTTP, where browsers take gzip instead of Brotli`)
+console.log(
+  `${kB(gzipped)}  the same over plain HTTP, where browsers take gzip instead of Brotli, at most ${gzippedBytesMax / 1_000} kB`,
+)
 console.log(`${kB(sumAssets(/-latin-\d+-.*\.woff2$/))}  fonts for English, after it`)
 // Any operation that only the office calls will do.
 const withRoutes = [...sizes.keys()].find((name) =>
@@ -62,4 +65,4 @@ const withRoutes = [...sizes.keys()].find((name) =>
 )
 if (withRoutes)
   console.log(`${withRoutes} has the table of all routes: use callRoute instead of apiOf in bidders' pages`)
-process.exitCode = total > firstLoadBytesMax || withRoutes ? 1 : 0
+process.exitCode = total > firstLoadBytesMax || gzipped > gzippedBytesMax || withRoutes ? 1 : 0
