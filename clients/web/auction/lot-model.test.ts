@@ -174,6 +174,14 @@ describe('the model of one auction', () => {
     expect(fed(emptyLot, see('winning'), see('won'))).toEqual(fed(emptyLot, see('won')))
   })
 
+  it('a bid stays the reader’s after its purchase is cancelled', () => {
+    const bids = [entry(placed(2, 'bidder-1', 1_000), true)]
+    const auction = view({ status: 'passed', highBidder: 'bidder-1', you: { status: 'lost' } })
+    const state = fed(opened, { type: 'history', bids }, { type: 'snapshot', auction })
+    expect(state.usedAliases).toEqual(['bidder-1'])
+    expect(state.history[0]).not.toHaveProperty('isNamesake')
+  })
+
   it('SECOND1: the buyer of a second one does not take the winner’s alias', () => {
     const auction = view({ seq: 4, status: 'sold', highBidder: 'bidder-2', you: { status: 'won' } })
     const bids = [entry(placed(2, 'bidder-1', 800), true), entry(placed(3, 'bidder-2', 1_000))]

@@ -125,6 +125,9 @@ function dropTakenAlias(state: LotState): LotState {
   const { allocations, highBidder, you } = state.auction ?? {}
   if (you === undefined || allocations || alias === undefined || alias !== highBidder) return state
   if (you.status === 'winning' || you.status === 'won') return state
+  // A cancelled purchase leaves the reader's own bid on top.
+  if (state.auction !== undefined && isEnded(state.auction)) return rest
+
   const leading = state.history.findLast(({ bidder }) => bidder === alias)
   return {
     ...rest,

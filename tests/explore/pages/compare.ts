@@ -18,7 +18,10 @@ const isFeatured = (node: PageNode): boolean =>
   ['front', 'room-lot', 'desk-main', 'desk-lot'].some((name) => node.hasClass(name))
 
 const findFeaturedLot = ({ main }: PageWindow): string | undefined =>
-  main.findAll(isFeatured)[0]?.text.match(/.*\bLot \S+/)?.[0]
+  main
+    .findAll(isFeatured)
+    .at(-1)
+    ?.text.match(/.*\bLot \S+/)?.[0]
 
 /** The notice that arrived last is on top, and hides the others. */
 const hasFoldedNotices = ({ body }: PageWindow): boolean =>
