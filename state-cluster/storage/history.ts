@@ -314,7 +314,7 @@ export class History<Event> {
     after: number,
   ): Generator<{ readonly first?: number; readonly tuples: readonly unknown[] }> {
     if (!this.#codec.hasPlaces(stream.kind)) {
-      const begun = this.#lastRow(stream, after + 1)
+      const begun = after === 0 ? undefined : this.#lastRow(stream, after + 1)
       yield* this.#blocks(stream, begun === undefined ? 0 : numberOfBlockKey(begun.key))
       return
     }

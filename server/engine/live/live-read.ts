@@ -55,7 +55,7 @@ export class LiveRead {
   readonly match: Match
   readonly plan: ReadPlan
   readonly readers = new Set<Reader>()
-  /** The version of the last response, if that was a success and no run is in flight. */
+  /** The version of the last response, if that was a success and no run that a cue may have caused is in flight. */
   settledVersion: string | undefined
   /** Whether the last response was a paddle with a limit, which each bid uses up or frees. */
   showsLimit = false
@@ -83,14 +83,15 @@ export class LiveRead {
   }
 
   #start(session: SocketSession): Promise<RunResult> {
-    this.settledVersion = undefined
+    // A shared read has no cues. If it forgot its version, a returning crowd would keep it running without a pause.
+    if (this.plan.cues.length > 0) this.settledVersion = undefined
     this.#next = undefined
     this.#running = this.#request(this, session).then((response) => {
       this.#running = undefined
       this.runCount += 1
       this.hasFailed = isFailure(response)
       this.showsLimit = this.match.route.id === 'showPaddle' && response.body.includes('"limit":')
-      if (response.status === 200 && !response.possiblyStale) this.settledVersion = response.version
+      this.settledVersion = response.status === 200 && !response.possiblyStale ? response.version : undefined
       return { ...response, run: this.runCount }
     })
     return this.#running

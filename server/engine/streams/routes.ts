@@ -9,7 +9,7 @@ import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { invalid } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
-import { cursorUnknown, missingStream, placesFrom, placesOf, readPage, streamOf } from './stream-pages.ts'
+import { cursorUnknown, missingStream, placesOf, readFirstPage, readPage, streamOf } from './stream-pages.ts'
 
 export const streamHandlers = { readStream, readStreamOf: readStream } satisfies Partial<Handlers>
 
@@ -30,9 +30,12 @@ async function readStream(call: Call<HttpQueryOf<'stream'>>): Promise<HttpAnswer
   // A sale has no event from before its creation, so a regular's earlier history is not read.
   const startMs = from ?? sale?.madeMs
   const isFirst = startMs !== undefined && cursor === firstCursor
-  const after = isFirst ? await placesFrom(cluster, stream, startMs) : placesOf(stream, cursor)
-  const page =
-    after && (await readPage(cluster, stream, after, limit, { saleId, type, fromMs: from, toMs: to }))
+  const wanted = { saleId, type, fromMs: from, toMs: to }
+  const after = placesOf(stream, cursor)
+  const page = isFirst
+    ? await readFirstPage(cluster, stream, startMs, limit, wanted)
+    : after && (await readPage(cluster, stream, after, limit, wanted))
+
   // Only an empty page needs another read to check that the stream exists.
   const isEmpty = page === undefined || page.events.length === 0
   const missing = isEmpty ? await missingStream(cluster, stream) : undefined

@@ -20,6 +20,9 @@ import { findSale } from '../access/sale-access.ts'
 import type { Identity } from '../auth/auth.ts'
 import { type LinkScope, reaches } from '../auth/link-scope.ts'
 
+/** Reading this many events costs less than searching them, and takes one slot of the read queue. */
+const shortAccountEvents = 64
+
 /** A stream, and the groups that hold its events. */
 export interface Stream {
   readonly kind: StreamName['kind']
@@ -161,7 +164,31 @@ export async function readPage(
 ): Promise<StreamPage | undefined> {
   if (type === undefined && saleId === undefined) return readAll(cluster, stream, after, { ...time, limit })
   const page = await readAll(cluster, stream, after, { ...time, limit: pageLimitMax })
-  if (page === undefined) return undefined
+  return page && filterPage(page, limit, { saleId, type })
+}
+
+/**
+ * Like `readPage`, for a stream that has no wanted event before `startMs`. Every guest's page requests this of her
+ * account, which is usually short enough to need no search.
+ */
+export async function readFirstPage(
+  cluster: Pick<Cluster, 'read'>,
+  stream: Stream,
+  startMs: number,
+  limit: number,
+  wanted: Wanted,
+): Promise<StreamPage | undefined> {
+  if (stream.kind === 'account') {
+    const start = placesOf(stream, firstCursor) as readonly Place[]
+    const whole = await readAll(cluster, stream, start, { ...wanted, limit: shortAccountEvents })
+    // Only the search can tell whether the removed events were before `startMs`.
+    if (whole?.isEnd && whole.removedUntilMs === 0) return filterPage(whole, limit, wanted)
+  }
+
+  return readPage(cluster, stream, await placesFrom(cluster, stream, startMs), limit, wanted)
+}
+
+function filterPage(page: StreamPage, limit: number, { saleId, type }: Wanted): StreamPage {
   const found = page.events.filter(
     ({ event }) =>
       (type === undefined || event.type === type) && (saleId === undefined || findSaleId(event) === saleId),

@@ -67,6 +67,21 @@ describe('reading', () => {
       expect((await house.ask(`/streams/${name}`)).status).toBe(401)
   })
 
+  test('STREAM6 an account is read from a time, whether it is short or long', async () => {
+    for (const times of [4, 70]) {
+      clock.advance(1_000)
+      const from = clock.nowMs()
+      const auctionId = await house.createAuction()
+      await fight(auctionId, times)
+      const ours = (await pages('account', ann)).events.slice(-times)
+
+      const read = async (limit: number) =>
+        (await house.ask(`/streams/account?from=${from}&limit=${limit}`, { token: ann })).body
+      expect(await read(100)).toMatchObject({ events: ours, isEnd: true })
+      expect(await read(2)).toEqual({ events: ours.slice(0, 2), next: ours[1]?.cursor, isEnd: false })
+    }
+  })
+
   test('STREAM6 a part of a stream by time, in pages of any size, also after house time was shifted', async () => {
     const auctionId = await house.createAuction()
     const timeOf = ({ event }: { readonly event: Record<string, unknown> }) => event['serverTime'] as number
