@@ -30,9 +30,13 @@ function sumAtStripe({ after, stripe }: Scene, payerId?: string): number {
   )
 }
 
-/** Whether everything that this invoice's payer has paid came through Stripe. */
+/** Whether everything that this invoice's payer has paid came through Stripe. A joined paddle brings its holder's money along. */
 function hasOnlyCardMoney(view: View, invoice: Json): boolean {
-  const received = listReal(listOwn(view, invoice)).filter(({ kind }) => kind === 'payment')
+  const family = view.listFamily(invoice.saleId, invoice.bidderId)
+  const joined = view.invoices.filter(
+    ({ bidderId, saleId }) => saleId === invoice.saleId && family.includes(bidderId),
+  )
+  const received = listReal([...listOwn(view, invoice), ...joined]).filter(({ kind }) => kind === 'payment')
   return received.length > 0 && received.every(isFromStripe)
 }
 
