@@ -11,19 +11,23 @@ import { fileURLToPath } from 'node:url'
 import { buildClient, clientEntries, nameCommonJs } from './build-client.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
+/** TypeScript takes a declaration's module format from its folder, so CommonJS needs a copy. */
+const commonJsTypes = 'types-commonjs'
 
 /** Writes the package into a folder that exists. */
 export async function makeClientPackage(folder: string): Promise<void> {
   await buildClient(folder)
+  cpSync(join(folder, 'types'), join(folder, commonJsTypes), { recursive: true })
+  writeFileSync(join(folder, commonJsTypes, 'package.json'), '{ "type": "commonjs" }\n')
   cpSync(join(root, 'LICENSE'), join(folder, 'LICENSE'))
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest(), null, 2)}\n`)
 }
 
-const listFormats = (file: string): object => ({
-  'module-sync': file,
-  require: nameCommonJs(file),
-  default: file,
-})
+function listFormats(file: string, source: string): object {
+  const asModule = { types: `./types/clients/core/${source}.d.ts`, default: file }
+  const asCommonJs = { types: `./${commonJsTypes}/clients/core/${source}.d.ts`, default: nameCommonJs(file) }
+  return { 'module-sync': asModule, require: asCommonJs, default: asModule }
+}
 
 function manifest(): object {
   const own = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
@@ -39,14 +43,15 @@ function manifest(): object {
     license: own.license,
     keywords: ['auction', 'bidding', 'realtime', 'websocket'],
     type: 'module',
+    engines: { node: '>=20.19.0' },
     sideEffects: false,
     main: './index.js',
     types: './types/clients/core/index.d.ts',
     exports: {
-      '.': { types: './types/clients/core/index.d.ts', ...listFormats('./index.js') },
-      './api': { types: './types/clients/core/api/index.d.ts', ...listFormats('./api.js') },
-      './billing': { types: './types/clients/core/billing/index.d.ts', ...listFormats('./billing.js') },
-      './live': { types: './types/clients/core/live-sales.d.ts', ...listFormats('./live.js') },
+      '.': listFormats('./index.js', 'index'),
+      './api': listFormats('./api.js', 'api/index'),
+      './billing': listFormats('./billing.js', 'billing/index'),
+      './live': listFormats('./live.js', 'live-sales'),
     },
     typesVersions: {
       '*': {
@@ -55,7 +60,11 @@ function manifest(): object {
         live: ['./types/clients/core/live-sales.d.ts'],
       },
     },
-    files: [...Object.keys(clientEntries).flatMap((file) => [file, nameCommonJs(file)]), 'types'],
+    files: [
+      ...Object.keys(clientEntries).flatMap((file) => [file, nameCommonJs(file)]),
+      'types',
+      commonJsTypes,
+    ],
     dependencies: { zod: own.dependencies['zod'] },
   }
 }
