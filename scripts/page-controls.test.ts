@@ -21,11 +21,7 @@ const listFiles = (lines: readonly string[]): string[] =>
 test('PAGE14: a control is disabled through `whyDisabled`, or only while it is busy', () => {
   const silent = findLines(/\b(disabled|readOnly)(=\{|: )/).filter((line) => !/whyDisabled|isBusy/.test(line))
   // Each of these has its reason beside it, or in its label or title.
-  expect(listFiles(silent)).toEqual([
-    'lot/bid-form.tsx',
-    'office/catalogue/lot-grid.tsx',
-    'office/catalogue/sale-fields.tsx',
-  ])
+  expect(listFiles(silent)).toEqual(['office/catalogue/lot-grid.tsx', 'office/catalogue/sale-fields.tsx'])
 })
 
 test('PAGE13: one function formats every date and time', () => {

@@ -147,6 +147,9 @@ export class ScriptedHouse {
       let body = ''
       for await (const chunk of request) body += String(chunk)
       const { headers, method = '', url: path = '' } = request
+      // A client may try HTTP whenever a socket is slow or lost. No script depends on that moment, so it gets no response.
+      if (path === '/readyz') return
+
       this.requests.push({
         method,
         path,
