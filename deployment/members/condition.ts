@@ -23,7 +23,7 @@ export class OwnCondition {
   current: Condition = { problems: [], votes: false }
   readonly #dataDir: string
   readonly #timing: Timing
-  /** Since when each measurement has been bad, on the monotonic clock. */
+  /** When each measurement went beyond its limit, on the monotonic clock. */
   readonly #badSince = new Map<string, number>()
   #calledUntilMs = 0
 

@@ -41,7 +41,7 @@ function listCodes({ condition, hasOtherKey, isServing, isUp }: KnownMember): re
   return [...(condition?.problems ?? []), ...(isServing ? [] : ['not_serving'])]
 }
 
-/** How many more of these voters can fail. One that is not known counts as failed. */
+/** How many more voters can fail before the majority is lost. A voter without a verdict counts as failed. */
 export function countSpare(voters: readonly (MemberVerdict | undefined)[]): number {
   const working = voters.filter((one) => one !== undefined && one.health !== 'fault')
   return Math.max(0, working.length - Math.floor(voters.length / 2) - 1)

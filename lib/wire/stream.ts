@@ -27,7 +27,7 @@ export interface Trust {
   readonly secrets: readonly ClusterSecret[]
   /** The identities that the other side's certificate grants. Absent without TLS. */
   readonly principals?: readonly string[]
-  /** Both sides have proved a pre-shared key, so certificates play no part. */
+  /** The connection was authenticated with a pre-shared key instead of certificates. */
   readonly hasSharedKey?: true
 }
 

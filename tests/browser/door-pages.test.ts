@@ -237,7 +237,8 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
   })
 
   test('a cashier is led to the shared bill when a colleague links the guest on the screen', async () => {
-    const [holder, partner] = [await join('Hal Holder'), await join('Jo Joiner')]
+    const holder = await join('Hal Holder')
+    const partner = await join('Jo Joiner')
     await donate(holder.own, saleId, { amount: 1_000 })
     await donate(partner.own, saleId, { amount: 2_000 })
     await go(office, `manage/${saleId}/checkout`)

@@ -8,7 +8,10 @@ import { unsavedForms } from '../base/unsaved.ts'
 
 /** A reader who has left for less may be fetching a code or a photo, or waiting for a bid's response. */
 const awayMs = 60_000
-/** Servers behind one address differ during an upgrade, which must not make a page reload in a loop. */
+/**
+ * The shortest time between automatic reloads. During an upgrade, servers behind one address run different
+ * releases, so a page could otherwise reload in a loop.
+ */
 const reloadGapMs = 60_000
 const reloadKey = 'martillo.reloaded'
 
