@@ -138,3 +138,33 @@ test.each([
   }
   expect([...pageCounts]).toEqual([1, 2])
 })
+
+const mm = 72 / 25.4
+
+test.each([
+  { paperSize: 'a4', left: 4.65 * mm, top: 15.15 * mm, pitch: 101.6 * mm, height: 38.1 * mm },
+  { paperSize: 'letter', left: 11.25, top: 60, pitch: 301.5, height: 96 },
+] as const)('each label lies within its place on an adhesive sheet of $paperSize', async (sheet) => {
+  const placards = Array.from({ length: 14 }, (_, at) => ({
+    caption: `Lot ${at}`,
+    title: 'A long title '.repeat(10),
+    text: 'Consignor',
+    issuer: `House ${at}`,
+    facts: [],
+    prompt: '',
+    url: 'https://bids.example',
+  }))
+  const options = { title: 'Labels', language: 'en', createdAtMs: 0, fonts: [], paperSize: sheet.paperSize }
+  const { bytes } = await renderPdf([{ size: 'label', placards }], options)
+  const page = await (await getDocumentProxy(new Uint8Array(bytes))).getPage(1)
+  const items = (await page.getTextContent()).items.filter((item) => 'str' in item)
+
+  for (const [at, { caption, issuer }] of placards.entries())
+    for (const text of [caption, issuer]) {
+      const [size, , , , x, y] = items.find(({ str }) => str === text)?.transform ?? []
+      const baseline = Number(page.view[3]) - y - sheet.top - Math.floor(at / 2) * sheet.height
+      expect(x - sheet.left - (at % 2) * sheet.pitch, text).toBeCloseTo(14, 0)
+      expect(baseline, text).toBeGreaterThan(size)
+      expect(baseline, text).toBeLessThan(sheet.height - 2)
+    }
+})

@@ -11,8 +11,14 @@ const halfPage = 421
 /** The width of a card's right column, which holds the photo and the code. */
 const aside = 150
 const textWidth = width - aside - 20
-/** The common A4 sheet of 14 adhesive labels, each 99.1 by 38.1 mm. */
-const labels = { perPage: 14, left: 13, top: 43, pitch: 288, height: 108 }
+const labelsPerPage = 14
+/** The common sheets of adhesive labels. `inset` is the space above a label's text. */
+const labelSheets = {
+  // 99.1 by 38.1 mm.
+  a4: { left: 13, top: 43, pitch: 288, height: 108, inset: 6 },
+  // 4 by 1⅓ inches, once render.ts has scaled and centred the page.
+  letter: { left: -6.4, top: 74.6, pitch: 310.8, height: 99, inset: 3 },
+}
 const textSizes = [14, 12.5, 11, 10, 9, 8.5]
 
 export class PlacardLayout {
@@ -48,12 +54,13 @@ export class PlacardLayout {
   }
 
   *#paginateLabels(): Generator<void, Mark[][]> {
+    const labels = labelSheets[this.#look.paperSize ?? 'a4']
     const pages: Mark[][] = []
     for (const [at, { caption, issuer, text, title, url }] of this.#placards.placards.entries()) {
-      const place = at % labels.perPage
+      const place = at % labelsPerPage
       if (place === 0) pages.push([])
       const x = labels.left + (place % 2) * labels.pitch + 14
-      const y = labels.top + Math.floor(place / 2) * labels.height + 6
+      const y = labels.top + Math.floor(place / 2) * labels.height + labels.inset
       const lines = [
         ...this.#fit(caption, { size: 24, face: 'bold', colour: ink }, 175, 34),
         ...this.#fit(title, { size: 10, face: 'regular', colour: ink }, 175, 36),
