@@ -124,7 +124,11 @@ function Invoice({ invoice }: { readonly invoice: PayerInvoice }): JSX.Element {
 /** Every way to pay an open invoice belongs in this section, online payment first. */
 function HowToPay({ invoice }: { readonly invoice: PayerInvoice }): JSX.Element {
   const { http } = useApp()
-  const { currency, id, issuer, number, position, sharedWith } = invoice
+  const { currency, id, issuer, number, position, saleId, sharedWith } = invoice
+  const hasDesk = saleId !== undefined && issuer?.kind !== 'saleroom'
+  const advice = hasDesk
+    ? t`Pay at the checkout desk, or ask the organisers how to pay.`
+    : t`Ask the seller how to pay.`
   const payPart = (amount: number) =>
     goToStripe(openCardCheckout(http, id, { amount, returnTo: buildReturnAddress(id) }))
   return (
@@ -134,9 +138,7 @@ function HowToPay({ invoice }: { readonly invoice: PayerInvoice }): JSX.Element 
       {canPayByCard(invoice) && sharedWith && (
         <PayPart owed={position.toAsk} currency={currency} onPay={payPart} />
       )}
-      <p class="invoice-text">
-        {issuer?.paymentInstructions ?? t`Pay at the checkout desk, or ask the seller how to pay.`}
-      </p>
+      <p class="invoice-text">{issuer?.paymentInstructions ?? advice}</p>
       <p class="hint">{t`Quote ${number} when you pay. This page shows your payment once it has been recorded.`}</p>
     </section>
   )

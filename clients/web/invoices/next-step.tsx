@@ -42,7 +42,9 @@ function describeStep({
   if (type === 'pay_directly')
     return (
       instructions ??
-      (hasDesk ? t`Pay at the checkout desk, or ask the seller how to pay.` : t`Ask the seller how to pay.`)
+      (hasDesk
+        ? t`Pay at the checkout desk, or ask the organisers how to pay.`
+        : t`Ask the seller how to pay.`)
     )
   if (hasFailedCharge) return t`We could not charge your card.`
   return hasSavedCard && t`If you do nothing, the organisers can charge the card that you saved.`

@@ -18,8 +18,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Esta factura no existe o es de otra cuenta.',
   'You have paid more than you owe. Ask the organiser for your refund.':
     'Has pagado más de lo que debes. Pide tu reembolso a la organización.',
-  'Pay at the checkout desk, or ask the seller how to pay.':
-    'Paga en la caja o pregunta al vendedor cómo pagar.',
+  'Pay at the checkout desk, or ask the organisers how to pay.':
+    'Paga en la caja o pregunta a la organización cómo pagar.',
   'Quote {0} when you pay. This page shows your payment once it has been recorded.':
     'Indica {0} al pagar. Esta página mostrará tu pago cuando quede registrado.',
   'Collected {0}': 'Retirado el {0}',
