@@ -29,7 +29,7 @@ import { lotNumberShape } from '../sales/lots.ts'
 import { chosenSection } from '../sales/sections.ts'
 import { type StreamEventBody, streamEventTypes } from '../socket/server-frames.ts'
 import { firstCursor, cursor as streamCursor } from '../socket/streams.ts'
-import { firstFault, integer, namedSubject, subjectId } from '../values/fields.ts'
+import { firstFault, integer, namedSubject } from '../values/fields.ts'
 import { pictureWidths } from './picture-widths.ts'
 
 /**
@@ -116,7 +116,7 @@ export const httpQueries = {
   }),
   letter: z.object({
     language: language.describe('The language of the standard words. Default: English'),
-    recipientId: subjectId.optional().describe('Only this recipient'),
+    recipientId: namedSubject.optional().describe('Only this recipient'),
     only: z.enum(['without-email']).optional().describe('Only the recipients whom e-mail cannot reach'),
   }),
   paper: z.object({
