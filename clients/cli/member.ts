@@ -10,8 +10,9 @@ import { momentText, plain, table } from './text.ts'
 import { readDuration } from './values.ts'
 
 const afterRemoval = `It is refused from now on, and the members change their key by themselves. Its disk still has the
-data, the keys for tokens and webhooks, and the passwords for mail, cards and the backup. Erase it,
-or change them: see "Secrets that a removed member knows" in docs/operating/member-repairs.md.`
+data, the keys for tokens and webhooks, and the passwords for mail, texts, cards and the backup.
+Erase it, or change them: see "Secrets that a removed member knows" in
+docs/operating/member-repairs.md.`
 
 /** A member of release 0.7.0 sends no `problems`. */
 function describeState({ downSince, health, problems = [], state }: MemberBody): string {

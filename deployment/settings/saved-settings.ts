@@ -59,7 +59,7 @@ export async function readSavedSettings(dataDir: string, store?: SettingsStore):
   }
   const remedy =
     store === undefined
-      ? 'set up mail, cards and the backup again in the office'
+      ? 'set up mail, texts, cards and the backup again in the office'
       : 'this member fetches it from the others'
   throw new ConfigError([`${path} is damaged: delete it, and ${remedy}`])
 }

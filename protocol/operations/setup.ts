@@ -1,4 +1,4 @@
-/** Operations that set up mail, cards and the backup, and check the result. See docs/operating/setup.md. */
+/** Operations that set up mail, texts, cards and the backup, and check the result. See docs/operating/setup.md. */
 
 import { setupStatus } from '../office/setup.ts'
 import { readiness } from '../operating/readiness.ts'

@@ -58,7 +58,7 @@ export const notifierConfig = configSection(
     },
     notifierReadsQueue: {
       is: flag().default(true),
-      doc: "Whether to deliver the queue's messages. With false, they stay there for a program of your own, and buyers get no webhooks, web push or e-mail notices.",
+      doc: "Whether to deliver the queue's messages. With false, they stay there for a program of your own, and buyers get no webhooks, and no notices by web push, e-mail or text.",
     },
     notifierPollers: {
       is: integer(1, 256).default(8),

@@ -65,8 +65,8 @@ export const spanish: Readonly<Record<string, string>> = {
   People: 'Personas',
   'People found: more than {0}': 'Personas encontradas: más de {0}',
   'People found: {0}': 'Personas encontradas: {0}',
-  'People to invite: {0}. Left out because they have no e-mail address or are blocked: {1}.':
-    'Personas por invitar: {0}. Excluidas por no tener correo o estar bloqueadas: {1}.',
+  'People to invite: {0}. Left out because they cannot be reached or are blocked: {1}.':
+    'Personas por invitar: {0}. Excluidas por no tener forma de contacto o estar bloqueadas: {1}.',
   Phone: 'Teléfono',
   'Please check': 'Para revisar',
   'Postal address': 'Dirección postal',

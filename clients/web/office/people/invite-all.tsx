@@ -112,7 +112,7 @@ export function InviteAllDialog({
           <p>
             {onlyUninvited
               ? t`Guests who have had no invitation: ${guests.length}.`
-              : t`People to invite: ${guests.length}. Left out because they have no e-mail address or are blocked: ${people.length - guests.length}.`}
+              : t`People to invite: ${guests.length}. Left out because they cannot be reached or are blocked: ${people.length - guests.length}.`}
           </p>
         )}
       </Loaded>
