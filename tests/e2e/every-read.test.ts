@@ -247,6 +247,11 @@ async function readEverything(server: Server, readers: Map<Caller, Reader>, stri
   for (const route of readRoutes) {
     const targets = await findTargets(route, kinds, readers)
     const { parts } = [...targets, ...kinds.flat()][0] as Target
+    // Random arguments may miss the few targets that have something to show, such as a letter to print.
+    const operator = readers.get('operator') as Reader
+    for (const target of targets)
+      if (!operator.succeeded.has(route.name)) await operator.get(route, target.parts)
+
     await Promise.all(
       [...readers].map(async ([caller, reader], turn) => {
         await reader.get(route, parts)
