@@ -154,14 +154,22 @@ test.each([
     prompt: '',
     url: 'https://bids.example',
   }))
-  const options = { title: 'Labels', language: 'en', createdAtMs: 0, fonts: [], paperSize: sheet.paperSize }
+  const options = {
+    title: 'Labels',
+    language: 'en',
+    createdAtMs: 0,
+    fonts: [],
+    paperSize: sheet.paperSize,
+  } as const
   const { bytes } = await renderPdf([{ size: 'label', placards }], options)
   const page = await (await getDocumentProxy(new Uint8Array(bytes))).getPage(1)
-  const items = (await page.getTextContent()).items.filter((item) => 'str' in item)
+  const places = new Map()
+  for (const item of (await page.getTextContent()).items)
+    if ('str' in item) places.set(item.str, item.transform)
 
   for (const [at, { caption, issuer }] of placards.entries())
     for (const text of [caption, issuer]) {
-      const [size, , , , x, y] = items.find(({ str }) => str === text)?.transform ?? []
+      const [size, , , , x, y] = places.get(text)
       const baseline = Number(page.view[3]) - y - sheet.top - Math.floor(at / 2) * sheet.height
       expect(x - sheet.left - (at % 2) * sheet.pitch, text).toBeCloseTo(14, 0)
       expect(baseline, text).toBeGreaterThan(size)
