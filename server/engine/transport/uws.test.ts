@@ -3,11 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { hasUws } from '../../../tests/support/carriers.ts'
+import { RawClient } from '../../../tests/support/raw-client.ts'
 import { edgeBench, type OpenEdge, ok, raw } from '../../testing/edge-bench.ts'
 import { eventually } from '../../testing/test-server.ts'
 import { carrierContract } from './carrier-contract.ts'
 import { fuzzContract } from './fuzz-contract.ts'
-import { streamIdleMs } from './socket.ts'
+import { type HttpExchange, streamIdleMs } from './socket.ts'
 import { socketContract } from './socket-contract.ts'
 import { EdgeUnavailableError, loadNative, nativeCandidates, openNativeEdge } from './uws.ts'
 
@@ -61,6 +62,23 @@ describe.runIf(hasUws)('what uWebSockets.js does not do', () => {
 
 describe.runIf(hasUws)('long responses', () => {
   const open = edgeBench(openUws)
+
+  test('a waiting read notices that its client has left, and a client that stays gets its response', async () => {
+    const waiting: { exchange: HttpExchange; respond: () => void }[] = []
+    const { url } = await open({
+      http: (exchange) => new Promise((resolve) => waiting.push({ exchange, respond: () => resolve(ok) })),
+    })
+    const staying = fetch(url)
+    await eventually(() => waiting.length === 1)
+    const leaving = await RawClient.open(url)
+    leaving.write('GET / HTTP/1.1\r\nHost: x\r\n\r\n')
+    await eventually(() => waiting.length === 2)
+
+    leaving.socket.destroy()
+    await expect.poll(() => waiting.map(({ exchange }) => exchange.isGone)).toEqual([false, true])
+    for (const { respond } of waiting) respond()
+    expect((await staying).status).toBe(200)
+  })
 
   test("a stream outlasts uWebSockets.js's own timeout of 10 s, with and without backpressure before the pause", async () => {
     async function* withPause(chunks: number) {

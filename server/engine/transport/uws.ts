@@ -218,6 +218,8 @@ function guard<SocketSession>(
 const addressText = new TextDecoder()
 const kept: ReadonlySet<string> = new Set(keptHeaders)
 const framingHeaders = ['content-length', 'transfer-encoding'] as const
+/** How often the connection of a waiting anonymous read is checked for a hang-up. */
+const hangUpCheckMs = 1_000
 
 /** One HTTP request and its response. `request` is a copy, because the native request is invalid once the handler returns. */
 class NativeExchange<SocketSession> implements HttpExchange {
@@ -230,6 +232,7 @@ class NativeExchange<SocketSession> implements HttpExchange {
   #onAborted: (() => void) | undefined
   #isReading = false
   #isHeld = false
+  #cancelCheck: CancelTimer | undefined
 
   constructor(
     response: NativeResponse,
@@ -280,6 +283,19 @@ class NativeExchange<SocketSession> implements HttpExchange {
     // Without this handler uWebSockets.js ends the connection after 10 s.
     response.onWritable(() => true)
     response.pause()
+    if (this.request.method === 'GET' && !this.request.has('authorization')) this.#watchForHangUp()
+  }
+
+  /** A paused connection does not report that its client has left, so it is read for one iteration now and then. */
+  #watchForHangUp(): void {
+    this.#cancelCheck = this.#clock.setTimer(hangUpCheckMs, () => {
+      this.#response?.resume()
+      setImmediate(() => {
+        if (this.#response === undefined) return
+        this.#response.pause()
+        this.#watchForHangUp()
+      })
+    })
   }
 
   /** Like `hold`, unless the request's body is still being read. */
@@ -362,6 +378,7 @@ class NativeExchange<SocketSession> implements HttpExchange {
   take(use: (response: NativeResponse) => void): void {
     const response = this.#response
     this.#response = undefined
+    this.#cancelCheck?.()
     response?.cork(() => {
       if (this.#isHeld) response.resume()
       use(response)
