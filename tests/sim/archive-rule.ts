@@ -41,6 +41,8 @@ export class ArchiveRule {
   archivedCount = 0
   /** Whether the feature `paced_archive` is on. */
   isPaced = false
+  /** Whether the feature `indexed_past` is on. */
+  limitsBids = false
   busyCount = 0
   /** The time up to which commands on archived auctions have used up their work budget. */
   #usedUntilMs = 0
@@ -66,10 +68,12 @@ export class ArchiveRule {
    * Whether a command on this auction must be refused because the archive is busy. `lot` is undefined for an
    * auction that never existed or was removed.
    */
-  isBusyFor(lot: EndedLot | undefined, atMs: number): boolean {
+  isBusyFor(type: string, lot: EndedLot | undefined, atMs: number): boolean {
     const isInMemory = lot !== undefined && (lot.endedAt === undefined || this.#kept.has(lot))
     if (isInMemory || !this.isPaced) return false
-    if (this.#usedUntilMs - atMs > simLimits.archiveBurstMs) {
+    const isBid = /^(?:(?:place|withdraw|commit|reveal)_bid|buy_now)$/.test(type)
+    const burstMs = isBid && this.limitsBids ? simLimits.archiveBidBurstMs : simLimits.archiveBurstMs
+    if (this.#usedUntilMs - atMs > burstMs) {
       this.busyCount += 1
       return true
     }

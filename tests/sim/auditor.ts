@@ -357,7 +357,7 @@ export class Auditor {
         ? known.reply
         : { ok: false, code: 'duplicate_request_differs' }
     const isOfAuction = 'auctionId' in command && command.type !== 'create_auction'
-    if (isOfAuction && this.archive.isBusyFor(this.#lotOf(command.auctionId), this.#atMs))
+    if (isOfAuction && this.archive.isBusyFor(command.type, this.#lotOf(command.auctionId), this.#atMs))
       return { ok: false, code: 'outcome_unknown', isBusy: true }
     const isRemoved = 'auctionId' in command && this.removal.removed.has(command.auctionId)
     const place = isRemoved ? undefined : placeOf(command)
@@ -617,6 +617,7 @@ export class Auditor {
     this.#hasWriteOffs ||= command.features.includes(featureNumbers.one_answer)
     this.#hasDeposits ||= command.features.includes(featureNumbers.one_position)
     this.#hasOffers ||= command.features.includes(featureNumbers.indexed_past)
+    this.archive.limitsBids ||= command.features.includes(featureNumbers.indexed_past)
     this.archive.isPaced ||= command.features.includes(featureNumbers.paced_archive)
     this.#requests.hasCorrections ||= command.features.includes(featureNumbers.catalogue)
     this.#requests.hasLastingRefusals ||= command.features.includes(featureNumbers.lasting_refusals)

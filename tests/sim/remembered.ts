@@ -28,6 +28,7 @@ export const simLimits: Limits = {
   archivedRowsPerEntry: 4,
   archiveRowsPerMs: 1 / 64,
   archiveBurstMs: 200,
+  archiveBidBurstMs: 150,
   outboxPerSubjectMax: 4,
   historyForMsMin: 1_000,
   historyStepMs: 1_000,

@@ -45,6 +45,8 @@ export interface Limits {
   readonly archiveRowsPerMs: number
   /** The burst that `archiveRowsPerMs` allows, in milliseconds' worth of rows. */
   readonly archiveBurstMs: number
+  /** Replaces `archiveBurstMs` for bids, with the feature `indexed_past`. The rest of the burst is left to staff. */
+  readonly archiveBidBurstMs: number
   /**
    * Registered buyers. At the limit, a new buyer evicts the longest-idle one that never bid, or gets `limit_exceeded`.
    * At the default rates, one IP address needs 11 days to fill it, and all together need 5 hours per server.
@@ -310,6 +312,7 @@ export const limits: Limits = {
   archivedRowsPerPage: 20_000,
   archiveRowsPerMs: 50,
   archiveBurstMs: 400,
+  archiveBidBurstMs: 50,
   buyersMax: 1_000_000,
   buyersReserved: 50_000,
   displacedAfterMs: 600_000,

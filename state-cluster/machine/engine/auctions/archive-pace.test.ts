@@ -10,8 +10,8 @@ const closed = 'auction_closed'
 const busy = 'busy'
 
 /** `a1` to `a3` are archived, with ten rows each, which cost 10 ms. `open` is in memory. */
-function archived(): Sale {
-  const ofArchive = { archiveRowsPerMs: 1, archiveBurstMs: 25, archivedRowsPerPage: 11 }
+function archived(archiveBidBurstMs = 25): Sale {
+  const ofArchive = { archiveRowsPerMs: 1, archiveBurstMs: 25, archiveBidBurstMs, archivedRowsPerPage: 11 }
   const sale = new Sale({ ...limits, ...ofArchive, endedAuctionsMax: 0 })
   sale.enlist()
   for (const id of ['a1', 'a2', 'a3']) {
@@ -37,6 +37,19 @@ describe('ARCHIVE9 commands on archived auctions', () => {
     expect(late(sale.pass(4), 1)).toEqual([busy])
     expect(late(sale.pass(1), 2)).toEqual([closed, busy])
     expect(late(sale.pass(10_000), 4)).toEqual([closed, closed, closed, busy])
+  })
+
+  it('give bids a smaller burst, which leaves the rest to staff', () => {
+    const sale = archived(5)
+    expect(late(sale, 2)).toEqual([closed, busy])
+    expect(sale.manage('close_auction', 'sam', 'a2')).toMatchObject({ code: closed })
+  })
+
+  it('give bids the whole burst without the feature `indexed_past`', () => {
+    const sale = archived(5)
+    const { group } = sale.state
+    group.features = group.features.filter((one) => one !== featureNumbers.indexed_past)
+    expect(late(sale, 4)).toEqual([closed, closed, closed, busy])
   })
 
   it('leave alone auctions in memory, new ones, and requests that are remembered', () => {

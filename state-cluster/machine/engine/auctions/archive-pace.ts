@@ -14,13 +14,26 @@ import { rowCountOf } from './archive.ts'
 /** The outcome is unknown because nothing has checked whether an earlier attempt was accepted. */
 const busy: Rejected = { ok: false, code: 'outcome_unknown', isBusy: true }
 
+/** Anybody who registers can send these, and bids on open lots wait while a whole burst of them is applied. */
+const bidTypes: ReadonlySet<RequestedCommand['type']> = new Set([
+  'place_bid',
+  'buy_now',
+  'withdraw_bid',
+  'commit_bid',
+  'reveal_bid',
+] as const)
+
 /** Charges the command's cost if its auction is archived. Rejects the command if the budget is used up. */
 export function paceArchive({ atMs, state }: ApplyContext, command: RequestedCommand): Rejected | undefined {
   const { auctions, group, limits } = state
   // A new auction is not in memory either, but it is exempt because only sellers can create one.
   if (!('auctionId' in command) || command.type === 'create_auction') return undefined
   if (auctions.inMemory(command.auctionId) !== undefined || !group.has('paced_archive')) return undefined
-  if (group.archiveBusyUntilMs > atMs + limits.archiveBurstMs) return busy
+
+  const hasSmallBurst = bidTypes.has(command.type) && group.has('indexed_past')
+  const burstMs = hasSmallBurst ? limits.archiveBidBurstMs : limits.archiveBurstMs
+  if (group.archiveBusyUntilMs > atMs + burstMs) return busy
+
   const auction = auctions.get(command.auctionId)
   if (auction === undefined) return undefined
   const costMs = Math.ceil(rowCountOf(auction) / limits.archiveRowsPerMs)
