@@ -8,7 +8,7 @@ import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
 import { FairQueue } from '../../../lib/runtime/fair-queue.ts'
 import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
 
-/** A rush begins when more people than this wait for their socket's first turn, and ends when nobody waits for any turn. */
+/** A rush begins when more people than this wait for their socket's first turn, and ends when nobody does. */
 export const rushPeople = 64
 /** During a rush, one piece of postponed work goes on this often, so a rush that never ends stops nothing. */
 export const trickleMs = 200

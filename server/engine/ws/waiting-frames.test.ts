@@ -17,7 +17,6 @@ class Scene {
   readonly handled: { readonly name: string; readonly id: number; readonly receivedAtMs: number }[] = []
   readonly closed: string[] = []
   readonly scheduler = new Scheduler({ clock: this.clock })
-  readonly rush = new Rush(this.clock)
   readonly #frames = new WaitingFrames<number>(
     this.scheduler,
     this.clock,
@@ -26,7 +25,7 @@ class Scene {
       this.clock.advance(this.frameMs)
     },
     undefined,
-    this.rush,
+    new Rush(this.clock),
   )
   /** How long it takes to handle a frame. */
   frameMs = 0
@@ -90,13 +89,6 @@ describe('LOAD7 waiting frames', () => {
 
     while (scene.handled.length < 400) await settle()
     expect(scene.handled.findLastIndex(({ name }) => name === 'guest') < 220).toBe(isRush)
-  })
-
-  test("of guests who are back keep the office's reads waiting", async () => {
-    const scene = new Scene()
-    for (let at = 0; at < 200; at++) scene.flood('guest', 3, 2_000, { subject: `guest-${at}` })
-    await scene.rush.giveWay('office')
-    expect(scene.handled.length).toBeGreaterThan(590)
   })
 
   test('close a flood at the limit, which makes no room for the next flood within a second', async () => {

@@ -111,14 +111,12 @@ export class WaitingFrames<Frame> {
   #schedule(session: SocketSession): void {
     const queue = this.#scheduledBefore.has(session) ? this.#queue : this.#newcomers
     this.#scheduledBefore.add(session)
-    // Guests who are back go on to open lots, so a rush lasts until those frames are handled too.
-    const isInRush = queue === this.#newcomers || this.#rush?.isOn === true
-    const person = isInRush ? session.identity?.subject : undefined
-    if (person !== undefined) this.#rush?.enter(person)
+    const newcomer = queue === this.#newcomers ? session.identity?.subject : undefined
+    if (newcomer !== undefined) this.#rush?.enter(newcomer)
 
     // In a promise callback, immediate responses are flushed together with those that need an in-process read.
     void queue.waitForTurn(clientOf(session.holder)).then(() => {
-      if (person !== undefined) this.#rush?.leave(person)
+      if (newcomer !== undefined) this.#rush?.leave(newcomer)
       for (let bytes = 0; bytes < taskBytes; ) {
         const next = this.#waiting.take(session)
         if (next === undefined) return
