@@ -84,6 +84,6 @@ export const featureNumbers = {
   one_position: 36,
   /** Mobile numbers with their consent, sign-in by text, and the counts and failures of text messages. */
   text_messages: 37,
-  /** Each group indexes the books in which a person was offered a lot, and allows bids a smaller burst on the archive. */
+  /** Each group indexes the books in which a person was offered a lot. It also refuses a flood of bids on archived lots sooner. */
   indexed_past: 38,
 } as const satisfies Readonly<Record<string, number>>
