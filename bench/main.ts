@@ -21,6 +21,11 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./room/room-bids.ts')).roomBids(options),
   },
   {
+    name: 'room-size',
+    description: 'how large that room can be, and still recover within the default extension (needs a build)',
+    run: async (options) => (await import('./room/room-size.ts')).roomSize(options),
+  },
+  {
     name: 'old-house',
     description:
       'CPU time of every read after 5 and after 500 weeks of sales, and of single items (needs a build)',
@@ -219,12 +224,12 @@ Options:
   --auctions N   for ended, scale and close: how many
   --seconds N    how long each run takes: second-core 2, commit, fanout, members and stack 4,
                  exhaust and guard 10, payments 20, stalls and notify 30, exchange and room 60, latency 300 by default
-  --guests N     for room, room-bids and failover: 5,000 by default
+  --guests N     for the rooms and failover: 5,000 by default; room-size goes down from there
   --baseline V   for room: 0.7.0 by default, or none; for room-bids: 0.6.0 by default
-  --past-sales N for room and room-bids: the weekly sales that the house has held, 33 by default; 0 is a new house
-  --profile DIR  for room and room-bids: write the server's CPU profile of each phase here
-  --lots N       for room and room-bids: 3,000 by default
-  --rounds N     how often each is measured: failover, room-bids and second-core 3, commit, fanout and stack 5, members 6, guard 7 by default
+  --past-sales N for the rooms: the weekly sales that the house has held, 33 by default; 0 is a new house
+  --profile DIR  for the rooms: write the server's CPU profile of each phase here
+  --lots N       for the rooms: 3,000 by default
+  --rounds N     how often each is measured: failover, room-bids, room-size and second-core 3, commit, fanout and stack 5, members 6, guard 7 by default
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
   --crowds TEXT  for strangers: only the crowds that match this regular expression
   --bus NAME     for after-sale: only direct, or only amqp

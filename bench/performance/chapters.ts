@@ -20,7 +20,7 @@ import {
 } from './chapter.ts'
 import { oldHouse } from './old-house-chapter.ts'
 import { commit, fanout, stack } from './peer-chapters.ts'
-import { room, roomBids } from './room-chapter.ts'
+import { room, roomBids, roomSize } from './room-chapter.ts'
 
 const secondCore = defineChapter(
   z.object({
@@ -319,6 +319,7 @@ const csvReport = defineChapter(
 /** By the name of the benchmark, in the order of the page. */
 export const chapters: Readonly<Record<string, Write>> = {
   room,
+  'room-size': roomSize,
   'room-bids': roomBids,
   'old-house': oldHouse,
   strangers,

@@ -74,6 +74,14 @@ const figures = {
     before: { ...evening, costs: mapValues(costs, (cost) => 4 * cost), failedReads: 45 },
     ratios: mapValues(costs, () => 0.25),
   },
+  'room-size': {
+    lots: 30,
+    rounds: 1,
+    recoveryMs: 30_000,
+    largest: 50,
+    generator: evening.generator,
+    runs: [{ guests: 50, failedReads: 0, failedSteps: 0, recovery: { current: waits, visits: waits } }],
+  },
   'room-bids': {
     guests: 50,
     seconds: 30,

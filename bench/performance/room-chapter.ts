@@ -188,3 +188,50 @@ ${describeGenerator(`release ${baseline}`, before)}`,
     }
   },
 )
+
+const restart = z.object({
+  guests: count,
+  failedReads: count,
+  failedSteps: count,
+  recovery: z.object({ current: spread, visits: spread }),
+})
+
+export const roomSize = defineChapter(
+  z.object({
+    lots: count,
+    rounds: count,
+    recoveryMs: count,
+    largest: count,
+    generator,
+    runs: z.array(restart),
+  }),
+  (figures) => {
+    const { largest, lots, recoveryMs, rounds, runs } = figures
+    const found =
+      largest === 0
+        ? 'No room recovered'
+        : `A room of ${format(largest)} guests recovered in ${rounds} of ${rounds} runs`
+
+    return {
+      title: 'How large a room recovers in time',
+      text: `${found}: 99% of its pages were current within the default extension of ${formatTime(recoveryMs)}, and nothing failed.
+Each row is the last minute and the restart of [a full room](#a-full-room), with the same settings, ${format(lots)} lots and a new server. After a run that does not recover, the room gets smaller.
+${describeGenerator('these runs', figures)}`,
+      comparison: {
+        heads: [
+          'Guests',
+          'Half the pages are current',
+          '99% are current',
+          'Opening a lot and bidding, median',
+          'p99',
+          'Failures',
+        ],
+        rows: runs.map(({ failedReads, failedSteps, guests, recovery: { current, visits } }) => [
+          format(guests),
+          ...[current.p50Ms, current.p99Ms, visits.p50Ms, visits.p99Ms].map(formatTime),
+          format(failedReads + failedSteps),
+        ]),
+      },
+    }
+  },
+)

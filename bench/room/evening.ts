@@ -31,6 +31,7 @@ const limits = { MARTILLO_REGISTRATIONS_BURST: '100000', MARTILLO_REGISTRATIONS_
 const generatorFlags = ['--max-old-space-size=6144', '--initial-old-space-size=4096']
 /** Eleven pages of cards: the first, which all guests see, and one each for a guest and at least nine replayers. */
 const lotsMin = 264
+export const guestsMin = 100
 const memorySampleMs = 250
 /**
  * Every customer has bought within this many weekly sales. Their books still fit the cache of earlier releases, which a
@@ -56,8 +57,8 @@ export function readRoomSize({
   seconds = 60,
   pastSales: weeks = weeksDefault,
 }: BenchOptions): RoomSize {
-  if (guests < 100 || lots < lotsMin)
-    throw new Error(`the room needs at least 100 guests and ${lotsMin} lots`)
+  if (guests < guestsMin || lots < lotsMin)
+    throw new Error(`the room needs at least ${guestsMin} guests and ${lotsMin} lots`)
 
   const returning = weeks === 0 ? 0 : Math.min(customerCount, Math.round(returningShare * guests))
   return { guests, lots, seconds, weeks, returning }
@@ -139,6 +140,10 @@ class RoomRig {
     return setting
   }
 
+  async lengthenExtension(): Promise<void> {
+    await this.http.send('POST', '/house', { recoveryMs, reason: 'A large room' })
+  }
+
   async openOffice(setting: Setting): Promise<void> {
     this.#office = await OpenOffice.open(this.http, setting)
   }
@@ -217,7 +222,7 @@ export async function playEvening(order: RoomOrder, hasOffice: boolean): Promise
   try {
     const setting = await rig.open(Math.min(seconds, 30))
     const { http } = rig
-    await http.send('POST', '/house', { recoveryMs, reason: 'A large room' })
+    await rig.lengthenExtension()
     if (hasOffice) await rig.openOffice(setting)
 
     const countCloses = await createClosingAuctions(http, 4_000 * seconds)
@@ -247,6 +252,23 @@ export async function playLastMinute(order: RoomOrder): Promise<PhaseFigures> {
     const setting = await rig.open(warmUpSeconds)
     await rig.measure('seating')
     return (await rig.bidUntilClose(setting)).lastMinute
+  } finally {
+    await rig.close()
+  }
+}
+
+/** Plays only the last minute and the restart, beside 20 office pages. */
+export async function playRestart(order: RoomOrder): Promise<PhaseFigures> {
+  const rig = new RoomRig(order)
+  try {
+    const setting = await rig.open(0)
+    await rig.lengthenExtension()
+    await rig.openOffice(setting)
+    await rig.measure('seating')
+    await rig.bidUntilClose(setting)
+
+    await rig.restart()
+    return await rig.measure('restart')
   } finally {
     await rig.close()
   }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { compareEvenings } from './room.ts'
 import { compareLastMinutes } from './room-bids.ts'
+import { findLargestRoom } from './room-size.ts'
 
 const minute = {
   ms: 60_000,
@@ -96,4 +97,28 @@ it.each([
 ])('last minutes with p99s of %o are judged by their median', (p99s, ratio, missed) => {
   const runs = p99s.map((bidP99Ms) => ({ ...minute, bidP99Ms }))
   expect(compareLastMinutes(runs, [minute, minute, minute], '0.6.0')).toMatchObject({ ratio, missed })
+})
+
+const restartIn = (currentMs: number, figures = {}) => createEvening(figures, { currentMs }).phases.restart
+
+it.each([
+  ['the first room recovers', [restartIn(30_000), restartIn(9_000)], [2_000, 2_000], 2_000],
+  [
+    'one round is late',
+    [restartIn(9_000), restartIn(30_001), restartIn(9_000), restartIn(9_000)],
+    [2_000, 2_000, 1_000, 1_000],
+    1_000,
+  ],
+  [
+    'a read or a bid fails',
+    [restartIn(9_000, { failedReads: 1 }), restartIn(9_000, { failedSteps: 1 })],
+    [2_000, 1_000],
+    0,
+  ],
+])('the largest room must recover in every round: %s', async (_, restarts, sizes, largest) => {
+  const next = restarts.values()
+  expect(await findLargestRoom(2_000, 2, async () => next.next().value)).toMatchObject({
+    largest,
+    runs: sizes.map((guests) => ({ guests })),
+  })
 })
