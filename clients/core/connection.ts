@@ -34,6 +34,7 @@ const steadyMs = 1_000
 export interface ConnectionOwner {
   readonly bids: PendingRequests
   hasLotNearClose(): boolean
+  isResuming(): boolean
   emit<Name extends keyof SessionEvents>(name: Name, event: SessionEvents[Name]): void
   /** A server has sent `hello`. It needs the pending requests and the subscriptions. */
   onOpen(hello: ServerFrameOf<'hello'>): void
@@ -116,6 +117,7 @@ export class Connection {
       send: this.send,
       isWaiting: () => owner.bids.size > 0,
       isUrgent: () => this.#isUrgent(),
+      isResuming: () => owner.isResuming(),
       knowsOtherServers: () => this.addresses.all.length > 1,
       onSilent: (shouldLeave) => {
         this.#isSilent ||= shouldLeave

@@ -13,10 +13,12 @@ const syncBurst = 4
 const goodRoundTripMs = 200
 const syncEveryMsMin = 1_000
 const syncEveryMsMax = 15_000
-/** How often the server is checked. The next three limits count these intervals. */
+/** How often the server is checked. The next four limits count these intervals. */
 export const checkMs = 500
 /** Near a close, a server that has sent nothing for this long is probed. */
 const quietChecksMax = 3
+/** The same, while the session waits in a crowd to resume its lots. None looks current, and probes would only lengthen the wait. */
+const resumingChecksMax = 8
 /** A server that has not answered a probe for this long is silent. */
 const unansweredChecksMax = 4
 /** The same, while a bid is pending and another server is known. */
@@ -31,6 +33,7 @@ export interface HeartbeatOptions extends Pick<Channel, 'later' | 'nextFrameId' 
   /** Whether a bid or an order is pending. */
   readonly isWaiting: () => boolean
   readonly isUrgent: () => boolean
+  readonly isResuming: () => boolean
   readonly knowsOtherServers: () => boolean
   /** A probe is unanswered, or the device has slept. With `shouldLeave`, it is time to look for another server. */
   readonly onSilent: (shouldLeave: boolean) => void
@@ -48,6 +51,7 @@ export class Heartbeat {
   #receivedCount = 0
   /** When each unanswered probe was sent. On a slow network, several are in flight. */
   readonly #probes = new Map<ServerFrameOf<'time'>['replyTo'], number>()
+  #probedMs = Number.NEGATIVE_INFINITY
   /** The wall clock minus the monotonic clock, at the last check. */
   #wallLeadMs = 0
   /** Whether the device may have slept since the server's time was last measured. */
@@ -95,6 +99,7 @@ export class Heartbeat {
 
   stop(): void {
     this.#generation += 1
+    this.#probedMs = Number.NEGATIVE_INFINITY
     this.#probes.clear()
     this.hasSlept = false
   }
@@ -156,7 +161,8 @@ export class Heartbeat {
   #syncTime(): void {
     const { clock, nextFrameId, send } = this.#options
     const id = nextFrameId()
-    this.#probes.set(id, clock.monotonicMs())
+    this.#probedMs = clock.monotonicMs()
+    this.#probes.set(id, this.#probedMs)
     send({ type: 'sync_time', id, t0: clock.nowMs() })
   }
 
@@ -182,23 +188,30 @@ export class Heartbeat {
   /**
    * Probes the server about three times per heartbeat period. If nothing arrives within half a probe
    * interval, the server is silent. If nothing arrives for a whole heartbeat period, the connection is lost.
+   *
+   * Probes are most of the frames that a crowd sends. So there, every second one is sent only after a whole interval of silence.
    */
   #keepAlive(heartbeatMs: number): void {
     const { clock, knowsOtherServers, later, onLost, onSilent } = this.#options
     const everyMs = Math.min(syncEveryMsMax, Math.max(syncEveryMsMin, Math.floor(heartbeatMs / 3)))
     const silenceMsMax = Math.max(heartbeatMs, 3 * everyMs)
-    this.#countSilence(everyMs, (turns) => {
-      if (turns > 1 && this.silentMs >= silenceMsMax) {
-        onLost()
-        return
-      }
 
+    const probe = (): void => {
       const sentMs = clock.monotonicMs()
       this.#syncTime()
       later(everyMs / 2, () => {
         // Another server can take over now. With one address, the fault is more likely in the client's own network.
         if (this.#receivedMs < sentMs) onSilent(knowsOtherServers())
       })
+    }
+
+    this.#countSilence(everyMs, (turns) => {
+      const count = this.#receivedCount
+      const mayPostpone = this.spreadMs !== undefined && clock.monotonicMs() - this.#probedMs < 1.5 * everyMs
+
+      if (turns > 1 && this.silentMs >= silenceMsMax) onLost()
+      else if (!mayPostpone || this.silentMs >= everyMs) probe()
+      else later(everyMs - this.silentMs, () => this.#receivedCount === count && probe())
     })
   }
 
@@ -207,14 +220,15 @@ export class Heartbeat {
    * another server long before the heartbeat would time out.
    */
   #watchServer(): void {
-    const { isUrgent, isWaiting, knowsOtherServers, onCheck, onSilent } = this.#options
+    const { isResuming, isUrgent, isWaiting, knowsOtherServers, onCheck, onSilent } = this.#options
     /** Intervals since the first probe after which nothing has arrived, or -1 without such a probe. */
     let unanswered = -1
     this.#countSilence(checkMs, (turns) => {
       this.#recoverFromSleep()
+      const quietMax = this.spreadMs !== undefined && isResuming() ? resumingChecksMax : quietChecksMax
       if (turns === 0) unanswered = -1
       if (unanswered >= 0) unanswered += 1
-      else if (isWaiting() || (turns >= quietChecksMax && isUrgent())) {
+      else if (isWaiting() || (turns >= quietMax && isUrgent())) {
         unanswered = 0
         this.#syncTime()
       }

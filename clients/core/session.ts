@@ -96,6 +96,7 @@ export class Session {
 
     this.#connection = new Connection(options, {
       bids: this.#bids,
+      isResuming: () => this.#subscriptions.isResuming,
       hasLotNearClose: () => this.#subscriptions.hasLotNearClose(this.serverNowMs()),
       emit: (name, event) => this.#emit(name, event),
       onOpen: (hello) => this.#onOpen(hello),

@@ -116,6 +116,11 @@ export class Subscriptions {
     )
   }
 
+  /** Whether the server has yet to respond to `resume`, and no lot is current. */
+  get isResuming(): boolean {
+    return this.#resuming !== undefined && ![...this.#watches.values()].some(({ isCurrent }) => isCurrent)
+  }
+
   /** Subscribes every watch on a socket that has just opened, starting with the lots that close first. */
   resume(inOneFrame = false): void {
     const closesAt = ({ view }: Watch): number => (view?.status === 'open' ? view.closesAt : Number.MAX_VALUE)
@@ -164,6 +169,7 @@ export class Subscriptions {
 
   /** Clears the state of a lost socket. The session has already cancelled its timers. */
   reset(): void {
+    this.#resuming = undefined
     this.#unanswered.clear()
     this.#waiting.clear()
     this.#refreshing.clear()
