@@ -30,8 +30,6 @@ const pauseMsMax = 100
 const taskMs = 4
 /** The time of a kind that is held back counts this many times. Starting a request costs far less than finishing it. */
 const heldBackFactor = 32
-/** The time of an urgent kind is divided by this, so that it gets several whole tasks for each task of another kind. */
-const urgentFactor = 64
 
 export interface SchedulerPorts {
   readonly clock: Clock
@@ -56,14 +54,8 @@ export interface WorkQueue {
 
 interface Kind {
   readonly isHeldBack: (() => boolean) | undefined
-  readonly isUrgent: (() => boolean) | undefined
   readonly clients: TimeShares<string>
   readonly tasks: FairQueue<string, () => void>
-}
-
-function weighTime({ isHeldBack, isUrgent }: Kind, tookMs: number): number {
-  if (isHeldBack?.()) return heldBackFactor * tookMs
-  return isUrgent?.() ? tookMs / urgentFactor : tookMs
 }
 
 /**
@@ -103,11 +95,10 @@ export class Scheduler {
 
   /**
    * Opens the queue for a kind of work. While `isHeldBack` returns true, the kind gets a much smaller share. Use it for work
-   * that starts further work, which would otherwise pile up until it times out. Otherwise, while `isUrgent` does, it
-   * gets a much larger one.
+   * that can wait, or that starts further work, which would otherwise pile up until it times out.
    */
-  openQueue(isHeldBack?: () => boolean, isUrgent?: () => boolean): WorkQueue {
-    const kind: Kind = { isHeldBack, isUrgent, clients: new TimeShares(), tasks: new FairQueue() }
+  openQueue(isHeldBack?: () => boolean): WorkQueue {
+    const kind: Kind = { isHeldBack, clients: new TimeShares(), tasks: new FairQueue() }
 
     const add = (client: string, task: () => void): void => {
       kind.tasks.add(client, task)
@@ -166,7 +157,7 @@ export class Scheduler {
     this.#sequel = undefined
     this.#spentMs += tookMs
     kind.clients.charge(client, tookMs)
-    this.#kinds.charge(kind, weighTime(kind, tookMs))
+    this.#kinds.charge(kind, kind.isHeldBack?.() ? heldBackFactor * tookMs : tookMs)
 
     if (kind.tasks.peek(client) === undefined) kind.clients.delete(client)
     if (kind.clients.isEmpty) this.#kinds.delete(kind)

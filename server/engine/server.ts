@@ -47,6 +47,7 @@ import { ReadQueue } from './limits/read-queue.ts'
 import { Rush } from './limits/rush.ts'
 import { Tally } from './limits/tally.ts'
 import { type Listener, listen } from './listener.ts'
+import { AccountTurns } from './live/account-turns.ts'
 import { LiveReads } from './live/live-reads.ts'
 import { type ServerMetrics, serverMetrics } from './metrics.ts'
 import { loadPages, type Pages } from './pages/pages.ts'
@@ -351,6 +352,7 @@ class Server<O extends Office> {
       admission: this.#admission,
       queue: this.#scheduler.openQueue(),
       rush: this.#rush,
+      accountTurns: new AccountTurns(this.#scheduler, this.#rush),
       sweeps,
       metrics: this.#metrics,
       fault: this.#faults.report,

@@ -12,6 +12,7 @@ import { emptyLot, isStale, type LotAction, type LotState, lotReducer } from '..
 import type { LotApp } from '../base/app.ts'
 import { staleMark } from '../base/stale-mark.ts'
 import { throttled } from '../base/throttle.ts'
+import { askForEarlyTurn } from './early-turn.ts'
 import { LotRequests } from './lot-requests.ts'
 
 const idleMs = 1_000
@@ -77,6 +78,7 @@ export class LotFeed {
       session.on('state', ({ name }) => {
         this.#isOpen.value = name === 'open'
       }),
+      askForEarlyTurn(session, this.auctionId),
       ticker.add((nowMs) => this.#fall(nowMs)),
     ]
     return () => {

@@ -1,5 +1,5 @@
 /**
- * Tells whether a room is connecting at once, as it does after a restart. Its first frames then go before work that can wait.
+ * Tells whether a room is connecting at once, as it does after a restart. Reads that can wait then give way to its lots and bids.
  *
  * Only signed-in people count, each once, so one client's sockets cannot start a rush.
  * Source: docs/internals/load.md, "A room reconnects"; docs/reference/spec.md LOAD7.
@@ -8,7 +8,7 @@ import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
 import { FairQueue } from '../../../lib/runtime/fair-queue.ts'
 import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
 
-/** A rush begins when more people than this wait for their socket's first turn, and ends when nobody does. */
+/** A rush begins when more people than this wait for their socket's first turn, and ends when their accounts have had a turn too. */
 export const rushPeople = 64
 /** During a rush, one piece of postponed work goes on this often, so a rush that never ends stops nothing. */
 export const trickleMs = 200

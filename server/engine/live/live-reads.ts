@@ -24,6 +24,7 @@ import { describeResponse, isReadable, notReadable, type ReadResponse } from '..
 import { type FrameError, refuse } from '../ws/refuse.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import { type IncrementalTask, socketCost, type TaskScheduler } from '../ws/task-scheduler.ts'
+import type { AccountTurns } from './account-turns.ts'
 import { catalogueOperations, hasStaffRole, paddlesCue, planRead, staffActCue } from './audience.ts'
 import { fewReaders, isFailure, LiveRead, needs, type Reader, type RunResult } from './live-read.ts'
 import { ReadRegistry } from './read-registry.ts'
@@ -61,6 +62,7 @@ interface LiveReadsContext extends Omit<SenderContext, 'memory'> {
   readonly topics: Pick<Topics, 'followKeys'>
   readonly admission: Admission
   readonly rush: Rush
+  readonly accountTurns: AccountTurns
   readonly sweeps: TaskScheduler
   readonly metrics: ServerMetrics
   readonly fault: (error: unknown, where: string) => void
@@ -111,9 +113,10 @@ export class LiveReads {
 
     socket.awaitedCount += 1
     const fresh = reader.read.findResultAfter(session.heardMs)
-    const isRestoredByStaff = reader.read.plan.audience === 'staff' && frame.version !== undefined
+    const restoredFor = frame.version === undefined ? undefined : reader.read.plan.audience
     if (fresh !== undefined) this.#offer(reader, fresh)
-    else if (isRestoredByStaff) await this.#restoreInTurn(socket, reader)
+    else if (restoredFor === 'staff') await this.#restoreInTurn(socket, reader)
+    else if (restoredFor === 'account') await this.#restoreAccount(reader)
     else await this.#refreshOne(reader)
     await socket.sender.sent
     socket.awaitedCount -= 1
@@ -263,6 +266,12 @@ export class LiveReads {
     reader.run = read.runCount
     session.send(encodeServerFrame({ type: 'read_result', replyTo, status: 200, version }))
     return true
+  }
+
+  async #restoreAccount(reader: Reader): Promise<void> {
+    const turn = this.#context.accountTurns.find(reader.session)
+    if (turn !== undefined) await turn
+    if (reader.session.isOpen && reader.run === 0) await this.#refreshOne(reader)
   }
 
   /** Lets a rush of guests go first. The office page has the earlier response, and marks it as out of date meanwhile. */

@@ -5,6 +5,7 @@ import { Scheduler } from '../../../lib/runtime/scheduler.ts'
 import { Rush } from '../limits/rush.ts'
 import type { SocketSession } from './socket-session.ts'
 import {
+  inUseAfterMs,
   ownWaitingFramesMax,
   WaitingFrames,
   waitingBytesMax,
@@ -17,6 +18,7 @@ class Scene {
   readonly handled: { readonly name: string; readonly id: number; readonly receivedAtMs: number }[] = []
   readonly closed: string[] = []
   readonly scheduler = new Scheduler({ clock: this.clock })
+  readonly rush = new Rush(this.clock)
   readonly #frames = new WaitingFrames<number>(
     this.scheduler,
     this.clock,
@@ -25,7 +27,7 @@ class Scene {
       this.clock.advance(this.frameMs)
     },
     undefined,
-    new Rush(this.clock),
+    this.rush,
   )
   /** How long it takes to handle a frame. */
   frameMs = 0
@@ -36,7 +38,7 @@ class Scene {
   }
 
   /** A socket that sends so many frames at once, numbered from 0. Each arrives at its number. */
-  flood(id: string, count: number, bytes = 50, identity?: { subject: string }): void {
+  flood(id: string, count: number, bytes = 50, identity?: { subject: string }): SocketSession {
     const close = (code: number): void => {
       this.closed.push(`${id} ${code}`)
       this.#frames.leave(session)
@@ -48,10 +50,13 @@ class Scene {
       isOpen: true,
       holder: { key: 'venue' },
     } as unknown as SocketSession
-    for (let at = 0; at < count; at++) {
-      session.receivedAtMs = at
-      this.#frames.take(session, at, bytes)
-    }
+    for (let at = 0; at < count; at++) this.send(session, at, bytes)
+    return session
+  }
+
+  send(session: SocketSession, atMs: number, bytes = 50): void {
+    session.receivedAtMs = atMs
+    this.#frames.take(session, atMs, bytes)
   }
 }
 
@@ -79,16 +84,31 @@ describe('LOAD7 waiting frames', () => {
   })
 
   test.each([
-    ['200 people go before other work', (at: number) => `guest-${at}`, true],
-    ["one person's 200 sockets do not", () => 'eve', false],
+    ['200 people are a rush, until each has had a turn', (at: number) => `guest-${at}`, true],
+    ["one person's 200 sockets are no rush", () => 'eve', false],
   ])('of %s', async (_, subjectOf, isRush) => {
     const scene = new Scene()
-    scene.frameMs = 1
-    scene.flood('office', 200, 2_000)
     for (let at = 0; at < 200; at++) scene.flood('guest', 1, 2_000, { subject: subjectOf(at) })
+    expect(scene.rush.isOn).toBe(isRush)
 
-    while (scene.handled.length < 400) await settle()
-    expect(scene.handled.findLastIndex(({ name }) => name === 'guest') < 220).toBe(isRush)
+    await expect.poll(() => scene.handled.length).toBe(200)
+    expect(scene.rush.isOn).toBe(false)
+  })
+
+  test.each([
+    ['a guest who uses her page pass the crowd', { subject: 'ann' }, inUseAfterMs, true],
+    ['a page that only restores itself do not', { subject: 'ann' }, inUseAfterMs - 1, false],
+    ['an anonymous socket do not', undefined, inUseAfterMs, false],
+  ])('of %s, and are handled once, in order', async (_, identity, laterMs, passes) => {
+    const scene = new Scene()
+    scene.frameMs = 1
+    for (let at = 0; at < 200; at++) scene.flood('guest', 1, 2_000, { subject: `guest-${at}` })
+    scene.send(scene.flood('ann', 1, 2_000, identity), laterMs)
+
+    await expect.poll(() => scene.handled.length).toBe(202)
+    expect(scene.handled.findLastIndex(({ name }) => name === 'ann') < 10).toBe(passes)
+    expect(scene.handled.filter(({ name }) => name === 'ann').map(({ id }) => id)).toEqual([0, laterMs])
+    expect(scene.rush.isOn).toBe(false)
   })
 
   test('close a flood at the limit, which makes no room for the next flood within a second', async () => {

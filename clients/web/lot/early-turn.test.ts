@@ -1,0 +1,34 @@
+import { afterEach, expect, it, vi } from 'vitest'
+import { ManualClock } from '../../../lib/runtime/clock.ts'
+import { readClientFrame } from '../../../protocol/socket/client-frames.ts'
+import { Session } from '../../core/index.ts'
+import { FakeTransport } from '../../core/testing/fake-transport.ts'
+import { subscribed } from '../../core/testing/frames.ts'
+import { askForEarlyTurn } from './early-turn.ts'
+
+afterEach(() => vi.useRealTimers())
+
+it.each([
+  ['a lot that waits asks once', {}, [true]],
+  ['a current lot does not', { isAnswered: true }, []],
+  ['a page that was left does not', { hasLeft: true }, []],
+  ['an older server is not asked', { canReadLive: undefined }, []],
+])('LOAD7 an early turn: %s', (_, given, validFrames) => {
+  const { canReadLive, hasLeft, isAnswered } = { canReadLive: true, ...given }
+  vi.useFakeTimers()
+  const transport = new FakeTransport()
+  const ports = { transport, clock: new ManualClock(), random: () => 0.5, newId: () => 'r' }
+  const session = new Session({ url: 'http://127.0.0.1:8080', ...ports })
+  session.lot('a1').subscribe(() => undefined)
+  const leave = askForEarlyTurn(session, 'a1')
+  vi.runAllTimers()
+
+  const socket = transport.last
+  socket.accept()
+  socket.push({ type: 'hello', version: 1, sessionId: 's', serverTime: 1, heartbeatMs: 15_000, canReadLive })
+  if (isAnswered) socket.push(subscribed(socket.sentOf('subscribe')[0].id))
+  if (hasLeft) leave()
+  vi.runAllTimers()
+
+  expect(socket.sentOf('sync_reads').map((frame) => readClientFrame(frame).ok)).toEqual(validFrames)
+})
