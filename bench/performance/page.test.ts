@@ -55,7 +55,7 @@ const evening = {
   phases: {
     arrival: phase,
     lastMinute: phase,
-    restart: { ...phase, recovery: { visits: waits } },
+    restart: { ...phase, recovery: { current: waits, visits: waits } },
     close: phase,
     invoices: phase,
   },

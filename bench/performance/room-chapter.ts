@@ -32,7 +32,7 @@ const evening = z.object({
   phases: z.object({
     arrival: phase,
     lastMinute: phase,
-    restart: phase.extend({ recovery: z.object({ visits: spread }) }),
+    restart: phase.extend({ recovery: z.object({ current: spread, visits: spread }) }),
     close: phase,
     invoices: phase,
   }),
@@ -99,7 +99,7 @@ The kill comes a few seconds before all lots close, so every lot is extended. **
       title: 'A full room',
       text: `A silent auction with ${format(guests)} guests and ${format(lots)} lots, on one process. Each guest watches 20 lots and, every 30 s, opens one, bids and returns to the catalogue.
 That took ${formatMeasured((100 * lastMinute.cpuMs) / lastMinute.ms)}% of one core. After ${seconds} s of bidding, the server is killed and started again, and the guests bid for another ${seconds} s while their pages reconnect.
-Recovery is timed from when the server listens again. Release ${baseline} played the same evening with its own pages.${setting}
+Recovery is timed from when the server listens again, and a page that is not current after 150 s counts as failed at that time. Release ${baseline} played the same evening with its own pages.${setting}
 
 A few hundred guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations are raised.**
 ${describeGenerator('this version', now)}
@@ -116,6 +116,9 @@ ${describePhone(now)}`,
           compareCost('Bidding: p99 of a bid', 'bidP99Ms'),
           compareCost('Restart: CPU, including the bidding', 'restartWithBiddingCpuMs'),
           compareCost('Restart: CPU beyond that of the bidding before', 'restartCpuMs'),
+          showBoth('Restart: time until half the pages are current', ({ phases }) =>
+            formatTime(phases.restart.recovery.current.p50Ms),
+          ),
           compareCost('Restart: time until 99% of the pages are current', 'currentMs'),
           showBoth('Restart: p99 of opening a lot and bidding', ({ phases }) =>
             formatTime(phases.restart.recovery.visits.p99Ms),
