@@ -117,7 +117,9 @@ it.each([
   ],
 ])('the largest room must recover in every round: %s', async (_, restarts, sizes, largest) => {
   const next = restarts.values()
-  expect(await findLargestRoom(2_000, 2, async () => next.next().value)).toMatchObject({
+  expect(
+    await findLargestRoom(2_000, 2, async () => next.next().value ?? expect.unreachable()),
+  ).toMatchObject({
     largest,
     runs: sizes.map((guests) => ({ guests })),
   })

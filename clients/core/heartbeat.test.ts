@@ -1,6 +1,7 @@
 /** How often a server with a crowd is probed, and that its silence is still noticed. */
 import { expect, it } from 'vitest'
 import { ManualClock } from '../../lib/runtime/clock.ts'
+import type { ClientFrame } from '../../protocol/socket/client-frames.ts'
 import { Heartbeat } from './heartbeat.ts'
 
 const stepMs = 100
@@ -12,11 +13,11 @@ function play({
   isResuming = false,
   isUrgent = false,
   isWaiting = false,
-  spreadMs,
+  spreadMs = 0,
 }) {
   const clock = new ManualClock()
-  const unanswered = []
-  const probedMs = []
+  const unanswered: ClientFrame[] = []
+  const probedMs: number[] = []
   let nowMs = 0
   let noticedAfterMs: number | undefined
 
@@ -42,8 +43,8 @@ function play({
     clock.advance(stepMs)
     if (nowMs >= freezesMs) continue
     if (hasEvents || unanswered.length > 0) heartbeat.noteActivity()
-    for (const { id, t0 } of unanswered.splice(0))
-      heartbeat.onTime({ type: 'time', replyTo: id, t0, t1: t0, t2: t0, spreadMs })
+    for (const { id } of unanswered.splice(0))
+      heartbeat.onTime({ type: 'time', replyTo: id, t0: 0, t1: 0, t2: 0, ...(spreadMs > 0 && { spreadMs }) })
   }
   return { probes: probedMs.filter((ms) => ms > 1_000).length, noticedAfterMs }
 }
