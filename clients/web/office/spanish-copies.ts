@@ -42,8 +42,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Leave it empty to close in an hour.': 'Déjalo vacío para cerrar dentro de una hora.',
   'All other times move with it.': 'Los demás horarios se desplazan igual.',
   'Lots to take along': 'Lotes que se incluyen',
-  'Unsold lots move, so this sale can no longer sell them. Deleting the draft brings them back.':
-    'Los lotes sin vender se trasladan, así que este remate ya no puede venderlos. Si eliminas el borrador, vuelven.',
+  'Unsold lots move, so this sale can no longer sell them. Any open offer of one is withdrawn. Deleting the draft brings them back.':
+    'Los lotes sin vender se trasladan, así que este remate ya no puede venderlos. Sus ofertas pendientes se retiran. Si eliminas el borrador, vuelven.',
   'Keep approved bidders and their paddle numbers':
     'Conservar los postores aprobados y sus números de paleta',
   'Bring back': 'Recuperar',
@@ -58,8 +58,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'There is no other sale in this currency. Use “Copy this sale” to start one with the unsold lots.':
     'No hay otro remate en esta moneda. Usa «Copiar este remate» para crear uno con los lotes sin vender.',
   'Move the lots': 'Trasladar los lotes',
-  'The lots keep their pictures and private fields, and this sale can no longer sell them. A published sale shows them immediately.':
-    'Los lotes conservan sus fotos y campos privados, y este remate ya no puede venderlos. Un remate publicado los muestra de inmediato.',
+  'The lots keep their pictures and private fields, and this sale can no longer sell them. Any open offer of one is withdrawn. A published sale shows them immediately.':
+    'Los lotes conservan sus fotos y campos privados, y este remate ya no puede venderlos. Sus ofertas pendientes se retiran. Un remate publicado los muestra de inmediato.',
   'Move to': 'Trasladar a',
   'A moved lot is taken out of the other sale, and changes made to it there are lost.':
     'Un lote trasladado se quita del otro remate, y se pierden los cambios hechos allí.',

@@ -141,7 +141,7 @@ function CopyForm({
       {!practice && lots.value !== 'none' && (
         <>
           {!sale.practice && (
-            <p class="hint">{t`Unsold lots move, so this sale can no longer sell them. Deleting the draft brings them back.`}</p>
+            <p class="hint">{t`Unsold lots move, so this sale can no longer sell them. Any open offer of one is withdrawn. Deleting the draft brings them back.`}</p>
           )}
           {changes.fields}
         </>

@@ -111,7 +111,7 @@ function MoveForm({ sale, lots, onDone }: LotsProps & { readonly onDone: () => v
           <p>{t`There is no other sale in this currency. Use “Copy this sale” to start one with the unsold lots.`}</p>
         ) : (
           <Form submit={t`Move the lots`} onSubmit={move}>
-            <p>{t`The lots keep their pictures and private fields, and this sale can no longer sell them. A published sale shows them immediately.`}</p>
+            <p>{t`The lots keep their pictures and private fields, and this sale can no longer sell them. Any open offer of one is withdrawn. A published sale shows them immediately.`}</p>
             <SelectField
               label={t`Move to`}
               name="to"
