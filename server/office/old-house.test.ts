@@ -201,3 +201,18 @@ it('ARCHIVE4: an unused tag reads the catalogue once, and is found as soon as it
   await archiveSale('A rug', 1, ['zebra'])
   expect(listTitles((await office.send<AuctionsBody>('/auctions?tag=zebra')).auctions)).toEqual(['A rug'])
 })
+
+it("PAST1: somebody else's payment does not bring an old sale back to a guest's bills", async () => {
+  const old = await office.holdSale([
+    ['rita', 100],
+    ['tom', 200],
+  ])
+  const [hers, his] = old.invoices.toSorted((one, other) => one.total - other.total)
+  await pay(hers as InvoiceBody)
+  const latest = await office.holdSale([['rita', 100]])
+  await pay(latest.invoices[0] as InvoiceBody)
+  await pay(his as InvoiceBody)
+
+  const { bills } = await office.send<BillsBody>('/buyers/rita/bills?settled=1', undefined, await signIn())
+  expect(bills.filter(({ balance }) => balance === 0).map(({ id }) => id)).toEqual([latest.id])
+})

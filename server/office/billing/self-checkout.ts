@@ -26,6 +26,7 @@ import { type ResolvedPerson, resolvePerson } from '../directory/resolved-person
 import { type Cards, findCards } from './cards/cards.ts'
 import { proposeToBook } from './find-book.ts'
 import { type Issuer, issueInvoices } from './issue-invoices.ts'
+import { LatestBills } from './latest-bills.ts'
 import { type BillRequest, findBilledBook, isBeyondCharging, readBill } from './own-bill.ts'
 import { areCardsOn, describeCard, readSavedCards } from './provider-payments.ts'
 import { readInvoicePosition } from './read-position.ts'
@@ -65,7 +66,7 @@ async function listBills(context: Context, call: Call<HttpQueryOf<'bills'>>): Pr
   // No book names somebody who has paid a deposit and bought nothing.
   const withDeposits = (await readPaddleSales(cluster, person))
     .filter(({ hasDeposit }) => hasDeposit)
-    .map(({ saleId }) => ({ bookId: saleId, mayBeOpen: true, mayBeSale: true }))
+    .map(({ saleId }) => ({ bookId: saleId, changedAtMs: 0, mayBeOpen: true, mayBeSale: true }))
   const named = await readPersonBooks(cluster, person)
   // A new dispute opens no balance, but it brings its book to the front.
   const books = uniqBy([...sortLatestFirst(named), ...withDeposits], ({ bookId }) => bookId)
@@ -73,10 +74,10 @@ async function listBills(context: Context, call: Call<HttpQueryOf<'bills'>>): Pr
   const isOpen = ({ balance, depositToRefund, position }: BillBody): boolean =>
     balance !== 0 || position.waiting > 0 || position.withheld !== undefined || depositToRefund !== undefined
   const open: BillBody[] = []
-  const settled: BillBody[] = []
+  const settled = new LatestBills(call.query.settled)
   const beyondCharging = new Set<string>()
-  for (const { bookId, mayBeOpen, mayBeSale } of books) {
-    const hasRoom = settled.length < call.query.settled
+  for (const { bookId, changedAtMs, mayBeOpen, mayBeSale } of books) {
+    const hasRoom = settled.mayInclude(changedAtMs)
     if (!mayBeSale || !(mayBeOpen || hasRoom)) continue
     const { book } = await cluster.read(reads.billingBook, { bookId })
     const found =
@@ -84,12 +85,13 @@ async function listBills(context: Context, call: Call<HttpQueryOf<'bills'>>): Pr
     if (!found) continue
     if (found.account.invoices.some(isBeyondCharging)) beyondCharging.add(bookId)
     if (isOpen(found.bill)) open.push(found.bill)
-    else if (hasRoom && found.bill.lines.length > 0) settled.push(found.bill)
+    else if (hasRoom && found.bill.lines.length > 0)
+      settled.add(found.bill, found.account.invoices, changedAtMs)
   }
 
   // Other people's payments change a book too, and must not move a bill on the page.
   const joined = [...named, ...withDeposits].map(({ bookId }) => bookId)
-  const bills = [open, settled].flatMap((some) => sortBy(some, [({ id }) => -joined.indexOf(id)]))
+  const bills = [open, settled.list()].flatMap((some) => sortBy(some, [({ id }) => -joined.indexOf(id)]))
   const cardSales = (await listCardSales(context, call, person)).filter(({ id }) => !beyondCharging.has(id))
   return jsonAnswer(200, { bills, ...(cardSales.length > 0 && { cardSales }) } satisfies BillsBody)
 }
