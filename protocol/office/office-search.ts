@@ -20,7 +20,9 @@ export const officeSearchQuery = z.object({
     .exactOptional()
     .describe('Searches this sale first. A practice sale is searched only in this way, and then alone'),
   after: text
-    .regex(/^\d{1,6}(_\d{1,15}(\.\d{1,15}){0,255})?$/, { error: 'must be the `next` of a search' })
+    .regex(/^\d{1,6}(_\d{1,15}(\.\d{1,15}){0,255})?(-\d{1,6}(-s)?)?$/, {
+      error: 'must be the `next` of a search',
+    })
     .exactOptional()
     .describe('Continues a search among earlier lots and single items'),
 })
@@ -61,7 +63,9 @@ export const officeSearchBody = z.strictObject({
   hasMore: z.boolean().describe('There may be more matches than these'),
   next: text
     .exactOptional()
-    .describe('Present if earlier lots or single items were not searched. Pass it as `after`'),
+    .describe(
+      'Present if more lots or single items match, or earlier ones were not searched. Pass it as `after`',
+    ),
 })
 export type OfficeSearchBody = z.infer<typeof officeSearchBody>
 export type FoundSale = z.infer<typeof foundSale>

@@ -30,7 +30,7 @@ interface LotQuery extends Wanted {
   readonly identity: Identity
   /** In the order in which they are searched. */
   readonly sales: readonly SaleView[]
-  /** The search stops once it has more matches than this. */
+  /** The search opens no further sale once it has more matches than this. */
   readonly limit: number
   /** The search reads the words of no further archived sale after this many archived lots. */
   readonly archivedLotsMax: number
@@ -38,7 +38,8 @@ interface LotQuery extends Wanted {
 
 export interface LotMatch {
   readonly id: AuctionId
-  readonly title: string
+  /** Absent for an archived lot that has not been read, because only a page of the matches is shown. */
+  readonly title?: string
   readonly sale: SaleView
 }
 
@@ -98,7 +99,7 @@ export class LotSearch {
     const withDrafts = sale.unpublishedLots !== undefined && may(query.identity, 'catalogue.read', sale)
     const index = await this.#catalogues.readTexts(withDrafts ? { ...sale, stage: 'draft' } : sale)
     const list = (lots: readonly string[]): LotMatch[] =>
-      index.pick(lots.slice(0, query.limit + 1)).map(({ text: { id, title } }) => ({ id, title, sale }))
+      index.pick(lots).map(({ text: { id, title } }) => ({ id, title, sale }))
 
     const lot = nameLot(query)
     const matches = isNumberOnly(query)
@@ -108,21 +109,20 @@ export class LotSearch {
   }
 
   async #findInArchive(query: LotQuery, sale: SaleView): Promise<Matches> {
-    const { cluster, limit, text } = query
-    // The history of a lot may have been removed since its words were read.
-    async function list(ids: readonly AuctionId[]): Promise<LotMatch[]> {
-      const views = await Promise.all(
-        ids.slice(0, limit + 1).map((auctionId) => cluster.read(reads.auction, { auctionId })),
-      )
-      return views.flatMap((view) => (view === undefined ? [] : { id: view.id, title: view.title, sale }))
-    }
-
+    const { cluster, text } = query
     const lot = nameLot(query)
-    const numbered = lotNumberShape.test(lot) ? [lotIdOf(sale.id, lot)] : []
+    const numbered = lotNumberShape.test(lot)
+      ? await cluster.read(reads.auction, { auctionId: lotIdOf(sale.id, lot) })
+      : undefined
+
     const hasWords = matchWords(text)
     const lots = isNumberOnly(query) ? [] : await this.#readWords(cluster, sale)
-    const worded = lots.filter(({ id, words }) => hasWords(words) && id !== numbered[0]).map(({ id }) => id)
-    return { numbered: await list(numbered), worded: await list(worded) }
+    return {
+      numbered: numbered === undefined ? [] : [{ id: numbered.id, title: numbered.title, sale }],
+      worded: lots
+        .filter(({ id, words }) => hasWords(words) && id !== numbered?.id)
+        .map(({ id }) => ({ id, sale })),
+    }
   }
 
   async #readWords(cluster: Cluster, sale: SaleView): Promise<readonly ArchivedLot[]> {

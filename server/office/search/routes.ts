@@ -30,6 +30,7 @@ import { Directory, type Entry } from '../directory/directory.ts'
 import { readPaddleSales } from '../directory/person-books.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
 import { parseQuery, readQuery, searchPeople } from '../directory/search.ts'
+import { readCursor, type SearchCursor, writeCursor } from './cursor.ts'
 import { InvoiceNumbers } from './invoice-numbers.ts'
 import { type LotMatch, LotSearch } from './lots.ts'
 import { isNumberOnly, parseWanted, type Wanted } from './query.ts'
@@ -64,6 +65,10 @@ interface Found<Item> {
   readonly next?: string | undefined
 }
 
+type LotPage = Omit<OfficeSearchBody, 'invoices' | 'people'>
+
+const noLots: LotPage = { lots: [], hasMore: false }
+
 export function searchHandlers({ catalogues, clusterFor }: Engine) {
   const numbers = new InvoiceNumbers(clusterFor('invoice numbers'))
   const lotSearch = new LotSearch(catalogues)
@@ -84,32 +89,18 @@ export function searchHandlers({ catalogues, clusterFor }: Engine) {
         isFirst && seeks('paddle') ? findPeople(search) : none,
       ])
 
-      const [salesDone = '0', itemsAfter] = query.after?.split('_') ?? []
-      const { archivedLotsMax, itemsMax } =
-        invoices.items.length + people.items.length > 0 ? depths.shallow : depths.deep
-      const salesLeft = seeks('lot') ? sales.slice(Number(salesDone)) : []
-      const seeksItems = seeks('lot') && (isFirst || itemsAfter !== undefined)
-      const [{ matches, salesSearched }, items] = await Promise.all([
-        lotSearch.find({ ...search, sales: salesLeft, limit: shownMax, archivedLotsMax }),
-        seeksItems ? findSingleItems(search, singles, { after: itemsAfter, itemsMax }) : none,
-      ])
-      const lots = {
-        items: matches.map((one) => describeLot(search, one)),
-        isCut: salesSearched < salesLeft.length,
-      }
-      const next = [Number(salesDone) + salesSearched, items.next ?? []].flat().join('_')
+      const cursor = readCursor(query.after)
+      const isShallow = cursor.isShallow || invoices.items.length + people.items.length > 0
+      const page = seeks('lot')
+        ? await findLots(search, { ...cursor, isShallow }, lotSearch, singles)
+        : noLots
 
       return jsonAnswer(200, {
         invoices: invoices.items.slice(0, shownMax),
         people: people.items.slice(0, shownMax),
-        lots: lots.items.slice(0, shownMax),
-        ...(items.items.length > 0 && {
-          singleItems: await readItems(cluster, items.items.slice(0, shownMax)),
-        }),
-        hasMore: [invoices, people, lots, items].some(
-          (found) => found.isCut || found.items.length > shownMax,
-        ),
-        ...((lots.isCut || items.next !== undefined) && { next }),
+        ...page,
+        hasMore:
+          page.hasMore || [invoices, people].some((found) => found.isCut || found.items.length > shownMax),
       } satisfies OfficeSearchBody)
     },
 
@@ -220,6 +211,39 @@ async function readPaddles(
   return held
 }
 
+/** One page of lots and single items. */
+async function findLots(
+  search: Search,
+  cursor: SearchCursor,
+  lotSearch: LotSearch,
+  singles: SingleItems,
+): Promise<LotPage> {
+  const { isShallow, itemsAfter, salesDone, shown } = cursor
+  const { archivedLotsMax, itemsMax } = isShallow ? depths.shallow : depths.deep
+  const sales = search.sales.slice(salesDone)
+  const seeksItems = salesDone === 0 || itemsAfter !== undefined
+  const [{ matches, salesSearched }, found] = await Promise.all([
+    lotSearch.find({ ...search, sales, limit: shownMax, archivedLotsMax }),
+    seeksItems ? findSingleItems(search, singles, { after: itemsAfter, itemsMax }) : undefined,
+  ])
+  const itemIds = found?.items ?? []
+
+  const end = shown + shownMax
+  let next: SearchCursor | undefined
+  if (Math.max(matches.length, itemIds.length) > end) next = { ...cursor, shown: end }
+  else if (salesSearched < sales.length || found?.next !== undefined)
+    next = { salesDone: salesDone + salesSearched, itemsAfter: found?.next, shown: 0, isShallow: false }
+
+  const lots = await Promise.all(matches.slice(shown, end).map((one) => describeLot(search, one)))
+  const singleItems = await readItems(search.cluster, itemIds.slice(shown, end))
+  return {
+    lots: lots.flatMap((lot) => lot ?? []),
+    ...(singleItems.length > 0 && { singleItems }),
+    hasMore: next !== undefined || found?.isCut === true,
+    ...(next && { next: writeCursor(next) }),
+  }
+}
+
 async function readItems(cluster: Cluster, ids: readonly AuctionId[]): Promise<SingleItemsBody['items']> {
   const views = await Promise.all(ids.map((auctionId) => cluster.read(reads.auction, { auctionId })))
   return views.flatMap((view) => (view === undefined ? [] : wireView(omit(view, ['item', 'allocations']))))
@@ -235,9 +259,10 @@ async function findSingleItems(
   if (practiceSale !== undefined || isNumberOnly(search)) return { items: [] }
 
   const query = { cluster, identity, q: text, limit: shownMax }
+  const { itemsMax } = depths.deep
   const [current, ended] = await Promise.all([
     past.after === undefined
-      ? singles.find({ ...query, hasEnded: false, itemsMax: depths.deep.itemsMax })
+      ? singles.find({ ...query, hasEnded: false, limit: itemsMax, itemsMax })
       : undefined,
     singles.find({ ...query, ...past, hasEnded: true }),
   ])
@@ -248,9 +273,12 @@ async function findSingleItems(
   }
 }
 
-const describeLot = (search: Search, { id, sale, title }: LotMatch): FoundLot => ({
-  id,
-  lot: lotOfId(id)?.number ?? '',
-  title,
-  sale: describeSale(search, sale),
-})
+/** Absent if the history of an archived lot has been removed since its words were read. */
+async function describeLot(
+  search: Search,
+  { id, sale, title: known }: LotMatch,
+): Promise<FoundLot | undefined> {
+  const title = known ?? (await search.cluster.read(reads.auction, { auctionId: id }))?.title
+  if (title === undefined) return undefined
+  return { id, lot: lotOfId(id)?.number ?? '', title, sale: describeSale(search, sale) }
+}

@@ -136,3 +136,28 @@ test('SEARCH1 a draft is indexed again only after it has changed', async () => {
   await add('A xylophone')
   expect([await find('zither'), await find('xylophone')]).toEqual([[], ['lot 77 in Later']])
 })
+
+test('SEARCH1: following `next` gives every matching lot and single item once', async () => {
+  const terms = { title: 'A walnut clock', openingBid: 100, durationMs: 3_600_000 }
+  const wanted: string[] = []
+  for (const length of [3, 19, 3, 3]) {
+    const { id } = await office.send('/sales', { title: 'Clocks', draft: true })
+    const lots = Array.from({ length }, (_, at) => ({ lot: String(at + 1), ...terms }))
+    await office.send(`/sales/${id}/lots/batch`, { lots })
+    wanted.push(...lots.map(({ lot }) => `${id}:${lot}`))
+  }
+  for (let item = 0; item < 30; item++) wanted.push((await office.send('/auctions', terms)).id)
+  await office.send('/people', { name: 'Wendy Walnut' })
+
+  for (const q of ['walnut', 'walnut clock']) {
+    const found: string[] = []
+    for (let after: string | undefined = ''; after !== undefined; ) {
+      const page: OfficeSearchBody = await office.send<OfficeSearchBody>(
+        `/search?${new URLSearchParams({ q, after })}`,
+      )
+      found.push(...[...page.lots, ...(page.singleItems ?? [])].map(({ id }) => id))
+      after = page.next
+    }
+    expect(found.sort()).toEqual(wanted.toSorted())
+  }
+})

@@ -158,7 +158,7 @@ export function OfficeSearch(): JSX.Element {
             type="button"
             class="button button-quiet button-wide"
             onClick={searchEarlier}
-          >{t`Search earlier lots`}</button>
+          >{t`Search more lots`}</button>
         )}
       </div>
     </div>
