@@ -23,13 +23,22 @@ class Network {
   readonly folder = temporaryFolder()
   readonly down = new Set<number>()
   readonly #handlers = new Map<string, CallHandler>()
+  readonly #calls: unknown[] = []
   readonly #nodeIds: readonly number[]
   readonly #voters: readonly number[]
 
   constructor(nodeIds = [1, 2, 3], voters = nodeIds) {
     this.#nodeIds = nodeIds
     this.#voters = voters
-    onTestFinished(() => removeFolder(this.folder))
+    onTestFinished(async () => {
+      await this.finishCalls()
+      removeFolder(this.folder)
+    })
+  }
+
+  /** A write resolves once a majority has it. This waits for the other members too. */
+  async finishCalls(): Promise<void> {
+    await Promise.allSettled(this.#calls)
   }
 
   openFolder(nodeId: number): string {
@@ -60,7 +69,9 @@ class Network {
         const respond = this.#handlers.get(`${to} ${handler}`)
         if (respond === undefined || !reaches(Number(to.split('-')[1])))
           throw new CallError('unreachable', `${to} did not respond`)
-        return Buffer.from(await respond(Buffer.from(body), nameOf(self)))
+        const response = respond(Buffer.from(body), nameOf(self))
+        this.#calls.push(response)
+        return Buffer.from(await response)
       },
     }
   }
@@ -117,7 +128,7 @@ describe('pictures', () => {
     const file = await nameFile()
     const [a, b, c] = await startThree(network)
     await a.put(file, bytes)
-    await c.catchUp()
+    await network.finishCalls()
 
     network.down.add(3)
     await a.remove(file)
@@ -151,7 +162,7 @@ describe('pictures', () => {
     const network = new Network()
     const [a] = await startThree(network)
     await a.put(await nameFile(), bytes)
-    await expect.poll(() => existsSync(a.path.replace('member-1', 'member-3'))).toBe(true)
+    await network.finishCalls()
     writeFileSync(a.path, Buffer.alloc(bytes.length))
 
     rmSync(network.openFolder(3), { recursive: true })
@@ -162,6 +173,7 @@ describe('pictures', () => {
     const network = new Network()
     const [a] = await startThree(network)
     await a.put(await nameFile(), bytes)
+    await network.finishCalls()
     writeFileSync(a.path, bytes.subarray(0, 5))
     writeFileSync(join(network.openFolder(1), 'deleted-pictures.json'), '{"hasCop')
 
