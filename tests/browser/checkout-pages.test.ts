@@ -116,9 +116,12 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
       await waitForBalance(page, balance)
     }
     await inspect(page, 'extra-lines')
-    await findButton(page, 'Remove Shipping').click()
+    // The desk reads the bill again after each of its own changes. A late read would include the next lot.
+    const changeBill = (button: string) =>
+      Promise.all([page.waitForResponse(/\/checkout\?/), findButton(page, button).click()])
+    await changeBill('Remove Shipping')
     await waitForBalance(page, '$115.00')
-    await findButton(page, 'Issue invoice').click()
+    await changeBill('Issue invoice')
     await waitForText(page, 'Not paid')
 
     // The buyer wins another lot while standing at the desk, so the amount on the screen is too low.

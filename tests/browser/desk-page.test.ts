@@ -195,6 +195,7 @@ test.runIf(here)(
       }
     }
     await enter('2', '2', '150')
+    await waitForText(desk, 'Lot 2 sold to paddle 2 for €150.')
     await waitForText(findRow(desk, 'Clock 2'), '€150')
     await enter('1', '2', '200')
     await waitForText(desk, 'Lot 1 is already sold to Paddle 1 for €110.')

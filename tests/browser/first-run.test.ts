@@ -83,7 +83,7 @@ test.runIf(hasChromium())('a new organiser is led to a published sale on their o
   await submitDialog(page, { Title: 'A rowing boat', 'Opening bid': '50' }, 'Add lot')
   await findButton(page, 'Publish').click()
   await waitForText(page.getByRole('dialog'), 'EUR · Euro')
-  await findButton(page, 'Publish now').click()
+  await submitDialog(page, {}, 'Publish now')
   await findButton(page, 'Extend everything').waitFor()
   await waitForText(page, 'There is no continuous backup.')
   // The overview has six figures more, each of which is a link, and a step for the table cards.

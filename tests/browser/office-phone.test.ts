@@ -105,6 +105,7 @@ test.runIf(here)('a volunteer corrects the title of a lot with bids, without scr
   await title.fill('A celadon bowl')
   await reason.fill('It is a bowl')
   await save.tap()
+  await dialog.waitFor({ state: 'detached' })
   await findRow(page, 'A celadon bowl').waitFor()
   expect((await http.auction(lotIdOf(id, '3'))).title).toBe('A celadon bowl')
 

@@ -37,6 +37,26 @@ const disabledFeatures = [
   'ThirdPartyStoragePartitioning',
 ]
 
+/**
+ * A live read can show a change before the reply to its request has closed the form. That is rare, except on a busy
+ * machine. This makes it the rule, which exposes a test that goes on too early.
+ */
+function delayReplies(browser: Browser, delayMs: number): void {
+  const newContext = browser.newContext.bind(browser)
+  browser.newContext = async (options) => {
+    const context = await newContext(options)
+    await context.addInitScript((ms) => {
+      const { fetch, setTimeout } = globalThis
+      globalThis.fetch = async (address, request) => {
+        const response = await fetch(address, request)
+        if ((request?.method ?? 'GET') !== 'GET') await new Promise((resolve) => setTimeout(resolve, ms))
+        return response
+      }
+    }, delayMs)
+    return context
+  }
+}
+
 export const hasChromium = (): boolean => hasTool('chromium', executablePath ?? 'chromium', ['--version'])
 
 export async function openChromium(args: readonly string[] = []): Promise<Browser> {
@@ -53,5 +73,7 @@ export async function openChromium(args: readonly string[] = []): Promise<Browse
     ],
   })
   browsers.push(browser)
+  const delayMs = Number(process.env['TEST_REPLY_DELAY_MS'] ?? 0)
+  if (delayMs > 0) delayReplies(browser, delayMs)
   return browser
 }
