@@ -66,9 +66,16 @@ describe('LOAD8 reads of the archive', () => {
     expect(await all([read(50), read(30), read(10)])).toEqual([0, 250, 400])
   })
 
-  it('are refused when they have waited for two seconds', async () => {
+  it('are refused when they have waited behind others for two seconds', async () => {
     const { all, read } = start()
     expect(await all([read(600), read(600), read(600)])).toEqual([0, 1_200, 'overloaded'])
+  })
+
+  it('are not refused for the time that other work takes', async () => {
+    const { all, read } = start()
+    const [first, second] = await all([read(1), read(1), read(3_000, false)])
+    expect(first).toBeGreaterThanOrEqual(3_000)
+    expect(second).toBeGreaterThan(3_000)
   })
 
   it('are refused at once where those before them are likely to take a second', async () => {

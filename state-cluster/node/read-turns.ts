@@ -21,8 +21,11 @@ const pauseFactors = { quiet: 1, bidding: 4 }
  */
 const archiveReadsMax = 256
 /**
- * The longest wait of an archive read. One expected to wait over half of this is refused immediately, because
- * it would hold a slot on its server meanwhile.
+ * The longest wait of an archive read behind others. One expected to wait over half of this is refused immediately,
+ * because it would hold a slot on its server meanwhile.
+ *
+ * The wait for the scheduler does not count. A reconnecting room can delay every read for seconds, just when its own
+ * sale's billing book must be loaded from disk.
  */
 const archiveWaitMsMax = 2_000
 /** The weight of the latest read in the moving average of read times. */
@@ -38,6 +41,8 @@ export class ReadTurns {
   #archiveReads = 0
   readonly #archive: DutyCycle
   #averageMs = 0
+  /** The time of all archive reads so far, with their pauses. */
+  #spentMs = 0
 
   constructor(scheduler: Scheduler, clock: Clock) {
     this.#scheduler = scheduler
@@ -67,16 +72,18 @@ export class ReadTurns {
     const waitMs = this.#archiveReads * (1 + pauseFactor) * this.#averageMs
     if (this.#archiveReads >= archiveReadsMax || waitMs > archiveWaitMsMax / 2) throw tooBusy()
     this.#archiveReads += 1
-    const untilMs = clock.monotonicMs() + archiveWaitMsMax
+    const spentBeforeMs = this.#spentMs
     const timed = (): Answer => {
       this.#archiveReads -= 1
+      if (this.#spentMs - spentBeforeMs > archiveWaitMsMax) throw tooBusy()
       const beganMs = clock.monotonicMs()
-      if (beganMs > untilMs) throw tooBusy()
       try {
         return read()
       } finally {
         const ms = clock.monotonicMs() - beganMs
-        this.#archive.pause(Math.min(pauseFactor * ms, Math.max(ms, archiveWaitMsMax / 2)))
+        const pauseMs = Math.min(pauseFactor * ms, Math.max(ms, archiveWaitMsMax / 2))
+        this.#archive.pause(pauseMs)
+        this.#spentMs += ms + pauseMs
         this.#averageMs += latestWeight * (ms - this.#averageMs)
       }
     }
