@@ -138,7 +138,7 @@ These are the same on every node, because results depend on them.
 
 ${formatLimits(describeLimits(readSource('state-cluster/machine/core/limits.ts'), { ...limits }))}
 
-A state node also lets at most 256 reads of archived auctions wait, for 2 s each. Further reads of the archive get \`overloaded\`, and
+A state node also lets at most 256 reads of archived auctions wait, each for 2 s behind the others. Further reads of the archive get \`overloaded\`, and
 reads of live auctions continue (LOAD8).
 
 ## Sales, guests and billing
