@@ -121,9 +121,6 @@ const engine = [
 /** Left to `npm run test:all`, although they are in those folders: the office's parts, fuzzers, and other slow files. */
 const notQuick = [
   'clients/core/billing/',
-  'clients/core/catalogue/',
-  'clients/core/platforms/',
-  'clients/core/tables/',
   'lib/runtime/traces.test.ts',
   'server/engine/access/secrecy.test.ts',
   'server/engine/catalogue/room.test.ts',

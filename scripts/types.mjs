@@ -15,6 +15,7 @@ const projects = [
   'state-cluster/machine/engine',
   'state-cluster/raft',
   'clients/core',
+  'clients/spreadsheets',
   'clients/web',
 ]
 

@@ -78,8 +78,8 @@ const { RoomGuest } = (await importSource('clients/web/testing/room-guest.ts')) 
   readonly RoomGuest: new (url: string, token: string, saleId: SaleId) => Guest
 }
 const { Subscriptions } = (await importSource(
-  'clients/core/subscriptions.ts',
-)) as typeof import('../../clients/core/subscriptions.ts')
+  'clients/core/lots/subscriptions.ts',
+)) as typeof import('../../clients/core/lots/subscriptions.ts')
 /** A guest and its replayers. Each needs a page of cards of its own, after the first. */
 const copies = clamp(Math.round(guests / originalsMax), 10, Math.floor(lots / cardsMax) - 1)
 const originals = Math.round(guests / copies)

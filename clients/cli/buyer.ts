@@ -8,7 +8,7 @@ import type { SubjectId } from '../../protocol/ids.ts'
 import { tokenTtlSecondsMax } from '../../protocol/limits.ts'
 import { type Role, roles } from '../../protocol/socket/server-frames.ts'
 import { isUserId, userIdRule } from '../../protocol/user-ids.ts'
-import { buyerDataOf } from '../core/audit.ts'
+import { buyerDataOf } from '../core/http/audit.ts'
 import { registerBlockVerbs } from './block.ts'
 import {
   type ContactOptions,

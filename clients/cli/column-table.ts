@@ -7,10 +7,10 @@ import {
   privateFields,
   repeatableFields,
   secretFields,
-} from '../core/catalogue/fields.ts'
-import type { MappedColumn, Mapping, Target } from '../core/catalogue/mapping.ts'
-import type { PrivateValue } from '../core/catalogue/private-data.ts'
-import type { Column } from '../core/tables/table.ts'
+} from '../spreadsheets/catalogue/fields.ts'
+import type { MappedColumn, Mapping, Target } from '../spreadsheets/catalogue/mapping.ts'
+import type { PrivateValue } from '../spreadsheets/catalogue/private-data.ts'
+import type { Column } from '../spreadsheets/tables/table.ts'
 import { usageFailure } from './failure.ts'
 import { clip, plain, table } from './text.ts'
 

@@ -1,10 +1,11 @@
 /** Prints what `martillo sale import` found in a file, and what it did or would do with each lot. */
-import type { PlannedLot } from '../core/catalogue/compare-lots.ts'
-import { findFlatStep, isObject, type LotTerms, toText } from '../core/catalogue/lots.ts'
-import type { Difference } from '../core/catalogue/merge.ts'
-import type { Problem } from '../core/catalogue/problems.ts'
+
 import { formatAmount } from '../core/index.ts'
-import { quote } from '../core/tables/table.ts'
+import type { PlannedLot } from '../spreadsheets/catalogue/compare-lots.ts'
+import { findFlatStep, isObject, type LotTerms, toText } from '../spreadsheets/catalogue/lots.ts'
+import type { Difference } from '../spreadsheets/catalogue/merge.ts'
+import type { Problem } from '../spreadsheets/catalogue/problems.ts'
+import { quote } from '../spreadsheets/tables/table.ts'
 import { type Io, note } from './io.ts'
 import { plain } from './text.ts'
 

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { house, openOneHouse, seller } from '../../server/testing/one-house.ts'
-import { buildWorkbook, textRow } from '../core/testing/workbook.ts'
+import { buildWorkbook, textRow } from '../spreadsheets/testing/workbook.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
 
 openOneHouse()

@@ -5,8 +5,8 @@ import { extname, join } from 'node:path'
 import { removeMetadata } from '../../lib/photos/metadata.ts'
 import type { LotImage } from '../../protocol/auctions/lot-details.ts'
 import { uploadBytesMax } from '../../protocol/limits.ts'
-import type { Photo } from '../core/catalogue/photos.ts'
 import { type HouseHttp, ProblemError } from '../core/index.ts'
+import type { Photo } from '../spreadsheets/catalogue/photos.ts'
 import { usageFailure } from './failure.ts'
 
 export interface PhotoFile extends Photo {

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { parseCalendarPeriod } from '../../protocol/values/calendar.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
-import { readTable } from '../core/tables/read-table.ts'
+import { readTable } from '../spreadsheets/tables/read-table.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
 
 const [day, dayBefore] = [3, 4].map((back) =>

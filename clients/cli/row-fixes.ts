@@ -1,7 +1,7 @@
 /** The options with which both import commands correct a file without changing it. */
 import type { Command } from 'commander'
-import { addFixes, type Fixes, type RowFix, skipRows } from '../core/tables/fixes.ts'
-import type { Notice, Table } from '../core/tables/table.ts'
+import { addFixes, type Fixes, type RowFix, skipRows } from '../spreadsheets/tables/fixes.ts'
+import type { Notice, Table } from '../spreadsheets/tables/table.ts'
 import { collect } from './buyer.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note } from './io.ts'

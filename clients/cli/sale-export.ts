@@ -2,9 +2,9 @@
 
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
-import { layOutLots, type StaffData } from '../core/catalogue/export-lots.ts'
-import { readLotViews, readSaleLots } from '../core/catalogue/sale-lots.ts'
-import { layOutTemplate } from '../core/catalogue/template.ts'
+import { layOutLots, type StaffData } from '../spreadsheets/catalogue/export-lots.ts'
+import { readLotViews, readSaleLots } from '../spreadsheets/catalogue/sale-lots.ts'
+import { layOutTemplate } from '../spreadsheets/catalogue/template.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson } from './io.ts'
 import { readWinners } from './sale-people.ts'

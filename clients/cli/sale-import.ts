@@ -2,26 +2,26 @@
 
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { SaleBody } from '../../protocol/sales/sale-answers.ts'
-import { type CatalogueFile, readCatalogueFile } from '../core/catalogue/catalogue-file.ts'
-import { readLotNumber } from '../core/catalogue/cell-values.ts'
-import { compareLots, type PlannedLot } from '../core/catalogue/compare-lots.ts'
+import type { HouseHttp } from '../core/index.ts'
+import { type CatalogueFile, readCatalogueFile } from '../spreadsheets/catalogue/catalogue-file.ts'
+import { readLotNumber } from '../spreadsheets/catalogue/cell-values.ts'
+import { compareLots, type PlannedLot } from '../spreadsheets/catalogue/compare-lots.ts'
 import {
   listUploads,
   type PlanOptions,
   type Progress,
   planImport,
   runImport,
-} from '../core/catalogue/import-lots.ts'
-import type { SaleLot } from '../core/catalogue/lots.ts'
-import { type Mapping, proposeMapping } from '../core/catalogue/mapping.ts'
-import { canStartFromValue } from '../core/catalogue/mapping-checks.ts'
-import { letterRepeats, withAnswers } from '../core/catalogue/numbering.ts'
-import type { Problem } from '../core/catalogue/problems.ts'
-import { type FileLots, findLikelyLots, readLots } from '../core/catalogue/read-lots.ts'
-import { readLotViews, readSaleLots, toSaleLot } from '../core/catalogue/sale-lots.ts'
-import type { HouseHttp } from '../core/index.ts'
-import { applyFixes } from '../core/tables/fixes.ts'
-import { TableError, tableBytesMax } from '../core/tables/table.ts'
+} from '../spreadsheets/catalogue/import-lots.ts'
+import type { SaleLot } from '../spreadsheets/catalogue/lots.ts'
+import { type Mapping, proposeMapping } from '../spreadsheets/catalogue/mapping.ts'
+import { canStartFromValue } from '../spreadsheets/catalogue/mapping-checks.ts'
+import { letterRepeats, withAnswers } from '../spreadsheets/catalogue/numbering.ts'
+import type { Problem } from '../spreadsheets/catalogue/problems.ts'
+import { type FileLots, findLikelyLots, readLots } from '../spreadsheets/catalogue/read-lots.ts'
+import { readLotViews, readSaleLots, toSaleLot } from '../spreadsheets/catalogue/sale-lots.ts'
+import { applyFixes } from '../spreadsheets/tables/fixes.ts'
+import { TableError, tableBytesMax } from '../spreadsheets/tables/table.ts'
 import { applyChoices, type ColumnOptions, formatColumns, listColumns } from './column-table.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { countOutcomes, formatOutcomes, printProblems } from './import-report.ts'

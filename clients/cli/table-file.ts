@@ -1,5 +1,5 @@
 /** Reports what the table reader finds in a file, in the terms of the command line. */
-import { type Notice, TableError } from '../core/tables/table.ts'
+import { type Notice, TableError } from '../spreadsheets/tables/table.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note } from './io.ts'
 import { plain } from './text.ts'

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import readWorkbook from 'read-excel-file/node'
 import { afterAll, expect, it } from 'vitest'
-import { writeWorkbook } from '../core/tables/write.ts'
+import { writeWorkbook } from '../spreadsheets/tables/write.ts'
 import { outputTable } from './table-output.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
 

@@ -1,6 +1,6 @@
 /** Prints a table as CSV, or saves it as CSV or a workbook, for the commands that export one. */
 import { type Command, Option } from 'commander'
-import { type OutputSheet, writeCsv, writeWorkbook } from '../core/tables/write.ts'
+import { type OutputSheet, writeCsv, writeWorkbook } from '../spreadsheets/tables/write.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, inert } from './io.ts'
 import { saveFile } from './save-file.ts'

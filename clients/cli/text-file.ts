@@ -5,7 +5,7 @@
  * never replaced: they give exit code 2, with the file and line. Source: WHATWG Encoding; spec CLI14.
  */
 import { FileTooLargeError, readBoundedFile, smallFileBytesMax } from '../../lib/runtime/bounded-file.ts'
-import { createDecoder, markedEncoding } from '../core/tables/decode.ts'
+import { createDecoder, markedEncoding } from '../spreadsheets/tables/decode.ts'
 import { usageFailure } from './failure.ts'
 
 const lineEnd = 0x0a

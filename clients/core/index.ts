@@ -17,22 +17,26 @@ export {
   formatAmount,
   parseAmount,
 } from './amounts.ts'
-export { askingBidAt, isEnded, viewAt } from './auction-state.ts'
-export type { BookDepth, BookWatchEvent } from './book-watches.ts'
-export { type Codec, jsonCodec, msgpackCodec } from './codec.ts'
+export { type Codec, jsonCodec, msgpackCodec } from './connection/codec.ts'
+export type { TokenSource } from './connection/tokens.ts'
+export { type WebSocketClass, webSocketTransport } from './connection/websocket-transport.ts'
 export { ClientError, type ClientErrorCode, ProblemError } from './errors.ts'
-export { Failover } from './failover.ts'
+export type { BookDepth, BookWatchEvent } from './exchange/book-watches.ts'
+export { placeOrder } from './exchange/place-order.ts'
+export { Failover } from './http/failover.ts'
 export {
   type AuctionAction,
   type BidPlacedBody,
   type ExpectedState,
   HouseHttp,
-} from './http.ts'
-export type { HouseHttpOptions } from './http-requester.ts'
+} from './http/http.ts'
+export type { HouseHttpOptions } from './http/http-requester.ts'
 export type { LiveLoad, LiveQuery, LiveSnapshot } from './live/live-query.ts'
 export { type LiveQueryOptions, LiveStore, type LiveStoreOptions } from './live/live-store.ts'
-export { findStanding, type LotSnapshot, type LotStanding, type LotWatch } from './lot-watch.ts'
-export { placeOrder } from './place-order.ts'
+export { askingBidAt, isEnded, viewAt } from './lots/auction-state.ts'
+export { findStanding, type LotSnapshot, type LotStanding, type LotWatch } from './lots/lot-watch.ts'
+export { SealedBids } from './lots/sealed-bids.ts'
+export type { WatchEvent, WatchListener } from './lots/watch.ts'
 export {
   type Connected,
   type ConnectHttpOptions,
@@ -43,7 +47,7 @@ export {
   platformClock,
   randomBytes,
 } from './platform.ts'
-export { httpFallback } from './polling.ts'
+export { httpFallback } from './polling/polling.ts'
 export type {
   Clock,
   Fetch,
@@ -55,7 +59,6 @@ export type {
   SocketHandlers,
   Transport,
 } from './ports.ts'
-export { SealedBids } from './sealed-bids.ts'
 export { Session } from './session.ts'
 export type {
   BidOutcome,
@@ -68,7 +71,4 @@ export type {
   SessionReason,
   SessionState,
 } from './session-types.ts'
-export type { FollowEvent, FollowListener } from './streams.ts'
-export type { TokenSource } from './tokens.ts'
-export type { WatchEvent, WatchListener } from './watch.ts'
-export { type WebSocketClass, webSocketTransport } from './websocket-transport.ts'
+export type { FollowEvent, FollowListener } from './streams/streams.ts'

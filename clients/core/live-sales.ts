@@ -9,11 +9,11 @@ import type { HttpRequestOf } from '../../protocol/http/http-bodies.ts'
 import type { DeskBody, WrittenBidsBody } from '../../protocol/sales/live-sales.ts'
 import type { PaddleBody } from '../../protocol/sales/sale-answers.ts'
 import { callRoute } from './api/call.ts'
-import type { HouseHttp } from './http.ts'
+import type { HouseHttp } from './http/http.ts'
 
 export { type BidderName, readBidderName } from '../../protocol/auctions/bidder-names.ts'
 export type { DeskBody, WrittenBid, WrittenBidsBody } from '../../protocol/sales/live-sales.ts'
-export { type HistoryLine, listHistory } from './bid-history.ts'
+export { type HistoryLine, listHistory } from './lots/bid-history.ts'
 
 type Http = Pick<HouseHttp, 'get' | 'send'>
 

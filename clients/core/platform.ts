@@ -4,16 +4,17 @@
  * Globals are read only when they are needed, so the module also loads on platforms that lack some of them.
  * Source: WinterTC minimum common API.
  */
+
+import type { TokenSource } from './connection/tokens.ts'
+import { type WebSocketClass, webSocketTransport } from './connection/websocket-transport.ts'
 import { ClientError, ProblemError } from './errors.ts'
-import { Failover } from './failover.ts'
-import { HouseHttp } from './http.ts'
+import { Failover } from './http/failover.ts'
+import { HouseHttp } from './http/http.ts'
 import { LiveStore } from './live/live-store.ts'
-import { httpFallback } from './polling.ts'
+import { httpFallback } from './polling/polling.ts'
 import type { Clock, Fetch, NewId, RandomBytes, Transport } from './ports.ts'
 import { Session } from './session.ts'
 import type { SessionOptions } from './session-types.ts'
-import type { TokenSource } from './tokens.ts'
-import { type WebSocketClass, webSocketTransport } from './websocket-transport.ts'
 
 /** The globals that the client uses. */
 interface Globals {

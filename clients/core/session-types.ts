@@ -14,10 +14,10 @@ import type {
   ServerFrameOf,
 } from '../../protocol/socket/server-frames.ts'
 import type { BidKind } from '../../protocol/values/fields.ts'
-import type { BackoffOptions } from './backoff.ts'
-import type { Codec } from './codec.ts'
+import type { BackoffOptions } from './connection/backoff.ts'
+import type { Codec } from './connection/codec.ts'
+import type { TokenSource } from './connection/tokens.ts'
 import type { Clock, NewId, Random, Transport } from './ports.ts'
-import type { TokenSource } from './tokens.ts'
 
 export interface SessionOptions {
   /**

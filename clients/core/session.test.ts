@@ -5,12 +5,12 @@ import { ManualClock } from '../../lib/runtime/clock.ts'
 import { epochsPerTimeline, type RequestId } from '../../protocol/ids.ts'
 import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import type { ClientError } from './errors.ts'
+import type { WatchEvent } from './lots/watch.ts'
 import { Session, socketUrl } from './session.ts'
 import type { BidOutcome, SessionOptions, SessionState } from './session-types.ts'
-import type { FollowEvent } from './streams.ts'
+import type { FollowEvent } from './streams/streams.ts'
 import { FakeTransport } from './testing/fake-transport.ts'
 import { auctionId, bidPlaced, subscribed, view } from './testing/frames.ts'
-import type { WatchEvent } from './watch.ts'
 
 function start(options: Partial<SessionOptions> = {}) {
   const clock = new ManualClock()

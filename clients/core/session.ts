@@ -10,17 +10,21 @@
 import type { AuctionId, RequestId, SubjectId } from '../../protocol/ids.ts'
 import type { PublicEventFrame, ServerFrame, ServerFrameOf } from '../../protocol/socket/server-frames.ts'
 import type { TopicKind, TopicValues } from '../../protocol/socket/topics.ts'
-import { type BookDepth, type BookWatchEvent, BookWatches } from './book-watches.ts'
-import type { Channel } from './channel.ts'
-import { Connection } from './connection.ts'
+import type { Channel } from './connection/channel.ts'
+import { Connection } from './connection/connection.ts'
+import { FrameBatcher } from './connection/frame-batcher.ts'
+import { type BidFrame, type OrderFrame, PendingRequests } from './connection/pending-requests.ts'
 import { ClientError } from './errors.ts'
-import { FrameBatcher } from './frame-batcher.ts'
+import { type BookDepth, type BookWatchEvent, BookWatches } from './exchange/book-watches.ts'
 import { createNotify, type Notify, visitEach } from './listeners.ts'
 import { ReadFrames } from './live/read-frames.ts'
-import type { LotWatch } from './lot-watch.ts'
-import { type BidFrame, type OrderFrame, PendingRequests } from './pending-requests.ts'
+import { SocketReads } from './live/socket-reads.ts'
+import { type TopicListener, Topics } from './live/topics.ts'
+import type { LotWatch } from './lots/lot-watch.ts'
+import { isPrivate } from './lots/private-events.ts'
+import { Subscriptions } from './lots/subscriptions.ts'
+import type { CurrentListener, WatchListener } from './lots/watch.ts'
 import type { HttpResponse } from './ports.ts'
-import { isPrivate } from './private-events.ts'
 import type {
   BidOutcome,
   BidRequest,
@@ -35,13 +39,9 @@ import type {
   SessionState,
   WithdrawRequest,
 } from './session-types.ts'
-import { SocketReads } from './socket-reads.ts'
-import { type FollowListener, Streams } from './streams.ts'
-import { Subscriptions } from './subscriptions.ts'
-import { type TopicListener, Topics } from './topics.ts'
-import type { CurrentListener, WatchListener } from './watch.ts'
+import { type FollowListener, Streams } from './streams/streams.ts'
 
-export { socketUrl } from './dialer.ts'
+export { socketUrl } from './connection/dialer.ts'
 
 const bidPatienceMsDefault = 60_000
 

@@ -5,9 +5,9 @@ import {
   describeCell,
   NamedColumns,
   readCellText,
-} from '../core/tables/named-columns.ts'
-import { readTable } from '../core/tables/read-table.ts'
-import { type Column, quote, type Row, tableBytesMax } from '../core/tables/table.ts'
+} from '../spreadsheets/tables/named-columns.ts'
+import { readTable } from '../spreadsheets/tables/read-table.ts'
+import { type Column, quote, type Row, tableBytesMax } from '../spreadsheets/tables/table.ts'
 import { type Found, type Source, sourceText } from './source.ts'
 
 function readValue(row: Row, column: Column | undefined): string | undefined {

@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { strFromU8, unzipSync } from 'fflate'
 import { afterAll, beforeAll, describe, expect } from 'vitest'
 import { listInvoices } from '../../clients/core/billing/invoices.ts'
-import { buildWorkbook, textRow } from '../../clients/core/testing/workbook.ts'
+import { buildWorkbook, textRow } from '../../clients/spreadsheets/testing/workbook.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, type Page } from '../support/browser.ts'
 import {

@@ -4,16 +4,16 @@
  * Every row is one bid. Columns may be in any order, and unknown ones are ignored. Names are compared in Unicode normal form C.
  */
 import type { Amount } from '../../../protocol/money.ts'
-import { AmountReader, findDecimalMarks } from '../../core/catalogue/cell-values.ts'
+import { AmountReader, findDecimalMarks } from '../../spreadsheets/catalogue/cell-values.ts'
 import {
   cellError,
   checkRowLengths,
   describeCell,
   NamedColumns,
   readCellText,
-} from '../../core/tables/named-columns.ts'
-import { type FileOptions, readTable } from '../../core/tables/read-table.ts'
-import { type Column, cellAt, type Notice, type Row, TableError } from '../../core/tables/table.ts'
+} from '../../spreadsheets/tables/named-columns.ts'
+import { type FileOptions, readTable } from '../../spreadsheets/tables/read-table.ts'
+import { type Column, cellAt, type Notice, type Row, TableError } from '../../spreadsheets/tables/table.ts'
 import { bidTimes } from './bid-times.ts'
 
 export interface RecordedBid {

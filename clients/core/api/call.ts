@@ -9,7 +9,7 @@ import type { HttpBodyName, HttpRequestOf } from '../../../protocol/http/http-bo
 import type { HttpQueryName, HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
 import type { OperationId, OperationOf } from '../../../protocol/operations/index.ts'
-import type { HttpRequester, SendOptions } from '../http-requester.ts'
+import type { HttpRequester, SendOptions } from '../http/http-requester.ts'
 
 type ParameterNames<Path> = Path extends `${string}:${infer Rest}`
   ? Rest extends `${infer Name}/${infer Tail}`

@@ -6,7 +6,7 @@
  */
 import type { RequestId } from '../../../protocol/ids.ts'
 import type { OperationId, OperationOf } from '../../../protocol/operations/index.ts'
-import { type HttpRequester, queryText } from '../http-requester.ts'
+import { type HttpRequester, queryText } from '../http/http-requester.ts'
 import { type AnyInput, type Arguments, fillPath, type Output } from './call.ts'
 import { type Route, routes } from './routes.ts'
 

@@ -2,7 +2,7 @@
 import type { AccountsFormat, SaleTotalsBody } from '../../../protocol/office/billing/accounts.ts'
 import type { TaxReportBody } from '../../../protocol/office/billing/tax-report.ts'
 import { buildPath, callRoute } from '../api/call.ts'
-import type { HouseHttp } from '../http.ts'
+import type { HouseHttp } from '../http/http.ts'
 
 type FileBytes = Promise<Uint8Array<ArrayBuffer>>
 

@@ -12,7 +12,7 @@ import type {
 } from '../../../protocol/office/billing/cards.ts'
 import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import { callRoute } from '../api/call.ts'
-import type { HouseHttp } from '../http.ts'
+import type { HouseHttp } from '../http/http.ts'
 
 type Http = Pick<HouseHttp, 'send'>
 

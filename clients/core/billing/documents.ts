@@ -1,7 +1,7 @@
 /** Downloads a file with its name and type. */
 import { missingGlyphsHeader, readMissingGlyphs } from '../../../protocol/office/billing/documents.ts'
 import type { ReadPath } from '../api/call.ts'
-import type { HouseHttp } from '../http.ts'
+import type { HouseHttp } from '../http/http.ts'
 import type { HttpResponse } from '../ports.ts'
 
 export interface DownloadedFile {

@@ -19,7 +19,7 @@ import type {
 } from '../../../protocol/office/billing/giving.ts'
 import type { PaperKind } from '../../../protocol/office/billing/giving-terms.ts'
 import { buildPath, callRoute, type ReadPath } from '../api/call.ts'
-import type { HouseHttp } from '../http.ts'
+import type { HouseHttp } from '../http/http.ts'
 
 type Http = Pick<HouseHttp, 'get' | 'send'>
 

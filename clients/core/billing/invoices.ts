@@ -29,7 +29,7 @@ import type {
   UndoPaymentRequest,
 } from '../../../protocol/office/billing/invoices.ts'
 import { callRoute } from '../api/call.ts'
-import type { HouseHttp } from '../http.ts'
+import type { HouseHttp } from '../http/http.ts'
 
 type Http = Pick<HouseHttp, 'get' | 'send'>
 

@@ -6,7 +6,7 @@ import type {
   ResolutionRequest,
 } from '../../../protocol/office/billing/payment-problems.ts'
 import { callRoute } from '../api/call.ts'
-import type { HouseHttp } from '../http.ts'
+import type { HouseHttp } from '../http/http.ts'
 
 /** Without `saleId`, it lists the problems of every sale and auction that the caller runs. */
 export const listPaymentProblems = (http: HouseHttp, saleId?: string): Promise<PaymentProblemsBody> =>

@@ -1,7 +1,7 @@
 /** HTTP calls that list purchases. `http.purchases` lists those of a sale. */
 import type { PurchaseRecordsBody } from '../../../protocol/office/billing/purchases.ts'
 import { callRoute } from '../api/call.ts'
-import type { HouseHttp } from '../http.ts'
+import type { HouseHttp } from '../http/http.ts'
 
 export type PurchaseQuery = { readonly include?: 'void'; readonly after?: string; readonly limit?: number }
 

@@ -13,7 +13,7 @@ import type {
   SecondChanceBody,
 } from '../../../protocol/office/billing/resale.ts'
 import { callRoute } from '../api/call.ts'
-import type { HouseHttp } from '../http.ts'
+import type { HouseHttp } from '../http/http.ts'
 
 /** Voids the purchase, and records a new one with the right buyer or price. */
 export const correctPurchase = (

@@ -2,7 +2,7 @@
  * The result of a function that reads over HTTP, as a store for user interfaces. The function runs again whenever one of its
  * responses changes. Like `LotWatch`, a query fits React's `useSyncExternalStore` as it is.
  */
-import type { HouseHttp } from '../http.ts'
+import type { HouseHttp } from '../http/http.ts'
 import { type Notify, visitEach } from '../listeners.ts'
 import type { Answer, LiveRead } from './live-read.ts'
 

@@ -11,7 +11,7 @@ import { answerDepthMax } from '../../../protocol/limits.ts'
 import { readJson } from '../../../protocol/socket/json.ts'
 import { isRetried } from '../../../protocol/socket/retried-errors.ts'
 import { ClientError, ProblemError } from '../errors.ts'
-import type { HttpRequester } from '../http-requester.ts'
+import type { HttpRequester } from '../http/http-requester.ts'
 import type { Clock, Random } from '../ports.ts'
 import type { Session } from '../session.ts'
 

@@ -8,8 +8,8 @@
 
 import { ownRecordPaths } from '../../../protocol/socket/batching.ts'
 import { ClientError } from '../errors.ts'
-import { HouseHttp } from '../http.ts'
-import type { HouseHttpOptions } from '../http-requester.ts'
+import { HouseHttp } from '../http/http.ts'
+import type { HouseHttpOptions } from '../http/http-requester.ts'
 import { createNotify, type Notify, visitEach } from '../listeners.ts'
 import type { Session } from '../session.ts'
 import { type LiveLoad, LiveQuery } from './live-query.ts'

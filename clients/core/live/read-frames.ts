@@ -5,7 +5,7 @@
  */
 import type { FrameId } from '../../../protocol/socket/client-frames.ts'
 import type { ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
-import type { Channel } from '../channel.ts'
+import type { Channel } from '../connection/channel.ts'
 
 export type ReadResponse = ServerFrameOf<'read_result' | 'read_changed'>
 

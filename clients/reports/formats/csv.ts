@@ -1,5 +1,5 @@
 /** CSV with a header. Times are ISO 8601 in UTC. */
-import { writeCsv, writeCsvRow } from '../../core/tables/write.ts'
+import { writeCsv, writeCsvRow } from '../../spreadsheets/tables/write.ts'
 import type { ReportFormat } from '../report.ts'
 import { toSheet } from './sheet.ts'
 

@@ -1,6 +1,6 @@
 /** Converts the rows of a report for the CSV and workbook writers. */
 import { toWallClockMs } from '../../../protocol/values/calendar.ts'
-import type { OutputCell, OutputSheet } from '../../core/tables/write.ts'
+import type { OutputCell, OutputSheet } from '../../spreadsheets/tables/write.ts'
 import type { Batch, Cell, Column } from '../report.ts'
 
 function toCell({ type }: Column, cell: Cell, timeZone?: string): OutputCell {

@@ -1,5 +1,5 @@
 /** An Excel workbook with one sheet, for small reports. */
-import { writeWorkbook } from '../../core/tables/write.ts'
+import { writeWorkbook } from '../../spreadsheets/tables/write.ts'
 import type { ReportFormat } from '../report.ts'
 import { toSheet } from './sheet.ts'
 

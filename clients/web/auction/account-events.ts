@@ -1,5 +1,5 @@
 import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
-import type { HouseHttp, StreamQuery } from '../../core/http.ts'
+import type { HouseHttp, StreamQuery } from '../../core/http/http.ts'
 
 /** The server sends the last page again after each new event, so pages are kept short. */
 const pageSize = 250

@@ -3,8 +3,8 @@ import type { AuctionView, Standing } from '../../../protocol/auctions/auction-v
 import type { BidEntry } from '../../../protocol/http/http-answers.ts'
 import { type AuctionId, epochsPerTimeline, type RequestId, type SubjectId } from '../../../protocol/ids.ts'
 import type { PublicEventFrame, ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
-import { applyEvent } from '../../core/auction-state.ts'
 import type { BidOutcome } from '../../core/index.ts'
+import { applyEvent } from '../../core/lots/auction-state.ts'
 import { headline } from './auction-card.ts'
 import {
   emptyLot,

@@ -1,7 +1,7 @@
 /** Reads a chosen file, and shows what the table readers find in it in the page's language. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { type Place, tableBytesMax } from '../../core/tables/table.ts'
+import { type Place, tableBytesMax } from '../../spreadsheets/tables/table.ts'
 import { InputError } from '../base/errors.ts'
 import { language, t } from '../base/text.ts'
 

@@ -13,8 +13,8 @@ export function Downloads({ sale: { id } }: { readonly sale: SaleBody }): JSX.El
   async function save(format: 'xlsx' | 'csv'): Promise<void> {
     const [{ sale, lots }, { indexWinners, layOutLots }, { writeCsv, writeWorkbook }] = await Promise.all([
       loadCatalogue(app.http, id),
-      import('../../../core/catalogue/export-lots.ts'),
-      import('../../../core/tables/write.ts'),
+      import('../../../spreadsheets/catalogue/export-lots.ts'),
+      import('../../../spreadsheets/tables/write.ts'),
     ])
     const sold = sale.draft
       ? []

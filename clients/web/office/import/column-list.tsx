@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import { readJson } from '../../../../protocol/socket/json.ts'
-import type { Column } from '../../../core/tables/table.ts'
+import type { Column } from '../../../spreadsheets/tables/table.ts'
 import { localStore } from '../../base/storage.ts'
 import { t } from '../../base/text.ts'
 import { Name } from '../../staff/parts.tsx'

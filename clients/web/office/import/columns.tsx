@@ -5,9 +5,14 @@ import {
   type Field as LotField,
   privateFields,
   secretFields,
-} from '../../../core/catalogue/fields.ts'
-import { isPublished, type MappedColumn, type Mapping, type Target } from '../../../core/catalogue/mapping.ts'
-import type { FileLots } from '../../../core/catalogue/read-lots.ts'
+} from '../../../spreadsheets/catalogue/fields.ts'
+import {
+  isPublished,
+  type MappedColumn,
+  type Mapping,
+  type Target,
+} from '../../../spreadsheets/catalogue/mapping.ts'
+import type { FileLots } from '../../../spreadsheets/catalogue/read-lots.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { Field } from '../../base/ui/form.tsx'

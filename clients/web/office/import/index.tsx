@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
-import type { ChosenLots } from '../../../core/catalogue/photos.ts'
+import type { ChosenLots } from '../../../spreadsheets/catalogue/photos.ts'
 import type { App } from '../../base/app.ts'
 import { InputError } from '../../base/errors.ts'
 import { isSaleroom } from '../../base/organisation.ts'
@@ -139,7 +139,7 @@ export function CatalogueImport({ sale }: CatalogueImportProps): JSX.Element {
 
 function Templates({ currency }: { readonly currency: string }): JSX.Element {
   async function saveTemplate(format: 'xlsx' | 'csv'): Promise<void> {
-    const { makeTemplate } = await import('../../../core/catalogue/template.ts').catch(failToLoad)
+    const { makeTemplate } = await import('../../../spreadsheets/catalogue/template.ts').catch(failToLoad)
     const content = await makeTemplate(format, { currency, language, hasDonors: !isSaleroom() })
     download(`${t`Catalogue`.toLowerCase()}.${format}`, [new Blob([content])])
   }

@@ -7,18 +7,18 @@ import { asksForAnonymity, findDonorCredit } from '../../../../protocol/auctions
 import { reasonLengthMax } from '../../../../protocol/limits.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import type { PlannedLot } from '../../../core/catalogue/compare-lots.ts'
+import type { PlannedLot } from '../../../spreadsheets/catalogue/compare-lots.ts'
 import {
   type ImportPlan,
   listUploads,
   type Progress,
   planImport,
   runImport,
-} from '../../../core/catalogue/import-lots.ts'
-import type { FileLot } from '../../../core/catalogue/lots.ts'
-import { isPublished, type MappedColumn, type Mapping } from '../../../core/catalogue/mapping.ts'
-import type { ChosenLots } from '../../../core/catalogue/photos.ts'
-import { readSaleLots } from '../../../core/catalogue/sale-lots.ts'
+} from '../../../spreadsheets/catalogue/import-lots.ts'
+import type { FileLot } from '../../../spreadsheets/catalogue/lots.ts'
+import { isPublished, type MappedColumn, type Mapping } from '../../../spreadsheets/catalogue/mapping.ts'
+import type { ChosenLots } from '../../../spreadsheets/catalogue/photos.ts'
+import { readSaleLots } from '../../../spreadsheets/catalogue/sale-lots.ts'
 import { InputError, messageOf } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

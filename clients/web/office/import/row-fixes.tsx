@@ -1,8 +1,8 @@
 /** Lets the user correct cells and skip rows of a file in the review. A row stays listed after its fix, so that it can be undone. */
 import { type Signal, useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
-import { addFixes, type Fixes, type RowFix, skipRows } from '../../../core/tables/fixes.ts'
-import { type Column, cellAt, type Place, type Row, type Table } from '../../../core/tables/table.ts'
+import { addFixes, type Fixes, type RowFix, skipRows } from '../../../spreadsheets/tables/fixes.ts'
+import { type Column, cellAt, type Place, type Row, type Table } from '../../../spreadsheets/tables/table.ts'
 import { t } from '../../base/text.ts'
 import { nameColumn } from './column-list.tsx'
 

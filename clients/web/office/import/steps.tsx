@@ -9,22 +9,26 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
-import { type CatalogueFile, readCatalogueFile, spareColumn } from '../../../core/catalogue/catalogue-file.ts'
-import { compareLots } from '../../../core/catalogue/compare-lots.ts'
-import type { SaleLot } from '../../../core/catalogue/lots.ts'
+import {
+  type CatalogueFile,
+  readCatalogueFile,
+  spareColumn,
+} from '../../../spreadsheets/catalogue/catalogue-file.ts'
+import { compareLots } from '../../../spreadsheets/catalogue/compare-lots.ts'
+import type { SaleLot } from '../../../spreadsheets/catalogue/lots.ts'
 import {
   isPublished,
   type MappedColumn,
   type Mapping,
   proposeMapping,
-} from '../../../core/catalogue/mapping.ts'
-import { canStartFromValue } from '../../../core/catalogue/mapping-checks.ts'
-import { letterRepeats, withAnswers } from '../../../core/catalogue/numbering.ts'
-import type { Problem } from '../../../core/catalogue/problems.ts'
-import { type FileLots, findLikelyLots, readLots } from '../../../core/catalogue/read-lots.ts'
-import { readSaleLots } from '../../../core/catalogue/sale-lots.ts'
-import { addFixes, applyFixes, type Fixes } from '../../../core/tables/fixes.ts'
-import { TableError } from '../../../core/tables/table.ts'
+} from '../../../spreadsheets/catalogue/mapping.ts'
+import { canStartFromValue } from '../../../spreadsheets/catalogue/mapping-checks.ts'
+import { letterRepeats, withAnswers } from '../../../spreadsheets/catalogue/numbering.ts'
+import type { Problem } from '../../../spreadsheets/catalogue/problems.ts'
+import { type FileLots, findLikelyLots, readLots } from '../../../spreadsheets/catalogue/read-lots.ts'
+import { readSaleLots } from '../../../spreadsheets/catalogue/sale-lots.ts'
+import { addFixes, applyFixes, type Fixes } from '../../../spreadsheets/tables/fixes.ts'
+import { TableError } from '../../../spreadsheets/tables/table.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

@@ -1,7 +1,7 @@
 /** Puts the guest list reader's notices and errors into the page's language. */
-import type { GuestField } from '../../../core/tables/guest-columns.ts'
-import type { GuestList } from '../../../core/tables/guest-list.ts'
-import type { TableError } from '../../../core/tables/table.ts'
+import type { GuestField } from '../../../spreadsheets/tables/guest-columns.ts'
+import type { GuestList } from '../../../spreadsheets/tables/guest-list.ts'
+import type { TableError } from '../../../spreadsheets/tables/table.ts'
 import { t } from '../../base/text.ts'
 import { formatFinding, tableSummaries } from '../findings.tsx'
 

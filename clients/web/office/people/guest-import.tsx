@@ -3,11 +3,11 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { applyFixes, type Fixes } from '../../../core/tables/fixes.ts'
-import { type GuestField, guestFields, mapGuestColumns } from '../../../core/tables/guest-columns.ts'
-import type { GuestList } from '../../../core/tables/guest-list.ts'
-import { type ImportedGuest, importGuests } from '../../../core/tables/import-guests.ts'
-import { type Table as FileTable, TableError } from '../../../core/tables/table.ts'
+import { applyFixes, type Fixes } from '../../../spreadsheets/tables/fixes.ts'
+import { type GuestField, guestFields, mapGuestColumns } from '../../../spreadsheets/tables/guest-columns.ts'
+import type { GuestList } from '../../../spreadsheets/tables/guest-list.ts'
+import { type ImportedGuest, importGuests } from '../../../spreadsheets/tables/import-guests.ts'
+import { type Table as FileTable, TableError } from '../../../spreadsheets/tables/table.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -25,7 +25,7 @@ import { describeFinding, fieldNames } from './guest-findings.ts'
 import { describeSeat } from './people-list.tsx'
 
 const loadReader = () =>
-  import('../../../core/tables/guest-list.ts').catch(() => {
+  import('../../../spreadsheets/tables/guest-list.ts').catch(() => {
     throw new InputError(t`This part of the page could not be loaded.`)
   })
 

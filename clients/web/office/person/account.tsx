@@ -11,7 +11,7 @@ import type {
   TransferSuggestion,
 } from '../../../../protocol/office/billing/customers.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import type { HouseHttp } from '../../../core/http.ts'
+import type { HouseHttp } from '../../../core/http/http.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'
 import { maySell } from '../../base/identity.ts'
 import { money } from '../../base/money-text.ts'

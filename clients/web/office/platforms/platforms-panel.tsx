@@ -2,8 +2,8 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
-import { readSaleLots } from '../../../core/catalogue/sale-lots.ts'
-import type { PlatformCatalogue } from '../../../core/platforms/live-auctioneers.ts'
+import { readSaleLots } from '../../../spreadsheets/catalogue/sale-lots.ts'
+import type { PlatformCatalogue } from '../../../spreadsheets/platforms/live-auctioneers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
@@ -26,7 +26,7 @@ export function PlatformExport({ sale }: { readonly sale: SaleBody }): JSX.Eleme
   const { http } = useApp()
   const warnings = useSignal<readonly string[]>([])
   async function save(): Promise<void> {
-    const { writeLiveAuctioneers } = await import('../../../core/platforms/live-auctioneers.ts')
+    const { writeLiveAuctioneers } = await import('../../../spreadsheets/platforms/live-auctioneers.ts')
     const file = writeLiveAuctioneers(await readSaleLots(http, sale.id), sale.currency, location.origin)
     warnings.value = describeWarnings(file.warnings)
     download(`${sale.title} LiveAuctioneers.csv`, [new Blob([file.csv])])

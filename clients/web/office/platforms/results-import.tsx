@@ -2,11 +2,15 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
-import { mapResultColumns, type ResultField, resultFields } from '../../../core/platforms/result-columns.ts'
-import type { Meaning } from '../../../core/platforms/result-words.ts'
-import { readResults, readResultsTable } from '../../../core/platforms/results-file.ts'
-import { applyFixes, type Fixes } from '../../../core/tables/fixes.ts'
-import { type Table, TableError } from '../../../core/tables/table.ts'
+import {
+  mapResultColumns,
+  type ResultField,
+  resultFields,
+} from '../../../spreadsheets/platforms/result-columns.ts'
+import type { Meaning } from '../../../spreadsheets/platforms/result-words.ts'
+import { readResults, readResultsTable } from '../../../spreadsheets/platforms/results-file.ts'
+import { applyFixes, type Fixes } from '../../../spreadsheets/tables/fixes.ts'
+import { type Table, TableError } from '../../../spreadsheets/tables/table.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

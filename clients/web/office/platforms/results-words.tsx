@@ -1,7 +1,7 @@
 /** Asks what each status and each stand-in buyer of a results file means. */
 import type { JSX } from 'preact'
-import type { Meaning } from '../../../core/platforms/result-words.ts'
-import type { Word } from '../../../core/platforms/results-file.ts'
+import type { Meaning } from '../../../spreadsheets/platforms/result-words.ts'
+import type { Word } from '../../../spreadsheets/platforms/results-file.ts'
 import { t } from '../../base/text.ts'
 import { Name } from '../../staff/parts.tsx'
 

@@ -5,8 +5,8 @@
  * Source: https://hledger.org/hledger.html, "Journal"; docs/reference/billing.md, "Accounts".
  */
 import { amountText } from '../../../../clients/core/amounts.ts'
-import { type OutputCell, writeCsvRow } from '../../../../clients/core/tables/write.ts'
-import { packWorkbookInSteps } from '../../../../clients/core/tables/write-workbook.ts'
+import { type OutputCell, writeCsvRow } from '../../../../clients/spreadsheets/tables/write.ts'
+import { packWorkbookInSteps } from '../../../../clients/spreadsheets/tables/write-workbook.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { digitsOf } from '../../../../protocol/money.ts'
 import type { AccountsFormat } from '../../../../protocol/office/billing/accounts.ts'

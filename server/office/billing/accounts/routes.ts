@@ -1,7 +1,7 @@
 /** Serves the accounts export, a sale's totals and its workbook. Source: docs/reference/billing.md, "Accounts". */
 
 import { chunk } from 'es-toolkit'
-import { packWorkbookInSteps } from '../../../../clients/core/tables/write-workbook.ts'
+import { packWorkbookInSteps } from '../../../../clients/spreadsheets/tables/write-workbook.ts'
 import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'
 import { isId, type SaleId, type SubjectId } from '../../../../protocol/ids.ts'
 import { type AccountsFormat, accountsMediaTypes } from '../../../../protocol/office/billing/accounts.ts'

@@ -1,7 +1,7 @@
 /** Adds up the tax of a period, and writes it as a file. Source: docs/reference/spec.md TAX7. */
 import { groupBy } from 'es-toolkit'
-import { type OutputCell, writeCsvRow } from '../../../../clients/core/tables/write.ts'
-import { packWorkbookInSteps } from '../../../../clients/core/tables/write-workbook.ts'
+import { type OutputCell, writeCsvRow } from '../../../../clients/spreadsheets/tables/write.ts'
+import { packWorkbookInSteps } from '../../../../clients/spreadsheets/tables/write-workbook.ts'
 import {
   type TaxedKind,
   type TaxReportBody,

@@ -1,8 +1,8 @@
 /** A sale's totals, and its workbook of winners, donors and totals. The amounts are the balances of the sale's accounts. */
 
 import { groupBy } from 'es-toolkit'
-import type { OutputCell } from '../../../../clients/core/tables/write.ts'
-import type { LazySheet } from '../../../../clients/core/tables/write-workbook.ts'
+import type { OutputCell } from '../../../../clients/spreadsheets/tables/write.ts'
+import type { LazySheet } from '../../../../clients/spreadsheets/tables/write-workbook.ts'
 import { readFairValue } from '../../../../protocol/auctions/lot-value.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { SaleTotalsBody } from '../../../../protocol/office/billing/accounts.ts'

@@ -1,6 +1,6 @@
 import readWorkbook from 'read-excel-file/node'
 import { expect, test } from 'vitest'
-import { indexWinners } from '../../../../clients/core/catalogue/export-lots.ts'
+import { indexWinners } from '../../../../clients/spreadsheets/catalogue/export-lots.ts'
 import type { Command } from '../../../../state-cluster/index.ts'
 import { ann, bob, house, openOneHouse, seller } from '../../../testing/one-house.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { applyEvent, askingBidAt } from '../../../../../clients/core/auction-state.ts'
+import { applyEvent, askingBidAt } from '../../../../../clients/core/lots/auction-state.ts'
 import { Random } from '../../../../../lib/runtime/random.ts'
 import type { AuctionView } from '../../../../../protocol/auctions/auction-view.ts'
 import { publicEventFrame, wireView } from '../../../../../server/engine/frames/frames.ts'

@@ -1,0 +1,43 @@
+/**
+ * Tests orders whose response is lost, and order numbers that another client of the same trader also uses.
+ */
+import { expect, it } from 'vitest'
+import type { AccountBody, OrderAnswer } from '../../../protocol/exchange/exchange-answers.ts'
+import { ClientError } from '../errors.ts'
+import { placeOrder } from './place-order.ts'
+
+const order = { bookId: 'm:gold', side: 'buy' }
+
+/** A fake server that accepts each number once, and loses its responses to the first `lost` orders. */
+function house(lost: number) {
+  const taken: number[] = []
+  let last = 7
+  let attempts = 0
+  return {
+    taken,
+    account: async (): Promise<AccountBody> => ({ numbers: [last] }) as unknown as AccountBody,
+    async order(_path: string, body: object): Promise<OrderAnswer> {
+      const { number } = body as { number: number }
+      const isNew = number > last
+      if (isNew) taken.push(number)
+      last = Math.max(last, number)
+      if (++attempts <= lost) throw new ClientError('unreachable', 'no answer')
+      return isNew ? { orderId: 1, left: 5 } : { orderId: 1, left: 5, repeated: true }
+    },
+  }
+}
+
+it('CLIENT26 an order gets the next number, and keeps it until there is an answer', async () => {
+  const good = house(0)
+  const lossy = house(3)
+  expect(await placeOrder(good, order)).toEqual({ number: 8, answer: { orderId: 1, left: 5 } })
+  expect((await placeOrder(good, order)).number).toBe(9)
+  let waits = 0
+  const placed = await placeOrder(lossy, order, async () => void waits++)
+  expect(placed).toEqual({ number: 8, answer: { orderId: 1, left: 5, repeated: true } })
+  expect([lossy.taken, waits]).toEqual([[8], 3])
+})
+
+it('CLIENT26 who does not wait learns that there was no answer', async () => {
+  await expect(placeOrder(house(1), order)).rejects.toThrow('no answer')
+})

@@ -1,0 +1,396 @@
+/**
+ * Sends HTTP requests to a server, and retries them.
+ *
+ * A write keeps the same Idempotency-Key across retries, so it takes effect once, and its error carries that key. A write
+ * whose response is lost is sent again a few times, and so is any request after status 429 or 503, honouring Retry-After.
+ * A bid without a response after two seconds is sent once more, beside the first attempt.
+ * With a `Failover`, retries go to another server if this one has failed.
+ * An error response throws `ProblemError`, and a missing or unreadable response throws `ClientError`.
+ * Source: docs/reference/spec.md CLIENT14.
+ */
+import { staleHeader } from '../../../protocol/http/consistency.ts'
+import { ignoredFieldsHeader, readIgnoredFields } from '../../../protocol/http/ignored-fields.ts'
+import type { Problem } from '../../../protocol/http/problems.ts'
+import { otherUrlsHeader, parseOtherUrls } from '../../../protocol/http/server-status.ts'
+import { unkeyedWrites } from '../../../protocol/http/unkeyed-writes.ts'
+import type { RequestId } from '../../../protocol/ids.ts'
+import { answerDepthMax } from '../../../protocol/limits.ts'
+import { readJson } from '../../../protocol/socket/json.ts'
+import { toHttpBase } from '../connection/addresses.ts'
+import { Backoff, defaultBackoff } from '../connection/backoff.ts'
+import { overdueMs } from '../connection/pending-requests.ts'
+import { type TokenSource, Tokens } from '../connection/tokens.ts'
+import { ClientError, ProblemError } from '../errors.ts'
+import type { Clock, Fetch, HttpRequest, HttpResponse, NewId, Random } from '../ports.ts'
+import type { Session } from '../session.ts'
+import type { Failover } from './failover.ts'
+
+export interface HouseHttpOptions {
+  /** The server's base URL, such as `http://127.0.0.1:8080`. */
+  readonly url: string
+  /** Requests go to the server that this session is connected to, and move with it. */
+  readonly session?: Pick<Session, 'on' | 'otherUrls' | 'url'>
+  /** Chooses among a deployment's servers. Use it where there is no `session`, as `connectHttp` does. */
+  readonly failover?: Failover | undefined
+  /** The token of an asynchronous function is kept until the server refuses it. */
+  readonly token?: TokenSource
+  readonly fetch: Fetch
+  readonly clock: Clock
+  readonly random: Random
+  readonly newId: NewId
+  /** The maximum number of retries after status 429 or 503. Default: 5. */
+  readonly repeatsMax?: number
+  /** The maximum number of retries when no response arrives, for example during a restart. Default: 3 for a write that its key protects and for a read that `failover` can send elsewhere, else 0. */
+  readonly unreachableRepeatsMax?: number
+  /** The time limit of each attempt, including the response's body. Default: 30 seconds, or 10 minutes for a file. */
+  readonly timeoutMs?: number
+  /** Treats reads like bids: one without a response after two seconds is sent once more. */
+  readonly isUrgent?: boolean
+  /** Called when the server did not know some fields of a write, with their dotted paths. */
+  readonly onIgnoredFields?: (paths: readonly string[]) => void
+  /** Called when no leader has confirmed a response, which may therefore be out of date. */
+  readonly onPossiblyStale?: () => void
+  /** Serves the GET requests for JSON in place of the network. `LiveStore` passes it. */
+  readonly get?: (path: string) => Promise<unknown>
+  /** A write that the server has accepted, or refused as a conflict, returns only after this. `LiveStore` passes it. */
+  readonly afterWrite?: () => Promise<void>
+}
+
+const repeatsMaxDefault = 5
+const resendsMaxDefault = 3
+const timeoutMsDefault = 30_000
+const fileTimeoutMsDefault = 600_000
+const retryAfterMsDefault = 500
+const retryAfterMsMax = 10_000
+/** A request that accepts any media type gets its response as bytes. */
+const anyType = '*/*'
+const json = 'application/json'
+const bidPaths = /^\/(bids|auctions\/[^/]+\/(buy-now|(withdraw|commit|reveal)-bid))$/
+
+const malformedToken: Problem = {
+  type: '/problems/token_invalid',
+  title: 'The token is not valid',
+  status: 401,
+  code: 'token_invalid',
+}
+
+export function queryText(query: object): string {
+  const parts = Object.entries(query)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`)
+  return parts.length === 0 ? '' : `?${parts.join('&')}`
+}
+
+function isProblem(value: unknown): value is Problem {
+  const candidate = value as Partial<Problem> | null
+  return typeof candidate?.code === 'string' && typeof candidate.title === 'string'
+}
+
+export interface SendOptions {
+  /** Further request headers, such as `If-Match`. */
+  readonly headers?: Readonly<Record<string, string>>
+  /** A 429 is reported instead of retried, for a rate limit that lasts minutes. */
+  readonly reportsLimit?: true
+  /** Sends no token. */
+  readonly isAnonymous?: true
+}
+
+interface Content extends SendOptions {
+  readonly body: NonNullable<HttpRequest['body']>
+  readonly type?: string
+  /** Default: a new key. */
+  readonly key?: RequestId | undefined
+}
+
+interface Received {
+  readonly response: HttpResponse
+  readonly text: string
+  readonly file?: ArrayBuffer | undefined
+}
+
+/** A standard global, which the types of the language alone do not have. */
+declare const AbortController: new () => { readonly signal: unknown; abort(): void }
+
+export class HttpRequester {
+  readonly #options: HouseHttpOptions
+  readonly #tokens: Tokens
+  /** Whether the copy of an overdue bid is in flight. One at a time cannot add much to an overload. */
+  #isCopying = false
+
+  constructor(options: HouseHttpOptions) {
+    this.#options = options
+    this.#tokens = new Tokens(options.token, options.clock)
+  }
+
+  get #base(): string {
+    const { failover, session, url } = this.#options
+    return toHttpBase((session ?? failover)?.url ?? url)
+  }
+
+  /** Calls any GET route that returns JSON. */
+  get<Answer>(path: string, query: object = {}): Promise<Answer> {
+    return this.call('GET', path + queryText(query))
+  }
+
+  /** Calls any GET route that returns text, such as a receipt or a checkpoint. */
+  async text(path: string, query: object = {}): Promise<string> {
+    return (await this.exchange('GET', path + queryText(query))).text
+  }
+
+  /** Calls any GET route that returns a file, such as a PDF or a workbook. */
+  async bytes(
+    path: string,
+    query: object = {},
+    onHeaders?: (headers: HttpResponse['headers']) => void,
+  ): Promise<Uint8Array<ArrayBuffer>> {
+    const { file, response } = await this.exchange('GET', path + queryText(query), undefined, anyType)
+    if (file === undefined) throw new ClientError('unexpected_answer', 'the response is not a file')
+    onHeaders?.(response.headers)
+    return new Uint8Array(file)
+  }
+
+  /** Calls any operation that changes something. Retries use the same idempotency key, so the change counts once. */
+  send<Answer>(
+    method: 'POST' | 'PATCH' | 'PUT' | 'DELETE',
+    path: string,
+    body: unknown = {},
+    key?: RequestId,
+    options?: SendOptions,
+  ): Promise<Answer> {
+    return this.call(method, path, { ...options, body: JSON.stringify(body), key })
+  }
+
+  /** Sends any request, and parses its response as JSON. */
+  call<Answer>(method: string, path: string, content?: Content): Promise<Answer> {
+    const { get } = this.#options
+    if (get && method === 'GET') return get(path) as Promise<Answer>
+    return this.#request(method, path, content, json, answerOf<Answer>)
+  }
+
+  /** Sends any request, and returns its successful response unparsed. */
+  exchange(method: string, path: string, content?: Content, accept = json): Promise<Received> {
+    return this.#request(method, path, content, accept, (received) => received)
+  }
+
+  async #request<Answer>(
+    method: string,
+    path: string,
+    content: Content | undefined,
+    accept: string,
+    read: (received: Received) => Answer,
+  ): Promise<Answer> {
+    const given = content?.isAnonymous ? undefined : this.#tokens.read()
+    const token = given instanceof Promise ? await this.#awaitToken(given) : given
+    try {
+      return await this.#requestAs(token, method, path, content, accept, read)
+    } catch (error) {
+      const isRefused = error instanceof ProblemError && error.code === 'token_invalid'
+      if (!isRefused || !this.#tokens.forget(token)) throw error
+      const renewed = await this.#awaitToken(this.#tokens.read())
+      if (renewed === undefined || renewed === token) throw error
+      // An earlier attempt, whose response was lost, may have taken effect before the token expired.
+      const again = content && { ...content, key: error.idempotencyKey as RequestId | undefined }
+      return await this.#requestAs(renewed, method, path, again, accept, read)
+    }
+  }
+
+  /** Retries a failed fetch of the token a few times. Nothing has been sent when this rejects. */
+  async #awaitToken(first: ReturnType<Tokens['read']>): Promise<string | undefined> {
+    const backoff = new Backoff(defaultBackoff, this.#options.random)
+    for (let failures = 0; ; failures += 1) {
+      try {
+        return await (failures === 0 ? first : this.#tokens.read())
+      } catch (cause) {
+        if (failures === resendsMaxDefault)
+          throw new ClientError('unreachable', 'the token could not be fetched', { cause })
+        await this.#wait(backoff.next())
+      }
+    }
+  }
+
+  async #requestAs<Answer>(
+    token: string | undefined,
+    method: string,
+    path: string,
+    content: Content | undefined,
+    accept: string,
+    read: (received: Received) => Answer,
+  ): Promise<Answer> {
+    // `fetch` would refuse the header, which looks the same as a network failure.
+    if (/[^ -~]/.test(token?.trim() ?? '')) throw new ProblemError(malformedToken)
+    const headers: Record<string, string> = { accept, ...content?.headers }
+    if (token !== undefined) headers['authorization'] = `Bearer ${token}`
+    if (content === undefined) return read(await this.#repeat(path, { method, headers }))
+    const idempotencyKey = content.key ?? this.#options.newId()
+    headers['content-type'] = content.type ?? json
+    headers['idempotency-key'] = idempotencyKey
+    try {
+      const received = await this.#repeat(path, { method, headers, body: content.body }, content)
+      // A picture changes no read until a later write names it.
+      if (path !== '/pictures') await this.#options.afterWrite?.()
+      return read(received)
+    } catch (error) {
+      // A conflict shows that the caller's data was out of date.
+      if (error instanceof ProblemError && error.problem.status === 409) await this.#options.afterWrite?.()
+      throw Object.assign(error as Error, { idempotencyKey })
+    }
+  }
+
+  /** Sends a request until it succeeds or has no retries left. A write's retries carry the ms since its first attempt. */
+  async #repeat(path: string, first: HttpRequest, write?: Content): Promise<Received> {
+    const { clock, failover, random } = this.#options
+    const mayResend = write ? !unkeyedWrites.test(path) : Boolean(failover?.otherUrls.length)
+    let { repeatsMax = repeatsMaxDefault, unreachableRepeatsMax = mayResend ? resendsMaxDefault : 0 } =
+      this.#options
+    const backoff = new Backoff(defaultBackoff, random)
+    const sentMs = clock.monotonicMs()
+
+    for (let request = first; ; request = this.#withAge(first, sentMs)) {
+      const base = this.#base
+      let cause: unknown
+      const received = await this.#ask(path, request, sentMs).catch((error: unknown) => {
+        cause = error
+        return undefined
+      })
+      const isLost = received === undefined || isLostBehindProxy(received)
+      if (failover && (isLost || received.response.status === 503)) await failover.review(base)
+
+      // A write that its key does not protect may still go elsewhere, once, if it never left.
+      const isRerouted = request === first && base !== this.#base && wasNeverSent(cause)
+      if (isLost && (unreachableRepeatsMax > 0 || isRerouted)) {
+        unreachableRepeatsMax -= 1
+        await this.#wait(backoff.next())
+        continue
+      }
+      if (received === undefined) throw new ClientError('unreachable', `no response from ${base}`, { cause })
+
+      const { headers, status } = received.response
+      this.#reportWarnings(headers, base)
+      if (status >= 200 && status < 300) return received
+
+      const isRepeatable = (status === 429 && !write?.reportsLimit) || status === 503
+      if (!isRepeatable || repeatsMax <= 0) throw failureOf(received)
+      repeatsMax -= 1
+      await this.#pause(headers.get('retry-after'))
+    }
+  }
+
+  #reportWarnings(headers: HttpResponse['headers'], base: string): void {
+    const ignored = headers.get(ignoredFieldsHeader)
+    if (ignored) this.#options.onIgnoredFields?.(readIgnoredFields(ignored))
+
+    if (!headers.get(staleHeader)) return
+    this.#options.onPossiblyStale?.()
+    void this.#options.failover?.review(base)
+  }
+
+  #withAge(write: HttpRequest, sentMs: number): HttpRequest {
+    if (write.body === undefined) return write
+    const age = String(Math.max(1, Math.ceil(this.#options.clock.monotonicMs() - sentMs)))
+    return { ...write, headers: { ...write.headers, 'idempotency-age': age } }
+  }
+
+  /**
+   * Makes one attempt. Rejects if the whole response has not arrived within the time limit. If the server may have failed
+   * meanwhile, a copy of the request races the original.
+   */
+  #ask(path: string, request: HttpRequest, sentMs: number): Promise<Received> {
+    const wantsFile = request.headers['accept'] === anyType
+    const hasFile = wantsFile || typeof request.body === 'object'
+    const {
+      clock,
+      failover,
+      fetch,
+      session,
+      timeoutMs = hasFile ? fileTimeoutMsDefault : timeoutMsDefault,
+    } = this.#options
+    const aborter = new AbortController()
+    const receive = async (base: string, sent: HttpRequest): Promise<Received> => {
+      const response = await fetch(base + path, { ...sent, signal: aborter.signal } as HttpRequest)
+      const announced = failover && response.headers.get(otherUrlsHeader)
+      if (announced) failover.learn(parseOtherUrls(announced), base)
+      return wantsFile && response.status === 200
+        ? { response, text: '', file: await response.arrayBuffer?.() }
+        : { response, text: await response.text() }
+    }
+
+    const ends = [() => aborter.abort()]
+    const attempt = new Promise<Received>((resolve, reject) => {
+      // A copy that fails, or that finds its server busy, leaves the outcome to the original.
+      const sendCopy = (base: string): Promise<unknown> =>
+        receive(base, this.#withAge(request, sentMs)).then(
+          (received) =>
+            received.response.status < 500 && received.response.status !== 429 && resolve(received),
+          () => undefined,
+        )
+      // The original's server has failed its probe, so any outcome at the new one counts.
+      const resendTo = (base: string): Promise<void> =>
+        receive(base, this.#withAge(request, sentMs)).then(resolve, reject)
+
+      ends.push(clock.setTimer(timeoutMs, () => reject(new Error('the request timed out'))))
+      const isRepeatable = request.method === 'GET' || (!hasFile && !unkeyedWrites.test(path))
+      if (session && isRepeatable) ends.push(session.on('moved', () => sendCopy(this.#base)))
+      if (failover && (isRepeatable || hasFile)) ends.push(failover.on('moved', resendTo))
+      if (failover) ends.push(clock.setTimer(overdueMs, () => failover.review(this.#base)))
+
+      const isUrgent = request.method === 'GET' ? this.#options.isUrgent : bidPaths.test(path)
+      if (isUrgent) ends.push(clock.setTimer(overdueMs, () => this.#copyBid(sendCopy)))
+      receive(this.#base, request).then(resolve, reject)
+    })
+    return attempt.finally(() => {
+      for (const end of ends) end()
+    })
+  }
+
+  async #copyBid(sendCopy: (base: string) => Promise<unknown>): Promise<void> {
+    if (this.#isCopying) return
+    this.#isCopying = true
+    const { failover, session } = this.#options
+    await sendCopy(toHttpBase((session ?? failover)?.otherUrls[0] ?? this.#base))
+    this.#isCopying = false
+  }
+
+  #pause(retryAfter: string | null): Promise<void> {
+    const asked = retryAfter === null ? Number.NaN : Number(retryAfter) * 1000
+    const ms = Number.isFinite(asked) ? Math.min(retryAfterMsMax, Math.max(0, asked)) : retryAfterMsDefault
+    return this.#wait(Math.round(ms * (1 + this.#options.random() / 4)))
+  }
+
+  #wait(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.#options.clock.setTimer(ms, resolve)
+    })
+  }
+}
+
+/** Whether a request has certainly not reached a server. Node reports that, and browsers do not. */
+function wasNeverSent(error: unknown): boolean {
+  const code = (error as { cause?: { code?: unknown } } | undefined)?.cause?.code
+  return code === 'ECONNREFUSED' || code === 'ENOTFOUND' || code === 'UND_ERR_CONNECT_TIMEOUT'
+}
+
+function answerOf<Answer>({ response, text }: Received): Answer {
+  // Callers of routes that return 204 read no fields, so an empty object is enough.
+  if (response.status === 204) return {} as Answer
+  const read = readJson(text, answerDepthMax)
+  if (!read.ok || typeof read.value !== 'object' || read.value === null)
+    throw new ClientError(
+      'unexpected_answer',
+      `the server returned status ${response.status} without a JSON object`,
+    )
+  return read.value as Answer
+}
+
+/** A proxy responds with 502 or 504 when the server dies. The server's own errors are problems. */
+const isLostBehindProxy = (received: Received): boolean =>
+  (received.response.status === 502 || received.response.status === 504) &&
+  failureOf(received) instanceof ClientError
+
+function failureOf({ response, text }: Received): ProblemError | ClientError {
+  const read = readJson(text, answerDepthMax)
+  if (read.ok && isProblem(read.value)) return new ProblemError(read.value)
+  return new ClientError(
+    'unexpected_answer',
+    `the server returned status ${response.status} without a readable error`,
+  )
+}

@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest'
+import type { RequestId } from '../../../protocol/ids.ts'
+import { hasPriceFallen, listHistory } from './bid-history.ts'
+
+const bid = (seq: number, bidder: string, highBidder: string, price: number) => ({
+  seq,
+  serverTime: seq,
+  bidder,
+  highBidder,
+  price,
+})
+
+it('shows no bidder at an amount that it did not bid', () => {
+  const you = { amount: 130, kind: 'max', requestId: 'r' as RequestId } as const
+  const lines = listHistory([
+    bid(1, 'paddle-1', 'paddle-1', 50),
+    bid(2, 'paddle-2', 'paddle-1', 110),
+    bid(3, 'paddle-1', 'paddle-1', 110),
+    { ...bid(4, 'paddle-3', 'paddle-1', 140), you },
+    { ...bid(5, 'room', 'room', 900), retracted: true },
+    bid(7, 'room', 'room', 900),
+  ])
+  expect(
+    lines.map(({ amount, bidder, kind, retracted }) => [bidder, kind, amount, retracted].join(' ').trim()),
+  ).toEqual([
+    'paddle-1 bid 50',
+    'paddle-2 outbid',
+    'paddle-1 automatic 110',
+    'paddle-1 raised',
+    'paddle-3 outbid 130',
+    'paddle-1 automatic 140',
+    'room bid 900 true',
+    'room bid 900',
+  ])
+})
+
+it('a price has fallen only if it is below the last standing bid', () => {
+  expect(hasPriceFallen([{ price: 3_000 }, { price: 8_500 }], 3_000)).toBe(true)
+  expect(hasPriceFallen([{ price: 3_000 }, { price: 8_500 }], 8_500)).toBe(false)
+  expect(hasPriceFallen([{ price: 3_000 }, { price: 8_500, retracted: true }], 3_000)).toBe(false)
+  expect(hasPriceFallen([], 3_000)).toBe(false)
+})

@@ -1,0 +1,50 @@
+/**
+ * Turns accepted bids into the lines of a history that shows only amounts that were bid.
+ *
+ * The `price` of a bid belongs to its `highBidder`. If that is not its `bidder`, a hidden maximum outbid the bidder at once,
+ * and the amount that the bidder offered is not public.
+ */
+import type { BidEntry } from '../../../protocol/http/http-answers.ts'
+import type { Amount } from '../../../protocol/money.ts'
+
+export interface HistoryLine {
+  readonly seq: number
+  readonly serverTime: number
+  /** A public name (protocol/auctions/bidder-names.ts). */
+  readonly bidder: string
+  /** `outbid`: beaten at once. `automatic`: the maximum that beat it. `raised`: the leader raised a maximum, and the price stayed. */
+  readonly kind: 'bid' | 'outbid' | 'automatic' | 'raised'
+  /** Absent for `outbid` and `raised`, unless the reader placed that bid. */
+  readonly amount?: Amount
+  readonly retracted?: true
+}
+
+/** An entry of `http.bids`, or a `bid_placed` event. */
+type Bid = Pick<BidEntry, 'bidder' | 'highBidder' | 'price' | 'retracted' | 'seq' | 'serverTime' | 'you'>
+
+/** Takes bids oldest first, and returns lines oldest first. `seq` and `kind` together identify a line. */
+export function listHistory(bids: readonly Bid[]): HistoryLine[] {
+  let standing: Bid | undefined
+  // The automatic bids of a removed maximum are struck out with it, although the bids that prompted them stand.
+  const hasStandingBid = new Map<string, boolean>()
+  return bids.flatMap((bid): HistoryLine[] => {
+    const { bidder, highBidder, price, retracted, seq, serverTime, you } = bid
+    const line = { seq, serverTime, bidder, ...(retracted && { retracted }) }
+    const own = you && { amount: you.amount }
+    const isSamePrice = standing?.price === price && standing.highBidder === highBidder
+    if (!retracted) standing = bid
+    hasStandingBid.set(bidder, !retracted || hasStandingBid.get(bidder) === true)
+    const removed = hasStandingBid.get(highBidder) === false && { retracted: true as const }
+    if (bidder === highBidder)
+      return [isSamePrice ? { ...line, kind: 'raised', ...own } : { ...line, kind: 'bid', amount: price }]
+    return [
+      { ...line, kind: 'outbid', ...own },
+      { ...line, bidder: highBidder, kind: 'automatic', amount: price, ...removed },
+    ]
+  })
+}
+
+/** Whether the price is below that of the last standing bid, as it is after two rivals are linked. */
+export function hasPriceFallen(bids: readonly Pick<Bid, 'price' | 'retracted'>[], price: Amount): boolean {
+  return price < (bids.filter(({ retracted }) => !retracted).at(-1)?.price ?? price)
+}
