@@ -98,10 +98,9 @@ export default defineConfig({
               includeDependenciesRecursively: false,
             },
             { name: 'first', tags: ['$initial'], test: /(?<!main)\.(tsx?|m?js)$/, priority: 3 },
-            // Other pages use classes of the two style sheets as well.
             {
               name: 'lot-page',
-              test: /[\\/](lot-page\.tsx|account[\\/]background\.tsx|(sale|browse)\.css)$/,
+              test: /[\\/](lot-page\.tsx|account[\\/]background\.tsx)$/,
               priority: 2,
             },
             { name: 'bidder-pages', test: /web[\\/]bidder-pages\.ts$/, priority: 1 },

@@ -9,6 +9,7 @@
  */
 
 import '../base/old-browsers.ts'
+import '../base/ui/translation.ts'
 import { signal } from '@preact/signals'
 import { render } from 'preact'
 import type { AuctionId } from '../../../protocol/ids.ts'

@@ -165,7 +165,7 @@ export function BidForm(props: BidFormProps): JSX.Element {
           {feed.app.identity === undefined
             ? t`Register to bid`
             : submitWords(isPending, feed.isConnected, you, auction)}
-          <span id="bid-shown" class="money" aria-hidden="true">
+          <span id="bid-shown" class="money" translate={false} aria-hidden="true">
             {typed.ok && feed.isConnected && !isPending && shortMoney(typed.amount, auction.currency)}
           </span>
         </SubmitButton>

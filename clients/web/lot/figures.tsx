@@ -85,7 +85,7 @@ function TimeLeft({ auction, isStale }: FigureProps): JSX.Element {
   )
   const over = isStale ? t`Unknown` : isScheduled ? t`Opening…` : t`Closing…`
   return (
-    <p class="lot-time" role="timer" aria-label={words} data-urgency={urgency}>
+    <p class="lot-time" role="timer" translate={urgency === 'over'} aria-label={words} data-urgency={urgency}>
       {urgency === 'over' ? over : text}
     </p>
   )

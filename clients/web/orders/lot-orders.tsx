@@ -11,6 +11,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { OrderList, type OrdersQuery, useOrders } from './order-list.tsx'
 import { OrderView } from './order-view.tsx'
+import './orders.css'
 
 /** A multi-unit auction has one order per buyer. */
 const rowsMax = 20

@@ -6,6 +6,7 @@ import { t } from '../base/text.ts'
 import { Terms } from '../base/ui/terms.tsx'
 import { momentInWords } from '../base/words.ts'
 import { isEnded, type OrderStep, orderLine, orderTerms, stepsOf } from './order-steps.ts'
+import './orders.css'
 
 export function OrderView({ order }: { readonly order: SaleOrderBody }): JSX.Element {
   const nowText = order.waitsForStaff ? t`waiting` : t`in progress`

@@ -48,7 +48,11 @@ export function Countdown({ to, words, over, calm, class: more = '' }: Countdown
     [to],
   )
   return (
-    <span class={`countdown ${more}`} data-urgency={calm ? 'calm' : urgency}>
+    <span
+      class={`countdown ${more}`}
+      translate={urgency === 'over' || words !== undefined}
+      data-urgency={calm ? 'calm' : urgency}
+    >
       {urgency === 'over' ? (over ?? t`Closing`) : (words?.(text) ?? text)}
     </span>
   )

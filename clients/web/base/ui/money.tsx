@@ -24,6 +24,7 @@ export function Money({ amount, currency, short, flash, class: more = '' }: Mone
   return (
     <span
       class={`money ${more}`}
+      translate={false}
       ref={element}
       onAnimationEnd={(event) => event.currentTarget.classList.remove('flash')}
     >
