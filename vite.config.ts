@@ -93,7 +93,7 @@ export default defineConfig({
           groups: [
             {
               name: 'polling',
-              test: /core[\\/]poll[\w-]+\.ts$/,
+              test: /core[\\/]polling[\\/]/,
               priority: 4,
               includeDependenciesRecursively: false,
             },
