@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { Random } from '../lib/runtime/random.ts'
 import { bidders, clerk, Player, seller } from '../tests/sim/billing/player.ts'
 import { createLot, untilShipped } from '../tests/support/backups.ts'
-import { type KeptSaleDay, toSaleDaySettings } from '../tests/support/kept-sale-day.ts'
+import { hasTexts, type KeptSaleDay, toSaleDaySettings } from '../tests/support/kept-sale-day.ts'
 import { exchange, type KeptRequest } from '../tests/support/kept-start.ts'
 import {
   call,
@@ -19,11 +19,13 @@ import {
   startHouse,
   succeeded,
   temporaryFolder,
+  until,
 } from '../tests/support/processes.ts'
 import { keptReleases, packFolder, unpackRelease, writePart } from '../tests/support/releases.ts'
 import { type Json, testCards } from '../tests/support/stripe/account.ts'
 import { openCardSale } from '../tests/support/stripe/card-sale.ts'
 import { FakeStripe } from '../tests/support/stripe/fake-stripe.ts'
+import { LocalTwilio } from '../tests/support/twilio.ts'
 
 const release = keptReleases().find(({ version }) => version === process.argv[2])
 if (release === undefined) {
@@ -35,7 +37,8 @@ const main = unpackRelease(release, join(folder, 'build'))
 const dataDir = join(folder, 'data')
 const shipped = join(folder, 'shipped')
 const stripe = await FakeStripe.start()
-const env = { ...toSaleDaySettings(stripe), MARTILLO_GROUP_COUNT: '2', MARTILLO_BACKUP_TO: shipped }
+const twilio = hasTexts(release.version) ? await LocalTwilio.start() : undefined
+const env = { ...toSaleDaySettings(stripe, twilio), MARTILLO_GROUP_COUNT: '2', MARTILLO_BACKUP_TO: shipped }
 let house: House = await startHouse({ dataDir, env, main })
 const reads = ['/sales', '/people', '/staff', '/consignors']
 
@@ -91,6 +94,40 @@ async function takeCards(): Promise<string> {
   return sale.path
 }
 
+/** Consent at the door and by a code, a guest who gave none, a number that has opted out, and the texts of one lot. */
+async function sendTexts(sender: LocalTwilio): Promise<string> {
+  const closesAt = Date.now() + 86_400_000
+  const { id: saleId } = await must('/sales', { title: 'Gala by text', mode: 'silent', closesAt })
+  const sale = `/sales/${saleId}`
+  await must(`${sale}/lots`, { lot: '1', title: 'Quilt', openingBid: 1_000 })
+
+  async function listGuest(name: string, phone: string): Promise<Record<'id' | 'phone' | 'token', string>> {
+    const { id } = await must('/people', { name, phone, saleId })
+    reads.push(`/buyers/${id}`)
+    return { id, phone, token: await issueToken(id, 'bidder') }
+  }
+  const optedOut = await listGuest('Olga', '+12025550100')
+  const atDoor = await listGuest('Dora', '+12025550101')
+  const byCode = await listGuest('Cody', '+12025550102')
+  await listGuest('Noah', '+12025550103')
+
+  for (const { id } of [optedOut, atDoor]) await must(`${sale}/arrivals`, { bidderId: id, texts: true })
+  const consent = { phone: byCode.phone, alerts: true }
+  await must('/sign-in/text/start', consent, byCode.token)
+  await must('/sign-in/text/check', { ...consent, code: await sender.nextCode(byCode.phone) }, byCode.token)
+
+  sender.mishap = (to) => (to === optedOut.phone ? { status: 400, body: { code: 21610 } } : undefined)
+  for (const [at, { token }] of [optedOut, atDoor, byCode].entries())
+    await must('/bids', { auctionId: `${saleId}:1`, amount: 1_000 * (at + 1) }, token)
+  await sender.next(atDoor.phone)
+  await until('the refused text is recorded', async () => (await must('/texts'))['failures'].length > 0)
+  await must(`/auctions/${saleId}:1/close`, {})
+  await sender.next(byCode.phone)
+
+  reads.push('/texts')
+  return sale
+}
+
 async function listReads(sales: readonly string[]): Promise<KeptRequest[]> {
   for (const sale of sales) {
     const lists = ['lots', 'paddles', 'deposits', 'purchases', 'invoices', 'offers', 'statements']
@@ -111,6 +148,7 @@ try {
   }, new Random(1))
   await player.setUp()
   const sales = [...player.books.map(({ path }) => path), await holdLiveSale(), await takeCards()]
+  if (twilio) sales.push(await sendTexts(twilio))
   const { picture } = await createLot(house.url, house.operatorToken())
   for (let act = 0; act < 250; act++) await player.playOne()
   // The restart writes a checkpoint, so the later acts are only in the log.
@@ -151,5 +189,6 @@ try {
 } finally {
   await house.stop('SIGKILL')
   stripe.close()
+  await twilio?.close()
   removeFolder(folder)
 }

@@ -3,10 +3,11 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { folderForTest, houseForTest, runJson } from '../support/backups.ts'
-import { type KeptSaleDay, toSaleDaySettings } from '../support/kept-sale-day.ts'
+import { hasTexts, type KeptSaleDay, toSaleDaySettings } from '../support/kept-sale-day.ts'
 import { comparable, exchange, setClockAfter } from '../support/kept-start.ts'
 import { keptReleases, readPart, unpackFiles } from '../support/releases.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'
+import { LocalTwilio } from '../support/twilio.ts'
 
 const versions = keptReleases()
   .map(({ version }) => version)
@@ -18,7 +19,9 @@ describe.each(versions)('a sale day of %s', (version) => {
   async function expectWhole(dataDir: string, env: NodeJS.ProcessEnv, isRestored: boolean): Promise<void> {
     const stripe = await FakeStripe.start()
     onTestFinished(() => stripe.close())
-    const { url } = await houseForTest({ dataDir, env: { ...env, ...toSaleDaySettings(stripe) } })
+    const twilio = hasTexts(version) ? await LocalTwilio.start() : undefined
+    onTestFinished(() => twilio?.close())
+    const { url } = await houseForTest({ dataDir, env: { ...env, ...toSaleDaySettings(stripe, twilio) } })
     expect(kept.exchanges.length).toBeGreaterThan(50)
     for (const [request, answer] of kept.exchanges)
       expect(await exchange(url, request), request.path).toMatchObject(comparable(answer, isRestored))

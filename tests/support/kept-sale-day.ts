@@ -1,5 +1,6 @@
 /**
  * Release fixtures of a whole deployment, from 0.4.0 on: guests, drafts, live lots, invoices, cards, donations and a picture.
+ * From 0.8.0 on, they also have texts and consent.
  *
  *   sale-day-killed       the data directory after SIGKILL: a checkpoint, and log entries after it
  *   sale-day-archive      the archive that `martillo backup` wrote just before
@@ -10,13 +11,18 @@
  */
 import type { KeptAnswers } from './kept-start.ts'
 import type { FakeStripe } from './stripe/fake-stripe.ts'
+import type { LocalTwilio } from './twilio.ts'
 
 export interface KeptSaleDay extends Pick<KeptAnswers, 'killedAtMs' | 'exchanges'> {
   readonly picture: { readonly path: string; readonly base64: string }
 }
 
+export const hasTexts = (version: string): boolean =>
+  version.localeCompare('0.8.0', 'en', { numeric: true }) >= 0
+
 /** The settings of the recording, and of the test. Payment links appear only with a Stripe key. */
-export const toSaleDaySettings = ({ key, url }: FakeStripe): NodeJS.ProcessEnv => ({
+export const toSaleDaySettings = ({ key, url }: FakeStripe, twilio?: LocalTwilio): NodeJS.ProcessEnv => ({
+  ...twilio?.env,
   MARTILLO_PUBLIC_URL: 'https://gala.example',
   MARTILLO_REQUESTS_BURST: '100000',
   MARTILLO_STRIPE_KEY: key,
