@@ -12,6 +12,7 @@ import type { AuctionId, GroupId, ServerId } from '../protocol/ids.ts'
 import type { NodeReport } from './link/survey-wire.ts'
 import type { Command, Reply, StreamEvent } from './machine/core/domain.ts'
 import type { Lane } from './machine/core/group.ts'
+import type { Key } from './machine/core/keys.ts'
 import type { Read } from './machine/core/read.ts'
 import type { Deadline } from './machine/engine/owners/deadlines.ts'
 
@@ -64,6 +65,8 @@ export interface FeedBatch {
   readonly gained?: readonly ServerId[]
   /** Servers whose auctions have a new closing time, each with its earliest. Absent if there are none. */
   readonly deadlines?: readonly Deadline[]
+  /** What the entry changed (machine/core/keys.ts). Absent if the state node runs release 0.8.0 or earlier. */
+  readonly keys?: readonly Key[]
 }
 
 /** Batches with `afterIndex` < index ≤ `toIndex` were not delivered and will not be. */
@@ -166,7 +169,7 @@ export interface Cluster {
   propose(this: object, groupId: GroupId, command: Command): Promise<Reply>
 
   /**
-   * Calls the listener, in order, for every applied entry that has events or outbox entries or that moved
+   * Calls the listener, in order, for every applied entry that has events, keys or outbox entries, or moved
    * auctions. Returns an unsubscribe function. If batches were missed and are no longer available, `onGap` is
    * called before the next batch, and the caller should catch up with `reads.eventsSince`.
    */
@@ -190,6 +193,8 @@ export interface Cluster {
    * resolves with false if no leader confirms in time: later reads may then be stale. Absent where reads are always current.
    */
   confirmReads?(this: object, groups?: readonly GroupId[]): Promise<boolean>
+  /** Whether the feed comes from a state node that reports no keys. Absent where it never does. */
+  readonly lacksKeys?: () => boolean
   /** Whether every group commits and applies entries now. Absent where `survey` tells that. */
   readonly probe?: () => Promise<boolean>
   /** Absent where the replicas are in this process. */

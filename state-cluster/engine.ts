@@ -20,6 +20,7 @@ export type {
 export { keyOfEvent, type PlacedEvent } from './machine/core/events.ts'
 export { featureNameOf, featureNumberOf, knownFeatures } from './machine/core/features.ts'
 export { bookIdOfAuction, bookIdOfRecord } from './machine/core/home-ids.ts'
+export { findLotOfKey, type Key, keys, listPriceKeys } from './machine/core/keys.ts'
 export { limits } from './machine/core/limits.ts'
 export { type Read, ReadRefusedError } from './machine/core/read.ts'
 export { isBillingEvent, isPrivate, isPublic, streamKindOf } from './machine/core/streams.ts'

@@ -195,7 +195,8 @@ export class MemoryCluster implements Cluster {
     this.#history.add(events, firstPosition)
     this.#index += 1
     void this.replyGate.then(() => settle(replies))
-    if (events.length === 0 && outboxCount === 0 && gained.length === 0) return
+    const keys = machine.listTouchedKeys(this.state, events)
+    if (events.length === 0 && keys.length === 0 && outboxCount === 0 && gained.length === 0) return
     const hasOutboxEntries = outboxCount > 0
     const own = {
       groupId: group,
@@ -204,6 +205,7 @@ export class MemoryCluster implements Cluster {
       events,
       firstPosition,
       hasOutboxEntries,
+      keys,
     }
     const deadlines = machine.deadlinesOf(this.state, events)
     const batch: FeedBatch = {

@@ -15,6 +15,7 @@ import type {
   RequestedCommand,
   StreamEvent,
 } from './core/domain.ts'
+import { keys } from './core/keys.ts'
 import type { Lanes } from './core/plain.ts'
 import { refuse } from './core/refuse.ts'
 import type { RefusedRequest } from './core/requested.ts'
@@ -109,6 +110,7 @@ export class EntryContext implements ApplyContext {
     this.atMs = toMs
     group.lastAtMs = toMs
     group.shifts++
+    this.state.changes.keys.add(keys.everything)
     group.archiveBusyUntilMs = 0
     for (const domain of domains) domain.shiftClock?.(this, fromMs)
     requests.shift(fromMs, toMs)

@@ -58,6 +58,7 @@ export function apply(state: State, entry: MachineEntry): Applied {
 
   const silentMs = atMs - group.lastAtMs
   group.lastAtMs = atMs
+  state.changes.beginEntry()
 
   const context = new EntryContext(state, atMs)
   try {

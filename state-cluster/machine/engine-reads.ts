@@ -20,12 +20,14 @@ import {
 } from '../../lib/wire/codec.ts'
 import { type GroupId, idLengthMax, type ServerId, timelineOf } from '../../protocol/ids.ts'
 import { placedEvent } from './core/events.ts'
+import { keys } from './core/keys.ts'
 import { readLimit, readOfGroup } from './core/read.ts'
 import { streamCodes } from './core/streams.ts'
 import { keptAfter } from './engine/auctions/retention/reads.ts'
 import { engineReads } from './engine/index.ts'
 import { linkOutboxPage, outboxEntry, outboxPage } from './outbox.ts'
 import type { State } from './state.ts'
+import { listStreamKeys } from './touched-keys.ts'
 
 /** The most events in one response. */
 const streamEventsMax = 10_000
@@ -43,6 +45,7 @@ const outbox = readOfGroup({
   }),
   answer: list(outboxEntry),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [keys.moment],
   run({ state }, { after, limit, ofAll, serverId }) {
     const { outbox } = state as State
     return linkOutboxPage(outbox, outboxPage({ outbox }, ofAll ? undefined : serverId, after, limit))
@@ -76,6 +79,7 @@ const stream = readOfGroup({
     }),
   ),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ key, kind }) => [...listStreamKeys(kind, key), keys.moment],
   run(source, { after, key, kind, limit }) {
     const { eventsMade: end, shifts } = source.state.group
     const timeline = timelineOf(source.state.house.timelineEpoch)
@@ -100,6 +104,7 @@ const accountTail = readOfGroup({
     shifts: count,
   }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ key }) => [keys.bidsOf(key)],
   run: ({ state: { group, house, past, retention } }, { key, limit }) => ({
     events: past
       .lastEvents('account', key, limit)

@@ -187,4 +187,5 @@ export {
 } from './state.ts'
 export { type MachineStats, stats } from './stats.ts'
 export { commandCodes, rejectionCodes, replyCodec } from './tables.ts'
+export { listTouchedKeys } from './touched-keys.ts'
 export { violationsOf } from './violations.ts'

@@ -20,7 +20,7 @@ export interface LeaderView {
 
 /** Callbacks for what happens in one group. They are called synchronously and in order. */
 export interface GroupWatcher {
-  /** An applied entry that has events or outbox entries. */
+  /** An applied entry that has events, keys or outbox entries. */
   batch(batch: FeedBatch): void
   /** Everything up to this index is applied; called after the batches of those entries. */
   applied(index: number): void

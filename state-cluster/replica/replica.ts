@@ -29,6 +29,7 @@ import {
   fedPartOf,
   knownFeatures,
   type Lane,
+  listTouchedKeys,
   type Reply,
 } from '../machine/index.ts'
 import type { FailureReport } from '../peers/failure-report.ts'
@@ -1042,9 +1043,10 @@ export class Replica {
     }
 
     const events = fedPartOf(all)
-    if (events.length === 0 && outboxCount === 0 && gained.length === 0) return
-
     const { state } = this.#applied
+    const keys = listTouchedKeys(state, events)
+    if (events.length === 0 && keys.length === 0 && outboxCount === 0 && gained.length === 0) return
+
     const deadlines = deadlinesOf(state, events)
     this.#feed.batch({
       groupId: this.groupId,
@@ -1053,6 +1055,7 @@ export class Replica {
       events,
       firstPosition,
       hasOutboxEntries: outboxCount > 0,
+      keys,
       ...(gained.length > 0 && { gained }),
       ...(deadlines.length > 0 && { deadlines }),
     })

@@ -209,7 +209,10 @@ async function watched(room: Room, work: () => Promise<void>): Promise<void> {
     const text = JSON.stringify(batch)
     batches += 1
     secrets.look('feed', text)
-    if (!secrets.isOpen && (batch.hasOutboxEntries || names(room, text))) secrets.leak('feed', text)
+
+    // A bidder's own pages follow their bids through these keys, which name no auction.
+    const rest = JSON.stringify({ ...batch, keys: batch.keys?.filter((key) => !/^(bids|person) /.test(key)) })
+    if (!secrets.isOpen && (batch.hasOutboxEntries || names(room, rest))) secrets.leak('feed', text)
   })
   let isDone = false
   const working = work().finally(() => {

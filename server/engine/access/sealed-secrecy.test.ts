@@ -88,7 +88,8 @@ describe('SEALED2: a house with sealed bids', { timeout: 600_000 }, () => {
       expect(text).not.toContain('secret-')
     }
     expect(metrics).toMatch(/martillo_server_bids_total\{outcome="accepted"\} 0/)
-    expect(feed.filter((one) => one.includes('secret-'))).toEqual([])
+    // A bidder's own pages follow their bids through a key that names no auction.
+    expect(feed.filter((one) => /(?<!"bids )secret-/.test(one) || one.includes(id))).toEqual([])
     stop()
 
     await house.ask(`/auctions/${id}/close`, { token: house.operatorToken, body: {} })

@@ -13,7 +13,7 @@ const harmless: ReadonlySet<string> = new Set([
 ])
 
 export function refuseWhileReplaced(cluster: Cluster, drill: Drill): Cluster {
-  const { groups, presence, probe, survey } = cluster
+  const { groups, lacksKeys, presence, probe, survey } = cluster
   function findRefusal({ type }: Command): ClusterErrorCode | undefined {
     if (harmless.has(type)) return undefined
     if (drill.reason === 'replaced') return 'replaced'
@@ -22,6 +22,7 @@ export function refuseWhileReplaced(cluster: Cluster, drill: Drill): Cluster {
   return {
     groups,
     ...(presence && { presence }),
+    ...(lacksKeys && { lacksKeys }),
     ...(probe && { probe }),
     ...(survey && { survey }),
     ...(cluster.readBarrier && { readBarrier: cluster.readBarrier.bind(cluster) }),

@@ -177,7 +177,10 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
 
   #greet(session: LinkSession): void {
     const { groups } = this.#backend
-    session.push(frameKinds.linkWelcome, encodeWelcome({ groups, members: this.#backend.members() }))
+    session.push(
+      frameKinds.linkWelcome,
+      encodeWelcome({ groups, members: this.#backend.members(), reportsKeys: true }),
+    )
     for (const groupId of groups) session.push(frameKinds.linkLeader, this.#encodeLeader(groupId))
   }
 

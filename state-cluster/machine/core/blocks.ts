@@ -39,6 +39,10 @@ class Block<T extends Numbered> extends Stored {
     this.at = at
   }
 
+  reportKeys(): void {
+    // No live read shows this row.
+  }
+
   rowKind(): number {
     return this.codec.kind
   }

@@ -11,6 +11,10 @@ class Thing extends Stored {
     this.name = name
     this.value = value
   }
+  reportKeys(): void {
+    // No live read shows this row.
+  }
+
   rowKind(): number {
     return 7
   }

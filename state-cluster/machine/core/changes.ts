@@ -11,6 +11,7 @@
  */
 
 import type { Plain } from '../../../lib/wire/codec.ts'
+import type { Key, TouchedKeys } from './keys.ts'
 import { hashPlain, hexOf } from './plain.ts'
 
 /** One row of the canonical snapshot. `key` is unique within its kind, at most 160 characters of ASCII. */
@@ -64,6 +65,8 @@ export abstract class Stored {
   abstract rowKind(): number
   abstract rowKey(): string
   abstract rowValue(): readonly Plain[]
+  /** Adds the keys of all reads that a change to this row can affect (keys.ts). */
+  abstract reportKeys(touched: TouchedKeys): void
 
   /** Called when `take` returns the row. */
   rowTaken(): void {}
@@ -142,9 +145,32 @@ export class Changes {
   private readonly unsaved = new Queue('unsavedAt')
   /** Objects that are unlikely to change again soon. */
   private readonly finished = new Set<Stored>()
+  /** The rows that the current entry has changed, some more than once. */
+  private changed: Stored[] = []
+  private reported: Key[] = []
+  /** Takes the keys of changes that no row reports, such as those of an index or a book. */
+  readonly keys: TouchedKeys = { add: (key) => void this.reported.push(key) }
+
+  beginEntry(): void {
+    this.changed = []
+    this.reported = []
+  }
+
+  /** The keys of all changes since `beginEntry`. Call only between entries. */
+  collectKeys(): Set<Key> {
+    const touched = new Set(this.reported)
+    for (const row of this.changed) row.reportKeys(touched)
+    return touched
+  }
 
   /** Marks an object as new, changed or restored to the state. O(1). */
   touch(object: Stored): void {
+    if (this.changed.at(-1) !== object) this.changed.push(object)
+    this.touchQuietly(object)
+  }
+
+  /** Like `touch`, without the row's keys. Use it for a change that no read shows, or whose keys are reported otherwise. */
+  touchQuietly(object: Stored): void {
     const { flags } = object
     if ((flags & (touchedFlags | goneFlag)) === touchedFlags) return
     const isUnhashed = (flags & unhashedFlag) !== 0
@@ -160,6 +186,7 @@ export class Changes {
 
   /** Removes an object from the state. */
   drop(object: Stored): void {
+    this.changed.push(object)
     const { flags } = object
     if ((flags & unhashedFlag) !== 0) this.unhashed.remove(object)
     this.setLanes(object, 0, 0)

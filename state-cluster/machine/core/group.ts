@@ -68,6 +68,10 @@ export class Group extends Stored {
     this.cuts = ([0, 1] as const).map((one) => this.cutsIn(one) + Number(one === lane))
   }
 
+  reportKeys(): void {
+    // No live read shows this row.
+  }
+
   rowKind(): number {
     return groupKind
   }

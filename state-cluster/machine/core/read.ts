@@ -12,6 +12,7 @@ import { type Codec, integer } from '../../../lib/wire/codec.ts'
 import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
 import type { DomainState, PublicEvent } from './domain.ts'
 import type { PlacedEvent, StreamId } from './events.ts'
+import type { Key } from './keys.ts'
 
 /** The codec of a read's `limit` argument. */
 export const readLimit = integer(0, 100_000)
@@ -48,7 +49,17 @@ export interface ReadSource {
 /** The groups that a read needs. */
 export type ReadScope = { readonly auctionId: AuctionId } | { readonly groupId: GroupId } | 'first' | 'all'
 
-export interface Read<Args, Answer> {
+/** Says when a read's result can change, so that every operation that uses the read is live. */
+interface Dependent<Args, Answer> {
+  /** The keys (keys.ts) besides `keys.everything`. A list, and a read that found nothing, must notice a new row. */
+  dependsOn(args: Args, answer: Answer): readonly Key[]
+  /** Further keys, each of which counts only if the caller uses that field of the result, or of an item in a list. */
+  fieldKeys?(args: Args): Readonly<Record<string, Key>>
+  /** How long the result holds, if time alone can change it. */
+  validForMs?(args: Args, answer: Answer): number | undefined
+}
+
+export interface Read<Args, Answer> extends Dependent<Args, Answer> {
   readonly code: number
   readonly args: Codec<Args>
   /** A result of `undefined` means "not found". */
@@ -62,7 +73,7 @@ export interface Read<Args, Answer> {
   shrink?(args: Args): Args
 }
 
-interface GroupRead<Args, Answer> {
+interface GroupRead<Args, Answer> extends Dependent<NoInfer<Args>, NoInfer<Answer>> {
   readonly code: number
   readonly args: Codec<Args>
   readonly answer: Codec<Answer>

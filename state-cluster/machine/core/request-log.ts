@@ -58,6 +58,10 @@ class RequestBlock extends Stored {
     this.fromMs = fromMs
   }
 
+  reportKeys(): void {
+    // No live read shows this row.
+  }
+
   rowKind(): number {
     return requestRowKinds[this.kind]
   }

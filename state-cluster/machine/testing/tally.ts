@@ -16,6 +16,10 @@ const totalMax = 100
 export class Tally extends Stored {
   total = 0
 
+  reportKeys(): void {
+    // No live read shows this row.
+  }
+
   rowKind(): number {
     return 255
   }

@@ -15,6 +15,7 @@ import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts
 import type { Amount } from '../../../../protocol/money.ts'
 import { Stored } from '../../core/changes.ts'
 import type { DueItem } from '../../core/due.ts'
+import { keys, reportLot, type TouchedKeys } from '../../core/keys.ts'
 import { type Binding, binding as bindingCodec } from './bid-versions.ts'
 import {
   type AuctionStatus,
@@ -82,6 +83,11 @@ export class Bidder extends Stored {
     this.alias = alias
     this.maxBid = maxBid
     this.maxSeq = maxSeq
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.bidsOf(this.id))
+    touched.add(keys.allBids)
   }
 
   rowKind(): number {
@@ -249,6 +255,11 @@ export class Auction extends Stored implements DueItem {
     bidders.push(bidder)
     if (this.byId !== undefined) this.byId.set(bidder.id, bidder)
     else this.byId = new Map(bidders.map((one) => [one.id, one]))
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    reportLot(touched, this.id)
+    if (this.recoveredMs !== undefined) touched.add(keys.movedCloses)
   }
 
   rowKind(): number {

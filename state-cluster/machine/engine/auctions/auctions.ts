@@ -15,6 +15,7 @@ import type { Changes } from '../../core/changes.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { DueHeap } from '../../core/due.ts'
 import type { Group } from '../../core/group.ts'
+import { reportListing } from '../../core/keys.ts'
 import type { Limits } from '../../core/limits.ts'
 import { OrderedSet } from '../../core/ordered-set.ts'
 import { addOrdinal, type OrdinalsByStatus, type Tags } from '../buyers/tags.ts'
@@ -149,6 +150,9 @@ export class Auctions {
         else this.byBidder.add(id, ordinal)
     auction.owner.schedule(auction)
     this.changes.touch(auction)
+
+    reportListing(this.changes.keys, auction.id)
+    for (const bidder of bidders) bidder.reportKeys(this.changes.keys)
   }
 
   /** Changes the terms in place, so that they remain the same row. */

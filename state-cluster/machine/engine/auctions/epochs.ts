@@ -16,6 +16,10 @@ const row = record('epochs', { gone: count })
 export class Epochs extends Stored {
   gone = 0
 
+  reportKeys(): void {
+    // No live read shows this row.
+  }
+
   rowKind(): number {
     return epochsKind
   }

@@ -18,6 +18,10 @@ export class Made extends Stored {
   auctions = 0
   ended = 0
 
+  reportKeys(): void {
+    // No live read shows this row.
+  }
+
   rowKind(): number {
     return madeKind
   }

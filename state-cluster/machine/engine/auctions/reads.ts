@@ -21,6 +21,7 @@ import {
 import { type AuctionId, type GroupId, type SubjectId, timelineOf } from '../../../../protocol/ids.ts'
 import type { PrivateEvent, PublicEvent } from '../../core/domain.ts'
 import { decodeEvent, decodeHistory, encodeEvent, encodeHistory } from '../../core/events.ts'
+import { keys, listStandingKeys } from '../../core/keys.ts'
 import { type Read, type ReadSource, readLimit, readOfGroup } from '../../core/read.ts'
 import { isPrivate, streamCodes } from '../../core/streams.ts'
 import { closingPage } from './closing-page.ts'
@@ -80,6 +81,7 @@ const auction = readOfGroup({
   args: record('auction', { auctionId: id<AuctionId>() }),
   answer: optional(auctionViewCodec),
   scope: ofAuction,
+  dependsOn: ({ auctionId }) => [keys.lot(auctionId)],
   run: ({ state }, { auctionId }) => auctionView(state, auctionId),
 })
 
@@ -126,6 +128,7 @@ const auctions: Read<AuctionQuery, AuctionPage> = {
   args: auctionQueryCodec,
   answer: auctionPageCodec,
   scope: () => 'all',
+  dependsOn: (_, page) => [keys.listings, ...page.auctions.map(({ id }) => keys.lot(id))],
   run: (sources, query) => pageOfGroups(sources, query, auctionPage),
   shrink,
 }
@@ -143,6 +146,7 @@ const closing: Read<ClosingQuery, AuctionPage> = {
   args: closingQueryCodec,
   answer: auctionPageCodec,
   scope: () => 'all',
+  dependsOn: () => [keys.auctions],
   run: (sources, query) =>
     closingPage(
       sources.map(({ state }) => state),
@@ -157,6 +161,12 @@ const ownBids: Read<OwnQuery, OwnPage> = {
   args: ownQueryCodec,
   answer: ownPageCodec,
   scope: () => 'all',
+  dependsOn: ({ bidderId }, page) => [
+    keys.bidsOf(bidderId),
+    keys.paddlesOf(bidderId),
+    keys.corrections,
+    ...page.auctions.map(({ auction }) => keys.lot(auction.id)),
+  ],
   run: (sources, query) => pageOfGroups(sources, query, ownPage),
   shrink,
 }
@@ -174,6 +184,7 @@ const standing = readOfGroup({
   args: record('standing', { auctionId: id<AuctionId>(), bidderId: id<SubjectId>() }),
   answer: standingCodec,
   scope: ofAuction,
+  dependsOn: ({ auctionId, bidderId }) => listStandingKeys(auctionId, bidderId),
   run: ({ state }, { auctionId, bidderId }) => standingOf(state, auctionId, bidderId),
 })
 
@@ -186,6 +197,7 @@ const events = readOfGroup({
   args: record('events', { auctionId: id<AuctionId>(), afterSeq: count, limit: readLimit }),
   answer: history,
   scope: ofAuction,
+  dependsOn: ({ auctionId }) => [keys.lot(auctionId)],
   run(source, { afterSeq, auctionId, limit }) {
     const seq = seqOf(source, auctionId) ?? 0
     const found = Math.min(limit, eventsMax, Math.max(0, seq - afterSeq))
@@ -212,6 +224,7 @@ const eventsSince = readOfGroup({
   }),
   answer: optional(history),
   scope: ofAuction,
+  dependsOn: ({ auctionId }) => [keys.lot(auctionId)],
   run(source, { auctionId, first = eventsMax, last: atEnd = 0, limit, since }) {
     const seq = seqOf(source, auctionId)
     if (seq === undefined || since.seq > seq || seq - since.seq > Math.min(limit, eventsMax)) return undefined
@@ -250,6 +263,7 @@ const ownSince = readOfGroup({
   }),
   answer: optional(own),
   scope: ofAuction,
+  dependsOn: ({ auctionId, bidderId }) => listStandingKeys(auctionId, bidderId),
   run: (source, { limit, ...query }) => ownSinceOf(source, { ...query, limit: Math.min(limit, eventsMax) }),
 })
 
@@ -263,6 +277,7 @@ const ownSinceEach = readOfGroup({
   }),
   answer: list(optional(own)),
   scope: ({ groupId }) => ({ groupId: groupId as GroupId }),
+  dependsOn: ({ bidderId, lots }) => lots.flatMap(({ auctionId }) => listStandingKeys(auctionId, bidderId)),
   run: (source, { bidderId, lots }) => ownSinceEachOf(source, bidderId, lots),
 })
 
@@ -277,6 +292,7 @@ const bidders = readOfGroup({
   }),
   answer: list(id<SubjectId>()),
   scope: ofAuction,
+  dependsOn: ({ auctionId }) => [keys.lot(auctionId), keys.allBids],
   run: ({ state }, { after, auctionId, limit, without }) =>
     biddersPage(state, auctionId, after, limit, without),
 })

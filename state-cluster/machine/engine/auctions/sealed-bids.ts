@@ -59,7 +59,7 @@ export function keepSealed(
   nameBidder(state, bidder)
   state.buyers.noteBid(bidder.id)
   noteClaims(state, auction, bidder)
-  state.changes.touch(auction)
+  state.changes.touchQuietly(auction)
   state.changes.touch(bidder)
   return replyTo(bidder)
 }

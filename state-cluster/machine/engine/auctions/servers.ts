@@ -143,6 +143,10 @@ export class Server extends Stored implements Owner {
     this.silentSinceMs = undefined
   }
 
+  reportKeys(): void {
+    // No live read shows this row.
+  }
+
   rowKind(): number {
     return serverKind
   }

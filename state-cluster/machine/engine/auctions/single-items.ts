@@ -19,6 +19,7 @@ import {
 import type { AuctionId, GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../core/domain.ts'
+import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { ordinalsPerPage, pageOf } from './by-ordinal.ts'
 
@@ -75,6 +76,7 @@ export const singleItems = readOfGroup({
   }),
   answer: message('single items', { items: list(singleItem), next: optional(count) }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: (_, { items }) => [keys.listings, ...items.map(({ id }) => keys.lot(id))],
   run({ state }, { before = Number.MAX_SAFE_INTEGER, hasEnded, limit, sellerId }) {
     if (hasOnlyLots(state)) return { items: [] }
 

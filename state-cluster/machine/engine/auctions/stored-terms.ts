@@ -23,6 +23,8 @@ import { completeTerms, type OwnTerms } from '../../../../protocol/auctions/form
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Amount, IncrementTable } from '../../../../protocol/money.ts'
 import { Stored } from '../../core/changes.ts'
+import { bookIdOfAuction } from '../../core/home-ids.ts'
+import { keys, reportListing, reportLot, type TouchedKeys } from '../../core/keys.ts'
 import { increments } from '../house/increments.ts'
 import { type AuctionTerms, addedTerms, ownTerms, type SoftClose, softClose } from './commands.ts'
 import { type Revision, revision } from './edits/revision.ts'
@@ -129,6 +131,13 @@ export class Terms extends StoredWithAddedTerms {
   asRequested(): AuctionTerms {
     const { ordinal, sellerId, revision, bidsOnLadder, own, ...same } = termsRow.decode(this.rowValue())
     return { ...same, ...(bidsOnLadder && { bidsOnLadder }), ...(own && { formatTerms: own }) }
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    reportLot(touched, this.id)
+    reportListing(touched, this.id)
+    if (this.revision !== undefined) touched.add(keys.corrections)
+    if (bookIdOfAuction(this.id) === this.id) touched.add(keys.sale(this.id))
   }
 
   rowKind(): number {

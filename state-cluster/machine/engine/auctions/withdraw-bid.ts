@@ -68,7 +68,7 @@ function withdrawMaximum({ atMs, state }: ApplyContext, bidder: Bidder): Reply {
   // Retracting the bidder's last bid must not bring back an earlier maximum beyond this price.
   if (lot?.last?.alias === bidder.alias && lot.last.maxSeq > 0 && isBeyond(auction, lot.last.maxBid, price)) {
     auction.lot = { ...lot, last: { ...lot.last, maxBid: price } }
-    state.changes.touch(auction)
+    state.changes.touchQuietly(auction)
   }
   noteClaims(state, auction, bidder)
   return acceptedReply(auction, { bidder, seq: bidder.maxSeq, price, askingBid: askingBidAt(auction, atMs) })

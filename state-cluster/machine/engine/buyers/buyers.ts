@@ -23,6 +23,7 @@ import {
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { fail } from '../../core/assert.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { OrderedSet } from '../../core/ordered-set.ts'
 import { lane } from '../../core/plain.ts'
 import {
@@ -144,6 +145,12 @@ export class Buyer extends Stored {
     this.name = name
     this.interests = interests
     this.endpoint = endpoint
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.person(this.id))
+    touched.add(keys.people)
+    if (this.merged !== undefined) touched.add(keys.person(this.merged.intoId))
   }
 
   rowKind(): number {

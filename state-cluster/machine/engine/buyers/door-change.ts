@@ -5,6 +5,7 @@
  */
 import { id, list, mark, optional, record, text, type ValueOf, word } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 
 const changedDetail = record('changed detail', {
@@ -27,6 +28,7 @@ export const doorChange = readOfGroup({
   args: record('change at the door', { buyerId: id<SubjectId>(), saleId: id<SaleId>() }),
   answer: list(changedDetail),
   scope: () => 'first',
+  dependsOn: ({ buyerId }) => [keys.person(buyerId)],
   run({ state }, { buyerId, saleId }) {
     const change = state.buyers.getPresent(buyerId)?.doorChange
     return change?.saleId === saleId ? change.details : []

@@ -1,6 +1,7 @@
 /** The read with which servers follow `tokensValidAfterMs` of all buyers, so that checking a token needs no read. */
 import { added, count, id, list, message, optional, pair, record, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import { keys } from '../../core/keys.ts'
 import { mergeAfter } from '../../core/ordered-set.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { formatEndedKey, timeDigits } from './directory.ts'
@@ -22,6 +23,7 @@ export const endedTokens = readOfGroup({
     mergeCount: added(count),
   }),
   scope: () => 'first',
+  dependsOn: () => [keys.people],
   run({ state }, { after, fromMs }) {
     const keys = mergeAfter([state.buyers.ended], after ?? formatEndedKey(fromMs), endedPerRead)
     const next = keys[endedPerRead - 1]

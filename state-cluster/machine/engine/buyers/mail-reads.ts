@@ -3,6 +3,7 @@ import { count, id, list, message, optional, record } from '../../../../lib/wire
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { closingToleranceMs } from '../../../../protocol/office/mail.ts'
 import { mayReceiveMail } from '../../../../protocol/office/mail-kinds.ts'
+import { keys } from '../../core/keys.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
 import { mailHistoryCodec, toldCloseShape } from './mail-history.ts'
 
@@ -11,6 +12,7 @@ const mailHistory = readOfGroup({
   args: record('mail history', { buyerId: id<SubjectId>() }),
   answer: message('mail history', { history: mailHistoryCodec, groupTimeMs: count }),
   scope: () => 'first',
+  dependsOn: ({ buyerId }) => [keys.person(buyerId)],
   run: ({ state }, { buyerId }) => ({
     history: state.buyers.getPresent(buyerId)?.mailHistory ?? {},
     groupTimeMs: state.group.lastAtMs,
@@ -23,6 +25,7 @@ const watchersToRemind = readOfGroup({
   args: record('watchers to remind', { auctionIds: list(id<AuctionId>(), 1_000), limit: readLimit }),
   answer: list(message('watch', { auctionId: id<AuctionId>(), buyerId: id<SubjectId>() })),
   scope: () => 'first',
+  dependsOn: () => [keys.people],
   run({ state: { buyers } }, { auctionIds, limit }) {
     const found: { auctionId: AuctionId; buyerId: SubjectId }[] = []
     for (const auctionId of auctionIds)
@@ -48,6 +51,7 @@ const remindedWatchers = readOfGroup({
   }),
   answer: list(message('reminded watcher', { buyerId: id<SubjectId>(), ...toldCloseShape })),
   scope: () => 'first',
+  dependsOn: () => [keys.people],
   run({ state: { buyers } }, { limit, lots }) {
     const found = []
     for (const { closesAt = 0, id: lotId } of lots)

@@ -64,6 +64,10 @@ export class Mailbox extends Stored {
     return `${String(this.setAtMs).padStart(16, '0')}${this.key}`
   }
 
+  reportKeys(): void {
+    // No live read shows this row.
+  }
+
   rowKind(): number {
     return mailboxKind
   }

@@ -22,6 +22,7 @@ import { matchPerson } from '../../../../protocol/auctions/search.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import type { DomainState } from '../../core/domain.ts'
+import { keys, listPeopleKeys } from '../../core/keys.ts'
 import { mergeAfter } from '../../core/ordered-set.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
 import type { Buyer } from './buyers.ts'
@@ -115,6 +116,7 @@ const person = readOfGroup({
   args: buyerArgs,
   answer: optional(personCodec),
   scope,
+  dependsOn: ({ buyerId }, found) => listPeopleKeys([buyerId, found?.id ?? buyerId]),
   run: ({ state }, { buyerId }) => viewPeople(state, [state.buyers.resolve(buyerId)])[0],
 })
 
@@ -124,6 +126,8 @@ const people = readOfGroup({
   args: record('people', { ids: list(id<SubjectId>(), 10_000), withRetained: optional(flag) }),
   answer: list(personCodec),
   scope,
+  dependsOn: ({ ids }, found) =>
+    listPeopleKeys([...ids, ...found.flatMap(({ mergedInto }) => mergedInto ?? [])]),
   run: ({ state }, { ids, withRetained }) => viewPeople(state, ids, withRetained),
 })
 
@@ -133,6 +137,7 @@ const peopleByEmail = readOfGroup({
   args: record('people by address', { email: text() }),
   answer: list(personCodec),
   scope,
+  dependsOn: () => [keys.people],
   run({ state }, { email }) {
     const claimants = state.buyers.addresses.claimants(email)
     const first = chooseAccount(claimants, undefined)
@@ -148,6 +153,7 @@ const searchPeople = readOfGroup({
   args: record('search of people', { query: text(512), addedBy: optional(id<SubjectId>()), ...pageArgs }),
   answer: message('page of people', { people: list(personCodec), next: optional(id<SubjectId>()) }),
   scope,
+  dependsOn: () => [keys.people],
   run({ state: { buyers } }, { addedBy, after, limit, query }) {
     const matches = matchPerson(query)
     const found: PersonView[] = []
@@ -172,6 +178,7 @@ const retainedBuyers = readOfGroup({
   args: record('retained buyers', pageArgs),
   answer: list(id<SubjectId>()),
   scope,
+  dependsOn: () => [keys.people],
   run: ({ state }, { after, limit }) => mergeAfter([state.buyers.retained], after, limit),
 })
 
@@ -181,6 +188,7 @@ const tokensValidAfter = readOfGroup({
   args: buyerArgs,
   answer: count,
   scope,
+  dependsOn: ({ buyerId }) => [keys.person(buyerId)],
   run({ state }, { buyerId }) {
     const buyer = state.buyers.get(buyerId)
     // No new token is issued for a merged record.
@@ -194,6 +202,7 @@ const watchList = readOfGroup({
   args: buyerArgs,
   answer: optional(list(id<AuctionId>())),
   scope,
+  dependsOn: ({ buyerId }) => [keys.person(buyerId)],
   run({ state }, { buyerId }) {
     const buyer = state.buyers.getPresent(buyerId)
     return buyer === undefined ? undefined : (buyer.watching ?? [])
@@ -206,6 +215,7 @@ const watchers = readOfGroup({
   args: record('watchers', { auctionId: id<AuctionId>(), ...pageArgs }),
   answer: list(id<SubjectId>()),
   scope,
+  dependsOn: () => [keys.people],
   run: ({ state }, { after, auctionId, limit }) =>
     state.buyers.watches.watchersAfter(auctionId, after, limit),
 })
@@ -216,6 +226,7 @@ const watchedLots = readOfGroup({
   args: record('watched lots', { after: optional(id<AuctionId>()), limit: readLimit }),
   answer: list(id<AuctionId>()),
   scope,
+  dependsOn: () => [keys.people],
   run: ({ state }, { after, limit }) => state.buyers.watches.lotsAfter(after, limit),
 })
 

@@ -6,6 +6,7 @@
 
 import { type Codec, count, flag, id, list, optional, record, text } from '../../../../lib/wire/codec.ts'
 import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
+import { keys } from '../../core/keys.ts'
 import { limits } from '../../core/limits.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
 import { doorChange } from './door-change.ts'
@@ -18,6 +19,7 @@ const buyer = readOfGroup({
   args: record('buyer', { buyerId: id<SubjectId>() }),
   answer: optional(buyerViewCodec),
   scope: () => 'first',
+  dependsOn: ({ buyerId }) => [keys.person(buyerId)],
   run: ({ state }, { buyerId }) => buyerView(state, buyerId),
 })
 
@@ -32,6 +34,7 @@ const interestedBuyers = readOfGroup({
   }),
   answer: list(buyerViewCodec),
   scope: () => 'first',
+  dependsOn: () => [keys.people],
   run: ({ state }, { after, limit, tags }) => interestedIn(state, tags, after, limit),
 })
 
@@ -41,6 +44,7 @@ const isErased = readOfGroup({
   args: record('erased person', { groupId: count as Codec<GroupId>, buyerId: id<SubjectId>() }),
   answer: flag,
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ buyerId }) => [keys.person(buyerId)],
   run: ({ state }, { buyerId }) => state.office.isErased(state, buyerId),
 })
 

@@ -6,6 +6,7 @@
  */
 import { added, count, id, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { type BookTerms, bookTerms, type PlannedPhase, phasePlan, phaseWord } from './commands.ts'
 import { Ladder } from './ladder.ts'
 import type { Market } from './market.ts'
@@ -78,6 +79,10 @@ export class Book extends Stored {
     this.base = market.assetOf(terms.base)
     this.quote = market.assetOf(terms.quote)
     this.feePpmMax = Math.max(terms.makerPpm, terms.takerPpm)
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.exchange)
   }
 
   rowKind(): number {

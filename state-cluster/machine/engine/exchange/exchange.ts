@@ -8,6 +8,7 @@
 import { count, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
 import { DueHeap } from '../../core/due.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 import type { Book } from './book.ts'
 import type { Market } from './market.ts'
 import type { Account, Order } from './order.ts'
@@ -22,6 +23,10 @@ const row = record('exchange', { made: count })
 /** Assigns rising ordinals to markets, accounts, books and orders. */
 class Counter extends Stored {
   made = 0
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.exchange)
+  }
 
   rowKind(): number {
     return exchangeKind

@@ -8,6 +8,7 @@
 import { count, id, list, type Plain, record, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { Stored } from '../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { type Account, keyOf } from './order.ts'
 
 export const marketKind = 97
@@ -47,6 +48,10 @@ export class Market extends Stored {
     if (at !== -1) return at
     this.totals.push(0)
     return this.assets.push(name) - 1
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.exchange)
   }
 
   rowKind(): number {

@@ -12,6 +12,7 @@
 import { added, count, flag, id, list, mark, type Plain, record, word } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { Stored } from '../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { ByNumber } from './by-number.ts'
 import { type BookTerms, type Force, forceCodes, type SelfTrade, selfTradeCodes } from './commands.ts'
 import type { Ladder, Level, Queued } from './ladder.ts'
@@ -143,6 +144,10 @@ export class Account extends Stored {
     let at = 0
     while (at < funds.length && funds[at] !== asset) at += 3
     return at
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.exchange)
   }
 
   rowKind(): number {
@@ -278,6 +283,10 @@ export class Order extends Stored implements Queued<Order> {
     if (!this.isBuy) return left * book.terms.lotUnits
     const cost = price * left
     return book.feePpmMax === 0 ? cost : cost + partOf(cost, book.feePpmMax, this.feeRest)
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.exchange)
   }
 
   rowKind(): number {

@@ -22,6 +22,7 @@ import {
   word,
 } from '../../../../lib/wire/codec.ts'
 import { type AuctionId, type GroupId, type SubjectId, timelineOf } from '../../../../protocol/ids.ts'
+import { keys } from '../../core/keys.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
 import type { Book } from './book.ts'
 import { bookTerms, type Force, forceCodes, phasePlan, phaseWord } from './commands.ts'
@@ -114,6 +115,7 @@ const markets = readOfGroup({
   args: record('markets', { groupId: count as Codec<GroupId> }),
   answer: list(marketView),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [keys.exchange],
   run: ({ state: { exchange } }) =>
     [...exchange.markets.values()].map((market) => viewOf(market, exchange.books.values())),
 })
@@ -126,6 +128,7 @@ const book = readOfGroup({
   args: record('book', { bookId: id(), depth: readLimit }),
   answer: optional(message('book', { view: bookView, bids: levels, asks: levels })),
   scope: ({ bookId }) => ofMarket(bookId),
+  dependsOn: () => [keys.exchange],
   run({ state: { exchange } }, { bookId, depth }) {
     const found = exchange.books.get(bookId)
     if (found === undefined) return undefined
@@ -161,6 +164,7 @@ const orders = readOfGroup({
     }),
   ),
   scope: ({ bookId }) => ofMarket(bookId),
+  dependsOn: () => [keys.exchange, keys.moment],
   run({ state }, { after, bookId, limit }) {
     const found = state.exchange.books.get(bookId)
     if (found === undefined) return undefined
@@ -197,6 +201,7 @@ const account = readOfGroup({
   }),
   answer: optional(accountView),
   scope: ({ marketId }) => ofMarket(marketId),
+  dependsOn: () => [keys.exchange],
   run({ state }, { after = 0, limit, marketId, subject }) {
     const market = state.exchange.markets.get(marketId)
     const found = market?.accounts.get(subject)

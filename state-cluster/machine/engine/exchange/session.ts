@@ -9,6 +9,7 @@
 import { count, flag, type Plain, record, text } from '../../../../lib/wire/codec.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import { Stored } from '../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 import type { Account } from './order.ts'
 
 export const sessionKind = 101
@@ -34,6 +35,10 @@ export class Session extends Stored {
     super()
     this.account = account
     this.number = number
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.exchange)
   }
 
   rowKind(): number {

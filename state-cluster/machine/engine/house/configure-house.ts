@@ -15,6 +15,7 @@ import { count, list, optional, text } from '../../../../lib/wire/codec.ts'
 import { houseIncrementsFault } from '../../../../protocol/money.ts'
 import { declareCommand } from '../../core/command.ts'
 import { knownFeatures, requireKnown } from '../../core/features.ts'
+import { keys } from '../../core/keys.ts'
 import { isWithin, type Limits, limits } from '../../core/limits.ts'
 import { hashPlain, hexOf } from '../../core/plain.ts'
 import { refuse } from '../../core/refuse.ts'
@@ -81,7 +82,8 @@ export const configureHouseCommand = declareCommand('configure_house', 16, {
     if (settingsFault(settings, within) !== undefined) return refuse('terms_invalid')
     if (expected !== undefined && expected !== settingsVersion(house.settings)) return refuse('state_changed')
     house.settings = settings
-    changes.touch(house)
+    changes.touchQuietly(house)
+    changes.keys.add(features.every((one) => group.features.includes(one)) ? keys.house : keys.everything)
     group.features = [...new Set([...group.features, ...features])].sort((x, y) => x - y)
     context.state.office.followNewFeatures(context)
     publishOperatorAct(context, { act: command.type }, by)

@@ -21,6 +21,7 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { Stored } from '../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { type HouseSettings, houseSettings } from './commands.ts'
 
 export const houseKind = 16
@@ -72,6 +73,10 @@ export class House extends Stored {
 
   get archiveAfterMs(): number {
     return this.settings.archiveAfterMs ?? archiveAfterMsDefault
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.everything)
   }
 
   rowKind(): number {

@@ -6,6 +6,7 @@
 
 import { type Codec, count, record } from '../../../../lib/wire/codec.ts'
 import type { GroupId } from '../../../../protocol/ids.ts'
+import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { readSharedRecord } from './shared-record.ts'
 import { houseView, houseViewCodec } from './view.ts'
@@ -16,6 +17,8 @@ const house = readOfGroup({
   args: record('house', { groupId: count as Codec<GroupId> }),
   answer: houseViewCodec,
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [],
+  fieldKeys: () => ({ settings: keys.house, revoked: keys.revocations }),
   run: ({ state }) => houseView(state),
 })
 

@@ -13,6 +13,7 @@ import { added, count, id, optional, type ValueOf } from '../../../../lib/wire/c
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext } from '../../core/domain.ts'
+import { keys } from '../../core/keys.ts'
 import { refuse } from '../../core/refuse.ts'
 import { publishOperatorAct, sender } from './acts.ts'
 import { signOutKind } from './house.ts'
@@ -35,7 +36,8 @@ export const revokeTokensCommand = declareCommand('revoke_tokens', 18, {
       kind === 'revocation' ? revoke(context, subject, untilMs) : hasRoomForSignOut(context, subject)
     if (!isDone) return refuse('limit_exceeded')
     if (untilMs === undefined && group.has('own_records')) noteSignOut(context, kind, subject)
-    changes.touch(house)
+    changes.touchQuietly(house)
+    changes.keys.add(keys.revocations)
     const act = kind === 'revocation' ? type : 'end_sessions'
     publishOperatorAct(context, subject === undefined ? { act } : { act, object: subject }, by)
     return { ok: true, type: 'done' }

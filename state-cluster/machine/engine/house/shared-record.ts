@@ -10,6 +10,7 @@
 import { count, message, optional, type Plain, record, text } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../core/changes.ts'
 import { declareCommand } from '../../core/command.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { refuse } from '../../core/refuse.ts'
 
@@ -26,6 +27,10 @@ export class SharedRecordRow extends Stored {
   /** The number of writes so far. The row exists from the first on. */
   version = 0
   sealed = ''
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.sharedRecord)
+  }
 
   rowKind(): number {
     return sharedRecordKind
@@ -69,6 +74,7 @@ export const readSharedRecord = readOfGroup({
   args: record('shared record', { known: count }),
   answer: message('shared record', { version: count, sealed: optional(sealed) }),
   scope: () => 'first',
+  dependsOn: () => [keys.sharedRecord],
   run({ state: { sharedRecord } }, { known }) {
     const { sealed, version } = sharedRecord
     return version > known ? { version, sealed } : { version }

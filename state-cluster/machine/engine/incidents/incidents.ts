@@ -27,6 +27,7 @@ import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { Stored } from '../../core/changes.ts'
 import type { Job } from '../../core/domain.ts'
 import type { Group } from '../../core/group.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { lane } from '../../core/plain.ts'
 
 export const incidentsKind = 17
@@ -98,6 +99,10 @@ export class Incidents extends Stored {
       ({ auctionId, isHeld, pausedAtMs }) =>
         isHeld && auctionId === lot.id && (pausedAtMs === undefined || pausedAtMs === lot.pausedAtMs),
     )
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.incidents)
   }
 
   rowKind(): number {

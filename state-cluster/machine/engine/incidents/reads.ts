@@ -14,6 +14,7 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, GroupId, SaleId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
+import { keys } from '../../core/keys.ts'
 import { type Read, readOfGroup } from '../../core/read.ts'
 import type { Incident } from './incidents.ts'
 import { isHeld } from './record.ts'
@@ -64,6 +65,8 @@ const incidents: Read<{ readonly groupId: GroupId }, readonly IncidentView[]> = 
   args: record('incidents', { groupId: count as Codec<GroupId> }),
   answer: list(incidentView),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: (_, open) =>
+    open.length === 0 ? [keys.incidents] : [keys.incidents, keys.listings, keys.sales],
   run: ({ state }) => {
     const byId = new Map<string, Incident[]>()
     for (const one of state.incidents.open) {

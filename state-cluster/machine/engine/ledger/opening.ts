@@ -8,6 +8,7 @@
 import { count, type Plain, record, text } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../core/changes.ts'
 import { declareCommand } from '../../core/command.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 
 export const openingKind = 176
 
@@ -28,6 +29,10 @@ export class LedgerOpening extends Stored {
 
   get isOpen(): boolean {
     return this.flags !== 0
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.everything)
   }
 
   rowKind(): number {

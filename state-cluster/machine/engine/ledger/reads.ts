@@ -19,12 +19,16 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { placedEvent } from '../../core/events.ts'
+import { keys, listStandingKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { outcomeOf, placedAt } from './outcome.ts'
 import { ledgerHead, provenLeaf } from './view.ts'
 
 /** Proofs in one read. Each may cost a replica half a millisecond, during which bids wait. */
 export const proofsPerReadMax = 16
+
+/** Heads are signed outside the log, so no entry reports a new one. */
+const headValidMs = 2_000
 
 const groupId = count as Codec<GroupId>
 const ofGroup = (args: { readonly groupId: GroupId }) => ({ groupId: args.groupId })
@@ -35,6 +39,8 @@ const ledger = readOfGroup({
   args: record('ledger', { groupId }),
   answer: optional(message('ledger', { base: count, size: count, head: ledgerHead })),
   scope: ofGroup,
+  dependsOn: () => [keys.moment],
+  validForMs: () => headValidMs,
   run: ({ ledger: own, state }) => own && { base: state.ledger.base, size: own.size, head: own.head },
 })
 
@@ -44,6 +50,8 @@ const inclusionProofs = readOfGroup({
   args: record('inclusion proofs', { groupId, size: count, events: list(placedEvent, proofsPerReadMax) }),
   answer: optional(list(provenLeaf)),
   scope: ofGroup,
+  dependsOn: () => [],
+  validForMs: (_, found) => (found ? undefined : headValidMs),
   run({ ledger: own, state }, { events, size }) {
     const { base } = state.ledger
     const isWithin = events.every(({ position }) => position > base && position <= base + size)
@@ -58,6 +66,8 @@ const consistencyProof = readOfGroup({
   args: record('consistency proof', { groupId, from: count, to: count }),
   answer: optional(list(text())),
   scope: ofGroup,
+  dependsOn: () => [],
+  validForMs: (_, found) => (found ? undefined : headValidMs),
   run: ({ ledger: own }, { from, to }) =>
     own !== undefined && from > 0 && from <= to && to <= own.size ? own.consistency(from, to) : undefined,
 })
@@ -67,6 +77,8 @@ const tile = readOfGroup({
   args: record('tile', { groupId, level: count, index: count, width: integer(1, 256) }),
   answer: optional(bytes(256 * 32)),
   scope: ofGroup,
+  dependsOn: () => [],
+  validForMs: (_, found) => (found ? undefined : headValidMs),
   run: ({ ledger: own }, { index, level, width }) => own?.tile(level, index, width),
 })
 
@@ -76,6 +88,7 @@ const eventAt = readOfGroup({
   args: record('event at', { auctionId: id<AuctionId>(), seq: count }),
   answer: optional(placedEvent),
   scope: ({ auctionId }) => ({ auctionId }),
+  dependsOn: ({ auctionId }) => [keys.lot(auctionId)],
   run(source, { auctionId, seq }) {
     const auction = source.state.auctions.get(auctionId)
     return auction === undefined || seq < 1 || seq > auction.seq ? undefined : placedAt(source, auction, seq)
@@ -90,6 +103,7 @@ const outcome = readOfGroup({
     message('outcome', { own: placedEvent, rule: optional(text()), decidedBy: optional(placedEvent) }),
   ),
   scope: ({ auctionId }) => ({ auctionId }),
+  dependsOn: ({ auctionId, bidderId }) => listStandingKeys(auctionId, bidderId),
   run(source, { auctionId, bidderId }) {
     const auction = source.state.auctions.get(auctionId)
     return auction && outcomeOf(source, auction, bidderId)

@@ -10,6 +10,8 @@ import { count, flag, id, integer, list, message, optional, record } from '../..
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { type PlacedEvent, placedEvent } from '../../core/events.ts'
+import { bookIdOfAuction } from '../../core/home-ids.ts'
+import { listCatalogueKeys, listWholeSaleKeys } from '../../core/keys.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
 import { streamCodes } from '../../core/streams.ts'
 import { type Bidder, isUnnamed } from '../auctions/auction.ts'
@@ -32,6 +34,7 @@ const versions = readOfGroup({
   args: record('versions', { ...subject, after: count, span: integer(1, 64) }),
   answer: list(placedEvent),
   scope: groupOfSubject,
+  dependsOn: ({ id }) => listCatalogueKeys(bookIdOfAuction(id as AuctionId)),
   run(source, { after, id: key, isSale, span }) {
     const stream = { kind: isSale ? streamCodes.conditions : streamCodes.dossier, key }
     const found: PlacedEvent[] = []
@@ -78,6 +81,7 @@ const earlierBidders = readOfGroup({
   args: record('earlier bidders', { ...subject, after: count, limit: readLimit }),
   answer: message('earlier bidders', { bidders: list(earlierBidder), next: optional(count) }),
   scope: groupOfSubject,
+  dependsOn: ({ id }) => listWholeSaleKeys(bookIdOfAuction(id as AuctionId)),
   run({ state }, { after, id: key, isSale, limit }) {
     const sale = isSale ? state.sales.get(key as SaleId) : undefined
     const ofLot = isSale ? [] : (state.auctions.inMemory(key as AuctionId)?.bidders ?? [])
@@ -109,6 +113,7 @@ const concernedBidders = readOfGroup({
     next: optional(count),
   }),
   scope: groupOfSubject,
+  dependsOn: ({ id }) => listWholeSaleKeys(bookIdOfAuction(id as AuctionId)),
   run({ state }, { after, id: key, limit }) {
     const auction = state.auctions.get(key as AuctionId)
     if (auction === undefined) return { people: [], wasCorrected: false }

@@ -25,6 +25,10 @@ export class MonitorLease extends Stored {
     return this.token === token && this.monitorId === monitorId && atMs < this.untilMs
   }
 
+  reportKeys(): void {
+    // No live read shows this row.
+  }
+
   rowKind(): number {
     return leaseKind
   }

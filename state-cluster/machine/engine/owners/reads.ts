@@ -6,6 +6,7 @@
 
 import { type Codec, count, record } from '../../../../lib/wire/codec.ts'
 import type { GroupId } from '../../../../protocol/ids.ts'
+import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { ownersView, ownersViewCodec } from './view.ts'
 
@@ -16,6 +17,8 @@ const owners = readOfGroup({
   args: record('owners', { groupId }),
   answer: ownersViewCodec,
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [keys.recovery, keys.moment],
+  validForMs: (_, { atMs, reconnectingUntilMs }) => reconnectingUntilMs && reconnectingUntilMs - atMs,
   run: ({ state }) => ownersView(state),
 })
 

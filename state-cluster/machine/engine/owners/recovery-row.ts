@@ -6,6 +6,7 @@
  */
 import { count, flag, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 
 export const recoveryKind = 51
 
@@ -26,6 +27,10 @@ export class Recovery extends Stored {
   lastOrdinal = 0
   /** Some lots may still need their extension, so nothing closes. */
   isExtending = false
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.recovery)
+  }
 
   rowKind(): number {
     return recoveryKind

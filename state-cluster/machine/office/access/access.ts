@@ -15,6 +15,7 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { Stored } from '../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 
 export const accessKind = 208
 
@@ -68,6 +69,10 @@ export class Access extends Stored {
    * so that servers can ask for the new ones.
    */
   cutoffs: ValueOf<typeof linkCutoffs> = []
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.access)
+  }
 
   rowKind(): number {
     return accessKind

@@ -1,6 +1,7 @@
 /** The amounts of a record in a book, which a server reads before and after a staff act for its audit event. */
 import { list, number, optional, pair, record, text } from '../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
+import { listBookKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { type Book, isLive } from '../billing/book.ts'
 import { bookId, ofBook, recordId } from '../billing/ids.ts'
@@ -35,6 +36,7 @@ export const bookFigures = readOfGroup({
   args: record('figures', { bookId, id: optional(recordId) }),
   answer: list(pair(text(), number)),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { bookId, id }) {
     const book = state.books.get(bookId)
     if (book === undefined) return []

@@ -5,6 +5,7 @@
 import { count, flag, id, list, message, number, optional, record } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { BookEvent } from '../../core/domain.ts'
+import { listBookKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import type { Book } from '../billing/book.ts'
 import { bookId, ofBook, recordId } from '../billing/ids.ts'
@@ -78,6 +79,7 @@ export const owedChanges = readOfGroup({
     changes: list(message('change', { paddle: optional(count), before: number, after: number })),
   }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { actor, bookId, object, since, withHammers, withPaper }) {
     const book = state.books.get(bookId)
     const position = book?.events.length ?? 0

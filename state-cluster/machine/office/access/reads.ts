@@ -4,6 +4,7 @@ import { count, flag, id, list, message, optional, record, text } from '../../..
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { belongsTo } from '../../../../protocol/sales/practice.ts'
+import { keys, listBookKeys } from '../../core/keys.ts'
 import { type Read, readOfGroup } from '../../core/read.ts'
 import { isLedBy } from '../../engine/auctions/sales/sales.ts'
 import { listAccounts } from '../billing/consignors/accounts.ts'
@@ -18,6 +19,7 @@ const invitedStaff = readOfGroup({
   args: record('staff', {}),
   answer: list(staffMember),
   scope: () => 'first',
+  dependsOn: () => [keys.access],
   run: ({ state }) => state.access.staff,
 })
 
@@ -27,6 +29,7 @@ const isInOtherSales: Read<{ readonly personId: SubjectId; readonly sellerId: Su
   args: record('other sales', { personId: id<SubjectId>(), sellerId: id<SubjectId>() }),
   answer: flag,
   scope: () => 'all',
+  dependsOn: ({ personId }) => [keys.sales, keys.paddlesOf(personId)],
   run: (sources, { personId, sellerId }) =>
     sources
       .flatMap(({ state: { sales } }) => sales.after(undefined, sales.size))
@@ -42,6 +45,7 @@ const unusedLink = readOfGroup({
   args: record('unused link', { hash: text(64) }),
   answer: optional(signInLink),
   scope: () => 'first',
+  dependsOn: () => [keys.access],
   run: ({ state }, { hash }) => state.access.links.find((link) => link.hash === hash),
 })
 
@@ -50,6 +54,7 @@ const formerStaff = readOfGroup({
   args: record('former staff', {}),
   answer: staffNames,
   scope: () => 'first',
+  dependsOn: () => [keys.access],
   run: ({ state }) => state.access.former,
 })
 
@@ -58,6 +63,7 @@ const endedLinks = readOfGroup({
   args: record('ended links', { afterMs: count }),
   answer: linkCutoffs,
   scope: () => 'first',
+  dependsOn: () => [keys.access],
   run: (
     {
       state: {
@@ -76,6 +82,7 @@ const namedConsignors = readOfGroup({
   args: record('named consignors', { bookId, after: optional(text(16)) }),
   answer: message('named consignors', { ids: list(id<SubjectId>()), next: optional(text()) }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { after, bookId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { ids: [] }

@@ -9,6 +9,7 @@ import { count, flag, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { type AuctionId, type SaleId, type SubjectId, timelineOf } from '../../../../protocol/ids.ts'
 import { Stored } from '../../core/changes.ts'
 import type { ApplyContext, BookEvent, DomainState } from '../../core/domain.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
 import { Book, type BookWriter } from './book.ts'
 import type { BookHeader } from './events.ts'
@@ -44,6 +45,10 @@ export class BooksRow extends Stored {
   /** The position in the `sales` stream up to which the sales of earlier releases have become purchases. */
   derivedTo = 0
   isDerived = false
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.everything)
+  }
 
   rowKind(): number {
     return booksKind
@@ -152,7 +157,7 @@ export class BillingBooks implements BookWriter {
   newId({ id }: Book, letter: string): string {
     const { changes, house } = this.state
     const timeline = timelineOf(house.timelineEpoch)
-    changes.touch(this.row)
+    changes.touchQuietly(this.row)
     return `${id}:${letter}${++this.row.idsMade}${timeline === 0 ? '' : `-${timeline.toString(36)}`}`
   }
 

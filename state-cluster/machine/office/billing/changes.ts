@@ -1,4 +1,4 @@
-/** The read that tells servers whom the latest events of all books concern. Source: docs/reference/spec.md ROOM8. */
+/** Finds whom the events of books concern, and reports their keys. Source: docs/reference/spec.md ROOM8. */
 import {
   type Codec,
   count,
@@ -13,6 +13,7 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import type { BookEvent, DomainState } from '../../core/domain.ts'
+import { allBookKeys, keys, reportLot } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import type { Book } from './book.ts'
 import { type BookChange, describeChange } from './concerns.ts'
@@ -39,8 +40,7 @@ function listParties(book: Book, id: string): readonly SubjectId[] {
 }
 
 /** Adds the parties to the event's records, everybody who shares a bill or an account with them, and their invoices. */
-function resolveChange({ books }: DomainState, event: BookEvent): BookChange {
-  const change = describeChange(event)
+function resolveChange({ books }: DomainState, change: BookChange): BookChange {
   if (change.personIds.length + change.recordIds.length === 0) return change
 
   const book = books.getAny(change.bookId)
@@ -64,6 +64,52 @@ function resolveChange({ books }: DomainState, event: BookEvent): BookChange {
   return { ...change, personIds: [...personIds], recordIds: [...recordIds] }
 }
 
+/** An ended lot shows the buyer and the price that its book has now. */
+function findChangedLot({ books }: DomainState, event: BookEvent): string | undefined {
+  if (event.type === 'purchase_voided')
+    return books.getAny(event.bookId).purchase(event.purchaseId)?.auctionId
+  return 'auctionId' in event ? event.auctionId : undefined
+}
+
+/** Joins the changes of one kind in each book, so that a payer with many events is resolved once. */
+function joinChanges(changes: readonly BookChange[]): BookChange[] {
+  const joined = new Map<string, BookChange & { personIds: SubjectId[]; recordIds: string[] }>()
+  for (const change of changes) {
+    const kind = `${change.bookId} ${change.isCheckout} ${change.changesPaddles}`
+    const all = joined.get(kind) ?? { ...change, personIds: [], recordIds: [] }
+    all.personIds.push(...change.personIds)
+    all.recordIds.push(...change.recordIds)
+    joined.set(kind, all)
+  }
+  return [...joined.values()]
+}
+
+/** Reports the keys of all that the current entry has written to books. */
+export function reportBooks(state: DomainState): void {
+  const { written } = state.books
+  const touched = state.changes.keys
+  const changes = written.map(describeChange)
+
+  for (const event of written) {
+    const lotId = findChangedLot(state, event)
+    if (lotId !== undefined) reportLot(touched, lotId)
+  }
+
+  // An event that names nobody, such as a new appeal, may show on anybody's page.
+  for (const { bookId, personIds, recordIds } of changes)
+    if (personIds.length + recordIds.length === 0) touched.add(keys.sale(bookId))
+
+  for (const change of joinChanges(changes)) {
+    touched.add(keys.book(change.bookId))
+    touched.add(keys.books)
+    for (const personId of resolveChange(state, change).personIds) {
+      touched.add(keys.accountOf(personId))
+      if (!change.isCheckout) touched.add(keys.holdingsOf(personId))
+      if (change.changesPaddles) touched.add(keys.paddlesOf(personId))
+    }
+  }
+}
+
 const change = message('change of a book', {
   bookId,
   personIds: list(id<SubjectId>()),
@@ -72,7 +118,7 @@ const change = message('change of a book', {
   changesPaddles: optional(mark),
 })
 
-/** It opens the books of these events, so use it only at the end of the feed, where they are still in memory. */
+/** Only servers up to release 0.8.0 use this read. It opens the books of these events, so use it only at the end of the feed, where they are still in memory. */
 export const bookChanges = readOfGroup({
   code: 249,
   args: record('changes of books', {
@@ -82,8 +128,9 @@ export const bookChanges = readOfGroup({
   }),
   answer: message('changes of books', { changes: list(change), next: count, isEnd: flag }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => allBookKeys,
   run({ state }, { after, limit }) {
     const { events, isEnd, next } = readFeed(state, after, limit)
-    return { changes: events.map(({ event }) => resolveChange(state, event)), next, isEnd }
+    return { changes: events.map(({ event }) => resolveChange(state, describeChange(event))), next, isEnd }
   },
 })

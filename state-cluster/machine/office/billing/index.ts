@@ -7,6 +7,7 @@
 import type { Domain } from '../../core/domain.ts'
 import { BillingBooks, booksKind } from './books.ts'
 import { watchPayers } from './cards/problems.ts'
+import { reportBooks } from './changes.ts'
 import { trimWriteOffs } from './consignors/statements.ts'
 import { indexOpenAccounts } from './customers/follow.ts'
 import { indexOffers } from './customers/offer-index.ts'
@@ -58,6 +59,7 @@ export const billing: Domain = {
       if (state.group.has('one_answer')) tellChanges(context)
       else resendCorrected(context)
       if (state.group.has('whole_gala')) mailReceipts(context)
+      reportBooks(state)
     }
     indexOpenAccounts(context)
     indexOffers(context)

@@ -20,6 +20,7 @@ import {
 import type { AuctionId, GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { timelineOf } from '../../../../protocol/ids.ts'
 import { placedEvent } from '../../core/events.ts'
+import { allBookKeys, keys, listAccountKeys, listShareKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { debtCodec, findDebt, listHeldDeposits } from './debts.ts'
 import { type FeedPage, findFeedStart, readBooksOf, readFeed } from './feed.ts'
@@ -38,6 +39,7 @@ const billingBook = readOfGroup({
   args: record('billing book', { bookId }),
   answer: message('billing book', { isOn: flag, isReady: flag, book: optional(bookViewCodec) }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => [keys.sale(bookId), keys.house],
   run({ state }, { bookId }) {
     const { books, group } = state
     const book = books.get(bookId)
@@ -51,6 +53,8 @@ const purchase = readOfGroup({
   args: record('purchase', { purchaseId: recordId }),
   answer: optional(purchaseViewCodec),
   scope: ({ purchaseId }) => ofBook({ bookId: purchaseId }),
+  dependsOn: ({ purchaseId }, found) =>
+    listShareKeys(bookIdOfRecord(purchaseId) ?? purchaseId, found?.bidderId),
   run({ state }, { purchaseId }) {
     const bookId = bookIdOfRecord(purchaseId)
     const book = bookId === undefined ? undefined : state.books.get(bookId)
@@ -76,6 +80,14 @@ const bookPurchases = readOfGroup({
     isWinHeld: added(mark),
   }),
   scope: ofBook,
+  dependsOn: ({ auctionId, bookId, personId }, { purchases }) =>
+    auctionId === undefined
+      ? listShareKeys(bookId, personId)
+      : [
+          keys.catalogue(bookId),
+          keys.lot(auctionId),
+          ...purchases.flatMap(({ bidderId }) => listShareKeys(bookId, bidderId)),
+        ],
   run({ state }, { after, auctionId, bookId, limit, personId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { purchases: [] }
@@ -99,6 +111,7 @@ const booksOfPerson = readOfGroup({
   args: record('books of a person', { groupId, personId: id<SubjectId>(), after: count, limit: pageLimit }),
   answer: message('books of a person', { bookIds: list(bookId), next: optional(count) }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ personId }, { bookIds }) => listAccountKeys(personId, bookIds),
   run: ({ state }, { after, limit, personId }) => readBooksOf(state, personId, after, limit),
 })
 
@@ -125,6 +138,7 @@ const billingFeed = readOfGroup({
     sharers: added(list(id<SubjectId>())),
   }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => allBookKeys,
   run({ state }, { after, fromMs, limit, types }) {
     const from = after ?? (fromMs === undefined ? 0 : findFeedStart(state, fromMs))
     const timeline = timelineOf(state.house.timelineEpoch)
@@ -154,6 +168,7 @@ const salePurchases = readOfGroup({
   }),
   answer: message('purchases of a sale', { purchases: list(purchaseViewCodec), next: optional(id()) }),
   scope: ofBook,
+  dependsOn: ({ bidderId, bookId }) => listShareKeys(bookId, bidderId),
   run({ state }, query) {
     const book = state.books.get(query.bookId)
     if (book === undefined) return { purchases: [] }
@@ -179,6 +194,11 @@ const personPurchases = readOfGroup({
     next: optional(message('cursor', personCursor)),
   }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ personId }, { purchases }) =>
+    listAccountKeys(
+      personId,
+      purchases.map(({ bookId }) => bookId),
+    ),
   run({ state }, { after, limit, personId, skip }) {
     const { found, next } = openBooksOf(state, personId, after)
     const purchases: PurchaseView[] = []
@@ -199,6 +219,7 @@ const debtsOfPerson = readOfGroup({
   args: record('debts of a person', { groupId, personId: id<SubjectId>(), after: count }),
   answer: message('debts of a person', { debts: list(debtCodec), next: optional(count) }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ personId }) => [...listAccountKeys(personId), keys.sales],
   run({ state }, { after, personId }) {
     const { found, ...next } = openBooksOf(state, personId, after)
     const debts = found.flatMap(({ book }) => findDebt(state, book, personId) ?? [])
@@ -211,6 +232,7 @@ const billingReadiness = readOfGroup({
   args: record('billing readiness', { groupId }),
   answer: message('billing readiness', { isOn: flag, isReady: flag }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [],
   run: ({ state: { books, group } }) => ({ isOn: group.has('invoices'), isReady: books.isReady }),
 })
 

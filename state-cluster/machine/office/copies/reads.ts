@@ -17,6 +17,7 @@ import {
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { practicePrefix } from '../../../../protocol/sales/practice.ts'
+import { keys, listBookKeys, listWholeSaleKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { disclosureOf } from '../../engine/auctions/sales/joining.ts'
 import { lotsPerPageMax, ofSale, pageOf } from '../../engine/auctions/sales/reads.ts'
@@ -49,6 +50,7 @@ const leftLots = readOfGroup({
   args: record('left lots', { saleId, after: cursor, limit: added(integer(1, lotsPerPageMax)) }),
   answer: message('left lots', { lots: list(leftLot), next: cursor }),
   scope: ofSale,
+  dependsOn: ({ saleId }) => listBookKeys(saleId),
   run({ state }, { after, limit = lotsPerPageMax, saleId }) {
     const book = state.books.get(saleId)
     if (book?.sale === undefined) return { lots: [] }
@@ -73,6 +75,7 @@ const deletedReceipts = readOfGroup({
   args: record('deleted receipts', { saleId }),
   answer: list(id()),
   scope: ofSale,
+  dependsOn: ({ saleId }) => listBookKeys(saleId),
   run({ state }, { saleId }) {
     // A lot that has come twice counts as it came last.
     const latest = new Map(
@@ -88,6 +91,7 @@ const paddlesToCopy = readOfGroup({
   args: record('paddles to copy', { saleId, after: count }),
   answer: copiedPaddles,
   scope: ofSale,
+  dependsOn: ({ saleId }) => listBookKeys(saleId),
   run: ({ state }, { after, saleId }) =>
     (state.sales.get(saleId)?.paddlesAfter(after, 200) ?? []).map((paddle) => {
       const { bidderId, main } = paddle
@@ -110,6 +114,7 @@ const presentIds = readOfGroup({
   args: record('present ids', { ids: list(id<SubjectId>(), 1_000) }),
   answer: list(message('person', { id: optional(id<SubjectId>()) })),
   scope: () => 'first',
+  dependsOn: () => [keys.people],
   run: ({ state: { buyers } }, { ids }) =>
     ids.map((one) => buyers.resolve(one)).map((one) => (buyers.get(one)?.isRemoved ? {} : { id: one })),
 })
@@ -120,6 +125,7 @@ const practiceCopies = readOfGroup({
   args: record('practice copies', { personId: id<SubjectId>() }),
   answer: list(id<SubjectId>()),
   scope: () => 'first',
+  dependsOn: () => [keys.people],
   run: ({ state: { buyers } }, { personId }) =>
     buyers
       .listByPrefix(practicePrefix)
@@ -143,6 +149,7 @@ const underbids = readOfGroup({
   args: record('underbids', { saleId, after: cursor }),
   answer: message('underbids', { lots: list(underbid), next: cursor }),
   scope: ofSale,
+  dependsOn: ({ saleId }) => listWholeSaleKeys(saleId),
   run({ state }, { after, saleId }) {
     const book = state.books.get(saleId)
     if (book?.sale === undefined) return { lots: [] }

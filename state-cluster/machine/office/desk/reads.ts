@@ -19,6 +19,8 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
+import { bookIdOfAuction } from '../../core/home-ids.ts'
+import { listWholeSaleKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
 import { bidSource, writtenKind } from '../../engine/auctions/lot-state.ts'
@@ -88,6 +90,7 @@ const desk = readOfGroup({
   args: record('desk', { auctionId: id<AuctionId>() }),
   answer: optional(deskCodec),
   scope: ({ auctionId }) => ({ auctionId }),
+  dependsOn: ({ auctionId }) => listWholeSaleKeys(bookIdOfAuction(auctionId)),
   run({ state }, { auctionId }): Desk | undefined {
     const auction = state.auctions.get(auctionId)
     const sale = auction && state.sales.ofLot(auction)
@@ -116,6 +119,7 @@ const writtenBids = readOfGroup({
   }),
   answer: optional(message('page of written bids', { bids: list(writtenBid), next: optional(id()) })),
   scope: ofSale,
+  dependsOn: ({ saleId }) => listWholeSaleKeys(saleId),
   run({ state }, { after, limit, saleId }) {
     const sale = state.sales.get(saleId)
     if (sale === undefined) return undefined

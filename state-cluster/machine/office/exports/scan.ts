@@ -22,6 +22,7 @@ import { type AuctionId, type GroupId, idLengthMax, timelineOf } from '../../../
 import { exportTables, type TableName } from '../../../../protocol/operating/export-tables.ts'
 import { isPractice } from '../../../../protocol/sales/practice.ts'
 import type { PlacedEvent } from '../../core/events.ts'
+import { keys } from '../../core/keys.ts'
 import { type Read, type ReadSource, readOfGroup } from '../../core/read.ts'
 import { streamCodes } from '../../core/streams.ts'
 import { tables } from './rows.ts'
@@ -80,6 +81,7 @@ export const exportPage: Read<Query, Page | undefined> = {
     args: query,
     answer: optional(page),
     scope: ({ groupId }) => ({ groupId }),
+    dependsOn: () => [keys.moment],
     run,
   }),
   isBulk: true,

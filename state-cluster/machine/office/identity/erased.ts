@@ -8,6 +8,7 @@
 import { count, flag, id, type Plain, record, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 
 export const erasedKind = 37
 const slots = 100_000
@@ -22,6 +23,10 @@ class Slot extends Stored {
   constructor(entry: Entry) {
     super()
     this.entry = entry
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.person(this.entry.buyerId))
   }
 
   rowKind(): number {

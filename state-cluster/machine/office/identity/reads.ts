@@ -1,6 +1,7 @@
 /** Reads of merged records and erased people. */
 import { added, count, id, list, message, record, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import { keys, listPeopleKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 
 const mergesPerRead = 2_000
@@ -17,6 +18,7 @@ const family = readOfGroup({
     attemptId: added(id()),
   }),
   scope: () => 'first',
+  dependsOn: ({ buyerId }, { ids }) => listPeopleKeys([buyerId, ...ids]),
   run({ state }, args) {
     const records = state.buyers.listFamily(args.buyerId)
     return {
@@ -34,6 +36,7 @@ const merges = readOfGroup({
   args: record('merges', { skip: count }),
   answer: list(message('merge', { fromId: buyerId, intoId: buyerId, atMs: count })),
   scope: () => 'first',
+  dependsOn: () => [keys.people],
   run: ({ state }, { skip }) =>
     state.buyers.mergedRecords
       .slice(skip, skip + mergesPerRead)

@@ -8,6 +8,7 @@
  */
 import { added, count, flag, id, type Plain, record, text, type ValueOf } from '../../../../lib/wire/codec.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 
 export const intentKind = 18
 export const openIntentsMax = 1_000
@@ -38,6 +39,10 @@ class IntentRow extends Stored {
   constructor(intent: Intent) {
     super()
     this.intent = intent
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.intents)
   }
 
   rowKind(): number {

@@ -1,5 +1,6 @@
 /** The reads of intents. Source: docs/reference/spec.md INTENT1. */
 import { added, count, id, list, message, optional, record } from '../../../../lib/wire/codec.ts'
+import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { intentRecord } from './intents.ts'
 
@@ -8,6 +9,7 @@ const intent = readOfGroup({
   args: record('intent', { id: id() }),
   answer: optional(intentRecord),
   scope: () => 'first',
+  dependsOn: () => [keys.intents],
   run: ({ state }, args) => state.intents.get(args.id),
 })
 
@@ -17,6 +19,7 @@ const openIntents = readOfGroup({
   args: record('open intents', {}),
   answer: list(message('open intent', { id: id(), kind: id(), order: count, startedAtMs: added(count) })),
   scope: () => 'first',
+  dependsOn: () => [keys.intents],
   run: ({ state }) =>
     [...state.intents.open.values()].map(({ intent: { id, kind, order, startedAtMs } }) => ({
       id,

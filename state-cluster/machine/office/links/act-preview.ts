@@ -18,6 +18,7 @@ import {
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { purchasesPerStep } from '../../../../protocol/office/billing/resale-terms.ts'
 import type { DomainState } from '../../core/domain.ts'
+import { listWholeSaleKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import type { Paddle } from '../../engine/auctions/sales/sales.ts'
 import type { Book } from '../billing/book.ts'
@@ -152,6 +153,7 @@ export const actPreview = readOfGroup({
   }),
   answer: list(previewItem),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listWholeSaleKeys(bookId),
   run({ state }, { act, bidderId, bookId, move = [], withId = bidderId }) {
     const book = state.books.get(bookId)
     const from = book?.paddleOf(bidderId)?.person

@@ -3,6 +3,7 @@ import { count, flag, id, list, message, optional, record, text, word } from '..
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
+import { listBookKeys, listWholeSaleKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { paddleView, paddleViewCodec } from '../../engine/auctions/sales/view.ts'
 import { listArrivals } from '../billing/guests/arrivals.ts'
@@ -36,6 +37,7 @@ const linkPreview = readOfGroup({
     amount: count,
   }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listWholeSaleKeys(bookId),
   run({ state }, { bidderId, bookId, intoId, isMerge }) {
     const book = state.books.get(bookId)
     const from = book?.paddleOf(bidderId)
@@ -82,6 +84,7 @@ const linkStakes = readOfGroup({
     hasUncheckedLots: flag,
   }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listWholeSaleKeys(bookId),
   run({ state: { auctions, sales } }, { bookId, personIds }) {
     const sale = sales.get(bookId as SaleId)
     const parties = personIds.map(
@@ -107,6 +110,7 @@ const paddleHolder = readOfGroup({
   args: record('holder of a paddle', { bookId, number: count }),
   answer: optional(paddleViewCodec),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listWholeSaleKeys(bookId),
   run({ state: { sales } }, { bookId, number }) {
     const paddle = sales
       .get(bookId as SaleId)
@@ -122,6 +126,7 @@ const billedPayers = readOfGroup({
   args: record('billed payers', { bookId, personIds: list(id<SubjectId>(), 1_000) }),
   answer: list(id<SubjectId>()),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { bookId, personIds }) {
     const book = state.books.get(bookId)
     if (book === undefined) return personIds
@@ -173,6 +178,7 @@ const swapPreview = readOfGroup({
     }),
   ),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listWholeSaleKeys(bookId),
   run({ state }, { bookId, ...numbers }) {
     const book = state.books.get(bookId)
     const pair = findSwapped(book, numbers)

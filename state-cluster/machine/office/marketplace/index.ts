@@ -21,6 +21,7 @@ import { siteWebhooksMax } from '../../../../protocol/office/billing/marketplace
 import { Stored } from '../../core/changes.ts'
 import { type ByType, declareCommand } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { refuse } from '../../core/refuse.ts'
 import { lotKind, lotReported, reportLots } from './lot-feed.ts'
 
@@ -49,6 +50,10 @@ class SiteWebhooks extends Stored {
   all: readonly SiteWebhook[] = []
   /** The kinds of lot events that this group records. Absent: none. */
   lotKinds: readonly ValueOf<typeof lotKind>[] | undefined = undefined
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.webhooks)
+  }
 
   rowKind(): number {
     return webhooksKind

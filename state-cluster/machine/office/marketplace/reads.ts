@@ -2,6 +2,7 @@
 import { type Codec, count, flag, list, optional, record } from '../../../../lib/wire/codec.ts'
 import type { GroupId } from '../../../../protocol/ids.ts'
 import { placedEvent } from '../../core/events.ts'
+import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { siteWebhook } from './index.ts'
 import { type LotReported, lotKind } from './lot-feed.ts'
@@ -18,6 +19,7 @@ const siteWebhooks = readOfGroup({
   args: record('site webhooks', {}),
   answer: list(siteWebhook),
   scope: () => 'first',
+  dependsOn: () => [keys.webhooks],
   run: ({ state }) => state.siteWebhooks.all,
 })
 
@@ -33,6 +35,7 @@ const lotFeed = readOfGroup({
     isEnd: flag,
   }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [keys.webhooks, keys.auctions, keys.moment],
   run({ state: { group, past, siteWebhooks } }, { after = group.eventsMade }) {
     const events = past.eventsAfter('lotFeed', '', after, lotEventsPerPage) as readonly PlacedReport[]
     const cut = events[lotEventsPerPage - 1]

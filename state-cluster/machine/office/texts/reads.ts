@@ -1,6 +1,7 @@
 /** The reads of text messages. All need the feature `text_messages`. */
 import { count, id, list, message, optional, record, text } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+import { keys, listShareKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { numberCodec, textHistoryCodec } from '../../engine/buyers/mobile.ts'
 import { isLive } from '../billing/book.ts'
@@ -20,6 +21,7 @@ const numberCandidates = readOfGroup({
   args: record('number candidates', { number: numberCodec }),
   answer: list(message('candidate', { buyerId, stored: text() })),
   scope,
+  dependsOn: () => [keys.people],
   run: ({ state }, { number }) =>
     state.buyers.numbers
       .listCandidates(number)
@@ -35,6 +37,7 @@ const textHistory = readOfGroup({
   args: record('text history', { buyerId }),
   answer: message('text history', { history: textHistoryCodec, groupTimeMs: count }),
   scope,
+  dependsOn: ({ buyerId }) => [keys.person(buyerId)],
   run: ({ state }, args) => ({
     history: state.buyers.getPresent(args.buyerId)?.textHistory ?? { bidding: {}, wins: [], winSentAtMs: 0 },
     groupTimeMs: state.group.lastAtMs,
@@ -50,6 +53,7 @@ const textLog = readOfGroup({
     problem: optional(failureCodec),
   }),
   scope,
+  dependsOn: () => [keys.texts, keys.moment],
   run({ state: { group, textLog: log } }) {
     const atMs = group.lastAtMs
     const { failures, problem } = log.content
@@ -68,6 +72,7 @@ const announcedWins = readOfGroup({
   args: record('announced wins', { bookId, buyerId }),
   answer: list(id<AuctionId>()),
   scope: ofBook,
+  dependsOn: ({ bookId, buyerId }) => listShareKeys(bookId, buyerId),
   run({ state }, args) {
     const book = state.books.get(args.bookId)
     if (book === undefined) return []

@@ -12,6 +12,7 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { textCauseCodec } from '../../engine/buyers/mobile.ts'
 
 export const textLogKind = 38
@@ -52,6 +53,10 @@ export class TextLog extends Stored {
   constructor(changes: Changes) {
     super()
     this.changes = changes
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.texts)
   }
 
   rowKind(): number {

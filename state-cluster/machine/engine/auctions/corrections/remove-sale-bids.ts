@@ -50,6 +50,10 @@ const row = record('removals of bids', { waiting: list(removal) })
 export class Removals extends Stored {
   waiting: readonly Removal[] = []
 
+  reportKeys(): void {
+    // No live read shows this row.
+  }
+
   rowKind(): number {
     return removalsKind
   }

@@ -23,7 +23,7 @@ export function relist(context: ApplyContext, withdrawn: Auction, fresh: Auction
   const auction = auctions.unarchive(withdrawn)
   const { id, ordinal, sellerId, version } = auction.terms
   retention.reopened(auction.endedPosition)
-  changes.touch(retention)
+  changes.touchQuietly(retention)
   auction.epoch = Math.max(auction.epoch + (owner.id === auction.owner.id ? 0 : 1), house.timelineEpoch)
   auction.owner = owner
   auction.opensAtMs = opensAtMs

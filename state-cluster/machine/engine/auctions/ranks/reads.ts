@@ -18,6 +18,7 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { DomainState } from '../../../core/domain.ts'
+import { keys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { type Auction, aliasOf } from '../auction.ts'
 import { alias } from '../events.ts'
@@ -56,6 +57,7 @@ const ranking = readOfGroup({
   }),
   answer: optional(list(rankedBid)),
   scope: ({ auctionId }) => ({ auctionId }),
+  dependsOn: ({ auctionId }, found) => [keys.lot(auctionId), ...(found ? [keys.allBids] : [])],
   run: ({ state }, { auctionId, ...reader }) => rankingFor(state, auctionId, reader),
 })
 

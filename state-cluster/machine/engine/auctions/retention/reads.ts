@@ -9,6 +9,7 @@
 import { count, id, optional, record } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import type { PlacedEvent, StreamId } from '../../../core/events.ts'
+import { keys } from '../../../core/keys.ts'
 import { type ReadSource, readOfGroup } from '../../../core/read.ts'
 import { streamCodes } from '../../../core/streams.ts'
 
@@ -42,6 +43,7 @@ const removedAuction = readOfGroup({
   args: record('removed auction', { auctionId: id<AuctionId>() }),
   answer: optional(count),
   scope: ({ auctionId }) => ({ auctionId }),
+  dependsOn: ({ auctionId }) => [keys.lot(auctionId)],
   run: ({ state }, { auctionId }) => state.auctions.endOfRemoved(auctionId),
 })
 

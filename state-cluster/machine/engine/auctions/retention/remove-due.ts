@@ -22,7 +22,7 @@ export function removeDue(context: ApplyContext): void {
   const { justEnded } = auctions
   // The mark describes the state before this entry, whose events get their positions only afterwards.
   const moment = { atMs, position: group.eventsMade, auctions: auctions.made.ended - justEnded.length }
-  if (retention.add(moment, limits)) changes.touch(retention)
+  if (retention.add(moment, limits)) changes.touchQuietly(retention)
   if (state.house.settings.historyForMs !== undefined) context.runJob(removing, () => removeSome(context))
   for (const { id: auctionId } of justEnded) context.publish({ type: 'auction_ended', atMs, auctionId })
 }

@@ -9,6 +9,7 @@
  */
 import { count, list, type Plain, record, type ValueOf } from '../../../../../lib/wire/codec.ts'
 import { Stored } from '../../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../../core/keys.ts'
 import type { Limits } from '../../../core/limits.ts'
 
 export const retentionKind = 80
@@ -60,6 +61,10 @@ export class Retention extends Stored {
     const shifted = (one: Mark): Mark => ({ ...one, atMs: Math.min(one.atMs, toMs) })
     this.removed = shifted(this.removed)
     this.marks = this.marks.map(shifted)
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.everything)
   }
 
   rowKind(): number {

@@ -68,7 +68,7 @@ export function withdrawAbsenteeBid(context: ApplyContext, auction: Auction, bid
 
 function changed({ state }: ApplyContext, bidder: Bidder): Reply {
   noteClaims(state, bidder.auction, bidder)
-  state.changes.touch(bidder.auction)
+  state.changes.touchQuietly(bidder.auction)
   state.changes.touch(bidder)
   return replyTo(bidder)
 }

@@ -16,6 +16,7 @@ import { type Amount, addCapped, amountMax } from '../../../../../protocol/money
 import { billOf, chargesOn } from '../../../../../protocol/sales/charges.ts'
 import { findPlausibleAmount } from '../../../../../protocol/sales/guest-terms.ts'
 import type { DomainState, Rejected } from '../../../core/domain.ts'
+import { keys, type TouchedKeys } from '../../../core/keys.ts'
 import type { Auction, Bidder } from '../auction.ts'
 import type { BidderFacts } from '../formats/format.ts'
 import { hasBid } from '../last-bid.ts'
@@ -175,7 +176,7 @@ export function mayWin(bidder: Bidder | undefined): boolean {
 
 /** Recomputes these bidders' exposure on a lot. Call it after every change to the lot's bids. */
 export function noteClaims(
-  { sales }: DomainState,
+  { changes, sales }: DomainState,
   auction: Auction,
   ...bidders: readonly (BidderFacts | undefined)[]
 ): void {
@@ -187,19 +188,21 @@ export function noteClaims(
     const claim = claimOn(auction, paddle.bidderId)
     const change = claim - (paddle.claims.get(auction) ?? 0)
     paddle.claims.set(auction, claim)
-    changeClaimed(paddle, change)
+    changeClaimed(changes.keys, paddle, change)
   }
 }
 
 /** Removes an ended lot from the paddle's open claims. */
-export function dropClaim(paddle: Paddle, auction: Auction): void {
+export function dropClaim({ changes }: DomainState, paddle: Paddle, auction: Auction): void {
   const claim = paddle.claims.get(auction) ?? 0
   paddle.claims.delete(auction)
-  changeClaimed(paddle, -claim)
+  changeClaimed(changes.keys, paddle, -claim)
 }
 
 /** The sum stops at the largest amount. Beyond it, rounding would make a restored replica differ from a running one. */
-function changeClaimed(paddle: Paddle, change: number): void {
+function changeClaimed(touched: TouchedKeys, paddle: Paddle, change: number): void {
+  for (const { bidderId } of paddle.party) touched.add(keys.bidsOf(bidderId))
+
   const { claimed, claims } = paddle
   paddle.claimed =
     claimed < amountMax ? Math.min(amountMax, claimed + change) : [...claims.values()].reduce(addCapped, 0)

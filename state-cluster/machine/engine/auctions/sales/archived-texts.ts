@@ -15,6 +15,7 @@ import {
 import type { AuctionId, SaleId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../../core/domain.ts'
+import { listCatalogueKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { endPositionOf, termsOf } from '../rows.ts'
 import { ofSale } from './reads.ts'
@@ -44,6 +45,7 @@ export const isSaleArchived = readOfGroup({
   args: record('archived sale', { saleId: id<SaleId>() }),
   answer: flag,
   scope: ofSale,
+  dependsOn: ({ saleId }) => listCatalogueKeys(saleId),
   run: ({ state: { auctions, sales } }, { saleId }) =>
     sales.get(saleId)?.drafts.size === 0 && !auctions.hasLotsOf(saleId),
 })
@@ -54,6 +56,7 @@ export const archivedTexts = readOfGroup({
   args: record('archived texts', { saleId: id<SaleId>(), after: optional(id()) }),
   answer: message('archived texts', { lots: list(lotText), next: optional(id()) }),
   scope: ofSale,
+  dependsOn: ({ saleId }) => listCatalogueKeys(saleId),
   run({ state }, { after, saleId }) {
     const ids = state.sales.get(saleId)?.lotsAfter(after, lotsPerRead) ?? []
     const next = lotOfId(ids[lotsPerRead - 1] ?? '')?.number

@@ -25,6 +25,7 @@ import {
   placeOfLot,
 } from '../../../../../protocol/sales/lots.ts'
 import type { DomainState, Rejected } from '../../../core/domain.ts'
+import { keys, listPriceKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { type AuctionTerms, bySchedule, privateFields } from '../commands.ts'
 import { changedFields, patchTerms, termsPatch } from '../edits/patch.ts'
@@ -101,6 +102,7 @@ const lotNumbers = readOfGroup({
   args: record('lot numbers', { saleId: id<SaleId>(), lots: list(id(), lotsPerBatchMax), atMs: count }),
   answer: optional(lotNumbersCodec),
   scope: ofSale,
+  dependsOn: ({ saleId }) => [...listPriceKeys(saleId), keys.moment],
   run({ state }, { atMs: serverMs, lots, saleId }) {
     const { auctions, group, limits, sales } = state
     const atMs = Math.max(serverMs, group.lastAtMs)
@@ -177,6 +179,7 @@ const editChecks = readOfGroup({
   args: record('edits', { saleId: id<SaleId>(), edits: list(edit, lotsPerBatchMax), atMs: count }),
   answer: optional(list(editCheck)),
   scope: ofSale,
+  dependsOn: ({ saleId }) => [...listPriceKeys(saleId), keys.moment],
   run({ state }, { atMs, edits, saleId }) {
     const sale = state.sales.get(saleId)
     return sale && edits.map((one) => checkEdit(state, sale, one, atMs))

@@ -35,12 +35,12 @@ export function followLot(context: ApplyContext, auction: Auction): void {
     sale.lastOver = undefined
   } else if (opensAtMs <= atMs) sale.lastOver = lotOfId(auctionId)?.number
   if (auction.hasEnded && visibleCount(auction) > 0 && state.group.has('catalogue')) sale.hadBids = true
-  state.changes.touch(sale)
+  state.changes.touchQuietly(sale)
   if (!auction.hasEnded) return
   for (const { id } of bidders) {
     const paddle = sale.paddleOf(id)
     if (paddle === undefined) continue
-    dropClaim(paddle, auction)
+    dropClaim(state, paddle, auction)
     if (paddle.hasOwnBid) join(state, paddle)
     // Once there are books, the purchase adds the price.
     if (winner?.id !== id || state.group.has('invoices')) continue

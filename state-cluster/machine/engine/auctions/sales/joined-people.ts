@@ -1,6 +1,7 @@
 /** Lists the people whom the staff of sales may see (joining.ts), so that a search never has to pass over anybody else. */
 import { type Codec, count, id, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
 import type { GroupId, SubjectId } from '../../../../../protocol/ids.ts'
+import { keys } from '../../../core/keys.ts'
 import { readLimit, readOfGroup } from '../../../core/read.ts'
 import { disclosureOf } from './joining.ts'
 import { isLedBy } from './sales.ts'
@@ -19,6 +20,7 @@ export const joinedPeople = readOfGroup({
   }),
   answer: message('joined people', { ids: list(id<SubjectId>()) }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [keys.sales, keys.allPaddles],
   run({ state: { sales } }, { after = '', limit, paddle: number, staffId }) {
     let ids: SubjectId[] = []
     /** Once the page is full, its last id: no later one can be part of it. */

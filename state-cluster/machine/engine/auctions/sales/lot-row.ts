@@ -6,6 +6,8 @@
 import { added, count, mark, type Plain, record, type ValueOf } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import { Stored } from '../../../core/changes.ts'
+import { bookIdOfAuction } from '../../../core/home-ids.ts'
+import { keys, type TouchedKeys } from '../../../core/keys.ts'
 import { auctionTerms } from '../commands.ts'
 
 export const lotKind = 114
@@ -31,6 +33,11 @@ export class LotRow extends Stored {
     super()
     this.id = id
     this.draft = draft
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.catalogue(bookIdOfAuction(this.id)))
+    touched.add(keys.sales)
   }
 
   rowKind(): number {

@@ -70,7 +70,7 @@ const enterSaleCommand = declareCommand('enter_sale', 113, {
     if (!(paddle instanceof Paddle)) return paddle
     if (number !== undefined) {
       sale.lastSelfNumber = number
-      state.changes.touch(sale)
+      state.changes.touchQuietly(sale)
     }
     state.office.followEntry(state, paddle, isAwaited)
     join(state, paddle)
@@ -209,7 +209,7 @@ const isPracticeGuestElsewhere = ({ group }: DomainState, sale: Sale, bidderId: 
 /** Call before a number is chosen: from then on, the count of paddles does not give the next automatic number. */
 export function startCounting({ changes }: DomainState, sale: Sale): void {
   sale.lastAutomatic ??= sale.paddles.length
-  changes.touch(sale)
+  changes.touchQuietly(sale)
 }
 
 /** The next free number for a bidder who registers, if the sale keeps these apart from its printed paddles. */
@@ -225,7 +225,7 @@ export function takeNextNumber({ changes }: DomainState, sale: Sale): number {
   if (sale.lastAutomatic === undefined) return sale.paddles.length + 1
   do sale.lastAutomatic += 1
   while (sale.paddleNumbered(sale.lastAutomatic) !== undefined)
-  changes.touch(sale)
+  changes.touchQuietly(sale)
   return sale.lastAutomatic
 }
 

@@ -19,6 +19,8 @@ import {
 import type { AuctionId, GroupId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../../core/domain.ts'
+import { bookIdOfAuction } from '../../../core/home-ids.ts'
+import { type Key, keys, listBookKeys, listCatalogueKeys, listWholeSaleKeys } from '../../../core/keys.ts'
 import { type Read, readLimit, readOfGroup } from '../../../core/read.ts'
 import { aliasOf } from '../auction.ts'
 import { alias } from '../events.ts'
@@ -52,6 +54,13 @@ const sale = readOfGroup({
   args: record('sale', { saleId: id<SaleId>() }),
   answer: optional(saleViewCodec),
   scope: ofSale,
+  dependsOn: ({ saleId }) => [keys.sale(saleId)],
+  fieldKeys: ({ saleId }) => ({
+    lots: keys.catalogue(saleId),
+    unpublishedLots: keys.catalogue(saleId),
+    paddles: keys.paddleCounts,
+    effectiveClosesAtMs: keys.movedCloses,
+  }),
   run({ state }, { saleId }) {
     const found = state.sales.get(saleId)
     return found && saleView(state, found)
@@ -64,6 +73,7 @@ const sales = readOfGroup({
   args: record('sales', { groupId: count as Codec<GroupId>, after: optional(text(160)), limit: readLimit }),
   answer: message('page of sales', { sales: list(saleViewCodec), next: optional(text()) }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [keys.sales, keys.paddleCounts, keys.movedCloses],
   run({ state }, { after, limit }) {
     const found = state.sales.after(after, Math.min(limit, 1_000))
     const last = found.at(-1)
@@ -94,6 +104,10 @@ const lots = readOfGroup({
   }),
   answer: optional(lotPageCodec),
   scope: ofSale,
+  dependsOn: ({ saleId }, page) => [
+    ...listCatalogueKeys(saleId),
+    ...(page?.lots ?? []).map(({ id }) => keys.lot(id)),
+  ],
   run({ state }, { after, limit, saleId }) {
     const found = state.sales.get(saleId)
     if (found === undefined) return undefined
@@ -102,11 +116,21 @@ const lots = readOfGroup({
   },
 })
 
+/** The fields of a paddle that bids change. */
+const describeExposure = (key: Key): Record<string, Key> => ({
+  exposure: key,
+  openLots: key,
+  publicExposure: key,
+  publicLots: key,
+})
+
 const paddle = readOfGroup({
   code: 115,
   args: record('paddle', { saleId: id<SaleId>(), bidderId: id<SubjectId>() }),
   answer: optional(paddleViewCodec),
   scope: ofSale,
+  dependsOn: ({ bidderId, saleId }) => [keys.sale(saleId), keys.paddlesOf(bidderId)],
+  fieldKeys: ({ bidderId }) => describeExposure(keys.bidsOf(bidderId)),
   run({ state }, { bidderId, saleId }) {
     const found = state.sales.get(saleId)?.paddleOf(bidderId)
     return found && paddleView(state.sales, found)
@@ -119,6 +143,8 @@ const paddles = readOfGroup({
   args: record('paddles', { saleId: id<SaleId>(), after: count, limit: readLimit }),
   answer: optional(list(paddleViewCodec)),
   scope: ofSale,
+  dependsOn: ({ saleId }) => [keys.sale(saleId), keys.paddles(saleId), keys.blocks],
+  fieldKeys: () => describeExposure(keys.allBids),
   run: ({ state }, { after, limit, saleId }) =>
     state.sales
       .get(saleId)
@@ -132,6 +158,7 @@ const lotPaddles = readOfGroup({
   args: record('paddles of a lot', { auctionId: id<AuctionId>(), after: count, limit: readLimit }),
   answer: list(message('paddle of a lot', { paddle: paddleViewCodec, bidder: alias })),
   scope: ({ auctionId }) => ({ auctionId }),
+  dependsOn: ({ auctionId }) => listWholeSaleKeys(bookIdOfAuction(auctionId)),
   run({ state }, { after, auctionId, limit }) {
     const auction = state.auctions.get(auctionId)
     const sale = auction && state.sales.ofLot(auction)
@@ -156,6 +183,7 @@ const deposits = readOfGroup({
   args: record('deposits', { saleId: id<SaleId>(), after: count, limit: readLimit }),
   answer: optional(depositPageCodec),
   scope: ofSale,
+  dependsOn: ({ saleId }) => listBookKeys(saleId),
   run({ state }, { after, limit, saleId }) {
     const found = state.sales.get(saleId)?.deposits.slice(after, after + Math.min(limit, 1_000))
     return (
@@ -187,6 +215,7 @@ const purchases = readOfGroup({
   }),
   answer: optional(purchasePageCodec),
   scope: ofSale,
+  dependsOn: ({ saleId }) => listBookKeys(saleId),
   run({ state }, { after, limit, paddle: wanted, saleId }) {
     const found = state.sales.get(saleId)
     if (found === undefined) return undefined
@@ -218,6 +247,7 @@ const blockedBidders = readOfGroup({
   args: record('blocked bidders', { after: optional(id<SubjectId>()), limit: readLimit }),
   answer: blockPageCodec,
   scope: () => 'first',
+  dependsOn: () => [keys.blocks],
   run: ({ state: { sales } }, { after, limit }) => ({
     blocked: sales
       .blockedAfter(after, Math.min(limit, 1_000))
@@ -231,6 +261,7 @@ const block = readOfGroup({
   args: record('block', { groupId: count as Codec<GroupId>, bidderId: id<SubjectId>() }),
   answer: optional(blockCodec),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ bidderId }) => [keys.paddlesOf(bidderId)],
   run: ({ state }, { bidderId }) => state.sales.blockOf(bidderId),
 })
 
@@ -244,6 +275,7 @@ const joinedBidders = readOfGroup({
   }),
   answer: list(id<SubjectId>()),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [keys.sales, keys.allPaddles],
   run({ state: { sales } }, { bidderIds, staffId }) {
     const asked = new Set(bidderIds)
     const joined = new Set<SubjectId>()
@@ -269,6 +301,11 @@ const paddlesOfBidder = readOfGroup({
   }),
   answer: list(message('paddle in a sale', { place: text(), sale: saleViewCodec, paddle: paddleViewCodec })),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ bidderId }, found) => [
+    keys.paddlesOf(bidderId),
+    ...found.map(({ sale }) => keys.sale(sale.id)),
+  ],
+  fieldKeys: ({ bidderId }) => ({ paddle: keys.bidsOf(bidderId) }),
   run: ({ state }, { after, bidderId, limit }) =>
     state.sales
       .after(after, state.sales.size)
@@ -287,6 +324,7 @@ const salesOfBidder = readOfGroup({
   args: record('sales of a bidder', { groupId: count as Codec<GroupId>, bidderId: id<SubjectId>() }),
   answer: list(message('sale of a bidder', { saleId: id<SaleId>(), hasDeposit: flag })),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ bidderId }) => [keys.paddlesOf(bidderId)],
   run: ({ state: { sales } }, { bidderId }) =>
     sales.after(undefined, sales.size).flatMap((sale) => {
       const party = sale.paddleOf(bidderId)?.party
@@ -300,6 +338,7 @@ const hiddenSales: Read<{ readonly saleIds: readonly SaleId[] }, readonly SaleId
   args: record('hidden sales', { saleIds: list(id<SaleId>(), 1_000) }),
   answer: list(id<SaleId>()),
   scope: () => 'all',
+  dependsOn: () => [keys.sales],
   run: (sources, { saleIds }) =>
     saleIds.filter((one) => sources.some(({ state }) => state.sales.get(one)?.isHidden)),
 }

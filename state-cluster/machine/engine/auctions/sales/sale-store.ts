@@ -4,6 +4,7 @@ import type { Plain } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId, placeOfLot } from '../../../../../protocol/sales/lots.ts'
 import { type Changes, DroppedRows, Stored } from '../../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../../core/keys.ts'
 import { mergeAfter, OrderedSet } from '../../../core/ordered-set.ts'
 import type { Auction } from '../auction.ts'
 import type { Arrangement } from './arrangement.ts'
@@ -28,6 +29,11 @@ class BlockRow extends Stored {
     super()
     this.bidderId = bidderId
     this.block = block
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.paddlesOf(this.bidderId))
+    touched.add(keys.blocks)
   }
 
   rowKind(): number {
@@ -130,6 +136,7 @@ export class Sales {
     paddle.sale.addPaddle(paddle)
     this.paddleCount++
     this.changes.touch(paddle)
+    this.changes.keys.add(keys.paddleCounts)
     return paddle
   }
 
@@ -176,7 +183,7 @@ export class Sales {
     sale.arrangement = next
     if (next.work === undefined) this.arranging.delete(sale.id)
     else this.arranging.add(sale.id)
-    this.changes.touch(sale)
+    this.changes.touchQuietly(sale)
   }
 
   /** The next sale, in order of ids, whose lots are not all in their places. */
@@ -189,7 +196,7 @@ export class Sales {
     sale.task = task
     if (task.isDone) this.busy.delete(sale.id)
     else this.busy.add(sale.id)
-    this.changes.touch(sale)
+    this.changes.touchQuietly(sale)
   }
 
   /** The sales that have an unfinished task, in order of ids. */

@@ -30,6 +30,7 @@ import type { Amount } from '../../../../../protocol/money.ts'
 import type { Charges } from '../../../../../protocol/sales/charges.ts'
 import { isLotNumber, lotIdOf, numberAtPlace, placeOfLot } from '../../../../../protocol/sales/lots.ts'
 import { Stored } from '../../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../../core/keys.ts'
 import { mergeAfter, OrderedSet } from '../../../core/ordered-set.ts'
 import type { Auction } from '../auction.ts'
 import { type Arrangement, arrangement } from './arrangement.ts'
@@ -334,6 +335,12 @@ export class Sale extends Stored {
     paddle.deposit += kind === 'received' ? amount : -amount
   }
 
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.sale(this.id))
+    touched.add(keys.sales)
+    if (this.conditionsVersion > 1) touched.add(keys.corrections)
+  }
+
   rowKind(): number {
     return saleKind
   }
@@ -443,6 +450,12 @@ export class Paddle extends Stored {
     return this.link?.sameAs === undefined ? this : (this.sale.paddles[this.link.sameAs - 1] as Paddle)
   }
 
+  reportKeys(touched: TouchedKeys): void {
+    for (const { bidderId } of this.party) touched.add(keys.paddlesOf(bidderId))
+    touched.add(keys.paddles(this.sale.id))
+    touched.add(keys.allPaddles)
+  }
+
   rowKind(): number {
     return paddleKind
   }
@@ -490,6 +503,10 @@ export class Deposit extends Stored {
     this.amount = amount
     this.reference = reference
     this.atMs = atMs
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    this.paddle.reportKeys(touched)
   }
 
   rowKind(): number {

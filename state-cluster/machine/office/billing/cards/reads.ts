@@ -13,6 +13,7 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { GroupId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { DomainState } from '../../../core/domain.ts'
+import { allBookKeys, keys, listBookKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import type { Book } from '../book.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
@@ -47,6 +48,7 @@ const cardsOn = readOfGroup({
   args: record('cards on', { groupId }),
   answer: flag,
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [],
   run: ({ state }) => state.group.has('cards'),
 })
 
@@ -55,6 +57,7 @@ const purchaseStanding = readOfGroup({
   args: record('standing of a purchase', { bookId, purchaseId: recordId }),
   answer: optional(purchaseStandingView),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { bookId, purchaseId }) {
     const book = state.books.get(bookId)
     const purchase = book?.purchase(purchaseId)
@@ -71,6 +74,7 @@ const undecidedPayments = readOfGroup({
     next: optional(text()),
   }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => allBookKeys,
   run({ state }, query) {
     const { payers, ...next } = pageWatched(state, query)
     const found = payers.map(([book, payerId]) => ({ book, ...cardsOf(book).byPayer.get(payerId) }))
@@ -92,6 +96,7 @@ const paymentProblems = readOfGroup({
   args: record('payment problems', watchedQuery),
   answer: message('payment problems', { problems: list(problemView), next: optional(text()) }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => allBookKeys,
   run({ state }, query) {
     const { payers, ...next } = pageWatched(state, query)
     return { problems: payers.flatMap(([book, payerId]) => viewProblems(state, book, payerId)), ...next }
@@ -103,6 +108,7 @@ const savedCards = readOfGroup({
   args: record('saved cards', { bookId, payerIds: list(person, 2_000) }),
   answer: list(pair(person, savedCard)),
   scope: ofBook,
+  dependsOn: ({ payerIds }) => payerIds.map(keys.accountOf),
   run: ({ state }, { bookId, payerIds }) =>
     payerIds.flatMap((payerId) => {
       const card = state.cardPayers.cardOf(bookId, payerId)
@@ -116,6 +122,7 @@ const cardsOfPerson = readOfGroup({
   args: record('cards of a person', { groupId, personId: person }),
   answer: list(pair(bookId, savedCard)),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ personId }) => [keys.accountOf(personId)],
   run: ({ state }, { personId }) =>
     [...state.cardPayers.rows()]
       .filter(({ payerId }) => payerId === personId)
@@ -131,6 +138,7 @@ const cardsNotLive = readOfGroup({
   args: record('cards that are not live', { groupId, after: text(512) }),
   answer: message('cards that are not live', { holders: list(pair(bookId, person)), next: optional(text()) }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => allBookKeys,
   run({ state }, { after }) {
     const rows = [...state.cardPayers.rows()]
       .filter(({ card, key }) => card !== undefined && card.livemode !== true && key > after)

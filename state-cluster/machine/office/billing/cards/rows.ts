@@ -16,6 +16,7 @@ import {
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { providerIdLengthMax } from '../../../../../protocol/office/billing/card-terms.ts'
 import { type Changes, type Row, Stored } from '../../../core/changes.ts'
+import { reportAccount, type TouchedKeys } from '../../../core/keys.ts'
 import { OrderedSet } from '../../../core/ordered-set.ts'
 
 export const payerRowKind = 254
@@ -48,6 +49,10 @@ class PayerRow extends Stored {
     this.key = key
     this.bookId = bookId
     this.payerId = payerId as SubjectId
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    reportAccount(touched, this.bookId, this.payerId)
   }
 
   rowKind(): number {

@@ -24,6 +24,7 @@ import type { AuctionId, GroupId, SubjectId } from '../../../../../protocol/ids.
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import { placedEvent } from '../../../core/events.ts'
+import { keys, listBookKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { chargedTax } from '../../../engine/auctions/sales/charge-classes.ts'
 import { type Book, isLive } from '../book.ts'
@@ -65,6 +66,7 @@ const consignorPage = readOfGroup({
   }),
   answer: message('page of consignors', { revision: count, consignors: list(consignorRecord) }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [keys.consignors],
   run: ({ state: { consignors } }, { after, limit }) => ({
     revision: consignors.revision,
     consignors: consignors.after(after, limit),
@@ -77,6 +79,7 @@ const consignors = readOfGroup({
   args: record('consignors', { ids: list(consignorId, 10_000) }),
   answer: list(consignorRecord),
   scope: () => 'first',
+  dependsOn: () => [keys.consignors],
   run: ({ state }, { ids }) => ids.flatMap((one) => state.consignors.get(one) ?? []),
 })
 
@@ -157,6 +160,7 @@ const consignorAccounts = readOfGroup({
   args: record('accounts of consignors', { bookId, consignorId: optional(consignorId), after: count }),
   answer: message('accounts of consignors', { accounts: list(accountCodec), next: optional(count) }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { after, bookId, consignorId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { accounts: [] }
@@ -208,6 +212,7 @@ const unlinkedPurchases = readOfGroup({
     unnamed: added(list(text())),
   }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { after, bookId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { lots: [], canLink: false }
@@ -243,6 +248,7 @@ const unsoldLots = readOfGroup({
   args: record('unsold lots', { bookId, consignorId: optional(id<SubjectId>()), after: optional(text(16)) }),
   answer: message('unsold lots', { lots: list(namingLot), open: count, next: optional(text()) }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { after, bookId, consignorId }) {
     const { auctions, books, sales } = state
     const book = books.get(bookId)
@@ -275,6 +281,7 @@ const statementEvents = readOfGroup({
   args: record('events of a statement', { bookId, consignorId, after: count }),
   answer: message('events of a statement', { events: list(placedEvent), next: optional(count) }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state: { books, past } }, { after, bookId, consignorId }) {
     const book = books.get(bookId)
     if (book === undefined) return { events: [] }

@@ -22,6 +22,7 @@ import {
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { applyBands, basisPointsMax, premiumBandsMax } from '../../../../../protocol/sales/charges.ts'
 import { type Changes, Stored } from '../../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../../core/keys.ts'
 import { mergeAfter, OrderedSet } from '../../../core/ordered-set.ts'
 import { foldWords, nameKey } from '../../../engine/buyers/contact.ts'
 
@@ -73,6 +74,10 @@ class ConsignorRow extends Stored {
   constructor(consignor: Consignor) {
     super()
     this.consignor = consignor
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.consignors)
   }
 
   rowKind(): number {

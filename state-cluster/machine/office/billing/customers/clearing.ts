@@ -12,6 +12,7 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { GroupId } from '../../../../../protocol/ids.ts'
 import type { DomainState } from '../../../core/domain.ts'
+import { allBookKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import type { Book } from '../book.ts'
 import type { BookId } from '../ids.ts'
@@ -58,5 +59,6 @@ export const clearing = readOfGroup({
   args: record('clearing', { groupId: count as Codec<GroupId>, from: text() }),
   answer: message('clearing', { amounts: list(pair(text(), number)), next: optional(text()) }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => allBookKeys,
   run: ({ state }, { from }) => listClearing(state, from, eventsPerRead),
 })

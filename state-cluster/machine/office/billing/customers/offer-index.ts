@@ -7,6 +7,7 @@ import { count, id, type Plain, record, type ValueOf } from '../../../../../lib/
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../../core/changes.ts'
 import type { ApplyContext, BookEvent, DomainState, Job } from '../../../core/domain.ts'
+import { keys, type TouchedKeys } from '../../../core/keys.ts'
 import { readFeed } from '../feed.ts'
 import { type BookId, bookId } from '../ids.ts'
 
@@ -25,6 +26,10 @@ class OfferedRow extends Stored {
   constructor(offered: Offered) {
     super()
     this.offered = offered
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.accountOf(this.offered.personId))
   }
 
   rowKind(): number {

@@ -16,6 +16,7 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../../core/changes.ts'
+import { keys, reportAccount, type TouchedKeys } from '../../../core/keys.ts'
 import { mergeAfter, OrderedSet } from '../../../core/ordered-set.ts'
 import { type BookId, bookId } from '../ids.ts'
 
@@ -52,6 +53,10 @@ class Progress extends Stored {
   offersReadTo?: number
   hasOffers?: true
 
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.everything)
+  }
+
   rowKind(): number {
     return progressKind
   }
@@ -71,6 +76,10 @@ class MarkRow extends Stored {
   constructor(mark: Mark) {
     super()
     this.mark = mark
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    reportAccount(touched, this.mark.bookId, this.mark.personId)
   }
 
   rowKind(): number {
@@ -104,7 +113,7 @@ export class OpenAccounts {
     const place = placeAccount(book, personId)
     const row = this.byPlace.get(place)
     if (isOpen && row === undefined) {
-      this.changes.touch(this.progress)
+      this.changes.touchQuietly(this.progress)
       this.changes.touch(this.add({ serial: ++this.progress.marksMade, bookId: book, personId }))
     } else if (!isOpen && row !== undefined) {
       this.changes.drop(row)

@@ -12,6 +12,7 @@ import {
 import type { GroupId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { isPractice } from '../../../../../protocol/sales/practice.ts'
 import type { DomainState } from '../../../core/domain.ts'
+import { keys, listAccountKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { isDeletedPractice, readBooksOf } from '../feed.ts'
 import { type BookId, bookId } from '../ids.ts'
@@ -45,6 +46,17 @@ export const bookSummaries = readOfGroup({
     next: optional(count),
   }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ personId }, { books }) => [
+    ...listAccountKeys(
+      personId,
+      books.map(({ bookId }) => bookId),
+    ),
+    // Callers choose books by the order of their last events, which a further event in the latest one keeps.
+    ...books
+      .toSorted((one, other) => other.changedAtMs - one.changedAtMs)
+      .slice(1)
+      .map(({ bookId }) => keys.book(bookId)),
+  ],
   run({ state }, { after, personId }) {
     const { bookIds, ...next } = readBooksOf(state, personId, after, booksPerRead)
     const books = bookIds.map((one) => {
@@ -61,6 +73,7 @@ export const offeredBooks = readOfGroup({
   args: record('books with offers', ofPerson),
   answer: optional(list(bookId)),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ personId }, bookIds) => listAccountKeys(personId, bookIds),
   run: ({ state }, { personId }) =>
     state.openAccounts.progress.hasOffers &&
     state.offerIndex.list(personId).filter((one) => !isDeletedPractice(state, one)),

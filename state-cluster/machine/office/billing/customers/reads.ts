@@ -11,6 +11,7 @@ import {
   text,
 } from '../../../../../lib/wire/codec.ts'
 import type { GroupId, SubjectId } from '../../../../../protocol/ids.ts'
+import { allBookKeys, keys, listBookKeys, listPeopleKeys, listShareKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { listAccounts } from '../consignors/accounts.ts'
 import { areDepositsDue } from '../deposits/due.ts'
@@ -45,6 +46,7 @@ const openPositions = readOfGroup({
     next: optional(text()),
   }),
   scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => allBookKeys,
   run({ state }, { after, except, personIds }) {
     const isReady = state.openAccounts.progress.isComplete
     const marks = state.openAccounts.list(after, accountsPerRead, personIds)
@@ -78,6 +80,7 @@ const accountHistory = readOfGroup({
     message('history of an account', { book: bookViewCodec, disclosure, entries: list(entryView) }),
   ),
   scope: ofBook,
+  dependsOn: ({ bookId, personId }) => [...listShareKeys(bookId, personId), keys.house],
   run({ state }, args) {
     const book = state.books.get(args.bookId)
     if (book === undefined || !isInAccounts(book)) return undefined
@@ -92,6 +95,7 @@ const cashPayouts = readOfGroup({
   args: record('cash payouts', { bookId, fromMs: count, toMs: count }),
   answer: list(message('cash payout', { by: person, amount: signed })),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, args) {
     const book = state.books.get(args.bookId)
     return [...(book ? listAccounts(book) : [])]
@@ -110,6 +114,7 @@ const mergedCustomers = readOfGroup({
   args: record('merged customers', { personIds: list(person, 1_000) }),
   answer: list(list(person)),
   scope: () => 'first',
+  dependsOn: ({ personIds }, families) => listPeopleKeys([...personIds, ...families.flat()]),
   run: ({ state }, { personIds }) =>
     personIds
       .map((personId) => state.buyers.listFamily(personId).map((one) => one.id))

@@ -20,6 +20,7 @@ import {
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
+import { keys, listBookKeys, listPriceKeys, listShareKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import type { Book } from '../book.ts'
@@ -89,6 +90,7 @@ const giving = readOfGroup({
   args: record('giving', { bookId }),
   answer: optional(givingView),
   scope: ofBook,
+  dependsOn: ({ bookId }) => [keys.sale(bookId), keys.book(bookId)],
   run({ state }, { bookId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return undefined
@@ -182,6 +184,7 @@ const pledge = readOfGroup({
   args: record('pledge', { bookId, id: recordId }),
   answer: optional(pledgeView),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { bookId, id }) {
     const book = state.books.get(bookId)
     if (book === undefined) return undefined
@@ -202,6 +205,7 @@ const pledges = readOfGroup({
   }),
   answer: message('pledges', { pledges: list(pledgeView), next: optional(count) }),
   scope: ofBook,
+  dependsOn: ({ bookId, payerId }) => listShareKeys(bookId, payerId),
   run({ state }, { after, bookId, kind, payerId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { pledges: [] }
@@ -256,6 +260,7 @@ const lotProgress = readOfGroup({
     counts: added(lotCounts),
   }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => [...listPriceKeys(bookId), keys.book(bookId)],
   run({ state }, { after, bookId }) {
     const book = state.books.get(bookId)
     if (book?.sale === undefined) return { bids: 0, lots: 0, withoutBids: [], counts: countLots([], 0) }

@@ -16,6 +16,7 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
+import { keys, listBookKeys, listPriceKeys } from '../../../core/keys.ts'
 import { type ReadSource, readOfGroup } from '../../../core/read.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { hasBid } from '../../../engine/auctions/last-bid.ts'
@@ -50,6 +51,7 @@ const lotShares = readOfGroup({
   args: record('shares of lots', { bookId, after: optional(id()) }),
   answer: message('shares of lots', { shares: list(lotShare), next: optional(id()) }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => [...listPriceKeys(bookId), keys.book(bookId)],
   run({ state }, { after, bookId }) {
     const book = state.books.get(bookId)
     if (book?.sale === undefined) return { shares: [] }
@@ -78,6 +80,7 @@ const pledgeShares = readOfGroup({
   args: record('shares of pledges', { bookId, after: optional(count) }),
   answer: message('shares of pledges', { shares: list(datedAmount), next: optional(count) }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { after = 0, bookId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { shares: [] }
@@ -133,6 +136,7 @@ const lotHistories = readOfGroup({
   }),
   answer: message('histories of lots', { histories: list(lotHistory), examined: count }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => [...listPriceKeys(bookId), keys.paddles(bookId)],
   run(source, { lots }) {
     const { auctions, sales } = source.state
     const afterSeqs = new Map(lots.map((lot) => [lot.id, lot.afterSeq]))

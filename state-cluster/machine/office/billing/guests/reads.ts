@@ -13,6 +13,7 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
+import { keys, listBookKeys, listShareKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { listBilledInvoices, sumOpenInvoices } from '../cards/charge.ts'
 import { findDepositToRefund } from '../deposits/due.ts'
@@ -35,6 +36,7 @@ const arrivals = readOfGroup({
   args: record('arrivals', { bookId }),
   answer: list(message('arrival', { guestId: person, atMs: count, insteadOf: added(person) })),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { bookId }) {
     const book = state.books.get(bookId)
     return book === undefined ? [] : listArrivals(book)
@@ -47,6 +49,7 @@ const waitingPledges = readOfGroup({
   args: record('waiting pledges', { bookId, payerId: optional(person) }),
   answer: list(pledgeView),
   scope: ofBook,
+  dependsOn: ({ bookId, payerId }) => listShareKeys(bookId, payerId),
   run({ state }, { bookId, payerId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return []
@@ -76,6 +79,12 @@ const ownBill = readOfGroup({
     }),
   ),
   scope: ofBook,
+  dependsOn: ({ bookId, guestId }, bill) => [
+    ...listShareKeys(bookId, guestId),
+    keys.bidsOf(guestId),
+    // A deposit is due back once the last lot has ended.
+    ...(bill?.account.deposit || bill?.isShared ? [keys.catalogue(bookId)] : []),
+  ],
   run({ state }, { bookId, guestId }) {
     const book = state.books.get(bookId)
     const paddle = book?.paddleOf(guestId)?.main
@@ -109,6 +118,7 @@ const openInvoicesTotal = readOfGroup({
   args: record('total of open invoices', { bookId, payerId: person }),
   answer: count,
   scope: ofBook,
+  dependsOn: ({ bookId, payerId }) => listShareKeys(bookId, payerId),
   run: ({ state }, { bookId, payerId }) => sumOpenInvoices(state.books.getAny(bookId), payerId, 'checkout'),
 })
 

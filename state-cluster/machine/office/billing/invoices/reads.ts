@@ -6,6 +6,7 @@
 
 import { count, flag, id, integer, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { keys, listAccountKeys, listBookKeys, listCatalogueKeys, listShareKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { cardsOf, movesNoMoney } from '../cards/records.ts'
 import { viewOrigin } from '../cards/views.ts'
@@ -42,6 +43,7 @@ const invoice = readOfGroup({
   args: record('invoice', { bookId, invoiceId: recordId, upTo: optional(recordId) }),
   answer: optional(invoiceView),
   scope: ofBook,
+  dependsOn: ({ bookId }, found) => listShareKeys(bookId, found?.payeeId ? undefined : found?.bidderId),
   run({ state }, { bookId, invoiceId, upTo }) {
     const book = state.books.get(bookId)
     const found = book && invoicesOf(book).byId.get(invoiceId)
@@ -62,6 +64,7 @@ const invoices = readOfGroup({
   }),
   answer: message('invoices', { invoices: list(invoiceView), next: optional(count) }),
   scope: ofBook,
+  dependsOn: ({ bookId, party, payerId }) => listShareKeys(bookId, payerId ?? party),
   run({ state }, { after, bookId, limit, party, payerId, status }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { invoices: [] }
@@ -96,6 +99,8 @@ const invoicesPaidBy = readOfGroup({
   args: record('invoices paid by', { bookId, personIds: list(person) }),
   answer: list(invoiceView),
   scope: ofBook,
+  dependsOn: ({ bookId, personIds }, found) =>
+    [...personIds, ...found.map(({ bidderId }) => bidderId)].flatMap((one) => listShareKeys(bookId, one)),
   run({ state }, { bookId, personIds }) {
     const book = state.books.get(bookId)
     if (book === undefined) return []
@@ -122,6 +127,7 @@ const waitingPayers = readOfGroup({
   }),
   answer: message('waiting payers', { payerIds: list(person), next: optional(count) }),
   scope: ofBook,
+  dependsOn: ({ bookId, payerId }) => listShareKeys(bookId, payerId),
   run({ state }, { after, bookId, limit, payerId, withOpen }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { payerIds: [] }
@@ -145,6 +151,10 @@ const payerAccounts = readOfGroup({
   args: record('accounts of payers', { bookId, payerIds: list(person, 100) }),
   answer: list(accountView),
   scope: ofBook,
+  dependsOn: ({ bookId, payerIds }) => [
+    ...listCatalogueKeys(bookId),
+    ...payerIds.flatMap((one) => [...listAccountKeys(one), keys.bidsOf(one)]),
+  ],
   run({ state }, { bookId, payerIds }) {
     const book = state.books.get(bookId)
     return book === undefined ? [] : payerIds.flatMap((payerId) => viewAccount(state, book, payerId) ?? [])
@@ -157,6 +167,7 @@ const waitingSuppliers = readOfGroup({
   args: record('waiting suppliers', { bookId }),
   answer: list(person),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { bookId }) {
     const book = state.books.get(bookId)
     const account = book && invoicesOf(book).byPayer.get(book.header.sellerId)
@@ -169,6 +180,7 @@ const invoiceLine = readOfGroup({
   args: record('invoice line', { bookId, lineId: recordId }),
   answer: optional(lineView),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { bookId, lineId }) {
     const book = state.books.get(bookId)
     const line = book && invoicesOf(book).lines.get(lineId)
@@ -182,6 +194,7 @@ const takings = readOfGroup({
   args: record('takings', { bookId, fromMs: count, toMs: count, after: count }),
   answer: message('takings', { takings: list(takingView), next: optional(count) }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { after, bookId, fromMs, toMs }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { takings: [] }
@@ -215,6 +228,7 @@ const bookPayers = readOfGroup({
   args: record('payers of a book', { bookId, after: count }),
   answer: message('payers of a book', { payers: list(payerView), next: optional(count) }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { after, bookId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { payers: [] }
@@ -236,6 +250,7 @@ const drawnFunds = readOfGroup({
   args: record('drawn funds', { bookId, id: recordId }),
   answer: list(message('drawn fund', { payerId: person, invoiceId: recordId, fund: fundView })),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { bookId, id }) {
     const book = state.books.get(bookId)
     if (book === undefined) return []
@@ -260,6 +275,7 @@ const dueDeposits = readOfGroup({
   args: record('due deposits', { bookId }),
   answer: list(message('due deposit', { payer: payerView, amount: count })),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { bookId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return []

@@ -8,6 +8,7 @@
 import { count, optional, type Plain, record, text, type ValueOf } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Changes, type Row, Stored } from '../../../core/changes.ts'
+import { keys, type TouchedKeys } from '../../../core/keys.ts'
 import { OrderedSet } from '../../../core/ordered-set.ts'
 
 export const recipientKind = 245
@@ -39,6 +40,11 @@ class RecipientRow extends Stored {
     this.version = version
     this.details = details
     this.keepUntilMs = keepUntilMs
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.accountOf(this.personId))
+    touched.add(keys.recipients)
   }
 
   rowKind(): number {

@@ -32,6 +32,10 @@ export class Series extends Stored {
   /** The last version that was given to a recipient. A new timeline does not reset it. */
   recipients = 0
 
+  reportKeys(): void {
+    // No live read shows this row.
+  }
+
   rowKind(): number {
     return seriesKind
   }

@@ -12,6 +12,7 @@ import {
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import type { BookEvent } from '../../../core/domain.ts'
+import { listBookKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import type { Book } from '../book.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
@@ -58,6 +59,7 @@ export const bookMessages = readOfGroup({
   args: record('messages of a book', { bookId, personId: id<SubjectId>() }),
   answer: list(bookMessage),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, args) {
     const book = state.books.get(args.bookId)
     return book?.events.flatMap((event) => listMessages(book, event, args.personId)) ?? []

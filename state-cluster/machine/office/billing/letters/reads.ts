@@ -17,6 +17,7 @@ import {
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import { compact } from '../../../core/compact.ts'
+import { listBookKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { type Book, isLive } from '../book.ts'
 import { cardsOf } from '../cards/records.ts'
@@ -46,6 +47,7 @@ const letter = readOfGroup({
     queuedAmounts: added(list(pair(id<SubjectId>(), count))),
   }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { bookId, kind }) {
     const book = state.books.get(bookId)
     const { queuedAmounts, queuedAtMs = [], wording } = book === undefined ? {} : findLetter(book, kind)
@@ -98,6 +100,7 @@ const supporters = readOfGroup({
   args: record('supporters', { bookId, payerId: optional(id<SubjectId>()), after: count }),
   answer: message('supporters', { supporters: list(supporter), next: optional(count) }),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { after, bookId, payerId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { supporters: [] }
@@ -138,6 +141,7 @@ const letterCause = readOfGroup({
     }),
   ),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { bookId, recipient, seq }) {
     const book = state.books.get(bookId)
     const event = book?.events[seq]

@@ -16,6 +16,7 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
+import { keys, listBookKeys, listShareKeys, listWholeSaleKeys } from '../../../core/keys.ts'
 import { type ReadSource, readOfGroup } from '../../../core/read.ts'
 import { type Auction, isUnnamed } from '../../../engine/auctions/auction.ts'
 import { hasBid } from '../../../engine/auctions/last-bid.ts'
@@ -64,6 +65,12 @@ const bookOffers = readOfGroup({
   }),
   answer: list(offerView),
   scope: ofBook,
+  dependsOn: ({ bidderId, bookId }, offers) => [
+    ...listShareKeys(bookId, bidderId),
+    ...offers.map(({ auctionId }) => keys.lot(auctionId)),
+  ],
+  validForMs: ({ nowMs = 0 }, offers) =>
+    Math.min(...offers.flatMap(({ expiresAtMs, status }) => (status === 'open' ? expiresAtMs - nowMs : []))),
   run({ state }, { auctionId, bidderId, bookId, nowMs = 0, offerId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return []
@@ -188,6 +195,7 @@ const secondChance = readOfGroup({
   args: record('second chance', { bookId, purchaseId: recordId, nowMs: optional(count) }),
   answer: optional(secondChanceView),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listWholeSaleKeys(bookId),
   run(source, { bookId, nowMs = 0, purchaseId }) {
     const { books, group } = source.state
     const book = books.get(bookId)
@@ -202,6 +210,7 @@ const relistedLots = readOfGroup({
   args: record('relisted lots', { bookId }),
   answer: list(id<AuctionId>()),
   scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, { bookId }) {
     const book = state.books.get(bookId)
     return book === undefined ? [] : [...readResales(book).relistings.keys()]

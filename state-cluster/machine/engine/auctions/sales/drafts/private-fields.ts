@@ -10,6 +10,8 @@ import { added, count, type Plain, record, type ValueOf } from '../../../../../.
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
 import { type Changes, DroppedRows, Stored } from '../../../../core/changes.ts'
 import type { ApplyContext, DomainState, Rejected } from '../../../../core/domain.ts'
+import { bookIdOfAuction } from '../../../../core/home-ids.ts'
+import { keys, type TouchedKeys } from '../../../../core/keys.ts'
 import { OrderedSet } from '../../../../core/ordered-set.ts'
 import { type PrivateFields, privateFields } from '../../commands.ts'
 
@@ -30,6 +32,10 @@ class PrivateRow extends Stored {
 
   get endedPosition(): number {
     return this.value.endedPosition ?? 0
+  }
+
+  reportKeys(touched: TouchedKeys): void {
+    touched.add(keys.catalogue(bookIdOfAuction(this.id)))
   }
 
   rowKind(): number {

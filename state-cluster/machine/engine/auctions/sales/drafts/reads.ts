@@ -21,6 +21,8 @@ import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../../../p
 import { defaultIncrements } from '../../../../../../protocol/money.ts'
 import { lotOfId } from '../../../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../../../core/domain.ts'
+import { bookIdOfAuction } from '../../../../core/home-ids.ts'
+import { keys, listCatalogueKeys, listPriceKeys } from '../../../../core/keys.ts'
 import { hashPlain, hexOf } from '../../../../core/plain.ts'
 import { readOfGroup } from '../../../../core/read.ts'
 import { placeholderOwner } from '../../archive.ts'
@@ -39,6 +41,9 @@ import { closeAfter, followsSchedule } from '../schedule.ts'
 import { findSection, termsOfLot, termsOfSection } from '../sections/terms.ts'
 import { lotPageCodec } from '../view.ts'
 import { draftTerms, findDraftSale } from './draft-lots.ts'
+
+/** A draft's times count from the moment of reading. An open page gets new ones this often. */
+const previewValidMs = 10 * 60_000
 
 const staffTermsCodec = message('terms for staff', {
   id: id<AuctionId>(),
@@ -160,6 +165,11 @@ const preview = readOfGroup({
   args: ofAuction,
   answer: optional(auctionViewCodec),
   scope: ({ auctionId }) => ({ auctionId }),
+  dependsOn: ({ auctionId }, view) => [
+    ...listCatalogueKeys(bookIdOfAuction(auctionId)),
+    ...(view ? [keys.moment] : []),
+  ],
+  validForMs: (_, view) => view && previewValidMs,
   run({ state }, { auctionId }) {
     const sale = findDraftSale(state, auctionId)
     return sale && startPreviews(sale)(state, auctionId)
@@ -171,6 +181,8 @@ const previews = readOfGroup({
   args: ofPage,
   answer: optional(lotPageCodec),
   scope: ofSale,
+  dependsOn: ({ saleId }) => [...listPriceKeys(saleId), keys.moment],
+  validForMs: () => previewValidMs,
   run({ state }, page) {
     const sale = state.sales.get(page.saleId)
     return sale && readPage(state, sale, page, startPreviews(sale), viewOf)
@@ -182,6 +194,7 @@ const staffTerms = readOfGroup({
   args: ofAuction,
   answer: optional(staffTermsCodec),
   scope: ({ auctionId }) => ({ auctionId }),
+  dependsOn: ({ auctionId }) => [...listCatalogueKeys(bookIdOfAuction(auctionId)), keys.lot(auctionId)],
   run({ state }, { auctionId }) {
     if (state.sales.draftOf(auctionId) !== undefined) return describeDraft(state, auctionId)
     const auction = state.auctions.get(auctionId)
@@ -194,6 +207,12 @@ const catalogue = readOfGroup({
   args: ofPage,
   answer: optional(message('page of a catalogue', { lots: list(staffTermsCodec), next: optional(id()) })),
   scope: ofSale,
+  dependsOn: ({ saleId }, page) => [
+    ...listCatalogueKeys(saleId),
+    // Only the first bid on a lot shows here, and only an act takes the last one away.
+    keys.acts(saleId),
+    ...(page?.lots ?? []).flatMap(({ hasBids, id }) => (hasBids ? [] : keys.lot(id))),
+  ],
   run({ state }, page) {
     const sale = state.sales.get(page.saleId)
     return sale && readPage(state, sale, page, describeDraft, describeAuction)
@@ -215,6 +234,7 @@ const draftsHash = readOfGroup({
   args: record('drafts of a sale', { saleId: id<SaleId>() }),
   answer: text(),
   scope: ofSale,
+  dependsOn: ({ saleId }) => listCatalogueKeys(saleId),
   run({ state: { sales } }, { saleId }) {
     const sale = sales.get(saleId)
     const drafts = (sale?.firstDrafts(sale.drafts.size) ?? []).map((lotId) => {

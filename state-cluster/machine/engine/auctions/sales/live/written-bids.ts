@@ -57,7 +57,7 @@ function changeWritten(
   const bidder = change(auction, sale)
   if ('ok' in bidder) return bidder
   noteClaims(state, auction, bidder)
-  state.changes.touch(auction)
+  state.changes.touchQuietly(auction)
   state.changes.touch(bidder)
   // A lot's own audit events are in the bundles of its bidders, who must not learn of this bid.
   publishStaffAct(context, command, `${sale.id}/${paddle}`)
