@@ -1,5 +1,6 @@
 /** `npm run tool -- NAME [ARGUMENTS]` runs a development tool that is needed too rarely to have an npm script. */
 import { spawnSync } from 'node:child_process'
+import { delimiter, join, resolve } from 'node:path'
 
 /** The command and the description of each tool. npm puts node_modules/.bin on the PATH. */
 const tools = {
@@ -42,15 +43,38 @@ const tools = {
   'web:size': ['tsx scripts/web-size.ts', 'measure the first load'],
 }
 
-const [name = '--help', ...args] = process.argv.slice(2)
-if (Object.hasOwn(tools, name)) {
-  const [program, ...fixedArgs] = tools[name][0].split(' ')
-  const { status, error } = spawnSync(program, [...fixedArgs, ...args], {
+/** Large packages that one tool needs. They are installed when it runs, and not by `npm ci`. */
+const ownPackages = {
+  'bench:report': 'echarts@6.1.0',
+  docs: 'vitepress@1.6.4',
+  'web:lighthouse': 'lighthouse@12.8.2',
+}
+
+/** Exits if the program fails. */
+function run([program, ...args], env = {}) {
+  const { status, error } = spawnSync(program, args, {
+    env: { ...process.env, ...env },
     stdio: 'inherit',
     shell: process.platform === 'win32',
   })
   if (error !== undefined) console.error(error.message)
-  process.exitCode = status ?? 1
+  if (status !== 0) process.exit(status ?? 1)
+}
+
+/** Returns the environment in which the package's commands, and `require`, find it. */
+function installPackage(spec) {
+  const folder = join('node_modules/.cache/tools', spec)
+  const options = ['--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund']
+  run(['npm', 'install', '--prefix', folder, ...options, spec])
+
+  const modules = resolve(folder, 'node_modules')
+  return { NODE_PATH: modules, PATH: join(modules, '.bin') + delimiter + process.env.PATH }
+}
+
+const [name = '--help', ...args] = process.argv.slice(2)
+if (Object.hasOwn(tools, name)) {
+  const env = Object.hasOwn(ownPackages, name) ? installPackage(ownPackages[name]) : {}
+  run([...tools[name][0].split(' '), ...args], env)
 } else {
   const list = Object.entries(tools).map(([tool, [, description]]) => `  ${tool.padEnd(17)}${description}`)
   const usage = `Usage: npm run tool -- NAME [ARGUMENTS]\n\n${list.join('\n')}`

@@ -4,9 +4,10 @@
  * Invariant: it uses Lighthouse's defaults (a slow phone on 4G, empty cache) and judges the median of three runs.
  * Source: docs/internals/checks.md, "Web pages".
  */
-import { writeFileSync } from 'node:fs'
+import { execFile } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import lighthouse from 'lighthouse'
+import { promisify } from 'node:util'
 import { lotIdOf } from '../protocol/sales/lots.ts'
 import { addLots, tokenFor } from '../tests/browser/views.ts'
 import { houseHttp } from '../tests/support/bidder.ts'
@@ -16,6 +17,15 @@ import { check, onStage, outputFolder } from './web/stage.ts'
 const scoreMin = 95
 const categories = ['performance', 'accessibility', 'best-practices', 'seo']
 const port = await freePort()
+
+/** Returns a score out of 100 for each category. scripts/tool.mjs installs the command. */
+async function scorePage(url: string, reportFile: string): Promise<number[]> {
+  const output = ['--output=json', `--output-path=${reportFile}`, '--quiet', '--no-enable-error-reporting']
+  await promisify(execFile)('lighthouse', [url, `--port=${port}`, ...output])
+
+  const report = JSON.parse(readFileSync(reportFile, 'utf8'))
+  return categories.map((category) => Math.round(100 * (report.categories[category]?.score ?? 0)))
+}
 
 await onStage({ browser: [`--remote-debugging-port=${port}`] }, async (house) => {
   const folder = outputFolder('lighthouse')
@@ -35,11 +45,7 @@ await onStage({ browser: [`--remote-debugging-port=${port}`] }, async (house) =>
   })) {
     const runs: number[][] = []
     for (const run of [1, 2, 3]) {
-      const result = await lighthouse(`${house.url}/#/${address}`, { port, logLevel: 'error' })
-      writeFileSync(join(folder, `${name}-${run}.json`), String(result?.report))
-      runs.push(
-        categories.map((category) => Math.round(100 * (result?.lhr.categories[category]?.score ?? 0))),
-      )
+      runs.push(await scorePage(`${house.url}/#/${address}`, join(folder, `${name}-${run}.json`)))
     }
     const medians = categories.map(
       (_, at) => runs.map((scores) => scores[at] ?? 0).sort((a, b) => a - b)[1] ?? 0,

@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { buildPage } from './page.ts'
+import { svgOf } from './picture.ts'
 import { type ResultFile, readResults } from './results.ts'
 
 const results = fileURLToPath(new URL('../results', import.meta.url))
@@ -25,9 +26,11 @@ export function writePage(): { readonly isWritten: boolean; readonly leftOut: re
   const all = readResults(readFolder())
   const { leftOut, markdown, pictures } = buildPage(all)
   if (leftOut.length === all.length) return { isWritten: false, leftOut }
+
+  const drawn = [...pictures].map(([name, picture]) => ({ name, svg: svgOf(picture) }))
   rmSync(pictureFolder, { recursive: true, force: true })
   mkdirSync(pictureFolder)
-  for (const [name, svg] of pictures) writeFileSync(join(pictureFolder, name), svg)
+  for (const { name, svg } of drawn) writeFileSync(join(pictureFolder, name), svg)
   writeFileSync(pageFile, markdown)
   return { isWritten: true, leftOut }
 }

@@ -313,7 +313,7 @@ it('every benchmark gets its figures, its command and its machine', () => {
   expect(markdown, 'a missing figure stays missing').toContain('| Socket.IO | 5,000 | 5 | 120 ms | – |')
   expect(markdown).not.toMatch(/undefined|NaN|Infinity/)
   for (const name of pictures.keys()) expect(markdown).toContain(`(performance/${name})`)
-  expect(pictures.get('commit.svg'), 'the picture names what was compared').toContain('>etcd</text>')
+  expect(pictures.get('commit.svg')?.series.map(({ name }) => name)).toContain('etcd')
 })
 
 it('the room keeps its figures when the load generator was late, and says so', () => {

@@ -1,12 +1,12 @@
 /** Builds the performance page from the benchmark results of one machine and one commit. */
 import { chapters } from './chapters.ts'
-import { svgOf } from './picture.ts'
+import type { Picture } from './picture.ts'
 import type { Result } from './results.ts'
 
 export interface Page {
   readonly markdown: string
   /** By file name, in the folder of pictures. */
-  readonly pictures: ReadonlyMap<string, string>
+  readonly pictures: ReadonlyMap<string, Picture>
   /** Benchmarks that have a result but no chapter. */
   readonly leftOut: readonly string[]
 }
@@ -30,14 +30,14 @@ export function buildPage(results: readonly Result[]): Page {
   const origins = [...new Set(measured.map(({ result }) => describeOrigin(result)))]
   if (origins.length > 1)
     throw new Error(`The results are from ${origins.join(' and from ')}. Repeat or delete the older runs.`)
-  const pictures = new Map<string, string>()
+  const pictures = new Map<string, Picture>()
   const comparisons = measured.flatMap(({ comparison, result, text, title }) => {
     if (comparison === undefined) return []
     const { heads, picture, rows } = comparison
     const section = [`## ${title}`, `${text}\nRun: ${describeRun(result)}.`, formatTable(heads, rows)]
     if (picture === undefined) return section
 
-    pictures.set(`${result.bench}.svg`, svgOf(picture))
+    pictures.set(`${result.bench}.svg`, picture)
     return [...section, `![${picture.title}](performance/${result.bench}.svg)`]
   })
   const others = measured

@@ -2,10 +2,16 @@
  * Draws bar charts as SVG with ECharts, which needs no browser and is imported only here. The same figures
  * always give the same file.
  */
-import { BarChart } from 'echarts/charts'
-import { GridComponent, LegendComponent, TitleComponent } from 'echarts/components'
-import { init, use } from 'echarts/core'
-import { SVGRenderer } from 'echarts/renderers'
+import { createRequire } from 'node:module'
+
+/** The part of ECharts that this file uses. scripts/tool.mjs installs the package, so a checkout lacks its types. */
+interface ECharts {
+  init(
+    element: null,
+    theme: null,
+    options: object,
+  ): { setOption(option: object): void; renderToSVGString(): string; dispose(): void }
+}
 
 export interface Picture {
   /** The chart's title, with the unit. */
@@ -17,14 +23,13 @@ export interface Picture {
   readonly series: readonly { readonly name: string; readonly values: readonly (number | null)[] }[]
 }
 
-use([BarChart, GridComponent, LegendComponent, TitleComponent, SVGRenderer])
-
 const size = { width: 760, height: 380 }
 /** Distinguishable with red-green colour blindness. */
 const colours = ['#0b6e99', '#e08a1e', '#7a5195', '#5aa9c4', '#8a8d91', '#b5473c']
 
 export function svgOf({ title, placeName, places, series }: Picture): string {
-  const chart = init(null, null, { renderer: 'svg', ssr: true, ...size })
+  const echarts: ECharts = createRequire(import.meta.url)('echarts')
+  const chart = echarts.init(null, null, { renderer: 'svg', ssr: true, ...size })
   chart.setOption({
     animation: false,
     backgroundColor: '#ffffff',

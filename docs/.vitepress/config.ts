@@ -4,7 +4,7 @@
  * Invariant: every page is in the sidebar, and a dead link fails the build.
  */
 import { readdirSync, readFileSync } from 'node:fs'
-import { defineConfig } from 'vitepress'
+import type { UserConfig } from 'vitepress'
 
 const folder = new URL('..', import.meta.url)
 const sections = {
@@ -21,7 +21,7 @@ const pagesIn = (section: string): string[] =>
 const titleOf = (page: string): string =>
   /^# (.+)/m.exec(readFileSync(new URL(`${page}.md`, folder), 'utf8'))?.[1] ?? page
 
-export default defineConfig({
+export default {
   title: 'Martillo',
   description: 'A real-time auction server',
   themeConfig: {
@@ -58,4 +58,4 @@ export default defineConfig({
       })
     },
   },
-})
+} satisfies UserConfig

@@ -31,7 +31,7 @@ test('the bill of materials has every bundled and installed package, and no buil
   const names = components.map(({ name }) => name)
   const others = ['preact', 'hls.js', 'swagger-ui-dist', 'dejavu-fonts-ttf', 'lmdb', '@uwsjs/core']
   expect(names).toEqual(expect.arrayContaining(others))
-  for (const tool of ['vite', 'vitest', 'typescript', 'lighthouse']) expect(names).not.toContain(tool)
+  for (const tool of ['vite', 'vitest', 'typescript', 'knip']) expect(names).not.toContain(tool)
 })
 
 test('the audit asks about exactly those packages, and fails for an advisory of a bundled one', async () => {
