@@ -16,11 +16,6 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./room/room.ts')).room(options),
   },
   {
-    name: 'room-bids',
-    description: "the slowest bids in that room's last minute, compared with release 0.6.0 (needs a build)",
-    run: async (options) => (await import('./room/room-bids.ts')).roomBids(options),
-  },
-  {
     name: 'room-size',
     description: 'how large that room can be, and still recover within the default extension (needs a build)',
     run: async (options) => (await import('./room/room-size.ts')).roomSize(options),
@@ -45,18 +40,6 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./members.ts')).members(options),
   },
   {
-    name: 'second-core',
-    description:
-      'bids and reads of a single server, with and without its replica in a child process (needs a build)',
-    run: async (options) => (await import('./second-core.ts')).secondCore(options),
-  },
-  {
-    name: 'barrier',
-    description:
-      'the rate of reads with and without the read barrier, on three nodes and on one (needs a build)',
-    run: async (options) => (await import('./barrier.ts')).barrier(options),
-  },
-  {
     name: 'guard',
     description: 'bids beside the last release: fails if a bid costs much more CPU time (needs a build)',
     peers: ['etcd'],
@@ -76,11 +59,6 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./stack.ts')).stack(options),
   },
   {
-    name: 'latency',
-    description: 'how long bids take for five minutes at half of what a cluster can do (needs a build)',
-    run: async (options) => (await import('./latency.ts')).latency(options),
-  },
-  {
     name: 'reports',
     description:
       'a month of bids as CSV, JSON Lines and Parquet: memory, kills, S3, and the cost to bids (needs a build)',
@@ -98,11 +76,6 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./exchange.ts')).exchange(options),
   },
   {
-    name: 'mass-cancel',
-    description: 'a hundred traders cancel half a million orders at one moment, beside bids (needs a build)',
-    run: async (options) => (await import('./mass-cancel.ts')).massCancel(options),
-  },
-  {
     name: 'failover',
     description:
       'a server dies with 5,000 bidders, and another one takes them in, compared with release 0.6.0 (needs a build)',
@@ -113,21 +86,6 @@ const benches: readonly Bench[] = [
     description:
       'bids beside crowds who follow, watch, read and bid late as much as they may (needs a build)',
     run: async (options) => (await import('./strangers.ts')).strangers(options),
-  },
-  {
-    name: 'stalls',
-    description: 'the longest event-loop turns of a cluster under load, and what filled them (needs a build)',
-    run: async (options) => (await import('./stalls.ts')).stalls(options),
-  },
-  {
-    name: 'invoices',
-    description: 'CPU time of issuing invoices for 500 and 5,000 lots, beside bids (needs a build)',
-    run: async (options) => (await import('./invoices.ts')).issueInvoices(options),
-  },
-  {
-    name: 'customers',
-    description: "CPU time of a customer's balance and the debtors list, after 25 and 250 settled sales",
-    run: async (options) => (await import('./customers.ts')).openAccounts(options),
   },
   {
     name: 'close',
@@ -222,14 +180,14 @@ Options:
   --json         one line of JSON a bench: figures, rounds, parameters, Node version, number of cpus
   --bids N       for flat: how many; ten million take minutes, fewer than two are not judged
   --auctions N   for ended, scale and close: how many
-  --seconds N    how long each run takes: second-core 2, commit, fanout, members and stack 4,
-                 exhaust and guard 10, payments 20, stalls and notify 30, exchange and room 60, latency 300 by default
+  --seconds N    how long each run takes: commit, fanout, members and stack 4,
+                 exhaust and guard 10, payments 20, notify 30, exchange and room 60 by default
   --guests N     for the rooms and failover: 5,000 by default; room-size goes down from there
-  --baseline V   for room: 0.7.0 by default, or none; for room-bids: 0.6.0 by default
+  --baseline V   for room: 0.7.0 by default, or none
   --past-sales N for the rooms: the weekly sales that the house has held, 33 by default; 0 is a new house
   --profile DIR  for the rooms: write the server's CPU profile of each phase here
   --lots N       for the rooms: 3,000 by default
-  --rounds N     how often each is measured: failover, room-bids, room-size and second-core 3, commit, fanout and stack 5, members 6, guard 7 by default
+  --rounds N     how often each is measured: failover and room-size 3, commit, fanout and stack 5, members 6, guard 7 by default
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
   --crowds TEXT  for strangers: only the crowds that match this regular expression
   --bus NAME     for after-sale: only direct, or only amqp

@@ -20,33 +20,7 @@ import {
 } from './chapter.ts'
 import { oldHouse } from './old-house-chapter.ts'
 import { commit, fanout, stack } from './peer-chapters.ts'
-import { room, roomBids, roomSize } from './room-chapter.ts'
-
-const secondCore = defineChapter(
-  z.object({
-    rounds: count,
-    seconds: count,
-    samples: z.array(
-      z.object({ name: z.string(), inFlight: count, perSecond: count, p99Ms: count, cpuMicros: count }),
-    ),
-  }),
-  ({ samples, ...run }) => ({
-    title: 'A second process',
-    text: `A single server runs in one process. A lone member (**\`--member-address\`**) runs its replica in a second one.
-Each cell gives responses per second, then the p99 response time in ms and the CPU time of each response in µs. ${formatRounds({ ...run, leftOut: [] })}`,
-    comparison: compare(
-      samples.toSorted((one, other) => one.name.localeCompare(other.name, 'en')),
-      {
-        title: 'Responses per second',
-        loadName: 'in flight',
-        load: ({ inFlight }) => inFlight,
-        rate: ({ perSecond }) => perSecond,
-        cell: (one) =>
-          `${formatMeasured(one.perSecond)} (${formatMeasured(one.p99Ms)}, ${formatMeasured(one.cpuMicros)})`,
-      },
-    ),
-  }),
-)
+import { room, roomSize } from './room-chapter.ts'
 
 const sustained = z.object({
   name: z.string(),
@@ -77,14 +51,6 @@ const guard = defineChapter(
       text: `With ${own.inFlight} bids in flight on 1,000 auctions, a cluster committed ${formatMeasured(own.perSecond)} per second, for ${formatMeasured(own.cpuMicros)} µs of CPU each: ${formatMeasured(ratios.rate)} times the rate and ${formatMeasured(ratios.cpu)} times the CPU of release ${baseline}.${others.join('')} ${formatRounds(run)} Each had a fresh cluster, and their rates were ${ranges.join(', ')}.`,
     }
   },
-)
-
-const latency = defineChapter(
-  z.object({ offeredPerSecond: count, seconds: count, waits: spread, seen: spread, silenceMsMax: count }),
-  ({ offeredPerSecond, seconds, seen, silenceMsMax, waits }) => ({
-    title: 'Steady bidding',
-    text: `At ${format(offeredPerSecond)} bids per second (half the peak) for ${seconds} s, a response took ${formatTime(waits.p50Ms)} at the median and ${formatTime(waits.p99Ms)} at p99. Watchers saw the bid ${formatTime(seen.p99Ms)} later (p99). The longest pause in responses was ${formatTime(silenceMsMax)}.`,
-  }),
 )
 
 const close = defineChapter(z.object({ auctions: count, seenLate: spread }), ({ auctions, seenLate }) => ({
@@ -166,14 +132,6 @@ The ratio compares the p99 of bids with the first row. The crowd's own process c
   ],
 )
 
-const stalls = defineChapter(
-  z.object({ seconds: count, bidsPerSecond: count, samples: z.array(z.object({ ms: count })) }),
-  ({ bidsPerSecond, samples, seconds }) => ({
-    title: 'Event loop',
-    text: `In ${seconds} s at ${format(bidsPerSecond)} bids per second, the longest iteration in any process took ${formatTime(Math.max(...samples.map(({ ms }) => ms)))}. **Under a profiler.**`,
-  }),
-)
-
 const node = z.object({ auctions: count, ownBytes: count, readyMs: count, bidsPerSecond: count })
 const scale = defineChapter(
   z.object({ few: node, many: node }),
@@ -191,25 +149,6 @@ const sockets = defineChapter(z.object({ bytesPerSocket: z.number() }), ({ bytes
   title: 'Idle sockets',
   text: `Each takes ${format(bytesPerSocket)} bytes of memory. **With forced garbage collection.**`,
 }))
-
-const issueCost = z.object({ lots: count, cpuMs: z.number(), slowestBidMs: z.number() })
-const invoices = defineChapter(
-  z.object({ small: issueCost, large: issueCost, idleSlowestBidMs: z.number() }),
-  ({ idleSlowestBidMs, large, small }) => ({
-    title: 'Issuing invoices',
-    text: `${format(large.lots)} lots took ${formatTime(large.cpuMs)} of CPU, and ${format(small.lots)} took ${formatTime(small.cpuMs)}. Meanwhile the slowest bid on another auction took ${formatTime(large.slowestBidMs)} (${formatTime(idleSlowestBidMs)} when idle). **With a higher request limit.**`,
-  }),
-)
-
-const accountCost = z.object({ sales: count, cpuMs: count, firstCpuMs: count })
-const customers = defineChapter(
-  z.object({ rounds: count, small: accountCost, large: accountCost, ratio: count, firstRatio: count }),
-  ({ firstRatio, large, ratio, rounds: times, small }) => ({
-    title: 'Customer accounts',
-    text: `After ${format(large.sales)} settled sales, opening a customer's balance and the debtors list took ${formatTime(large.cpuMs)} of CPU: ${ratio} times as much as after ${format(small.sales)}. The first opening after a restart took ${formatTime(large.firstCpuMs)} (${firstRatio} times). Medians of ${times} rounds, including the client's CPU. **With a higher request limit.**`,
-  }),
-  [[/^ratio: .* at most (\S+)/, 'at most $1 times the CPU after ten times the sales']],
-)
 
 const exchange = defineChapter(
   z.object({
@@ -234,19 +173,6 @@ const exchange = defineChapter(
       'at a million, at most $1 times the p99 of the lowest rate',
     ],
   ],
-)
-
-const massCancel = defineChapter(
-  z.object({
-    traders: count,
-    orders: count,
-    cancels: z.object({ waits: spread }),
-    bids: z.object({ waits: spread }),
-  }),
-  ({ bids, cancels, orders, traders }) => ({
-    title: 'Mass cancel',
-    text: `${traders} traders cancelled ${format(orders)} orders in ${formatTime(cancels.waits.maxMs)}, while bids in the same group took up to ${formatTime(bids.waits.maxMs)}. **With the rate limit per bidder raised to 20,000.**`,
-  }),
 )
 
 const replicas = defineChapter(
@@ -320,25 +246,18 @@ const csvReport = defineChapter(
 export const chapters: Readonly<Record<string, Write>> = {
   room,
   'room-size': roomSize,
-  'room-bids': roomBids,
   'old-house': oldHouse,
   strangers,
   commit,
   fanout,
   stack,
-  'second-core': secondCore,
   guard,
-  latency,
   close,
   failover,
   exhaust,
-  stalls,
   scale,
   sockets,
-  invoices,
-  customers,
   exchange,
-  'mass-cancel': massCancel,
   replicas,
   consumers,
   'after-sale': afterSale,

@@ -3,7 +3,6 @@ import { mapValues, omit } from 'es-toolkit'
 import { expect, it } from 'vitest'
 import type { CloseFigures } from '../close.ts'
 import type { CommitFigures } from '../commit.ts'
-import type { CustomerFigures } from '../customers.ts'
 import type { ExchangeFigures } from '../exchange.ts'
 import type { ExhaustFigures } from '../exhaust.ts'
 import type { ConsumersFigures } from '../experiments/consumers.ts'
@@ -11,14 +10,10 @@ import type { ReplicasFigures } from '../experiments/replicas.ts'
 import type { FailoverFigures } from '../failover.ts'
 import type { FanoutFigures } from '../fanout.ts'
 import type { GuardFigures } from '../guard.ts'
-import type { LatencyFigures } from '../latency.ts'
-import type { MassCancelFigures } from '../mass-cancel.ts'
 import type { Spread } from '../report.ts'
 import type { Costs } from '../room/room.ts'
 import type { ScaleFigures } from '../scale.ts'
-import type { SecondCoreFigures } from '../second-core.ts'
 import type { SocketFigures } from '../sockets.ts'
-import type { StallFigures } from '../stalls.ts'
 import type { StrangersFigures } from '../strangers.ts'
 import { chapters } from './chapters.ts'
 import { pageFile, readFolder } from './files.ts'
@@ -60,7 +55,6 @@ const evening = {
     invoices: phase,
   },
 }
-const lastMinutes = { bidP50Ms: 2, bidP99Ms: 4, cpuMs: 300, generator: evening.generator, runs: [costs] }
 const manyLots = { ...of, workload: '1,000 lots', acceptedPerSecond: 890, deliveryP99Ms: 0 }
 
 /** Made-up figures, typed like the benchmarks' output so that a changed field is a type error here. */
@@ -82,21 +76,6 @@ const figures = {
     generator: evening.generator,
     runs: [{ guests: 50, failedReads: 0, failedSteps: 0, recovery: { current: waits, visits: waits } }],
   },
-  'room-bids': {
-    guests: 50,
-    seconds: 30,
-    weeks: 33,
-    returning: 10,
-    rounds: 1,
-    baseline: '0.6.0',
-    now: lastMinutes,
-    before: lastMinutes,
-  },
-  'second-core': {
-    rounds: 3,
-    seconds: 2,
-    samples: [{ ...of, name: 'Bids, one process', perSecond: 1_000 }],
-  } satisfies SecondCoreFigures,
   stack: {
     ...good,
     rounds: 5,
@@ -137,16 +116,6 @@ const figures = {
     samples: ['0.3.0', 'current', 'etcd'].map((name) => ({ ...of, name, perSecond: 1_000 })),
     ratios: { cpu: 1, rate: 1 },
   } satisfies GuardFigures,
-  latency: {
-    ...good,
-    peakPerSecond: 2_000,
-    offeredPerSecond: 1_000,
-    seconds: 300,
-    waits,
-    seen: waits,
-    silenceMsMax: 9,
-    lateMsMax: 3,
-  } satisfies LatencyFigures,
   exchange: {
     ...good,
     traders: 256,
@@ -167,13 +136,6 @@ const figures = {
       },
     ],
   } satisfies ExchangeFigures,
-  'mass-cancel': {
-    ...good,
-    traders: 100,
-    orders: 500_000,
-    cancels: { waits, withoutNotice: 0, refused: { outcome_unknown: 3 }, closed: 0 },
-    bids: { waits, silenceMsMax: 9, refused: {}, closed: 0, unanswered: 0 },
-  } satisfies MassCancelFigures,
   failover: {
     ...good,
     bidders: 5_000,
@@ -251,20 +213,6 @@ const figures = {
     extended: 0,
   } satisfies CloseFigures,
   scale: { ...good, few: node, many: { ...node, auctions: 1_000_000 } } satisfies ScaleFigures,
-  invoices: {
-    ...good,
-    small: { lots: 500, cpuMs: 100, slowestBidMs: 20 },
-    large: { lots: 5_000, cpuMs: 700, slowestBidMs: 30 },
-    idleSlowestBidMs: 10,
-  },
-  customers: {
-    ...good,
-    rounds: 5,
-    small: { sales: 25, cpuMs: 4, firstCpuMs: 10 },
-    large: { sales: 250, cpuMs: 5, firstCpuMs: 15 },
-    ratio: 1.25,
-    firstRatio: 1.5,
-  } satisfies CustomerFigures,
   'after-sale': {
     orders: 1_000,
     runs: [{ bus: 'direct', seconds: 2, faults: [] }, { leftOut: 'no broker' }],
@@ -277,12 +225,6 @@ const figures = {
     bytesPerSocket: 2_345,
     samples: [{ sockets: 10_000, moreBytes: 23_450_000 }],
   } satisfies SocketFigures,
-  stalls: {
-    ...good,
-    seconds: 30,
-    bidsPerSecond: 1_000,
-    samples: [{ process: 'node-1', ms: 80, cpuMs: 79, filledBy: 'gather (a.js:1)', share: 0.9 }],
-  } satisfies StallFigures,
 }
 
 const lineOf = (bench: keyof typeof figures, more: object = {}): string =>
@@ -379,8 +321,8 @@ it('of two runs the latest counts, wherever it stands', () => {
 it('a line that no bench printed is an error with its file, its line and the field', () => {
   expect(() => read(lineOf('commit'), 'round 1 of 5')).toThrow('a.jsonl:2 is no line of JSON')
   expect(() => read('{"bench":"commit"}')).toThrow(/a\.jsonl:1 is no result of this version: command: /)
-  const old = read('', lineOf('latency', { waits: { ...waits, p99Ms: 'slow' } }))
-  expect(() => buildPage(old)).toThrow(/a\.jsonl:2 .*waits\.p99Ms: /)
+  const old = read('', lineOf('close', { seenLate: { ...waits, p99Ms: 'slow' } }))
+  expect(() => buildPage(old)).toThrow(/a\.jsonl:2 .*seenLate\.p99Ms: /)
 })
 
 it('the page in docs is what the result files give', () => {

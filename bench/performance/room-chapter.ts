@@ -150,48 +150,6 @@ ${describePhone(now)}`,
   },
 )
 
-const lastMinutes = z.object({
-  bidP50Ms: count,
-  bidP99Ms: count,
-  cpuMs: count,
-  generator,
-  runs: z.array(z.object({ bidP99Ms: count })),
-})
-
-export const roomBids = defineChapter(
-  z.object({
-    guests: count,
-    seconds: count,
-    weeks: count,
-    returning: count,
-    rounds: count,
-    baseline: z.string(),
-    now: lastMinutes,
-    before: lastMinutes,
-  }),
-  ({ baseline, before, guests, now, returning, rounds, seconds, weeks }) => {
-    const formatRow = (name: string, { bidP50Ms, bidP99Ms, cpuMs, runs }: typeof now): string[] => [
-      name,
-      formatTime(bidP50Ms),
-      formatTime(bidP99Ms),
-      runs.map((run) => formatTime(run.bidP99Ms)).join(', '),
-      formatTime(cpuMs),
-    ]
-
-    return {
-      title: "A room's slowest bids",
-      text: `A room of ${format(guests)} guests bids for ${seconds} s, just before the close, without office pages. A bid is timed from when it was due until its response.
-${describeHouse(weeks, returning)} The figures are medians of ${rounds} runs, each with a new server. **The limits on registrations are raised.**
-${describeGenerator('this version', now)}
-${describeGenerator(`release ${baseline}`, before)}`,
-      comparison: {
-        heads: ['Version', 'Median bid', 'p99', 'p99 of each run', 'Server CPU'],
-        rows: [formatRow('This version', now), formatRow(`Release ${baseline}`, before)],
-      },
-    }
-  },
-)
-
 const restart = z.object({
   guests: count,
   failedReads: count,

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
 import { compareEvenings } from './room.ts'
-import { compareLastMinutes } from './room-bids.ts'
 import { findLargestRoom } from './room-size.ts'
 
 const minute = {
@@ -89,14 +88,6 @@ it.each([
   const before = createEvening({})
   const now = { ...before, phases: { ...before.phases, lastMinute: { ...minute, ...figures } } }
   expect(compareEvenings(now, overloadedRelease, phone).missed).toEqual(missed)
-})
-
-it.each([
-  [[10, 300, 20], 1, []],
-  [[10, 30, 40], 1.5, ["a p99 of bids no longer than release 0.6.0's"]],
-])('last minutes with p99s of %o are judged by their median', (p99s, ratio, missed) => {
-  const runs = p99s.map((bidP99Ms) => ({ ...minute, bidP99Ms }))
-  expect(compareLastMinutes(runs, [minute, minute, minute], '0.6.0')).toMatchObject({ ratio, missed })
 })
 
 const restartIn = (currentMs: number, figures = {}) => createEvening(figures, { currentMs }).phases.restart
