@@ -26,6 +26,7 @@ import {
   releasesFolder,
   writePart,
 } from '../tests/support/releases.ts'
+import { listRequestFields } from '../tests/support/request-fields.ts'
 import type { Station } from '../tests/support/station.ts'
 import { cutRelease } from './cut-release.ts'
 import { keptSale } from './kept-sale.ts'
@@ -93,6 +94,7 @@ async function keep(version: string): Promise<number> {
   mkdirSync(folder, { recursive: true })
   const data = await keepData(version)
   writePart(version, 'build', encodeBuild(build))
+  writePart(version, 'request-fields', Buffer.from(JSON.stringify(listRequestFields())))
   const release: Release = { version, build: hash, packages: packagesOf(build), ...data }
   if (isRelease) cutRelease(root, version, new Date().toISOString().slice(0, 10))
   writeFileSync(join(folder, 'release.json'), `${JSON.stringify(release, null, 2)}\n`)

@@ -23,6 +23,8 @@ import { revealElsewhere } from './lot/reveal-elsewhere.ts'
 import { mayBeFromCache, prepareForFailover, recallAddresses } from './preload.ts'
 import { applyBrand } from './shell/brand.ts'
 import { leavePage, showFrame, showPage } from './shell/frame.tsx'
+import { hasLiveReads } from './base/features.ts'
+import { refuseNewerFields } from './base/newer-fields.ts'
 import { checkRelease, reloadWhileAway } from './shell/release.ts'
 import { toast } from './shell/toasts.tsx'
 
@@ -93,6 +95,7 @@ function connected(before?: Connected): Connected {
     currentToken,
     renewToken,
     before: before?.session,
+    beforeWrite: refuseNewerFields,
     otherUrls: recallAddresses(),
   })
 }
@@ -165,7 +168,8 @@ function follow(): void {
   })
   // An upgrade restarts the server, so the page finds out when it connects again.
   let mayBeOutdated = mayBeFromCache
-  house.session.on('hello', ({ otherUrls }) => {
+  house.session.on('hello', ({ canReadLive, otherUrls }) => {
+    hasLiveReads.value = canReadLive === true
     if (otherUrls) prepareForFailover([house.session.url, ...house.session.otherUrls])
     if (mayBeOutdated) window.setTimeout(checkRelease, releaseCheckSpreadMs * Math.random())
     mayBeOutdated = true

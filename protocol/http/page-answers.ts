@@ -30,6 +30,7 @@ export const pageFeatures = [
   'moved_dates',
   'one_position',
 ] as const
+export type PageFeature = (typeof pageFeatures)[number]
 
 export const signInMethods = z.strictObject({
   registration: z.boolean().describe('Whether anyone may register as a buyer'),
@@ -56,6 +57,9 @@ export const signInMethods = z.strictObject({
     .exactOptional()
     .describe('A restored copy has taken the place of this deployment'),
   upgradeWaits: z.literal(true).exactOptional().describe('Some features of this version are still off'),
+  featuresOn: list(z.string())
+    .exactOptional()
+    .describe('The features that are on, among those that pages ask about. Absent up to release 0.8.0'),
   featuresOff: list(z.enum(pageFeatures))
     .exactOptional()
     .describe('Present after an upgrade, until an operator switches these features on'),

@@ -52,6 +52,7 @@ type Part =
   | 'build'
   | 'folder'
   | 'backup'
+  | 'request-fields'
   | `start-${'stopped' | 'killed' | 'backup' | 'answers'}`
   | `sale-day-${'killed' | 'archive' | 'continuous' | 'answers'}`
   | `members-${'killed' | 'answers'}`

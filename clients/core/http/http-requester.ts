@@ -52,6 +52,8 @@ export interface HouseHttpOptions {
   readonly onPossiblyStale?: () => void
   /** Serves the GET requests for JSON in place of the network. `LiveStore` passes it. */
   readonly get?: (path: string) => Promise<unknown>
+  /** Sees each write of JSON before it is sent, and stops it by throwing. */
+  readonly beforeWrite?: ((path: string, body: unknown) => void) | undefined
   /** A write that the server has accepted, or refused as a conflict, returns only after this. `LiveStore` passes it. */
   readonly afterWrite?: () => Promise<void>
 }
@@ -150,14 +152,15 @@ export class HttpRequester {
   }
 
   /** Calls any operation that changes something. Retries use the same idempotency key, so the change counts once. */
-  send<Answer>(
+  async send<Answer>(
     method: 'POST' | 'PATCH' | 'PUT' | 'DELETE',
     path: string,
     body: unknown = {},
     key?: RequestId,
     options?: SendOptions,
   ): Promise<Answer> {
-    return this.call(method, path, { ...options, body: JSON.stringify(body), key })
+    this.#options.beforeWrite?.(path, body)
+    return await this.call(method, path, { ...options, body: JSON.stringify(body), key })
   }
 
   /** Sends any request, and parses its response as JSON. */

@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact'
 import { hashOf } from '../base/route.ts'
+import { isFeatureOn } from '../base/features.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useLive } from '../base/ui/use-live.ts'
@@ -14,11 +15,11 @@ import { SecondChances } from './second-chances.tsx'
 /** The panels that the account page shares with this one. */
 export function BidsAndBills({ buyerId }: { readonly buyerId: string }): JSX.Element {
   const methods = useLive((http) => http.signInMethods()).data
-  const hasBills = methods && !methods.featuresOff?.includes('whole_gala')
+  const hasBills = methods && isFeatureOn('whole_gala', methods)
   return (
     <>
       {hasBills && <OwnBills buyerId={buyerId} />}
-      {methods && !methods.featuresOff?.includes('invoices') && <InvoicesAndOffers buyerId={buyerId} />}
+      {methods && isFeatureOn('invoices', methods) && <InvoicesAndOffers buyerId={buyerId} />}
       <SecondChances buyerId={buyerId} />
       <OwnBids buyerId={buyerId} showsCosts={hasBills === false} />
     </>

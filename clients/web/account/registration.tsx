@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
+import { isFeatureOn } from '../base/features.ts'
 import type { RequestId, SaleId } from '../../../protocol/ids.ts'
 import { endpointLengthMax, interestsMax, tagLengthMax } from '../../../protocol/limits.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
@@ -62,7 +63,7 @@ export function Registration({ methods, sale, next }: RegistrationProps): JSX.El
     const details = readContactForm(contact, methods.required)
     if (sale !== undefined) requireAcceptance(sale, accepted.value)
     // An upgraded deployment cannot store contact details until its operator switches them on. The guest can still bid.
-    const isEmailLeftOut = details.email !== undefined && methods.featuresOff?.includes('people') === true
+    const isEmailLeftOut = details.email !== undefined && !isFeatureOn('people', methods)
     const body = {
       ...(isEmailLeftOut ? { name: details.name } : details),
       interests: readInterests(interests.value),

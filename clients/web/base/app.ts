@@ -75,6 +75,8 @@ export interface HouseOptions {
   readonly renewToken?: () => Promise<string | undefined>
   /** The latest token of the same reader, if it can be renewed before the server refuses it. */
   readonly currentToken?: () => string | undefined
+  /** See `HouseHttpOptions`. */
+  readonly beforeWrite?: (path: string, body: unknown) => void
   /** See `SessionOptions`. */
   readonly fallback?: (url: string) => Promise<Transport>
   /** The session that this one replaces. It may have moved away from `url`, whose server may be gone. */
@@ -94,6 +96,7 @@ export function watchForStaleReads(): () => boolean {
 /** The parts of an `App` that belong to one identity. */
 export function connect({
   before,
+  beforeWrite,
   currentToken,
   fallback,
   identity,
@@ -121,7 +124,7 @@ export function connect({
   const onPossiblyStale = (): void => {
     unconfirmedCount += 1
   }
-  const live = new LiveStore({ ...common, session, showsBidsFromFrames: true, onPossiblyStale })
+  const live = new LiveStore({ ...common, session, showsBidsFromFrames: true, onPossiblyStale, beforeWrite })
   const { http } = live
   const ticker = new Ticker(
     platformClock,

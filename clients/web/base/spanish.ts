@@ -162,6 +162,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Cancelled. Nothing is owed.': 'Cancelado. No se debe nada.',
   'Cancelled. Refunded on {0}.': 'Cancelado. Reembolsado el {0}.',
   'Cannot reach the server': 'Sin conexión con el servidor',
+  'This is not possible until the server’s upgrade is finished.':
+    'Esto no es posible hasta que termine la actualización del servidor.',
   'Cannot reach the server. Check your connection.':
     'No se puede conectar con el servidor. Revisa tu conexión.',
   Catalogue: 'Catálogo',

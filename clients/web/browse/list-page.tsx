@@ -5,7 +5,6 @@ import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionsQuery } from '../../../protocol/http/http-queries.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { callRoute } from '../../core/api/call.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { LotGrid } from '../auction/lot-card.tsx'
 import { hashOf, type ListFilter } from '../base/route.ts'
@@ -16,7 +15,7 @@ import { Loaded } from '../base/ui/load.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { emptyWords, headingOf, ListFilters } from './list-filters.tsx'
-import { SaleCards } from './sale-card.tsx'
+import { readSales, SaleCards } from './sale-card.tsx'
 
 const pageSize = 24
 const featuredSales = 3
@@ -49,8 +48,8 @@ async function readAuctions(http: HouseHttp, filter: ListFilter, pageCount: numb
 }
 
 async function readFeaturedSales(http: HouseHttp): Promise<readonly SaleBody[]> {
-  const { sales } = await callRoute(http, 'GET /sales', { query: { current: 'true', newest: featuredSales } })
-  return sales.slice(0, featuredSales)
+  const sales = await readSales(http, featuredSales, 'true')
+  return sales.filter(({ draft, lots }) => !draft && lots > 0).slice(0, featuredSales)
 }
 
 export function ListPage({ filter }: { readonly filter: ListFilter }): JSX.Element {

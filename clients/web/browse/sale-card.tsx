@@ -21,9 +21,16 @@ import './browse.css'
 /** A sale without a cover borrows the first picture among this many lots. */
 const lotsSearched = 4
 
-/** At least `count` sales if there are so many, newest first. */
-export async function readSales(http: HouseHttp, count: number): Promise<readonly SaleBody[]> {
-  if (count <= pageLimitMax) return (await callRoute(http, 'GET /sales', { query: { newest: count } })).sales
+/** At least `newest` sales if there are so many, newest first. With `current`, past and empty sales may be left out. */
+export async function readSales(http: HouseHttp, newest: number, current?: 'true'): Promise<readonly SaleBody[]> {
+  if (newest <= pageLimitMax) {
+    const [{ sales }, { featuresOn }] = await Promise.all([
+      callRoute(http, 'GET /sales', { query: { current, newest } }),
+      http.signInMethods(),
+    ])
+    // A server that names no features may have ignored the query, and sent its oldest sales.
+    if (featuresOn !== undefined) return sales
+  }
 
   const pages = await allPages<string, SalesBody>((query) => http.sales(query))
   return pages.flatMap(({ sales }) => sales).reverse()

@@ -3,6 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { UnderbidsBody } from '../../../protocol/office/copies.ts'
+import { isFeatureOn } from '../base/features.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../core/api/index.ts'
@@ -26,7 +27,6 @@ import {
 } from '../staff/settlement-parts.tsx'
 import { Table } from '../staff/table.tsx'
 import { formatAmountField } from '../staff/typed-values.ts'
-import { useIsFeatureOn } from '../staff/upgrade-notice.tsx'
 
 interface SecondProps {
   readonly sale: SaleBody
@@ -39,7 +39,7 @@ interface SecondProps {
 
 export function SecondOneButton(props: Omit<SecondProps, 'onDone'>): JSX.Element | null {
   const open = useOpenDialog()
-  if (!useIsFeatureOn('whole_gala')) return null
+  if (!isFeatureOn('whole_gala')) return null
 
   const label = props.lot === undefined ? t`Sell a second one` : t`Sell a second one of lot ${props.lot}`
   const showDialog = (close: () => void): JSX.Element => (

@@ -2,6 +2,7 @@
 
 import { groupBy } from 'es-toolkit'
 import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
+import { isFeatureOn } from '../base/features.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/office/billing/purchases.ts'
 import { callRoute } from '../../core/api/call.ts'
@@ -15,7 +16,7 @@ import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
 
 export const hasInvoices = async (http: HouseHttp): Promise<boolean> =>
-  (await http.signInMethods()).featuresOff?.includes('invoices') !== true
+  isFeatureOn('invoices', await http.signInMethods())
 
 /** Returns the live and void purchases that the buyer won, of one auction, one sale or all. Empty while the feature is off. */
 export async function readOwnPurchases(

@@ -2,6 +2,9 @@
 
 import type { JSX } from 'preact'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import type { PageFeature } from '../../../protocol/http/page-answers.ts'
+import { Loaded } from '../base/ui/load.tsx'
+import { isFeatureOn, serverFeatures } from '../base/features.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { usesOffice } from '../base/identity.ts'
 import type { Route, SaleSection } from '../base/route.ts'
@@ -11,7 +14,7 @@ import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { DialogHost } from '../staff/dialog-host.tsx'
 import { Link, PageHead, useIsOperator } from '../staff/parts.tsx'
-import { FeaturesOff, UpgradeNotice } from '../staff/upgrade-notice.tsx'
+import { UpgradeNotice } from '../staff/upgrade-notice.tsx'
 import { ProblemsNotice, ProblemsPage } from './cards/problems.tsx'
 import { CardsOn } from './cards/state.ts'
 import { CataloguePage } from './catalogue/catalogue-page.tsx'
@@ -69,7 +72,7 @@ const titles: Readonly<Record<string, string>> = {
   invoice: t`Invoice`,
   payments: t`Payment problems`,
 }
-const featureOfPage: Readonly<Record<string, string>> = {
+const featureOfPage: Readonly<Record<string, PageFeature>> = {
   people: 'people',
   staff: 'people',
   consignors: 'invoices',
@@ -102,8 +105,8 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
   useTitle(titles[menuName(route)] ?? t`Office`)
   const { identity } = useApp()
   const methods = useLive((http) => http.signInMethods())
-  const featuresOff = methods.data?.featuresOff ?? []
-  const isPageOff = featuresOff.some((feature) => feature === featureOfPage[pageName(route)])
+  const feature = featureOfPage[pageName(route)]
+  const isPageOff = feature !== undefined && !isFeatureOn(feature)
   const isOperator = useIsOperator()
   if (!(operatorPages.includes(pageName(route)) ? isOperator : usesOffice(identity)))
     return (
@@ -115,6 +118,9 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
         </div>
       </section>
     )
+
+  // Forms choose their starting values by the features, so no page opens before those are known.
+  if (serverFeatures.value === undefined) return <Loaded from={methods}>{() => null}</Loaded>
   return (
     <section class="page stack">
       {(route.page !== 'manage' || route.section === 'invoice') && <OfficeMenu current={menuName(route)} />}
@@ -123,9 +129,8 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
       {isOperator && <UnfinishedWorkNotice />}
       <LimitsNotice />
       {isOperator && pageName(route) !== 'ready' && !methods.data?.replaced && <ReadinessNotice />}
-      <FeaturesOff.Provider value={featuresOff}>
         {methods.data?.upgradeWaits && <UpgradeNotice />}
-        {methods.data && !featuresOff.includes('invoices') && pageName(route) !== 'payments' && (
+        {isFeatureOn('invoices') && pageName(route) !== 'payments' && (
           <ProblemsNotice />
         )}
         <CardsOn.Provider value={methods.data?.cards === true && !('id' in route && isPractice(route.id))}>
@@ -137,7 +142,6 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
             </DialogHost>
           )}
         </CardsOn.Provider>
-      </FeaturesOff.Provider>
     </section>
   )
 }

@@ -1,25 +1,18 @@
 /** Tells staff which features are still off after an upgrade, and lets an operator switch them on. */
-import { createContext, type JSX } from 'preact'
-import { useContext } from 'preact/hooks'
-import type { SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
+import type { JSX } from 'preact'
 import { t } from '../base/text.ts'
+import { isFeatureOn } from '../base/features.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
 import { Panel, useIsOperator } from './parts.tsx'
 
-type Features = NonNullable<SignInMethodsBody['featuresOff']>
-
-export const FeaturesOff = createContext<Features>([])
-
-export const useIsFeatureOn = (name: Features[number]): boolean => !useContext(FeaturesOff).includes(name)
-
 export function UpgradeNotice(): JSX.Element {
   const app = useApp()
   const isOperator = useIsOperator()
-  const hasPeople = useIsFeatureOn('people')
-  const hasCatalogue = useIsFeatureOn('catalogue')
-  const hasInvoices = useIsFeatureOn('invoices')
-  const hasSaleDay = useIsFeatureOn('sale_day')
+  const hasPeople = isFeatureOn('people')
+  const hasCatalogue = isFeatureOn('catalogue')
+  const hasInvoices = isFeatureOn('invoices')
+  const hasSaleDay = isFeatureOn('sale_day')
   async function upgrade(): Promise<void> {
     const question = t`Switch the new features on? After this, you cannot go back to the previous version of Martillo.`
     if (!(await app.ask(question, t`Switch on`))) return

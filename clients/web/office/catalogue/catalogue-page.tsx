@@ -3,12 +3,12 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import type { Lot } from '../../staff/catalogue.ts'
 import { Permitted } from '../../staff/permissions.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { CatalogueImport } from '../import/index.tsx'
 import { PlatformExport } from '../platforms/platforms-panel.tsx'
@@ -52,7 +52,7 @@ function Lots({ show, ...props }: CatalogueProps & Pick<CataloguePageProps, 'sho
   const app = useApp()
   const { catalogue, zone } = props
   const { lots, sale } = catalogue
-  const hasSections = useIsFeatureOn('whole_gala')
+  const hasSections = isFeatureOn('whole_gala')
   const isGrid = useSignal(false)
   const edited = useSignal<Lot | undefined>(undefined)
   const lot = edited.value

@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { announcementLengthMax } from '../../../../protocol/limits.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { parseLocalTime, shiftLocalTime } from '../../../../protocol/values/local-time.ts'
 import { apiOf } from '../../../core/api/index.ts'
@@ -16,7 +17,6 @@ import { isRefusal } from '../../staff/lot-entry.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { Figures } from '../../staff/settlement-parts.tsx'
 import { formatTimeField, formatZone, readTimeField } from '../../staff/typed-values.ts'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { useHasMail } from '../mail-sending.tsx'
 import { Unreached } from '../unreached.tsx'
 import { ReasonField, readReason } from './form-parts.tsx'
@@ -71,7 +71,7 @@ export function ChangeDateButton(props: CatalogueProps): JSX.Element | null {
   const may = useMay()
   const open = useCatalogueDialog(props)
   const times = listTimes(props.catalogue, session.serverNowMs())
-  if (!useIsFeatureOn('moved_dates') || !may('sale.edit') || times.length === 0) return null
+  if (!isFeatureOn('moved_dates') || !may('sale.edit') || times.length === 0) return null
   return <ActionButton label={t`Change the date`} onPress={() => open((seen) => <DateDialog {...seen} />)} />
 }
 

@@ -1,6 +1,7 @@
 /** Edits a sale's charge classes, and chooses one for a lot. */
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { type Charges, chargeClassesMax, classNameLengthMax } from '../../../../protocol/sales/charges.ts'
 import { t } from '../../base/text.ts'
 import { Button } from '../../base/ui/button.tsx'
@@ -8,7 +9,6 @@ import { type Bound, Checkbox, TextField } from '../../base/ui/form.tsx'
 import { marginWords } from '../../invoices/words.ts'
 import type { Edits } from '../../staff/edits.ts'
 import { SelectField } from '../../staff/parts.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { TierList } from './bands.tsx'
 import { type ClassText, type ClassValues, formatClass } from './class-values.ts'
 import { Section } from './form-parts.tsx'
@@ -18,7 +18,7 @@ import { useLive } from '../../base/ui/use-live.ts'
 
 export function TaxFields({ edits }: { readonly edits: Edits<SaleValues> }): JSX.Element | null {
   const classes = edits.bind('classes')
-  if (!useIsFeatureOn('customer_accounts')) return null
+  if (!isFeatureOn('customer_accounts')) return null
   return (
     <Section
       title={saleLabels.classes}

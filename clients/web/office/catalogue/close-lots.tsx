@@ -1,6 +1,7 @@
 /** The buttons that end a sale early, by closing or withdrawing every lot that has not ended. */
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
@@ -8,7 +9,6 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { nameSection } from '../../evening/section-list.tsx'
 import { type Catalogue, loadCatalogue, narrowCatalogue } from '../../staff/catalogue.ts'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { hasEnded } from './lot-fields.tsx'
 import { changeSale, listSkipped } from './whole-sale.ts'
 
@@ -26,7 +26,7 @@ export function CloseLotsButton({
   section,
 }: CloseLotsProps): JSX.Element {
   const app = useApp()
-  const isOn = useIsFeatureOn('corrections')
+  const isOn = isFeatureOn('corrections')
   async function closeAll(): Promise<void> {
     if (!isOn) throw new InputError(t`Switch the new features on first, under “Finish the upgrade”.`)
     const { lots: all, sale } = narrowCatalogue(await loadCatalogue(app.http, saleId), section)
@@ -63,7 +63,7 @@ export function CallOffButton({
 }): JSX.Element | null {
   const app = useApp()
   const running = lots.filter(({ terms }) => !hasEnded(terms))
-  if (!useIsFeatureOn('one_position') || sale.draft || running.length === 0) return null
+  if (!isFeatureOn('one_position') || sale.draft || running.length === 0) return null
 
   async function callOff(): Promise<void> {
     const sentences = [

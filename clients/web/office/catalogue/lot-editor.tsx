@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { CatalogueEntry, StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
@@ -21,7 +22,6 @@ import { isSellerOrOperator, needsLotTimes } from '../../staff/catalogue.ts'
 import { isConflict, isEmpty, useCreateOnce, useEdits } from '../../staff/edits.ts'
 import { Link, PageHead } from '../../staff/parts.tsx'
 import { formatTimeField, formatZone, readTimeField, suggestClosing } from '../../staff/typed-values.ts'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { ClassChoice, LoadedClassChoice } from './class-fields.tsx'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
 import { hasEnded, PrivateFields, PublicFields, SectionField } from './lot-fields.tsx'
@@ -215,7 +215,7 @@ export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps):
   const app = useApp()
   const uploads = useSignal(0)
   const createOnce = useCreateOnce()
-  const hasCatalogue = useIsFeatureOn('catalogue')
+  const hasCatalogue = isFeatureOn('catalogue')
   const blank: StaffTermsBody = {
     lot: suggestLotNumber(lots.map(({ lot }) => lot)),
     title: '',

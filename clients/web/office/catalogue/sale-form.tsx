@@ -3,6 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { noCharges } from '../../../../protocol/sales/charges.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { InputError } from '../../base/errors.ts'
@@ -15,7 +16,6 @@ import { findChanges, isConflict, isEmpty, useCreateOnce, useEdits } from '../..
 import { isRefusal } from '../../staff/lot-entry.tsx'
 import { More } from '../../staff/parts.tsx'
 import { suggestClosing } from '../../staff/typed-values.ts'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { useUsualRates } from '../copies/usual-rates.tsx'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
 import { KindChoice } from './sale-fields.tsx'
@@ -66,9 +66,9 @@ const rateFields = ['premium', 'tiers', 'fee', 'tax', 'taxOn', 'classes', 'commi
 export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
   const app = useApp()
   const createOnce = useCreateOnce()
-  const hasCatalogue = useIsFeatureOn('catalogue')
-  const hasKinds = useIsFeatureOn('sale_day')
-  const hasGuestTerms = useIsFeatureOn('one_account')
+  const hasCatalogue = isFeatureOn('catalogue')
+  const hasKinds = isFeatureOn('sale_day')
+  const hasGuestTerms = isFeatureOn('one_account')
   const chosenKind = useSignal<SaleKind>('silent')
   const kind = hasKinds ? chosenKind.value : 'timed'
   const upload: Upload = useSignal(undefined)
@@ -150,12 +150,12 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
   const sale = stored.value
   const edits = useEdits(formatSale(sale, zone), unsaved)
   const upload: Upload = useSignal(undefined)
-  const hasKinds = useIsFeatureOn('sale_day')
-  const canCorrect = useIsFeatureOn('corrections')
+  const hasKinds = isFeatureOn('sale_day')
+  const canCorrect = isFeatureOn('corrections')
   const movesAll = useSignal(true)
   const dateField = sale.mode === 'live' ? 'opensAt' : 'closesAt'
   const days = [formatSale(sale, zone), edits.values].map((values) => values[dateField].slice(0, 10))
-  const isNewDay = useIsFeatureOn('moved_dates') && !days.includes('') && days[0] !== days[1]
+  const isNewDay = isFeatureOn('moved_dates') && !days.includes('') && days[0] !== days[1]
   const needsReason = (changes: object): boolean =>
     Object.keys(changes).some((name) => !hasKinds || !fieldsWithoutReason.includes(name))
   async function save(): Promise<void> {

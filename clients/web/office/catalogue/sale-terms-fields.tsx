@@ -8,13 +8,13 @@ import {
   titleLengthMax,
 } from '../../../../protocol/limits.ts'
 import { t } from '../../base/text.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import type { WhyDisabled } from '../../base/ui/button.tsx'
 import { type Bound, Checkbox, TextField } from '../../base/ui/form.tsx'
 import { showsTrade } from '../../staff/catalogue.ts'
 import type { Edits } from '../../staff/edits.ts'
 import { listCurrencies, listTimeZones, More, SelectField } from '../../staff/parts.tsx'
 import { formatZone } from '../../staff/typed-values.ts'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { VideoTest } from '../../video/video-test.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
 import { TierList } from './bands.tsx'
@@ -45,7 +45,7 @@ const lockOnBids = ({ hasBids }: FieldProps): WhyDisabled => hasBids && t`Locked
 
 /** For the terms that the feature `corrections` lets staff change after a bid. */
 function useLock(props: FieldProps): WhyDisabled {
-  return !useIsFeatureOn('corrections') && lockOnBids(props)
+  return !isFeatureOn('corrections') && lockOnBids(props)
 }
 
 export function TitleField(props: FieldProps): JSX.Element {
@@ -107,8 +107,8 @@ export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX
   const { sale, edits, upload, hasBids } = props
   const field = (name: SaleText) => bindField(props, name)
   const lock = useLock(props)
-  const hasCatalogue = useIsFeatureOn('catalogue')
-  const hasKinds = useIsFeatureOn('sale_day')
+  const hasCatalogue = isFeatureOn('catalogue')
+  const hasKinds = isFeatureOn('sale_day')
   const { kind, currency, videoUrl } = edits.values
   return (
     <>
@@ -231,7 +231,7 @@ function AdmissionFields(props: FieldProps): JSX.Element {
 function ScheduleFields(props: FieldProps): JSX.Element {
   const { edits } = props
   const field = (name: SaleText) => ({ ...bindField(props, name), whyDisabled: lockOnBids(props) })
-  const hasCatalogue = useIsFeatureOn('catalogue')
+  const hasCatalogue = isFeatureOn('catalogue')
   const zone = (
     <SelectField
       {...bindField(props, 'timeZone')}

@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { lotsPerBatchMax } from '../../../../protocol/sales/lots.ts'
 import type { SectionBody } from '../../../../protocol/sales/sections.ts'
 import { splitBatches } from '../../../core/batches.ts'
@@ -19,7 +20,6 @@ import { Menu } from '../../staff/menu.tsx'
 import { Name, Panel, SelectField } from '../../staff/parts.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { describeConflict, EditDialog, ReasonField, readReason } from './form-parts.tsx'
 import { hasEnded } from './lot-fields.tsx'
 import { formatSection, pickLots, readSection, type SectionValues } from './section-values.ts'
@@ -34,7 +34,7 @@ export function SectionsPanel(props: CatalogueProps): JSX.Element | null {
   const { sale } = catalogue
   const { sections = [] } = sale
   const open = useCatalogueDialog(props)
-  if (!useIsFeatureOn('whole_gala')) return null
+  if (!isFeatureOn('whole_gala')) return null
   const edit = (id?: string) => () =>
     open((seen) => (
       <EditDialog title={t`Section`} onClose={seen.onClose}>

@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import { isEnded } from '../../../core/index.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { findSection } from '../../auction/sale-words.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
@@ -12,7 +13,6 @@ import { momentInWords } from '../../base/words.ts'
 import { nameSection } from '../../evening/section-list.tsx'
 import { type Catalogue, narrowCatalogue } from '../../staff/catalogue.ts'
 import { Menu } from '../../staff/menu.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { CloseLotsButton } from './close-lots.tsx'
 import { ReasonField, readReason } from './form-parts.tsx'
 import { changeSale, listSkipped } from './whole-sale.ts'
@@ -34,7 +34,7 @@ export function TimeControls(props: TimeProps): JSX.Element | false {
   const { section } = props
   const catalogue = narrowCatalogue(props.catalogue, section)
   const { lots, sale } = catalogue
-  const isOn = useIsFeatureOn('corrections')
+  const isOn = isFeatureOn('corrections')
   const open = useCatalogueDialog(props)
   const timed = isOn ? lots.map(({ view }) => view).filter(({ live }) => !live) : []
   const isPaused = sale.pausedAt !== undefined

@@ -3,6 +3,7 @@
 import type { JSX } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import type { CheckoutBody, CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { buildPath } from '../../../core/api/call.ts'
 import { searchCheckout } from '../../../core/billing/invoices.ts'
 import { messageOf } from '../../base/errors.ts'
@@ -16,7 +17,6 @@ import { ListBar } from '../../staff/list-bar.tsx'
 import { Contact, Name, Panel } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
 import { Table } from '../../staff/table.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { CheckoutSettingsButton } from '../door/settings.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { readWantedText } from '../people/people-list.tsx'
@@ -34,7 +34,7 @@ const focusTargets = {
 } as const
 
 export function CheckoutPage({ saleId }: { readonly saleId: string }): JSX.Element {
-  const hasSelfCheckout = useIsFeatureOn('whole_gala')
+  const hasSelfCheckout = isFeatureOn('whole_gala')
   return (
     <SaleFrame
       saleId={saleId}

@@ -1,6 +1,7 @@
 /** Shows the deposits that are due back, for one buyer or a whole sale, and records their refund. */
 import type { JSX } from 'preact'
 import type { RequestId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import type { DueDeposit, DueDeposits } from '../../../../protocol/office/billing/deposits.ts'
 import type { CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
 import { apiOf } from '../../../core/api/index.ts'
@@ -14,7 +15,6 @@ import { Contact, Panel } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { type Person, usePartners } from './use-partners.ts'
 
@@ -86,7 +86,7 @@ interface RefundButtonProps extends Omit<DepositRefundProps, 'buyer'> {
 function RefundButton({ saleId, currency, refund, onRecorded, ...look }: RefundButtonProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
-  const isUpgraded = useIsFeatureOn('one_position')
+  const isUpgraded = isFeatureOn('one_position')
   const { amount, bidderId } = refund
 
   async function send(key: RequestId): Promise<void> {

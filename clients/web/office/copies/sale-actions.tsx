@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { hashOf } from '../../base/route.ts'
@@ -14,7 +15,6 @@ import { useCreateOnce } from '../../staff/edits.ts'
 import { SelectField } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { readTimeField } from '../../staff/typed-values.ts'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { hasEnded } from '../catalogue/lot-fields.tsx'
 import { reportSkipped, useLotChanges } from './lot-changes.tsx'
 
@@ -27,7 +27,7 @@ export function SaleCopyActions({ catalogue: { sale, lots }, zone }: ActionsProp
   const app = useApp()
   const may = useMay()
   const opened = useSignal<'copy' | 'practice' | undefined>(undefined)
-  if (!useIsFeatureOn('whole_gala') || !may('sale.edit')) return null
+  if (!isFeatureOn('whole_gala') || !may('sale.edit')) return null
   const open = (name: typeof opened.value) => async (): Promise<void> => {
     opened.value = name
   }

@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { UnsoldLotsBody } from '../../../../protocol/office/copies.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { hashOf } from '../../base/route.ts'
@@ -19,7 +20,6 @@ import { Menu } from '../../staff/menu.tsx'
 import { Panel, SelectField } from '../../staff/parts.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { reportSkipped, useLotChanges } from './lot-changes.tsx'
 import { LotLink } from './lot-link.tsx'
 
@@ -52,7 +52,7 @@ function MarkButton(
 export function DisposeButtons(props: LotsProps): JSX.Element | null {
   const { isAll, lots, sale } = props
   const open = useOpenDialog()
-  if (!useIsFeatureOn('customer_accounts')) return null
+  if (!isFeatureOn('customer_accounts')) return null
   const showDialog = (close: () => void): JSX.Element => (
     <Dialog title={t`Move to another sale`} onClose={close}>
       <MoveForm {...props} onDone={close} />

@@ -1,6 +1,7 @@
 /** What is left to do in each stage of a sale. The first open step has the primary button. */
 import type { JSX } from 'preact'
 import type { DoorBody } from '../../../../protocol/office/door.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
 import { money } from '../../base/money-text.ts'
@@ -8,7 +9,6 @@ import { t } from '../../base/text.ts'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { Permitted } from '../../staff/permissions.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { hasEnded } from '../catalogue/lot-fields.tsx'
 import { AddLotButton, PublishButton } from '../catalogue/sale-buttons.tsx'
 import { TimeControls } from '../catalogue/time-controls.tsx'
@@ -155,7 +155,7 @@ function RunSteps(props: NextStepsProps): JSX.Element {
 
 function SettleSteps({ catalogue: { sale } }: CatalogueProps): JSX.Element {
   const { currency, id } = sale
-  const hasInvoices = useIsFeatureOn('invoices')
+  const hasInvoices = isFeatureOn('invoices')
   const load = useLive(
     async (http) =>
       hasInvoices ? Promise.all([fetchSaleTotals(http, id), apiOf(http).listStatements({ id })]) : null,

@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { isSaleroom, publicUrl } from '../../base/organisation.ts'
@@ -14,7 +15,6 @@ import { QrCode } from '../../base/ui/qr-code.tsx'
 import { unsavedForms } from '../../base/unsaved.ts'
 import { Link, LocalLinkWarning, More, Panel } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { ChangeDateButton } from '../catalogue/change-date.tsx'
 import { CallOffButton } from '../catalogue/close-lots.tsx'
 import { Schedule } from '../catalogue/publish.tsx'
@@ -40,7 +40,7 @@ function Overview(props: CatalogueProps): JSX.Element {
   const { id } = sale
   const stage = findStage(sale, countLots(lots), session.serverNowMs())
   const offered = lots.filter(({ view }) => view.status !== 'cancelled')
-  const hasDoor = useIsFeatureOn('one_account')
+  const hasDoor = isFeatureOn('one_account')
   const door = useLive(
     async (http) => (hasDoor ? apiOf(http).showDoor({ id }) : undefined),
     [id, hasDoor],

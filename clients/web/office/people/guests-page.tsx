@@ -3,6 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { matchPerson } from '../../../../protocol/auctions/search.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { ListedPerson, PeopleBody } from '../../../../protocol/office/guests.ts'
 import type { PaddleBody, PaddlesBody, SaleBody } from '../../../../protocol/sales/sale-answers.ts'
@@ -22,7 +23,6 @@ import { useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { GuestSettingsButton } from '../door/settings.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { LinkButton } from '../links/link-dialog.tsx'
@@ -110,8 +110,8 @@ interface GuestsProps extends Pick<GuestsPageProps, 'show'> {
 
 function Guests({ sale, show = '' }: GuestsProps): JSX.Element {
   const may = useMay()
-  const hasPeople = useIsFeatureOn('people')
-  const hasGuestTerms = useIsFeatureOn('one_account')
+  const hasPeople = isFeatureOn('people')
+  const hasGuestTerms = isFeatureOn('one_account')
   const list = useLive((http) => loadGuests(http, sale.id, hasPeople), [hasPeople])
   const dialogs = useDialogs({ sales: [sale], sale })
 

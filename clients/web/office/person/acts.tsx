@@ -1,6 +1,7 @@
 /** The acts on a person. The one that their state calls for is the page's main action. */
 import type { ComponentChildren, JSX } from 'preact'
 import { buildPath } from '../../../core/api/call.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import type { App } from '../../base/app.ts'
 import { maySell } from '../../base/identity.ts'
@@ -13,7 +14,6 @@ import { confirmDespiteDebts } from '../../staff/debt-warning.tsx'
 import { SignInLink, useIsOperator } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { RemovalForm } from '../../staff/remove-bids.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { GuestDialog } from '../door/guest-dialog.tsx'
 import { StaffBidForm } from '../door/staff-bid.tsx'
 import { UnlinkDialog } from '../links/link-dialog.tsx'
@@ -179,7 +179,7 @@ export function useActs(
 ): Readonly<Record<'main' | 'beside' | 'more', ComponentChildren>> {
   const app = useApp()
   const scene: Scene = { app, profile, dialogs, may: useMay(), isOperator: useIsOperator() }
-  const hasPeople = useIsFeatureOn('people')
+  const hasPeople = isFeatureOn('people')
   const offered: Acts = [
     ...listAdmissionActs(scene),
     ...listEveningActs(scene),

@@ -3,6 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { matchPerson } from '../../../../protocol/auctions/search.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import { judgePayment, type PaymentState } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { PurchaseOffersBody } from '../../../../protocol/office/billing/resale.ts'
@@ -31,7 +32,6 @@ import {
 } from '../../staff/results.ts'
 import { Figures, LotName, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { hasEnded } from '../catalogue/lot-fields.tsx'
 import { JoinDialog, PurchaseDialog } from './purchase-dialog.tsx'
 import { OffersPanel, UnsoldPanel } from './unsold-lots.tsx'
@@ -43,7 +43,7 @@ interface ResultsProps {
 
 export function SaleResults({ catalogue, zone }: ResultsProps): JSX.Element {
   const { sale, lots } = catalogue
-  const hasInvoices = useIsFeatureOn('invoices')
+  const hasInvoices = isFeatureOn('invoices')
   const ended = lots.filter(({ terms }) => hasEnded(terms)).length
   const results = useLive((http) => loadPurchases(http, sale.id, hasInvoices), [sale.id, hasInvoices])
   const offers = useLive<PurchaseOffersBody>(

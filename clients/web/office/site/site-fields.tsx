@@ -2,6 +2,7 @@
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { HouseSettings } from '../../../../protocol/http/http-answers.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { messageOf } from '../../base/errors.ts'
 import { zoneName } from '../../base/local-moment.ts'
@@ -11,7 +12,6 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Field, TextField } from '../../base/ui/form.tsx'
 import { listCurrencies, listTimeZones, SelectField } from '../../staff/parts.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { uploadLogo } from './logo-upload.ts'
 import './site.css'
 
@@ -35,7 +35,7 @@ interface Site {
 
 export function useSite(settings: HouseSettings): Site {
   const { http } = useApp()
-  const hasLook = useIsFeatureOn('sale_day')
+  const hasLook = isFeatureOn('sale_day')
   const site: Site = {
     name: useSignal(settings.organisationName ?? ''),
     zone: useSignal(settings.timeZone ?? zoneName()),
@@ -63,7 +63,7 @@ export function useSite(settings: HouseSettings): Site {
 }
 
 export function SiteFields({ site }: { readonly site: Site }): JSX.Element {
-  const hasLook = useIsFeatureOn('sale_day')
+  const hasLook = isFeatureOn('sale_day')
   return (
     <>
       <TextField
@@ -101,7 +101,7 @@ export function SiteFields({ site }: { readonly site: Site }): JSX.Element {
 
 /** The fields that have good defaults. */
 export function LookFields({ site }: { readonly site: Site }): JSX.Element {
-  const hasLook = useIsFeatureOn('sale_day')
+  const hasLook = isFeatureOn('sale_day')
   return (
     <>
       {hasLook && (

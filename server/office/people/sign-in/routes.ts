@@ -70,6 +70,7 @@ export function signInHandlers(context: SignInContext) {
         ...(context.drill?.isOn === true && { drill: true }),
         ...(context.drill?.reason === 'replaced' && { replaced: true }),
         ...(knownFeatures.some((one) => !features.includes(one)) && { upgradeWaits: true }),
+        featuresOn: pageFeatures.filter((one) => !featuresOff.includes(one)),
         ...(featuresOff.length > 0 && { featuresOff }),
       } satisfies SignInMethodsBody)
     },

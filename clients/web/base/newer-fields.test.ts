@@ -1,0 +1,84 @@
+import { afterEach, expect, test, vi } from 'vitest'
+import { hasPart, keptReleases, readPart } from '../../../tests/support/releases.ts'
+import { listRequestFields } from '../../../tests/support/request-fields.ts'
+import { HouseHttp } from '../../core/index.ts'
+import { platform } from '../../core/platform.ts'
+import { hasLiveReads, isFeatureOn, serverFeatures } from './features.ts'
+import { refuseNewerFields } from './newer-fields.ts'
+
+/** The newer fields and queries that an older server may ignore, by the reason why no page suffers from that. */
+const harmless = {
+  'it only shortens a response, and the page picks what it needs from the longer one': [
+    'GET /buyers/{id}/bills ?about',
+    'GET /buyers/{id}/bills ?settled',
+    'GET /buyers/{id}/invoices ?recent',
+    'GET /buyers/{id}/purchases ?changedSince',
+    'GET /buyers/{id}/purchases ?saleId',
+    'GET /marketplace/sellers/{subject}/statements ?recent',
+    'GET /people/{id}/account/history ?recent',
+    'GET /streams/{kind} ?last',
+    'GET /streams/{kind} ?saleId',
+    'GET /streams/{kind}/{id} ?last',
+    'GET /streams/{kind}/{id} ?saleId',
+  ],
+  'pages send it only after the server has offered it': [
+    'GET /search ?after',
+    'PATCH /buyers/{id} texts',
+    'POST /buyers/{id}/invitation texts',
+    'POST /sales/{id}/arrivals texts',
+  ],
+  'pages read the whole list from a server that names no features': ['GET /sales ?current', 'GET /sales ?newest'],
+}
+
+afterEach(() => {
+  serverFeatures.value = undefined
+  hasLiveReads.value = false
+})
+
+function isRefused(route: string, field: string): boolean {
+  try {
+    refuseNewerFields(route.replace(/^\w+ /, ''), { [field.replace(/\..*/, '')]: true })
+    return false
+  } catch {
+    return true
+  }
+}
+
+test('COMPAT13: every field or query that an earlier release ignores is refused by the page, or is harmless', () => {
+  const current = listRequestFields()
+  const unguarded = new Set<string>()
+  for (const { version } of keptReleases().filter((one) => hasPart(one.version, 'request-fields'))) {
+    const known: typeof current = JSON.parse(readPart(version, 'request-fields').toString())
+    for (const [route, fields] of Object.entries(known))
+      for (const field of current[route] ?? [])
+        if (!fields.includes(field) && !isRefused(route, field)) unguarded.add(`${route} ${field}`)
+  }
+
+  expect([...unguarded].sort()).toEqual(Object.values(harmless).flat().sort())
+})
+
+test.each([
+  ['has not responded', undefined, true, []],
+  ['is of 0.7.0', {}, false, ['invoices']],
+  ['is of 0.8.0', {}, true, ['invoices', 'one_position']],
+  ['is of 0.8.0, in an upgrade', { featuresOff: ['one_position' as const] }, true, ['invoices']],
+  ['names its features', { featuresOn: ['one_position'] }, false, ['one_position']],
+])('the features of a server that %s', (_, lists, canReadLive, on) => {
+  serverFeatures.value = lists
+  hasLiveReads.value = canReadLive
+  expect((['invoices', 'one_position'] as const).filter((name) => isFeatureOn(name))).toEqual(on)
+})
+
+test('COMPAT13: a request to call off a sale never leaves for a server that would sell its lots', async () => {
+  const fetch = vi.fn(async () => new Response('{}'))
+  const http = new HouseHttp({ ...platform, url: 'http://127.0.0.1', fetch, beforeWrite: refuseNewerFields })
+  const callOff = () => http.send('POST', '/sales/gala/close', { withdraw: true })
+
+  serverFeatures.value = {}
+  await expect(callOff()).rejects.toThrow('upgrade')
+  expect(fetch).not.toHaveBeenCalled()
+
+  serverFeatures.value = { featuresOn: ['one_position'] }
+  await callOff()
+  expect(fetch).toHaveBeenCalledOnce()
+})
