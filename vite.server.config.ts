@@ -7,7 +7,6 @@
  */
 import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vite'
-import { fastSpreads } from './scripts/fast-spreads.ts'
 
 /**
  * These locate native code or data files relative to their own path. `pg-native` is an optional import of
@@ -30,7 +29,6 @@ const unicodeTables = fileURLToPath(
 
 export default defineConfig({
   publicDir: false,
-  plugins: [fastSpreads],
   resolve: { alias: { '#binary-trie': unicodeTables } },
   ssr: { noExternal: true, external: outside },
   build: {
