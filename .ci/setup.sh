@@ -26,6 +26,8 @@ command -v openssl >/dev/null || need+=(openssl)
 command -v hledger >/dev/null || need+=(hledger)
 command -v pdftoppm >/dev/null || need+=(poppler-utils)
 command -v ps >/dev/null || need+=(procps)
+# Debian 12's kubectl is too old for the manifests, so conda-forge's comes first.
+command -v kubectl >/dev/null || command -v micromamba >/dev/null || need+=(kubectl)
 # For .ci/only-node.
 command -v bwrap >/dev/null || need+=(bubblewrap)
 command -v stripe-mock >/dev/null || command -v go >/dev/null || [ -x /usr/local/go/bin/go ] || need+=(golang-go)
@@ -71,6 +73,11 @@ if ! command -v stripe-mock >/dev/null; then
   tools=$(mktemp -d)
   PATH=$PATH:/usr/local/go/bin GOBIN=$tools go install github.com/stripe/stripe-mock@v0.203.0
   export PATH=$tools:$PATH
+fi
+if ! command -v kubectl >/dev/null; then
+  tools=$(mktemp -d)/kubectl
+  micromamba create --yes --quiet --prefix "$tools" --channel conda-forge kubernetes-client
+  export PATH=$PATH:$tools/bin
 fi
 wait "$npm_ci"
 if [ "${1:-}" = peers ]; then npm run --silent tool -- pulsar:fetch; fi

@@ -7,13 +7,14 @@ import { describe, expect, test } from 'vitest'
 import { openHealth } from '../cmd/wiring/health.ts'
 import { createMetrics } from '../lib/runtime/metrics.ts'
 import { TestHouse } from '../server/testing/test-server.ts'
+import { hasTool } from '../tests/support/processes.ts'
 import { faultsOf } from './k8s/check.ts'
 import { type K8sObject, workloadsOf } from './k8s/objects.ts'
 import { probeRoutes } from './k8s/pods.ts'
 import { manifests, objectsIn, render, renderer, renderWith } from './k8s/render.ts'
 import { unknownFields } from './k8s/schemas.ts'
 
-const isHere = renderer() !== undefined
+const isHere = renderer() !== undefined || hasTool('kubectl', 'kubectl', ['version', '--client'])
 
 type Change = (object: Record<string, unknown>) => void
 type Path = readonly (string | number)[]

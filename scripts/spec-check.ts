@@ -2,14 +2,15 @@
  * Compares the rules in docs/reference/spec/ with the titles of the tests.
  *
  * `npm test -- --only spec` runs it. A rule is a list item that begins `**BID1**`. Exit code 1, with the names, when
- * one is missing on either side.
+ * one is missing on either side. It also lists the rules that CI leaves to `npm run test:peers`.
  *
  * Invariant: every rule begins the title of at least one test, and every number in a title is a rule.
  * Source: docs/internals/style.md, "Tests".
  */
 import { readdirSync, readFileSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { listFiles } from './test-suites.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const skipped = new Set(['node_modules', 'dist', '.git', 'data', 'coverage'])
@@ -44,13 +45,20 @@ const unlisted = pages.flatMap(({ page, rules }) => {
     .map((family) => `${family} on spec/${page}`)
 })
 
+const peerFiles = new Set(listFiles('peers'))
 const tested = new Map<string, string>()
+const testedInCi = new Set<string>()
 for (const path of testFiles(root)) {
+  const file = relative(root, path).replaceAll(sep, '/')
   const source = readFileSync(path, 'utf8')
   for (const match of source.matchAll(
     /\b(?:it|test|describe)(?:\.\w+)*(?:\([^()]*\))?\(\s*(['"`])((?:[A-Z]+\d+[ ,:&]*(?:and )?)+)/g,
   )) {
-    for (const rule of (match[2] as string).match(/[A-Z]+\d+/g) ?? []) tested.set(rule, relative(root, path))
+    const isInCi = !peerFiles.has(file) && !/(runIf|skipIf)\(.*isLongRun/.test(match[0])
+    for (const rule of (match[2] as string).match(/[A-Z]+\d+/g) ?? []) {
+      tested.set(rule, file)
+      if (isInCi) testedInCi.add(rule)
+    }
   }
 }
 
@@ -63,4 +71,7 @@ for (const [rule, path] of unknown)
 for (const family of unlisted) console.error(`spec: docs/reference/spec.md does not list ${family}`)
 const wrong = repeated.length + untested.length + unknown.length + unlisted.length
 console.log(`spec: ${rules.length} rules, ${rules.length - untested.length} tested`)
+
+const leftToPeers = rules.filter((rule) => tested.has(rule) && !testedInCi.has(rule))
+console.log(`spec: only test:peers tests these ${leftToPeers.length}: ${leftToPeers.join(', ')}`)
 process.exit(wrong > 0 || rules.length === 0 ? 1 : 0)

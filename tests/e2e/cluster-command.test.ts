@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type ClusterView, clusterView } from '../../protocol/operating/cluster-view.ts'
 import { noMetadataService, runJson } from '../support/backups.ts'
 import { type LocalS3, startLocalS3 } from '../support/local-queue.ts'
-import { holdPort } from '../support/ports.ts'
+import { findFreeShift } from '../support/ports.ts'
 import {
   call,
   collect,
@@ -38,12 +38,6 @@ const bucketEnv = () => ({
   MARTILLO_BACKUP_S3_ENDPOINT: bucket.env['AWS_ENDPOINT_URL_S3'],
 })
 
-/** Finds a port offset that no concurrent run uses. The port ending in 9 is held as a lock for those before it. */
-async function freeShift(): Promise<number> {
-  for (let shift = -2_000; shift < -1_900; shift += 10) if (await holdPort(7_109 + shift)) return shift
-  throw new Error('ten other runs of this test have their ports')
-}
-
 const listEvents = (event: string): Record<string, unknown>[] =>
   output
     .stdout()
@@ -61,7 +55,7 @@ async function readView(): Promise<ClusterView> {
 const findProcess = (name: string) => started.processes.find((one) => one.name === name) ?? expect.fail(name)
 
 beforeAll(async () => {
-  const shift = `--shift=${await freeShift()}`
+  const shift = `--shift=${await findFreeShift()}`
   bucket = await startLocalS3()
   command = spawnMartillo(['cluster', '--demo', '--json', '--port', '0', '--data', folder, shift], {
     ...bucketEnv(),

@@ -1,14 +1,8 @@
 /** `martillo cluster --members`: three members join, survive the loss of a whole member, and start again from their folders. */
 import { expect, test } from 'vitest'
 import { folderForTest } from '../support/backups.ts'
-import { holdPort } from '../support/ports.ts'
+import { findFreeShift } from '../support/ports.ts'
 import { martillo, succeeded } from '../support/processes.ts'
-
-/** Finds a port offset that no concurrent run uses. The port ending in 9 is held as a lock for those before it. */
-async function findFreeShift(): Promise<number> {
-  for (let shift = -2_100; shift < -2_000; shift += 10) if (await holdPort(7_109 + shift)) return shift
-  throw new Error('ten other runs of this test have their ports')
-}
 
 test('the members pass under chaos, and keep their data for the next run', { timeout: 600_000 }, async () => {
   const place = ['--port', '0', '--data', folderForTest(), `--shift=${await findFreeShift()}`]

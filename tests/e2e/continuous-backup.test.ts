@@ -8,6 +8,7 @@ import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
+import { isLongRun } from '../support/long-run.ts'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
 import {
   createLot,
@@ -100,7 +101,7 @@ test('BACKUP5: after the data folder is destroyed under load, S3 has every bid o
   expect(second['auctions']).toBe(Number(first['auctions']) + 1)
 })
 
-test('BACKUP6: a directory restores to a chosen time; a missing or altered object is reported', async () => {
+test.runIf(isLongRun)('BACKUP6: a directory restores to a chosen time; a missing or altered object is reported', async () => {
   const folder = folderForTest()
   const location = join(folder, 'backups')
   const options = { dataDir: join(folder, 'data'), env: { ...quickly, MARTILLO_BACKUP_TO: location } }
@@ -163,7 +164,7 @@ test('BACKUP6: a directory restores to a chosen time; a missing or altered objec
   })
 })
 
-test('BACKUP5: bids go on while the bucket does not respond, and the lag shows it', async () => {
+test.runIf(isLongRun)('BACKUP5: bids go on while the bucket does not respond, and the lag shows it', async () => {
   const sockets: Socket[] = []
   const silent = createServer((socket) => sockets.push(socket.on('error', () => undefined)))
   const port = await freePort()
@@ -186,7 +187,7 @@ test('BACKUP5: bids go on while the bucket does not respond, and the lag shows i
   await house.stop('SIGKILL')
 })
 
-test('BACKUP5: in a cluster, the next leader continues the backup', async () => {
+test.runIf(isLongRun)('BACKUP5: in a cluster, the next leader continues the backup', async () => {
   const folder = folderForTest()
   const location = join(folder, 'backups')
   const env = { ...quickly, MARTILLO_BACKUP_TO: location, MARTILLO_PICTURES: join(folder, 'pictures') }
@@ -210,7 +211,7 @@ test('BACKUP5: in a cluster, the next leader continues the backup', async () => 
   expect(await readLot(restored.url, lot)).toEqual({ bidCount: 2, hasPicture: true })
 })
 
-test.skipIf(!hasPostgres)(
+test.runIf(isLongRun && hasPostgres)(
   'BACKUP3 and BACKUP5: orders come back as they were, from a file and from the continuous backup',
   async () => {
     const folder = folderForTest()

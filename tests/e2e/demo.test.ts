@@ -1,5 +1,6 @@
 /** The demo on a real server: lots with pictures are sold, silver is traded, and Ctrl-C stops it. */
 import { afterAll, expect, test } from 'vitest'
+import { isLongRun } from '../support/long-run.ts'
 import { getProgress } from '../../clients/core/billing/index.ts'
 import { acceptConditions } from '../../clients/core/live-sales.ts'
 import { detailsOf } from '../../protocol/auctions/lot-details.ts'
@@ -22,7 +23,7 @@ afterAll(async () => {
   removeFolder(dataDir)
 })
 
-test('a demo holds a sale of each kind, lets a newcomer win, and begins again', async () => {
+test.runIf(isLongRun)('a demo holds a sale of each kind, lets a newcomer win, and begins again', async () => {
   house = await startHouse({ dataDir })
   const place = ['--url', house.url, '--data', dataDir, '--json']
   const demo = spawnMartillo(['demo', '--lots', '3', '--every', '1s', ...place])

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, readFileSync, symlinkSync } from 'node:fs'
 import { dirname, join, relative, sep } from 'node:path'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { isLongRun } from '../support/long-run.ts'
 import { limits, podman, tryPodman } from '../../scripts/containers/podman.ts'
 import { sellToHighestBidder } from '../support/competing-bids.ts'
 import { canBuildImages, imageForTest } from '../support/images.ts'
@@ -41,7 +42,7 @@ test('an image is built from the same sources as this build', () => {
   expect(sourcesOf(join(folder, 'dist'))).toEqual(sourcesOf(dirname(builtMain())))
 })
 
-test.runIf(canBuildImages())(
+test.runIf(isLongRun && canBuildImages())(
   'the image builds, takes competing bids on uWebSockets.js, names the winner and stops on SIGTERM',
   { timeout: 1_800_000 },
   async () => {

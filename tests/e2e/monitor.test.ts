@@ -5,6 +5,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import { afterEach, expect, test } from 'vitest'
+import { isLongRun } from '../support/long-run.ts'
 import type { Session } from '../../clients/core/index.ts'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
@@ -78,7 +79,7 @@ class Desk {
   }
 }
 
-test('MONITOR3, OUTAGE6: a killed server: its bidders go on elsewhere, its auctions are extended, none is lost', async () => {
+test.runIf(isLongRun)('MONITOR3, OUTAGE6: a killed server: its bidders go on elsewhere, its auctions are extended, none is lost', async () => {
   const desk = await Desk.open(patient)
   await desk.at(0).configureHouse({ outageExtensionMinMs: extensionMinMs, outageThresholdMs: 2_000 })
   const near = await desk.create(0, 10, extensionMinMs)
@@ -134,7 +135,7 @@ test('WATCH7: with the acting monitor killed, the other one notices the next dea
   await until('it says so', () => standby.log.includes('server_reassigned'))
 })
 
-test('OWNER8: a server that was only asleep cannot act on what it lost, and comes back as another', async () => {
+test.runIf(isLongRun)('OWNER8: a server that was only asleep cannot act on what it lost, and comes back as another', async () => {
   const desk = await Desk.open(silenceOf(3_000))
   const ids = await desk.create(0, 5, 600_000)
   desk.server(0).pause()
@@ -153,7 +154,7 @@ test('OWNER8: a server that was only asleep cannot act on what it lost, and come
     expect(view).toMatchObject({ owner: 'server-2', status: 'open' })
 })
 
-test('OWNER6, CONDUCT8: a server that is stopped by plan hands over first; it is not taken for dead, and no bid is refused', async () => {
+test.runIf(isLongRun)('OWNER6, CONDUCT8: a server that is stopped by plan hands over first; it is not taken for dead, and no bid is refused', async () => {
   const desk = await Desk.open(patient)
   const mine = await desk.create(0, 5, 600_000)
   const bidder = await desk.bidder(0)
@@ -174,7 +175,7 @@ test('OWNER6, CONDUCT8: a server that is stopped by plan hands over first; it is
   expect(recorder).toMatchObject({ gaps: 0, repeats: 0 })
 })
 
-test('WATCH11: a monitor says what it sees, on its page and on the command line', async () => {
+test.runIf(isLongRun)('WATCH11: a monitor says what it sees, on its page and on the command line', async () => {
   const port = await freePort()
   const desk = await Desk.open((name) => ({
     ...patient(),

@@ -59,3 +59,9 @@ async function listens(port: number, how: 'held' | 'briefly'): Promise<boolean> 
   if (isFree && how === 'briefly') await new Promise((resolve) => server.close(resolve))
   return isFree
 }
+
+/** Finds a `--shift` for `martillo cluster` that no concurrent test uses. The port ending in 9 is held as a lock for those before it. */
+export async function findFreeShift(): Promise<number> {
+  for (let shift = -2_000; shift < -1_900; shift += 10) if (await holdPort(7_109 + shift)) return shift
+  throw new Error('ten other local clusters have their ports')
+}
