@@ -6,7 +6,6 @@
 import { upperFirst } from 'es-toolkit'
 import { z } from 'zod'
 import {
-  compare,
   count,
   defineChapter,
   format,

@@ -8,7 +8,6 @@ import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import { isLongRun } from '../support/long-run.ts'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
 import {
   createLot,
@@ -25,6 +24,7 @@ import {
   untilShipped,
 } from '../support/backups.ts'
 import { TestCluster } from '../support/cluster.ts'
+import { isLongRun } from '../support/long-run.ts'
 import { beside, call, freePort, martillo, removeFolder, succeeded, until } from '../support/processes.ts'
 
 const quickly = { MARTILLO_BACKUP_INTERVAL_MS: '100' }
@@ -101,91 +101,98 @@ test('BACKUP5: after the data folder is destroyed under load, S3 has every bid o
   expect(second['auctions']).toBe(Number(first['auctions']) + 1)
 })
 
-test.runIf(isLongRun)('BACKUP6: a directory restores to a chosen time; a missing or altered object is reported', async () => {
-  const folder = folderForTest()
-  const location = join(folder, 'backups')
-  const options = { dataDir: join(folder, 'data'), env: { ...quickly, MARTILLO_BACKUP_TO: location } }
-  let house = await houseForTest(options)
-  await untilShipped(house.url)
-  const bidders = [await registerBidder(house.url), await registerBidder(house.url)] as const
-  const lot = await createLot(house.url, house.operatorToken())
-  await placeBid(house.url, bidders[0], lot.id, 1_000)
-  await untilShipped(house.url)
-  const at = new Date().toISOString()
-  await house.stop('SIGKILL')
-  house = await houseForTest(options)
-  await placeBid(house.url, bidders[1], lot.id, 2_000)
-  await untilShipped(house.url)
-  await placeBid(house.url, bidders[0], lot.id, 3_000)
-  await house.stop()
-  const [prefix = ''] = readdirSync(location).filter((name) => name !== 'pictures')
+test.runIf(isLongRun)(
+  'BACKUP6: a directory restores to a chosen time; a missing or altered object is reported',
+  async () => {
+    const folder = folderForTest()
+    const location = join(folder, 'backups')
+    const options = { dataDir: join(folder, 'data'), env: { ...quickly, MARTILLO_BACKUP_TO: location } }
+    let house = await houseForTest(options)
+    await untilShipped(house.url)
+    const bidders = [await registerBidder(house.url), await registerBidder(house.url)] as const
+    const lot = await createLot(house.url, house.operatorToken())
+    await placeBid(house.url, bidders[0], lot.id, 1_000)
+    await untilShipped(house.url)
+    const at = new Date().toISOString()
+    await house.stop('SIGKILL')
+    house = await houseForTest(options)
+    await placeBid(house.url, bidders[1], lot.id, 2_000)
+    await untilShipped(house.url)
+    await placeBid(house.url, bidders[0], lot.id, 3_000)
+    await house.stop()
+    const [prefix = ''] = readdirSync(location).filter((name) => name !== 'pictures')
 
-  // A service that restarts on a lost disk begins an empty deployment, which must not hide the real one.
-  removeFolder(options.dataDir)
-  house = await houseForTest(options)
-  await untilShipped(house.url)
-  await house.stop()
-  for (const [args, bidCount] of [
-    [['--at', at], 1],
-    [[], 3],
-  ] as const) {
-    const dataDir = join(folder, `restored-${bidCount}`)
-    expect(await runJson(['restore', location, '--data', dataDir, ...args])).toMatchObject({ prefix })
-    const restored = await houseForTest({ dataDir })
-    expect(await readLot(restored.url, lot)).toEqual({ bidCount, hasPicture: true })
-    await restored.stop()
-  }
+    // A service that restarts on a lost disk begins an empty deployment, which must not hide the real one.
+    removeFolder(options.dataDir)
+    house = await houseForTest(options)
+    await untilShipped(house.url)
+    await house.stop()
+    for (const [args, bidCount] of [
+      [['--at', at], 1],
+      [[], 3],
+    ] as const) {
+      const dataDir = join(folder, `restored-${bidCount}`)
+      expect(await runJson(['restore', location, '--data', dataDir, ...args])).toMatchObject({ prefix })
+      const restored = await houseForTest({ dataDir })
+      expect(await readLot(restored.url, lot)).toEqual({ bidCount, hasPicture: true })
+      await restored.stop()
+    }
 
-  const refusal = async (...args: string[]): Promise<string> => {
-    const { code, stderr } = await martillo(['verify', location, ...args])
-    expect(code).toBe(1)
-    return stderr
-  }
-  expect(await refusal('--at', '2020-01-01T00:00:00Z')).toContain('does not reach back')
-  const picture = join(location, 'pictures', readdirSync(join(location, 'pictures'))[0] as string)
-  writeFileSync(picture, Buffer.from(lot.picture.bytes).fill(0, 100, 110))
-  expect(await refusal()).toContain('the picture is damaged')
-  writeFileSync(picture, lot.picture.bytes)
-  const log = join(location, prefix, 'log')
-  const [beforeLast = '', last = ''] = readdirSync(log)
-    .sort()
-    .slice(-2)
-    .map((name) => join(log, name))
-  renameSync(beforeLast, `${beforeLast}.away`)
-  expect(await refusal()).toMatch(/log entries .* are missing/)
-  renameSync(`${beforeLast}.away`, beforeLast)
-  writeFileSync(last, readFileSync(last).subarray(0, -1))
-  expect(await refusal()).toContain('truncated or damaged')
-  removeFolder(last)
-  const [, advised = ''] = /last log segments are missing, so changes after (\S+)/.exec(await refusal()) ?? []
-  succeeded(await martillo(['verify', location, '--at', advised]))
-  expect(await runJson(['restore', location, '--data', join(folder, 'partial')])).toMatchObject({
-    warnings: [expect.stringContaining(`changes after ${advised} are missing`)],
-  })
-})
+    const refusal = async (...args: string[]): Promise<string> => {
+      const { code, stderr } = await martillo(['verify', location, ...args])
+      expect(code).toBe(1)
+      return stderr
+    }
+    expect(await refusal('--at', '2020-01-01T00:00:00Z')).toContain('does not reach back')
+    const picture = join(location, 'pictures', readdirSync(join(location, 'pictures'))[0] as string)
+    writeFileSync(picture, Buffer.from(lot.picture.bytes).fill(0, 100, 110))
+    expect(await refusal()).toContain('the picture is damaged')
+    writeFileSync(picture, lot.picture.bytes)
+    const log = join(location, prefix, 'log')
+    const [beforeLast = '', last = ''] = readdirSync(log)
+      .sort()
+      .slice(-2)
+      .map((name) => join(log, name))
+    renameSync(beforeLast, `${beforeLast}.away`)
+    expect(await refusal()).toMatch(/log entries .* are missing/)
+    renameSync(`${beforeLast}.away`, beforeLast)
+    writeFileSync(last, readFileSync(last).subarray(0, -1))
+    expect(await refusal()).toContain('truncated or damaged')
+    removeFolder(last)
+    const [, advised = ''] =
+      /last log segments are missing, so changes after (\S+)/.exec(await refusal()) ?? []
+    succeeded(await martillo(['verify', location, '--at', advised]))
+    expect(await runJson(['restore', location, '--data', join(folder, 'partial')])).toMatchObject({
+      warnings: [expect.stringContaining(`changes after ${advised} are missing`)],
+    })
+  },
+)
 
-test.runIf(isLongRun)('BACKUP5: bids go on while the bucket does not respond, and the lag shows it', async () => {
-  const sockets: Socket[] = []
-  const silent = createServer((socket) => sockets.push(socket.on('error', () => undefined)))
-  const port = await freePort()
-  await new Promise<void>((resolve) => silent.listen(port, '127.0.0.1', resolve))
-  onTestFinished(() => void silent.close())
-  const env = {
-    ...noMetadataService,
-    AWS_REGION: 'us-east-1',
-    AWS_ACCESS_KEY_ID: 'test',
-    AWS_SECRET_ACCESS_KEY: 'test',
-    MARTILLO_BACKUP_TO: 's3://silent/martillo',
-    MARTILLO_BACKUP_S3_ENDPOINT: `http://127.0.0.1:${port}`,
-  }
-  const house = await houseForTest({ dataDir: folderForTest(), env })
-  await until('the backup waits for the bucket', () => sockets.length > 0)
-  const lot = await createLot(house.url, house.operatorToken())
-  await placeBid(house.url, await registerBidder(house.url), lot.id, 1_000)
-  await until('the lag grows', async () => (await readMetric(house.url, 'martillo_backup_lag_seconds')) > 2)
-  expect(await readMetric(house.url, 'martillo_backup_shipping_ratio')).toBe(0)
-  await house.stop('SIGKILL')
-})
+test.runIf(isLongRun)(
+  'BACKUP5: bids go on while the bucket does not respond, and the lag shows it',
+  async () => {
+    const sockets: Socket[] = []
+    const silent = createServer((socket) => sockets.push(socket.on('error', () => undefined)))
+    const port = await freePort()
+    await new Promise<void>((resolve) => silent.listen(port, '127.0.0.1', resolve))
+    onTestFinished(() => void silent.close())
+    const env = {
+      ...noMetadataService,
+      AWS_REGION: 'us-east-1',
+      AWS_ACCESS_KEY_ID: 'test',
+      AWS_SECRET_ACCESS_KEY: 'test',
+      MARTILLO_BACKUP_TO: 's3://silent/martillo',
+      MARTILLO_BACKUP_S3_ENDPOINT: `http://127.0.0.1:${port}`,
+    }
+    const house = await houseForTest({ dataDir: folderForTest(), env })
+    await until('the backup waits for the bucket', () => sockets.length > 0)
+    const lot = await createLot(house.url, house.operatorToken())
+    await placeBid(house.url, await registerBidder(house.url), lot.id, 1_000)
+    await until('the lag grows', async () => (await readMetric(house.url, 'martillo_backup_lag_seconds')) > 2)
+    expect(await readMetric(house.url, 'martillo_backup_shipping_ratio')).toBe(0)
+    await house.stop('SIGKILL')
+  },
+)
 
 test.runIf(isLongRun)('BACKUP5: in a cluster, the next leader continues the backup', async () => {
   const folder = folderForTest()

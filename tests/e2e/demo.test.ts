@@ -1,10 +1,10 @@
 /** The demo on a real server: lots with pictures are sold, silver is traded, and Ctrl-C stops it. */
 import { afterAll, expect, test } from 'vitest'
-import { isLongRun } from '../support/long-run.ts'
 import { getProgress } from '../../clients/core/billing/index.ts'
 import { acceptConditions } from '../../clients/core/live-sales.ts'
 import { detailsOf } from '../../protocol/auctions/lot-details.ts'
 import { houseHttp } from '../support/bidder.ts'
+import { isLongRun } from '../support/long-run.ts'
 import {
   collect,
   freePort,

@@ -3,10 +3,10 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, readFileSync, symlinkSync } from 'node:fs'
 import { dirname, join, relative, sep } from 'node:path'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
-import { isLongRun } from '../support/long-run.ts'
 import { limits, podman, tryPodman } from '../../scripts/containers/podman.ts'
 import { sellToHighestBidder } from '../support/competing-bids.ts'
 import { canBuildImages, imageForTest } from '../support/images.ts'
+import { isLongRun } from '../support/long-run.ts'
 import { builtMain, freePort, removeFolder, root, sourcesOf, temporaryFolder } from '../support/processes.ts'
 
 const folder = temporaryFolder()

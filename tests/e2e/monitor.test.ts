@@ -5,12 +5,12 @@
  */
 import { randomUUID } from 'node:crypto'
 import { afterEach, expect, test } from 'vitest'
-import { isLongRun } from '../support/long-run.ts'
 import type { Session } from '../../clients/core/index.ts'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import { houseHttp, openSession, SeqRecorder } from '../support/bidder.ts'
 import { TestCluster } from '../support/cluster.ts'
+import { isLongRun } from '../support/long-run.ts'
 import { freePort, healthHeaders, martillo, until } from '../support/processes.ts'
 import type { Station } from '../support/station.ts'
 
@@ -79,46 +79,49 @@ class Desk {
   }
 }
 
-test.runIf(isLongRun)('MONITOR3, OUTAGE6: a killed server: its bidders go on elsewhere, its auctions are extended, none is lost', async () => {
-  const desk = await Desk.open(patient)
-  await desk.at(0).configureHouse({ outageExtensionMinMs: extensionMinMs, outageThresholdMs: 2_000 })
-  const near = await desk.create(0, 10, extensionMinMs)
-  const far = await desk.create(0, 10, 600_000)
-  const bidder = await desk.bidder(0)
-  const recorders = [near[0], far[0]].map((id) => {
-    const recorder = new SeqRecorder()
-    recorder.watch(bidder, id as AuctionId)
-    return recorder
-  })
-  const acknowledged = new Map<AuctionId, string[]>()
-  const bid = async (auctionId: AuctionId, amount: number): Promise<void> => {
-    const requestId = randomUUID() as RequestId
-    const outcome = await bidder.placeBid({ auctionId, amount, requestId })
-    expect(outcome.type).toBe('bid_accepted')
-    acknowledged.set(auctionId, [...(acknowledged.get(auctionId) ?? []), requestId])
-  }
-  for (const id of [...near, ...far]) await bid(id, 100)
-  const closesAt = (await desk.views(0, near)).map((view) => view.closesAt)
-  await desk.server(0).kill()
-  // Bids sent during the failover wait for the other server and count once.
-  await Promise.all([...near, ...far].map((id) => bid(id, 500)))
-  for (const view of await desk.views(1, [...near, ...far])) {
-    expect(view).toMatchObject({ owner: 'server-2', status: 'open', bidCount: 2 })
-    // A busy machine may cause a second outage, and so more than one extension.
-    if (near.includes(view.id)) expect(view.extensions).toBeGreaterThan(0)
-    else expect(view.extensions).toBe(0)
-  }
-  const extended = (await desk.views(1, near)).map((view) => view.closesAt)
-  for (const [at, time] of extended.entries()) expect(time - (closesAt[at] as number)).toBeGreaterThan(0)
-  await until('all are sold', async () =>
-    (await desk.views(1, near)).every(({ status }) => status === 'sold'),
-  )
-  for (const [auctionId, requests] of acknowledged) {
-    const { bids } = await desk.at(1).bids(auctionId, { after: 0, limit: 100 })
-    expect(bids).toHaveLength(requests.length)
-  }
-  for (const recorder of recorders) expect(recorder).toMatchObject({ gaps: 0, repeats: 0 })
-})
+test.runIf(isLongRun)(
+  'MONITOR3, OUTAGE6: a killed server: its bidders go on elsewhere, its auctions are extended, none is lost',
+  async () => {
+    const desk = await Desk.open(patient)
+    await desk.at(0).configureHouse({ outageExtensionMinMs: extensionMinMs, outageThresholdMs: 2_000 })
+    const near = await desk.create(0, 10, extensionMinMs)
+    const far = await desk.create(0, 10, 600_000)
+    const bidder = await desk.bidder(0)
+    const recorders = [near[0], far[0]].map((id) => {
+      const recorder = new SeqRecorder()
+      recorder.watch(bidder, id as AuctionId)
+      return recorder
+    })
+    const acknowledged = new Map<AuctionId, string[]>()
+    const bid = async (auctionId: AuctionId, amount: number): Promise<void> => {
+      const requestId = randomUUID() as RequestId
+      const outcome = await bidder.placeBid({ auctionId, amount, requestId })
+      expect(outcome.type).toBe('bid_accepted')
+      acknowledged.set(auctionId, [...(acknowledged.get(auctionId) ?? []), requestId])
+    }
+    for (const id of [...near, ...far]) await bid(id, 100)
+    const closesAt = (await desk.views(0, near)).map((view) => view.closesAt)
+    await desk.server(0).kill()
+    // Bids sent during the failover wait for the other server and count once.
+    await Promise.all([...near, ...far].map((id) => bid(id, 500)))
+    for (const view of await desk.views(1, [...near, ...far])) {
+      expect(view).toMatchObject({ owner: 'server-2', status: 'open', bidCount: 2 })
+      // A busy machine may cause a second outage, and so more than one extension.
+      if (near.includes(view.id)) expect(view.extensions).toBeGreaterThan(0)
+      else expect(view.extensions).toBe(0)
+    }
+    const extended = (await desk.views(1, near)).map((view) => view.closesAt)
+    for (const [at, time] of extended.entries()) expect(time - (closesAt[at] as number)).toBeGreaterThan(0)
+    await until('all are sold', async () =>
+      (await desk.views(1, near)).every(({ status }) => status === 'sold'),
+    )
+    for (const [auctionId, requests] of acknowledged) {
+      const { bids } = await desk.at(1).bids(auctionId, { after: 0, limit: 100 })
+      expect(bids).toHaveLength(requests.length)
+    }
+    for (const recorder of recorders) expect(recorder).toMatchObject({ gaps: 0, repeats: 0 })
+  },
+)
 
 test('WATCH7: with the acting monitor killed, the other one notices the next death', async () => {
   const desk = await Desk.open(patient)
@@ -135,63 +138,72 @@ test('WATCH7: with the acting monitor killed, the other one notices the next dea
   await until('it says so', () => standby.log.includes('server_reassigned'))
 })
 
-test.runIf(isLongRun)('OWNER8: a server that was only asleep cannot act on what it lost, and comes back as another', async () => {
-  const desk = await Desk.open(silenceOf(3_000))
-  const ids = await desk.create(0, 5, 600_000)
-  desk.server(0).pause()
-  await until('it is taken for dead', async () =>
-    (await desk.views(1, ids)).every(({ owner }) => owner === 'server-2'),
-  )
-  desk.server(0).resume()
-  await until('it found out', () => desk.server(0).log.includes('conductor_fenced'))
-  await until('it is live again', async () => {
-    const { owner } = await desk
-      .at(0)
-      .createAuction({ title: 'Next', tags: [], openingBid: 100, durationMs: 600_000 })
-    return owner === 'server-1'
-  })
-  for (const view of await desk.views(0, ids))
-    expect(view).toMatchObject({ owner: 'server-2', status: 'open' })
-})
+test.runIf(isLongRun)(
+  'OWNER8: a server that was only asleep cannot act on what it lost, and comes back as another',
+  async () => {
+    const desk = await Desk.open(silenceOf(3_000))
+    const ids = await desk.create(0, 5, 600_000)
+    desk.server(0).pause()
+    await until('it is taken for dead', async () =>
+      (await desk.views(1, ids)).every(({ owner }) => owner === 'server-2'),
+    )
+    desk.server(0).resume()
+    await until('it found out', () => desk.server(0).log.includes('conductor_fenced'))
+    await until('it is live again', async () => {
+      const { owner } = await desk
+        .at(0)
+        .createAuction({ title: 'Next', tags: [], openingBid: 100, durationMs: 600_000 })
+      return owner === 'server-1'
+    })
+    for (const view of await desk.views(0, ids))
+      expect(view).toMatchObject({ owner: 'server-2', status: 'open' })
+  },
+)
 
-test.runIf(isLongRun)('OWNER6, CONDUCT8: a server that is stopped by plan hands over first; it is not taken for dead, and no bid is refused', async () => {
-  const desk = await Desk.open(patient)
-  const mine = await desk.create(0, 5, 600_000)
-  const bidder = await desk.bidder(0)
-  const recorder = new SeqRecorder()
-  recorder.watch(bidder, mine[0] as AuctionId)
-  for (const id of mine) await bidder.placeBid({ auctionId: id, amount: 100 })
-  const stopped = desk.server(0).stop()
-  for (let amount = 1_000; amount < 6_000; amount += 1_000) {
-    for (const auctionId of mine) {
-      const outcome = await bidder.placeBid({ auctionId, amount })
-      expect(outcome.type).toBe('bid_accepted')
+test.runIf(isLongRun)(
+  'OWNER6, CONDUCT8: a server that is stopped by plan hands over first; it is not taken for dead, and no bid is refused',
+  async () => {
+    const desk = await Desk.open(patient)
+    const mine = await desk.create(0, 5, 600_000)
+    const bidder = await desk.bidder(0)
+    const recorder = new SeqRecorder()
+    recorder.watch(bidder, mine[0] as AuctionId)
+    for (const id of mine) await bidder.placeBid({ auctionId: id, amount: 100 })
+    const stopped = desk.server(0).stop()
+    for (let amount = 1_000; amount < 6_000; amount += 1_000) {
+      for (const auctionId of mine) {
+        const outcome = await bidder.placeBid({ auctionId, amount })
+        expect(outcome.type).toBe('bid_accepted')
+      }
     }
-  }
-  expect(await stopped).toMatchObject({ code: 0 })
-  for (const view of await desk.views(1, mine))
-    expect(view).toMatchObject({ owner: 'server-2', epoch: 2, extensions: 0, bidCount: 6 })
-  for (const monitor of desk.cluster.monitors) expect(monitor.log).not.toContain('server_reassigned')
-  expect(recorder).toMatchObject({ gaps: 0, repeats: 0 })
-})
+    expect(await stopped).toMatchObject({ code: 0 })
+    for (const view of await desk.views(1, mine))
+      expect(view).toMatchObject({ owner: 'server-2', epoch: 2, extensions: 0, bidCount: 6 })
+    for (const monitor of desk.cluster.monitors) expect(monitor.log).not.toContain('server_reassigned')
+    expect(recorder).toMatchObject({ gaps: 0, repeats: 0 })
+  },
+)
 
-test.runIf(isLongRun)('WATCH11: a monitor says what it sees, on its page and on the command line', async () => {
-  const port = await freePort()
-  const desk = await Desk.open((name) => ({
-    ...patient(),
-    ...(name === 'monitor-1' ? { MARTILLO_HEALTH_PORT: String(port) } : {}),
-  }))
-  await desk.create(0, 1, 600_000)
-  const page = `http://127.0.0.1:${port}`
-  await until('it lists the servers', async () =>
-    (await (await fetch(page, { headers: healthHeaders })).text()).includes('server-2'),
-  )
-  expect((await fetch(page)).status).toBe(401)
-  const unknown = await martillo(['monitor', 'status', '--page', page], { MARTILLO_HEALTH_TOKEN: '' })
-  expect(unknown).toMatchObject({ code: 1, stderr: expect.stringContaining('requires its health token') })
-  const status = await martillo(['monitor', 'status', '--page', page])
-  expect(status.stdout).toMatch(/server-1 {2}live {2}epoch 1 {2}up {2}1 auctions/)
-  const json = await martillo(['monitor', 'status', '--page', page, '--json'])
-  expect(JSON.parse(json.stdout)).toMatchObject({ groups: [{ groupId: 0 }], cluster: { ready: true } })
-  expect(await martillo(['monitor', 'status', '--page', 'http://127.0.0.1:9'])).toMatchObject({ code: 3 })
-})
+test.runIf(isLongRun)(
+  'WATCH11: a monitor says what it sees, on its page and on the command line',
+  async () => {
+    const port = await freePort()
+    const desk = await Desk.open((name) => ({
+      ...patient(),
+      ...(name === 'monitor-1' ? { MARTILLO_HEALTH_PORT: String(port) } : {}),
+    }))
+    await desk.create(0, 1, 600_000)
+    const page = `http://127.0.0.1:${port}`
+    await until('it lists the servers', async () =>
+      (await (await fetch(page, { headers: healthHeaders })).text()).includes('server-2'),
+    )
+    expect((await fetch(page)).status).toBe(401)
+    const unknown = await martillo(['monitor', 'status', '--page', page], { MARTILLO_HEALTH_TOKEN: '' })
+    expect(unknown).toMatchObject({ code: 1, stderr: expect.stringContaining('requires its health token') })
+    const status = await martillo(['monitor', 'status', '--page', page])
+    expect(status.stdout).toMatch(/server-1 {2}live {2}epoch 1 {2}up {2}1 auctions/)
+    const json = await martillo(['monitor', 'status', '--page', page, '--json'])
+    expect(JSON.parse(json.stdout)).toMatchObject({ groups: [{ groupId: 0 }], cluster: { ready: true } })
+    expect(await martillo(['monitor', 'status', '--page', 'http://127.0.0.1:9'])).toMatchObject({ code: 3 })
+  },
+)

@@ -1,8 +1,8 @@
 /** "My bids": what the reader is winning, losing and owing. */
 
 import type { JSX } from 'preact'
-import { hashOf } from '../base/route.ts'
 import { isFeatureOn } from '../base/features.ts'
+import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useLive } from '../base/ui/use-live.ts'

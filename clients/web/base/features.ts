@@ -28,7 +28,10 @@ const knownBefore080: readonly PageFeature[] = [
 ]
 
 /** A component that calls this renders again when the result changes. */
-export function isFeatureOn(name: PageFeature, lists: FeatureLists | undefined = serverFeatures.value): boolean {
+export function isFeatureOn(
+  name: PageFeature,
+  lists: FeatureLists | undefined = serverFeatures.value,
+): boolean {
   if (lists === undefined) return false
   if (lists.featuresOn) return lists.featuresOn.includes(name)
 

@@ -27,7 +27,10 @@ const harmless = {
     'POST /buyers/{id}/invitation texts',
     'POST /sales/{id}/arrivals texts',
   ],
-  'pages read the whole list from a server that names no features': ['GET /sales ?current', 'GET /sales ?newest'],
+  'pages read the whole list from a server that names no features': [
+    'GET /sales ?current',
+    'GET /sales ?newest',
+  ],
 }
 
 afterEach(() => {

@@ -22,7 +22,11 @@ import './browse.css'
 const lotsSearched = 4
 
 /** At least `newest` sales if there are so many, newest first. With `current`, past and empty sales may be left out. */
-export async function readSales(http: HouseHttp, newest: number, current?: 'true'): Promise<readonly SaleBody[]> {
+export async function readSales(
+  http: HouseHttp,
+  newest: number,
+  current?: 'true',
+): Promise<readonly SaleBody[]> {
   if (newest <= pageLimitMax) {
     const [{ sales }, { featuresOn }] = await Promise.all([
       callRoute(http, 'GET /sales', { query: { current, newest } }),

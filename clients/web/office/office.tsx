@@ -1,15 +1,15 @@
 /** The back office's pages. They hide what a role cannot use; the server decides what is allowed. */
 
 import type { JSX } from 'preact'
-import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { PageFeature } from '../../../protocol/http/page-answers.ts'
-import { Loaded } from '../base/ui/load.tsx'
-import { isFeatureOn, serverFeatures } from '../base/features.ts'
+import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
+import { isFeatureOn, serverFeatures } from '../base/features.ts'
 import { usesOffice } from '../base/identity.ts'
 import type { Route, SaleSection } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
+import { Loaded } from '../base/ui/load.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { DialogHost } from '../staff/dialog-host.tsx'
@@ -129,19 +129,17 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
       {isOperator && <UnfinishedWorkNotice />}
       <LimitsNotice />
       {isOperator && pageName(route) !== 'ready' && !methods.data?.replaced && <ReadinessNotice />}
-        {methods.data?.upgradeWaits && <UpgradeNotice />}
-        {isFeatureOn('invoices') && pageName(route) !== 'payments' && (
-          <ProblemsNotice />
+      {methods.data?.upgradeWaits && <UpgradeNotice />}
+      {isFeatureOn('invoices') && pageName(route) !== 'payments' && <ProblemsNotice />}
+      <CardsOn.Provider value={methods.data?.cards === true && !('id' in route && isPractice(route.id))}>
+        {isPageOff ? (
+          <PageHead title={titles[pageName(route)] ?? ''} />
+        ) : (
+          <DialogHost>
+            <Page route={route} />
+          </DialogHost>
         )}
-        <CardsOn.Provider value={methods.data?.cards === true && !('id' in route && isPractice(route.id))}>
-          {isPageOff ? (
-            <PageHead title={titles[pageName(route)] ?? ''} />
-          ) : (
-            <DialogHost>
-              <Page route={route} />
-            </DialogHost>
-          )}
-        </CardsOn.Provider>
+      </CardsOn.Provider>
     </section>
   )
 }

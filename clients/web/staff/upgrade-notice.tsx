@@ -1,7 +1,7 @@
 /** Tells staff which features are still off after an upgrade, and lets an operator switch them on. */
 import type { JSX } from 'preact'
-import { t } from '../base/text.ts'
 import { isFeatureOn } from '../base/features.ts'
+import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
 import { Panel, useIsOperator } from './parts.tsx'

@@ -3201,6 +3201,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "drill": "NotRequired[bool]",
     "replaced": "NotRequired[Literal[True]]",
     "upgradeWaits": "NotRequired[Literal[True]]",
+    "featuresOn": "NotRequired[list[str]]",
     "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position']]]",
 })
 

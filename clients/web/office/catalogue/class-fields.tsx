@@ -1,8 +1,8 @@
 /** Edits a sale's charge classes, and chooses one for a lot. */
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { type Charges, chargeClassesMax, classNameLengthMax } from '../../../../protocol/sales/charges.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { Button } from '../../base/ui/button.tsx'
 import { type Bound, Checkbox, TextField } from '../../base/ui/form.tsx'

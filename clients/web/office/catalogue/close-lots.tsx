@@ -1,9 +1,9 @@
 /** The buttons that end a sale early, by closing or withdrawing every lot that has not ended. */
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { InputError } from '../../base/errors.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'

@@ -7,8 +7,8 @@ import {
   saleDescriptionLengthMax,
   titleLengthMax,
 } from '../../../../protocol/limits.ts'
-import { t } from '../../base/text.ts'
 import { isFeatureOn } from '../../base/features.ts'
+import { t } from '../../base/text.ts'
 import type { WhyDisabled } from '../../base/ui/button.tsx'
 import { type Bound, Checkbox, TextField } from '../../base/ui/form.tsx'
 import { showsTrade } from '../../staff/catalogue.ts'

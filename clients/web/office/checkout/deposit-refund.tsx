@@ -1,11 +1,11 @@
 /** Shows the deposits that are due back, for one buyer or a whole sale, and records their refund. */
 import type { JSX } from 'preact'
 import type { RequestId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import type { DueDeposit, DueDeposits } from '../../../../protocol/office/billing/deposits.ts'
 import type { CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { getCheckout } from '../../../core/billing/invoices.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

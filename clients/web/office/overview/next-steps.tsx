@@ -1,9 +1,9 @@
 /** What is left to do in each stage of a sale. The first open step has the primary button. */
 import type { JSX } from 'preact'
 import type { DoorBody } from '../../../../protocol/office/door.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { Loaded } from '../../base/ui/load.tsx'

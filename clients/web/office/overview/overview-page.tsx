@@ -2,9 +2,9 @@
 
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { isSaleroom, publicUrl } from '../../base/organisation.ts'
 import { hashOf, houseUrlOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'

@@ -1,9 +1,9 @@
 /** The acts on a person. The one that their state calls for is the page's main action. */
 import type { ComponentChildren, JSX } from 'preact'
 import { buildPath } from '../../../core/api/call.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import type { App } from '../../base/app.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { maySell } from '../../base/identity.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
