@@ -12,8 +12,18 @@ const benches: readonly Bench[] = [
   {
     name: 'room',
     description:
-      '5,000 guests who send what the pages send, and 20 office pages, through a restart, compared with release 0.7.0 (needs a build)',
+      '5,000 guests who send what the pages send, and 20 office pages, through a restart, compared with release 0.8.0 (needs a build)',
     run: async (options) => (await import('./room/room.ts')).room(options),
+  },
+  {
+    name: 'room-short',
+    description: "only that room's last minute, restart and close, in a new house (needs a build)",
+    run: async (options) => (await import('./room/room-short.ts')).roomShort(options),
+  },
+  {
+    name: 'room-slow',
+    description: 'whether lots wait for that room, after a restart on a quarter of a core (needs a build)',
+    run: async (options) => (await import('./room/room-short.ts')).roomSlow(options),
   },
   {
     name: 'room-size',
@@ -181,10 +191,10 @@ Options:
   --bids N       for flat: how many; ten million take minutes, fewer than two are not judged
   --auctions N   for ended, scale and close: how many
   --seconds N    how long each run takes: commit, fanout, members and stack 4,
-                 exhaust and guard 10, payments 20, notify 30, exchange and room 60 by default
+                 exhaust and guard 10, payments 20, notify and room-short 30, exchange and room 60 by default
   --guests N     for the rooms and failover: 5,000 by default; room-size goes down from there
-  --baseline V   for room: 0.7.0 by default, or none
-  --past-sales N for the rooms: the weekly sales that the house has held, 33 by default; 0 is a new house
+  --baseline V   for room and room-short: 0.8.0 by default, or none
+  --past-sales N for the rooms: the weekly sales that the house has held, 33 by default; 0, a new house, for room-short
   --profile DIR  for the rooms: write the server's CPU profile of each phase here
   --lots N       for the rooms: 3,000 by default
   --rounds N     how often each is measured: failover and room-size 3, commit, fanout and stack 5, members 6, guard 7 by default

@@ -54,6 +54,11 @@ function crowdsOf([busy, long, ...others]: readonly string[]): Readonly<Record<s
       count: 200,
       frames: others.map((auctionId) => frame('subscribe', { auctionId })),
     },
+    '1,000 keep changing their boards': {
+      count: 1_000,
+      frames: [0, 100, 200].map((from) => frame('board', { lots: [busy, ...others.slice(from, from + 99)] })),
+      isRepeated: true,
+    },
     '200 ask for the time 20,000 times each': {
       count: 200,
       frames: Array(20_000).fill(frame('sync_time', { t0: 1 })),

@@ -5,6 +5,7 @@
  * event-loop iteration are written in one system call. Source: RFC 6455, sections 4.1 and 5.2.
  */
 import { randomBytes } from 'node:crypto'
+import { connect as connectTls } from 'node:tls'
 import { connect, type Socket } from 'node:net'
 
 const opcodes = { text: 1, close: 8, ping: 9, pong: 10 } as const
@@ -23,6 +24,8 @@ export interface RawSocketEvents {
    * not decode it.
    */
   readonly text: (bytes: Buffer, from: number, to: number) => void
+  /** Called for each read from the connection, before its messages. */
+  readonly read?: () => void
   /** Called with the peer's close code, or 1006 if there was no close frame. */
   readonly closed: (code: number) => void
 }
@@ -47,11 +50,12 @@ export class RawSocket {
         return true
       }
       // Node's HTTP client would spend more on the handshake than the server does.
-      const socket = connect({
+      const options = {
         port: Number(url.port),
         host: url.hostname,
         onread: { buffer: readBuffer, callback },
-      })
+      }
+      const socket = ['https:', 'wss:'].includes(url.protocol) ? connectTls(options) : connect(options)
       const closed = (): void => reject(new Error('the connection closed before the upgrade'))
       let received = Buffer.alloc(0)
       const read = (chunk: Buffer): void => {
@@ -125,6 +129,7 @@ export class RawSocket {
   }
 
   #read(chunk: Buffer): void {
+    this.#events.read?.()
     const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk])
     let at = 0
     for (;;) {

@@ -19,7 +19,7 @@ import {
 } from './chapter.ts'
 import { oldHouse } from './old-house-chapter.ts'
 import { commit, fanout, stack } from './peer-chapters.ts'
-import { room, roomSize } from './room-chapter.ts'
+import { room, roomShort, roomSize } from './room-chapter.ts'
 
 const sustained = z.object({
   name: z.string(),
@@ -243,6 +243,7 @@ const csvReport = defineChapter(
 
 /** By the name of the benchmark, in the order of the page. */
 export const chapters: Readonly<Record<string, Write>> = {
+  'room-short': roomShort,
   room,
   'room-size': roomSize,
   'old-house': oldHouse,

@@ -55,6 +55,7 @@ const evening = {
     invoices: phase,
   },
 }
+const ending = { costs: { ...costs, socketWrites: 90, outbidP99Ms: 3, closeCpuMs: 200 }, failed: 0, generator: evening.generator }
 const manyLots = { ...of, workload: '1,000 lots', acceptedPerSecond: 890, deliveryP99Ms: 0 }
 
 /** Made-up figures, typed like the benchmarks' output so that a changed field is a type error here. */
@@ -68,6 +69,8 @@ const figures = {
     before: { ...evening, costs: mapValues(costs, (cost) => 4 * cost), failedReads: 45 },
     ratios: mapValues(costs, () => 0.25),
   },
+  'room-short': {
+ guests: 50, lots: 30, seconds: 30, baseline: '0.8.0', now: ending, before: ending, ratios: mapValues(ending.costs, () => 1) },
   'room-size': {
     lots: 30,
     rounds: 1,

@@ -1,5 +1,6 @@
 /** The performance page's chapters on a full room. */
 import { sum } from 'es-toolkit'
+import type { EndingCosts } from '../room/room-short.ts'
 import { z } from 'zod'
 import type { Costs } from '../room/room.ts'
 import {
@@ -101,7 +102,7 @@ The kill comes a few seconds before all lots close, so every lot is extended. **
 That took ${formatMeasured((100 * lastMinute.cpuMs) / lastMinute.ms)}% of one core. After ${seconds} s of bidding, the server is killed and started again, and the guests bid for another ${seconds} s while their pages reconnect.
 Recovery is timed from when the server listens again, and a page that is not current after 150 s counts as failed at that time. Release ${baseline} played the same evening with its own pages.${setting}
 
-A few hundred guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations are raised.**
+Some of the guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations are raised.**
 ${describeGenerator('this version', now)}
 ${describeGenerator(`release ${baseline}`, before)}
 ${describePhone(now)}`,
@@ -145,6 +146,58 @@ ${describePhone(now)}`,
             { name: `Release ${baseline}`, values: listCpuSeconds(before) },
           ],
         },
+      },
+    }
+  },
+)
+
+const endingCosts: z.ZodType<EndingCosts> = z.object({
+  biddingCpuMs: count,
+  socketWrites: count,
+  bidP99Ms: count,
+  outbidP99Ms: count,
+  currentMs: count,
+  closeCpuMs: count,
+  ownBytes: count,
+})
+const ending = z.object({ costs: endingCosts, failed: count, generator })
+
+export const roomShort = defineChapter(
+  z.object({
+    guests: count,
+    lots: count,
+    seconds: count,
+    baseline: z.string(),
+    now: ending,
+    before: ending,
+    ratios: endingCosts,
+  }),
+  ({ baseline, before, guests, lots, now, ratios, seconds }) => {
+    const compare = (title: string, name: keyof EndingCosts, write = formatTime): string[] => [
+      title,
+      write(now.costs[name]),
+      write(before.costs[name]),
+      formatMeasured(ratios[name]),
+    ]
+    return {
+      title: "A room's last minute, restart and close",
+      text: `One process serves ${format(guests)} guests and ${format(lots)} lots, without office pages. Each guest shows 20 cards and, every 30 s, opens one and bids.
+After ${seconds} s, just before the close, the server is killed and started again. The guests bid for another ${seconds} s, and then all lots close. Each version runs its own pages' code.
+**The limits on registrations and the extension after a failure are raised.**
+${describeGenerator('this version', now)}
+${describeGenerator(`release ${baseline}`, before)}`,
+      comparison: {
+        heads: ['Measurement', 'This version', `Release ${baseline}`, 'Ratio'],
+        rows: [
+          compare('Bidding: CPU', 'biddingCpuMs'),
+          compare('Bidding: socket writes', 'socketWrites', format),
+          compare("Bidding: p99 of a bid's reply", 'bidP99Ms'),
+          compare('Bidding: p99 of "outbid"', 'outbidP99Ms'),
+          compare('Restart: time until 99% of the pages are current', 'currentMs'),
+          compare('Close: CPU', 'closeCpuMs'),
+          compare('Peak memory', 'ownBytes', formatMebibytes),
+          ['Failed reads, bids or pages', format(now.failed), format(before.failed), '–'],
+        ],
       },
     }
   },

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { HouseHttp } from '../../clients/core/index.ts'
 
 /** From the last bid to the close. The guests return to the catalogue, and the phase waits for its last responses. */
-const marginMs = 12_000
+export const marginMs = 12_000
 /** If the room is behind its plan this long before the close, the sale is postponed, so that the run still yields figures. */
 const rescueMs = 3_000
 const postponedByMs = 20_000
@@ -30,7 +30,7 @@ export class ClosePlan {
     this.#lastMinuteAtMs = Date.now() + Math.round(leadMs)
     const closesAt = this.#lastMinuteAtMs + biddingMs + marginMs
     await this.#http.send('PATCH', this.#path, { closesAt })
-    this.#guard(closesAt)
+    this.guard(closesAt)
   }
 
   waitForLastMinute(): Promise<void> {
@@ -41,10 +41,11 @@ export class ClosePlan {
     clearTimeout(this.#rescue)
   }
 
-  #guard(closesAt: number): void {
+  /** Postpones the sale whenever it is about to close, until `stop` is called. */
+  guard(closesAt: number): void {
     const postpone = (): void => {
       this.postponements += 1
-      this.#guard(closesAt + postponedByMs)
+      this.guard(closesAt + postponedByMs)
       this.#http
         .send('POST', `${this.#path}/extend`, { byMs: postponedByMs, reason: 'The room is late' })
         .catch((error: unknown) => process.stderr.write(`room: the sale was not postponed: ${error}\n`))

@@ -7,6 +7,7 @@
  * and their bids are timed.
  */
 import { join } from 'node:path'
+import { pick } from 'es-toolkit'
 import { fileURLToPath } from 'node:url'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import { houseHttp } from '../../tests/support/bidder.ts'
@@ -18,8 +19,8 @@ import { copyOldHouse } from '../old-house/folders.ts'
 import { customerCount } from '../old-house/trade.ts'
 import type { BenchOptions } from '../report.ts'
 import { cpuMsOf, ownBytesOf } from '../usage.ts'
-import { ClosePlan } from './close-plan.ts'
-import { createClosingAuctions, createGala } from './gala.ts'
+import { ClosePlan, marginMs } from './close-plan.ts'
+import { createClosingAuctions, createGala, readLots } from './gala.ts'
 import type { Phase, Setting } from './guests.ts'
 import { OpenOffice } from './office.ts'
 import { startProfile } from './profiler.ts'
@@ -27,6 +28,7 @@ import type { Recovery, Traffic } from './traffic.ts'
 
 /** The defaults admit 2,500 guests from one address. */
 const limits = { MARTILLO_REGISTRATIONS_BURST: '100000', MARTILLO_REGISTRATIONS_OF_ALL_BURST: '100000' }
+const tlsFiles = pick(process.env, ['MARTILLO_SERVER_TLS_CERT', 'MARTILLO_SERVER_TLS_KEY'])
 /** A pause of the generator holds up all its guests, whose requests then reach the server in one burst. */
 const generatorFlags = ['--max-old-space-size=6144', '--initial-old-space-size=4096']
 /** Eleven pages of cards: the first, which all guests see, and one each for a guest and at least nine replayers. */
@@ -40,7 +42,7 @@ const memorySampleMs = 250
 const weeksDefault = 33
 const returningShare = 0.2
 /** Longer than the default, so that a slow recovery is measured to its end, and without the work of the close. */
-const recoveryMs = 300_000
+const longRecoveryMs = 300_000
 /** The time for the pages to learn of the new close, and for the early bids' last responses. */
 const estimateSettlingMs = (guests: number): number => 8_000 + 1.5 * guests
 /** Enough bids for V8 to compile their path. */
@@ -79,6 +81,8 @@ export interface PhaseFigures extends Traffic {
   readonly generatorCpuMs: number
   /** The server's peak memory. */
   readonly ownBytes: number
+  /** The reads of state that clients caused. Releases up to 0.8.0 do not count them. */
+  readonly stateReads?: number | undefined
   /** The HTTP requests of the office pages, while those are open. */
   readonly officeRequests?: number | undefined
   /** Present for the restart. */
@@ -91,6 +95,12 @@ export interface Evening {
   readonly phases: Readonly<Record<Exclude<Phase, 'seating' | 'settling'>, PhaseFigures>>
   /** Auctions beside the sale that fell due before the restart. Without a failure, none may move. */
   readonly closes: { readonly ended: number; readonly moved: number }
+}
+
+export interface Ending {
+  readonly phases: Pick<Evening['phases'], 'lastMinute' | 'restart' | 'close'>
+  /** Lots that were extended for a failure before there was one. */
+  readonly movedLots: number
 }
 
 /** The processes of one room. Call `open` first, and `close` in any case. */
@@ -140,7 +150,7 @@ class RoomRig {
     return setting
   }
 
-  async lengthenExtension(): Promise<void> {
+  async lengthenExtension(recoveryMs = longRecoveryMs): Promise<void> {
     await this.http.send('POST', '/house', { recoveryMs, reason: 'A large room' })
   }
 
@@ -151,7 +161,7 @@ class RoomRig {
   /** Kills the server if it runs, and starts it. */
   async restart(): Promise<House> {
     const { build, profile } = this.#order
-    const env = { ...limits, ...(profile && { NODE_OPTIONS: `--inspect=127.0.0.1:${this.#inspectorPort}` }) }
+    const env = { ...limits, ...tlsFiles, ...(profile && { NODE_OPTIONS: `--inspect=127.0.0.1:${this.#inspectorPort}` }) }
     await this.#house?.stop('SIGKILL')
     this.#house = await startHouse({ dataDir: this.#dataDir, env, main: build.main, port: this.#port })
     return this.#house
@@ -182,6 +192,8 @@ class RoomRig {
       : undefined
 
     const readCpu = (of: number | undefined): number => cpuMsOf([of]) ?? Number.NaN
+    // A restarted server begins at zero, and its crowd would keep this request waiting.
+    const readsBefore = phase === 'restart' ? 0 : await this.#countStateReads()
     const sinceMs = performance.now()
     const server = readCpu(pid)
     const generator = readCpu(guests.pid)
@@ -201,10 +213,33 @@ class RoomRig {
       generatorCpuMs: readCpu(guests.pid) - generator,
       ownBytes: Math.max(...memory),
       officeRequests: this.#office?.takeRequestCount(),
+      stateReads: (await this.#countStateReads()) - readsBefore || undefined,
     }
     process.stderr.write(`${JSON.stringify(figures)}\n`)
     await endProfile?.()
     return figures
+  }
+
+  async #countStateReads(): Promise<number> {
+    const { text } = await this.http.exchange('GET', '/metrics')
+    return Number(/^martillo_server_state_reads_total\S* (\d+)/m.exec(text)?.[1] ?? 0)
+  }
+
+  /** Lets the server run for only 25 ms in every 100, until the returned function is called. */
+  throttle(): () => void {
+    const { process: server } = this.#house as House
+    let step = 0
+    const timer = setInterval(() => server.kill(step++ % 4 === 0 ? 'SIGCONT' : 'SIGSTOP'), 25).unref()
+    return () => {
+      clearInterval(timer)
+      server.kill('SIGCONT')
+    }
+  }
+
+  /** Counts the lots that were extended for a failure, among the first 100. Reading all could take until the close. */
+  async countMovedLots({ saleId }: Setting): Promise<number> {
+    const { lots } = await this.http.lots(saleId, { limit: 100 })
+    return lots.filter(({ extendedByOutage }) => extendedByOutage).length
   }
 
   async close(): Promise<void> {
@@ -269,6 +304,54 @@ export async function playRestart(order: RoomOrder): Promise<PhaseFigures> {
 
     await rig.restart()
     return await rig.measure('restart')
+  } finally {
+    await rig.close()
+  }
+}
+
+/** Plays only the last minute, the restart and the close. */
+export async function playEnding(order: RoomOrder): Promise<Ending> {
+  // A board ticks faster near a close, so a long extension would spare the current build some work.
+  const recoveryMs = order.build.version === 'current' ? 1_000 * order.size.seconds + marginMs : longRecoveryMs
+  const rig = new RoomRig(order)
+  try {
+    const setting = await rig.open(warmUpSeconds)
+    await rig.lengthenExtension(recoveryMs)
+    await rig.measure('seating')
+    const { lastMinute } = await rig.bidUntilClose(setting)
+    const movedLots = await rig.countMovedLots(setting)
+
+    await rig.restart()
+    const plan = new ClosePlan(rig.http, setting.saleId)
+    plan.guard(Date.now() + recoveryMs)
+    const restart = await rig.measure('restart').finally(() => plan.stop())
+
+    const close = await rig.measure('close', () =>
+      rig.http.send('POST', `/sales/${setting.saleId}/close`, { reason: 'Time is up' }),
+    )
+    return { phases: { lastMinute, restart, close }, movedLots }
+  } finally {
+    await rig.close()
+  }
+}
+
+/** Restarts the server on a quarter of a core, with the default extension, and lets the lots close by themselves. */
+export async function playSlowRestart(order: RoomOrder) {
+  const rig = new RoomRig(order)
+  try {
+    const setting = await rig.open(0)
+    await rig.measure('seating')
+    await rig.bidUntilClose(setting)
+    const movedLots = await rig.countMovedLots(setting)
+
+    await rig.restart()
+    const restartedAt = Date.now()
+    const release = rig.throttle()
+    const restart = await rig.measure('restart').finally(release)
+    await rig.measure('close')
+
+    const closes = (await readLots(rig.http, setting.saleId)).map(({ closesAt }) => closesAt)
+    return { restart, movedLots, firstCloseMs: Math.min(...closes) - restartedAt }
   } finally {
     await rig.close()
   }

@@ -1,5 +1,6 @@
 /** Creates a silent auction with a goal, whose lots have 70 words of description and a full-size photo. */
 import { randomBytes, randomInt } from 'node:crypto'
+import { iteratePages } from '../../lib/runtime/read-pages.ts'
 import { readFileSync } from 'node:fs'
 import { chunk } from 'es-toolkit'
 import sharp from 'sharp'
@@ -55,4 +56,11 @@ export async function createGala(http: HouseHttp, lotCount: number): Promise<Sal
   }))
   for (const batch of chunk(lots, 50)) await http.send('POST', `/sales/${id}/lots/batch`, { lots: batch })
   return id
+}
+
+export async function readLots(http: HouseHttp, saleId: SaleId): Promise<readonly AuctionView[]> {
+  const lots: AuctionView[] = []
+  const pages = iteratePages((after?: string) => http.lots(saleId, { limit: 500, ...(after && { after }) }))
+  for await (const page of pages) lots.push(...page.lots)
+  return lots
 }

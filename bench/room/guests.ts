@@ -1,5 +1,6 @@
 /** The process that plays the guests of the room benchmark. It runs one phase for each message. */
 import { randomInt } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
@@ -67,7 +68,7 @@ const lostAfterMs = 15_000
 /** A guest gives up a step after this long, so that an overloaded server still yields figures. */
 const stepMsMax = 150_000
 /** About this many guests at most run the pages' code. The others replay what they send (replay.ts). */
-const originalsMax = 250
+const originalsMax = 125
 /** A guest's replayers are spread over this time, so that their bids do not arrive together. */
 const replayMs = 1_060
 
@@ -77,8 +78,10 @@ const importSource = (path: string): Promise<unknown> => import(pathToFileURL(jo
 const { RoomGuest } = (await importSource('clients/web/testing/room-guest.ts')) as {
   readonly RoomGuest: new (url: string, token: string, saleId: SaleId) => Guest
 }
+/** Until release 0.8.0, the client had no folders. */
+const lotsFolder = existsSync(join(sources, 'clients/core/lots')) ? 'clients/core/lots' : 'clients/core'
 const { Subscriptions } = (await importSource(
-  'clients/core/lots/subscriptions.ts',
+  `${lotsFolder}/subscriptions.ts`,
 )) as typeof import('../../clients/core/lots/subscriptions.ts')
 /** A guest and its replayers. Each needs a page of cards of its own, after the first. */
 const copies = clamp(Math.round(guests / originalsMax), 10, Math.floor(lots / cardsMax) - 1)
@@ -252,7 +255,7 @@ async function bidForMinute(visit: (seat: Seat) => Promise<void>, forSeconds = s
 /** The guests bid as in the last minute, while their pages reconnect. */
 async function recover(): Promise<{ readonly recovery: Recovery }> {
   forgetUnreachable()
-  // The benchmark lengthens the extension. Within the default one, every page would go on probing its server.
+  // The benchmark lengthens the extension. Within the default one, every page would go on expecting prompt signs of life.
   const { hasLotNearClose } = Subscriptions.prototype
   Subscriptions.prototype.hasLotNearClose = () => true
   const startMs = performance.now()

@@ -7,7 +7,7 @@
  */
 import { cardsMax, readLotRanges, writeLotRanges } from '../../protocol/auctions/lot-ranges.ts'
 import { RawSocket } from '../load/raw-socket.ts'
-import { type RequestInit, SocketReadCounter, sendCounted, tally } from './traffic.ts'
+import { countWrite, type RequestInit, SocketReadCounter, sendCounted, tally } from './traffic.ts'
 
 export interface Account {
   readonly id: string
@@ -27,6 +27,7 @@ export interface ReplayOptions {
 const bidResponse = Buffer.from('{"type":"bid_')
 const publicBid = Buffer.from('{"type":"bid_placed"')
 const rejection = Buffer.from('{"type":"bid_rejected"')
+const outbid = Buffer.from('{"type":"outbid"')
 const readResponses = ['read_result', 'error'].map((type) => Buffer.from(`{"type":"${type}"`))
 /** The most frequent frame, which names no guest and no lot. */
 const probe = '{"type":"sync_time"'
@@ -36,8 +37,11 @@ const frameHeadBytes = 4
 /** Enough for a response's type, id and status. */
 const responseHeadBytes = 64
 
-const beginsWith = (bytes: Buffer, from: number, start: Buffer): boolean =>
-  bytes[from + start.length - 1] === start.at(-1) && start.equals(bytes.subarray(from, from + start.length))
+/** Compares from the end, where types differ, and allocates nothing, because it runs for every frame. */
+function beginsWith(bytes: Buffer, from: number, start: Buffer): boolean {
+  for (let at = start.length - 1; at >= 0; at--) if (bytes[from + at] !== start[at]) return false
+  return true
+}
 
 let pendingCount = 0
 
@@ -65,6 +69,7 @@ export class Replayer {
       const { own, url } = this.#options
       const events = {
         text: this.#received,
+        read: countWrite,
         closed: (): void => {
           pendingCount -= this.#bidsDueMs.splice(0).length
           this.#reads.noteClosed()
@@ -86,6 +91,7 @@ export class Replayer {
         pendingCount += 1
       }
       this.#reads.noteSent(text)
+      tally.framesIn += 1
       socket.send(text)
     })
   }
@@ -134,6 +140,9 @@ export class Replayer {
 
   readonly #received = (bytes: Buffer, from: number, to: number): void => {
     tally.bytes += frameHeadBytes + to - from
+    tally.framesOut += 1
+    if (beginsWith(bytes, from, outbid))
+      tally.outbidsMs.push(Date.now() - JSON.parse(bytes.toString('latin1', from, to)).serverTime)
     if (this.#reads.isWaiting && readResponses.some((start) => beginsWith(bytes, from, start)))
       this.#reads.noteReceived(bytes.toString('latin1', from, from + responseHeadBytes))
     if (this.#bidsDueMs.length === 0) return

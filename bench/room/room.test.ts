@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { compareEndings } from './room-short.ts'
 import { compareEvenings } from './room.ts'
 import { findLargestRoom } from './room-size.ts'
 
@@ -8,6 +9,11 @@ const minute = {
   generatorCpuMs: 12_000,
   ownBytes: 2 ** 28,
   bytes: 1_000,
+  framesIn: 10,
+  framesOut: 30,
+  socketWrites: 20,
+  frameKinds: {},
+  outbidP99Ms: 10,
   requests: {},
   socketReads: 0,
   failedReads: 0,
@@ -23,14 +29,14 @@ const minute = {
 
 const phone = { firstVisitBytes: 5_000, returnBytes: 500, idleRequests: 0, requests: [] }
 
-function createEvening(restart: object, { arrivalCpuMs = 20_000, currentMs = 10_000 } = {}) {
+function createEvening(restart: object, { arrivalCpuMs = 20_000, biddingCpuMs = 20_000, currentMs = 10_000 } = {}) {
   const current = { p50Ms: 1, p99Ms: currentMs, p999Ms: currentMs, maxMs: currentMs }
   return {
     phases: {
       arrival: { ...minute, cpuMs: arrivalCpuMs },
       browsing: minute,
       earlyBids: minute,
-      lastMinute: minute,
+      lastMinute: { ...minute, cpuMs: biddingCpuMs },
       restart: { ...minute, cpuMs: 30_000, recovery: { current, visits: current }, ...restart },
       close: minute,
       invoices: minute,
@@ -40,8 +46,8 @@ function createEvening(restart: object, { arrivalCpuMs = 20_000, currentMs = 10_
 }
 
 const overloadedRelease = createEvening(
-  { cpuMs: 70_000, ownBytes: 2 ** 29, failedReads: 2_000, failedSteps: 3, lateP99Ms: 500 },
-  { arrivalCpuMs: 50_000, currentMs: 40_000 },
+  { cpuMs: 90_000, ownBytes: 2 ** 29, failedReads: 2_000, failedSteps: 3, lateP99Ms: 500 },
+  { arrivalCpuMs: 50_000, biddingCpuMs: 40_000, currentMs: 40_000 },
 )
 
 it('an overloaded release gives ratios, and its failures are not held against the current build', () => {
@@ -49,7 +55,7 @@ it('an overloaded release gives ratios, and its failures are not held against th
     passed: true,
     ratios: {
       restartCpuMs: 0.2,
-      restartWithBiddingCpuMs: 0.43,
+      restartWithBiddingCpuMs: 0.33,
       currentMs: 0.25,
       arrivalCpuMs: 0.4,
       ownBytes: 0.5,
@@ -60,9 +66,9 @@ it('an overloaded release gives ratios, and its failures are not held against th
 
 it('a build that is no better than the release misses the ratios that ask for a gain', () => {
   expect(compareEvenings(createEvening({}), createEvening({}), phone).missed).toEqual([
-    "0.75 of release 0.7.0's CPU for an arrival",
-    "0.6 of release 0.7.0's CPU for a reconnect",
-    "0.6 of release 0.7.0's time until 99% of the pages are current",
+    "0.6 of release 0.8.0's CPU for bidding",
+    "0.25 of release 0.8.0's time until 99% of the pages are current",
+    "0.8 of release 0.8.0's peak memory",
   ])
 })
 
@@ -80,14 +86,24 @@ it.each([
 })
 
 it.each([
-  [{ cpuMs: 21_900, officeRequests: 0 }, []],
-  [{ cpuMs: 22_100 }, ["1.1 of release 0.7.0's CPU for bidding"]],
+  [{ cpuMs: 23_900, officeRequests: 0 }, []],
+  [{ cpuMs: 24_100 }, ["0.6 of release 0.8.0's CPU for bidding"]],
   [{ postponements: 1 }, ['a last minute that ends on time']],
   [{ officeRequests: 1 }, ['no request from an idle office page']],
 ])('bidding with %o beside the office misses %o', (figures, missed) => {
   const before = createEvening({})
   const now = { ...before, phases: { ...before.phases, lastMinute: { ...minute, ...figures } } }
   expect(compareEvenings(now, overloadedRelease, phone).missed).toEqual(missed)
+})
+
+it('the short form names each missed ratio, and a generator that was late for either build', () => {
+  const now = { ...createEvening({}), movedLots: 0 }
+  expect(compareEndings(now, undefined).missed).toEqual([])
+  expect(compareEndings(now, { ...overloadedRelease, movedLots: 0 }).missed).toEqual([
+    "0.45 of the release's socketWrites",
+    "0.4 of the release's closeCpuMs",
+    'a load generator that keeps up',
+  ])
 })
 
 const restartIn = (currentMs: number, figures = {}) => createEvening(figures, { currentMs }).phases.restart

@@ -10,18 +10,17 @@ import { type Evening, type PhaseFigures, playEvening, type RoomSize, readRoomSi
 import { createGala } from './gala.ts'
 import { measurePhone, openPhone, type PhoneFigures } from './phone.ts'
 
-const release = '0.7.0'
+export const release = '0.8.0'
 /** The load generator is overloaded if it uses a larger share of a core, or sends later than this at p99. */
 const generatorShareMax = 0.7
 const lateMsMax = 50
 
 /** The highest ratio to the release that meets each target. */
 const ratioTargets: readonly (readonly [keyof Costs, most: number, what: string])[] = [
-  ['arrivalCpuMs', 0.75, 'CPU for an arrival'],
-  ['biddingCpuMs', 1.1, 'CPU for bidding'],
-  ['restartCpuMs', 0.6, 'CPU for a reconnect'],
-  ['currentMs', 0.6, 'time until 99% of the pages are current'],
-  ['ownBytes', 1, 'peak memory'],
+  ['arrivalCpuMs', 1, 'CPU for an arrival'],
+  ['biddingCpuMs', 0.6, 'CPU for bidding'],
+  ['currentMs', 0.25, 'time until 99% of the pages are current'],
+  ['ownBytes', 0.8, 'peak memory'],
 ]
 
 /** The figures that are compared between two evenings. */

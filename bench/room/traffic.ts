@@ -1,5 +1,6 @@
 /** The room's HTTP requests and sockets, counted. They cost the load generator less than Node's own `fetch` and `WebSocket`. */
 import { Agent, type IncomingMessage, request } from 'node:http'
+import { Agent as TlsAgent } from 'node:https'
 import type { Socket } from 'node:net'
 import { gunzipSync } from 'node:zlib'
 import { pickBy } from 'es-toolkit'
@@ -9,6 +10,13 @@ import { type Spread, spreadOf } from '../report.ts'
 
 export interface Traffic {
   readonly bytes: number
+  /** The frames that the server received and sent. A batch counts once. */
+  readonly framesIn: number
+  readonly framesOut: number
+  /** The server's writes, counted as they arrive. Two that arrive before the generator reads count once. */
+  readonly socketWrites: number
+  /** The frames of the guests who run the pages' code, as `nameFrames` calls them. */
+  readonly frameKinds: Readonly<Record<string, number>>
   /** By kind of request. */
   readonly requests: Readonly<Record<string, number>>
   /** The number of `read` frames sent. One that fails counts in `failedReads`, like an HTTP request. */
@@ -26,6 +34,8 @@ export interface Traffic {
   /** From the time at which a replayed bid was due until its response. */
   readonly bidP50Ms: number
   readonly bidP99Ms: number
+  /** From the leader's timestamp of a bid until the replayer whom it beat has `outbid`. */
+  readonly outbidP99Ms: number
   /** How late the load generator sent what it replays. */
   readonly lateP99Ms: number
 }
@@ -40,9 +50,20 @@ export interface Recovery {
 
 /** Replaces the id in `/sales/ID/paddle`, and drops the query. */
 export const nameRequest = (url: string): string =>
-  new URL(url).pathname.replace(/^(\/(?:sales|auctions|buyers|invoices))\/[^/]+/, '$1/:id')
+  new URL(url, 'http://server').pathname.replace(/^(\/(?:sales|auctions|buyers|invoices))\/[^/]+/, '$1/:id')
+
+/** The type of a client's frame, or of each frame in a batch. A read is named like the same request over HTTP. */
+export function nameFrames(text: string): string[] {
+  const frame = JSON.parse(text)
+  const frames: readonly { type: string; path?: string; wantsRecent?: boolean }[] = frame.frames ?? [frame]
+  return frames.map(({ path, type, wantsRecent }) => (path ? nameRequest(path) : wantsRecent ? `${type} recent` : type))
+}
 
 const newTally = () => ({
+  framesIn: 0,
+  framesOut: 0,
+  socketWrites: 0,
+  frameKinds: {} as Record<string, number>,
   bytes: 0,
   requests: {} as Record<string, number>,
   failures: {} as Record<string, number>,
@@ -51,13 +72,16 @@ const newTally = () => ({
   staleConnections: 0,
   rejectedBids: 0,
   bidsMs: [] as number[],
+  outbidsMs: [] as number[],
   lateMs: [] as number[],
 })
 
 /** What has happened since the last `takeTraffic`. */
 export const tally = newTally()
 
-const agent = new Agent({ keepAlive: true, maxSockets: 512, timeout: 4_000 })
+const pool = { keepAlive: true, maxSockets: 512, timeout: 4_000 }
+const plainAgent = new Agent(pool)
+const tlsAgent = new TlsAgent(pool)
 /** With the bytes that have been reported. */
 const sockets = new Map<Socket, number>()
 
@@ -67,10 +91,26 @@ function count(counts: Record<string, number>, name: string): void {
   counts[name] = (counts[name] ?? 0) + 1
 }
 
+export function countWrite(): void {
+  tally.socketWrites += 1
+}
+
 export class CountedSocket extends WebSocket {
   constructor(url: string, protocols: string[]) {
     super(url, protocols)
-    this.once('upgrade', ({ socket }) => track(socket))
+    this.once('upgrade', ({ socket }) => {
+      track(socket)
+      this.once('open', () => socket.on('data', countWrite))
+    })
+    this.on('message', () => {
+      tally.framesOut += 1
+    })
+  }
+
+  override send(frame: string): void {
+    tally.framesIn += 1
+    for (const kind of nameFrames(frame)) count(tally.frameKinds, kind)
+    super.send(frame)
   }
 }
 
@@ -134,6 +174,7 @@ export async function sendCounted(url: string, init: RequestInit): Promise<Respo
 function send(url: string, init: RequestInit): Promise<Response> {
   const { body, headers, method } = init
   return new Promise((resolve, reject) => {
+    const agent = url.startsWith('https:') ? tlsAgent : plainAgent
     const options = { agent, method, headers: { ...headers, 'accept-encoding': 'gzip' } }
     const sent = request(url, options, (response) => {
       const { headers: received, statusCode: status = 0 } = response
@@ -177,7 +218,7 @@ export function takeTraffic(): Traffic {
     tally.bytes += socket.bytesRead - reported
     sockets.set(socket, socket.bytesRead)
   }
-  const { bidsMs, lateMs, ...counts } = tally
+  const { bidsMs, lateMs, outbidsMs, ...counts } = tally
   Object.assign(tally, newTally())
   return {
     ...counts,
@@ -185,6 +226,7 @@ export function takeTraffic(): Traffic {
     bids: bidsMs.length,
     bidP50Ms: spreadOf(bidsMs).p50Ms,
     bidP99Ms: spreadOf(bidsMs).p99Ms,
+    outbidP99Ms: spreadOf(outbidsMs).p99Ms,
     lateP99Ms: spreadOf(lateMs).p99Ms,
   }
 }
