@@ -8,7 +8,7 @@ import { defineConfig, type Plugin } from 'vite'
 
 const house = process.env['MARTILLO_URL'] ?? 'http://127.0.0.1:8080'
 const houseFolders =
-  '^/(auctions|sales|streams|blocks|house|share|sign-in|push|dead-letters|backups|pictures(?!/demo)|bids|buyers|tokens|auction|up|livez|readyz)(/|\\?|$)'
+  '^/(auctions|sales|streams|blocks|house|share|sign-in|push|dead-letters|backups|pictures(?!/demo)|bids|board|buyers|tokens|auction|up|livez|readyz)(/|\\?|$)'
 
 /** Tells public/warm-up.js the hashed names of the files that it fetches ahead. */
 const nameBidderPages: Plugin = {

@@ -115,6 +115,16 @@ export const pageLimitDefault = 100
 export const topicsPerSocketMax = 32
 /** Auctions in one `resume` frame. */
 export const resumedAuctionsMax = 48
+/** Lots that a board names (`field_invalid`). It also holds up to this many of its bidder's running bids. */
+export const boardLotsMax = 100
+/** `board` frames of one socket that wait for their response (`limit_exceeded`). */
+export const unansweredBoardsMax = 4
+/** The longest time between two ticks of a board with a lot that is about to close. A change never waits longer for its tick. */
+export const closingTickMs = 2_000
+/** The longest time between two ticks of any other board. */
+export const quietTickMs = 4_000
+/** The latest events of a lot whose bids come with its snapshot. */
+export const recentLotEventsMax = 100
 /** Frames in one `batch` frame. */
 export const batchedFramesMax = 64
 /**

@@ -10,7 +10,7 @@
 import type { AuctionId, RequestId, SubjectId } from '../../protocol/ids.ts'
 import type { PublicEventFrame, ServerFrame, ServerFrameOf } from '../../protocol/socket/server-frames.ts'
 import type { TopicKind, TopicValues } from '../../protocol/socket/topics.ts'
-import type { Channel } from './connection/channel.ts'
+import type { BoardPart, Channel } from './connection/channel.ts'
 import { Connection } from './connection/connection.ts'
 import { FrameBatcher } from './connection/frame-batcher.ts'
 import { type BidFrame, type OrderFrame, PendingRequests } from './connection/pending-requests.ts'
@@ -51,6 +51,8 @@ type FeedFrame = Extract<
     type:
       | `${'stream' | 'book'}_${string}`
       | 'batched'
+      | 'board_set'
+      | 'tick'
       | 'read_result'
       | 'read_changed'
       | 'read_part'
@@ -81,6 +83,8 @@ export class Session {
   readonly #topics: Topics
   readonly #books: BookWatches
   readonly #listeners = new Map<keyof SessionEvents, Set<(event: never) => void>>()
+  readonly #channel: Channel
+  #board: BoardPart | undefined
 
   constructor(options: SessionOptions) {
     this.#options = options
@@ -96,8 +100,9 @@ export class Session {
 
     this.#connection = new Connection(options, {
       bids: this.#bids,
-      isResuming: () => this.#subscriptions.isResuming,
-      hasLotNearClose: () => this.#subscriptions.hasLotNearClose(this.serverNowMs()),
+      isResuming: () => this.#board?.isResuming || this.#subscriptions.isResuming,
+      hasLotNearClose: () =>
+        [this.#subscriptions, this.#board].some((lots) => lots?.hasLotNearClose(this.serverNowMs())),
       emit: (name, event) => this.#emit(name, event),
       onOpen: (hello) => this.#onOpen(hello),
       onFrame: (frame) => this.#onFrame(frame),
@@ -107,6 +112,7 @@ export class Session {
         this.#emit('live', isLive)
       },
       onAbandoned: () => {
+        this.#board?.reset()
         this.#subscriptions.reset()
         this.#streams.reset()
         this.#reads.reset()
@@ -129,6 +135,7 @@ export class Session {
     this.#batcher = new FrameBatcher(socket)
 
     const channel: Channel = { ...socket, send: this.#batcher.send }
+    this.#channel = channel
     this.#reads = new SocketReads(channel)
     this.readFrames = new ReadFrames(channel)
     this.#subscriptions = new Subscriptions(channel, () => this.#connection.hello?.canRefresh === true)
@@ -240,14 +247,28 @@ export class Session {
    * Gets each event of an auction until the returned function is called. `onCurrent` is called with false when the view
    * may be out of date (the server is silent or events are missing), and with true when it has caught up.
    * With `fresh`, the first view comes from the server even if the auction is already watched.
+   * With `recent`, snapshots from the server also bring the latest bids and the count of watchers.
    */
   watch(
     auctionId: string,
     listener: WatchListener,
     onCurrent?: CurrentListener,
-    { fresh = false } = {},
+    { fresh = false, recent = false } = {},
   ): () => void {
-    return this.#subscriptions.watch(auctionId as AuctionId, { listener, onCurrent }, fresh)
+    return this.#subscriptions.watch(
+      auctionId as AuctionId,
+      { listener, onCurrent, wantsRecent: recent },
+      fresh,
+    )
+  }
+
+  /** For `openBoard`, which applications use instead. */
+  attachBoard<Board extends BoardPart>(create: (channel: Channel) => Board): Board {
+    if (this.#board === undefined) {
+      this.#board = create(this.#channel)
+      if (this.state.name === 'open') this.#board.resume(this.#connection.hello?.hasBoards === true)
+    }
+    return this.#board as Board
   }
 
   /**
@@ -377,6 +398,7 @@ export class Session {
     // Bids go first, because they are more urgent than watches.
     this.#bids.resend()
     this.#subscriptions.resume(hello.canResume)
+    this.#board?.resume(hello.hasBoards === true)
     this.#streams.resume()
     this.#books.resume()
     this.#topics.resume()
@@ -393,6 +415,7 @@ export class Session {
   // ── Frames from the server ───────────────────────────────────────────────────────────────────────────
 
   #onFrame(frame: ServerFrame): void {
+    this.#board?.onFrame(frame)
     if (isPrivate(frame)) {
       if (this.#subscriptions.onPrivate(frame)) this.#emit('private', frame)
       return
@@ -482,6 +505,8 @@ export class Session {
       case 'time':
       case 'server_status':
       case 'drain':
+      case 'board_set':
+      case 'tick':
       case 'read_ended':
       case 'listening':
       case 'unlistened':
@@ -519,7 +544,7 @@ export class Session {
     if (this.#bids.failed(error) || this.#reads.settle(error.replyTo) || this.#topics.onError(error)) return
     if (this.#subscriptions.onError(error) || this.#streams.onError(error) || this.#books.onError(error))
       return
-    if (!this.readFrames.onFrame(error)) this.#emit('error', error)
+    if (!this.readFrames.onFrame(error) && !this.#board?.onError(error)) this.#emit('error', error)
   }
 
   /** Without this, a page could not tell a refused token from a slow connection. */

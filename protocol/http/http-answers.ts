@@ -7,19 +7,17 @@
  * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
  */
 import { z } from 'zod'
-import { auctionView, reserveStatus } from '../auctions/auction-view.ts'
+import { auctionView } from '../auctions/auction-view.ts'
+import { bidEntry } from '../auctions/bid-entry.ts'
 import { contactDetails } from '../auctions/buyers.ts'
 import { notificationKind } from '../auctions/notifications.ts'
 import { organisationSettings } from '../office/organisation.ts'
 import { roles, serverFrames, streamEvent } from '../socket/server-frames.ts'
 import {
-  amount,
-  bidKind,
   count,
   increments,
   instantMs,
   list,
-  requestId,
   siteUserId,
   subjectId,
 } from '../values/fields.ts'
@@ -132,27 +130,6 @@ export type HouseBody = z.infer<typeof houseBody>
 export const auctionsBody = z.strictObject({ auctions: list(auctionView), next: nextPage })
 export type AuctionsBody = z.infer<typeof auctionsBody>
 
-/** One accepted bid of the public history. */
-const bidEntry = z.strictObject({
-  seq: count,
-  epoch: count,
-  serverTime: instantMs,
-  bidder: z.string().describe('Alias of the bidder'),
-  price: amount,
-  askingBid: amount,
-  bidCount: count,
-  highBidder: z.string().describe('Alias of the high bidder after this bid'),
-  reserve: reserveStatus,
-  retracted: z.literal(true).exactOptional().describe('The auctioneer took this bid back'),
-  repricedBy: z
-    .enum(['removal', 'link'])
-    .exactOptional()
-    .describe('The lot was priced again after this bid: staff removed other bids, or two bidders became one'),
-  you: z
-    .strictObject({ amount, kind: bidKind, requestId })
-    .exactOptional()
-    .describe('Returned only to the bidder who placed the bid'),
-})
 export type BidEntry = z.infer<typeof bidEntry>
 
 /** 200 of GET /auctions/:id/bids, in order of `seq`. */

@@ -10,6 +10,7 @@ import { auctionStatus } from '../auctions/auction-view.ts'
 import { cardsMax, readLotRanges } from '../auctions/lot-ranges.ts'
 import { idShape, requestIdShape } from '../ids.ts'
 import {
+  boardLotsMax,
   bookDepthMax,
   invoicesPerPageMax,
   pageLimitDefault,
@@ -42,6 +43,7 @@ function word(shape: RegExp, error: string) {
   return z.string({ error }).regex(shape, { error })
 }
 
+const idPattern = idShape.source.slice(1, -1)
 const nextOfPage = 'must be the `next` of a page'
 const limit = numeral(1, pageLimitMax)
   .default(pageLimitDefault)
@@ -356,6 +358,14 @@ export const httpQueries = {
       .enum(['closing', 'lowest', 'highest'], { error: 'must be closing, lowest or highest' })
       .exactOptional()
       .describe('By closing time or by price. Default: catalogue order'),
+  }),
+  board: z.object({
+    lots: word(
+      new RegExp(`^${idPattern}(,${idPattern}){0,${boardLotsMax - 1}}$`),
+      `must be up to ${boardLotsMax} auction ids, separated by commas`,
+    )
+      .exactOptional()
+      .describe('Auction ids, separated by commas'),
   }),
   lotPrices: z.object({ lots: lotRanges }),
   lotTexts: z.object({

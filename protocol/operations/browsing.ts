@@ -1,4 +1,6 @@
 /** Operations that read part of a catalogue. Source: docs/reference/protocol.md, "Browsing a catalogue". */
+
+import { boardChanges } from '../auctions/board.ts'
 import { cardPrices, cardTexts, catalogueIndex, firstScreen } from '../sales/browsing.ts'
 import type { Operation } from './operation.ts'
 
@@ -44,5 +46,17 @@ export const browsingOperations = {
     query: 'lotPrices',
     answer: cardPrices,
     link: 'path.id',
+  },
+  showBoard: {
+    method: 'GET',
+    path: '/board',
+    summary: 'The cards of up to 100 lots; a bidder also gets their standings and their running bids',
+    resource: 'none',
+    permission: 'public',
+    link: 'account',
+    audit: 'none',
+    query: 'board',
+    status: 200,
+    answer: boardChanges,
   },
 } as const satisfies Readonly<Record<string, Operation>>

@@ -12,6 +12,7 @@ export const batchedTypes = [
   'read',
   'end_read',
   'sync_reads',
+  'board',
 ] as const
 
 /** Matches the GET routes with a bidder's own records, with or without a query. */

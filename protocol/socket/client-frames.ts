@@ -12,6 +12,7 @@ import { findIgnoredFields } from '../http/ignored-fields.ts'
 import type { AuctionId, RequestId } from '../ids.ts'
 import {
   batchedFramesMax,
+  boardLotsMax,
   frameIdLengthMax,
   liveReadsPerSocketMax,
   readPathLengthMax,
@@ -77,6 +78,10 @@ export const clientFrames = {
       auctionId,
       since: position.exactOptional(),
       wantsRefresh,
+      wantsRecent: z
+        .boolean({ error: 'must be true or false' })
+        .exactOptional()
+        .describe('Asks for the latest bids and the count of watchers with the snapshot'),
     })
     .describe(
       'Watch an auction. With `since`, resume after that event if the server still has the later events',
@@ -95,6 +100,15 @@ export const clientFrames = {
     .describe(
       'Several `subscribe` frames in one, once per socket. An entry gets its own response only if there is something to say',
     ),
+  board: z
+    .object({
+      type: z.literal('board'),
+      id: frameId,
+      lots: z
+        .array(auctionId, { error: 'must be an array of auction ids' })
+        .max(boardLotsMax, { error: `must have at most ${boardLotsMax} entries` }),
+    })
+    .describe('Follow these lots as cards. A socket has one board, and this replaces its list'),
   batch: z
     .object({
       type: z.literal('batch'),
@@ -258,6 +272,7 @@ const ofOrders = ['order_placed', 'order_rejected'] as const
 export const frameAnswers = {
   subscribe: ['subscribed', 'resumed'],
   resume: ['all_resumed'],
+  board: ['board_set'],
   batch: ['batched'],
   read: ['read_result'],
   end_read: ['read_ended'],

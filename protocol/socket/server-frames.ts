@@ -14,6 +14,8 @@ import {
   reserveStatus,
   standing,
 } from '../auctions/auction-view.ts'
+import { recentActivity } from '../auctions/bid-entry.ts'
+import { boardChanges } from '../auctions/board.ts'
 import { accountEvents, bookEvents, bookFrames } from '../exchange/exchange.ts'
 import { batchAnswers } from '../exchange/exchange-answers.ts'
 import { ignoredFields } from '../http/ignored-fields-schema.ts'
@@ -395,6 +397,11 @@ const cutOff = z
 
 const otherUrls = z.array(z.string()).describe("The base URLs of the deployment's other servers")
 
+const tick = {
+  nextMs: count.describe('The next tick is due within this time, even if nothing changes'),
+  ...boardChanges.shape,
+}
+
 export const serverFrames = {
   hello: z
     .strictObject({
@@ -407,6 +414,7 @@ export const serverFrames = {
       canRefresh: z.literal(true).exactOptional().describe('The server knows `wantsRefresh`'),
       canBatch: z.literal(true).exactOptional().describe('The server knows the frames `batch` and `read`'),
       canReadLive: z.literal(true).exactOptional().describe('The server knows live reads'),
+      hasBoards: z.literal(true).exactOptional().describe('The server knows the `board` frame'),
       you: z.strictObject({ id: subjectId, roles: z.array(z.enum(roles)) }).exactOptional(),
       cutOff,
       otherUrls: otherUrls.exactOptional(),
@@ -420,6 +428,9 @@ export const serverFrames = {
       epoch: count,
       seq: count,
       possiblyStale,
+      recent: recentActivity
+        .exactOptional()
+        .describe('Present after `wantsRecent`, unless it could not be read'),
     })
     .describe('A snapshot: events from `seq + 1` on follow'),
   resumed: z
@@ -439,6 +450,12 @@ export const serverFrames = {
   all_resumed: z
     .strictObject({ type: z.literal('all_resumed'), replyTo })
     .describe('Every entry of `resume` that has had no response continues from its `since`'),
+  board_set: z
+    .strictObject({ type: z.literal('board_set'), replyTo, ...tick })
+    .describe('The first tick for the new list. It has the cards and standings that this socket lacks'),
+  tick: z
+    .strictObject({ type: z.literal('tick'), ...tick })
+    .describe("The changes since the last tick. An empty tick says that the board's cards are still current"),
   batched: z
     .strictObject({ type: z.literal('batched'), replyTo })
     .describe('The batch was accepted. Each of its frames gets its own response'),

@@ -5,6 +5,7 @@ import { tokenHandlers } from './access/token-routes.ts'
 import { bidHandlers } from './auctions/bid-routes.ts'
 import { editHandlers } from './auctions/edit-routes.ts'
 import { auctionHandlers, lotHandlers } from './auctions/routes.ts'
+import { boardHandlers } from './board/routes.ts'
 import { backupHandlers } from './deployment/backup-routes.ts'
 import { incidentHandlers } from './deployment/incident-routes.ts'
 import { memberHandlers } from './deployment/member-routes.ts'
@@ -25,6 +26,7 @@ export const engineFeatures = [
       lotHandlers,
       editHandlers,
       bidHandlers,
+      () => boardHandlers,
       exchangeHandlers,
       () => streamHandlers,
       (engine: Engine) => ledgerHandlers(engine, engine.prover),

@@ -25,6 +25,7 @@ import { Revocations } from './auth/revocations.ts'
 import { keepOperatorToken, operatorFile } from './auth/secrets.ts'
 import { type OpenedTokens, openTokens } from './auth/tokens.ts'
 import { warmUp } from './auth/warm-up.ts'
+import { Boards } from './board/boards.ts'
 import { Catalogues } from './catalogue/catalogues.ts'
 import { CutOffWatch } from './cut-off.ts'
 import { buildRoutes } from './dispatch/dispatcher.ts'
@@ -38,7 +39,7 @@ import type { Route } from './http/route.ts'
 import { Corrections } from './jobs/corrections.ts'
 import { GroupDuties } from './jobs/group-duties.ts'
 import { HouseTime } from './jobs/house-time.ts'
-import { WatcherCounts } from './jobs/watcher-counts.ts'
+import { countLocally, WatcherCounts } from './jobs/watcher-counts.ts'
 import { Prover } from './ledger/prover.ts'
 import { Backlog } from './limits/backlog.ts'
 import { clientOf, type Holder } from './limits/budget.ts'
@@ -108,6 +109,7 @@ class Server<O extends Office> {
   readonly #metrics: ServerMetrics
   readonly #faults: Faults
   readonly #fanOut: FanOut
+  readonly #boards: Boards
   readonly #watchers: WatcherCounts
   readonly #streams: StreamReaders
   readonly #catalogues: Catalogues
@@ -182,7 +184,7 @@ class Server<O extends Office> {
     })
     this.#metrics = serverMetrics(options.metrics, {
       sockets: () => this.#gateway.sessionCount,
-      subscriptions: () => this.#fanOut.subscriptionCount,
+      subscriptions: () => this.#fanOut.subscriptionCount + this.#boards.lots.holdCount,
       ready: () => this.isReady(),
       onLatency: (seconds) => this.#exportPace.observe(seconds),
     })
@@ -195,13 +197,8 @@ class Server<O extends Office> {
     const clusterFor = (holder: Holder) => ({ read: this.#readQueue.readOf(clientOf(holder)) })
     this.#fanOut = this.#newFanOut(clusterFor)
     this.#corrections = new Corrections(cluster, this.#fanOut, this.#faults.report)
-    const { topics } = this.#fanOut
-    this.#watchers = new WatcherCounts({
-      presence: cluster.presence,
-      clock,
-      topics,
-      fault: this.#faults.report,
-    })
+    this.#boards = this.#newBoards(clusterFor)
+    this.#watchers = this.#newWatchers()
     this.#streams = new StreamReaders({
       clusterFor,
       sweeps,
@@ -307,6 +304,32 @@ class Server<O extends Office> {
       afterSweep: (work) => setImmediate(this.#faults.deliverLater, work),
       readFailed: this.#readFailed,
       resynced: () => this.#metrics.resyncs.add(1),
+      findHeldView: (auctionId) => this.#boards.lots.findView(auctionId),
+      countWatchers: (auctionId) => this.#watchers.of(auctionId),
+      standingChanged: (subject, auctionId) => this.#boards.doubt(subject, auctionId),
+    })
+  }
+
+  #newBoards(clusterFor: FanOutContext['clusterFor']): Boards {
+    return new Boards({
+      cluster: this.#readQueue.clusterOf('/boards'),
+      clusterFor,
+      clock: this.#houseTime,
+      // Ticks are the heartbeat, so they do not queue behind other sweeps.
+      sweeps: this.#newSweeps(),
+      isCutOff: () => this.#cutOff.isCutOff,
+      findSessions: (subject) => this.#fanOut.findSessions(subject),
+      readFailed: this.#readFailed,
+    })
+  }
+
+  #newWatchers(): WatcherCounts {
+    const { clock, cluster } = this.#options
+    return new WatcherCounts({
+      ...countLocally(this.#fanOut.topics, this.#boards.lots.all),
+      presence: cluster.presence,
+      clock,
+      fault: this.#faults.report,
     })
   }
 
@@ -381,6 +404,7 @@ class Server<O extends Office> {
       ...ofCommands,
       admission: this.#admission,
       fanOut: this.#fanOut,
+      boards: this.#boards,
       streams: this.#streams,
       books: this.#books,
       topics: this.#topics,
@@ -530,6 +554,7 @@ class Server<O extends Office> {
         this.#metrics.events.add(batch.events.length)
         this.#faults.deliver(() => {
           this.#fanOut.deliver(batch)
+          this.#boards.deliver(batch)
           this.#streams.deliver(batch)
           this.#books.deliver(batch)
           this.#catalogues.deliver(batch)
@@ -552,6 +577,8 @@ class Server<O extends Office> {
   #resetDelivery(groups: readonly GroupId[]): void {
     this.#gateway.closeAll(1012)
     this.#catalogues.clear()
+    this.#boards.markAllOutdated()
+    this.#fanOut.recentBids.clear()
     this.#liveReads.noteGap()
     for (const groupId of groups) this.#books.missed(groupId)
   }
@@ -629,6 +656,7 @@ class Server<O extends Office> {
     this.#cancelTending()
     this.#liveReads.stop()
     this.#watchers.stop()
+    this.#boards.stop()
     this.#cutOff.stop()
     this.#endTokenKeys()
     this.#revocations.close()

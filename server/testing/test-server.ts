@@ -143,7 +143,7 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
       ...(options.drill && { drill: options.drill }),
       ...(options.webDir === undefined ? {} : { webDir: options.webDir }),
     })
-    const operatorToken = (await readFile(join(dataDir, 'operator.token'), 'utf8')).trim()
+    const operatorToken = (await readFile(join(config.dataDir, 'operator.token'), 'utf8')).trim()
     return new TestHouse({ server, cluster, dataDir, logLines, operatorToken }, clock)
   }
 

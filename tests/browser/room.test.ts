@@ -42,7 +42,7 @@ test.runIf(here)(
     const figures = await measurePhone(page, `${house.url}/#/sale/${saleId}`, 0)
     expect(figures.firstVisitBytes).toBeLessThan(800_000)
     expect(figures.returnBytes).toBeLessThan(40_000)
-    expect(figures.requests).toEqual(['/sales/:id/first-screen', '/auctions/:id/bids'])
+    expect(figures.requests).toEqual(['/sales/:id/first-screen'])
 
     const requests: string[] = []
     page.on('request', (request) => request.resourceType() === 'fetch' && requests.push(request.url()))

@@ -195,6 +195,7 @@ export const routes: Readonly<Record<string, Route>> = {
   searchLots: ['GET', '/sales/:id/index', 'json'],
   listLotTexts: ['GET', '/sales/:id/index/texts', 'json'],
   listLotPrices: ['GET', '/sales/:id/index/prices', 'json'],
+  showBoard: ['GET', '/board', 'json'],
   uploadPicture: ['POST', '/pictures', 'json'],
   readPicture: ['GET', '/pictures/uploads/:name', 'bytes'],
   removePicture: ['DELETE', '/pictures/uploads/:name', 'none'],

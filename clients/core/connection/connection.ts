@@ -433,6 +433,7 @@ export class Connection {
   #onFrame(frame: ServerFrame): void {
     if (frame.type === 'server_status') this.#takeStatus(frame)
     else if (frame.type === 'time') this.heartbeat.onTime(frame)
+    else if (frame.type === 'tick' && !this.isPolling) this.heartbeat.tickMs = frame.nextMs
     this.#setLive(!this.isCutOff && !this.heartbeat.hasSlept)
 
     if (frame.type === 'server_status') this.#reviewSpare()

@@ -8,12 +8,14 @@ const stepMs = 100
 
 /** Plays a minute, in which the server answers probes, and perhaps sends events, until it freezes. */
 function play({
-  freezesMs = 60_000,
+  forMs = 60_000,
+  freezesMs = Number.POSITIVE_INFINITY,
   hasEvents = false,
   isResuming = false,
   isUrgent = false,
   isWaiting = false,
   spreadMs = 0,
+  tickMs = 0,
 }) {
   const clock = new ManualClock()
   const unanswered: ClientFrame[] = []
@@ -39,10 +41,12 @@ function play({
   heartbeat.estimateTime(clock.nowMs())
   heartbeat.start(15_000)
 
-  for (; nowMs < 60_000; nowMs += stepMs) {
+  for (; nowMs < forMs; nowMs += stepMs) {
     clock.advance(stepMs)
     if (nowMs >= freezesMs) continue
-    if (hasEvents || unanswered.length > 0) heartbeat.noteActivity()
+    const hasTick = nowMs % tickMs === 0
+    if (hasTick) heartbeat.tickMs = tickMs
+    if (hasTick || hasEvents || unanswered.length > 0) heartbeat.noteActivity()
     for (const { id } of unanswered.splice(0))
       heartbeat.onTime({ type: 'time', replyTo: id, t0: 0, t1: 0, t2: 0, ...(spreadMs > 0 && { spreadMs }) })
   }
@@ -72,4 +76,19 @@ it('CLIENT49 near a close, a session probes less only while it waits in a crowd 
   expect(play({ ...resuming, ...crowd, freezesMs }).noticedAfterMs).toBeLessThanOrEqual(6_500)
   for (const other of [resuming, { ...crowd, isUrgent: true }, { ...resuming, ...crowd, isWaiting: true }])
     expect(play({ ...other, freezesMs }).noticedAfterMs).toBeLessThanOrEqual(4_000)
+})
+
+it('BOARD4 a session that gets ticks probes once a minute, for its clock', () => {
+  expect(play({ tickMs: 4_000, forMs: 100_000 })).toEqual({ probes: 1 })
+  expect(play({ tickMs: 2_000, isUrgent: true, forMs: 100_000 })).toEqual({ probes: 1 })
+})
+
+it('BOARD4 ticks that stop are noticed within 5 s near a close, and a waiting bid does not wait for them', () => {
+  for (let freezesMs = 10_000; freezesMs <= 20_000; freezesMs += stepMs) {
+    expect(play({ tickMs: 4_000, freezesMs }).noticedAfterMs).toBeLessThanOrEqual(7_500)
+    expect(play({ tickMs: 2_000, isUrgent: true, freezesMs }).noticedAfterMs).toBeLessThanOrEqual(4_500)
+    expect(play({ tickMs: 2_000, isWaiting: true, freezesMs }).noticedAfterMs).toBeLessThanOrEqual(
+      play({ isWaiting: true, freezesMs }).noticedAfterMs ?? 0,
+    )
+  }
 })

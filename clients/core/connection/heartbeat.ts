@@ -1,8 +1,11 @@
 /**
  * Probes the server of an open connection. The responses show whether it is alive, and what time it has.
+ * A board's ticks show that it is alive too, so a session that gets them probes only when they stop, and to set its clock.
  *
  * Source: docs/reference/websocket.md; spec CLIENT1 to CLIENT20, CLIENT46 to CLIENT49.
  */
+
+import { closingTickMs } from '../../../protocol/limits.ts'
 import type { ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import type { Clock } from '../ports.ts'
 import type { Channel } from './channel.ts'
@@ -13,10 +16,14 @@ const syncBurst = 4
 const goodRoundTripMs = 200
 const syncEveryMsMin = 1_000
 const syncEveryMsMax = 15_000
-/** How often the server is checked. The next four limits count these intervals. */
+/** How often the clock is set while ticks arrive. */
+const syncBesideTicksMs = 60_000
+/** How often the server is checked. The next five limits count these intervals. */
 export const checkMs = 500
 /** Near a close, a server that has sent nothing for this long is probed. */
 const quietChecksMax = 3
+/** The same, while ticks are due every `closingTickMs`. The missed tick counts as one check without a response. */
+const tickChecksMax = 5
 /** The same, while the session waits in a crowd to resume its lots. None looks current, and probes would only lengthen the wait. */
 const resumingChecksMax = 8
 /** A server that has not answered a probe for this long is silent. */
@@ -60,6 +67,8 @@ export class Heartbeat {
   #keepsTime = false
   /** The period over which the server has asked its clients to spread their reconnects. */
   spreadMs: number | undefined
+  /** The time within which this socket's last tick promised the next. */
+  tickMs = Number.POSITIVE_INFINITY
 
   constructor(options: HeartbeatOptions) {
     this.#options = options
@@ -99,6 +108,7 @@ export class Heartbeat {
 
   stop(): void {
     this.#generation += 1
+    this.tickMs = Number.POSITIVE_INFINITY
     this.#probedMs = Number.NEGATIVE_INFINITY
     this.#probes.clear()
     this.hasSlept = false
@@ -207,7 +217,11 @@ export class Heartbeat {
 
     this.#countSilence(everyMs, (turns) => {
       const count = this.#receivedCount
-      const mayPostpone = this.spreadMs !== undefined && clock.monotonicMs() - this.#probedMs < 1.5 * everyMs
+      const sinceProbeMs = clock.monotonicMs() - this.#probedMs
+      const mayPostpone =
+        this.tickMs < everyMs
+          ? sinceProbeMs < syncBesideTicksMs
+          : this.spreadMs !== undefined && sinceProbeMs < 1.5 * everyMs
 
       if (turns > 1 && this.silentMs >= silenceMsMax) onLost()
       else if (!mayPostpone || this.silentMs >= everyMs) probe()
@@ -225,11 +239,13 @@ export class Heartbeat {
     let unanswered = -1
     this.#countSilence(checkMs, (turns) => {
       this.#recoverFromSleep()
-      const quietMax = this.spreadMs !== undefined && isResuming() ? resumingChecksMax : quietChecksMax
+      const expectsTick = this.tickMs <= closingTickMs
+      const usualMax = expectsTick ? tickChecksMax : quietChecksMax
+      const quietMax = this.spreadMs !== undefined && isResuming() ? resumingChecksMax : usualMax
       if (turns === 0) unanswered = -1
       if (unanswered >= 0) unanswered += 1
       else if (isWaiting() || (turns >= quietMax && isUrgent())) {
-        unanswered = 0
+        unanswered = expectsTick && !isWaiting() ? 1 : 0
         this.#syncTime()
       }
 

@@ -10,6 +10,9 @@ import { correctionsMax } from '../../../protocol/limits.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import type { PublicEventFrame } from '../../../protocol/socket/server-frames.ts'
 
+/** A lot is about to close from this long before its deadline. */
+const nearCloseMs = 30_000
+
 const unsold = { buyNow: null, hammerPrice: null, winner: null } as const
 
 /**
@@ -131,6 +134,11 @@ export function outdatesView({ atClose, price, reserve }: AuctionView, event: Pu
   if (event.type === 'auction_sold') return reserve === 'not_met' && event.hammerPrice !== price
   if (event.type !== 'lot_reopened') return false
   return atClose !== undefined || (reserve === 'met' && event.restored !== undefined)
+}
+
+/** Whether a lot is about to close, or is on the block in a live sale, where it can close at any moment. */
+export function isNearClose(view: AuctionView | undefined, serverNowMs: number): boolean {
+  return view?.status === 'open' && (view.live || view.closesAt - serverNowMs <= nearCloseMs)
 }
 
 /** Whether an auction has ended: sold, passed or cancelled. */

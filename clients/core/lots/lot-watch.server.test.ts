@@ -1,11 +1,15 @@
-/** Compares watches with fresh reads from a real server, after random bids, corrections and lost connections. */
+/** Compares watches and cards with fresh reads from a real server, after random bids, corrections and lost connections. */
 import fc from 'fast-check'
+import { freePort } from '../../../tests/support/ports.ts'
+import { omit } from 'es-toolkit'
+import { platform } from '../platform.ts'
+import { createPollingTransport } from '../polling/polling.ts'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { type Answer, TestHouse } from '../../../server/testing/test-server.ts'
-import { type Connected, connect, findStanding, isEnded, type WebSocketClass } from '../index.ts'
+import { type Connected, connect, findStanding, isEnded, openBoard, Session, type WebSocketClass } from '../index.ts'
 
 const names = ['ana', 'bo', 'cy'] as const
 const runs = Number(process.env['WATCH_RUNS'] ?? 60)
@@ -22,7 +26,7 @@ let bidders: Bidder[]
 /** The last part of each path at which a request of staff has succeeded. */
 const succeeded = new Set<string>()
 
-async function openBidder(name: string): Promise<Bidder> {
+async function openBidder(name: string, url = house.server.url): Promise<Bidder> {
   const token = await house.tokenFor(name, 'bidder')
   let socket: WebSocket | undefined
   class Tracked extends WebSocket {
@@ -36,12 +40,12 @@ async function openBidder(name: string): Promise<Bidder> {
     WebSocket: Tracked as unknown as WebSocketClass,
     backoff: { baseMs: 40, topMs: 80 },
   }
-  return { ...connect(house.server.url, options), name, token, drop: () => socket?.terminate() }
+  return { ...connect(url, options), name, token, drop: () => socket?.terminate() }
 }
 
 beforeAll(async () => {
   house = await TestHouse.open({ clock: systemClock })
-  bidders = await Promise.all(names.map(openBidder))
+  bidders = await Promise.all(names.map((name) => openBidder(name)))
 })
 afterAll(async () => {
   for (const { session } of bidders) session.close()
@@ -167,6 +171,84 @@ it('CLIENT51 a settled watch equals a fresh read by the same bidder', async () =
   const corrections = ['retract-bid', 'remove-bids', 'swap', 'reopen', 'paper-result', 'correction', 'void']
   expect([...succeeded]).toEqual(expect.arrayContaining(corrections))
 }, 600_000)
+
+async function expectCardSettled({ http, name, session }: Bidder, id: string): Promise<void> {
+  const read = await http.auction(id as AuctionView['id'])
+  const auction = { ...omit(read, ['increments', 'allocations']), item: {} }
+  const board = openBoard(session)
+  const patience = { timeout: 20_000, interval: 20, message: name }
+  await expect
+    .poll(board.lot(id).getSnapshot, patience)
+    .toEqual({ auction, standing: findStanding(auction), outcome: auction.outcome, isLive: true })
+
+  const { auctions } = await http.ownBids({})
+  const readOwn = () => new Promise((resolve) => board.followOwn(resolve)())
+  await expect.poll(readOwn, patience).toMatchObject(auctions.map(({ id, price, you }) => ({ id, price, you })))
+}
+
+it('BOARD1 BOARD2 after restarts, cuts and corrections on another server, every card equals a fresh read', async () => {
+  const settings = { port: await freePort(), dataDir: house.dataDir, serverId: 'server-2' }
+  let second = await TestHouse.openOn(house.cluster, { settings })
+  const guests = await Promise.all(names.map((name) => openBidder(name, second.server.url)))
+  const settle = (id: string) => Promise.all(guests.map((guest) => expectCardSettled(guest, id)))
+
+  const format = fc.constantFrom<keyof typeof formats>('english', 'english', 'buyNow', 'sealed', 'units')
+  const story = fc.array(step, { minLength: 8, maxLength: 20 })
+  const standings = new Set<string>()
+  let restarts = 0
+  const property = fc.asyncProperty(format, story, fc.nat(40), async (kind, told, restartsAt) => {
+    const { id, saleId } = await createLot(kind)
+    const stops = guests.map(({ session }) => {
+      const lot = openBoard(session).lot(id)
+      return lot.subscribe(() => standings.add(lot.getSnapshot().standing))
+    })
+
+    for (const [at, { amount, name, settles, who }] of told.entries()) {
+      const quantity = kind === 'units' ? { quantity: who + 2 } : {}
+      await steps[name]({ id, saleId, who: guests[who] as Bidder, paddle: who + 1, amount, quantity })
+      if (at === restartsAt) {
+        await second.close()
+        second = await TestHouse.openOn(house.cluster, { settings })
+        restarts += 1
+      }
+      if (settles) await settle(id)
+    }
+    await settle(id)
+    for (const stop of stops) stop()
+    await asStaff(`/auctions/${id}/cancel`)
+  })
+
+  try {
+    await fc.assert(property, { seed, numRuns: runs / 2, endOnFailure: true })
+  } finally {
+    for (const { session } of guests) session.close()
+    await second.close()
+  }
+  expect(restarts).toBeGreaterThan(0)
+  expect([...standings]).toEqual(expect.arrayContaining(['bid', 'leading', 'outbid', 'won']))
+}, 600_000)
+
+it('BOARD6 without a socket, one request polls all cards', async () => {
+  const [ana, bo] = bidders as [Bidder, Bidder]
+  const { url } = house.server
+  const paths = new Set<string>()
+  const fetch: typeof platform.fetch = (address, request) => {
+    paths.add(new URL(address).pathname)
+    return platform.fetch(address, request)
+  }
+  const transport = createPollingTransport({ ...platform, fetch }, url)
+  const session = new Session({ ...platform, url, transport, token: () => ana.token })
+  const ids = [(await createLot('english')).id, (await createLot('sealed')).id]
+  for (const id of ids) openBoard(session).lot(id).subscribe(() => undefined)
+
+  for (const auctionId of ids) {
+    await session.placeBid({ auctionId, amount: 400 })
+    await bo.session.placeBid({ auctionId, amount: 800 })
+    await expectCardSettled({ ...ana, session }, auctionId)
+  }
+  session.close()
+  expect([...paths].sort()).toEqual(['/bids', '/board', '/readyz', '/streams/account'])
+})
 
 it('CLIENT51 each reader gets their own outcome, with their units and their price', async () => {
   const formatTerms = { quantity: 30, pricing: 'pay_as_bid' }

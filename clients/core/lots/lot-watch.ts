@@ -102,7 +102,7 @@ export class LotWatch {
     if (event.type === 'refused') this.#update({ refusal: { code: event.code, message: event.message } })
     else {
       const { auction } = event
-      this.#update({ auction, standing: findStanding(auction), outcome: auction.outcome })
+      this.#update({ auction, standing: findStanding(auction), outcome: auction.outcome, refusal: undefined })
     }
   }
 

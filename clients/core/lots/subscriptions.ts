@@ -17,6 +17,7 @@ import type {
 } from '../../../protocol/socket/server-frames.ts'
 import type { Channel } from '../connection/channel.ts'
 import type { ClientError } from '../errors.ts'
+import { isNearClose } from './auction-state.ts'
 import { findStanding, LotWatch } from './lot-watch.ts'
 import { hasStake } from './own-standing.ts'
 import { type Since, Watch, type Watcher } from './watch.ts'
@@ -33,8 +34,6 @@ const unansweredMax = 48
 const repeatMs = 500
 /** The longest base delay before a snapshot that no leader confirmed is requested again. */
 const confirmMsMax = 4_000
-/** A lot is about to close from this long before its deadline. */
-const nearCloseMs = 30_000
 /** The base delay before a standing in doubt is read again. A private event or a bid's response usually settles it first. */
 const refreshMs = 150
 /** The base time between two reads of a hidden bid. */
@@ -109,11 +108,8 @@ export class Subscriptions {
     return this.#watches.get(auctionId)?.view
   }
 
-  /** Whether a watched lot is about to close, or is on the block in a live sale, where it can close at any moment. */
   hasLotNearClose(serverNowMs: number): boolean {
-    return [...this.#watches.values()].some(
-      ({ view }) => view?.status === 'open' && (view.live || view.closesAt - serverNowMs <= nearCloseMs),
-    )
+    return [...this.#watches.values()].some(({ view }) => isNearClose(view, serverNowMs))
   }
 
   /** Whether the server has yet to respond to `resume`, and no lot is current. */
@@ -327,8 +323,8 @@ export class Subscriptions {
     const id = this.#options.nextFrameId()
     const { auctionId, since } = watch
     const frame = { type: 'subscribe', id, auctionId, ...this.#askForRefresh() } as const
-    if (this.#options.send(since === undefined ? frame : { ...frame, since }))
-      this.#unanswered.set(id, auctionId)
+    const start = since === undefined ? watch.wantsRecent && { wantsRecent: true } : { since }
+    if (this.#options.send({ ...frame, ...start })) this.#unanswered.set(id, auctionId)
   }
 
   /** Marks a `subscribe` as answered, sends any that were waiting, and returns the watch. */

@@ -11,6 +11,7 @@
  *          ──resumed────▶
  */
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { RecentActivity } from '../../../protocol/auctions/bid-entry.ts'
 import { type AuctionId, timelineOf } from '../../../protocol/ids.ts'
 import type { FrameErrorCode } from '../../../protocol/socket/frame-errors.ts'
 import type {
@@ -33,6 +34,8 @@ export type WatchEvent =
       readonly auction: AuctionView
       readonly missed: boolean
       readonly isRefresh?: true
+      /** The latest bids and the count of watchers, if a watcher asked for them and the server sent them. */
+      readonly recent?: RecentActivity
     }
   | { readonly type: 'event'; readonly auction: AuctionView; readonly event: PublicEventFrame }
   /** The server refused the watch. No more events follow. */
@@ -62,7 +65,10 @@ export interface Watcher {
   readonly onCurrent: CurrentListener | undefined
   /** Gets the standing from a bid's response at once, where others get it with the bid's event. */
   readonly isEager?: true
+  readonly wantsRecent?: boolean
 }
+
+type Extra = { readonly recent: RecentActivity } | undefined
 
 /** Compares JSON values, whatever the order of their fields. */
 function isSame(a: unknown, b: unknown): boolean {
@@ -110,10 +116,10 @@ export class Watch {
   }
 
   /** Adds a watcher. If there is a view already, the watcher immediately gets it as a snapshot. */
-  add(watcher: Watcher): void {
+  add(watcher: Watcher, extra?: Extra): void {
     this.#watchers.add(watcher)
     if (this.#view === undefined) return
-    this.#notify(watcher.listener, { type: 'snapshot', auction: this.#view, missed: false })
+    this.#notify(watcher.listener, { type: 'snapshot', auction: this.#view, missed: false, ...extra })
     if (!this.#wasCurrent) this.#notify(watcher.onCurrent, false)
   }
 
@@ -121,10 +127,10 @@ export class Watch {
     this.#joining.add(watcher)
   }
 
-  #admitJoining(): void {
+  #admitJoining(extra: Extra): void {
     for (const watcher of this.#joining) {
       this.#joining.delete(watcher)
-      this.add(watcher)
+      this.add(watcher, extra)
     }
   }
 
@@ -161,6 +167,10 @@ export class Watch {
   /** Whether the watch is waiting for a response to `subscribe`. */
   get isAsking(): boolean {
     return this.#isAsking
+  }
+
+  get wantsRecent(): boolean {
+    return !this.#isQuiet && [...this.#watchers, ...this.#joining].some(({ wantsRecent }) => wantsRecent)
   }
 
   get isQuiet(): boolean {
@@ -203,6 +213,7 @@ export class Watch {
 
   /** `isUnasked`: a transport that polls has found a change. */
   subscribed(frame: ServerFrameOf<'subscribed'>, isUnasked = false): void {
+    const extra = frame.recent && { recent: frame.recent }
     const isOther = this.#isOther(frame)
     const missed = this.#last !== undefined && (frame.seq > this.#last.seq || isOther)
     const isRepeat = frame.possiblyStale && this.unconfirmedCount > 0 && !missed
@@ -225,11 +236,11 @@ export class Watch {
       if (isRefresh) this.#refreshView(frame.auction)
       else {
         this.#view = this.#own.addTo(frame.auction)
-        this.#tell({ type: 'snapshot', auction: this.#view, missed })
+        this.#tell({ type: 'snapshot', auction: this.#view, missed, ...extra })
       }
     }
     this.#judge()
-    this.#admitJoining()
+    this.#admitJoining(extra)
   }
 
   /** Adds the latest standing to a view that has no new event, and tells the watchers if that changes anything. */

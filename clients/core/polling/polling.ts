@@ -23,6 +23,7 @@ import { isPrivate } from '../lots/private-events.ts'
 import { unasked } from '../lots/subscriptions.ts'
 import type { Socket, SocketHandlers, Transport } from '../ports.ts'
 import { PollSchedule } from './poll-schedule.ts'
+import { readBoard } from './polled-board.ts'
 import { readTopic } from './polled-topics.ts'
 
 type Platform = Pick<HouseHttpOptions, 'clock' | 'fetch' | 'newId' | 'random'>
@@ -125,7 +126,7 @@ class PolledSocket implements Socket {
     if (this.#isClosed) return
 
     this.#handlers.onOpen(jsonSubprotocol)
-    this.#emit({ type: 'hello', version: 1, sessionId: 'http', heartbeatMs, ...server })
+    this.#emit({ type: 'hello', version: 1, sessionId: 'http', heartbeatMs, hasBoards: true, ...server })
     if (this.#options.token?.() === undefined) return
 
     let after: string | undefined
@@ -151,6 +152,8 @@ class PolledSocket implements Socket {
       }
       case 'subscribe':
         return this.#pollLot(frame)
+      case 'board':
+        return this.#pollBoard(frame)
       case 'unsubscribe':
         return this.#polls.end(`lot ${frame.auctionId}`)
       case 'subscribe_stream':
@@ -244,6 +247,28 @@ class PolledSocket implements Socket {
       else if (isWanted() && JSON.stringify(next) !== JSON.stringify(last)) this.#emit(next)
       last = next
       return isEnded(next.auction) ? endedLotMs : runningLotMs
+    })
+  }
+
+  /** A server without boards refuses the request, and the session then watches each lot. */
+  #pollBoard({ id, lots }: ClientFrameOf<'board'>): void {
+    let last: string | undefined
+    this.#polls.start('board', async (isWanted) => {
+      let board: Awaited<ReturnType<typeof readBoard>>
+      try {
+        board = await readBoard(this.#http, lots)
+      } catch (error) {
+        // A busy server only costs a tick.
+        if (!(error instanceof ProblemError && isRetried(error.code)))
+          return void (isWanted() && this.#fail(error, last === undefined ? id : undefined))
+      }
+      if (board === undefined || !isWanted()) return runningLotMs
+
+      const text = JSON.stringify(board)
+      const tick = { nextMs: 2 * runningLotMs, ...(text !== last && board) }
+      this.#emit(last === undefined ? { type: 'board_set', replyTo: id, ...tick } : { type: 'tick', ...tick })
+      last = text
+      return runningLotMs
     })
   }
 

@@ -8,6 +8,7 @@ import { isEnded } from '../../core/index.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
+import { useLotApp } from '../base/ui/app-context.ts'
 import { Countdown } from '../base/ui/countdown.tsx'
 import { Money } from '../base/ui/money.tsx'
 import { Picture } from '../base/ui/picture.tsx'
@@ -16,9 +17,10 @@ import { VirtualList } from '../base/ui/virtual-list.tsx'
 import { bidsInWords } from '../base/words.ts'
 import { byRelevance, headline, statusInWords } from './auction-card.ts'
 import { markCard, markInWords, type OwnMark, outdateMark } from './own-mark.ts'
+import { openPageBoard } from './page-board.ts'
 import '../browse/browse.css'
 
-/** A card is watched only after it has been near the screen this long, so that scrolling past it causes no server load. */
+/** A card joins the board only after it has been near the screen this long, so that scrolling past it causes no server load. */
 const stayMs = 300
 
 interface LotCardProps {
@@ -95,7 +97,8 @@ export function WatchedCard({ lot, learned, mark }: WatchedCardProps): JSX.Eleme
     const timer = window.setTimeout(() => setStayed(true), stayMs)
     return () => window.clearTimeout(timer)
   }, [])
-  const { auction = lot, isStale } = useWatchedLot(hasStayed ? lot.id : undefined, lot)
+  const board = openPageBoard(useLotApp())
+  const { auction = lot, isStale } = useWatchedLot(hasStayed ? lot.id : undefined, lot, board)
   useLayoutEffect(() => {
     if (auction.seq > lot.seq) learned?.(auction)
   }, [auction])

@@ -1,7 +1,8 @@
 /**
  * The running auctions in which the reader has bid, with their standing.
  *
- * The list is a live read. In a crowd the server pushes it late, so the session's own frames update it in the meantime.
+ * The list comes from the session's board, or without one from a live read. Both lag in a crowd, so
+ * the session's own frames update it in the meantime.
  */
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
@@ -24,14 +25,16 @@ export class RunningBids {
   readonly auctions = signal<ReadonlyMap<AuctionId, AuctionView>>(new Map())
   readonly #app: LotApp
   readonly #ends: readonly (() => void)[] = []
+  #stopReading: (() => void) | undefined
 
   constructor(app: LotApp) {
     const { identity, session } = app
     this.#app = app
     if (!identity?.roles.includes('bidder')) return
 
+    this.takeFromBoard(undefined)
     this.#ends = [
-      followLive(app, readRunningBids, (listed) => this.#onList(listed)),
+      () => this.#stopReading?.(),
       session.on('private', (event) => this.#onPrivate(event)),
       session.on('view', ({ auction }) => isEnded(auction) && this.#remove(auction.id, auction.seq)),
       session.on('bid', ({ auction, outcome }) =>
@@ -41,6 +44,18 @@ export class RunningBids {
         ),
       ),
     ]
+  }
+
+  /** Gets undefined while no board lists the reader's lots. */
+  readonly takeFromBoard = (lots: readonly AuctionView[] | undefined): void => {
+    if (lots === undefined) {
+      this.#stopReading ??= followLive(this.#app, readRunningBids, (listed) => this.#onList(listed))
+      return
+    }
+
+    this.#stopReading?.()
+    this.#stopReading = undefined
+    this.#onList(lots.filter(({ id }) => isShownHere(id)))
   }
 
   leave(): void {

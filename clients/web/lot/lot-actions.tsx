@@ -9,7 +9,6 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { callRoute } from '../../core/api/call.ts'
 import { isEnded } from '../../core/index.ts'
 import { changeWatchList, readWatchList, shareWatchList } from '../auction/account-watch-list.ts'
 import { watchedIds } from '../auction/watch-list.ts'
@@ -20,13 +19,21 @@ import { CopyLink } from '../base/ui/copy-link.tsx'
 import { Icon } from '../base/ui/icon.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { useShared } from '../base/ui/use-shared.ts'
+import type { LotFeed } from './lot-feed.ts'
+import { followWatchers } from './watcher-count.ts'
 
-export function LotActions({ auction }: { readonly auction: AuctionView }): JSX.Element {
+export function LotActions({
+  auction,
+  feed,
+}: {
+  readonly auction: AuctionView
+  readonly feed: LotFeed
+}): JSX.Element {
   return (
     <div class="lot-actions">
       <WatchButton id={auction.id} />
       <CopyLink path={`share/${auction.id}`} />
-      {auction.format === 'english' && !isEnded(auction) && <Watchers id={auction.id} />}
+      {auction.format === 'english' && !isEnded(auction) && <Watchers feed={feed} />}
     </div>
   )
 }
@@ -64,10 +71,8 @@ function WatchButton({ id }: { readonly id: AuctionId }): JSX.Element {
   )
 }
 
-function Watchers({ id }: { readonly id: AuctionId }): JSX.Element {
-  const { data } = useLive((http) => callRoute(http, 'GET /auctions/:id/watchers', { id }), [id], {
-    waitsForSocket: true,
-  })
-  const count = data?.watchers ?? 0
+function Watchers({ feed }: { readonly feed: LotFeed }): JSX.Element {
+  useLayoutEffect(() => followWatchers(feed), [feed])
+  const count = feed.watchers.value ?? 0
   return <span class="hint">{count > 1 && t`${count} watching`}</span>
 }

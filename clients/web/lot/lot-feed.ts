@@ -12,13 +12,13 @@ import { emptyLot, isStale, type LotAction, type LotState, lotReducer } from '..
 import type { LotApp } from '../base/app.ts'
 import { staleMark } from '../base/stale-mark.ts'
 import { throttled } from '../base/throttle.ts'
-import { askForEarlyTurn } from './early-turn.ts'
 import { LotRequests } from './lot-requests.ts'
 
 const idleMs = 1_000
 
 /** Only the history says which bids are the reader's, if the first came from another device or through a clerk. */
 const hasBidElsewhere = (before: LotState, { you }: LotState): boolean =>
+  before.auction !== undefined &&
   before.pending === undefined &&
   before.outcome?.type !== 'bid_accepted' &&
   before.you.status === 'none' &&
@@ -27,6 +27,8 @@ const hasBidElsewhere = (before: LotState, { you }: LotState): boolean =>
 export class LotFeed {
   /** The state on the screen. During a flood of bids it changes ten times per second. */
   readonly state = signal<LotState>(emptyLot)
+  /** The count of watchers that came with the snapshot. */
+  readonly watchers = signal<number | undefined>(undefined)
   readonly app: LotApp
   readonly auctionId: AuctionId
   readonly requests: LotRequests
@@ -69,7 +71,7 @@ export class LotFeed {
           if (!isCurrent) heardMs = session.serverNowMs() - session.silentMs
           mark.setCurrent(isCurrent)
         },
-        { fresh: true },
+        { fresh: true, recent: true },
       ),
       lot.subscribe(() => {
         const you = lot.getSnapshot().auction?.you
@@ -78,7 +80,6 @@ export class LotFeed {
       session.on('state', ({ name }) => {
         this.#isOpen.value = name === 'open'
       }),
-      askForEarlyTurn(session, this.auctionId),
       ticker.add((nowMs) => this.#fall(nowMs)),
     ]
     return () => {
@@ -94,8 +95,10 @@ export class LotFeed {
     else if (event.type === 'event')
       this.#dispatch({ type: 'event', auction: event.auction, event: event.event })
     else {
-      this.#dispatch({ type: 'snapshot', auction: event.auction })
-      if (!event.isRefresh) this.#history.request()
+      const { auction, isRefresh, recent } = event
+      this.watchers.value = recent?.watchers ?? this.watchers.peek()
+      this.#dispatch({ type: 'snapshot', auction })
+      if (!isRefresh && !(recent && this.requests.takeRecent(recent))) this.#history.request()
     }
   }
 

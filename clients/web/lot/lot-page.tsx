@@ -102,7 +102,7 @@ function Lot({
         />
       )}
       {you.status === 'won' && paddle}
-      <LotActions auction={auction} />
+      <LotActions auction={auction} feed={feed} />
       {controls && <controls.SellerControls auction={auction} />}
     </>
   )

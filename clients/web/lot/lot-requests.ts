@@ -5,6 +5,7 @@
  * have left the page or the auction does not exist, which the page reports itself.
  */
 import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
+import type { RecentActivity } from '../../../protocol/auctions/bid-entry.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { chargesOn } from '../../../protocol/sales/charges.ts'
@@ -65,6 +66,14 @@ export class LotRequests {
     this.#app = app
     this.#auctionId = auctionId
     this.#store = store
+  }
+
+  /** Takes the bids that came with a snapshot. Returns false if the page has older ones, which must be read again. */
+  takeRecent({ after, bids }: RecentActivity): boolean {
+    if (this.#store.state().history.some(({ seq }) => seq <= after)) return false
+    this.#store.dispatch({ type: 'history', bids, hasEarlier: after > 0 })
+    this.#hasHistory = true
+    return true
   }
 
   /**

@@ -1,7 +1,7 @@
 /**
  * The part of a catalogue that a guest has seen, with the numbers of all lots and the sale's totals.
  *
- * A lot here is a card: its `item` may have only a picture and the estimate. Cards on the screen watch their lots.
+ * A lot here is a card: its `item` may have only a picture and the estimate. Cards on the screen follow the session's board.
  * Source: docs/reference/protocol.md, "Browsing a catalogue".
  */
 
@@ -15,6 +15,7 @@ import { callRoute } from '../../core/api/call.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { isEnded } from '../../core/index.ts'
 import { CardLoader } from '../auction/card-loader.ts'
+import { openPageBoard } from '../auction/page-board.ts'
 import { SaleLots, type SaleTotals } from '../auction/sale-lots.ts'
 import type { SaleEvent } from '../auction/sale-visit.ts'
 import type { LotApp } from '../base/app.ts'
@@ -22,7 +23,7 @@ import { followLive } from '../base/follow-live.ts'
 import { findShared, type Share, share } from '../base/shared.ts'
 import { loadFirstScreen } from './first-screen.ts'
 
-/** Long enough for the cards of a page that has come back to watch their lots again. */
+/** Long enough for the cards of a page that has come back to join the board again. */
 const handOverMs = 2_000
 
 interface FoundLots {
@@ -50,7 +51,7 @@ export class ShownLots extends SaleLots {
   #firstScreen: Promise<FirstScreen | undefined> | undefined
   /** The lot that opened last, if its card is still missing. */
   #opened: AuctionId | undefined
-  #heldWatches: readonly (() => void)[] = []
+  #heldCards: readonly (() => void)[] = []
 
   constructor(app: LotApp, saleId: SaleId) {
     super()
@@ -115,24 +116,28 @@ export class ShownLots extends SaleLots {
     }
   }
 
-  /** Keeps watching the cards on the screen while the guest is away, which costs less than new snapshots. */
-  holdWatches(): void {
-    this.releaseWatches()
-    this.#heldWatches = Array.from(this.#shown.keys(), (id) =>
-      this.#app.session.watch(id, (event) => event.type === 'refused' || this.add([event.auction])),
-    )
+  /** Keeps the screen's cards on the board while the guest is away, so that going back sends nothing. */
+  holdCards(): void {
+    this.releaseCards()
+    this.#heldCards = Array.from(this.#shown.keys(), (id) => {
+      const lot = openPageBoard(this.#app).lot(id)
+      return lot.subscribe(() => {
+        const { auction } = lot.getSnapshot()
+        if (auction !== undefined) this.add([auction])
+      })
+    })
   }
 
-  releaseWatches(): void {
-    for (const stop of this.#heldWatches) setTimeout(stop, handOverMs)
-    this.#heldWatches = []
+  releaseCards(): void {
+    for (const stop of this.#heldCards) setTimeout(stop, handOverMs)
+    this.#heldCards = []
   }
 
   leave(): void {
     this.#summaries.stop()
     this.#cards.stop()
     this.#stopIndex()
-    this.releaseWatches()
+    this.releaseCards()
   }
 
   async #readSummary(): Promise<void> {
@@ -205,11 +210,11 @@ export function shareLots(
 ): Share<ShownLots> {
   const key = `lots/${saleId}/${phase}`
   const { release, value } = share(app.session, key, () => new ShownLots(app, saleId))
-  value.releaseWatches()
+  value.releaseCards()
   return {
     value,
     release() {
-      if (isKept() && findShared(app.session, key) === value) value.holdWatches()
+      if (isKept() && findShared(app.session, key) === value) value.holdCards()
       release(isKept() ? undefined : 0)
     },
   }

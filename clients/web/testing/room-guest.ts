@@ -7,9 +7,10 @@
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { getInvoice, listBuyerInvoices } from '../../core/billing/invoices.ts'
-import type { LiveLoad } from '../../core/index.ts'
+import type { LiveLoad, LotWatch } from '../../core/index.ts'
 import { shareMarks } from '../account/own-marks.ts'
 import { shareWatchList } from '../auction/account-watch-list.ts'
+import { openPageBoard } from '../auction/page-board.ts'
 import { shareVisit } from '../auction/sale-visit.ts'
 import { type App, connect } from '../base/app.ts'
 import { followLive } from '../base/follow-live.ts'
@@ -19,6 +20,7 @@ import { sessionStore } from '../base/storage.ts'
 import { shareGiving } from '../giving/giving-feed.ts'
 import { LotFeed } from '../lot/lot-feed.ts'
 import { findLotIds, findNeighbours } from '../lot/neighbours.ts'
+import { followWatchers } from '../lot/watcher-count.ts'
 import { BidNotices } from '../notices/bid-notices.ts'
 import { type ShownLots, shareLots } from '../sale/shown-lots.ts'
 
@@ -31,7 +33,8 @@ async function until(holds: () => boolean): Promise<void> {
 export class RoomGuest {
   readonly #app: App
   readonly #saleId: SaleId
-  readonly #stale = new Set<AuctionId>()
+  /** The cards on the screen, or the open lot. */
+  #shown: readonly LotWatch[] = []
   #lots: ShownLots | undefined
   #hasBid = false
   #ends: (() => void)[] = []
@@ -63,7 +66,7 @@ export class RoomGuest {
   }
 
   get isCurrent(): boolean {
-    return this.#app.session.isLive && this.#stale.size === 0
+    return this.#app.session.isLive && this.#shown.every((lot) => lot.getSnapshot().isLive)
   }
 
   get seesEnd(): boolean {
@@ -84,12 +87,8 @@ export class RoomGuest {
     if (search !== undefined) await this.#show((http) => lots.search(http, { q: search }))
     this.#ends.push(...ids.map((id) => lots.show(id, lots.ids)))
     await until(() => ids.every((id) => lots.get(id) !== undefined))
-    for (const id of ids)
-      this.#ends.push(
-        app.session.watch(id, ignore, (isCurrent) =>
-          isCurrent ? this.#stale.delete(id) : this.#stale.add(id),
-        ),
-      )
+    this.#shown = ids.map((id) => openPageBoard(app).lot(id))
+    this.#ends.push(...this.#shown.map((lot) => lot.subscribe(ignore)))
   }
 
   /** Opens a lot's page, and bids there. */
@@ -99,11 +98,12 @@ export class RoomGuest {
     const { release, value: visit } = shareVisit(app, this.#saleId, ignore)
     const feed = new LotFeed(app, id)
     this.#ends = [release, feed.start(), shareWatchList(app).release]
-    void this.#show((http) => callRoute(http, 'GET /auctions/:id/watchers', { id }))
+    this.#shown = [app.session.lot(id)]
     await Promise.all([
       this.#show((http) => findNeighbours(http, id, findLotIds(app.session, this.#saleId))),
       until(() => feed.state.value.auction !== undefined),
     ])
+    this.#ends.push(followWatchers(feed))
     await feed.requests.bid(nextAmount(), 'exact', undefined, visit.sale)
     const { outcome } = feed.state.value
     if (outcome === undefined) throw new Error('a bid got no response')
@@ -135,6 +135,6 @@ export class RoomGuest {
 
   #leavePage(): void {
     for (const end of this.#ends.splice(0)) end()
-    this.#stale.clear()
+    this.#shown = []
   }
 }

@@ -1,30 +1,19 @@
 import { assert } from '../../../lib/runtime/assert.ts'
 import { showsRanks } from '../../../protocol/auctions/formats.ts'
-import {
-  correctedEventsMax,
-  dropRetracted,
-  explainRepricing,
-} from '../../../protocol/auctions/retractions.ts'
+import { correctedEventsMax } from '../../../protocol/auctions/retractions.ts'
 import type { BidsBody } from '../../../protocol/http/http-answers.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { type AuctionId, isId, type SaleId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import type {
-  AuctionView,
-  BidPlaced,
-  Cluster,
-  Command,
-  Expected,
-  SaleView,
-} from '../../../state-cluster/engine.ts'
+import type { AuctionView, Cluster, Command, Expected, SaleView } from '../../../state-cluster/engine.ts'
 import { reads, termsFault } from '../../../state-cluster/engine.ts'
 import { missingAnswer, missingAuction } from '../access/missing-auction.ts'
 import { findPreview, pickStaffRole, readChanged } from '../access/sale-access.ts'
 import { hasRole } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
-import { bidEntry, wireView } from '../frames/frames.ts'
+import { wireView } from '../frames/frames.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { actorOf, identityOf, propose, requestOf } from '../http/call-parts.ts'
 import { auctionIdOf } from '../http/derived-ids.ts'
@@ -32,6 +21,7 @@ import type { Call, Handlers, Outcome } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { listAuctions } from './auction-lists.ts'
 import { buildPrivate, buildTerms } from './auction-terms.ts'
+import { BidList } from './bid-list.ts'
 
 export interface AuctionContext {
   readonly config: ServerConfig
@@ -202,11 +192,9 @@ async function listBids(
 ): Promise<HttpAnswer> {
   const view = await cluster.read(reads.auction, { auctionId })
   if (view === undefined) return missingAnswer(await missingAuction(cluster, auctionId))
-  const bids: BidPlaced[] = []
+  const list = new BidList()
+  const { bids } = list
   let from = Math.max(after, view.relistedSeq ?? 0)
-  const standing: BidPlaced[] = []
-  const retracted = new Set<number>()
-  const repriced = new Map<number, 'removal' | 'link'>()
   let isAtEnd = false
   // A correction may come long after the page's bids, unless every later event is a bid.
   const mayBeCorrected = (): boolean => {
@@ -215,30 +203,14 @@ async function listBids(
   }
   while ((bids.length <= limit || mayBeCorrected()) && !isAtEnd) {
     const events = await cluster.read(reads.events, { auctionId, afterSeq: from, limit: pageLimitMax })
-    for (const event of events) {
-      if (event.type === 'bid_placed') {
-        bids.push(event)
-        standing.push(event)
-      } else if (event.type === 'bid_retracted') {
-        for (const { seq } of dropRetracted(standing, event)) retracted.add(seq)
-        const last = standing.at(-1)
-        if (last !== undefined && last.price !== event.price) repriced.set(last.seq, explainRepricing(event))
-      }
-    }
+    list.add(events)
     from = events.at(-1)?.seq ?? from
     isAtEnd = events.length < pageLimitMax
   }
-  const shown = bids.slice(0, limit)
+  const shown = list.listEntries(identity?.subject, limit)
   const last = shown.at(-1)
   const answer: BidsBody = {
-    bids: shown.map((event) => {
-      const repricedBy = repriced.get(event.seq)
-      return {
-        ...bidEntry(event, identity?.subject),
-        ...(retracted.has(event.seq) && { retracted: true as const }),
-        ...(repricedBy && { repricedBy }),
-      }
-    }),
+    bids: shown,
     ...(bids.length > limit && last !== undefined ? { next: last.seq } : {}),
   }
   return jsonAnswer(200, answer)

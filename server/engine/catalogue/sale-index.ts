@@ -17,6 +17,7 @@ import { addCapped } from '../../../protocol/money.ts'
 import type { CardPrices, CardTexts, CatalogueSummary } from '../../../protocol/sales/browsing.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type Cluster, reads, type SaleView } from '../../../state-cluster/engine.ts'
+import { shortenItem } from '../board/cards.ts'
 import { wireView } from '../frames/frames.ts'
 import { findSectionId, summariseSections } from './section-summaries.ts'
 
@@ -66,11 +67,10 @@ function buildEntry(view: AuctionView, hammerTotal: number | undefined, known: E
     known.prices.relistedSeq === view.relistedSeq
   )
     return Object.assign(known, { prices, hammer, card: undefined })
-  const { estimate, images } = detailsOf(item)
-  const brief = JSON.stringify({ estimate, images: images?.slice(0, 1) })
+  const { estimate } = detailsOf(item)
   return {
     number: lotOfId(view.id)?.number ?? '',
-    text: { id: view.id, title, tags, item: JSON.parse(brief) },
+    text: { id: view.id, title, tags, item: shortenItem(item) },
     words: searchTextOf(view),
     lowEstimate: typeof estimate === 'object' ? estimate.low : view.openingBid,
     hash: hashText(JSON.stringify([view.id, title, tags, item, view.section])),

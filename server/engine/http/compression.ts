@@ -16,6 +16,7 @@ const publicLists: ReadonlySet<OperationId> = new Set([
   'listLots',
   'searchLots',
   'listLotPrices',
+  'showBoard',
 ])
 /** The shortest response that is compressed. Shorter ones fit in a few packets anyway. */
 const lengthMin = 4_096

@@ -10,12 +10,18 @@ import {
 import { WatcherCounts } from './watcher-counts.ts'
 
 function open(sizes: readonly number[], elsewhere: Presence['elsewhere']) {
-  const topics = new Map(sizes.map((size, at) => [`a${at}` as AuctionId, { subscriptions: { size } }]))
+  const topics = new Map(sizes.map((size, at) => [`a${at}` as AuctionId, size]))
   const reports: (readonly number[])[] = []
   const report: Presence['report'] = async (counts) => void reports.push(counts.map(([, size]) => size))
   const clock = new ManualClock()
   const fault = (error: unknown): never => expect.unreachable(String(error))
-  const counts = new WatcherCounts({ presence: { report, elsewhere }, clock, topics, fault })
+  const counts = new WatcherCounts({
+    presence: { report, elsewhere },
+    clock,
+    listWatched: () => topics.keys(),
+    countHere: (id) => topics.get(id) ?? 0,
+    fault,
+  })
   return { clock, counts, reports, topics }
 }
 

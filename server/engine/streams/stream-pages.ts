@@ -33,6 +33,8 @@ export interface Stream {
   readonly hidesOffers?: boolean
   /** A socket follows a sale without most of its lot events (ws/brief-stream.ts). */
   readonly isBrief?: boolean
+  /** The last page's cursor stays at the stream's own last event, so that a live read does not change with other streams. */
+  readonly hasSteadyCursor?: boolean
   /** The reader's token came from a clerk's link, and shows only the events of that sale. */
   readonly link?: LinkScope
 }
@@ -256,7 +258,11 @@ async function readAll(
     // search.
     const isOver = (page.shifts ?? 0) === 0 && page.events.some(({ event }) => event.atMs >= toMs)
     if (!isOver && page.events.length === left) return { events, places, isEnd: false, removedUntilMs }
-    places[at] = { timeline: page.timeline, position: page.end }
+
+    // Even a steady cursor must pass removed events, or they would be reported again.
+    const mayStay = stream.hasSteadyCursor && !isOver && !page.removedUntilMs
+    const last = mayStay ? (page.events.at(-1)?.position ?? position) : page.end
+    places[at] = { timeline: page.timeline, position: last }
   }
   return { events, places, isEnd: true, removedUntilMs }
 }

@@ -12,6 +12,7 @@
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { SharedRead } from '../../../lib/runtime/shared-read.ts'
+import type { RecentActivity } from '../../../protocol/auctions/bid-entry.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { resumedEventsMax } from '../../../protocol/limits.ts'
 import type { FrameId } from '../../../protocol/socket/client-frames.ts'
@@ -19,6 +20,7 @@ import { type EncodedFrame, encodeServerFrame } from '../../../protocol/socket/e
 import type { PrivateEventFrame } from '../../../protocol/socket/server-frames.ts'
 import { jsonSubprotocol } from '../../../protocol/socket/subprotocols.ts'
 import {
+  type AuctionView,
   type Cluster,
   ClusterError,
   type FeedBatch,
@@ -35,10 +37,12 @@ import { missingAuction } from '../access/missing-auction.ts'
 import { hasRole } from '../auth/auth.ts'
 import { reaches } from '../auth/link-scope.ts'
 import { privateEventFrame, publicEventFrame, wireStanding } from '../frames/frames.ts'
+import { showsWatchers } from '../jobs/watcher-counts.ts'
 import type { Holder } from '../limits/budget.ts'
 import { EventTail, eventsMax, type TailEvent } from './event-tail.ts'
 import { buildPrompt } from './older-clients.ts'
 import { OwnReads } from './own-reads.ts'
+import { RecentBids } from './recent-bids.ts'
 import { Refreshes } from './refreshes.ts'
 import { type Published, type Section, Sections, type SectionsContext } from './sections.ts'
 import { SnapshotFrames } from './snapshot-frames.ts'
@@ -67,6 +71,11 @@ export interface FanOutContext extends Omit<SectionsContext, 'settleDropped'> {
   readonly readFailed: (session: SocketSession, replyTo: FrameId | undefined, error: unknown) => void
   /** Called when a slow reader gets a `resync` instead of events. */
   readonly resynced: () => void
+  /** A lot's current view, if a board has it in memory. */
+  readonly findHeldView?: (auctionId: AuctionId) => AuctionView | undefined
+  readonly countWatchers?: (auctionId: AuctionId) => Promise<number>
+  /** Called when a bidder's standing may have changed without an event: in one lot, or without `auctionId` in any. */
+  readonly standingChanged?: (subject: string, auctionId?: AuctionId) => void
 }
 
 export class FanOut {
@@ -77,13 +86,15 @@ export class FanOut {
   readonly #sections: Sections
   readonly #ownReads: OwnReads
   readonly #snapshotFrames = new SnapshotFrames()
+  readonly recentBids = new RecentBids()
   readonly refreshes: Refreshes
   #subscriptionCount = 0
 
   constructor(context: FanOutContext) {
     this.#context = context
     this.refreshes = new Refreshes(context.cluster, {
-      isAnyWatching: () => this.#subscriptionCount > 0,
+      isAnyWatching: () => this.#sessionsOf.size > 0,
+      standingChanged: context.standingChanged,
       ofBidder: (subject) => this.#sessionsOf.get(subject),
       ofAuction: (auctionId) => this.#topics.get(auctionId)?.subscriptions,
     })
@@ -129,6 +140,10 @@ export class FanOut {
     if (sessions?.size === 0) this.#sessionsOf.delete(identity.subject)
   }
 
+  findSessions(subject: string): Iterable<SocketSession> {
+    return this.#sessionsOf.get(subject) ?? []
+  }
+
   /** The number of sessions that one user (token subject) has on this server. */
   sessionCount(subject: string): number {
     return this.#sessionsOf.get(subject)?.size ?? 0
@@ -142,7 +157,7 @@ export class FanOut {
     replyTo: FrameId,
     auctionId: AuctionId,
     since: Position | undefined,
-    isQuiet = false,
+    { isQuiet = false, wantsRecent = false } = {},
   ): Promise<void> {
     const previous = session.subscriptions.get(auctionId)
     if (previous !== undefined) this.#end(previous)
@@ -174,24 +189,8 @@ export class FanOut {
         const page = missed.slice(0, replayPageMax)
         this.#replay(subscription, page)
         see(subscription, missed.at(-1))
-      } else {
-        const { isConfirmed, view } =
-          findFreshSnapshot(subscription) ?? (await this.#readFor(topic, topic.snapshot.ask()))
-        const you = view === undefined ? undefined : await this.#standing(session, auctionId)
-        if (hasEnded(subscription)) return
-
-        if (view === undefined) {
-          const missing = await missingAuction(this.#context.cluster, auctionId)
-          if (hasEnded(subscription)) return
-          this.#end(subscription)
-          session.send(encodeServerFrame({ type: 'error', replyTo, ...missing }))
-          return
-        }
-
-        this.#owe(subscription, undefined)
-        this.#snapshotFrames.send(session, replyTo, view, you, isConfirmed)
-        subscription.fromSeq = view.seq
-      }
+      } else await this.#sendSnapshot(subscription, replyTo, wantsRecent)
+      if (hasEnded(subscription)) return
     } catch (error) {
       if (hasEnded(subscription)) return
       this.#end(subscription)
@@ -202,6 +201,46 @@ export class FanOut {
     // Events may have been published during the reads.
     if (subscription.seen === undefined) this.#waitForNextEvent(subscription)
     else await this.#catchUp(subscription)
+  }
+
+  /** Ends the subscription instead, if the auction does not exist. */
+  async #sendSnapshot(subscription: Subscription, replyTo: FrameId, wantsRecent: boolean): Promise<void> {
+    const { session, topic } = subscription
+    const { isConfirmed, view } =
+      findFreshSnapshot(subscription) ?? (await this.#readFor(topic, topic.snapshot.ask()))
+
+    if (view === undefined) {
+      const missing = await missingAuction(this.#context.cluster, topic.auctionId)
+      if (hasEnded(subscription)) return
+      this.#end(subscription)
+      session.send(encodeServerFrame({ type: 'error', replyTo, ...missing }))
+      return
+    }
+
+    const [you, recent] = await Promise.all([
+      this.#standing(session, topic.auctionId),
+      wantsRecent && isConfirmed ? this.#readRecent(session, view) : undefined,
+    ])
+    if (hasEnded(subscription)) return
+
+    this.#owe(subscription, undefined)
+    this.#snapshotFrames.send(session, replyTo, { view, you, recent, isConfirmed })
+    subscription.fromSeq = view.seq
+  }
+
+  /** A guest can bid without these, so a failed read only leaves them out. */
+  async #readRecent(session: SocketSession, view: AuctionView): Promise<RecentActivity | undefined> {
+    const { clusterFor, countWatchers } = this.#context
+    try {
+      const [recent, watchers] = await Promise.all([
+        this.recentBids.list(clusterFor(session.holder), view, session.identity),
+        showsWatchers(view) ? countWatchers?.(view.id) : undefined,
+      ])
+      return watchers === undefined ? recent : { ...recent, watchers }
+    } catch (error) {
+      if (error instanceof ClusterError) return undefined
+      throw error
+    }
   }
 
   /** Ends a session's subscription to an auction. Returns false if it had none. */
@@ -367,11 +406,11 @@ export class FanOut {
   }
 
   async #snapshot(topic: Topic): Promise<Snapshot> {
-    const { clock, cluster } = this.#context
+    const { clock, cluster, findHeldView } = this.#context
     const { auctionId, tail } = topic
     const beganMs = clock.monotonicMs()
     const isConfirmed = !cluster.confirmReads || (await cluster.confirmReads([cluster.groupOf(auctionId)]))
-    const view = await cluster.read(reads.auction, { auctionId })
+    const view = findHeldView?.(auctionId) ?? (await cluster.read(reads.auction, { auctionId }))
     if (view !== undefined) tail.read(view, [])
     topic.lastSnapshot = { view, isConfirmed, beganMs }
     return topic.lastSnapshot
@@ -467,11 +506,13 @@ export class FanOut {
 
   /** Sends a private frame that is not an event of the history. */
   sendPrivate(subject: string, frame: PrivateEventFrame): void {
+    this.#context.standingChanged?.(subject, frame.auctionId)
     for (const session of this.#sessionsOf.get(subject) ?? [])
       if (reaches(session.identity, frame.auctionId)) session.send(encodeServerFrame(frame))
   }
 
   #publish(event: PublicEvent): void {
+    this.recentBids.add(event)
     const topic = this.#topics.get(event.auctionId)
     if (topic === undefined || event.seq <= topic.lastSeq) return
 

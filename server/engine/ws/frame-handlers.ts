@@ -11,7 +11,7 @@
 import { assert } from '../../../lib/runtime/assert.ts'
 import type { Span } from '../../../lib/runtime/traces.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { booksPerSocketMax, streamsPerSocketMax } from '../../../protocol/limits.ts'
+import { booksPerSocketMax, streamsPerSocketMax, unansweredBoardsMax } from '../../../protocol/limits.ts'
 import type { ClientFrameHandlers, ClientFrameOf, FrameId } from '../../../protocol/socket/client-frames.ts'
 import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import { type FrameErrorCode, frameErrors } from '../../../protocol/socket/frame-errors.ts'
@@ -22,6 +22,7 @@ import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import { reaches } from '../auth/link-scope.ts'
+import type { Boards } from '../board/boards.ts'
 import { type Following, followNext } from '../following.ts'
 import { buildBidCommand } from '../frames/bid-commands.ts'
 import type { OrderRequest } from '../frames/exchange-frames.ts'
@@ -42,6 +43,7 @@ export interface FrameContext extends CommandContext {
   readonly cluster: Cluster
   readonly admission: Admission
   readonly fanOut: FanOut
+  readonly boards: Boards
   readonly http: Pick<Http, 'findGet' | 'answerSocket'>
   readonly liveReads: {
     open(session: SocketSession, frame: ClientFrameOf<'read'>): Promise<void>
@@ -62,7 +64,11 @@ export interface FrameContext extends CommandContext {
   /** Whether new bids are refused, because the sockets are about to be closed. */
   readonly isEnding: () => boolean
   readonly sessionCount: () => number
-  readonly limits: { readonly subscriptionsPerSocketMax: number; readonly commandsPerSocketMax: number }
+  readonly limits: {
+    readonly subscriptionsMax: number
+    readonly subscriptionsPerSocketMax: number
+    readonly commandsPerSocketMax: number
+  }
 }
 
 /** The rate at which another server can accept this server's sessions and still serve its own bidders. */
@@ -95,6 +101,8 @@ export function frameHandlers(
       await Promise.all(auctions.map((one) => subscribe(context, session, one, true)))
       session.send(encodeServerFrame({ type: 'all_resumed', replyTo: id }))
     },
+
+    board: (session, frame) => showBoard(context, session, frame),
 
     // The gateway passes on each of its frames, as if it had come alone.
     batch: (session, { id }) => session.send(encodeServerFrame({ type: 'batched', replyTo: id })),
@@ -150,10 +158,15 @@ export function frameHandlers(
   }
 }
 
+const tooManySubscriptions: FrameError = {
+  code: 'overloaded',
+  message: 'this server has reached its subscription limit',
+}
+
 function subscribe(
   { admission, fanOut, limits }: FrameContext,
   session: SocketSession,
-  { auctionId, id, since }: Omit<ClientFrameOf<'subscribe'>, 'type'>,
+  { auctionId, id, since, wantsRecent = false }: Omit<ClientFrameOf<'subscribe'>, 'type'>,
   isQuiet: boolean,
 ): void | Promise<void> {
   const isNew = !session.subscriptions.has(auctionId)
@@ -163,12 +176,34 @@ function subscribe(
   }
   if (isNew && fanOut.isFull) {
     admission.reached.note('MARTILLO_SUBSCRIPTIONS_MAX')
-    return refuse(session, id, {
-      code: 'overloaded',
-      message: 'this server has reached its subscription limit',
-    })
+    return refuse(session, id, tooManySubscriptions)
   }
-  return inTurn(session, auctionId, () => fanOut.subscribe(session, id, auctionId, since, isQuiet))
+  return inTurn(session, auctionId, () =>
+    fanOut.subscribe(session, id, auctionId, since, { isQuiet, wantsRecent }),
+  )
+}
+
+async function showBoard(
+  { admission, boards, fanOut, limits }: FrameContext,
+  session: SocketSession,
+  frame: ClientFrameOf<'board'>,
+): Promise<void> {
+  if (boards.unanswered.get(session.id) >= unansweredBoardsMax) {
+    const message = `at most ${unansweredBoardsMax} board frames may wait for their response`
+    return refuse(session, frame.id, { code: 'limit_exceeded', message })
+  }
+  const added = frame.lots.length - boards.countLots(session)
+  if (added > 0 && fanOut.subscriptionCount + boards.lots.holdCount + added > limits.subscriptionsMax) {
+    admission.reached.note('MARTILLO_SUBSCRIPTIONS_MAX')
+    return refuse(session, frame.id, tooManySubscriptions)
+  }
+
+  boards.unanswered.add(session.id, 1)
+  try {
+    await inTurn(session, turnOfBoard, () => boards.show(session, frame))
+  } finally {
+    boards.unanswered.add(session.id, -1)
+  }
 }
 
 /** The handlers of a bidder's frames, each of which becomes a command. */
@@ -248,6 +283,7 @@ function exchangeHandlers(
   }
 }
 
+const turnOfBoard = '*'
 const turnOfBook = (bookId: string): string => `#${bookId}`
 
 /** A stream's key for `inTurn`. The slash keeps it apart from auction ids. */

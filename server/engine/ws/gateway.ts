@@ -41,6 +41,7 @@ export interface GatewayContext extends Omit<SessionContext, 'closing'>, Incomin
   readonly tokens: Tokens
   readonly fanOut: FanOut
   readonly streams: StreamReaders
+  readonly boards?: { leave(session: SocketSession): void }
   readonly topics?: { leave(session: SocketSession): void }
   readonly liveReads?: { leave(session: SocketSession): void }
   readonly books: BookFanOut
@@ -267,6 +268,7 @@ export class Gateway {
         canRefresh: true,
         canBatch: true,
         canReadLive: true,
+        hasBoards: true,
         ...(identity === undefined ? {} : { you: { id: identity.subject, roles: [...identity.roles] } }),
         ...(cutOff && { cutOff }),
         ...(otherUrls.length > 0 && { otherUrls }),
@@ -364,13 +366,14 @@ export class Gateway {
 
   /** Removes all of the session's subscriptions, and cancels the orders that are tied to it. */
   #leave(session: SocketSession): void {
-    const { books, fanOut, liveReads, orders, scheduler, streams, topics } = this.#context
+    const { boards, books, fanOut, liveReads, orders, scheduler, streams, topics } = this.#context
     this.#incoming.leave(session)
     orders.leave(session)
 
     // A crowd that leaves together may have a million subscriptions.
     const unsubscribe = (): void => {
       fanOut.leave(session)
+      boards?.leave(session)
       streams.leave(session)
       topics?.leave(session)
       liveReads?.leave(session)

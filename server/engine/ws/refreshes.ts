@@ -13,6 +13,7 @@ import type { SocketSession } from './socket-session.ts'
 
 interface Sockets {
   isAnyWatching(): boolean
+  readonly standingChanged: ((subject: string, auctionId?: AuctionId) => void) | undefined
   ofBidder(subject: string): Iterable<SocketSession> | undefined
   ofAuction(auctionId: AuctionId): Iterable<{ readonly session: SocketSession }> | undefined
 }
@@ -33,6 +34,7 @@ export class Refreshes {
 
   /** Call when this server has accepted or removed a bid. `from` has its response. No other server learns of a bid that has no event. */
   afterBid(subject: string, auctionId: AuctionId, from?: SocketSession): void {
+    this.#sockets.standingChanged?.(subject, auctionId)
     for (const session of this.#sockets.ofBidder(subject) ?? [])
       if (session !== from) sendRefresh(session, auctionId)
   }
@@ -65,6 +67,7 @@ export class Refreshes {
       .catch(() => [])
     // People whose paddles are linked or joined share one standing.
     const bidderIds = (holders ?? []).flatMap(({ bidderId, partnerIds = [] }) => [bidderId, ...partnerIds])
+    for (const bidderId of bidderIds) this.#sockets.standingChanged?.(bidderId)
     for (const bidderId of bidderIds)
       for (const session of this.#sockets.ofBidder(bidderId) ?? [])
         for (const auctionId of session.subscriptions.keys())

@@ -5,6 +5,7 @@
  */
 import { isEqual } from 'es-toolkit'
 import { LRUCache } from 'lru-cache'
+import type { RecentActivity } from '../../../protocol/auctions/bid-entry.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { FrameId } from '../../../protocol/socket/client-frames.ts'
 import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
@@ -36,18 +37,24 @@ function isSameView(one: AuctionView, other: AuctionView): boolean {
 /** Writes the last fields of an object that has begun, and its closing brace. */
 const continueJson = (fields: object): string => `,${writeJson(fields).slice(1)}`
 
+export interface LotReading {
+  readonly view: AuctionView
+  readonly you: Standing | undefined
+  readonly recent: RecentActivity | undefined
+  readonly isConfirmed: boolean
+}
+
 export class SnapshotFrames {
   readonly #encodings = new LRUCache<AuctionId, Encoding>({ maxSize: keptLength })
 
-  send(
-    session: SocketSession,
-    replyTo: FrameId,
-    view: AuctionView,
-    you: Standing | undefined,
-    isConfirmed: boolean,
-  ): void {
+  send(session: SocketSession, replyTo: FrameId, { isConfirmed, recent, view, you }: LotReading): void {
     const { epoch, seq } = view
-    const end = isConfirmed ? { epoch, seq } : { epoch, seq, possiblyStale: true as const }
+    const end = {
+      epoch,
+      seq,
+      ...(!isConfirmed && { possiblyStale: true as const }),
+      ...(recent && { recent }),
+    }
     if (session.subprotocol !== jsonSubprotocol) {
       session.send(encodeServerFrame({ type: 'subscribed', replyTo, auction: wireView(view, you), ...end }))
       return

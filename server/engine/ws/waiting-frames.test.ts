@@ -5,7 +5,6 @@ import { Scheduler } from '../../../lib/runtime/scheduler.ts'
 import { Rush } from '../limits/rush.ts'
 import type { SocketSession } from './socket-session.ts'
 import {
-  inUseAfterMs,
   ownWaitingFramesMax,
   WaitingFrames,
   waitingBytesMax,
@@ -92,22 +91,6 @@ describe('LOAD7 waiting frames', () => {
     expect(scene.rush.isOn).toBe(isRush)
 
     await expect.poll(() => scene.handled.length).toBe(200)
-    expect(scene.rush.isOn).toBe(false)
-  })
-
-  test.each([
-    ['a guest who uses her page pass the crowd', { subject: 'ann' }, inUseAfterMs, true],
-    ['a page that only restores itself do not', { subject: 'ann' }, inUseAfterMs - 1, false],
-    ['an anonymous socket do not', undefined, inUseAfterMs, false],
-  ])('of %s, and are handled once, in order', async (_, identity, laterMs, passes) => {
-    const scene = new Scene()
-    scene.frameMs = 1
-    for (let at = 0; at < 200; at++) scene.flood('guest', 1, 2_000, { subject: `guest-${at}` })
-    scene.send(scene.flood('ann', 1, 2_000, identity), laterMs)
-
-    await expect.poll(() => scene.handled.length).toBe(202)
-    expect(scene.handled.findLastIndex(({ name }) => name === 'ann') < 10).toBe(passes)
-    expect(scene.handled.filter(({ name }) => name === 'ann').map(({ id }) => id)).toEqual([0, laterMs])
     expect(scene.rush.isOn).toBe(false)
   })
 

@@ -33,8 +33,6 @@ const taskBytes = 1_024
 const promptBytesMax = 256
 /** The smallest size that a frame counts as. */
 const frameBytesMin = 64
-/** A page restores itself at once. A frame that follows this much later shows that somebody is using it. */
-export const inUseAfterMs = 1_000
 
 interface Waiting<Frame> {
   readonly frame: Frame
@@ -48,10 +46,6 @@ export class WaitingFrames<Frame> {
   readonly #queue: WorkQueue
   /** A socket's first task waits here, so that a guest who is back does not queue behind a reconnecting crowd again. */
   readonly #newcomers: WorkQueue
-  /** The first task of a page that is in use also waits here, and runs in whichever turn comes first. */
-  readonly #inUse: WorkQueue
-  /** Starts the first task of each signed-in socket that waits only among the newcomers. */
-  readonly #firstTurns = new Map<SocketSession, () => void>()
   readonly #rush: Rush | undefined
   readonly #scheduledBefore = new WeakSet<SocketSession>()
   readonly #handle: (session: SocketSession, frame: Frame) => void
@@ -72,7 +66,6 @@ export class WaitingFrames<Frame> {
     this.#clock = clock
     this.#queue = scheduler.openQueue(isCrowded)
     this.#newcomers = scheduler.openQueue(isCrowded)
-    this.#inUse = scheduler.openQueue(isCrowded)
     this.#rush = rush
     this.#handle = handle
   }
@@ -98,7 +91,6 @@ export class WaitingFrames<Frame> {
     this.#bytes += bytes
     this.#waiting.add(session, { frame, bytes, receivedAtMs: session.receivedAtMs })
     if (ownCount === 0) this.#schedule(session)
-    else this.#hurryIfInUse(session)
   }
 
   /** Discards the frames of an ended session. */
@@ -116,27 +108,13 @@ export class WaitingFrames<Frame> {
     return nowMs >= this.#fullUntilMs
   }
 
-  #hurryIfInUse(session: SocketSession): void {
-    const start = this.#firstTurns.get(session)
-    const first = this.#waiting.peek(session)
-    if (start === undefined || first === undefined) return
-    if (session.receivedAtMs - first.receivedAtMs < inUseAfterMs) return
-
-    this.#firstTurns.delete(session)
-    this.#inUse.add(clientOf(session.holder), start)
-  }
-
   async #waitForFirstTurn(session: SocketSession): Promise<void> {
     const client = clientOf(session.holder)
     const subject = session.identity?.subject
     if (subject === undefined) return await this.#newcomers.waitForTurn(client)
 
     this.#rush?.enter(subject)
-    await new Promise<void>((start) => {
-      this.#firstTurns.set(session, start)
-      this.#newcomers.add(client, start)
-    })
-    this.#firstTurns.delete(session)
+    await this.#newcomers.waitForTurn(client)
     this.#rush?.leave(subject)
   }
 

@@ -17,6 +17,7 @@ import { addMemberVerdicts, type MemberAdmin } from '../../engine/deployment/mem
 import { wireView } from '../../engine/frames/frames.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import type { Handlers } from '../../engine/http/route.ts'
+import { showsWatchers } from '../../engine/jobs/watcher-counts.ts'
 import { showLinkPreview } from '../../engine/pages/link-preview.ts'
 
 import { saleBody } from './sale-bodies.ts'
@@ -59,8 +60,7 @@ export function pageHandlers({ admission, catalogues, clock, config, members, wa
       const auctionId = params['id'] as AuctionId
       const view = isId(auctionId) ? await cluster.read(reads.auction, { auctionId }) : undefined
       if (view === undefined) return problemAnswer('auction_not_found')
-      // In sealed, Dutch and reverse auctions the number of rivals changes what one should bid.
-      if (view.format !== 'english') return jsonAnswer(200, {} satisfies WatchersBody)
+      if (!showsWatchers(view)) return jsonAnswer(200, {} satisfies WatchersBody)
       return jsonAnswer(200, { watchers: await watchersOf(auctionId) } satisfies WatchersBody)
     },
     listServers: async ({ cluster }) => {

@@ -779,6 +779,10 @@ class Api:
         """The views of up to 24 lots without their texts."""
         return cast(models.ListLotPricesResponse, await self._house.request("GET", path_of("sales", id, "index", "prices"), result="json", query={"lots": lots}))
 
+    async def show_board(self, *, lots: str | None = None) -> models.ShowBoardResponse:
+        """The cards of up to 100 lots; a bidder also gets their standings and their running bids."""
+        return cast(models.ShowBoardResponse, await self._house.request("GET", path_of("board"), result="json", query={"lots": lots}))
+
     async def upload_picture(self, file: bytes, media_type: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PictureStored:
         """Stores a picture for lots, without its metadata; the same bytes always get the same address."""
         return cast(models.PictureStored, await self._house.request("POST", path_of("pictures"), result="json", body=file, media_type=media_type, key=idempotency_key, headers=headers))

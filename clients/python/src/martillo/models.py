@@ -3298,6 +3298,74 @@ ListLotPricesResponse = TypedDict("ListLotPricesResponse", {
     "lots": "list[_ListLotPricesResponse_lots]",
 })
 
+_ShowBoardResponse_cards = TypedDict("_ShowBoardResponse_cards", {
+    "id": "str",
+    "title": "str",
+    "tags": "list[str]",
+    "item": "Any",
+    "format": "str",
+    "currency": "str",
+    "status": "Literal['scheduled', 'open', 'paused', 'sold', 'passed', 'cancelled']",
+    "openingBid": "int",
+    "price": "int | None",
+    "askingBid": "int",
+    "bidCount": "int",
+    "highBidder": "str | None",
+    "reserve": "Literal['none', 'not_met', 'met']",
+    "buyNow": "int | None",
+    "bidsOnLadder": "NotRequired[Literal[True]]",
+    "softClose": "NotRequired[_AuctionView_softClose]",
+    "formatTerms": "NotRequired[dict[str, float | str]]",
+    "schedule": "NotRequired[_AuctionView_schedule]",
+    "opensAt": "int",
+    "closesAt": "int",
+    "revealing": "NotRequired[Literal[True]]",
+    "extensions": "int",
+    "extendedByOutage": "NotRequired[Literal[True]]",
+    "live": "NotRequired[Literal[True]]",
+    "onPaper": "NotRequired[Literal[True]]",
+    "section": "NotRequired[str]",
+    "chargeClass": "NotRequired[str]",
+    "lotFee": "NotRequired[int]",
+    "version": "NotRequired[int]",
+    "corrections": "NotRequired[list[_AuctionView_corrections]]",
+    "relistedSeq": "NotRequired[int]",
+    "seq": "int",
+    "epoch": "int",
+    "owner": "str",
+    "sellerId": "str",
+    "hammerPrice": "NotRequired[int | None]",
+    "winner": "NotRequired[str | None]",
+    "atClose": "NotRequired[_AuctionView_atClose]",
+    "relistedAs": "NotRequired[str]",
+})
+
+_ShowBoardResponse_rows = TypedDict("_ShowBoardResponse_rows", {
+    "id": "str",
+    "seq": "int",
+    "price": "int | None",
+    "askingBid": "int",
+    "bidCount": "int",
+    "highBidder": "str | None",
+    "closesAt": "int",
+    "extensions": "int",
+})
+
+_ShowBoardResponse_standings = TypedDict("_ShowBoardResponse_standings", {
+    "id": "str",
+    "seq": "int",
+    "you": "_AuctionView_you",
+    "outcome": "NotRequired[_AuctionView_outcome1 | _AuctionView_outcome2]",
+})
+
+ShowBoardResponse = TypedDict("ShowBoardResponse", {
+    "cards": "NotRequired[list[_ShowBoardResponse_cards]]",
+    "rows": "NotRequired[list[_ShowBoardResponse_rows]]",
+    "standings": "NotRequired[list[_ShowBoardResponse_standings]]",
+    "own": "NotRequired[list[str] | None]",
+    "missing": "NotRequired[list[str]]",
+})
+
 PictureStored = TypedDict("PictureStored", {
     "url": "str",
     "absoluteUrl": "str",

@@ -3,7 +3,7 @@ import { useLayoutEffect, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
-import { isEnded, type Session, viewAt } from '../../../core/index.ts'
+import { type Board, isEnded, type Session, viewAt } from '../../../core/index.ts'
 import { staleMark } from '../stale-mark.ts'
 import { throttled } from '../throttle.ts'
 import { useLotApp } from './app-context.ts'
@@ -21,8 +21,11 @@ export interface WatchedLot {
 /** A page that has only just loaded is not out of date while its first connection is being made. */
 const isInterrupted = (session: Session): boolean => !session.isLive && session.state.name !== 'connecting'
 
-/** Renders at most ten times a second. `first` is shown until the server answers. Without an id, nothing is watched. */
-export function useWatchedLot(id: AuctionId | undefined, first?: AuctionView): WatchedLot {
+/**
+ * Renders at most ten times a second. `first` is shown until the server answers. Without an id, nothing is watched.
+ * Pass a `board` for a card, but not for a control that bids, because a board lags by a tick.
+ */
+export function useWatchedLot(id: AuctionId | undefined, first?: AuctionView, board?: Board): WatchedLot {
   const { session } = useLotApp()
   const initial = { id, auction: first, isStale: first !== undefined && isInterrupted(session) }
   const [state, setState] = useState<WatchedLot & { readonly id: AuctionId | undefined }>(initial)
@@ -45,7 +48,7 @@ export function useWatchedLot(id: AuctionId | undefined, first?: AuctionView): W
       initial.isStale,
     )
 
-    const lot = session.lot(id)
+    const lot = (board ?? session).lot(id)
     const show = (): void => {
       const { auction, isLive, refusal } = lot.getSnapshot()
       change({ ...(auction && { auction }), ...(refusal && { refusal: refusal.code }) })

@@ -1,0 +1,160 @@
+import { range } from 'es-toolkit'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { systemClock } from '../../../lib/runtime/clock.ts'
+import { boardLotsMax, recentLotEventsMax, unansweredBoardsMax } from '../../../protocol/limits.ts'
+import { reads } from '../../../state-cluster/engine.ts'
+import { type Frame, TestHouse } from '../../testing/test-server.ts'
+
+let house: TestHouse
+let ana: string
+let bo: string
+
+beforeEach(async () => {
+  house = await TestHouse.open({ clock: systemClock })
+  ana = await house.tokenFor('ana', 'bidder')
+  bo = await house.tokenFor('bo', 'bidder')
+})
+afterEach(() => house.close())
+
+const createLot = (terms = {}): Promise<string> => house.createAuction({ durationMs: 3_600_000, ...terms })
+const asStaff = (path: string, body = {}) => house.ask(path, { token: house.operatorToken, body })
+const hasRows = (frame: Frame): boolean => frame['rows'] !== undefined
+
+async function bid(token: string, auctionId: string, amount: number): Promise<void> {
+  const answer = await house.ask('/bids', { token, body: { auctionId, amount } })
+  expect(answer.status, answer.text).toBe(201)
+}
+
+it.each([false, true])('BOARD1 a socket gets a card once, and then only its row (binary: %s)', async (binary) => {
+  const first = await createLot({ item: { description: 'Long', estimate: { low: 100, high: 200 } } })
+  const second = await createLot()
+  const guest = await house.client({ binary })
+
+  const set = await guest.ask({ type: 'board', lots: [first] })
+  expect(set['cards']).toMatchObject([{ id: first, price: null, item: { estimate: { low: 100 } } }])
+  expect(JSON.stringify(set)).not.toContain('Long')
+  expect((await guest.ask({ type: 'board', lots: [first, second] }))['cards']).toMatchObject([{ id: second }])
+
+  await guest.ask({ type: 'board', lots: [second] })
+  await bid(ana, first, 500)
+  await bid(ana, second, 500)
+  expect((await guest.find(hasRows))['rows']).toMatchObject([{ id: second, price: 100, bidCount: 1 }])
+  expect(guest.all('bid_placed')).toEqual([])
+  expect(guest.faults).toEqual([])
+})
+
+it("BOARD2 a bidder's board has their running bids, and nobody else's", async () => {
+  const id = await createLot()
+  await bid(ana, id, 777)
+  const own = await house.client({ token: ana })
+  const rival = await house.client({ token: bo })
+
+  expect(await own.ask({ type: 'board', lots: [] })).toMatchObject({
+    own: [id],
+    cards: [{ id }],
+    standings: [{ id, you: { status: 'winning', maxBid: 777 } }],
+  })
+  const { own: listed, standings } = await rival.ask({ type: 'board', lots: [id] })
+  expect({ listed, standings }).toEqual({ listed: [], standings: [{ id, seq: 2, you: { status: 'none' } }] })
+
+  await asStaff(`/auctions/${id}/cancel`)
+  expect((await own.find((frame) => frame.type === 'tick' && 'own' in frame))['own']).toEqual([])
+})
+
+it('BOARD2 a bidder with too many running bids still gets the standings of the named lots', async () => {
+  const ids = await Promise.all(range(boardLotsMax + 1).map(() => createLot()))
+  for (const id of ids) await bid(ana, id, 500)
+
+  const dealer = await house.client({ token: ana })
+  expect(await dealer.ask({ type: 'board', lots: ids.slice(-1) })).toMatchObject({
+    own: null,
+    standings: [{ you: { status: 'winning' } }],
+  })
+})
+
+it('BOARD3 a draft looks like a lot that does not exist, until it is published', async () => {
+  const sale = await asStaff('/sales', { title: 'Spring', draft: true, closesAt: Date.now() + 3_600_000 })
+  const path = `/sales/${sale.body['id']}`
+  const { id } = (await asStaff(`${path}/lots`, { lot: '1', title: 'A secret', openingBid: 100 })).body
+  const guest = await house.client({ token: ana })
+
+  const missing = [id, 'unknown']
+  expect(await guest.ask({ type: 'board', lots: missing })).toMatchObject({ missing })
+  expect(JSON.stringify(guest.frames)).not.toContain('A secret')
+  expect((await house.ask(`/board?lots=${missing}`)).body).toEqual({ cards: [], missing })
+
+  await asStaff(`${path}/publish`)
+  expect((await guest.find((frame) => 'cards' in frame))['cards']).toMatchObject([{ id }])
+  await guest.find((frame) => 'standings' in frame)
+})
+
+it("BOARD3 a sealed bid changes nothing on a rival's board", async () => {
+  const sealed = await createLot({ format: 'sealed' })
+  const open = await createLot()
+  const rival = await house.client({ token: bo })
+  await rival.ask({ type: 'board', lots: [sealed, open] })
+
+  await bid(ana, sealed, 900)
+  await bid(ana, open, 500)
+  await rival.find(hasRows)
+  expect(JSON.stringify(rival.all('tick'))).not.toContain(sealed)
+})
+
+it('BOARD3 too many lots or boards are refused', async () => {
+  const guest = await house.client()
+  const lots = range(boardLotsMax + 1).map(String)
+  expect(await guest.ask({ type: 'board', lots })).toMatchObject({
+    code: 'field_invalid',
+    message: 'lots must have at most 100 entries',
+  })
+  for (const query of [lots.join(), 'a,,b', 'a%20b'])
+    expect((await house.ask(`/board?lots=${query}`)).body['code']).toBe('field_invalid')
+
+  const frames = range(unansweredBoardsMax + 1).map((id) => ({ type: 'board', id, lots: [`lot-${id}`] }))
+  await guest.ask({ type: 'batch', frames })
+  await guest.until(() => guest.all('board_set').length === unansweredBoardsMax, 'the boards')
+  expect(guest.all('error').at(-1)).toMatchObject({ replyTo: unansweredBoardsMax, code: 'limit_exceeded' })
+})
+
+it('BOARD5 a snapshot brings the bids and watchers that HTTP would, from memory', async () => {
+  const id = await createLot()
+  const guest = await house.client({ token: ana })
+  const other = await house.client()
+  for (const client of [guest, other]) await client.ask({ type: 'board', lots: [id] })
+  const open = { type: 'subscribe', auctionId: id, wantsRecent: true }
+  await bid(ana, id, 500)
+  await guest.ask(open)
+  await bid(bo, id, 900)
+  await asStaff(`/auctions/${id}/remove-bids`, { bidderId: 'bo', reason: 'Asked' })
+
+  const read = vi.spyOn(house.cluster, 'read')
+  const snapshots = [await guest.ask(open), await other.ask(open)]
+  expect(read.mock.calls.filter(([{ code }]) => code === reads.events.code)).toEqual([])
+  for (const [at, token] of [ana, undefined].entries()) {
+    const { bids } = (await house.ask(`/auctions/${id}/bids`, { token })).body
+    expect(snapshots[at]?.['recent']).toEqual({ bids, after: 0, watchers: 2 })
+  }
+})
+
+it('BOARD5 a long history is cut, and a sealed lot has neither bids nor a count of watchers', async () => {
+  const long = await createLot()
+  for (const at of range(recentLotEventsMax + 5)) await bid(at % 2 ? ana : bo, long, 100_000 * (at + 1))
+  const sealed = await createLot({ format: 'sealed' })
+  await bid(ana, sealed, 900)
+
+  const guest = await house.client()
+  const readRecent = async (auctionId: string) =>
+    (await guest.ask({ type: 'subscribe', auctionId, wantsRecent: true }))['recent']
+  const { bids } = (await house.ask(`/auctions/${long}/bids?after=6&limit=500`)).body
+  expect(await readRecent(long)).toEqual({ bids, after: 6, watchers: 1 })
+  expect(await readRecent(sealed)).toEqual({ bids: [], after: 0 })
+})
+
+it("BOARD7 other people's bids do not change a page of an account's events", async () => {
+  await bid(ana, await createLot(), 500)
+  const readWins = async () => (await house.ask('/streams/account?type=won&from=1', { token: ana })).text
+  const before = await readWins()
+
+  await bid(bo, await createLot(), 500)
+  expect(await readWins()).toBe(before)
+})

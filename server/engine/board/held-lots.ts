@@ -1,0 +1,102 @@
+/**
+ * The lots that are on any board of this server, each read and encoded once for all sockets.
+ *
+ * The feed only marks a lot as outdated, and the next board that shows it has it read again. So no rule of the state machine is
+ * repeated here, and a lot with a thousand bids per second costs no more reads than the sweep has steps.
+ */
+import { SharedRead } from '../../../lib/runtime/shared-read.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { type AuctionView, type Cluster, reads } from '../../../state-cluster/engine.ts'
+import { type EncodedCard, encodeCard } from './cards.ts'
+
+export type Reader = Pick<Cluster, 'read'>
+
+export class HeldLot {
+  readonly id: AuctionId
+  /** The sessions that have named this lot. Others hold it only because their bidder has bid on it. */
+  readonly shownBy = new Set<object>()
+  holderCount = 0
+  /** Both are undefined until the first read, and for a lot that is not public. */
+  view: AuctionView | undefined
+  card: EncodedCard | undefined
+  /** Counts the events that can take the lead away. */
+  bidEvents = 0
+  /** Counts the events that can change the standing of any of its bidders, such as a close or a correction. */
+  otherEvents = 0
+  readonly #read = new SharedRead(() => this.#readView())
+  #reader: Reader | undefined
+  #reading: Promise<void> | undefined
+  #isOutdated = true
+
+  constructor(id: AuctionId) {
+    this.id = id
+  }
+
+  get isCurrent(): boolean {
+    return !this.#isOutdated && this.#reading === undefined
+  }
+
+  /** An ended lot may be in the archive, where reads are slow and rationed. */
+  get isRunning(): boolean {
+    const status = this.view?.status
+    return status === 'open' || status === 'paused' || status === 'scheduled'
+  }
+
+  markOutdated(): void {
+    this.#isOutdated = true
+  }
+
+  /** Resolves once the lot shows every change that was marked before the call. Rejects with `ClusterError`. */
+  async update(reader: Reader): Promise<void> {
+    if (!this.#isOutdated) return await this.#reading
+
+    this.#isOutdated = false
+    this.#reader = reader
+    const reading = this.#read.ask()
+    this.#reading = reading
+    try {
+      await reading
+    } catch (error) {
+      this.#isOutdated = true
+      throw error
+    } finally {
+      if (this.#reading === reading) this.#reading = undefined
+    }
+  }
+
+  async #readView(): Promise<void> {
+    this.view = await this.#reader?.read(reads.auction, { auctionId: this.id })
+    this.card = this.view && encodeCard(this.view, this.card)
+  }
+}
+
+export class HeldLots {
+  readonly #lots = new Map<AuctionId, HeldLot>()
+  /** The lots on boards, summed over all sockets. */
+  holdCount = 0
+
+  get all(): ReadonlyMap<AuctionId, HeldLot> {
+    return this.#lots
+  }
+
+  /** The view of an open lot, if it is current. A falling price changes without any mark. */
+  findView(id: AuctionId): AuctionView | undefined {
+    const lot = this.#lots.get(id)
+    const isKnown = lot?.isCurrent && lot.view?.status === 'open' && lot.view.schedule === undefined
+    return isKnown ? lot.view : undefined
+  }
+
+  hold(id: AuctionId): HeldLot {
+    const lot = this.#lots.get(id) ?? new HeldLot(id)
+    this.#lots.set(id, lot)
+    lot.holderCount += 1
+    this.holdCount += 1
+    return lot
+  }
+
+  release(lot: HeldLot): void {
+    lot.holderCount -= 1
+    this.holdCount -= 1
+    if (lot.holderCount === 0) this.#lots.delete(lot.id)
+  }
+}

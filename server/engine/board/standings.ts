@@ -1,0 +1,46 @@
+/** Reads a bidder's standings for a board. One read of their running bids settles most cards. */
+import type { BoardStanding } from '../../../protocol/auctions/board.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { boardLotsMax } from '../../../protocol/limits.ts'
+import { type AuctionView, reads, type Standing } from '../../../state-cluster/engine.ts'
+import type { Identity } from '../auth/auth.ts'
+import { reaches } from '../auth/link-scope.ts'
+import { wireOwnPart } from '../frames/frames.ts'
+import type { Reader } from './held-lots.ts'
+
+/** Null if the bidder has more running bids than a board holds. */
+export type OwnLots = ReadonlyMap<AuctionId, BoardStanding> | null
+
+const buildStanding = (view: AuctionView, you: Standing): BoardStanding => ({
+  id: view.id,
+  seq: view.seq,
+  ...wireOwnPart(view, you),
+})
+
+export async function readOwnLots(reader: Reader, bidder: Identity): Promise<OwnLots> {
+  const { auctions, next } = await reader.read(reads.ownBids, {
+    bidderId: bidder.subject,
+    limit: boardLotsMax,
+  })
+  if (next !== undefined) return null
+
+  const reached = auctions.filter(({ auction }) => reaches(bidder, auction.id))
+  return new Map(reached.map(({ auction, you }) => [auction.id, buildStanding(auction, you)]))
+}
+
+/** Returns undefined where the list of running bids cannot tell, because it leaves out results and bids that wait. */
+export function inferStanding(own: OwnLots, view: AuctionView): BoardStanding | undefined {
+  const listsEveryBid = own !== null && view.status === 'open' && view.format === 'english' && !view.live
+  return own?.get(view.id) ?? (listsEveryBid ? buildStanding(view, { status: 'none' }) : undefined)
+}
+
+export async function readStanding(
+  reader: Reader,
+  bidder: Identity,
+  view: AuctionView,
+): Promise<BoardStanding> {
+  return buildStanding(
+    view,
+    await reader.read(reads.standing, { auctionId: view.id, bidderId: bidder.subject }),
+  )
+}
