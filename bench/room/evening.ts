@@ -280,18 +280,6 @@ export async function playEvening(order: RoomOrder, hasOffice: boolean): Promise
   }
 }
 
-/** Plays only the last minute, with guests who go straight to their cards. */
-export async function playLastMinute(order: RoomOrder): Promise<PhaseFigures> {
-  const rig = new RoomRig(order)
-  try {
-    const setting = await rig.open(warmUpSeconds)
-    await rig.measure('seating')
-    return (await rig.bidUntilClose(setting)).lastMinute
-  } finally {
-    await rig.close()
-  }
-}
-
 /** Plays only the last minute and the restart, beside 20 office pages. */
 export async function playRestart(order: RoomOrder): Promise<PhaseFigures> {
   const rig = new RoomRig(order)

@@ -64,6 +64,10 @@ export function serverMetrics(
       name: 'martillo_server_events_total',
       help: 'Events received from the state nodes',
     }),
+    stateReads: metrics.counter({
+      name: 'martillo_server_state_reads_total',
+      help: 'Reads of the replicated state for requests, sockets and live reads',
+    }),
     resyncs: metrics.counter({
       name: 'martillo_server_resyncs_total',
       help: 'Times that a slow reader got the latest price instead of every price',

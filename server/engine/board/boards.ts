@@ -20,8 +20,7 @@ import type { ClientFrameOf, FrameId } from '../../../protocol/socket/client-fra
 import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import { writeJson } from '../../../protocol/socket/json.ts'
 import { jsonSubprotocol } from '../../../protocol/socket/subprotocols.ts'
-import { type Cluster, ClusterError, type FeedBatch, isPrivate } from '../../../state-cluster/engine.ts'
-import { findObject } from '../catalogue/catalogues.ts'
+import { type Cluster, ClusterError, type FeedBatch, findLotOfKey, isPrivate, keys } from '../../../state-cluster/engine.ts'
 import type { Holder } from '../limits/budget.ts'
 import { refuse } from '../ws/refuse.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
@@ -35,8 +34,11 @@ const tickMsMin = 100
 const stepMs = 50
 /** A board gets frequent ticks from this long before a close, which is before its client starts to expect them. */
 const nearCloseMs = 40_000
-/** Each step also has one lot and one bidder read again, in case a change was not announced. A round takes at least this long. */
+/** Each step also has one lot and one bidder read again, for changes that older nodes do not report. A round takes at least this long. */
 const auditMsMin = 3_000
+
+const bidsPrefix = keys.bidsOf('')
+const paddlesPrefix = keys.paddlesOf('')
 
 export interface BoardsContext {
   readonly cluster: Pick<Cluster, 'confirmReads' | 'read'>
@@ -123,9 +125,12 @@ export class Boards {
 
   // ── Changes ──────────────────────────────────────────────────────────────────────────────────────────
 
-  deliver({ events }: FeedBatch): void {
+  deliver({ events, keys: touched = [] }: FeedBatch): void {
     if (this.#boards.size === 0) return
 
+    for (const key of touched) this.#mark(key)
+
+    // Events say which lot a bidder's change concerns. They also stand in for keys, which nodes of release 0.8.0 lack.
     for (const event of events) {
       if (isPrivate(event)) {
         this.doubt(event.bidderId, event.auctionId)
@@ -134,7 +139,7 @@ export class Boards {
       if (event.type === 'bid_placed') this.doubt(event.secret.bidderId, event.auctionId)
       if (event.type === 'sale_made') this.doubt(event.winnerId, event.auctionId)
 
-      const lot = this.lots.all.get(findObject(event) as AuctionId)
+      const lot = 'auctionId' in event ? this.lots.all.get(event.auctionId as AuctionId) : undefined
       if (lot === undefined) continue
       lot.markOutdated()
       if (event.type === 'bid_placed') lot.bidEvents += 1
@@ -142,18 +147,31 @@ export class Boards {
     }
   }
 
+  #mark(key: string): void {
+    const auctionId = findLotOfKey(key)
+    if (auctionId !== undefined) this.lots.all.get(auctionId as AuctionId)?.markOutdated()
+    else if (key.startsWith(bidsPrefix)) for (const board of this.#findBoards(key.slice(bidsPrefix.length))) board.doubt()
+    else if (key.startsWith(paddlesPrefix)) this.doubt(key.slice(paddlesPrefix.length))
+    else if (key === keys.corrections) for (const board of this.#boards.values()) board.doubt()
+    else if (key === keys.everything) this.markAllOutdated()
+  }
+
   /** Call when a bidder's standing may have changed: in one lot, or without `auctionId` in any. */
   doubt(subject: string, auctionId?: AuctionId): void {
-    for (const session of this.#context.findSessions(subject)) {
-      const board = this.#boards.get(session)
-      if (auctionId === undefined) board?.doubtAll()
-      else board?.doubt(auctionId)
+    for (const board of this.#findBoards(subject)) {
+      if (auctionId === undefined) board.doubtResults()
+      else board.doubt(auctionId)
     }
+  }
+
+  #findBoards(subject: string): SocketBoard[] {
+    return [...this.#context.findSessions(subject)].flatMap((session) => this.#boards.get(session) ?? [])
   }
 
   /** Call when events may have been missed. */
   markAllOutdated(): void {
     for (const lot of this.lots.all.values()) lot.markOutdated()
+    for (const board of this.#boards.values()) board.doubtResults()
   }
 
   // ── The sweep ────────────────────────────────────────────────────────────────────────────────────────

@@ -96,9 +96,10 @@ export class SocketBoard {
     if (slot) slot.isInDoubt = true
   }
 
-  doubtAll(): void {
+  /** Like `doubt`, for all lots that have ended. */
+  doubtResults(): void {
     this.#needsStandings = true
-    for (const slot of this.#slots.values()) slot.isInDoubt = true
+    for (const slot of this.#slots.values()) slot.isInDoubt ||= !slot.lot.isRunning
   }
 
   /** Whether a lot closes by this time (epoch ms), or is with an auctioneer, who can close it at any moment. */
@@ -137,7 +138,8 @@ export class SocketBoard {
       await this.#updateLots()
       await this.#updateStandings(bidder, own, doubted)
     } catch (error) {
-      this.doubtAll()
+      this.#needsStandings = true
+      for (const slot of doubted) slot.isInDoubt = true
       throw error
     }
   }

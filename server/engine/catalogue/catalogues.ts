@@ -16,8 +16,7 @@ const indexedLots = 30_000
 /** An index is rebuilt after this long, because removing old history changes lots without an event for each. */
 const keptMs = 10 * 60_000
 
-/** The id of the lot, or of another record, that an event concerns. */
-export function findObject(event: StreamEvent): string | undefined {
+function findObject(event: StreamEvent): string | undefined {
   if ('auctionId' in event) return event.auctionId
   if (event.type === 'lot_changed') return lotIdOf(event.saleId, event.number)
   return event.type === 'act_done' ? event.object : undefined

@@ -60,10 +60,12 @@ export class ReadQueue {
   readonly #queued = new FairQueue<string, Queued>({ total: queuedReadsMax, perKey: ownQueuedReadsMax })
   readonly #slotsHeld = new KeyedCounts()
   readonly #results: WorkQueue
+  readonly #countRead: (() => void) | undefined
   /** When the cluster last answered a read while others were queued, in monotonic ms. */
   #answeredMs = Number.NEGATIVE_INFINITY
 
-  constructor(cluster: Cluster, clock: Clock, results: WorkQueue) {
+  constructor(cluster: Cluster, clock: Clock, results: WorkQueue, countRead?: () => void) {
+    this.#countRead = countRead
     this.#results = results
     this.#cluster = cluster
     this.#clock = clock
@@ -160,6 +162,7 @@ export class ReadQueue {
     this.#slotsHeld.add(asker, slots)
     try {
       if (isAbandoned?.() && isOfPage(args)) throw new ClusterError('overloaded', 'the client has left')
+      this.#countRead?.()
       const found = await this.#cluster.read(read, args)
       if (this.#queued.size > 0) this.#answeredMs = this.#clock.monotonicMs()
       // Encoding a page may take long, so it gets a turn of its own.

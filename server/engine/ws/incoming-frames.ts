@@ -23,7 +23,6 @@ import { hasRole } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
 import { rejectedFrame } from '../frames/frames.ts'
 import type { Backlog } from '../limits/backlog.ts'
-import type { Rush } from '../limits/rush.ts'
 import { LoadShedder } from './load-shedder.ts'
 import { type FaultContext, refuse, refuseByFault, runGuarded } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
@@ -36,7 +35,6 @@ export interface IncomingContext extends FaultContext {
   readonly scheduler: Scheduler
   /** Whether the reads of many clients are waiting. */
   readonly isCrowded: () => boolean
-  readonly rush?: Rush
   readonly backlog: Backlog
   /** New bids are refused as `draining`. */
   readonly isEnding: () => boolean
@@ -78,13 +76,13 @@ export class IncomingFrames {
   readonly #resumed = new WeakSet<SocketSession>()
 
   constructor(context: IncomingContext) {
-    const { clock, isCrowded, metrics, rush, scheduler } = context
+    const { clock, isCrowded, metrics, scheduler } = context
     const act = (session: SocketSession, incoming: Incoming): void =>
       runGuarded(context, session, 'message', () => this.#act(session, incoming))
 
     this.#context = context
     this.#shedder = new LoadShedder(metrics, clock.monotonicMs())
-    this.#frames = new WaitingFrames(scheduler, clock, act, isCrowded, rush)
+    this.#frames = new WaitingFrames(scheduler, clock, act, isCrowded)
     this.#timeRequests = new WaitingFrames(scheduler, clock, act)
     this.#heartbeats = new TokenBucket(heartbeatRate, clock.monotonicMs())
   }

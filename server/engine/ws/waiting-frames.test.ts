@@ -2,7 +2,6 @@ import { setImmediate as settle } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { Scheduler } from '../../../lib/runtime/scheduler.ts'
-import { Rush } from '../limits/rush.ts'
 import type { SocketSession } from './socket-session.ts'
 import {
   ownWaitingFramesMax,
@@ -17,7 +16,6 @@ class Scene {
   readonly handled: { readonly name: string; readonly id: number; readonly receivedAtMs: number }[] = []
   readonly closed: string[] = []
   readonly scheduler = new Scheduler({ clock: this.clock })
-  readonly rush = new Rush(this.clock)
   readonly #frames = new WaitingFrames<number>(
     this.scheduler,
     this.clock,
@@ -25,8 +23,6 @@ class Scene {
       this.handled.push({ name: session.id, id, receivedAtMs: session.receivedAtMs })
       this.clock.advance(this.frameMs)
     },
-    undefined,
-    this.rush,
   )
   /** How long it takes to handle a frame. */
   frameMs = 0
@@ -37,7 +33,7 @@ class Scene {
   }
 
   /** A socket that sends so many frames at once, numbered from 0. Each arrives at its number. */
-  flood(id: string, count: number, bytes = 50, identity?: { subject: string }): SocketSession {
+  flood(id: string, count: number, bytes = 50): SocketSession {
     const close = (code: number): void => {
       this.closed.push(`${id} ${code}`)
       this.#frames.leave(session)
@@ -45,7 +41,6 @@ class Scene {
     const session = {
       id,
       close,
-      identity,
       isOpen: true,
       holder: { key: 'venue' },
     } as unknown as SocketSession
@@ -80,18 +75,6 @@ describe('LOAD7 waiting frames', () => {
 
     await expect.poll(() => scene.handled.length).toBe(102)
     expect(scene.handled.findLastIndex(({ name }) => name === 'ann')).toBeLessThan(3)
-  })
-
-  test.each([
-    ['200 people are a rush, until each has had a turn', (at: number) => `guest-${at}`, true],
-    ["one person's 200 sockets are no rush", () => 'eve', false],
-  ])('of %s', async (_, subjectOf, isRush) => {
-    const scene = new Scene()
-    for (let at = 0; at < 200; at++) scene.flood('guest', 1, 2_000, { subject: subjectOf(at) })
-    expect(scene.rush.isOn).toBe(isRush)
-
-    await expect.poll(() => scene.handled.length).toBe(200)
-    expect(scene.rush.isOn).toBe(false)
   })
 
   test('close a flood at the limit, which makes no room for the next flood within a second', async () => {

@@ -11,7 +11,6 @@ import type { Clock } from '../../../lib/runtime/clock.ts'
 import { FairQueue } from '../../../lib/runtime/fair-queue.ts'
 import type { Scheduler, WorkQueue } from '../../../lib/runtime/scheduler.ts'
 import { clientOf } from '../limits/budget.ts'
-import type { Rush } from '../limits/rush.ts'
 import type { SocketSession } from './socket-session.ts'
 
 /** Frames that wait on all sockets. Beyond it, a socket with `ownWaitingFramesMax` waiting closes with 1013. */
@@ -46,7 +45,6 @@ export class WaitingFrames<Frame> {
   readonly #queue: WorkQueue
   /** A socket's first task waits here, so that a guest who is back does not queue behind a reconnecting crowd again. */
   readonly #newcomers: WorkQueue
-  readonly #rush: Rush | undefined
   readonly #scheduledBefore = new WeakSet<SocketSession>()
   readonly #handle: (session: SocketSession, frame: Frame) => void
   readonly #waiting = new FairQueue<SocketSession, Waiting<Frame>>()
@@ -60,13 +58,11 @@ export class WaitingFrames<Frame> {
     clock: Clock,
     handle: (session: SocketSession, frame: Frame) => void,
     isCrowded?: () => boolean,
-    rush?: Rush,
   ) {
     this.#scheduler = scheduler
     this.#clock = clock
     this.#queue = scheduler.openQueue(isCrowded)
     this.#newcomers = scheduler.openQueue(isCrowded)
-    this.#rush = rush
     this.#handle = handle
   }
 
@@ -108,24 +104,12 @@ export class WaitingFrames<Frame> {
     return nowMs >= this.#fullUntilMs
   }
 
-  async #waitForFirstTurn(session: SocketSession): Promise<void> {
-    const client = clientOf(session.holder)
-    const subject = session.identity?.subject
-    if (subject === undefined) return await this.#newcomers.waitForTurn(client)
-
-    this.#rush?.enter(subject)
-    await this.#newcomers.waitForTurn(client)
-    this.#rush?.leave(subject)
-  }
-
   #schedule(session: SocketSession): void {
-    const turn = this.#scheduledBefore.has(session)
-      ? this.#queue.waitForTurn(clientOf(session.holder))
-      : this.#waitForFirstTurn(session)
+    const queue = this.#scheduledBefore.has(session) ? this.#queue : this.#newcomers
     this.#scheduledBefore.add(session)
 
     // In a promise callback, immediate responses are flushed together with those that need an in-process read.
-    void turn.then(() => {
+    void queue.waitForTurn(clientOf(session.holder)).then(() => {
       for (let bytes = 0; bytes < taskBytes; ) {
         const next = this.#waiting.take(session)
         if (next === undefined) return
