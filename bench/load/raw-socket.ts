@@ -5,8 +5,8 @@
  * event-loop iteration are written in one system call. Source: RFC 6455, sections 4.1 and 5.2.
  */
 import { randomBytes } from 'node:crypto'
-import { connect as connectTls } from 'node:tls'
 import { connect, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
 
 const opcodes = { text: 1, close: 8, ping: 9, pong: 10 } as const
 const handshakeKey = randomBytes(16).toString('base64')

@@ -55,7 +55,11 @@ const evening = {
     invoices: phase,
   },
 }
-const ending = { costs: { ...costs, socketWrites: 90, outbidP99Ms: 3, closeCpuMs: 200 }, failed: 0, generator: evening.generator }
+const ending = {
+  costs: { ...costs, socketWrites: 90, outbidP99Ms: 3, closeCpuMs: 200 },
+  failed: 0,
+  generator: evening.generator,
+}
 const manyLots = { ...of, workload: '1,000 lots', acceptedPerSecond: 890, deliveryP99Ms: 0 }
 
 /** Made-up figures, typed like the benchmarks' output so that a changed field is a type error here. */
@@ -70,7 +74,14 @@ const figures = {
     ratios: mapValues(costs, () => 0.25),
   },
   'room-short': {
- guests: 50, lots: 30, seconds: 30, baseline: '0.8.0', now: ending, before: ending, ratios: mapValues(ending.costs, () => 1) },
+    guests: 50,
+    lots: 30,
+    seconds: 30,
+    baseline: '0.8.0',
+    now: ending,
+    before: ending,
+    ratios: mapValues(ending.costs, () => 1),
+  },
   'room-size': {
     lots: 30,
     rounds: 1,

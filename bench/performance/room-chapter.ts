@@ -1,8 +1,8 @@
 /** The performance page's chapters on a full room. */
 import { sum } from 'es-toolkit'
-import type { EndingCosts } from '../room/room-short.ts'
 import { z } from 'zod'
 import type { Costs } from '../room/room.ts'
+import type { EndingCosts } from '../room/room-short.ts'
 import {
   count,
   defineChapter,

@@ -7,8 +7,8 @@
  * and their bids are timed.
  */
 import { join } from 'node:path'
-import { pick } from 'es-toolkit'
 import { fileURLToPath } from 'node:url'
+import { pick } from 'es-toolkit'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import { houseHttp } from '../../tests/support/bidder.ts'
 import { freePort } from '../../tests/support/ports.ts'
@@ -161,7 +161,11 @@ class RoomRig {
   /** Kills the server if it runs, and starts it. */
   async restart(): Promise<House> {
     const { build, profile } = this.#order
-    const env = { ...limits, ...tlsFiles, ...(profile && { NODE_OPTIONS: `--inspect=127.0.0.1:${this.#inspectorPort}` }) }
+    const env = {
+      ...limits,
+      ...tlsFiles,
+      ...(profile && { NODE_OPTIONS: `--inspect=127.0.0.1:${this.#inspectorPort}` }),
+    }
     await this.#house?.stop('SIGKILL')
     this.#house = await startHouse({ dataDir: this.#dataDir, env, main: build.main, port: this.#port })
     return this.#house
@@ -300,7 +304,8 @@ export async function playRestart(order: RoomOrder): Promise<PhaseFigures> {
 /** Plays only the last minute, the restart and the close. */
 export async function playEnding(order: RoomOrder): Promise<Ending> {
   // A board ticks faster near a close, so a long extension would spare the current build some work.
-  const recoveryMs = order.build.version === 'current' ? 1_000 * order.size.seconds + marginMs : longRecoveryMs
+  const recoveryMs =
+    order.build.version === 'current' ? 1_000 * order.size.seconds + marginMs : longRecoveryMs
   const rig = new RoomRig(order)
   try {
     const setting = await rig.open(warmUpSeconds)

@@ -1,10 +1,10 @@
 /** Creates a silent auction with a goal, whose lots have 70 words of description and a full-size photo. */
 import { randomBytes, randomInt } from 'node:crypto'
-import { iteratePages } from '../../lib/runtime/read-pages.ts'
 import { readFileSync } from 'node:fs'
 import { chunk } from 'es-toolkit'
 import sharp from 'sharp'
 import { type AuctionId, type AuctionView, type HouseHttp, isEnded } from '../../clients/core/index.ts'
+import { iteratePages } from '../../lib/runtime/read-pages.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 
 /** More than a phone has near its screen, so that its cache does not help. */

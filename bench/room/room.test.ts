@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { compareEndings } from './room-short.ts'
 import { compareEvenings } from './room.ts'
+import { compareEndings } from './room-short.ts'
 import { findLargestRoom } from './room-size.ts'
 
 const minute = {
@@ -29,7 +29,10 @@ const minute = {
 
 const phone = { firstVisitBytes: 5_000, returnBytes: 500, idleRequests: 0, requests: [] }
 
-function createEvening(restart: object, { arrivalCpuMs = 20_000, biddingCpuMs = 20_000, currentMs = 10_000 } = {}) {
+function createEvening(
+  restart: object,
+  { arrivalCpuMs = 20_000, biddingCpuMs = 20_000, currentMs = 10_000 } = {},
+) {
   const current = { p50Ms: 1, p99Ms: currentMs, p999Ms: currentMs, maxMs: currentMs }
   return {
     phases: {

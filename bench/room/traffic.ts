@@ -56,7 +56,9 @@ export const nameRequest = (url: string): string =>
 export function nameFrames(text: string): string[] {
   const frame = JSON.parse(text)
   const frames: readonly { type: string; path?: string; wantsRecent?: boolean }[] = frame.frames ?? [frame]
-  return frames.map(({ path, type, wantsRecent }) => (path ? nameRequest(path) : wantsRecent ? `${type} recent` : type))
+  return frames.map(({ path, type, wantsRecent }) =>
+    path ? nameRequest(path) : wantsRecent ? `${type} recent` : type,
+  )
 }
 
 const newTally = () => ({

@@ -13,14 +13,7 @@ import { contactDetails } from '../auctions/buyers.ts'
 import { notificationKind } from '../auctions/notifications.ts'
 import { organisationSettings } from '../office/organisation.ts'
 import { roles, serverFrames, streamEvent } from '../socket/server-frames.ts'
-import {
-  count,
-  increments,
-  instantMs,
-  list,
-  siteUserId,
-  subjectId,
-} from '../values/fields.ts'
+import { count, increments, instantMs, list, siteUserId, subjectId } from '../values/fields.ts'
 import { forEver } from './http-bodies.ts'
 
 /** `next` of a page: give it as `after` to get the next one; absent at the end. */

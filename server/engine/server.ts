@@ -189,7 +189,9 @@ class Server<O extends Office> {
       onLatency: (seconds) => this.#exportPace.observe(seconds),
     })
     this.#tokens.onAuthorityFailure(() => this.#metrics.authorityFailures.add(1))
-    this.#readQueue = new ReadQueue(cluster, clock, this.#scheduler.openQueue(), () => this.#metrics.stateReads.add(1))
+    this.#readQueue = new ReadQueue(cluster, clock, this.#scheduler.openQueue(), () =>
+      this.#metrics.stateReads.add(1),
+    )
     this.#rush = new Rush(clock)
     this.#clusterOfClients = this.#readQueue.clusterOf()
     const sweeps = this.#newSweeps()

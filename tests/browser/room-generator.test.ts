@@ -36,7 +36,9 @@ test.runIf(hasChromium())(
     const page = await openPhone(browser, url, saleId)
     // The phone was registered without its page.
     const sent = ['/buyers']
-    page.on('websocket', (socket) => socket.on('framesent', ({ payload }) => sent.push(...nameFrames(String(payload)))))
+    page.on('websocket', (socket) =>
+      socket.on('framesent', ({ payload }) => sent.push(...nameFrames(String(payload)))),
+    )
     const { requests } = await measurePhone(page, `${url}/#/sale/${saleId}`, 0)
 
     await expect.poll(() => listKinds([...sent, ...requests]), { timeout: 30_000 }).toEqual(listKinds(played))

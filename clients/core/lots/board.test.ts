@@ -47,7 +47,10 @@ it('BOARD2 "outbid" changes a card immediately, and an older tick does not undo 
     rows: [{ ...card, seq: 3, price: 300 }],
     standings: [{ id, seq: 3, you: { status: 'winning', maxBid: 500 } }],
   })
-  expect(lot.getSnapshot()).toMatchObject({ standing: 'outbid', auction: { price: 600, you: { maxBid: 500 } } })
+  expect(lot.getSnapshot()).toMatchObject({
+    standing: 'outbid',
+    auction: { price: 600, you: { maxBid: 500 } },
+  })
 })
 
 it('BOARD4 a card is not live while its ticks are late, even if other frames arrive', () => {

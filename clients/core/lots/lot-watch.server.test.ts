@@ -1,15 +1,24 @@
 /** Compares watches and cards with fresh reads from a real server, after random bids, corrections and lost connections. */
-import fc from 'fast-check'
-import { freePort } from '../../../tests/support/ports.ts'
+
 import { omit } from 'es-toolkit'
-import { platform } from '../platform.ts'
-import { createPollingTransport } from '../polling/polling.ts'
+import fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { type Answer, TestHouse } from '../../../server/testing/test-server.ts'
-import { type Connected, connect, findStanding, isEnded, openBoard, Session, type WebSocketClass } from '../index.ts'
+import { freePort } from '../../../tests/support/ports.ts'
+import {
+  type Connected,
+  connect,
+  findStanding,
+  isEnded,
+  openBoard,
+  Session,
+  type WebSocketClass,
+} from '../index.ts'
+import { platform } from '../platform.ts'
+import { createPollingTransport } from '../polling/polling.ts'
 
 const names = ['ana', 'bo', 'cy'] as const
 const runs = Number(process.env['WATCH_RUNS'] ?? 60)
@@ -183,7 +192,9 @@ async function expectCardSettled({ http, name, session }: Bidder, id: string): P
 
   const { auctions } = await http.ownBids({})
   const readOwn = () => new Promise((resolve) => board.followOwn(resolve)())
-  await expect.poll(readOwn, patience).toMatchObject(auctions.map(({ id, price, you }) => ({ id, price, you })))
+  await expect
+    .poll(readOwn, patience)
+    .toMatchObject(auctions.map(({ id, price, you }) => ({ id, price, you })))
 }
 
 it('BOARD1 BOARD2 after restarts, cuts and corrections on another server, every card equals a fresh read', async () => {
@@ -239,7 +250,10 @@ it('BOARD6 without a socket, one request polls all cards', async () => {
   const transport = createPollingTransport({ ...platform, fetch }, url)
   const session = new Session({ ...platform, url, transport, token: () => ana.token })
   const ids = [(await createLot('english')).id, (await createLot('sealed')).id]
-  for (const id of ids) openBoard(session).lot(id).subscribe(() => undefined)
+  for (const id of ids)
+    openBoard(session)
+      .lot(id)
+      .subscribe(() => undefined)
 
   for (const auctionId of ids) {
     await session.placeBid({ auctionId, amount: 400 })

@@ -22,7 +22,7 @@ export const sampleFrames: { readonly [Type in ClientFrame['type']]: Extract<Cli
   {
     subscribe: { type: 'subscribe', id: 1, auctionId, since: { epoch: 1, seq: 1 } },
     board: { type: 'board', id: 1, lots: [auctionId] },
-  batch: { type: 'batch', id: 1, frames: [{ type: 'read', id: 2, path: '/bids' }] },
+    batch: { type: 'batch', id: 1, frames: [{ type: 'read', id: 2, path: '/bids' }] },
     end_read: { type: 'end_read', id: 2, readId: 1 },
     sync_reads: { type: 'sync_reads', id: 1 },
     read: { type: 'read', id: 1, path: '/bids' },

@@ -25,23 +25,28 @@ async function bid(token: string, auctionId: string, amount: number): Promise<vo
   expect(answer.status, answer.text).toBe(201)
 }
 
-it.each([false, true])('BOARD1 a socket gets a card once, and then only its row (binary: %s)', async (binary) => {
-  const first = await createLot({ item: { description: 'Long', estimate: { low: 100, high: 200 } } })
-  const second = await createLot()
-  const guest = await house.client({ binary })
+it.each([false, true])(
+  'BOARD1 a socket gets a card once, and then only its row (binary: %s)',
+  async (binary) => {
+    const first = await createLot({ item: { description: 'Long', estimate: { low: 100, high: 200 } } })
+    const second = await createLot()
+    const guest = await house.client({ binary })
 
-  const set = await guest.ask({ type: 'board', lots: [first] })
-  expect(set['cards']).toMatchObject([{ id: first, price: null, item: { estimate: { low: 100 } } }])
-  expect(JSON.stringify(set)).not.toContain('Long')
-  expect((await guest.ask({ type: 'board', lots: [first, second] }))['cards']).toMatchObject([{ id: second }])
+    const set = await guest.ask({ type: 'board', lots: [first] })
+    expect(set['cards']).toMatchObject([{ id: first, price: null, item: { estimate: { low: 100 } } }])
+    expect(JSON.stringify(set)).not.toContain('Long')
+    expect((await guest.ask({ type: 'board', lots: [first, second] }))['cards']).toMatchObject([
+      { id: second },
+    ])
 
-  await guest.ask({ type: 'board', lots: [second] })
-  await bid(ana, first, 500)
-  await bid(ana, second, 500)
-  expect((await guest.find(hasRows))['rows']).toMatchObject([{ id: second, price: 100, bidCount: 1 }])
-  expect(guest.all('bid_placed')).toEqual([])
-  expect(guest.faults).toEqual([])
-})
+    await guest.ask({ type: 'board', lots: [second] })
+    await bid(ana, first, 500)
+    await bid(ana, second, 500)
+    expect((await guest.find(hasRows))['rows']).toMatchObject([{ id: second, price: 100, bidCount: 1 }])
+    expect(guest.all('bid_placed')).toEqual([])
+    expect(guest.faults).toEqual([])
+  },
+)
 
 it("BOARD2 a bidder's board has their running bids, and nobody else's", async () => {
   const id = await createLot()

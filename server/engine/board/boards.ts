@@ -20,7 +20,14 @@ import type { ClientFrameOf, FrameId } from '../../../protocol/socket/client-fra
 import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import { writeJson } from '../../../protocol/socket/json.ts'
 import { jsonSubprotocol } from '../../../protocol/socket/subprotocols.ts'
-import { type Cluster, ClusterError, type FeedBatch, findLotOfKey, isPrivate, keys } from '../../../state-cluster/engine.ts'
+import {
+  type Cluster,
+  ClusterError,
+  type FeedBatch,
+  findLotOfKey,
+  isPrivate,
+  keys,
+} from '../../../state-cluster/engine.ts'
 import type { Holder } from '../limits/budget.ts'
 import { refuse } from '../ws/refuse.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
@@ -150,7 +157,8 @@ export class Boards {
   #mark(key: string): void {
     const auctionId = findLotOfKey(key)
     if (auctionId !== undefined) this.lots.all.get(auctionId as AuctionId)?.markOutdated()
-    else if (key.startsWith(bidsPrefix)) for (const board of this.#findBoards(key.slice(bidsPrefix.length))) board.doubt()
+    else if (key.startsWith(bidsPrefix))
+      for (const board of this.#findBoards(key.slice(bidsPrefix.length))) board.doubt()
     else if (key.startsWith(paddlesPrefix)) this.doubt(key.slice(paddlesPrefix.length))
     else if (key === keys.corrections) for (const board of this.#boards.values()) board.doubt()
     else if (key === keys.everything) this.markAllOutdated()

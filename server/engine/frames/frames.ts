@@ -374,7 +374,10 @@ export function wireView(view: AuctionView, you?: Standing, ranking?: Ranking): 
 }
 
 /** The fields of a view that differ between its readers. */
-export function wireOwnPart(view: AuctionView, you: Standing): Pick<WireView, 'outcome'> & { you: WireStanding } {
+export function wireOwnPart(
+  view: AuctionView,
+  you: Standing,
+): Pick<WireView, 'outcome'> & { you: WireStanding } {
   const outcome = findOutcome(view, you)
   return outcome === undefined ? { you: wireStanding(you) } : { you: wireStanding(you), outcome }
 }

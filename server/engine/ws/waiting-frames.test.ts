@@ -16,14 +16,10 @@ class Scene {
   readonly handled: { readonly name: string; readonly id: number; readonly receivedAtMs: number }[] = []
   readonly closed: string[] = []
   readonly scheduler = new Scheduler({ clock: this.clock })
-  readonly #frames = new WaitingFrames<number>(
-    this.scheduler,
-    this.clock,
-    (session, id) => {
-      this.handled.push({ name: session.id, id, receivedAtMs: session.receivedAtMs })
-      this.clock.advance(this.frameMs)
-    },
-  )
+  readonly #frames = new WaitingFrames<number>(this.scheduler, this.clock, (session, id) => {
+    this.handled.push({ name: session.id, id, receivedAtMs: session.receivedAtMs })
+    this.clock.advance(this.frameMs)
+  })
   /** How long it takes to handle a frame. */
   frameMs = 0
 
