@@ -15,7 +15,7 @@ import type {
 } from '../../../protocol/office/office-search.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findPracticeSale, isPractice } from '../../../protocol/sales/practice.ts'
-import { type Cluster, reads, type SaleView } from '../../../state-cluster/index.ts'
+import { type Cluster, ClusterError, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isPeopleOn } from '../../engine/access/features.ts'
 import { isStaff, listPermissions, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
@@ -90,9 +90,15 @@ export function searchHandlers({ catalogues, clusterFor }: Engine) {
       ])
 
       const cursor = readCursor(query.after)
-      const isShallow = cursor.isShallow || invoices.items.length + people.items.length > 0
+      const hasFound = invoices.items.length + people.items.length > 0
+      const isShallow = cursor.isShallow || hasFound
+      // A busy archive must not cost the caller what was found without it.
+      const postponeLots = (error: unknown): LotPage => {
+        if (!(hasFound && error instanceof ClusterError && error.retryable)) throw error
+        return { lots: [], hasMore: true, next: writeCursor(cursor) }
+      }
       const page = seeks('lot')
-        ? await findLots(search, { ...cursor, isShallow }, lotSearch, singles)
+        ? await findLots(search, { ...cursor, isShallow }, lotSearch, singles).catch(postponeLots)
         : noLots
 
       return jsonAnswer(200, {

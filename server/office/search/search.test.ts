@@ -1,8 +1,10 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import type { OfficeSearchBody } from '../../../protocol/office/office-search.ts'
+import { ClusterError } from '../../../state-cluster/index.ts'
 import { SaleIndex } from '../../engine/catalogue/sale-index.ts'
 import { CustomerHouse } from '../../testing/customer-house.ts'
+import { LotSearch } from './lots.ts'
 
 type Sale = Awaited<ReturnType<CustomerHouse['holdSale']>>
 
@@ -160,4 +162,18 @@ test('SEARCH1: following `next` gives every matching lot and single item once', 
     }
     expect(found.sort()).toEqual(wanted.toSorted())
   }
+})
+
+test('SEARCH1: if the archive is busy, a search returns its people and offers to go on with lots', async () => {
+  const { id } = await office.send('/sales', { title: 'Tables', draft: true })
+  await office.send(`/sales/${id}/lots`, { lot: '1', title: 'A maple table', openingBid: 100 })
+  await office.send('/people', { name: 'Mary Maple' })
+  vi.spyOn(LotSearch.prototype, 'find').mockRejectedValueOnce(new ClusterError('overloaded', 'busy'))
+
+  const found = await office.send<OfficeSearchBody>('/search?q=maple')
+  expect(found).toMatchObject({ people: [{ name: 'Mary Maple' }], lots: [], hasMore: true })
+  expect(await office.send(`/search?q=maple&after=${found.next}`)).toMatchObject({
+    people: [],
+    lots: [{ title: 'A maple table' }],
+  })
 })
