@@ -1,4 +1,5 @@
 /** Looks for running members from a data folder that is about to go on without them. */
+import { isKeyRefusal } from '../../lib/wire/psk.ts'
 import { CallClient, encodeJson, readBody } from './calls.ts'
 import { type MemberFile, nameMember } from './member-file.ts'
 import { MemberNetwork } from './network.ts'
@@ -17,8 +18,10 @@ export async function listRunning(file: MemberFile): Promise<string[]> {
       )
       return [nameMember(nodeId)]
     } catch (error) {
-      // Members that have removed this one are running, too.
-      return Object(error).code === 'member_removed' ? [nameMember(nodeId)] : []
+      // Members that have removed this one are running too, and so are those with a newer key than this folder's.
+      const { cause, code } = Object(error)
+      const isRunning = code === 'member_removed' || (nodeId !== file.nodeId && isKeyRefusal(cause))
+      return isRunning ? [nameMember(nodeId)] : []
     }
   })
   const running = await Promise.all(probes)
