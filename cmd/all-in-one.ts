@@ -37,6 +37,7 @@ import {
   startNotifier,
   visitDeadLetters,
 } from '../services/notifier/index.ts'
+import { startAlarms } from './start/alarms.ts'
 import { type Options, sections } from './start/settings.ts'
 import { startSingleServer } from './start/single-server.ts'
 import type { StartTopology, Topology } from './start/topology.ts'
@@ -101,7 +102,7 @@ async function startHouse(
   const pictures = config.server.pictures ?? join(dataDir, 'pictures')
   const pictureStores = await topology.startPictures?.(pictures)
   const places = { config: { ...config.server, pictures }, pictureStores, webDir }
-  const { notifier, forServer } = await startNotifications(start, options, topology, office, {
+  const { notifier, forServer, sharedAlarms } = await startNotifications(start, options, topology, office, {
     hadBuyers,
     drill,
     buyers: () => buyersIn(cluster, places),
@@ -142,6 +143,12 @@ async function startHouse(
   })
 
   await start(officeService(office, server, notifier, backups.followOffice))
+  await startAlarms(start, options, {
+    cluster,
+    findMailer: () => (drill.isOn ? undefined : notifier.mailer),
+    readChecks: async () => (await server.checkReadiness()).checks,
+    shared: sharedAlarms,
+  })
 
   await topology.announce?.(server)
   return { server, topology, providers: orders?.providers, drill: drill.reason }
@@ -278,7 +285,7 @@ async function startNotifications(
     notifications,
     ...(await shared?.start(start, notifier, { notifications, byHand, config, drill: parts.drill })),
   }
-  return { notifier, forServer }
+  return { notifier, forServer, sharedAlarms: shared?.shareAlarms() }
 }
 
 async function startServing(

@@ -26,6 +26,7 @@ export async function startServer(given: ServerOptions): Promise<RunningServer> 
   const { engine, office } = await startEngine(options, (parts) => openOffice(parts, options))
   return {
     ...engine,
+    checkReadiness: office.checkReadiness,
     changeMail: office.changeMail,
     changeTexts: office.changeTexts,
     changeCards: office.changeCards,

@@ -16,6 +16,8 @@ import {
   visitDeadLetters,
 } from '../../services/notifier/index.ts'
 import { deadlines } from '../process/settings.ts'
+import { toldSchema } from '../alarms/alarm-mail.ts'
+import type { SharedAlarms } from '../alarms/readiness-alarms.ts'
 import { SharedDeadLetters } from './dead-letters.ts'
 import { Deliverer, electEveryMs } from './deliverer.ts'
 import { judgeMembers } from './health.ts'
@@ -141,6 +143,14 @@ export class MemberNotifications {
           yield* visit(decide)
         },
       },
+    }
+  }
+
+  shareAlarms(): SharedAlarms {
+    return {
+      memberName: this.#member.name,
+      told: this.#member.share('readiness-mail', toldSchema),
+      isSender: () => this.#deliverer.isSelf(),
     }
   }
 

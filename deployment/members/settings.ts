@@ -38,7 +38,7 @@ export const memberSection = configSection('member', {
   },
   memberDownMailMs: {
     is: integer(0, 86_400_000).default(300_000),
-    doc: 'How long a member must be down, or have another problem, before the operators get an e-mail. 0 turns the e-mail off',
+    doc: 'How long a problem, such as a failing backup or a member that is down, must last before the operators get an e-mail. 0 turns the e-mail off',
   },
 })
 

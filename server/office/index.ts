@@ -32,7 +32,8 @@ import { platformHandlers } from './platforms/routes.ts'
 import { reportHandlers, type SearchLogs } from './reports/routes.ts'
 import { sales } from './sales/feature.ts'
 import { searchHandlers } from './search/routes.ts'
-import { readinessHandlers } from './setup/readiness.ts'
+import type { Readiness } from '../../protocol/operating/readiness.ts'
+import { createReadinessCheck, readinessHandlers } from './setup/readiness.ts'
 import { type OfficeSetup, setupHandlers } from './setup/setup-routes.ts'
 import { textHandlers } from './texts/routes.ts'
 import { Texts } from './texts/texts.ts'
@@ -59,8 +60,9 @@ export interface OfficeOptions {
   readonly readFreeBytes?: ReadFreeBytes
 }
 
-/** The settings that can change while the server runs. */
+/** The settings that can change while the server runs, and the checks of whether they work. */
 export interface OfficeControls {
+  checkReadiness(): Promise<Readiness>
   /** Follows a change of the `mailer` in the options. */
   changeMail(config: MailConfig, mailer: Mailer | undefined): void
   changeTexts(config: TextConfig): void
@@ -152,6 +154,7 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
     get buildPayUrl() {
       return context.cards && mailLinks.buildPayUrl
     },
+    checkReadiness: createReadinessCheck(context),
     changeMail(changed, next) {
       Object.assign(config, changed)
       if (next === context.mailer) return

@@ -128,25 +128,28 @@ function report(code: keyof typeof results, detail = ''): ReadinessCheck {
 }
 
 export function readinessHandlers(context: ReadinessContext) {
+  const check = createReadinessCheck(context)
+  return { showReadiness: async () => jsonAnswer(200, await check()) } satisfies Partial<Handlers>
+}
+
+export function createReadinessCheck(context: ReadinessContext): () => Promise<Readiness> {
   const isOnDataDisk = createSameDiskCheck(context.config.dataDir, context.clock)
-  return {
-    async showReadiness() {
-      const backup = await checkBackup(context, isOnDataDisk)
-      const { baseUrl } = context.mailLinks
-      const auctionTime = Math.round(context.readAuctionTime())
-      const checks = [
-        report(`address_${judgeReach(baseUrl)}`, baseUrl),
-        checkCertificate(context),
-        checkMail(context),
-        ...(await checkTexts(context).catch(omitWithoutCluster)),
-        await checkCards(context),
-        backup,
-        checkClock(auctionTime - context.clock.nowMs()),
-        checkDiskSpace(context.config.dataDir, context.readFreeBytes),
-      ]
-      return jsonAnswer(200, { checks, auctionTime } satisfies Readiness)
-    },
-  } satisfies Partial<Handlers>
+  return async () => {
+    const backup = await checkBackup(context, isOnDataDisk)
+    const { baseUrl } = context.mailLinks
+    const auctionTime = Math.round(context.readAuctionTime())
+    const checks = [
+      report(`address_${judgeReach(baseUrl)}`, baseUrl),
+      checkCertificate(context),
+      checkMail(context),
+      ...(await checkTexts(context).catch(omitWithoutCluster)),
+      await checkCards(context),
+      backup,
+      checkClock(auctionTime - context.clock.nowMs()),
+      checkDiskSpace(context.config.dataDir, context.readFreeBytes),
+    ]
+    return { checks, auctionTime }
+  }
 }
 
 function checkCertificate({ clock, config, readRenewalProblem }: ReadinessContext): ReadinessCheck {
