@@ -12,6 +12,7 @@
  */
 
 import { constants } from 'node:os'
+import { isatty } from 'node:tty'
 import { inspect } from 'node:util'
 import { exitCodes, run } from '../clients/cli/index.ts'
 import { readVersion } from '../deployment/process/installation.ts'
@@ -64,6 +65,20 @@ async function exitAfterFlush(code: number): Promise<void> {
   process.exit(code === exitCodes.done && hasLostOutput ? exitCodes.refused : code)
 }
 
+/** The terminal edits the line itself, so Ctrl-C stays a signal. That, or the end of the input, gives an empty answer. */
+async function prompt(question: string): Promise<string> {
+  const { createInterface } = await import('node:readline')
+  if (process.stdin.readableEnded) return ''
+
+  stderr.write(question)
+  const lines = createInterface({ input: process.stdin, terminal: false, signal: stopping.signal })
+  const answer = await new Promise<string>((resolve) => {
+    lines.once('line', resolve).once('close', () => resolve(''))
+  })
+  lines.close()
+  return answer
+}
+
 const shell: Shell = {
   io: {
     stdout,
@@ -71,6 +86,7 @@ const shell: Shell = {
     env: process.env,
     signal: stopping.signal,
     runInBackground,
+    ...([0, 1, 2].every(isatty) && { prompt }),
   },
   serving() {
     stopsItself = true

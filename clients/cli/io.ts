@@ -21,6 +21,8 @@ export interface Io {
   readonly env: Readonly<Record<string, string | undefined>>
   /** Aborted by Ctrl-C: `watch` and `rehearse` finish and report. */
   readonly signal: AbortSignal
+  /** Asks a question and resolves with the typed line. Absent unless a person is at a terminal. */
+  readonly prompt?: (question: string) => Promise<string>
   /**
    * A long job calls this to lower its priority, so that it does not slow down a server on the same machine.
    */

@@ -262,3 +262,32 @@ it('TAX1 gives lots the classes that a column names, and stops at an unknown one
   expect(await loadClass('book')).toMatchObject({ code: 0 })
   expect((await readViews(id)).map(({ chargeClass }) => chargeClass)).toEqual(['Book', undefined])
 })
+
+const lastYear = 'lot,name,starting_price,winner_name,Wood,Helper\n1,Chest,100,Ann Weller,oak,Ben Ortiz'
+
+it('CLI41 keeps people private, and warns a script of each unknown column that it publishes', async () => {
+  const id = await create()
+  const { stderr } = await sale('import', id, save('old.csv', lastYear), '--public', 'Wood')
+  expect(stderr.match(/unknown column "\w+"/g)).toEqual(['unknown column "Helper"'])
+  expect((await readViews(id))[0]?.item).toEqual({ wood: 'oak', helper: 'Ben Ortiz' })
+
+  await sale('import', id, save('old.csv', lastYear), '--private', 'Helper')
+  expect((await readViews(id))[0]?.item).toEqual({ wood: 'oak' })
+})
+
+it('CLI41 asks a person about each unknown column, and only once for a sale', async () => {
+  const id = await create()
+  const argv = ['sale', 'import', id, save('old.csv', lastYear), '--token', house.operatorToken]
+  const questions: string[] = []
+  async function answer(question: string): Promise<string> {
+    questions.push(question)
+    return question.includes('Wood') ? 'y' : ''
+  }
+
+  for (let run = 0; run < 2; run++) await startVerb(argv, { MARTILLO_URL: house.server.url }, answer).ended
+  expect(questions).toEqual([
+    'Show the column "Wood" (oak) to everybody? [y/N] ',
+    'Show the column "Helper" (Ben Ortiz) to everybody? [y/N] ',
+  ])
+  expect((await readViews(id))[0]?.item).toEqual({ wood: 'oak' })
+})

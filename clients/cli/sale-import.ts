@@ -32,6 +32,7 @@ import { type FixOptions, readFixes, skipInvalid } from './row-fixes.ts'
 import { isDenied, print, readSale } from './sale-shared.ts'
 import { Target, type TargetOptions } from './target.ts'
 import { readBytes } from './text-file.ts'
+import { settleUnknownColumns } from './unknown-columns.ts'
 import { readDuration, readInteger, readMoment, readSaleId } from './values.ts'
 
 export interface ImportOptions extends TargetOptions, ColumnOptions, FixOptions {
@@ -168,19 +169,16 @@ export async function importCatalogue(
   const target = new Target(options, io)
   const isDryRun = options.dryRun === true
   const { sale } = await readSale(target, readSaleId(id))
-  const { charges, currency } = sale
+  const { charges, currency, sections } = sale
   const defaults = readDefaults(sale, options, io)
   const catalogue = await openFile(file, currency, options)
   const photos = options.pictures === undefined ? [] : listPhotos(options.pictures)
   const { existing, staff } = await readExisting(target, sale, isDryRun)
-  const proposed = proposeMapping(catalogue, {
-    currency,
-    unknown: 'public',
-    existing,
-    sections: sale.sections,
-    charges,
-  })
-  const mapping = { ...applyChoices(proposed, options), ...readAmountOptions(options), sale }
+  const propose = (unknown: 'private' | 'public'): Mapping =>
+    applyChoices(proposeMapping(catalogue, { currency, unknown, existing, sections, charges }), options)
+  const proposals = { open: propose('public'), cautious: propose('private') }
+  const chosen = await settleUnknownColumns(proposals, io, !isDryRun && !target.isJson)
+  const mapping = { ...chosen, ...readAmountOptions(options), sale }
   if (mapping.columns.length > 0) note(io, formatColumns(mapping))
 
   const notices: Problem[] = []

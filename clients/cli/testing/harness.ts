@@ -22,7 +22,11 @@ export interface Running {
   interrupt(): void
 }
 
-export function startVerb(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Running {
+export function startVerb(
+  argv: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+  prompt?: (question: string) => Promise<string>,
+): Running {
   let stdout = ''
   let stderr = ''
   const stopping = new AbortController()
@@ -31,6 +35,7 @@ export function startVerb(argv: readonly string[], env: Readonly<Record<string, 
     stderr: { write: (text: string) => (stderr += text) },
     env: { XDG_CONFIG_HOME: process.env['XDG_CONFIG_HOME'], ...env },
     signal: stopping.signal,
+    ...(prompt && { prompt }),
   }
   return {
     ended: run(argv, io, '1.2.3').then((code) => ({ code, stdout, stderr })),

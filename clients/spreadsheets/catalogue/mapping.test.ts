@@ -136,6 +136,20 @@ describe('CLI41 the columns of a catalogue', () => {
     ])
   })
 
+  it.each([
+    'winner_name',
+    'Name of winner',
+    'Won by',
+    'SoldTo',
+    'Guest name',
+    'Solicitor',
+    'Nombre del ganador',
+  ])('keeps the people in "%s" private, but not an artist', async (heading) => {
+    const { lots } = await readText(`lot,description,opening,Artist,${heading}\n1,Chest,5,Goya,Ann Weller`)
+    expect(lots[0]).toMatchObject({ title: 'Chest', private: { [heading]: 'Ann Weller' } })
+    expect(lots[0]?.item).toEqual({ artist: 'Goya' })
+  })
+
   it('keeps unknown columns private for the office, unless the sale has published them', async () => {
     const text = 'lot,title,opening,Wood\n1,Chest,5,oak'
     expect((await readText(text, { unknown: 'private' })).lots[0]).toMatchObject({ private: { Wood: 'oak' } })

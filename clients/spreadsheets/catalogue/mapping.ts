@@ -20,7 +20,13 @@ import {
   vagueRank,
 } from './fields.ts'
 import { detailNames, readItem, type SaleLot, toText } from './lots.ts'
-import { isPrivateHeading, mentionsReserve, type PrivateValue, privateValueFinder } from './private-data.ts'
+import {
+  isPersonHeading,
+  isPrivateHeading,
+  mentionsReserve,
+  type PrivateValue,
+  privateValueFinder,
+} from './private-data.ts'
 import { matchSection } from './sections.ts'
 import { deriveTitle } from './titles.ts'
 
@@ -196,6 +202,9 @@ function proposeFields(
   const matches = columns.flatMap((column) => {
     const match = proposals.has(column) ? undefined : matchHeading(column.heading, currency)
     if (match === undefined) return []
+    // "Name of winner" is no title, but "Item name (as the winner will see it)" is.
+    if (match.field === 'title' && column.heading.split(' ').length <= 4 && isPersonHeading(column.heading))
+      return []
     if (match.field === 'section' && !namesSections(column, match.rank, sections)) return []
     if (match.field === 'chargeclass' && !charges?.classes?.length) return []
     if (match.isPartial && !confirmsField(column, match.field)) return []
@@ -287,7 +296,8 @@ function proposeUnknown(
   )
     return { target: 'unset', reason: 'unclear_reserve' }
   if (column.isHidden) return { target: 'private', reason: 'hidden' }
-  if (isPrivateHeading(heading)) return { target: 'private', reason: 'private_heading' }
+  if (isPrivateHeading(heading) || isPersonHeading(heading))
+    return { target: 'private', reason: 'private_heading' }
   if (hasPrivateValue) return { target: 'private', reason: 'private_value' }
   if (stored.isPrivate(column)) return { target: 'private', reason: 'unknown' }
   return unknown === 'public' || stored.isPublic(column)

@@ -74,6 +74,22 @@ export function isPrivateHeading(heading: string): boolean {
   return privateHeading.test(folded) && !publicHeading.test(folded)
 }
 
+/** People who deal with a lot. Its artist, author or maker belongs in a catalogue. */
+const personHeading = new RegExp(
+  [
+    'winner|attendee|volunteer|solicit|procure|recipient|payer|payee|spouse|employee|user ?(name|id)|nickname',
+    'ganador|adjudicatari|asistente|voluntari|destinatari|pagador|responsable|encargad|usuario',
+    '(guest|member|person|parent|student|child|teacher|family|partner|sponsor|patron)s? ?(s )?(name|id|number)',
+    '(won|bought|given|provided|contributed|submitted|entered|added|created|updated|modified|approved|received|secured|collected|picked ?up) ?by',
+    '(sold|awarded|assigned|bill|billed|ship|shipped|deliver|delivered) ?to\\b',
+    '(vendido|adjudicado|asignado|entregado) a\\b|(ganado|comprado|aportado|conseguido|recogido) por',
+    '\\b(paddle|paleta|birthday|birth ?date|date of birth|dob|fecha de nacimiento)\\b',
+    '(^|\\b(of|del?) (the |la )?)(guest|member|person|parent|student|patron|leader|invitad[oa]|soci[oa]|persona|alumn[oa])$',
+  ].join('|'),
+)
+
+export const isPersonHeading = (heading: string): boolean => personHeading.test(foldHeading(heading))
+
 /** Every repetition is bounded, so the time is linear in the length of a cell. */
 const valueShapes: readonly (readonly [PrivateValue, RegExp])[] = [
   ['email', /[\p{L}\d._+-]@[\p{L}\d.-]{1,100}\.(?!jpe?g\b|png\b|webp\b)\p{L}{2}/iu],

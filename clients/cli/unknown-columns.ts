@@ -1,0 +1,35 @@
+/** Lets no column of a catalogue become public by surprise. Source: docs/reference/catalogue-files.md. */
+import type { MappedColumn, Mapping } from '../spreadsheets/catalogue/mapping.ts'
+import { CliFailure, exitCodes } from './failure.ts'
+import { type Io, inert, note } from './io.ts'
+import { clip, plain } from './text.ts'
+
+/**
+ * Asks about each filled column that `open` publishes and `cautious` does not. Where nobody can be asked, the column is
+ * published with a warning, because scripts rely on that.
+ */
+export async function settleUnknownColumns(
+  { open, cautious }: { readonly open: Mapping; readonly cautious: Mapping },
+  io: Io,
+  mayAsk: boolean,
+): Promise<Mapping> {
+  async function settle(column: MappedColumn, kept: MappedColumn): Promise<MappedColumn> {
+    if (column.target === kept.target || column.samples.length === 0) return column
+
+    const name = `"${clip(plain(column.heading), 40)}"`
+    if (!mayAsk || io.prompt === undefined) {
+      note(io, `warning: the unknown column ${name} becomes public; choose with --public or --private`)
+      return column
+    }
+
+    const samples = clip(plain(column.samples.join(', ')), 60)
+    const answer = await io.prompt(inert(`Show the column ${name} (${samples}) to everybody? [y/N] `))
+    if (io.signal.aborted) throw new CliFailure(exitCodes.refused, 'interrupted: no lot was added or changed')
+    return /^y(es)?$/i.test(answer.trim()) ? column : kept
+  }
+
+  const columns: MappedColumn[] = []
+  for (const [at, column] of open.columns.entries())
+    columns.push(await settle(column, cautious.columns[at] ?? column))
+  return { ...open, columns }
+}
