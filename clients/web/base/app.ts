@@ -3,6 +3,7 @@
  *
  * A new identity gets a new session. The views of the old session are removed first.
  */
+
 import {
   ClientError,
   type HouseHttp,
@@ -19,6 +20,7 @@ import { MissingCodeError, reloadReason } from './load-code.ts'
 import { StorageBlockedError } from './storage.ts'
 import { t } from './text.ts'
 import { Ticker } from './ticker.ts'
+import type { Question } from './ui/question.ts'
 import { sentenceOf } from './words.ts'
 
 export type Tone = 'good' | 'bad' | 'plain'
@@ -55,7 +57,7 @@ export interface App {
   /** Shows a toast for a few seconds. Screen readers announce it. */
   say(text: string, tone: Tone): void
   /** Asks for confirmation of an irreversible action. `deed` labels the confirm button. */
-  ask(question: string, deed: string): Promise<boolean>
+  ask(question: Question, deed: string): Promise<boolean>
   go(hash: string): void
 }
 

@@ -8,7 +8,7 @@
  */
 import { type Amount, digitsOf } from '../../../protocol/money.ts'
 import { type AmountNotation, amountFault, amountText, parseAmount } from '../../core/amounts.ts'
-import { locale as pageLocale } from './text.ts'
+import { type MoneyText, locale as pageLocale } from './text.ts'
 
 const formats = new Map<string, Intl.NumberFormat>()
 const notations = new Map<string, AmountNotation>()
@@ -59,18 +59,20 @@ function notationOf(currency: string, locale: string | undefined): AmountNotatio
 }
 
 /** As `€1,234.50`; in the browser's language unless another is named. */
-export function money(amount: Amount, currency: string, locale = pageLocale): string {
-  return formatOf(currency, locale).format(amountText(amount, currency) as Intl.StringNumericLiteral)
+export function money(amount: Amount, currency: string, locale = pageLocale): MoneyText {
+  return formatOf(currency, locale).format(
+    amountText(amount, currency) as Intl.StringNumericLiteral,
+  ) as MoneyText
 }
 
 /** Like `money`, but drops a zero fraction, as in `€1,234`. For buttons and chart axes. */
-export function shortMoney(amount: Amount, currency: string, locale = pageLocale): string {
+export function shortMoney(amount: Amount, currency: string, locale = pageLocale): MoneyText {
   const text = amountText(amount, currency)
   if (!/\.0+$/.test(text)) return money(amount, currency, locale)
   const parts = formatOf(currency, locale).formatToParts(text as Intl.StringNumericLiteral)
   return parts
     .flatMap(({ type, value }) => (type === 'decimal' || type === 'fraction' ? [] : [value]))
-    .join('')
+    .join('') as MoneyText
 }
 
 /** The symbol beside an input, as `€`. */

@@ -69,7 +69,17 @@ export function translated(english: string): string {
   return Object.hasOwn(catalogue, english) ? (catalogue[english] as string) : english
 }
 
+/** An amount, or a text that contains one. The mark exists only in the types, where `Question` checks it. */
+export type MoneyText = string & { readonly hasAmount: true }
+export type PlainText = string & { readonly hasAmount?: never }
+
 /** The template tag that translates a text into the page's language. */
+export function t<Values extends readonly (string | number)[]>(
+  parts: TemplateStringsArray,
+  ...values: Values
+): true extends { [At in keyof Values]: Values[At] extends MoneyText ? true : false }[number]
+  ? MoneyText
+  : string
 export function t(parts: TemplateStringsArray, ...values: readonly (string | number)[]): string {
   const key = parts.reduce((text, part, at) => `${text}{${at - 1}}${part}`)
   return translated(key).replace(/\{(\d)\}(\.?)/g, (_, at, stop) => {

@@ -20,12 +20,13 @@ export function PaperResults({ sale, rostrum, results }: ResultsProps): JSX.Elem
     if (amount === null) throw new FieldError('amount', t`Enter an amount.`)
     const number = numberOf(lot)
     const price = shortMoney(amount, sale.currency)
+    const person = t`Paddle ${paddle}`
     const result: HttpRequestOf<'enterPaperResult'> = { paddle, amount }
     // A mistyped lot number must not silently take a lot from its buyer.
     const { hammerPrice, purchase, winner } = results.amend(lot)
     if (winner != null && hammerPrice != null && (winner !== `paddle-${paddle}` || hammerPrice !== amount)) {
-      const question = t`Lot ${number} is already sold to ${nameBidder(winner, purchase)} for ${shortMoney(hammerPrice, sale.currency)}. Use the paper result instead?`
-      if (!(await app.ask(question, t`Use the paper result`))) return undefined
+      const text = t`Lot ${number} is already sold to ${nameBidder(winner, purchase)} for ${shortMoney(hammerPrice, sale.currency)}. Use the paper result instead?`
+      if (!(await app.ask({ person, amount: price, text }, t`Use the paper result`))) return undefined
       result.overrides = true
     }
     for (;;) {
@@ -34,11 +35,12 @@ export function PaperResults({ sale, rostrum, results }: ResultsProps): JSX.Elem
         return t`Lot ${number} sold to paddle ${paddle} for ${price}.`
       } catch (error) {
         if (isRefusal(error, 'reserve_not_met') && !result.belowReserve) {
-          if (!(await app.ask(t`${price} is below the reserve.`, t`Sell below the reserve`))) return undefined
+          const text = t`${price} is below the reserve.`
+          if (!(await app.ask({ person, amount: price, text }, t`Sell below the reserve`))) return undefined
           result.belowReserve = true
         } else if (isRefusal(error, 'bid_too_low') && !result.overrides) {
-          const question = t`Lot ${number} already has a bid or a buyer at ${price} or more. Use the paper result instead?`
-          if (!(await app.ask(question, t`Use the paper result`))) return undefined
+          const text = t`Lot ${number} already has a bid or a buyer at ${price} or more. Use the paper result instead?`
+          if (!(await app.ask({ person, amount: price, text }, t`Use the paper result`))) return undefined
           result.overrides = true
         } else throw error
       }

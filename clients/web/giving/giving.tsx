@@ -171,8 +171,8 @@ interface OwnPledgesProps {
 function OwnPledges({ saleId, pledges }: OwnPledgesProps): JSX.Element {
   const app = useApp()
   async function cancel(pledge: PledgeBody): Promise<void> {
-    const question = t`Take back “${describePledge(pledge)}” (${money(pledge.total, pledge.currency)})?`
-    if (!(await app.ask(question, t`Take it back`))) return
+    const text = t`Take back “${describePledge(pledge)}” (${money(pledge.total, pledge.currency)})?`
+    if (!(await app.ask({ isOwn: true, text }, t`Take it back`))) return
     await cancelPledge(app.http, saleId, pledge)
   }
   return (

@@ -40,11 +40,8 @@ export function PledgeDialog({ saleId, giving, choice, onClose }: PledgeDialogPr
     try {
       const { repeated, status, total } = await sendOnce(request, (key) => send(request, key))
       const sum = money(total, currency)
-      if (
-        repeated &&
-        !(await app.ask(t`You have already pledged ${sum} for this. Add the same again?`, t`Add again`))
-      )
-        return onClose()
+      const text = t`You have already pledged ${sum} for this. Add the same again?`
+      if (repeated && !(await app.ask({ isOwn: true, text }, t`Add again`))) return onClose()
       const again = { ...request, again: true } as const
       const made = repeated ? await sendOnce(again, (key) => send(again, key)) : { status }
       if (made.status === 'waiting')

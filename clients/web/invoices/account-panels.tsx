@@ -155,8 +155,9 @@ export function OfferView({
   const app = useApp()
   const { auctionId, currency, expiresAt, title, total } = offer
   async function answer(accept: boolean): Promise<void> {
+    const text = t`Buy “${title}” for a total of ${money(total, currency)}?`
     const isSure = accept
-      ? await app.ask(t`Buy “${title}” for a total of ${money(total, currency)}?`, t`Accept`)
+      ? await app.ask({ isOwn: true, text }, t`Accept`)
       : await app.ask(t`Decline “${title}”? It will not be offered to you again.`, t`Decline`)
     if (!isSure) return
     const status = await send(accept)

@@ -9,6 +9,7 @@ import type { InvoiceBody, InvoiceLineBody, PaymentBody } from '../../../protoco
 import { feeCoverDescription } from '../../../protocol/sales/guest-terms.ts'
 import type { PaddleBody } from '../../../protocol/sales/sale-answers.ts'
 import { money } from '../base/money-text.ts'
+import type { MoneyText } from '../base/text.ts'
 import { locale, t } from '../base/text.ts'
 
 export const statusWords: Readonly<Record<InvoiceStatus, string>> = {
@@ -63,8 +64,8 @@ export const lineKindWords: Readonly<Record<ExtraLineKind, string>> = {
 }
 
 /** Like `money`, for an amount that may be negative. */
-export const formatSigned = (amount: number, currency: string): string =>
-  `${amount < 0 ? '−' : ''}${money(Math.abs(amount), currency)}`
+export const formatSigned = (amount: number, currency: string): MoneyText =>
+  `${amount < 0 ? '−' : ''}${money(Math.abs(amount), currency)}` as MoneyText
 
 export function describeLine({ description, kind, lot, quantity = 1 }: InvoiceLineBody): string {
   if (description === feeCoverDescription) return t`Donation to cover the card fee`

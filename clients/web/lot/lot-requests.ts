@@ -4,6 +4,7 @@
  * Every bid ends in exactly one action: answered or failed. A failure is shown to the reader, unless they
  * have left the page or the auction does not exist, which the page reports itself.
  */
+
 import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import type { RecentActivity } from '../../../protocol/auctions/bid-entry.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
@@ -17,7 +18,8 @@ import { billWords } from '../auction/bill-words.ts'
 import type { LotAction, LotState } from '../auction/lot-model.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
 import { money } from '../base/money-text.ts'
-import { t } from '../base/text.ts'
+import { type MoneyText, t } from '../base/text.ts'
+import type { Question } from '../base/ui/question.ts'
 import { isFalling, isHidden } from '../base/words.ts'
 
 /** The number of events that one history request covers. */
@@ -34,16 +36,22 @@ function findDoubt(
   auction: AuctionView,
   you: Standing,
   amount: Amount,
-): readonly [string, string] | undefined {
-  const format = (minor: Amount): string => money(minor, auction.currency)
+): readonly [Question, string] | undefined {
+  const format = (minor: Amount): MoneyText => money(minor, auction.currency)
   const bid = format(amount)
   if (weakensBid(auction, you, amount))
     return [
-      t`You have already bid ${format(you.maxBid ?? 0)}. Replace that bid with ${bid}?`,
+      {
+        isOwn: true,
+        text: t`You have already bid ${format(you.maxBid ?? 0)}. Replace that bid with ${bid}?`,
+      },
       t`Change to ${bid}`,
     ]
   if (isLargeJump(auction, amount))
-    return [t`The asking bid is ${format(auction.askingBid)}. Do you mean ${bid}?`, t`Bid ${bid}`]
+    return [
+      { isOwn: true, text: t`The asking bid is ${format(auction.askingBid)}. Do you mean ${bid}?` },
+      t`Bid ${bid}`,
+    ]
   return undefined
 }
 
@@ -172,8 +180,8 @@ export class LotRequests {
         false,
       )
     const cost = bill === undefined ? '' : ` ${bill.total}.`
-    const question = t`Buy “${auction.title}” for ${price}?${cost} This ends the auction.`
-    if (!(await this.#app.ask(question, t`Buy for ${price}`))) return
+    const text = t`Buy “${auction.title}” for ${price}?${cost} This ends the auction.`
+    if (!(await this.#app.ask({ isOwn: true, text }, t`Buy for ${price}`))) return
     this.#store.dispatch({ type: 'bid_sent', bid: { kind: 'exact' } })
     await this.#settle(this.#app.session.buyNow({ auctionId: this.#auctionId, ...seen }))
   }

@@ -49,8 +49,8 @@ export function useBidDraft(
   const picked = entered.value?.picked
   const isPassed = picked !== undefined && (isFalling(auction) ? picked > least : picked < least)
   const own = isPassed ? undefined : entered.value
-  // A price that falls with the clock only gets better for the reader.
-  const canWorsen = own === undefined && offered !== '' && auction.schedule === undefined
+  // A price that falls with the clock can rise too, because an outage sets it back.
+  const canWorsen = own === undefined && offered !== ''
   const cost = isFalling(auction) ? -least : least
   return {
     text: own?.text ?? offered,

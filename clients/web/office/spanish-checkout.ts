@@ -100,4 +100,5 @@ export const spanish: Readonly<Record<string, string>> = {
   'No payments were recorded on this day.': 'Ese día no se registró ningún pago.',
   Cashier: 'Cajero',
   'Refunds of {0} have been deducted.': 'Se han descontado reembolsos por {0}.',
+  'All {0} bidders': 'Los {0} postores',
 }

@@ -39,13 +39,14 @@ function MarkForm({ order, awaited: { canFail, mark, step } }: MarkFormProps): J
 
   async function markDone(): Promise<void> {
     const total = money(order.total, order.currency)
+    const about = { person: order.buyerName ?? order.buyerId, amount: total }
     // A mark cannot be taken back, and the next step's button appears in the same place.
     const questions = {
-      paid: t`Has the buyer paid ${total}?`,
+      paid: { ...about, text: t`Has the buyer paid ${total}?` },
       packed: t`Is the order packed?`,
       delivered: t`Does the buyer have the order?`,
       returned: t`Is the order back in stock?`,
-      refunded: t`Have you returned ${total} to the buyer?`,
+      refunded: { ...about, text: t`Have you returned ${total} to the buyer?` },
     }
     if (!(await app.ask(questions[mark], labels[mark]))) return
     const trackingNumber = tracking.value.trim()

@@ -3,16 +3,19 @@
  *
  * A dialog keeps the values with which it was opened, and stays until its user closes it or leaves the page.
  */
+
 import { type Signal, useSignal } from '@preact/signals'
 import { type ComponentChildren, createContext, type JSX } from 'preact'
-import { useContext } from 'preact/hooks'
+import { useContext, useLayoutEffect } from 'preact/hooks'
 import { sentenceFor } from '../base/app.ts'
+import { declineQuestions } from '../base/ui/confirm.tsx'
 import { SalePermissions } from './permissions.tsx'
 
 const ShownDialog = createContext<Signal<JSX.Element | undefined> | undefined>(undefined)
 
 export function DialogHost({ children }: { readonly children: ComponentChildren }): JSX.Element {
   const shown = useSignal<JSX.Element | undefined>(undefined)
+  useLayoutEffect(() => declineQuestions, [])
   return (
     <ShownDialog.Provider value={shown}>
       {children}

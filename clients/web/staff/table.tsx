@@ -8,9 +8,12 @@
  *
  * Without that column, each row on a phone is a list of labelled values, which suits a comparison or a form.
  */
+
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX, TargetedMouseEvent } from 'preact'
+import { useRef } from 'preact/hooks'
 import { t } from '../base/text.ts'
+import { useRowPlaces } from './row-places.ts'
 
 const rowsStep = 50
 
@@ -77,8 +80,7 @@ function openRow({ currentTarget, target }: TargetedMouseEvent<HTMLElement>): vo
 
 export function Table<Row>({ rows, keyOf, empty, columns, onOpen, loadMore }: TableProps<Row>): JSX.Element {
   const count = useSignal(rowsStep)
-  if (rows.length === 0) return <p class="hint">{empty}</p>
-
+  const body = useRef<HTMLTableSectionElement>(null)
   const shownRows = rows.slice(0, count.value)
   const filled = columns
     .filter((column) => column !== false)
@@ -93,6 +95,10 @@ export function Table<Row>({ rows, keyOf, empty, columns, onOpen, loadMore }: Ta
   const details = filled.filter(isDetail)
   const shown = filled.map((column) => ({ ...column, classes: listClasses(column, details) }))
   const isList = shown.some(({ traits }) => traits.includes('title'))
+
+  const hasActs = onOpen !== undefined || shown.some(({ traits }) => traits.includes('acts'))
+  const rowPlaces = useRowPlaces(shownRows.map(keyOf), body, hasActs && rows.length > 0)
+  if (rows.length === 0) return <p class="hint">{empty}</p>
 
   function showMore(): void {
     count.value += rowsStep
@@ -111,22 +117,26 @@ export function Table<Row>({ rows, keyOf, empty, columns, onOpen, loadMore }: Ta
             ))}
           </tr>
         </thead>
-        <tbody>
-          {shownRows.map((row, at) => (
-            <tr key={keyOf(row)} onClick={isList ? openRow : undefined}>
-              {shown.map(({ cells, classes, title, traits }) => (
-                <td key={title} data-label={title} class={classes}>
-                  {onOpen && traits.includes('title') ? (
-                    <button type="button" class="row-opener" onClick={() => onOpen(row)}>
-                      {cells[at]}
-                    </button>
-                  ) : (
-                    cells[at]
-                  )}
-                </td>
-              ))}
-            </tr>
-          ))}
+        <tbody ref={body}>
+          {rowPlaces.map(({ at, height = 0, key }) =>
+            at === undefined ? (
+              <div key={key} class="row-gap" style={{ height: `${height}px` }} aria-hidden="true" />
+            ) : (
+              <tr key={key} onClick={isList ? openRow : undefined}>
+                {shown.map(({ cells, classes, title, traits }) => (
+                  <td key={title} data-label={title} class={classes}>
+                    {onOpen && traits.includes('title') ? (
+                      <button type="button" class="row-opener" onClick={() => onOpen(shownRows[at] as Row)}>
+                        {cells[at]}
+                      </button>
+                    ) : (
+                      cells[at]
+                    )}
+                  </td>
+                ))}
+              </tr>
+            ),
+          )}
         </tbody>
       </table>
       {(rows.length > count.value || loadMore !== undefined) && (

@@ -1,13 +1,15 @@
 /** A confirmation dialog for irreversible actions. Pages open it with `app.ask`. */
+
 import { render } from 'preact'
 import { t } from '../text.ts'
 import { SubmitButton } from './button.tsx'
+import type { Question } from './question.ts'
 
 /**
  * Resolves with true only if the confirm button is pressed. `deed` labels that button, and `home` is a parent in
  * which the dialog's styles apply.
  */
-export function askTwice(question: string, deed: string, home: Node = document.body): Promise<boolean> {
+export function askTwice(question: Question, deed: string, home: Node = document.body): Promise<boolean> {
   const dialog = home.appendChild(document.createElement('dialog'))
   dialog.className = 'dialog'
   dialog.setAttribute('aria-labelledby', 'question')
@@ -17,7 +19,14 @@ export function askTwice(question: string, deed: string, home: Node = document.b
   }
   render(
     <>
-      <p id="question">{question}</p>
+      <p id="question">
+        {typeof question !== 'string' && 'person' in question && (
+          <strong class="question-subject">
+            <bdi>{question.person}</bdi> · <span class="money">{question.amount}</span>{' '}
+          </strong>
+        )}
+        {typeof question === 'string' ? question : question.text}
+      </p>
       <form class="dialog-buttons" onSubmit={confirm}>
         <button type="button" class="button button-quiet" onClick={() => dialog.close()}>{t`Go back`}</button>
         <SubmitButton>{deed}</SubmitButton>

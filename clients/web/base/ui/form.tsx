@@ -1,4 +1,5 @@
 /** Forms, labelled fields and buttons that send a request. Each runs one request at a time and shows its failure. */
+
 import { useSignal } from '@preact/signals'
 import { type ComponentChildren, createContext, type JSX } from 'preact'
 import { useContext, useId } from 'preact/hooks'
@@ -6,6 +7,7 @@ import { messageOf } from '../errors.ts'
 import { t } from '../text.ts'
 import { useApp } from './app-context.ts'
 import { Button, SubmitButton, type WhyDisabled } from './button.tsx'
+import { noteOwnChange } from './own-changes.ts'
 import type { Stake } from './use-tap-guard.ts'
 
 /** Thrown by a form's `onSubmit` to show `message` under the field with that `name`. */
@@ -55,6 +57,7 @@ export function Form({ submit, onSubmit, buttons, isLong, stake, children }: For
         message.value = { text: error instanceof FieldError ? error.message : messageOf(error), tone: 'bad' }
     } finally {
       isBusy.value = false
+      noteOwnChange()
     }
   }
 
@@ -242,6 +245,7 @@ export function ActionButton({
       app.say(messageOf(error), 'bad')
     } finally {
       isBusy.value = false
+      noteOwnChange()
     }
   }
   return (

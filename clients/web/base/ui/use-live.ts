@@ -1,8 +1,10 @@
 /** The one way in which a page shows the server's data, besides `session.lot`. */
+
 import { useLayoutEffect, useState } from 'preact/hooks'
 import type { LiveLoad, LiveQueryOptions } from '../../../core/index.ts'
 import { messageOf } from '../errors.ts'
 import { useLotApp } from './app-context.ts'
+import { noteOwnChange } from './own-changes.ts'
 
 export interface Live<Data> {
   /** Stays during an interruption, and while new inputs load, so that the page does not jump. */
@@ -30,8 +32,12 @@ export function useLive<Data>(
   useLayoutEffect(() => {
     setShown((before) => (before.isLive ? { ...before, isLive: false } : before))
     const query = live.query(load, options)
+    // New inputs are the reader's search or filter.
+    let isAwaited = shown !== loading
     return query.subscribe(() => {
       const { data, error, isLive } = query.getSnapshot()
+      if (isAwaited) noteOwnChange()
+      isAwaited &&= !isLive
       setShown({ data, error: error === undefined ? undefined : messageOf(error), isLive })
     })
   }, [live, ...inputs])

@@ -1,9 +1,11 @@
 /** Loads a value that must hold still: a form's starting values, a preview, or an amount that is about to be confirmed. */
+
 import { useSignal } from '@preact/signals'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { ClientError, type HouseHttp, ProblemError } from '../../../core/index.ts'
 import { messageOf } from '../errors.ts'
 import { useLotApp } from './app-context.ts'
+import { noteOwnChange } from './own-changes.ts'
 
 const retryMs = 3_000
 
@@ -37,8 +39,9 @@ export function useSnapshot<Data>(
         return { error: messageOf(error) }
       },
     )
-    if (turn === latest.turn) state.value = next
-    else await latest.done
+    if (turn !== latest.turn) return await latest.done
+    state.value = next
+    noteOwnChange()
   }
 
   function retake(): Promise<void> {

@@ -47,9 +47,10 @@ export function ChargeButton({ invoice }: { readonly invoice: InvoiceBody }): JS
   const dueNow = useRef(0)
   dueNow.current = position.toAsk
   async function charge(): Promise<void> {
+    const text = warnOfCharge(t`Charge ${money(position.toAsk, currency)} to this buyer’s saved card?`)
     if (
       !(await app.ask(
-        warnOfCharge(t`Charge ${money(position.toAsk, currency)} to this buyer’s saved card?`),
+        { person: invoice.name ?? invoice.bidderId, amount: money(position.toAsk, currency), text },
         t`Charge`,
       ))
     )

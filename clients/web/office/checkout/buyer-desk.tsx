@@ -189,8 +189,12 @@ interface Unconfirmed {
 
 async function confirmHandOver(app: App, buyer: CheckoutBuyerBody, currency: string): Promise<boolean> {
   const unpaid = buyer.balance + buyer.position.writtenOff + buyer.position.waiting
-  const question = t`This buyer still owes ${money(Math.max(0, unpaid), currency)}. Hand over the lots anyway?`
-  if (unpaid > 0 && !(await app.ask(question, t`Mark collected`))) return false
+  const text = t`This buyer still owes ${money(Math.max(0, unpaid), currency)}. Hand over the lots anyway?`
+  if (
+    unpaid > 0 &&
+    !(await app.ask({ person: nameBuyer(buyer), amount: money(unpaid, currency), text }, t`Mark collected`))
+  )
+    return false
   return confirmDespiteDebts(app, buyer.otherDebts, t`Hand over anyway`)
 }
 
@@ -285,6 +289,7 @@ function Payment(props: BuyerDeskProps): JSX.Element {
       )}
       {buyer.balance > 0 && (
         <MoneyForm
+          person={nameBuyer(buyer)}
           kind="payment"
           currency={currency}
           suggested={buyer.balance}

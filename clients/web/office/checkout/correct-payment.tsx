@@ -78,7 +78,9 @@ function CorrectionDialog({ invoice, payment, onDone }: CorrectionProps): JSX.El
     const owed = Math.max(0, found.balance)
     const question = t`Move ${sum} to ${nameBuyer(found)}, who owes ${money(owed, currency)}?`
     const rest = tenderAmount > owed ? ` ${t`The rest is kept as credit.`}` : ''
-    return (await app.ask(question + rest, t`Move payment`)) ? found.bidderId : undefined
+    return (await app.ask({ person: nameBuyer(found), amount: sum, text: question + rest }, t`Move payment`))
+      ? found.bidderId
+      : undefined
   }
   async function correct(): Promise<void> {
     const why = {

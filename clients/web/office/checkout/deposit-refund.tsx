@@ -33,7 +33,12 @@ export function DepositRefund({ buyer, ...props }: DepositRefundProps): JSX.Elem
     <>
       <p class="office-warning">{t`${money(amount, props.currency)} of the deposit was not needed. Pay it back to this buyer.`}</p>
       <div class="actions">
-        <RefundButton {...props} label={t`Record the deposit’s refund`} refund={{ amount, bidderId }} />
+        <RefundButton
+          {...props}
+          person={buyer.name ?? bidderId}
+          label={t`Record the deposit’s refund`}
+          refund={{ amount, bidderId }}
+        />
       </div>
     </>
   )
@@ -68,6 +73,7 @@ function PartnerDeposit({ partner, ...sale }: PartnerDepositProps): JSX.Element 
           {...sale}
           label={t`Record the deposit’s refund`}
           about={name}
+          person={name}
           refund={{ amount, bidderId }}
         />
       </div>
@@ -76,6 +82,7 @@ function PartnerDeposit({ partner, ...sale }: PartnerDepositProps): JSX.Element 
 }
 
 interface RefundButtonProps extends Omit<DepositRefundProps, 'buyer'> {
+  readonly person: string
   readonly label: string
   readonly about?: string
   readonly class?: string
@@ -83,7 +90,14 @@ interface RefundButtonProps extends Omit<DepositRefundProps, 'buyer'> {
   readonly refund: { readonly amount: number; readonly bidderId?: SubjectId }
 }
 
-function RefundButton({ saleId, currency, refund, onRecorded, ...look }: RefundButtonProps): JSX.Element {
+function RefundButton({
+  saleId,
+  currency,
+  person,
+  refund,
+  onRecorded,
+  ...look
+}: RefundButtonProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
   const isUpgraded = isFeatureOn('one_position')
@@ -98,7 +112,8 @@ function RefundButton({ saleId, currency, refund, onRecorded, ...look }: RefundB
   }
   async function record(): Promise<void> {
     const question = t`Have you paid ${money(amount, currency)} back? Recording it moves no money.`
-    if (!(await app.ask(`${question} ${t`This cannot be undone.`}`, t`Record refund`))) return
+    const text = `${question} ${t`This cannot be undone.`}`
+    if (!(await app.ask({ person, amount: money(amount, currency), text }, t`Record refund`))) return
     await sendOnce(refund, send).finally(onRecorded)
     app.say(t`Recorded ${money(amount, currency)}.`, 'good')
   }
@@ -132,6 +147,7 @@ export function DueDepositsPanel({
       class="button button-small"
       label={t`Record refund`}
       about={name ?? bidderId}
+      person={name ?? bidderId}
       refund={{ amount, bidderId }}
     />
   )
@@ -143,6 +159,7 @@ export function DueDepositsPanel({
             {...sale}
             class="button button-primary"
             label={t`Record all as paid back: ${money(total, currency)}`}
+            person={t`All ${bidders.length} bidders`}
             refund={{ amount: total }}
           />
         </div>

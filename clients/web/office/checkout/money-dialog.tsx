@@ -124,6 +124,7 @@ export function MoneyDialog({
         <p role="alert">{t`This invoice has been paid in the meantime. Do not take any money.`}</p>
       ) : (
         <MoneyForm
+          person={invoice.name ?? invoice.bidderId}
           kind={kind}
           currency={currency}
           suggested={like?.tenderAmount ?? like?.amount ?? due}

@@ -23,6 +23,8 @@ import type { Tender } from './take-payment.ts'
 
 interface MoneyFormProps {
   readonly kind: 'payment' | 'refund'
+  /** The name of the person who pays or is paid. */
+  readonly person: string
   readonly currency: string
   /** The amount that the form starts with. */
   readonly suggested: number
@@ -51,17 +53,23 @@ export const confirmDay = async (app: Pick<App, 'ask'>, day: string): Promise<bo
 /** Resolves with false if more money is said to have left than was due, and staff do not confirm it. */
 export const confirmExcess = async (
   app: Pick<App, 'ask'>,
+  { person, amount }: { readonly person: string; readonly amount: number },
   excess: number,
   currency: string,
 ): Promise<boolean> =>
   excess <= 0 ||
   (await app.ask(
-    t`This is ${money(excess, currency)} too much. Record it only if the money has already left. This person then owes you the excess.`,
+    {
+      person,
+      amount: money(amount, currency),
+      text: t`This is ${money(excess, currency)} too much. Record it only if the money has already left. This person then owes you the excess.`,
+    },
     t`Record it anyway`,
   ))
 
 export function MoneyForm({
   kind,
+  person,
   currency,
   suggested,
   limit,
@@ -99,13 +107,14 @@ export function MoneyForm({
     const given = readPositiveAmount(amount.value, currency)
     if (given > limit && kind === 'payment' && !givesChange && !keepCredit)
       throw new FieldError('amount', t`Enter at most ${money(limit, currency)}.`)
-    if (kind === 'refund' && !(await confirmExcess(app, given - limit, currency))) return undefined
+    if (kind === 'refund' && !(await confirmExcess(app, { person, amount: given }, given - limit, currency)))
+      return undefined
     if (!(await confirmDay(app, receivedOn.value))) return undefined
     const named = reference.value.trim()
     const twin = earlier.find(
       (one) => one.kind === kind && one.reference?.toLowerCase() === named.toLowerCase(),
     )
-    const question =
+    const text =
       twin &&
       t`${money(twin.tenderAmount ?? twin.amount, currency)} with this reference is already recorded for this buyer. Is this another sum?`
     const tender = {
@@ -115,7 +124,8 @@ export function MoneyForm({
       method: method.value,
       ...(named && { reference: named }),
     }
-    if (question && !(await app.ask(question, t`Record it too`))) return undefined
+    if (text && !(await app.ask({ person, amount: money(given, currency), text }, t`Record it too`)))
+      return undefined
     const result = await onSubmit(tender, given - tender.amount)
     method.value = undefined
     reference.value = ''

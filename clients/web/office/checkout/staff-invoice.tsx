@@ -189,6 +189,7 @@ function Corrections({ invoice, open }: ActionsProps): JSX.Element {
       {invoice.payeeId === undefined && (
         <Permitted to="invoices.adjust">
           <WriteOffButtons
+            person={invoice.name ?? invoice.bidderId}
             debt={balance}
             writtenOff={writtenOff}
             currency={currency}

@@ -16,6 +16,8 @@ import { requireReason } from '../../staff/settlement-parts.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 
 interface WriteOffProps {
+  /** The name of the debtor. */
+  readonly person: string
   /** What is owed to the house. */
   readonly debt: number
   readonly writtenOff: number | undefined
@@ -24,7 +26,7 @@ interface WriteOffProps {
 }
 
 export function WriteOffButtons(props: WriteOffProps): JSX.Element {
-  const { debt, writtenOff = 0, currency, send } = props
+  const { person, debt, writtenOff = 0, currency, send } = props
   const app = useApp()
   const sendOnce = useSendOnce()
   const open = useOpenDialog()
@@ -32,7 +34,8 @@ export function WriteOffButtons(props: WriteOffProps): JSX.Element {
   async function takeBack(): Promise<void> {
     const label = t`Take back the write-off`
     const body = { reason: label, writtenOff: false }
-    if (await app.ask(t`${money(writtenOff, currency)} will be owed again.`, label))
+    const text = t`${money(writtenOff, currency)} will be owed again.`
+    if (await app.ask({ person, amount: money(writtenOff, currency), text }, label))
       await sendOnce(body, (key) => send(body, key))
   }
   return (

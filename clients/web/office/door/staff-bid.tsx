@@ -32,7 +32,8 @@ export function StaffBidForm({
     const amount = readAmountField('amount', typedAmount.value, currency)
     if (amount === null) throw new FieldError('amount', t`Enter an amount.`)
     const sum = money(amount, currency)
-    if (!(await app.ask(t`Bid up to ${sum} on “${lot.title}” for paddle ${paddle}?`, t`Bid up to ${sum}`)))
+    const text = t`Bid up to ${sum} on “${lot.title}” for paddle ${paddle}?`
+    if (!(await app.ask({ person: t`Paddle ${paddle}`, amount: sum, text }, t`Bid up to ${sum}`)))
       return undefined
     const { auction, current } = await enterWrittenBid(app.http, lot.id, {
       paddle,
@@ -60,8 +61,8 @@ export function StaffBidForm({
     if (isMaximum.value) return leaveMaximum(lot)
     const amount = readAmountField('amount', typedAmount.value, currency) ?? lot.askingBid
     const sum = money(amount, currency)
-    if (!(await app.ask(t`Bid ${sum} on “${lot.title}” for paddle ${paddle}?`, t`Bid ${sum}`)))
-      return undefined
+    const text = t`Bid ${sum} on “${lot.title}” for paddle ${paddle}?`
+    if (!(await app.ask({ person: t`Paddle ${paddle}`, amount: sum, text }, t`Bid ${sum}`))) return undefined
     const after = await placeFloorBid(app.http, lot.id, { paddle, amount }).catch((error: unknown) => {
       throw new InputError(explainRefusal(error))
     })

@@ -114,8 +114,9 @@ function WaitingPledge({ sale, pledge }: WaitingProps & { readonly pledge: Pledg
   const { bidderId, currency, id, paddle = 1, name = t`Paddle ${paddle}`, total } = pledge
   const sum = money(total, currency)
   async function approve(): Promise<void> {
-    const question = t`Count ${sum} from ${name}? It goes on their bill and on the projector.`
-    if (await app.ask(question, t`Approve`)) await apiOf(http).approvePledge({ id: sale.id, pledgeId: id })
+    const text = t`Count ${sum} from ${name}? It goes on their bill and on the projector.`
+    if (await app.ask({ person: name, amount: sum, text }, t`Approve`))
+      await apiOf(http).approvePledge({ id: sale.id, pledgeId: id })
   }
 
   const open = useOpenDialog()

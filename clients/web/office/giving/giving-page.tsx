@@ -80,8 +80,11 @@ function Pledges({ saleId, pledges }: PledgesProps): JSX.Element {
     ].join(', ')
   async function cancel(pledge: PledgeBody): Promise<void> {
     const question = t`Cancel this pledge? ${describe(pledge)}.`
+    const person = pledge.name ?? t`Paddle ${pledge.paddle ?? ''}`
     const note = pledge.invoiceId === undefined ? '' : ` ${t`Its invoice gets a credit note.`}`
-    if (!(await app.ask(question + note, t`Cancel pledge`))) return
+    const text = question + note
+    if (!(await app.ask({ person, amount: money(pledge.total, pledge.currency), text }, t`Cancel pledge`)))
+      return
     await cancelPledge(app.http, saleId, pledge)
   }
   function showStatus({ invoiceId, status }: PledgeBody): JSX.Element | string {

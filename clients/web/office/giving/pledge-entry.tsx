@@ -74,7 +74,7 @@ export function PledgeEntry({ saleId, giving }: PledgeEntryProps): JSX.Element {
     const summary =
       'itemId' in wanted ? `${wanted.quantity} × ${item?.title}` : money(wanted.amount, currency)
     const paddles = readPaddleNumbers('paddle', input.value)
-    const question = confirm(wanted)
+    const question = confirm(wanted, paddles)
     if (question && !(await question)) return
     for (const paddle of paddles) add({ paddle, wanted, summary })
     input.value = ''
@@ -134,22 +134,24 @@ export function PledgeEntry({ saleId, giving }: PledgeEntryProps): JSX.Element {
 }
 
 /** Asks once about a typed amount that may have too many zeros. Other entries get `undefined`, and do not wait. */
-function useAmountCheck({ appeals, currency }: GivingBody): (wanted: Wanted) => Promise<boolean> | undefined {
+function useAmountCheck({
+  appeals,
+  currency,
+}: GivingBody): (wanted: Wanted, paddles: readonly number[]) => Promise<boolean> | undefined {
   const app = useApp()
   const confirmed = useRef(0)
   const levels = appeals.flatMap((appeal) => appeal.levels.map(({ amount }) => amount))
-  async function ask(amount: number): Promise<boolean> {
-    const isRight = await app.ask(
-      t`Is ${money(amount, currency)} right? It goes straight to the projector.`,
-      t`Add pledge`,
-    )
+  async function ask(amount: number, paddles: readonly number[]): Promise<boolean> {
+    const person = paddles.map((paddle) => t`Paddle ${paddle}`).join(', ')
+    const text = t`Is ${money(amount, currency)} right? It goes straight to the projector.`
+    const isRight = await app.ask({ person, amount: money(amount, currency), text }, t`Add pledge`)
     if (isRight) confirmed.current = amount
     return isRight
   }
-  return (wanted) =>
+  return (wanted, paddles) =>
     'amount' in wanted &&
     wanted.amount > Math.max(findPlausibleAmount({ currency }), confirmed.current, ...levels)
-      ? ask(wanted.amount)
+      ? ask(wanted.amount, paddles)
       : undefined
 }
 

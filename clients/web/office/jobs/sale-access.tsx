@@ -1,4 +1,5 @@
 /** Shows a sale's page only to staff whose jobs include it. The others get the first page of their own job. */
+
 import type { ComponentChildren, JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { SaleSection } from '../../base/route.ts'
@@ -6,7 +7,8 @@ import { t } from '../../base/text.ts'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { useIsOperator } from '../../staff/parts.tsx'
-import { permissionOfSection, SalePermissions } from '../../staff/permissions.tsx'
+import { permissionOfSection } from '../../staff/permissions.tsx'
+import { SaleScope } from '../../staff/sale-scope.tsx'
 
 /** Where a cashier, a clerk, a door volunteer and a bookkeeper begin. */
 const homeSections: readonly SaleSection[] = ['checkout', 'evening', 'door', 'settlement', 'invoices']
@@ -35,12 +37,12 @@ function JobAccess({ id, section, children }: SaleAccessProps): JSX.Element {
           sale?.permissions?.includes(permissionOfSection(one)) !== false
         const isRefused = section !== undefined && !mayOpen(section)
         return (
-          <SalePermissions.Provider value={sale?.permissions}>
+          <SaleScope permissions={sale?.permissions}>
             {isRefused && (
               <p class="office-warning">{t`That page is not part of your job in this sale. Ask its manager.`}</p>
             )}
             {children(isRefused && sale ? sale.id : id, [section, undefined, ...homeSections].find(mayOpen))}
-          </SalePermissions.Provider>
+          </SaleScope>
         )
       }}
     </Loaded>

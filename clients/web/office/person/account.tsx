@@ -124,6 +124,7 @@ export function AccountPanels({ from: { entries, load } }: AccountProps): JSX.El
             )}
             {paying.value && (
               <PaymentDialog
+                name={account.name ?? account.personId}
                 personId={account.personId}
                 debt={paying.value}
                 entries={entries}
@@ -183,11 +184,21 @@ function BalancePanel({ account, balance: { currency, owed }, onPay }: BalancePr
   const setOff = suggestion?.setOff
   const label = t`Set off ${money(setOff?.amount ?? 0, currency)}`
 
-  async function confirmSetOff({ creditAfter, owedAfter }: NonNullable<typeof setOff>): Promise<void> {
+  async function confirmSetOff({
+    amount,
+    creditAfter,
+    owedAfter,
+  }: NonNullable<typeof setOff>): Promise<void> {
     const question = t`This uses what you owe the customer to pay their oldest debts. They will then owe ${money(owedAfter, currency)}, and you will owe ${money(creditAfter, currency)}.`
     const request = { currency, owed }
     const warning = await warnOfUnpaidLots(app.http, account, currency)
-    if (await app.ask(`${question} ${warning}`.trim(), label))
+    const text = `${question} ${warning}`.trim()
+    if (
+      await app.ask(
+        { person: account.name ?? account.personId, amount: money(amount, currency), text },
+        label,
+      )
+    )
       await sendOnce(request, (key) =>
         apiOf(app.http).setOff({ id: account.personId, body: request, idempotencyKey: key }),
       )
@@ -232,6 +243,7 @@ function BalancePanel({ account, balance: { currency, owed }, onPay }: BalancePr
 }
 
 interface PaymentProps {
+  readonly name: string
   readonly personId: string
   /** As it was when the dialog opened, so that a payment at another desk is noticed. */
   readonly debt: Debt
@@ -240,6 +252,7 @@ interface PaymentProps {
 }
 
 function PaymentDialog({
+  name,
   personId,
   debt: { currency, owed, payment, sales },
   entries,
@@ -276,6 +289,7 @@ function PaymentDialog({
         />
       )}
       <MoneyForm
+        person={name}
         kind="payment"
         currency={currency}
         suggested={due}

@@ -59,8 +59,15 @@ export function Holdings({ personId, attendance }: HoldingsProps): JSX.Element {
   }
 
   async function cancel(pledge: PreviewItem): Promise<void> {
-    const question = t`Take “${namePledge(pledge)}” (${showAmount(pledge) || ''}) off the bill?`
-    if (!(await app.ask(question, t`Cancel the pledge`))) return
+    const person = people.find(({ bidderId }) => bidderId === pledge.bidderId)?.name ?? personId
+    const text = t`Take “${namePledge(pledge)}” (${showAmount(pledge) || ''}) off the bill?`
+    if (
+      !(await app.ask(
+        { person, amount: money(pledge.amount ?? 0, attendance.sale.currency), text },
+        t`Cancel the pledge`,
+      ))
+    )
+      return
     const kind = pledge.kind === 'order' ? 'item' : 'donation'
     await cancelPledge(app.http, saleId, { id: pledge.id ?? '', kind })
   }

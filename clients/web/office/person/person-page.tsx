@@ -1,4 +1,5 @@
 /** The page of one person: their bill, wins, pledges and bids in one sale, their details and messages, and their account. */
+
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { hashOf, type Route } from '../../base/route.ts'
@@ -6,8 +7,9 @@ import { useTitle } from '../../base/ui/use-title.ts'
 import { DebtWarning } from '../../staff/debt-warning.tsx'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { PageHead } from '../../staff/parts.tsx'
-import { permissionOfSection, SalePermissions, useMay } from '../../staff/permissions.tsx'
+import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
 import { routeToPerson } from '../../staff/person-link.tsx'
+import { SaleScope } from '../../staff/sale-scope.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { useDialogs } from '../people/person-actions.tsx'
 import { AccountHistory, AccountPanels, hasItemsElsewhere, useAccount } from './account.tsx'
@@ -43,9 +45,9 @@ export function PersonPage({ personId, saleId }: PersonPageProps): JSX.Element {
     <Loaded from={load}>
       {(profile) =>
         !isElsewhere && (
-          <SalePermissions.Provider value={profile.attendance?.sale.permissions}>
+          <SaleScope permissions={profile.attendance?.sale.permissions}>
             <Person profile={profile} isInSale={saleId !== undefined} />
-          </SalePermissions.Provider>
+          </SaleScope>
         )
       }
     </Loaded>

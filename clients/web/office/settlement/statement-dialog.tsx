@@ -13,6 +13,7 @@ import { paymentMethods } from '../../../../protocol/office/billing/invoice-term
 import { buildPath } from '../../../core/api/call.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { paperPath } from '../../../core/billing/giving.ts'
+import { money } from '../../base/money-text.ts'
 import { organisation } from '../../base/organisation.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -222,8 +223,8 @@ function Payouts({ statement }: StatementProps): JSX.Element {
   const app = useApp()
   const { saleId, consignorId, currency, payouts, balance } = statement
   async function undo({ amount, id }: PayoutBody): Promise<void> {
-    const question = t`Take ${formatSigned(amount, currency)} off this statement? Do this only if it was keyed wrongly or never arrived.`
-    if (await app.ask(question, t`Undo`))
+    const text = t`Take ${formatSigned(amount, currency)} off this statement? Do this only if it was keyed wrongly or never arrived.`
+    if (await app.ask({ person: statement.name, amount: formatSigned(amount, currency), text }, t`Undo`))
       await apiOf(app.http).undoPayout({
         id: saleId,
         consignorId,
@@ -290,6 +291,7 @@ function Payouts({ statement }: StatementProps): JSX.Element {
       <Permitted to="payouts.record">
         <div class="actions">
           <WriteOffButtons
+            person={statement.name}
             debt={-balance}
             writtenOff={statement.writtenOff}
             currency={currency}
@@ -356,12 +358,20 @@ function PayoutForm({
     if (isRepayment && payout.amount > debt)
       throw new FieldError('payout', t`Enter at most ${formatSigned(debt, currency)}.`)
     const excess = isRepayment ? 0 : payout.amount - Math.max(0, balance)
-    if (!(await confirmExcess(app, excess, currency)) || !(await confirmDay(app, paidOn.value))) return
+    if (
+      !(await confirmExcess(app, { person: statement.name, amount: payout.amount }, excess, currency)) ||
+      !(await confirmDay(app, paidOn.value))
+    )
+      return
     if (balance > 0 && !(await confirmDespiteDebts(app, statement.otherDebts, t`Record it anyway`))) return
     const again = statement.payouts.some((one) => one.reference === payout.reference)
+    const text = t`This reference has already been used for another payment.`
     if (
       again &&
-      !(await app.ask(t`This reference has already been used for another payment.`, t`Record it too`))
+      !(await app.ask(
+        { person: statement.name, amount: money(payout.amount, currency), text },
+        t`Record it too`,
+      ))
     )
       return
     await sendOnce(payout, (key) =>
