@@ -210,7 +210,9 @@ it("only the pages' router imports the office's pages", () => {
   const importers = sources.filter((file) =>
     importsOf.get(file)?.some((target) => isIn(target, 'clients/web/office')),
   )
-  expect(importers.filter((file) => !isIn(file, 'clients/web/office'))).toEqual(['clients/web/pages.tsx'])
+  expect(importers.filter((file) => !isIn(file, 'clients/web/office'))).toEqual([
+    'clients/web/other-pages.tsx',
+  ])
 })
 
 /** Practice is decided where an effect leaves the sale. A new feature goes through these files instead of asking again. */

@@ -25,6 +25,7 @@ import { revealElsewhere } from './lot/reveal-elsewhere.ts'
 import { mayBeFromCache, prepareForFailover, recallAddresses } from './preload.ts'
 import { applyBrand } from './shell/brand.ts'
 import { leavePage, showFrame, showPage } from './shell/frame.tsx'
+import { keepFocus } from './shell/keep-focus.ts'
 import { checkRelease, reloadWhileAway } from './shell/release.ts'
 import { toast } from './shell/toasts.tsx'
 
@@ -245,6 +246,7 @@ window.addEventListener('hashchange', async () => {
 })
 // A page that the browser has frozen or cached misses the first of these.
 for (const type of ['storage', 'pageshow', 'focus']) window.addEventListener(type, followOtherTabs)
+keepFocus(main)
 heedBrowser(() => house)
 reloadWhileAway()
 await waitForNextTask()

@@ -1,9 +1,9 @@
 /**
  * Loads the page for a route. Each page is a component in a file of its own, which is fetched on demand:
  *
- *     case 'desk': {
- *       const { DeskPage } = await import('./desk/desk-page.tsx')
- *       return <DeskPage saleId={route.id as SaleId} />
+ *     case 'bids': {
+ *       const { BidsPage } = await import('./account/bids-page.tsx')
+ *       return <BidsPage />
  *     }
  *
  * A page gets the `App` from `useApp` and names itself with `useTitle`. It is mounted anew on each navigation.
@@ -47,44 +47,9 @@ export async function loadPage(app: App, route: Route): Promise<JSX.Element> {
       const { AccountPage } = await import('./account/account-page.tsx')
       return <AccountPage />
     }
-    case 'office':
-    case 'house':
-    case 'manage':
-    case 'edit': {
-      const { Office } = await import('./office/office.tsx')
-      return <Office route={route} />
-    }
-    case 'desk': {
-      const { DeskPage } = await import('./desk/desk-page.tsx')
-      return <DeskPage saleId={route.id as SaleId} />
-    }
-    case 'projector': {
-      const { ProjectorPage } = await import('./desk/projector-page.tsx')
-      return <ProjectorPage saleId={route.id as SaleId} />
-    }
-    case 'room': {
-      const { RoomPage } = await import('./desk/room-page.tsx')
-      return <RoomPage saleId={route.id as SaleId} />
-    }
-    case 'logs': {
-      const { LogsPage } = await import('./office/logs-page.tsx')
-      return <LogsPage />
-    }
-    case 'reports': {
-      const { ReportsPage } = await import('./office/reports-page.tsx')
-      return <ReportsPage />
-    }
     case 'watching': {
       const { WatchingPage } = await import('./browse/watching-page.tsx')
       return <WatchingPage />
-    }
-    case 'sell': {
-      const { SellPage } = await import('./office/sell-page.tsx')
-      return <SellPage />
-    }
-    case 'order': {
-      const { OrderPage } = await import('./orders/order-page.tsx')
-      return <OrderPage id={route.id} />
     }
     case 'invoice': {
       const { InvoicePage } = await import('./invoices/invoice-page.tsx')
@@ -94,25 +59,9 @@ export async function loadPage(app: App, route: Route): Promise<JSX.Element> {
       const { SaveCardPage } = await import('./invoices/save-card-page.tsx')
       return <SaveCardPage saleId={route.id as SaleId} />
     }
-    case 'audit': {
-      const { AuditPage } = await import('./proofs/audit-page.tsx')
-      return <AuditPage id={route.id} />
-    }
-    case 'receipt': {
-      const { ReceiptPage } = await import('./proofs/receipt-page.tsx')
-      return <ReceiptPage id={route.id as AuctionId} />
-    }
-    case 'verify': {
-      const { VerifyPage } = await import('./proofs/verify-page.tsx')
-      return <VerifyPage />
-    }
-    case 'markets': {
-      const { MarketsPage } = await import('./trade/markets-page.tsx')
-      return <MarketsPage />
-    }
-    case 'book': {
-      const { TradePage } = await import('./trade/trade-page.tsx')
-      return <TradePage bookId={route.id} />
+    default: {
+      const { loadOtherPage } = await import('./other-pages.tsx')
+      return await loadOtherPage(route)
     }
   }
 }

@@ -16,6 +16,7 @@ import {
   temporaryFolder,
   until,
 } from '../support/processes.ts'
+import { translatePage } from '../support/readers.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 
 const here = hasChromium()
@@ -67,11 +68,15 @@ test.runIf(here)('CLIENT28 a page on another origin bids through <martillo-aucti
   const bids = await operator.bids(auction.id, {})
   expect(bids.bids).toMatchObject([{ price: 10_000 }])
 
+  // TAP11: the rest happens in translation.
+  await translatePage(page)
+
   // A rival bids higher. The reader's token stops working, and the host page supplies a new one after two error pages.
   await page.route('**/token*', (route) => route.fulfill({ body: '<h1>Back soon</h1>' }), { times: 2 })
   const { token } = await operator.issueToken({ subject: 'ben' as never, roles: ['bidder'] })
   await houseHttp(house.url, token).placeBid({ auctionId: auction.id, amount: 20_000 })
   await page.getByText('You have been outbid', { exact: true }).waitFor()
+  await expect.poll(() => page.locator('.lot-price').textContent()).toBe('$122.50')
   await operator.revokeTokens({ subject: 'marketplace:ada' as never })
   await page.locator('#bid-amount').fill('300')
   await page.getByRole('button', { name: /bid/i }).last().click()

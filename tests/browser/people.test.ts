@@ -191,7 +191,7 @@ test.runIf(here)('notices follow the bidder to every page, stay true, and bid wi
   const bob = houseHttp(withoutMail.url, await tokenFor(withoutMail, 'bob', 'bidder'))
   for (const { id } of [clock, vase, globe]) await ann.placeBid({ auctionId: id, amount: 1_000 })
   const page = await openPhone(withoutMail, `#/sign-in/${token}`)
-  const notice = (title: string) => page.locator('[aria-live] .notice', { hasText: title })
+  const notice = (title: string) => page.locator('.notice-list .notice', { hasText: title })
   await go(page, `#/auction/${globe.id}`)
   await sees(page, 'You are in the lead')
 
@@ -217,7 +217,7 @@ test.runIf(here)('notices follow the bidder to every page, stay true, and bid wi
   })
   await notice('A vase').waitFor({ state: 'detached' })
   const { askingBid } = await ann.auction(clock.id)
-  await press(notice('A clock'), `Bid $${(askingBid / 100).toFixed(2)}`)
+  await press(notice('A clock'), `Bid $${(askingBid / 100).toFixed(2)}, A clock`)
   await notice('A clock').waitFor({ state: 'detached' })
   expect((await ann.auction(clock.id)).you).toEqual({ status: 'winning', maxBid: askingBid })
 

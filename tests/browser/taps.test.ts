@@ -2,8 +2,9 @@
 
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
-import type { AuctionId } from '../../protocol/ids.ts'
+import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { aimAt } from '../support/finger.ts'
@@ -225,5 +226,55 @@ describe.runIf(here)('a page that lacks code', () => {
     await page.evaluate(`location.hash = '#/bids'`)
     await findLink(page, 'Register or sign in').waitFor()
     expect(hasReloaded).toBe(true)
+  })
+})
+
+describe.runIf(here)('a cashier', () => {
+  test('TAP8 TAP9 TAP10 repays the person under the finger, and loses the open bill with the job', async () => {
+    const api = apiOf(operator)
+    const { id } = await operator.createSale({
+      title: 'Called off',
+      deposit: { least: 50_000, multiple: 10 },
+    })
+    const lot = await operator.createLot(id, {
+      lot: '1',
+      title: 'Clock',
+      openingBid: 100,
+      durationMs: hourMs,
+    })
+    async function addDepositor(name: string): Promise<SubjectId> {
+      const { id: bidderId } = await operator.send<{ id: SubjectId }>('POST', '/people', { name, saleId: id })
+      await operator.recordDeposit(id, { bidderId, kind: 'received', amount: 50_000, reference: bidderId })
+      return bidderId
+    }
+    const ada = await addDepositor('Ada Ash')
+    for (const name of ['Bea Birch', 'Cy Cedar']) await addDepositor(name)
+    await operator.manage(lot.id, 'cancel')
+    const { token } = await operator.issueToken({ subject: 'cas' as SubjectId, roles: ['seller'] })
+    const setJobs = (jobs: readonly string[]) => operator.send('PUT', `/sales/${id}/staff/cas`, { jobs })
+    await setJobs(['cashier'])
+
+    const page = await openPhone(token)
+    await page.goto(`${house.url}/#/manage/${id}/checkout`)
+    const button = findButton(page, 'Record refund Bea Birch')
+    const findPlace = () => button.evaluate((one) => one.closest('tr')?.offsetTop)
+    await button.waitFor()
+    const place = await findPlace()
+    await api.refundDeposits({ id, body: { bidderId: ada, amount: 50_000 } })
+    await findButton(page, 'Record refund Ada Ash').waitFor({ state: 'detached' })
+    expect(await findPlace()).toBe(place)
+
+    await button.click()
+    await waitForText(page.getByRole('dialog'), 'Bea Birch · $500.00')
+    await keepScreenshot(page, 'refund-question')
+    await findButton(page, 'Go back').click()
+    await expect.poll(() => page.locator('.row-gap').count()).toBe(0)
+
+    await page.getByLabel('Paddle number or name').fill('Bea')
+    await findButton(page, 'Find').click()
+    await findButton(page, 'Record the deposit’s refund').click()
+    await page.getByRole('dialog').waitFor()
+    await setJobs([])
+    await expect.poll(() => page.locator('body').textContent()).not.toContain('Bea Birch')
   })
 })

@@ -407,7 +407,7 @@ describe
       await openLot(rival, 'Spa day')
       await rival.getByText('Exactly', { exact: true }).click()
       await bid(rival, 40, { isFirst: true })
-      const again = findButton(phone, 'Bid $45.00')
+      const again = findButton(phone, /^Bid \$45\.00, /)
       await again.waitFor()
       await journey.screenshot(phone, 'outbid-elsewhere')
       if (mail !== undefined) expect((await mail.next(maya.email, /outbid/i)).text).toContain('Spa day')

@@ -1,13 +1,18 @@
 /** Everything that accompanies a session on every page: notices, the prompt for the mailed code, and token renewal. */
+
 import { useSignal } from '@preact/signals'
 import { type JSX, render } from 'preact'
-import { useLayoutEffect } from 'preact/hooks'
-import { mergeWatchList } from '../auction/account-watch-list.ts'
+import { useLayoutEffect, useRef } from 'preact/hooks'
+import { mergeWatchList, readWatchList } from '../auction/account-watch-list.ts'
+import { shareRunningBids } from '../auction/running-bids.ts'
 import type { App } from '../base/app.ts'
 import type { IdentityStore } from '../base/identity.ts'
 import { type Route, routeOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { AppContext } from '../base/ui/app-context.ts'
+import { AppContext, useApp } from '../base/ui/app-context.ts'
+import { useLive } from '../base/ui/use-live.ts'
+import { useModule } from '../base/ui/use-module.ts'
+import { useShared } from '../base/ui/use-shared.ts'
 import { BidNotices } from '../notices/bid-notices.ts'
 import { DismissButton, NoticeList } from '../notices/notice-list.tsx'
 import { SentBidList } from '../notices/sent-bid-list.tsx'
@@ -66,14 +71,40 @@ function Notices({
       {hasEnded && <SessionEnded isOnAccountPage={page === 'account'} />}
       {sent && <SentBidList bids={sent} />}
       {tracker && <NoticeList tracker={tracker} hidesStandings={page === 'bids'} />}
+      {tracker && <SpokenNews tracker={tracker} />}
     </section>
   )
 }
 
+/** A guest who follows no lot has no news, and needs none of the announcer's code. */
+function SpokenNews({ tracker }: { readonly tracker: BidNotices }): JSX.Element | undefined {
+  const app = useApp()
+  const notices = tracker.notices.value
+  const running = useShared(() => shareRunningBids(app)).auctions.value
+  const watched = useLive((http) => readWatchList(http, app), [], { waitsForSocket: true }).data ?? []
+  const hasFollowed = useRef(false)
+  hasFollowed.current ||= notices.length + running.size + watched.length > 0
+  const code = useModule(hasFollowed.current, () => import('../notices/announcer.tsx'))
+  return code && <code.Announcer notices={notices} running={running} watched={watched} />
+}
+
+const focusNotice = (): void => document.querySelector<HTMLElement>('#notices :is(a, button)')?.focus()
+
 /** Stands above the page rather than among the notices, where it would cover a phone's bid button until dismissed. */
 function Prompt(): JSX.Element {
   const page = usePage()
-  return <CodePrompt isHidden={page === 'account' || page === 'room'} />
+  return (
+    <>
+      <CodePrompt isHidden={page === 'account' || page === 'room'} />
+      <button
+        type="button"
+        class="skip skip-to-notices"
+        // biome-ignore lint/a11y/noAccessKey: from within a catalogue, a notice is hundreds of tab stops away
+        accessKey="n"
+        onClick={focusNotice}
+      >{t`Skip to notices`}</button>
+    </>
+  )
 }
 
 function SessionEnded({ isOnAccountPage }: { readonly isOnAccountPage: boolean }): JSX.Element | null {

@@ -95,14 +95,14 @@ export function JoinSale({ visit }: JoinSaleProps): JSX.Element | null {
   const { paddle, sale } = visit ?? {}
   if (identity === undefined)
     return (
-      <div class="join">
+      <div class="join" data-place="join">
         <JoinButton visit={visit} />
       </div>
     )
   if (sale == null || sale.sellerId === identity.id || paddle === undefined) return null
   const { text, title, tone } = paddleLine(sale, paddle)
   return (
-    <section class="join" aria-label={t`Your paddle`}>
+    <section class="join" data-place="join" aria-label={t`Your paddle`}>
       <p class="join-status" role="status" data-tone={tone}>
         {paddle !== null && (
           <span class="join-paddle" aria-hidden="true">

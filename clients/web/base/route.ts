@@ -84,7 +84,8 @@ export type Route =
   | { readonly page: 'sale'; readonly id: string }
   | { readonly page: 'desk'; readonly id: string }
   | { readonly page: 'room' | 'projector'; readonly id: string }
-  | { readonly page: 'sell' | 'watching' | 'house' | 'bids' }
+  | { readonly page: 'sell' | 'house' }
+  | { readonly page: 'watching' | 'bids' }
   | { readonly page: 'office'; readonly section?: OfficeSection; readonly personId?: string }
   | {
       readonly page: 'manage'
@@ -94,7 +95,8 @@ export type Route =
       /** Names a filter of the page's list. A page ignores a name that it does not know. */
       readonly show?: string
     }
-  | { readonly page: 'edit' | 'invoice' | 'card'; readonly id: string }
+  | { readonly page: 'edit'; readonly id: string }
+  | { readonly page: 'invoice' | 'card'; readonly id: string }
   | { readonly page: 'logs' | 'reports' }
   | { readonly page: 'account' }
   | { readonly page: 'order'; readonly id: string }

@@ -226,3 +226,8 @@ export function tagsOf(text: string): string[] {
   const tags = text.split(',').map((tag) => tag.trim().toLowerCase())
   return [...new Set(tags.filter((tag) => tag !== ''))]
 }
+
+export function nameLot({ id, title }: AuctionView): string {
+  const lot = lotOfId(id)
+  return lot === undefined ? title : `${t`Lot ${lot.number}`} · ${title}`
+}

@@ -34,7 +34,7 @@ export function AmountEntry({ context, draft, input, isInvalid, onChange }: Amou
   return (
     <>
       <div class="amount-field">
-        <span class="amount-symbol" aria-hidden="true">
+        <span class="amount-symbol" translate={false} aria-hidden="true">
           {currencySymbol(currency)}
         </span>
         <input

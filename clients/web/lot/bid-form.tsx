@@ -26,7 +26,7 @@ import { isStale, type LotState } from '../auction/lot-model.ts'
 import { money, shortMoney, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { Button, SubmitButton } from '../base/ui/button.tsx'
-import { isAwaited, isSecret, sentenceOf, unitsOf } from '../base/words.ts'
+import { isAwaited, isSecret, nameLot, sentenceOf, unitsOf } from '../base/words.ts'
 import { AmountEntry, Bill, KindSwitch, kindHelp } from './bid-fields.tsx'
 import { type HeldBid, takeHeldBid } from './held-bid.ts'
 import type { LotFeed } from './lot-feed.ts'
@@ -149,7 +149,13 @@ export function BidForm(props: BidFormProps): JSX.Element {
     </p>
   )
   return (
-    <form class="bid-form" noValidate onSubmit={form.submit}>
+    <form
+      class="bid-form"
+      aria-label={nameLot(auction)}
+      data-place="bid-form"
+      noValidate
+      onSubmit={form.submit}
+    >
       {!isCompact && fields}
       <div class="bid-bar" ref={reportHeight} data-typed={draft.isTyped || undefined}>
         <div class="bid-bar-summary" aria-hidden="true">
@@ -161,6 +167,7 @@ export function BidForm(props: BidFormProps): JSX.Element {
           isBusy={!form.isFree}
           stake={draft.stake}
           aria-describedby="bid-shown"
+          data-place="bid-button"
         >
           {feed.app.identity === undefined
             ? t`Register to bid`

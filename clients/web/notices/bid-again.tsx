@@ -8,7 +8,7 @@ import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Button } from '../base/ui/button.tsx'
-import { isFalling } from '../base/words.ts'
+import { isFalling, nameLot } from '../base/words.ts'
 
 interface BidAgainProps {
   readonly auction: AuctionView
@@ -38,8 +38,10 @@ export function BidAgain({ auction, onLead }: BidAgainProps): JSX.Element {
     }
   }
 
+  const label = isSending.value ? t`Sending your bid…` : t`Bid ${money(amount, currency)}`
   return (
     <Button
+      aria-label={`${label}, ${nameLot(auction)}`}
       class="button button-primary notice-action"
       isBusy={isSending.value}
       stake={{
@@ -49,7 +51,7 @@ export function BidAgain({ auction, onLead }: BidAgainProps): JSX.Element {
       }}
       onPress={() => !isSending.value && void bid()}
     >
-      {isSending.value ? t`Sending your bid…` : t`Bid ${money(amount, currency)}`}
+      {label}
     </Button>
   )
 }

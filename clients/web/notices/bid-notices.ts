@@ -59,7 +59,7 @@ function toNotices(auction: AuctionView): readonly BidNotice[] {
 }
 
 /** A lot's own page shows the bidder's standing and the bid form, so that lot needs no notice. */
-function shownLot(): string | undefined {
+export function shownLot(): string | undefined {
   const route = routeOf(location.hash)
   return route.page === 'auction' ? route.id : undefined
 }

@@ -2,8 +2,6 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
-import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { winInWords } from '../auction/own-mark.ts'
 import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
@@ -12,16 +10,11 @@ import { Icon } from '../base/ui/icon.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useModule } from '../base/ui/use-module.ts'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
-import { isSecret, unitsOf } from '../base/words.ts'
+import { isSecret, nameLot, unitsOf } from '../base/words.ts'
 import { BidAgain } from './bid-again.tsx'
 import type { BidNotice, BidNotices } from './bid-notices.ts'
 
-function nameLot({ id, title }: AuctionView): string {
-  const lot = lotOfId(id)
-  return lot === undefined ? title : `${t`Lot ${lot.number}`} · ${title}`
-}
-
-function headline({ kind, auction }: BidNotice): string {
+export function describeNotice({ kind, auction }: BidNotice): string {
   if (kind === 'outbid') return t`You have been outbid`
   if (kind === 'corrected') return t`A lot was corrected after you bid`
   if (kind === 'conditions') return t`The conditions of sale changed after you bid.`
@@ -46,8 +39,7 @@ export function NoticeList({ tracker, hidesStandings }: NoticeListProps): JSX.El
   if (notices.length < 2 && isExpanded.peek()) isExpanded.value = false
   return (
     <>
-      {/* Always present, because screen readers announce only changes inside an existing live region. */}
-      <div class="notice-list" aria-live="polite" aria-relevant="additions">
+      <div class="notice-list">
         {(isExpanded.value ? notices : notices.slice(0, 1)).map((notice) => (
           <Notice key={notice.key} notice={notice} tracker={tracker} />
         ))}
@@ -113,10 +105,12 @@ function Notice({
     <div class="notice notice-lot" data-kind={kind}>
       <Picture item={watched.item} />
       <p class="notice-text">
-        <strong>{headline(notice)}</strong>{' '}
+        <strong>{describeNotice(notice)}</strong>{' '}
         <a href={hashOf({ page: 'auction', id: auction.id })}>{nameLot(auction)}</a>
       </p>
-      {kind === 'won' && <div>{payment && <payment.NextStepLink auctionId={auction.id} />}</div>}
+      {kind === 'won' && (
+        <div class="notice-pay">{payment && <payment.NextStepLink auctionId={auction.id} />}</div>
+      )}
       <DismissButton about={nameLot(auction)} onPress={() => tracker.dismiss([notice])} />
       {kind === 'outbid' && !isSecret(auction) && (
         <BidAgain

@@ -43,8 +43,11 @@ export function describeDifference(open: PageWindow, fresh: PageWindow): string 
 
   const openLines = open.body.readText(isLeftOut).split('\n')
   const freshLines = fresh.body.readText(isLeftOut).split('\n')
-  // These lists keep their order when closing times change, so that no card moves under a finger.
-  if (open.main.findAll((node) => node.hasClass('browse')).length > 0)
+  // These lists keep their order when their data changes, so that no card or row moves under a finger.
+  if (
+    open.main.findAll((node) => ['browse', 'cell-acts', 'row-opener'].some((name) => node.hasClass(name)))
+      .length > 0
+  )
     for (const lines of [openLines, freshLines]) lines.sort()
 
   const at = [...openLines, ''].findIndex((line, index) => line !== (freshLines[index] ?? ''))

@@ -25,6 +25,10 @@ export class PageNode extends EventTarget {
     return this.localName === '#text' ? 3 : 1
   }
 
+  get children(): PageNode[] {
+    return this.childNodes.filter((child) => child.nodeType === 1)
+  }
+
   get firstChild(): PageNode | null {
     return this.childNodes[0] ?? null
   }

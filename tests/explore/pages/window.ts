@@ -65,8 +65,10 @@ export class PageWindow {
   }
 
   #navigate(hash: string): void {
+    const oldURL = this.location.href
     this.location.hash = hash
-    this.#setTimer(() => this.#events.dispatchEvent(new Event('hashchange')), 0)
+    const event = Object.assign(new Event('hashchange'), { oldURL, newURL: this.location.href })
+    this.#setTimer(() => this.#events.dispatchEvent(event), 0)
   }
 
   #findById(id: string): PageNode | null {

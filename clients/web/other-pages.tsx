@@ -1,0 +1,68 @@
+/** Continues `pages.tsx` with the pages that few guests open. The list of their files alone would weigh on every first visit. */
+import type { JSX } from 'preact'
+import type { AuctionId, SaleId } from '../../protocol/ids.ts'
+import type { Route } from './base/route.ts'
+
+type BidderPage = 'account' | 'auction' | 'bids' | 'card' | 'invoice' | 'list' | 'sale' | 'sales' | 'watching'
+
+export async function loadOtherPage(
+  route: Exclude<Route, { readonly page: BidderPage }>,
+): Promise<JSX.Element> {
+  switch (route.page) {
+    case 'office':
+    case 'house':
+    case 'manage':
+    case 'edit': {
+      const { Office } = await import('./office/office.tsx')
+      return <Office route={route} />
+    }
+    case 'desk': {
+      const { DeskPage } = await import('./desk/desk-page.tsx')
+      return <DeskPage saleId={route.id as SaleId} />
+    }
+    case 'projector': {
+      const { ProjectorPage } = await import('./desk/projector-page.tsx')
+      return <ProjectorPage saleId={route.id as SaleId} />
+    }
+    case 'room': {
+      const { RoomPage } = await import('./desk/room-page.tsx')
+      return <RoomPage saleId={route.id as SaleId} />
+    }
+    case 'logs': {
+      const { LogsPage } = await import('./office/logs-page.tsx')
+      return <LogsPage />
+    }
+    case 'reports': {
+      const { ReportsPage } = await import('./office/reports-page.tsx')
+      return <ReportsPage />
+    }
+    case 'sell': {
+      const { SellPage } = await import('./office/sell-page.tsx')
+      return <SellPage />
+    }
+    case 'order': {
+      const { OrderPage } = await import('./orders/order-page.tsx')
+      return <OrderPage id={route.id} />
+    }
+    case 'audit': {
+      const { AuditPage } = await import('./proofs/audit-page.tsx')
+      return <AuditPage id={route.id} />
+    }
+    case 'receipt': {
+      const { ReceiptPage } = await import('./proofs/receipt-page.tsx')
+      return <ReceiptPage id={route.id as AuctionId} />
+    }
+    case 'verify': {
+      const { VerifyPage } = await import('./proofs/verify-page.tsx')
+      return <VerifyPage />
+    }
+    case 'markets': {
+      const { MarketsPage } = await import('./trade/markets-page.tsx')
+      return <MarketsPage />
+    }
+    case 'book': {
+      const { TradePage } = await import('./trade/trade-page.tsx')
+      return <TradePage bookId={route.id} />
+    }
+  }
+}
