@@ -6,6 +6,7 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { openPageBoard } from '../auction/page-board.ts'
 import { countdown } from '../base/countdown.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
@@ -17,7 +18,7 @@ import { ClosingNews } from './closing-news.ts'
 import { describeNotice } from './notice-list.tsx'
 import { speak } from './speech.ts'
 
-/** Leaves most of a socket's subscriptions to the page. */
+/** Leaves most of the board to the page. */
 const watchedMax = 20
 const checkEveryMs = 1_000
 
@@ -84,9 +85,10 @@ function useStandingNews(running: AnnouncerProps['running']): void {
 }
 
 function FollowedClock({ id, own }: { readonly id: AuctionId; readonly own: AuctionView | undefined }): null {
-  const { session, ticker } = useApp()
+  const app = useApp()
+  const { session, ticker } = app
   const [news] = useState(() => new ClosingNews())
-  const { auction } = useWatchedLot(own ? undefined : id)
+  const { auction } = useWatchedLot(own ? undefined : id, undefined, own ? undefined : openPageBoard(app))
   const lot = own ?? auction
 
   useLayoutEffect(() => {
