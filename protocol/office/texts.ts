@@ -40,6 +40,9 @@ export const textDetails = {
     .exactOptional()
     .describe('`stopped`: they replied STOP. `failing`: the latest text did not arrive'),
   textNumber: z.string().exactOptional().describe('Where texts go, in international form'),
+  closedWays: list(z.enum(['email', 'phone']))
+    .exactOptional()
+    .describe('These sign nobody in until the person, signed in another way, confirms them with a code'),
   textFailure: cause.exactOptional().describe('Why the latest text did not arrive'),
   textConsent: z
     .strictObject({ at: instantMs, recordedBy: subjectId.exactOptional() })

@@ -24,6 +24,7 @@ export const identityOperations = {
     summary: 'Uses a mailed code, and signs in only if it is clear whose account is meant',
     body: 'checkEmailCode',
     answer: emailCodeChecked,
+    refusals: ['not_found', 'state_changed'],
     link: 'account',
   },
   chooseAccount: {
@@ -32,7 +33,7 @@ export const identityOperations = {
     summary: 'Signs in as one of the people who share a proven address',
     body: 'chooseAccount',
     answer: signedInAccount,
-    refusals: ['not_found', 'terms_invalid'],
+    refusals: ['not_found', 'terms_invalid', 'state_changed'],
     link: 'none',
   },
   previewInvitation: {

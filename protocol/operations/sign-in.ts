@@ -38,7 +38,7 @@ export const signInOperations = {
     body: 'finishEmailSignIn',
     status: 200,
     answer: emailSignedIn,
-    refusals: ['not_found'],
+    refusals: ['not_found', 'state_changed'],
   },
   ...identityOperations,
   createBuyerSignInLink: {

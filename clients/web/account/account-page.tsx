@@ -61,11 +61,11 @@ function SignedIn({ identity }: { readonly identity: Identity }): JSX.Element {
     return { methods, buyer }
   })
   const known = account.data
-  const unconfirmed = known?.methods.email && known.buyer?.emailStatus === 'unverified' && known.buyer.email
+
   return (
     <>
       <SessionPanel identity={identity} account={known} />
-      {unconfirmed && <UnconfirmedEmail email={unconfirmed} />}
+      {known?.methods.email && known.buyer && <UnconfirmedEmail buyer={known.buyer} />}
       {identity.roles.includes('bidder') && <BidsAndBills buyerId={identity.id} />}
       {sidesOf(identity).map((side) => (
         <OrdersPanel key={side} side={side} />

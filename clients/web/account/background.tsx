@@ -28,6 +28,11 @@ export function showNotices(app: App, identities: IdentityStore): () => void {
   const sent = tracker && new SentBids(app)
   const stopRenewing = identity && keepSignedIn(app, identities)
   void mergeWatchList(app)
+  // A browser without a worker has no subscription, and need not load that code.
+  navigator.serviceWorker
+    ?.getRegistration()
+    .then(async (worker) => worker && (await import('./push.ts')).dropOthersPush(app))
+    .catch(() => undefined)
   const show = (id: string, content: JSX.Element | undefined): void =>
     render(
       <AppContext.Provider value={app}>{content}</AppContext.Provider>,

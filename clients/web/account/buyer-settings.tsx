@@ -21,6 +21,7 @@ import { awaitCode } from './code-prompt.tsx'
 import { ContactFields, readContactForm, useContactForm } from './contact-fields.tsx'
 import { dropPush, readPush, startPush, stopPush } from './push.ts'
 import { interestsHint, readInterests } from './registration.tsx'
+import { requestCode } from './request-code.ts'
 import { TextSwitch } from './text-alerts.tsx'
 import { Webhooks } from './webhooks.tsx'
 
@@ -75,15 +76,32 @@ export function ContactPanel(
   )
 }
 
-export function UnconfirmedEmail({ email }: { readonly email: string }): JSX.Element {
+export function UnconfirmedEmail({ buyer }: Pick<SettingsProps, 'buyer'>): JSX.Element | false {
+  const { closedWays, email = '', emailStatus } = buyer
+  const app = useApp()
   const isOpen = useSignal(false)
   const toggle = (): void => {
     isOpen.value = !isOpen.value
   }
+  async function sendCode(): Promise<void> {
+    await requestCode(app, email)
+    toggle()
+  }
+
+  if (emailStatus !== 'unverified' && !closedWays?.includes('email')) return false
   return (
     <div class="panel actions">
-      <p>{t`${email} is not confirmed yet, so it gets no alerts.`}</p>
-      <button type="button" class="button" onClick={toggle}>{t`Enter code`}</button>
+      {emailStatus === 'unverified' ? (
+        <>
+          <p>{t`${email} is not confirmed yet, so it gets no alerts.`}</p>
+          <button type="button" class="button" onClick={toggle}>{t`Enter code`}</button>
+        </>
+      ) : (
+        <>
+          <p>{t`Confirm ${email} to sign in with it too.`}</p>
+          <ActionButton label={t`Send me a code`} onPress={sendCode} />
+        </>
+      )}
       {isOpen.value && <CodeDialog onConfirmed={awaitCode} email={email} onClose={toggle} />}
     </div>
   )

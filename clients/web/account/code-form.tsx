@@ -14,7 +14,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { useLive } from '../base/ui/use-live.ts'
-import { requestCode } from './request-code.ts'
+import { explainClosedWay, requestCode } from './request-code.ts'
 import { askWhoYouAre } from './who-are-you.tsx'
 
 async function signInWithCode(
@@ -93,7 +93,7 @@ export function CodeForm({ alerts = false, email, next, onConfirmed }: CodeFormP
         onConfirmed,
       )
     } catch (error) {
-      if (!(error instanceof ProblemError) || error.problem.code !== 'token_invalid') throw error
+      if (!(error instanceof ProblemError) || error.problem.code !== 'token_invalid') explainClosedWay(error)
       throw new FieldError(
         'code',
         isText

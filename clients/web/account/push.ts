@@ -1,7 +1,7 @@
 /**
  * Turns push notifications on and off for this browser.
  *
- * Invariant: the browser asks for permission only after a click; signing out ends the subscription.
+ * Invariant: the browser asks for permission only after a click; the subscription ends with the sign-in that turned it on.
  * Source: Push API; docs/reference/spec.md PUSH2.
  */
 
@@ -10,9 +10,13 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import { newId } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { InputError } from '../base/errors.ts'
+import { localStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
 
 const isSupported = 'serviceWorker' in navigator && 'PushManager' in window
+
+/** Holds the id of the account that turned push on in this browser. */
+const ownerKey = `martillo.push:${new URL('.', location.href).pathname}`
 
 /** A lot has one notification at a time, so the last two replace news that is no longer true. */
 const titles = {
@@ -44,6 +48,21 @@ async function idOf(
 /** Ends the subscription in the browser only, for an account that the server has already erased. */
 export async function dropPush(): Promise<void> {
   await (await subscribed())?.unsubscribe()
+}
+
+/** Ends a subscription that is not the present account's. Call whenever the account changes, or its session ends. */
+export async function dropOthersPush(app: App): Promise<void> {
+  const id = app.identity?.id as SubjectId | undefined
+  const own = await subscribed()
+  if (own === null || localStore.getItem(ownerKey) === id) return
+
+  // After a merge, and for a subscription from an earlier release, only the server knows.
+  const isOwn = id !== undefined && (await idOf(app, id, own).catch(() => undefined)) !== undefined
+  if (isOwn) return localStore.setItem(ownerKey, id)
+
+  await own.unsubscribe()
+  const worker = await navigator.serviceWorker.getRegistration()
+  for (const shown of (await worker?.getNotifications()) ?? []) shown.close()
 }
 
 export async function stopPush(app: App, buyerId: SubjectId): Promise<void> {
@@ -80,6 +99,7 @@ export async function readPush(
 }
 
 export async function startPush({ http }: App, buyerId: SubjectId, publicKey: string): Promise<void> {
+  localStore.setItem(ownerKey, buyerId)
   const url = pushAddressOf(await subscribe(publicKey))
   await http.setEndpoint(buyerId, `push-${newId().slice(0, 16)}`, {
     url,

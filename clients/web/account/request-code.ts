@@ -42,3 +42,11 @@ export async function requestCode(app: App, address: string, alerts = false): Pr
     )
   }
 }
+
+/** Rethrows the refusal of a right code, in words if the address is closed. */
+export function explainClosedWay(error: unknown): never {
+  if (!(error instanceof ProblemError) || error.problem.code !== 'state_changed') throw error
+  throw new InputError(
+    t`This account signs in by text. If you have not signed in before, ask a member of staff to check your phone number.`,
+  )
+}

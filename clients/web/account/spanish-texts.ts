@@ -26,4 +26,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Si este número tiene una cuenta, recibirá un código.',
   'No text? Ask a member of staff for a QR code that signs you in.':
     '¿No llega el SMS? Pide al personal un código QR para iniciar sesión.',
+  'This account signs in by text. If you have not signed in before, ask a member of staff to check your phone number.':
+    'En esta cuenta se entra por SMS. Si aún no has entrado nunca, pide al personal que revise tu teléfono.',
+  'Confirm this number for signing in': 'Confirmar este número para iniciar sesión',
+  'Confirm {0} to sign in with it too.': 'Confirma {0} para iniciar sesión también con esa dirección.',
 }

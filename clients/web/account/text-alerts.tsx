@@ -76,6 +76,9 @@ export function TextSwitch({
     return (
       <div class="actions">
         {offButton}
+        {buyer.closedWays?.includes('phone') && app.identity?.saleId === undefined && (
+          <ActionButton label={t`Confirm this number for signing in`} onPress={turnOn} />
+        )}
         <p class="hint" role="status">{t`We text ${textNumber} when you are outbid or win.`}</p>
       </div>
     )

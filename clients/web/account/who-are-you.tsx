@@ -10,6 +10,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Form } from '../base/ui/form.tsx'
 import { openDialog } from './open-dialog.tsx'
+import { explainClosedWay } from './request-code.ts'
 import './who-are-you.css'
 
 interface Question {
@@ -61,7 +62,7 @@ function WhoAreYou({
     try {
       await app.signInWith(callRoute(app.http, 'POST /sign-in/email/choose', input), next)
     } catch (error) {
-      if (!(error instanceof ProblemError) || error.problem.status !== 401) throw error
+      if (!(error instanceof ProblemError) || error.problem.status !== 401) explainClosedWay(error)
       throw new InputError(t`This has expired. Close it, and ask for a new code.`)
     }
     close()

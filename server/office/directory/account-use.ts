@@ -158,6 +158,17 @@ export async function hasActivity(cluster: Cluster, person: PersonView): Promise
 export const isAccountInUse = async (cluster: Cluster, person: PersonView): Promise<boolean> =>
   person.tokensValidAfterMs > 0 || (await hasActivity(cluster, person))
 
+/** A field of `change_buyer`, with which a number that staff correct signs in, unless the record is in use. */
+export async function listNewPhone(
+  cluster: Cluster,
+  person: PersonView,
+  phone: string | undefined,
+): Promise<{ readonly listsPhone?: true }> {
+  if (!phone || person.addedBy === undefined || findRehearsalOf(person.id) !== undefined) return {}
+  const mayList = (await isFeatureOn(cluster, 'right_phone')) && !(await isAccountInUse(cluster, person))
+  return mayList ? { listsPhone: true } : {}
+}
+
 /**
  * Whether staff may give somebody control of this record. Once it is in use, they need the right to all of its money. Hidden
  * bids, a card and a verified address are for the owner and operators alone.

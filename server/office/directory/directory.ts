@@ -31,6 +31,7 @@ export type Person = Pick<
   | 'invitations'
   | 'bouncedAtMs'
   | 'mobile'
+  | 'closedWays'
 >
 
 export interface Entry {

@@ -3,7 +3,7 @@ import { findTextState } from '../../../protocol/office/text-kinds.ts'
 import type { TextDetails } from '../../../protocol/office/texts.ts'
 import type { PersonView } from '../../../state-cluster/index.ts'
 
-export function describeTexts(person: Pick<PersonView, 'mobile'>): TextDetails {
+export function describeTexts(person: Pick<PersonView, 'closedWays' | 'mobile'>): TextDetails {
   const texts = findTextState(person)
   if (texts === undefined || person.mobile === undefined) return {}
 
@@ -11,6 +11,7 @@ export function describeTexts(person: Pick<PersonView, 'mobile'>): TextDetails {
   return {
     texts,
     textNumber: number,
+    ...(person.closedWays && { closedWays: [...person.closedWays] }),
     ...(failure && texts === 'failing' && { textFailure: failure }),
     ...(consent && { textConsent: { at: consent.atMs, ...(consent.by && { recordedBy: consent.by }) } }),
   }

@@ -168,14 +168,18 @@ async function completeMail(
 }
 
 /** Any notice about a result can turn into the text of a win, so each brings the way to pay. */
-function completeText(mailLinks: MailLinks, notice: MailNotice, { mobile }: PersonView): MailNotice {
+function completeText(
+  mailLinks: MailLinks,
+  notice: MailNotice,
+  { closedWays, mobile }: PersonView,
+): MailNotice {
   const { about, atMs, kind, recipient: buyerId } = notice
   if (kind !== 'INVITATION') {
     const payUrl = about && kind !== 'OUTBID' && mailLinks.buildBillUrl(about, buyerId)
     return payUrl ? { ...notice, payUrl } : notice
   }
 
-  if (mobile === undefined || mobile.status === 'alerts_only') return notice
+  if (mobile === undefined || mobile.status === 'alerts_only' || closedWays?.includes('phone')) return notice
   return { ...notice, invitationKey: mailLinks.signInvitation({ buyerId, email: mobile.number, atMs }) }
 }
 

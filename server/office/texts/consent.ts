@@ -3,6 +3,7 @@ import { parseMobile } from '../../../lib/texts/numbers.ts'
 import { textCauses, wantsTexts } from '../../../protocol/office/text-kinds.ts'
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import type { Command, PersonView } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
@@ -65,9 +66,12 @@ export async function planConsent(
   return { command: { ...allow, status: (await becomesKey(call, person, wish)) ? 'vouched' : 'alerts_only' } }
 }
 
-/** Staff add no key to an account with a verified address. Nor does an account in use get one that a clerk could have typed. */
+/** An account in use gets no key that a clerk could have typed. The state machine keeps a vouched number closed once another way is proven. */
 async function becomesKey({ cluster }: Call, person: PersonView, { phone }: Wish): Promise<boolean> {
-  if (person.tokensValidAfterMs > 0) return false
+  if (person.tokensValidAfterMs > 0)
+    return (
+      (phone !== undefined || person.isPhoneListed === true) && (await isFeatureOn(cluster, 'right_phone'))
+    )
   return phone !== undefined || person.isPhoneListed === true || !(await hasActivity(cluster, person))
 }
 

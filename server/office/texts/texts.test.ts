@@ -70,7 +70,8 @@ it.each(['+44 7400 123456', '+34 912 345 678', '+1 900 555 0100', '+1 876 210 12
 it('SMS2 a code signs a listed guest in once, and an unknown number gets the same response but no text', async () => {
   const ana = await site.list(await site.createSale([]))
   const unconfirmed = await site.register()
-  for (const { phone } of [unconfirmed, ana])
+  const unknown = { phone: site.takeNumber() }
+  for (const { phone } of [unknown, ana])
     expect(await site.must(undefined, '/sign-in/text/start', { phone })).toEqual({ digits: 8, phone })
 
   const body = { phone: ana.phone, code: await site.twilio.nextCode(ana.phone) }
@@ -79,7 +80,7 @@ it('SMS2 a code signs a listed guest in once, and an unknown number gets the sam
   expect((await check()).body).toMatchObject({ account: { id: ana.id } })
   expect((await check()).status).toBe(401)
   expect(await readProfile(ana)).toMatchObject({ texts: 'off' })
-  expect(await site.listTexts(unconfirmed)).toEqual([])
+  expect(await site.listTexts(unknown)).toEqual([])
 })
 
 it('SMS2 five wrong attempts end a code, and a number gets five codes in an hour', async () => {

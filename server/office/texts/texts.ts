@@ -52,10 +52,21 @@ export class Texts {
   }
 
   /** The records that a parsed number signs in to, each with the number as it is stored. */
-  async findOwners(number: string): Promise<Map<SubjectId, string>> {
+  findOwners(number: string): Promise<Map<SubjectId, string>> {
+    return this.#findRecords({ number })
+  }
+
+  /** The records that have a parsed number, even if it does not sign in to them. */
+  async listHolders(number: string): Promise<SubjectId[]> {
+    if (!(await isFeatureOn(this.#parts.cluster, 'right_phone'))) return []
+    return [...(await this.#findRecords({ number, withClosed: true })).keys()]
+  }
+
+  async #findRecords(query: { number: string; withClosed?: true }): Promise<Map<SubjectId, string>> {
     const { cluster, config } = this.#parts
+    const { number } = query
     const owners = new Map<SubjectId, string>()
-    for (const { buyerId, stored } of await cluster.read(reads.numberCandidates, { number }))
+    for (const { buyerId, stored } of await cluster.read(reads.numberCandidates, query))
       if (stored === number || (await parseMobile(stored, config.textsCountries ?? [])).number === number)
         owners.set(buyerId, stored)
     return owners

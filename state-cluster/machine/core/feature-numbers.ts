@@ -86,4 +86,6 @@ export const featureNumbers = {
   text_messages: 37,
   /** Each group indexes the books in which a person was offered a lot. It also refuses a flood of bids on archived lots sooner. */
   indexed_past: 38,
+  /** A corrected address or number ends its sign-ins, a second way in needs confirming, and failed texts are sent again. */
+  right_phone: 40,
 } as const satisfies Readonly<Record<string, number>>

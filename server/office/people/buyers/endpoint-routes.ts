@@ -10,6 +10,7 @@ import type { EndpointBody, EndpointsBody } from '../../../../protocol/http/http
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
 import { type BuyerView, type Cluster, type Command, reads } from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { propose } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -79,12 +80,14 @@ async function setEndpoint(
   if (unlisted !== undefined) return unlisted
   const endpoint = { id: idOf(call), url, kinds, isPaused, secret: known?.secret ?? 1 }
   const { id: endpointId, ...terms } = endpoint
+  const linkIssuer = call.identity?.link?.issuer ?? known?.linkIssuer
   const refused = await decide(context, {
     type: 'set_endpoint',
     buyerId,
     endpointId,
     ...terms,
     formerForMs: 0,
+    ...(linkIssuer && (await isFeatureOn(call.cluster, 'right_phone')) && { linkIssuer }),
     ...(await guard(call, buyerId)),
   })
   if (refused !== undefined) return refused

@@ -13,6 +13,7 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http
 import { identityOf, invalid, propose } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { listNewPhone } from '../../directory/account-use.ts'
 import { planConsent, saveConsent } from '../../texts/consent.ts'
 import type { Texts } from '../../texts/texts.ts'
 import { findRelation, refuseEditBySeller, refuseProfile, refuseStaffFields } from '../policy.ts'
@@ -23,6 +24,8 @@ interface ProfileContext {
   readonly cluster: Cluster
   readonly emailSignIn: EmailSignIn
   readonly texts: Texts
+  /** Applies the latest revocations to this server. */
+  readonly revoked: () => Promise<void>
 }
 
 type Changes = HttpBodyOf<'changeBuyer'>
@@ -51,7 +54,7 @@ async function showBuyer(call: Call): Promise<HttpAnswer> {
 }
 
 async function changeBuyer(
-  { cluster, emailSignIn, texts }: ProfileContext,
+  { cluster, emailSignIn, revoked, texts }: ProfileContext,
   call: Call,
   changes: Changes,
 ): Promise<HttpAnswer> {
@@ -82,10 +85,12 @@ async function changeBuyer(
     ...fields,
     ...(vouch && { vouchFor: changes.email ?? '' }),
     ...(isEditBySeller && { onlyIfAddedBy: identity.subject }),
+    ...(access !== 'self' && (await listNewPhone(call.cluster, person, fields.phone))),
     ...guardByToken(identity, person),
   })
   if (!reply.ok) return rejectionAnswer(reply)
   const changed = await readPerson(call.cluster, buyerId)
+  if (changed?.tokensValidAfterMs !== person.tokensValidAfterMs) await revoked()
   emailSignIn.tellOldAddress(call, person, changed)
   if (access === 'self') emailSignIn.confirmNewAddress(call, person, changed)
   return (await saveConsent(call, consent)) ?? (await showBuyer(call))

@@ -9,6 +9,7 @@ import { may } from '../../../engine/access/policy.ts'
 import { invalid } from '../../../engine/http/call-parts.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { listNewPhone } from '../../directory/account-use.ts'
 import { refuseCorrection } from '../policy.ts'
 
 const fields = ['name', 'email', 'phone'] as const
@@ -41,6 +42,7 @@ export async function planCorrection(
     // A placeholder's postal address is its host's.
     ...(isStandIn(person.name) && !isStandIn(wanted.name) && person.postalAddress && { postalAddress: '' }),
     ...(changes.email && { vouchFor: changes.email }),
+    ...(await listNewPhone(call.cluster, person, changes.phone)),
   } as const
   if (may(call.identity, 'people.manage')) return command
   const { addedBy } = person

@@ -23,6 +23,7 @@ import { findSellersEntries } from '../../directory/sellers-entries.ts'
 import {
   type ClaimContext,
   claimAccount,
+  isClosedTo,
   isConfirmed,
   isSameName,
   type Proof,
@@ -129,7 +130,9 @@ export async function checkCode(
 
   const result = await signInOwner(context, call, proof, mustSignIn)
   if (result === undefined) return proved.staff ? staff : staleProofAnswer()
-  return 'status' in result ? result : { ...staff, ...result }
+  if (!('status' in result)) return { ...staff, ...result }
+  // A guest's record that stays closed does not keep a member of staff out.
+  return proved.staff ? staff : result
 }
 
 /** Continues after a right code. Resolves with `undefined` if none of the proof's records is left. */
@@ -144,7 +147,8 @@ export async function signInOwner(
   const people = await readDistinct(cluster, ids)
   if (people.length === 0) return undefined
 
-  const [own, ...others] = await findOwnRecords(call, people, email)
+  const open = people.filter((one) => !isClosedTo(context, call, one, email))
+  const [own, ...others] = await findOwnRecords(call, open, email)
   const chosen = own ?? (await chooseWithoutToken(cluster, people, email, mustSignIn))
   const account = chosen && (await claimAccount(context, call, proof, chosen, others))
   if (account !== undefined && 'status' in account) return account

@@ -46,14 +46,34 @@ export const isSameName = (one: PersonView, other: PersonView): boolean =>
 export const staleProofAnswer = (): HttpAnswer =>
   problemAnswer('token_invalid', { detail: 'this no longer signs you in: request a new code' })
 
+/** Whether an e-mail address needs the record's own token. Closed numbers lead to no record at all. */
+export function isClosedTo(
+  { texts }: ClaimContext,
+  { identity }: Call,
+  person: PersonView,
+  address: string,
+): boolean {
+  if (identity?.subject === person.id || address !== person.email) return false
+  // Once the site has turned texts off, a proven number is no way in, and must not lock its owner out.
+  if (!texts.isOn && person.mobile?.status === 'verified') return false
+  return person.closedWays?.includes('email') === true
+}
+
 /** `kept` keeps its details and paddle numbers, and `others` are merged with it. */
 export async function claimAccount(
-  { clock, cluster, emailSignIn, merger, texts }: ClaimContext,
+  context: ClaimContext,
   call: Call,
   { atMs, attemptId, email, isInvitation, signsOutOthers }: Proof,
   kept: PersonView,
   others: readonly PersonView[] = [],
 ): Promise<SignedInAccount | HttpAnswer> {
+  const { clock, cluster, emailSignIn, merger, texts } = context
+  if ([kept, ...others].some((one) => isClosedTo(context, call, one, email)))
+    return problemAnswer('state_changed', {
+      detail:
+        'somebody has signed in to this account by text, and has not confirmed this address: sign in by text, or ask the staff to check the phone number',
+    })
+
   const nowMs = clock.nowMs()
   const owners = isPhoneAddress(email) ? await texts.findOwners(email) : undefined
   for (const { id } of [kept, ...others]) {

@@ -21,7 +21,7 @@ import { hasActivity, readRunningBids } from '../../directory/account-use.ts'
 import { resolvePerson } from '../../directory/resolved-person.ts'
 import { findSellersEntries } from '../../directory/sellers-entries.ts'
 import type { ChoiceContext } from './account-choice.ts'
-import { claimAccount, isConfirmed, isSameName, staleProofAnswer } from './claims.ts'
+import { claimAccount, isClosedTo, isConfirmed, isSameName, staleProofAnswer } from './claims.ts'
 
 const invitationLifeMs = 60 * 24 * 3_600_000
 /** How long the device that accepted an invitation can do so again. */
@@ -39,10 +39,12 @@ async function readAddresses(cluster: Cluster, buyerId: SubjectId): Promise<read
 }
 
 async function open(
-  { clock, tokens }: ChoiceContext,
-  { cluster, identity }: Call,
+  context: ChoiceContext,
+  call: Call,
   { attempt, invitation: key }: Body,
 ): Promise<Opened | undefined> {
+  const { clock, tokens } = context
+  const { cluster, identity } = call
   const invitation = await readInvitationKey(tokens, key, (buyerId) => readAddresses(cluster, buyerId))
   const person = invitation && (await cluster.read(reads.person, { buyerId: invitation.buyerId }))
   if (invitation === undefined || person === undefined) return undefined
@@ -65,6 +67,8 @@ async function open(
   const needsCode =
     clock.nowMs() > atMs + invitationLifeMs ||
     isOutside(person.id) ||
+    isClosedTo(context, call, person, invitation.email) ||
+    (invitation.email === person.mobile?.number && person.closedWays?.includes('phone')) ||
     [buyerId, person.id].some((subject) => isRevoked(revoked, { subject, issuedAtMs: atMs })) ||
     (isRetry
       ? clock.nowMs() > family.signedInAtMs + retryMs

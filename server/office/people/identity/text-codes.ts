@@ -33,16 +33,21 @@ const words = {
   en: {
     signIn: (code: string) => `${code} is your sign-in code. Do not share it.`,
     alerts: (code: string) => `${code} is your code for texts about your bids. Reply STOP to end texts.`,
+    useEmail:
+      'This number is not confirmed for signing in. Sign in by e-mail, or ask the staff for a QR code.',
+    askStaff: 'This number is not confirmed for signing in. Ask the staff for a QR code.',
   },
   es: {
     signIn: (code: string) => `${code} es tu clave de acceso. No la compartas.`,
     alerts: (code: string) =>
       `${code} es tu clave para recibir avisos de tus pujas. Responde STOP para darte de baja.`,
+    useEmail: 'Este teléfono no se ha confirmado para entrar. Entra con tu correo o pide un QR al personal.',
+    askStaff: 'Este teléfono no se ha confirmado para entrar. Pide un QR al personal.',
   },
 }
 
 export interface TextCodeContext extends ChoiceContext {
-  readonly config: Pick<ServerConfig, 'ratedKeysMax'>
+  readonly config: Pick<ServerConfig, 'ratedKeysMax' | 'smtpUrl'>
   readonly logger: Logger
 }
 
@@ -158,21 +163,24 @@ export class TextCodes {
     return reply.ok
   }
 
-  /** Sends nothing to a number that nobody has, unless the caller wants to confirm it. */
+  /** A known number that signs nobody in is told what does. A number that nobody has gets nothing, unless the caller wants to confirm it. */
   async #send(
     { account, number, own }: CodeRequest,
     code: string,
     language: keyof typeof words | undefined,
   ): Promise<TextCause | undefined> {
-    const { cluster, texts } = this.#context
-    const [buyerId] = own === undefined ? (await texts.findOwners(number)).keys() : [own.id]
+    const { cluster, config, texts } = this.#context
+    const [ownerId] = own === undefined ? (await texts.findOwners(number)).keys() : [own.id]
+    const buyerId = ownerId ?? (await texts.listHolders(number))[0]
     const person = buyerId && (await cluster.read(reads.person, { buyerId }))
     if (!person) return undefined
 
     // Anybody can register, so that alone does not make a guest.
     const isGuest = person.addedBy !== undefined || (await hasActivity(cluster, person))
     const { settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
-    const sentence = words[language ?? person.language ?? 'en'][own === undefined ? 'signIn' : 'alerts'](code)
+    const said = words[language ?? person.language ?? 'en']
+    const advice = person.email !== undefined && config.smtpUrl !== undefined ? said.useEmail : said.askStaff
+    const sentence = ownerId === undefined ? advice : said[own === undefined ? 'signIn' : 'alerts'](code)
     const body = settings.organisationName ? `${settings.organisationName}: ${sentence}` : sentence
     return await texts.send(account, {
       kind: isGuest ? 'code' : 'new_code',

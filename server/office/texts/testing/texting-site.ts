@@ -1,4 +1,4 @@
-/** A server, its notifier and Twilio's emulator in one process, without a mail server. */
+/** A server, its notifier and Twilio's emulator in one process, and without a mail server unless the settings name one. */
 import { join } from 'node:path'
 import { buyersIn } from '../../../../cmd/wiring/buyer-source.ts'
 import { type Clock, systemClock } from '../../../../lib/runtime/clock.ts'
@@ -44,7 +44,7 @@ export class TextingSite {
     },
   }
 
-  async open(groupCount: number, limits: object = {}, ofServer: object = {}): Promise<void> {
+  async open(groupCount: number, shared: object = {}, ofServer: object = {}): Promise<void> {
     this.twilio ??= await LocalTwilio.start()
     const onFatal = (error: Error): never => {
       throw error
@@ -61,7 +61,7 @@ export class TextingSite {
       twilioAuthToken: twilioAccount.authToken,
       textsFrom: twilioAccount.from,
       textsCountries: 'US,ES',
-      ...limits,
+      ...shared,
     }
     const destination = { write: (line: string) => this.logLines.push(line) }
     this.#notifier = await startNotifier({
@@ -75,7 +75,12 @@ export class TextingSite {
       random: Math.random,
     })
     const settings = { ...overrides, ...ofServer, jwtSecret: Buffer.alloc(32, 7).toString('base64url') }
-    this.house = await TestHouse.openOn(cluster, { settings, sink: this.#notifier.sink, drill: this.drill })
+    this.house = await TestHouse.openOn(cluster, {
+      settings,
+      sink: this.#notifier.sink,
+      mailer: this.#notifier.mailer,
+      drill: this.drill,
+    })
   }
 
   async stop(): Promise<void> {

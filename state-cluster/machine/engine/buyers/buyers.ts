@@ -20,6 +20,7 @@ import {
   text,
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
+import { subscriptionOf } from '../../../../protocol/auctions/web-push.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { fail } from '../../core/assert.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
@@ -49,6 +50,7 @@ import {
   textHistoryCodec,
 } from './mobile.ts'
 import { changeSeat, type Seat, storedSeatCodec } from './seats.ts'
+import { type SignIns, signInsCodec } from './sign-ins.ts'
 import type { Tags } from './tags.ts'
 
 export const buyerKind = 32
@@ -86,6 +88,7 @@ const row = record('buyer', {
   isPhoneListed: added(mark),
   textHistory: added(textHistoryCodec),
   textedMs: added(list(count)),
+  signIns: added(signInsCodec),
 })
 
 export class Buyer extends Stored {
@@ -133,11 +136,12 @@ export class Buyer extends Stored {
   /** From the latest check-in that changed this record. */
   doorChange: DoorChange | undefined = undefined
   mobile: Mobile | undefined = undefined
-  /** Staff entered the phone number together with the record, and nobody has changed it since. */
+  /** Staff entered the phone number while the record had no user, and nobody has changed it since. */
   isPhoneListed: true | undefined = undefined
   textHistory: TextHistory | undefined = undefined
   /** When the alerts of the last day were texted. */
   textedMs: readonly number[] | undefined = undefined
+  signIns: SignIns | undefined = undefined
 
   constructor(id: SubjectId, name: string, interests: readonly string[], endpoint: string | undefined) {
     super()
@@ -299,6 +303,19 @@ export class Buyers {
     this.changes.touch(buyer)
   }
 
+  removeWebhooks(buyer: Buyer, atMs: number): void {
+    this.replace(buyer, { name: buyer.name, interests: buyer.interests, endpoint: undefined }, atMs)
+    this.setEndpoints(buyer, [])
+  }
+
+  /** Removes the push subscriptions of a person's sessions that have ended. By default, all have. */
+  endPush(id: SubjectId, hasEnded: (endpoint: Endpoint) => boolean = () => true): void {
+    const buyer = this.getPresent(id)
+    if (buyer?.endpoints === undefined) return
+    const kept = buyer.endpoints.filter((one) => subscriptionOf(one.url) === undefined || !hasEnded(one))
+    if (kept.length < buyer.endpoints.length) this.setEndpoints(buyer, kept)
+  }
+
   rename(buyer: Buyer, name: string): void {
     buyer.name = name
     this.changes.touch(buyer)
@@ -333,7 +350,6 @@ export class Buyers {
 
   markPhoneListed(buyer: Buyer): void {
     buyer.isPhoneListed = true
-    this.numbers.add(buyer)
     this.changes.touch(buyer)
   }
 
@@ -348,7 +364,11 @@ export class Buyers {
   }
 
   setEmailStatus(buyer: Buyer, emailStatus: 'vouched' | 'verified'): void {
-    this.updateContact(buyer, { emailStatus })
+    this.updateContact(buyer, { emailStatus, isDoubted: undefined })
+  }
+
+  doubtAddress(buyer: Buyer): void {
+    this.updateContact(buyer, { emailStatus: 'unverified', isDoubted: true })
   }
 
   /** Records that staff know this person. A verified address stays verified. */
@@ -403,7 +423,9 @@ export class Buyers {
 
   private updateContact(buyer: Buyer, fields: { [Name in keyof Contact]: Contact[Name] | undefined }): void {
     const contact = dropEmpty<Contact>({ ...buyer.contact, ...fields })
+    this.numbers.delete(buyer)
     buyer.contact = Object.keys(contact).length === 0 ? undefined : contact
+    this.numbers.add(buyer)
     this.changes.touch(buyer)
   }
 
@@ -425,7 +447,12 @@ export class Buyers {
     buyer.invitations = undefined
     this.addresses.delete(buyer)
     this.mailboxes.limitClaims(email, this.addresses.lastClaim(email))
-    this.updateContact(buyer, { email: undefined, emailStatus: undefined, claim: undefined })
+    this.updateContact(buyer, {
+      email: undefined,
+      emailStatus: undefined,
+      claim: undefined,
+      isDoubted: undefined,
+    })
   }
 
   /** Records that this subject has an accepted bid. */
@@ -443,6 +470,7 @@ export class Buyers {
   remove(buyer: Buyer): void {
     this.releaseAddress(buyer)
     this.releaseNumber(buyer, '')
+    this.numbers.delete(buyer)
     for (const auctionId of buyer.watching ?? []) this.watches.delete(auctionId, buyer.id)
     Object.assign(buyer, {
       contact: undefined,
@@ -456,6 +484,7 @@ export class Buyers {
       doorChange: undefined,
       textHistory: undefined,
       textedMs: undefined,
+      signIns: undefined,
     })
     if (!buyer.isIdle) {
       this.replace(buyer, { name: '', interests: [], endpoint: undefined }, buyer.seenMs)

@@ -15,6 +15,7 @@ import { ownToken } from './commands.ts'
 import { contactChange, isValidContact } from './contact.ts'
 import { doorChangeCodec } from './door-change.ts'
 import { seatCodec } from './seats.ts'
+import { correctContact } from './ways-in.ts'
 
 const done: Reply = { ok: true, type: 'done' }
 
@@ -34,11 +35,16 @@ const changeBuyerCommand = declareCommand('change_buyer', 37, {
   keepsVerified: added(mark),
   /** Replaces what the record remembers of a check-in. */
   doorChange: added(doorChangeCodec),
+  /** Staff entered `phone` while the record had no user, so it signs in like a number from the guest list. */
+  listsPhone: added(mark),
 }).as({
-  feature: ({ doorChange, keepsVerified, seat }) =>
-    doorChange ? 'one_answer' : seat || keepsVerified ? 'working_lists' : 'people',
+  feature({ doorChange, keepsVerified, listsPhone, seat }) {
+    if (listsPhone) return 'right_phone'
+    return doorChange ? 'one_answer' : seat || keepsVerified ? 'working_lists' : 'people'
+  },
   mayRepeat: true,
-  run({ state }, command) {
+  run(context, command) {
+    const { state } = context
     const { buyers, limits } = state
     const { mailOptOut, name, onlyIfAddedBy, vouchFor } = command
     const buyer = buyers.getPresent(command.buyerId)
@@ -57,7 +63,9 @@ const changeBuyerCommand = declareCommand('change_buyer', 37, {
     if (command.seat !== undefined) buyers.seat(buyer, command.seat)
     if (command.doorChange !== undefined) buyers.noteDoorChange(buyer, command.doorChange)
     if (name !== undefined) buyers.rename(buyer, name)
-    buyers.changeContact(buyer, command)
+    if (command.tokenIssuedAtMs === undefined) correctContact(context, buyer, command)
+    else buyers.changeContact(buyer, command)
+    if (command.listsPhone) buyers.markPhoneListed(buyer)
     if (mailOptOut !== undefined) buyers.setMailOptOut(buyer, mailOptOut)
     if (vouchFor !== undefined) buyers.vouch(buyer)
     return done

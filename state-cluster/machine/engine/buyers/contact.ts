@@ -25,6 +25,8 @@ export const contactCodec = record('contact', {
   postalAddress: optional(text()),
   language: optional(languageCodec),
   mailOptOut: optional(mark),
+  /** The unverified address may be a stranger's, and signs nobody in (ways-in.ts). */
+  isDoubted: added(mark),
 })
 export type Contact = ValueOf<typeof contactCodec>
 

@@ -5,7 +5,8 @@
  * is stored: each is derived from the webhook key, the buyer's id, the webhook's id and the number.
  * Source: docs/reference/spec.md ENDPOINT1 to ENDPOINT4.
  */
-import { count, flag, list, record, text, type ValueOf } from '../../../../lib/wire/codec.ts'
+import { added, count, flag, id, list, record, text, type ValueOf } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 
 export const endpointCodec = record('endpoint', {
   id: text(),
@@ -16,5 +17,7 @@ export const endpointCodec = record('endpoint', {
   secret: count,
   /** The cluster time until which the previous secret also signs. */
   formerUntilMs: count,
+  /** A session from this clerk's link added the push subscription, which ends with that session. */
+  linkIssuer: added(id<SubjectId>()),
 })
 export type Endpoint = ValueOf<typeof endpointCodec>

@@ -82,16 +82,15 @@ interface Holder {
   readonly id: SubjectId
   readonly contact: Contact | undefined
   readonly mobile: Mobile | undefined
-  readonly isPhoneListed: true | undefined
 }
 
 const findEnding = (phone: string): string => keepDigits(phone).slice(-sharedDigits)
 
-function listEndings({ contact, isPhoneListed, mobile }: Holder): string[] {
-  return [mobile?.number, isPhoneListed && contact?.phone].flatMap((one) => (one ? findEnding(one) : []))
+function listEndings({ contact, mobile }: Holder): string[] {
+  return [mobile?.number, contact?.phone].flatMap((one) => (one ? findEnding(one) : []))
 }
 
-/** Records by the last digits of their mobile and their listed number. Delete a record before either changes. */
+/** Records by the last digits of their mobile and their phone number. Delete a record before either changes. */
 export class NumberIndex<Buyer extends Holder> {
   private readonly byEnding = new Map<string, Set<Buyer>>()
 

@@ -32,6 +32,8 @@ import { invitationCodec } from './mail-history.ts'
 import { mobileCodec } from './mobile.ts'
 import { storedSeatCodec } from './seats.ts'
 import { chooseAccount } from './sign-in-codes.ts'
+import { wayCodec } from './sign-ins.ts'
+import { listClosedWays } from './ways-in.ts'
 
 /** A search looks at this many records and then returns, so that it does not delay bids. */
 const scannedPerSearch = 5_000
@@ -69,12 +71,14 @@ const personCodec = message('person', {
   /** Staff entered `phone` together with the record. */
   isPhoneListed: added(mark),
   wasTexted: added(mark),
+  /** These sign nobody in until somebody who is signed in confirms them. */
+  closedWays: added(list(wayCodec)),
 })
 export type PersonView = ValueOf<typeof personCodec>
 
-function viewPerson(buyer: Buyer): PersonView {
+function viewPerson(state: DomainState, buyer: Buyer): PersonView {
   const { addedBy, contact, hasBid, id, isKept = false, name, tokensValidAfterMs = 0 } = buyer
-  const { claim: _, mailOptOut = false, ...details } = contact ?? {}
+  const { claim: _, isDoubted: _isDoubted, mailOptOut = false, ...details } = contact ?? {}
   const account = { hasBid, isKept, tokensValidAfterMs }
   if (buyer.isRemoved) return { id, ...account, name, ...buyer.retained, mailOptOut: true, isRetained: true }
   const { bouncedAtMs, copyOf, invitations, isSellersEntry, seats } = buyer
@@ -94,15 +98,19 @@ function viewPerson(buyer: Buyer): PersonView {
     mobile: buyer.mobile,
     isPhoneListed: buyer.isPhoneListed,
     wasTexted: buyer.textHistory && true,
+    closedWays: listClosedWays(state, buyer),
   })
 }
 
-function viewPeople({ buyers }: DomainState, ids: readonly SubjectId[], withRetained = false): PersonView[] {
+function viewPeople(state: DomainState, ids: readonly SubjectId[], withRetained = false): PersonView[] {
+  const { buyers } = state
   return ids.flatMap((one) => {
     const buyer = buyers.get(buyers.resolve(one))
     if (buyer === undefined) return []
     if (buyer.isRemoved && !(withRetained && buyer.retained !== undefined)) return []
-    return buyer.id === one ? viewPerson(buyer) : { ...viewPerson(buyer), id: one, mergedInto: buyer.id }
+    return buyer.id === one
+      ? viewPerson(state, buyer)
+      : { ...viewPerson(state, buyer), id: one, mergedInto: buyer.id }
   })
 }
 
@@ -154,7 +162,8 @@ const searchPeople = readOfGroup({
   answer: message('page of people', { people: list(personCodec), next: optional(id<SubjectId>()) }),
   scope,
   dependsOn: () => [keys.people],
-  run({ state: { buyers } }, { addedBy, after, limit, query }) {
+  run({ state }, { addedBy, after, limit, query }) {
+    const { buyers } = state
     const matches = matchPerson(query)
     const found: PersonView[] = []
     let last = after
@@ -167,7 +176,7 @@ const searchPeople = readOfGroup({
       const buyer = buyers.getPresent(next)
       if (buyer?.id !== next || (addedBy !== undefined && buyer.addedBy !== addedBy)) continue
       if (findRehearsalOf(next) !== undefined) continue
-      if (matches({ name: buyer.name, ...buyer.contact })) found.push(viewPerson(buyer))
+      if (matches({ name: buyer.name, ...buyer.contact })) found.push(viewPerson(state, buyer))
     }
   },
 })

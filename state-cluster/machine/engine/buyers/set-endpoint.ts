@@ -7,7 +7,7 @@
  * Source: docs/reference/spec.md ENDPOINT1 to ENDPOINT4.
  */
 
-import { count, flag, id, list, text } from '../../../../lib/wire/codec.ts'
+import { added, count, flag, id, list, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import { refuse } from '../../core/refuse.ts'
@@ -31,12 +31,16 @@ const setEndpointCommand = declareCommand('set_endpoint', 35, {
   /** On a rotation, how long the previous secret keeps signing. */
   formerForMs: count,
   ...ownToken,
+  linkIssuer: added(id<SubjectId>()),
 }).as({
-  feature: ({ tokenIssuedAtMs }) => (tokenIssuedAtMs === undefined ? 'webhook_endpoints' : 'people'),
+  feature({ linkIssuer, tokenIssuedAtMs }) {
+    if (linkIssuer !== undefined) return 'right_phone'
+    return tokenIssuedAtMs === undefined ? 'webhook_endpoints' : 'people'
+  },
   mayRepeat: true,
   run(context, command) {
     const { atMs, state } = context
-    const { endpointId: id, formerForMs, isPaused, kinds, secret, url } = command
+    const { endpointId: id, formerForMs, isPaused, kinds, linkIssuer, secret, url } = command
     const buyer = state.buyers.getPresent(command.buyerId)
     const areKinds = kinds.length <= kindsMax && kinds.every((kind) => kind.length <= kindLengthMax)
     const isUrl = url.length > 0 && url.length <= state.limits.endpointLengthMax
@@ -49,7 +53,15 @@ const setEndpointCommand = declareCommand('set_endpoint', 35, {
     const isNext = known !== undefined && secret === known.secret + 1
     if (!isNext && secret !== (known?.secret ?? 1)) return refuse('state_changed')
     const formerUntilMs = isNext ? atMs + formerForMs : (known?.formerUntilMs ?? 0)
-    const endpoint: Endpoint = { id, url, kinds, isPaused, secret, formerUntilMs }
+    const endpoint: Endpoint = {
+      id,
+      url,
+      kinds,
+      isPaused,
+      secret,
+      formerUntilMs,
+      ...(linkIssuer && { linkIssuer }),
+    }
     const others = all.filter((one) => one !== known)
     state.buyers.setEndpoints(
       buyer,

@@ -198,8 +198,7 @@ function verify({ atMs, state }: ApplyContext, buyer: Buyer, { callerId, nowMs }
   buyers.setEmailStatus(buyer, 'verified')
   buyers.endTokens(buyer, Math.max(atMs, nowMs))
   if (callerId === buyer.id) return
-  buyers.replace(buyer, { name: buyer.name, interests: buyer.interests, endpoint: undefined }, atMs)
-  buyers.setEndpoints(buyer, [])
+  buyers.removeWebhooks(buyer, atMs)
 }
 
 /** The owner of the address registered a second time, and now moves to the earlier account. */

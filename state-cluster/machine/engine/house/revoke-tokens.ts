@@ -31,13 +31,16 @@ export const revokeTokensCommand = declareCommand('revoke_tokens', 18, {
   feature: ({ kind }) => kind && 'own_records',
   mayRepeat: true,
   run(context, { by, kind = 'revocation', subject, type, untilMs }) {
-    const { changes, group, house } = context.state
+    const { buyers, changes, group, house } = context.state
     const isDone =
       kind === 'revocation' ? revoke(context, subject, untilMs) : hasRoomForSignOut(context, subject)
     if (!isDone) return refuse('limit_exceeded')
     if (untilMs === undefined && group.has('own_records')) noteSignOut(context, kind, subject)
     changes.touchQuietly(house)
     changes.keys.add(keys.revocations)
+    if (untilMs === undefined && group.has('right_phone'))
+      for (const id of subject === undefined ? buyers.sorted().map((one) => one.id) : [subject])
+        buyers.endPush(id)
     const act = kind === 'revocation' ? type : 'end_sessions'
     publishOperatorAct(context, subject === undefined ? { act } : { act, object: subject }, by)
     return { ok: true, type: 'done' }

@@ -149,6 +149,8 @@ const revokeLinksCommand = declareCommand('revoke_links', 213, {
     const { access } = context.state
     access.links = access.links.filter((link) => link.issuer !== issuer || link.roles.join() !== 'bidder')
     endLinkSessions(context, issuer)
+    for (const [guestId] of access.cutoffs)
+      context.state.buyers.endPush(guestId, ({ linkIssuer }) => linkIssuer === issuer)
     publishOperatorAct(context, { act, object: issuer }, by)
     return done
   },
@@ -173,7 +175,9 @@ const listLiveCutoffs = ({ atMs, state: { access, limits } }: ApplyContext) =>
 
 /** Returns the time from which sessions of this guest or clerk count again. */
 function endLinkSessions(context: ApplyContext, subject: SubjectId): number {
-  const { access, changes } = context.state
+  const { access, buyers, changes } = context.state
+  buyers.endPush(subject, ({ linkIssuer }) => linkIssuer !== undefined)
+
   const cutoffMs = Math.max(context.atMs, (access.cutoffs.at(-1)?.[1] ?? 0) + 1)
   access.cutoffs = [...listLiveCutoffs(context).filter(([other]) => other !== subject), [subject, cutoffMs]]
   changes.touch(access)

@@ -14,6 +14,7 @@ import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import type { Buyer } from '../../engine/buyers/buyers.ts'
 import { checkCode } from '../../engine/buyers/sign-in-codes.ts'
+import { noteSignIn } from '../../engine/buyers/ways-in.ts'
 
 /** Anybody can register an address, so the reply leaves out further unverified records, except the caller's. */
 const unverifiedListed = 30
@@ -94,8 +95,7 @@ export function recordClaim(
     buyers.endTokens(buyer, Math.max(atMs, nowMs, ...merges))
   }
   if ((isFirst && !hasToken) || endsTokens) {
-    buyers.replace(buyer, { name: buyer.name, interests: buyer.interests, endpoint: undefined }, atMs)
-    buyers.setEndpoints(buyer, [])
+    buyers.removeWebhooks(buyer, atMs)
     if (buyer.mobile?.status === 'alerts_only') buyers.setMobile(buyer, undefined)
   }
 }
@@ -122,6 +122,7 @@ const claimRecordCommand = declareCommand('claim_record', 513, {
     const doubtsUser = endsTokens || (status === 'unverified' && !hasToken)
     if (doubtsUser && !buyer.isPhoneListed) buyers.setMobile(buyer, undefined)
 
+    noteSignIn(context.state, buyer, 'email')
     if (holder === buyer) buyer.bouncedAtMs = undefined
     buyers.setEmailStatus(holder, 'verified')
     recordClaim(context, buyer, command, holder === buyer && status !== 'verified')

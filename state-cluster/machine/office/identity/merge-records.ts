@@ -18,6 +18,7 @@ import { refuse } from '../../core/refuse.ts'
 import type { Buyer } from '../../engine/buyers/buyers.ts'
 import { type Contact, dropEmpty } from '../../engine/buyers/contact.ts'
 import { type Seat, storedNotesMax } from '../../engine/buyers/seats.ts'
+import { joinSignIns } from '../../engine/buyers/ways-in.ts'
 
 /** Records of one person, which limits the work of an erasure and of checking a token. */
 const familyMax = 32
@@ -49,6 +50,7 @@ export const mergeRecordsCommand = declareCommand('merge_records', 514, {
     const watching = from.watching ?? []
     buyers.keep(from)
     buyers.keep(into)
+    joinSignIns(state, from, into)
     moveDetails(context, into, first, second)
     moveHistory(state, from, into)
     buyers.remove(from)

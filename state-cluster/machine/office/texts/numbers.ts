@@ -14,6 +14,7 @@ import type { Buyer } from '../../engine/buyers/buyers.ts'
 import { ownToken } from '../../engine/buyers/commands.ts'
 import { type Mobile, mobileStatusCodec, numberCodec, spellsNumber } from '../../engine/buyers/mobile.ts'
 import { addCode, checkCode } from '../../engine/buyers/sign-in-codes.ts'
+import { findKeyNumber, noteSignIn } from '../../engine/buyers/ways-in.ts'
 import { claimFields, judgeRepeatedClaim, recordClaim } from '../identity/claim-record.ts'
 
 const done: Reply = { ok: true, type: 'done' }
@@ -119,20 +120,6 @@ const useTextCodeCommand = declareCommand('use_text_code', 804, { ...code, attem
   },
 })
 
-/**
- * The number that signs in to a record, as it is stored. That is the mobile number, or else the number that staff entered
- * with a record whose owner has verified no address.
- */
-export function findKeyNumber({
-  contact,
-  isPhoneListed,
-  mobile,
-  tokensValidAfterMs,
-}: Buyer): string | undefined {
-  if (mobile !== undefined && mobile.status !== 'alerts_only') return mobile.number
-  return isPhoneListed && tokensValidAfterMs === undefined ? contact?.phone : undefined
-}
-
 /** Like `claim_record`. Signing in is no consent to further texts. */
 const claimByNumberCommand = declareCommand('claim_by_number', 805, {
   buyerId,
@@ -147,11 +134,12 @@ const claimByNumberCommand = declareCommand('claim_by_number', 805, {
     const { state } = context
     const { number, stored } = command
     const buyer = state.buyers.getPresent(command.buyerId)
-    const key = buyer && findKeyNumber(buyer)
+    const key = buyer && findKeyNumber(state, buyer)
     if (buyer === undefined || (key !== stored && key !== number)) return refuse('state_changed')
     const repeated = judgeRepeatedClaim(buyer, command)
     if (repeated !== undefined) return repeated
 
+    noteSignIn(state, buyer, 'phone')
     recordClaim(context, buyer, command, buyer.tokensValidAfterMs === undefined)
     state.buyers.setMobile(buyer, { ...findMobile(state, buyer, number), status: 'verified' })
     return done

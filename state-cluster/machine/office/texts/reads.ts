@@ -1,14 +1,15 @@
 /** The reads of text messages. All need the feature `text_messages`. */
-import { count, id, list, message, optional, record, text } from '../../../../lib/wire/codec.ts'
+import { added, count, id, list, mark, message, optional, record, text } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { keys, listShareKeys } from '../../core/keys.ts'
+import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { numberCodec, textHistoryCodec } from '../../engine/buyers/mobile.ts'
+import { findKeyNumber } from '../../engine/buyers/ways-in.ts'
 import { isLive } from '../billing/book.ts'
 import { bookId, ofBook } from '../billing/ids.ts'
 import { isWinHeld } from '../billing/resale/notices.ts'
 import { listSharedPurchases, resolveParty } from '../billing/shared-bills.ts'
-import { findKeyNumber } from './numbers.ts'
 import { dayMs, failureCodec } from './text-log.ts'
 
 const buyerId = id<SubjectId>()
@@ -18,16 +19,21 @@ const candidatesPerRead = 200
 /** The records that a number may sign in to, each with its number as stored. The server parses those. */
 const numberCandidates = readOfGroup({
   code: 800,
-  args: record('number candidates', { number: numberCodec }),
+  args: record('number candidates', {
+    number: numberCodec,
+    /** Lists the records that have the number, even if it does not sign in. Needs the feature `right_phone`. */
+    withClosed: added(mark),
+  }),
   answer: list(message('candidate', { buyerId, stored: text() })),
   scope,
   dependsOn: () => [keys.people],
-  run: ({ state }, { number }) =>
+  run: ({ state }, { number, withClosed }) =>
     state.buyers.numbers
       .listCandidates(number)
       .flatMap((buyer) => {
-        const stored = findKeyNumber(buyer)
-        return stored === undefined ? [] : { buyerId: buyer.id, stored }
+        const all = withClosed ? [buyer.mobile?.number, buyer.contact?.phone] : [findKeyNumber(state, buyer)]
+        if (findRehearsalOf(buyer.id) !== undefined) return []
+        return all.flatMap((stored) => (stored === undefined ? [] : { buyerId: buyer.id, stored }))
       })
       .slice(0, candidatesPerRead),
 })
