@@ -9,7 +9,8 @@ import type { SubjectId } from '../../protocol/ids.ts'
 import type { TextCause, TextKind } from '../../protocol/office/text-kinds.ts'
 import { parseMobile } from './numbers.ts'
 import type { TextAccount } from './settings.ts'
-import { type OutgoingText, postText, type TextFailure } from './twilio.ts'
+import { type OutgoingText, postText, type TextFailure, type TextOutcome } from './twilio.ts'
+import { countSegments, simplifyText } from './segments.ts'
 
 type Share = 'alerts' | 'codes' | 'newCodes'
 
@@ -18,14 +19,16 @@ interface Addressee {
   readonly buyerId?: SubjectId
 }
 
-/** The replicated counts and failures. Both methods reject if the state cannot be reached. */
+/** The replicated counts and failures. Every method rejects if the state cannot be reached. */
 export interface TextLedger {
   /** Counts a text, or resolves with the reason not to send it. */
   reserve(
-    text: Addressee & { readonly share: Share; readonly shareLimit: number; readonly numberLimit: number },
+    text: Addressee & { readonly share: Share; readonly shareLimit: number; readonly numberLimit: number; readonly carryMs: number },
   ): Promise<TextCause | undefined>
   /** `refunds` gives a reservation back. */
   note(text: Addressee & { readonly refunds?: Share }, failure: TextFailure | undefined): Promise<void>
+  /** Records what became of a text that Twilio had accepted. */
+  report(text: { readonly number: string; readonly textId: string }, failure: TextFailure | undefined): Promise<void>
 }
 
 /** `part` is how much of a limit the kind may use, so that room is left for wins, bills and corrections. */
@@ -39,49 +42,53 @@ const kinds: Readonly<Record<TextKind, { share: Share; part: number; validSecond
 }
 
 /** No share borrows from another, so requests for codes never cost a guest an alert. */
-export function divideDailyLimit({ perDay }: TextAccount): Readonly<Record<Share, number>> {
+export function divideDailyLimit({ perDay }: Pick<TextAccount, 'perDay'>): Readonly<Record<Share, number>> {
   const newCodes = Math.floor(perDay / 10)
   const codes = Math.floor(perDay / 5)
   return { alerts: perDay - codes - newCodes, codes, newCodes }
 }
 
-/** One typographic character would change a text's encoding, and more than double its price. */
-function simplifyPunctuation(body: string): string {
-  return body
-    .replace(/[‘’]/g, "'")
-    .replace(/[“”«»]/g, '"')
-    .replace(/[–—]/g, '-')
-    .replace(/…/g, '...')
-    .replace(/\p{Zs}/gu, ' ')
+/** The daily limit under which this many texts of a kind can be sent. */
+export function findDailyLimitFor(kind: TextKind, texts: number): number {
+  const { part, share } = kinds[kind]
+  const perHundred = divideDailyLimit({ perDay: 100 })[share] * part
+  return 100 * Math.ceil(texts / perHundred)
 }
+
+/** How long the sender needs for a text. */
+export const measureCarryMs = ({ perSecond }: TextAccount, body: string): number =>
+  Math.ceil((1_000 * countSegments(simplifyText(body))) / perSecond)
 
 export interface CountedText extends Omit<OutgoingText, 'validSeconds'> {
   readonly kind: TextKind
   readonly buyerId?: SubjectId
 }
 
-/** Resolves with `undefined` if Twilio accepted the text. Rejects, before anything is sent, if the ledger does. */
+/** Rejects, before anything is sent, if the ledger does. */
 export async function sendText(
   account: TextAccount,
   ledger: TextLedger,
   { buyerId, kind, ...text }: CountedText,
-): Promise<TextFailure | undefined> {
+  post = postText,
+): Promise<TextOutcome> {
   const { part, share, validSeconds } = kinds[kind]
   const addressee = { number: text.to, ...(buyerId && { buyerId }) }
   const shareLimit = Math.floor(divideDailyLimit(account)[share] * part)
   const numberLimit = Math.floor(account.perNumber * part)
+  const carryMs = measureCarryMs(account, text.body)
 
   const cause =
     (await parseMobile(text.to, account.countries)).cause ??
-    (await ledger.reserve({ ...addressee, share, shareLimit, numberLimit }))
+    (await ledger.reserve({ ...addressee, share, shareLimit, numberLimit, carryMs }))
   if (cause !== undefined) {
     await ledger.note(addressee, { cause })
-    return { cause }
+    return { failure: { cause } }
   }
 
-  const { failure } = await postText(account, { ...text, body: simplifyPunctuation(text.body), validSeconds })
+  const outcome = await post(account, { ...text, body: simplifyText(text.body), validSeconds })
+  const { failure } = outcome
   const isFree = failure !== undefined && !failure.isUncertain
   // A rejection here would have the caller send the text again.
   await ledger.note({ ...addressee, ...(isFree && { refunds: share }) }, failure).catch(() => undefined)
-  return failure
+  return outcome
 }

@@ -2,6 +2,9 @@
 import { accountSidShape, senderShape } from '../../protocol/office/setup.ts'
 import { type ConfigOf, integer, isHttpUrl, list, text } from '../runtime/config.ts'
 
+/** The rate is that of a toll-free number. The daily limit covers a sale of 400 guests. */
+export const textDefaults = { perDay: 5_000, perNumber: 40, perSecond: 3 }
+
 export const textSettings = {
   twilioAccountSid: {
     is: text().regex(accountSidShape, 'must be AC and 32 more characters').optional(),
@@ -26,11 +29,23 @@ export const textSettings = {
   },
   textsPerDay: {
     is: integer(10, 1_000_000).optional(),
-    doc: "Texts that the whole deployment may send in 24 hours: 70% for alerts, 20% for guests' codes, and 10% for codes to new numbers. Default: 3000",
+    doc: "Texts that the whole deployment may send in 24 hours: 70% for alerts, 20% for guests' codes, and 10% for codes to new numbers. Default: 5000",
   },
   textsPerNumber: {
     is: integer(3, 500).optional(),
     doc: 'Alerts that one number may get in 24 hours. Default: 40',
+  },
+  textsPerSecond: {
+    is: integer(1, 1_000).optional(),
+    doc: 'Segments per second that the sender carries. Alerts beyond that wait in Martillo, the most urgent first. Default: 3',
+  },
+  textsPrivacyUrl: {
+    is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
+    doc: 'Your privacy notice, to which the consent form for texts links',
+  },
+  textsTermsUrl: {
+    is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
+    doc: 'Your terms for texts, to which the consent form links',
   },
 } as const
 
@@ -50,6 +65,8 @@ export interface TextAccount {
   readonly countries: readonly string[]
   readonly perDay: number
   readonly perNumber: number
+  /** Segments that the sender carries. */
+  readonly perSecond: number
   readonly url: string
 }
 
@@ -63,8 +80,9 @@ export function findTextAccount(config: TextConfig): TextAccount | undefined {
     authToken,
     from,
     countries,
-    perDay: config.textsPerDay ?? 3_000,
-    perNumber: config.textsPerNumber ?? 40,
+    perDay: config.textsPerDay ?? textDefaults.perDay,
+    perNumber: config.textsPerNumber ?? textDefaults.perNumber,
+    perSecond: config.textsPerSecond ?? textDefaults.perSecond,
     url: (config.twilioUrl ?? 'https://api.twilio.com').replace(/\/$/, ''),
   }
 }

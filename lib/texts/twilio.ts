@@ -1,9 +1,13 @@
 /** The one adapter for Twilio. Its error messages quote numbers, so only their codes leave this file. */
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { z } from 'zod'
-import type { TextCause } from '../../protocol/office/text-kinds.ts'
+import { type TextCause, replyLength, textIdLength } from '../../protocol/office/text-kinds.ts'
 import { judgeReach } from '../runtime/reach.ts'
 import type { TextAccount } from './settings.ts'
+import { type IncomingMessage, request as requestHttp } from 'node:http'
+import { request as requestHttps } from 'node:https'
+import { json } from 'node:stream/consumers'
+import { deburr } from 'es-toolkit'
 
 /** Shorter than a client waits, so that the person who asked for a text sees the reason. */
 const timeoutMs = 6_000
@@ -13,7 +17,7 @@ const errorCodes: Partial<Record<TextCause, readonly number[]>> = {
   sender: [20404, 21212, 21603, 21606, 21659, 21660, 21661, 21701, 21703, 21704],
   unregistered: [30032, 30034],
   trial: [21608],
-  unavailable: [20429],
+  unavailable: [20429, 21611, 30017, 30022, 30023],
   country: [21408],
   number: [21211, 21614, 30005, 30006],
   stopped: [21610],
@@ -38,12 +42,13 @@ export interface OutgoingText {
   readonly baseUrl?: string
 }
 
-type Outcome =
-  | { readonly failure: TextFailure }
+export type TextOutcome =
+  /** With a `sid`, Twilio reports on that text. Without one, the request itself failed. */
+  | { readonly failure: TextFailure; readonly sid?: string }
   | { readonly failure?: undefined; readonly sid: string; readonly isDelivered: boolean }
 
 const responseBody = z.object({
-  sid: z.string().optional(),
+  sid: z.string().max(textIdLength).optional(),
   status: z.unknown().optional(),
   code: z.number().nullish(),
   error_code: z.number().nullish(),
@@ -57,27 +62,40 @@ function explainCode(errorCode: number | null | undefined, otherwise: TextCause 
 
 const hasFailed = (status: unknown): boolean => status === 'failed' || status === 'undelivered'
 
-async function request(account: TextAccount, path: string, form?: URLSearchParams): Promise<Outcome> {
-  const { accountSid, authToken, url } = account
-  let response: Response
-  try {
-    response = await fetch(`${url}/2010-04-01/Accounts/${accountSid}/${path}.json`, {
-      headers: { authorization: `Basic ${Buffer.from(`${accountSid}:${authToken}`).toString('base64')}` },
+/** Unlike `fetch`, this can tell whether a failed request ever had a connection. If not, nothing was sent. */
+function exchange({ accountSid, authToken, url }: TextAccount, path: string, form?: URLSearchParams): Promise<IncomingMessage | TextFailure> {
+  return new Promise((resolve) => {
+    const target = new URL(`${url}/2010-04-01/Accounts/${accountSid}/${path}.json`)
+    const isSecure = target.protocol === 'https:'
+    const outgoing = (isSecure ? requestHttps : requestHttp)(target, {
+      auth: `${accountSid}:${authToken}`,
       signal: AbortSignal.timeout(timeoutMs),
-      redirect: 'manual',
-      ...(form && { method: 'POST', body: form }),
+      ...(form && { method: 'POST', headers: { 'content-type': 'application/x-www-form-urlencoded' } }),
     })
-  } catch (error) {
-    const { code = '' } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException
-    const neverConnected = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|ENETUNREACH|EHOSTUNREACH)$/.test(code)
-    return { failure: { cause: 'unavailable', ...(!neverConnected && { isUncertain: true }) } }
-  }
 
-  const body = responseBody.safeParse(await response.json().catch(() => undefined)).data ?? {}
-  if (response.status === 401) return { failure: explainCode(body.code, 'credentials') }
-  if (response.status === 429 || response.status >= 500)
-    return { failure: explainCode(body.code, 'unavailable') }
-  if (!response.ok || hasFailed(body.status)) return { failure: explainCode(body.code ?? body.error_code) }
+    let isUncertain = false
+    outgoing.on('socket', (socket) => {
+      isUncertain = !socket.connecting
+      if (socket.connecting)
+        socket.once(isSecure ? 'secureConnect' : 'connect', () => {
+          isUncertain = true
+        })
+    })
+    outgoing.on('error', () => resolve({ cause: 'unavailable', ...(isUncertain && { isUncertain }) }))
+    outgoing.on('response', resolve).end(form?.toString())
+  })
+}
+
+async function request(account: TextAccount, path: string, form?: URLSearchParams): Promise<TextOutcome> {
+  const response = await exchange(account, path, form)
+  if ('cause' in response) return { failure: response }
+
+  const { statusCode = 0 } = response
+  const body = responseBody.safeParse(await json(response).catch(() => undefined)).data ?? {}
+  if (statusCode === 401) return { failure: explainCode(body.code, 'credentials') }
+  if (statusCode === 429 || statusCode >= 500) return { failure: explainCode(body.code, 'unavailable') }
+  if (statusCode >= 300) return { failure: explainCode(body.code ?? body.error_code) }
+  if (hasFailed(body.status)) return { failure: explainCode(body.error_code), sid: body.sid ?? '' }
   return { sid: body.sid ?? '', isDelivered: body.status === 'delivered' }
 }
 
@@ -90,7 +108,7 @@ export function findWebhookUrl({ url }: TextAccount, baseUrl: string): string | 
 export function postText(
   account: TextAccount,
   { baseUrl, body, to, validSeconds }: OutgoingText,
-): Promise<Outcome> {
+): Promise<TextOutcome> {
   const form = new URLSearchParams({ To: to, Body: body, ValidityPeriod: String(validSeconds) })
   form.set(account.from.startsWith('MG') ? 'MessagingServiceSid' : 'From', account.from)
   const webhookUrl = baseUrl && findWebhookUrl(account, baseUrl)
@@ -99,10 +117,14 @@ export function postText(
 }
 
 /** Asks what has become of a text. Never rejects. */
-export const readText = (account: TextAccount, sid: string): Promise<Outcome> =>
+export const readText = (account: TextAccount, sid: string): Promise<TextOutcome> =>
   request(account, `Messages/${encodeURIComponent(sid)}`)
 
-/** Twilio signs the URL, followed by each field's name and value in the order of the names. */
+/** The two requests to Twilio, which a simulation replaces. */
+export const twilioApi = { postText, readText }
+export type TwilioApi = typeof twilioApi
+
+/** Twilio signs the URL, with or without its port, followed by each field's name and value in the order of the names. */
 export function isSigned(
   { authToken }: TextAccount,
   url: string,
@@ -111,32 +133,52 @@ export function isSigned(
 ): boolean {
   const sorted = new URLSearchParams(form)
   sorted.sort()
-  const expected = createHmac('sha1', authToken)
-    .update(url + [...sorted].flat().join(''))
-    .digest()
   const given = Buffer.from(signature, 'base64')
-  return given.length === expected.length && timingSafeEqual(given, expected)
+  const { hostname, pathname, port, protocol } = new URL(url)
+  const otherPort = port === '' ? `:${protocol === 'https:' ? 443 : 80}` : ''
+
+  return [url, `${protocol}//${hostname}${otherPort}${pathname}`].some((signed) => {
+    const expected = createHmac('sha1', authToken)
+      .update(signed + [...sorted].flat().join(''))
+      .digest()
+    return given.length === expected.length && timingSafeEqual(given, expected)
+  })
 }
 
-type TwilioEvent =
-  | { readonly type: 'reply'; readonly number: string; readonly isStopped: boolean }
-  | { readonly type: 'report'; readonly number: string; readonly failure?: TextFailure }
+type TwilioEvent = { readonly number: string } & (
+  | { readonly type: 'keyword'; readonly isStopped: boolean }
+  | { readonly type: 'reply'; readonly text: string }
+  | { readonly type: 'report'; readonly textId: string; readonly failure?: TextFailure }
+)
 
 const stopWords = /^(STOP|STOPALL|UNSUBSCRIBE|CANCEL|END|QUIT|REVOKE|OPTOUT|BAJA|ALTO|PARAR)$/
 const startWords = /^(START|UNSTOP|YES)$/
+/** Each must name the texts or stand alone, because "stop my bid" and "don't stop" ask for something else. */
+const stopPhrases = [
+  /^(PLEASE |PLS )?(STOP( IT| NOW| STOP)*|REMOVE ME|LEAVE ME ALONE)( PLEASE| THANKS| THANK YOU)?$/,
+  /(?<!(DONT|NOT|NEVER|YOU) )\b(STOP|QUIT|NO MORE) (ALL |THE |THESE )*(TEXT|MESSAG|SENDING|CONTACTING)/,
+  /\b(DONT|DO NOT) (TEXT|MESSAGE|CONTACT)\b/,
+  /(?<!(DONT|NOT) )\b(UNSUBSCRIBE|OPT (ME )?OUT|(TAKE|REMOVE) (ME|MY NUMBER) (OFF|FROM) (\w+ )*LIST)\b/,
+  /\b(NO (QUIERO |ME (ENVIE|MANDE)[NS]? )?MAS (MENSAJES|SMS)|(DARME|DAME|DENME) DE BAJA)\b/,
+]
 
-/** `undefined` for a text that is still on its way, and for a reply that is no keyword. */
+function readReply(number: string, body: string): TwilioEvent | undefined {
+  const text = body.replace(/[\s\p{Cc}\p{Bidi_Control}]+/gu, ' ').trim().slice(0, replyLength).replace(/\p{Cs}/gu, '')
+  const words = deburr(text).toUpperCase().replace(/['’]/g, '').match(/\p{L}+/gu) ?? []
+
+  const isStopped = stopWords.test(words.join('')) || stopPhrases.some((phrase) => phrase.test(words.join(' ')))
+  if (isStopped || startWords.test(words.join(''))) return { type: 'keyword', number, isStopped }
+  return text === '' ? undefined : { type: 'reply', number, text }
+}
+
+/** `undefined` for a text that is still on its way, and for an empty reply. */
 export function readEvent(form: URLSearchParams): TwilioEvent | undefined {
   const status = form.get('MessageStatus') ?? form.get('SmsStatus') ?? 'received'
   const number = form.get(status === 'received' ? 'From' : 'To') ?? ''
   if (!/^\+\d{1,15}$/.test(number)) return undefined
+  if (status === 'received') return readReply(number, form.get('OptOutType') || form.get('Body') || '')
 
-  if (status === 'delivered') return { type: 'report', number }
-  if (hasFailed(status))
-    return { type: 'report', number, failure: explainCode(Number(form.get('ErrorCode'))) }
-  if (status !== 'received') return undefined
-
-  const word = (form.get('OptOutType') || form.get('Body') || '').replace(/\P{L}/gu, '').toUpperCase()
-  if (stopWords.test(word)) return { type: 'reply', number, isStopped: true }
-  return startWords.test(word) ? { type: 'reply', number, isStopped: false } : undefined
+  const report = { type: 'report', number, textId: (form.get('MessageSid') ?? '').slice(0, textIdLength) } as const
+  if (hasFailed(status)) return { ...report, failure: explainCode(Number(form.get('ErrorCode'))) }
+  return status === 'delivered' ? report : undefined
 }

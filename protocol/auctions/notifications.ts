@@ -64,6 +64,8 @@ export interface PushNote {
   readonly text?: string
   /** The page that a tap opens. Default: the lot. */
   readonly path?: string
+  /** The message says that its reader leads, and replaces one that said otherwise. */
+  readonly isLead?: true
 }
 
 const envelope = {

@@ -37,6 +37,8 @@ export const signInMethods = z.strictObject({
   oidc: z.boolean().describe('Whether an OpenID Connect provider is configured'),
   email: z.boolean().describe('Whether people can sign in with a code sent by e-mail'),
   texts: z.literal(true).exactOptional().describe('People can get alerts and sign-in codes by text message'),
+  textsPrivacyUrl: z.string().exactOptional().describe('For the form in which people agree to texts'),
+  textsTermsUrl: z.string().exactOptional().describe('For the form in which people agree to texts'),
   cards: z
     .boolean()
     .exactOptional()

@@ -153,6 +153,8 @@ export interface MailNotice {
   readonly payUrls?: Readonly<Record<string, string | undefined>>
   /** For a letter: the place of its cause in the book that `about` names. For a notice about a lot: the lot's `seq` at the time. */
   readonly seq?: number
+  /** For a text: how many earlier copies a carrier has failed to deliver. */
+  readonly resends?: number
 }
 
 interface MailEvent {
@@ -183,10 +185,11 @@ export function buildMailMessage(place: OutboxPosition, data: MailNotice): MailM
   return buildMessage(place, data, mailEndpoint, data.kind === 'OUTBID' ? '~outbid' : queue)
 }
 
-/** A win never waits behind a text for which the daily limit has no room. */
+/** A win never waits behind a text for which the daily limit has no room, or behind a delayed copy. */
 export function buildTextMessage(place: OutboxPosition, data: MailNotice): MailMessage {
   const hasOwnQueue = data.kind === 'OUTBID' || data.kind === 'INVITATION'
-  return buildMessage(place, data, textEndpoint, hasOwnQueue ? `~text-${data.kind.toLowerCase()}` : '~text')
+  const queue = hasOwnQueue ? `~text-${data.kind.toLowerCase()}` : '~text'
+  return buildMessage(place, data, textEndpoint, data.resends ? `${queue}-${data.resends}` : queue)
 }
 
 function buildMessage(

@@ -20,6 +20,8 @@ const mailFields = {
 export const accountSidShape = /^AC[0-9a-fA-F]{32}$/
 export const senderShape = /^(\+\d{7,15}|MG[0-9a-fA-F]{32})$/
 
+const pageUrl = z.url({ protocol: /^https?$/, error: 'must be an address that starts with https://' }).max(500)
+
 const textFields = {
   accountSid: z.string().regex(accountSidShape, 'must be AC and 32 more characters'),
   from: z
@@ -32,6 +34,9 @@ const textFields = {
     .describe('Texts go only to these. A number without a country code belongs to the first'),
   perDay: z.int().min(10).max(1_000_000).exactOptional().describe('All texts in 24 hours'),
   perNumber: z.int().min(3).max(500).exactOptional().describe('Alerts to one number in 24 hours'),
+  perSecond: z.int().min(1).max(1_000).exactOptional().describe('Segments that the sender carries'),
+  privacyUrl: pageUrl.exactOptional().describe('The consent form links to this privacy notice'),
+  termsUrl: pageUrl.exactOptional().describe('The consent form links to these terms'),
 }
 
 const backupFields = {

@@ -49,6 +49,16 @@ export type TextCause = keyof typeof textCauses
 export const isGeneralCause = (cause: TextCause): boolean =>
   ['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit'].includes(cause)
 
+/** Whether a text that a carrier failed to deliver may arrive at another attempt. */
+export const isPassingCause = (cause: TextCause): boolean => ['unavailable', 'unreachable', 'expired'].includes(cause)
+
+/** The delay before each further copy of such a text. Every copy costs money, so there are few. */
+export const resendDelaysMs = [15_000, 60_000, 600_000, 3 * 3_600_000]
+
+export const textIdLength = 64
+/** A guest's reply is cut to this many characters. */
+export const replyLength = 320
+
 export const textStates = ['on', 'off', 'stopped', 'failing'] as const
 export type TextState = (typeof textStates)[number]
 

@@ -44,6 +44,7 @@ export const textDetails = {
     .exactOptional()
     .describe('These sign nobody in until the person, signed in another way, confirms them with a code'),
   textFailure: cause.exactOptional().describe('Why the latest text did not arrive'),
+  textReply: z.strictObject({ at: instantMs, text: z.string() }).exactOptional().describe('The latest reply from that number, apart from STOP and START'),
   textConsent: z
     .strictObject({ at: instantMs, recordedBy: subjectId.exactOptional() })
     .exactOptional()
@@ -62,6 +63,16 @@ const failure = z.strictObject({
 
 const share = z.strictObject({ used: count, limit: count })
 
+const forecast = z.strictObject({
+  saleTitle: z.string(),
+  guests: count,
+  texts: count,
+  segments: count,
+  perDayNeeded: count.exactOptional().describe('Present if the daily limit is lower than this'),
+  perSecondNeeded: count.exactOptional().describe("Present if the sender's rate is lower than this"),
+})
+export type TextForecast = z.infer<typeof forecast>
+
 /** 200 of GET /texts. */
 export const textStatus = z.strictObject({
   configured: z.boolean(),
@@ -75,5 +86,9 @@ export const textStatus = z.strictObject({
     .describe('The texts of the last 24 hours'),
   problem: failure.exactOptional().describe('A failure that concerns everybody, until a text gets through'),
   failures: list(failure).describe('The latest 100, newest first'),
+  replies: list(z.strictObject({ at: instantMs, text: z.string(), buyerId: subjectId, name: z.string() }))
+    .exactOptional()
+    .describe('The latest reply of up to 100 guests, newest first'),
+  forecast: forecast.exactOptional().describe('An estimate for the coming sale with the most guests'),
 })
 export type TextStatus = z.infer<typeof textStatus>

@@ -144,7 +144,7 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
     jobs: [context.intents, ...jobs, ownMailer],
     mail: {
       ...createOutboxMail(context),
-      writePushNote: (data) => writePushNote(directCluster, mailLinks, data),
+      writePushNote: (...note) => writePushNote(directCluster, mailLinks, ...note),
     },
     sessionRecords: {
       readMerges: (skip) => directCluster.read(reads.merges, { skip }),

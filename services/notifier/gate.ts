@@ -181,7 +181,7 @@ export class Gate {
         this.#answered.add(key)
       }
       const result = await this.#send(to, pinned)
-      if (!result.ok && result.failure !== 'deferred' && result.failure !== 'stopped')
+      if (!result.ok && !['deferred', 'stopped', 'obsolete'].includes(result.failure))
         this.#answered.delete(key)
       return result
     })
@@ -218,7 +218,7 @@ export class Gate {
     const cancel = clock.setTimer(slowAfterMs, () => this.#goSlow(lane))
     const result = await poster.post(post, lane.stop)
     cancel()
-    const isQuick = this.#nowMs - sinceMs < slowAfterMs && (result.ok || result.failure === 'status')
+    const isQuick = this.#nowMs - sinceMs < slowAfterMs && (result.ok || result.failure === 'status' || result.failure === 'obsolete')
     if (isQuick) this.#quick.add(lane.key)
     else this.#quick.delete(lane.key)
     return result

@@ -204,6 +204,7 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
     async stop() {
       stopping.abort()
       mailer?.queue.stop()
+      texts.stop()
       await Promise.all([erasure.stop(), started.stop()])
       await mailer?.close()
       poster.close()
@@ -213,7 +214,7 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
 }
 
 /** Opens the connections to webhooks, behind their limits and challenges. */
-function openGate({ clock, config }: NotifierParts, key: WebhookKey) {
+function openGate({ buyers, clock, config }: NotifierParts, key: WebhookKey) {
   const privateAllowed = config.webhookPrivateAddresses === 'allow'
   const addresses = new HostAddresses(clock)
   const poster = webhookPoster({
@@ -230,6 +231,7 @@ function openGate({ clock, config }: NotifierParts, key: WebhookKey) {
         config,
         () => key,
         () => clock.nowMs(),
+        () => buyers?.()?.mail,
       ),
       clock,
     ),

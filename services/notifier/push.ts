@@ -5,16 +5,18 @@
  * Invariant: the keys of a subscription are never sent anywhere, and the service sees only ciphertext.
  * Source: RFC 8030, RFC 8291, RFC 8292; docs/reference/spec.md PUSH1.
  */
-import { createECDH, createHmac } from 'node:crypto'
+import { createECDH, createHmac, createHash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import type { NotificationData, PushNote } from '../../protocol/auctions/notifications.ts'
 import { type Subscription, subscriptionOf } from '../../protocol/auctions/web-push.ts'
 import type { NotifierConfig } from './config.ts'
 import type { WebhookKey } from './secret.ts'
 import type { Post, PostResult, WebhookPoster } from './webhook.ts'
+import { isStillTrue } from './mail/standing.ts'
+import { type MailSource } from './mail/source.ts'
 
-/** How long the service keeps a message for a browser that is offline. */
-const ttlSeconds = 86_400
+/** How long the service keeps a message for a browser that is offline. A standing can change with any bid. */
+const ttlSeconds = { standing: 600, other: 86_400 }
 /** Apple asks senders to renew a VAPID token at most once an hour. RFC 8292 allows a lifetime of 24 hours. */
 const tokenLifetimeMs = 12 * 3_600_000
 const tokenReuseMs = tokenLifetimeMs / 2
@@ -79,12 +81,33 @@ function readData({ body }: Post): Pushed {
   }
 }
 
+function findClaim({ kind, push }: Pushed): keyof typeof isStillTrue | undefined {
+  if (push?.isLead) return 'leading'
+  if (kind === 'OUTBID') return 'outbid'
+  return kind === 'WON_AUCTION' ? 'won' : undefined
+}
+
+/** A message that cannot be checked is sent. */
+async function isOutdated(source: MailSource | undefined, data: Pushed): Promise<boolean> {
+  const { auction, recipient } = data
+  const claim = findClaim(data)
+  if (source === undefined || claim === undefined || auction === undefined || recipient === undefined) return false
+
+  const own = await source.refresh().then(() => source.readOwnBid(auction.id, recipient)).catch(() => undefined)
+  return own !== undefined && !isStillTrue[claim](own)
+}
+
+/** A message replaces one with the same topic that still waits at the service. The secret hides the lot from the service. */
+const deriveTopic = ({ keys }: Subscription, auctionId: string): string =>
+  createHash('sha256').update(`${keys.auth} ${auctionId}`).digest('hex').slice(0, 32)
+
 /** Wraps a poster so that it encrypts posts to push subscriptions. */
 export function withPush(
   poster: WebhookPoster,
   config: NotifierConfig,
   keyOf: () => WebhookKey,
   nowMs: () => number,
+  findSource: () => MailSource | undefined = () => undefined,
 ): WebhookPoster {
   const tokens = new LRUCache<string, { readonly header: string; readonly signedMs: number }>({
     max: cachedTokens,
@@ -126,7 +149,8 @@ export function withPush(
     })
     const { body, headers } = generateRequestDetails(subscription, message, {
       headers: { Authorization: await authorize(new URL(subscription.endpoint).origin, contact) },
-      TTL: ttlSeconds,
+      TTL: kind === 'OUTBID' || push?.isLead ? ttlSeconds.standing : ttlSeconds.other,
+      ...(auction && { topic: deriveTopic(subscription, auction.id) }),
       urgency: 'high',
     })
     return { ...post, endpoint: subscription.endpoint, encrypted: { body, headers } }
@@ -144,6 +168,7 @@ export function withPush(
         return refused(
           'push notifications are not enabled for this host: check MARTILLO_PUSH_CONTACT and MARTILLO_PUSH_HOSTS',
         )
+      if (await isOutdated(findSource(), data)) return { ok: false, failure: 'obsolete', detail: 'the notice is no longer true' }
       return await encrypted(post, subscription, data, contact).then(
         async (ready) => markExpired(await poster.post(ready, stop)),
         () => refused('the keys of the push subscription are not valid'),

@@ -424,6 +424,7 @@ describe('entries', () => {
       reserve_text: 806,
       note_text: 807,
       note_texted: 808,
+      note_reply: 809,
       check_in: 576,
       approve_pledge: 577,
       cover_card_fee: 578,

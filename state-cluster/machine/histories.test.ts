@@ -653,6 +653,15 @@ function textedPeople(): EntryTuple[] {
   return one.entries
 }
 
+function reportedTexts(): EntryTuple[] {
+  const one = new Sale()
+  one.ask({ type: 'configure_house', settings: one.state.house.settings, features: [12, 23, 37, 40] })
+  one.enlist()
+  const stream = new PeopleStream(40)
+  for (let at = 0; at < 400; at++) one.pass(20_000).ask(stream.nextWithReports(one.atMs))
+  return one.entries
+}
+
 function mergedPeople(): EntryTuple[] {
   const one = new Sale()
   const settings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
@@ -745,6 +754,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-people': people,
   'v1-merged-people': mergedPeople,
   'v1-texted-people': textedPeople,
+  'v1-reported-texts': reportedTexts,
   'v1-catalogue': catalogue,
   'v1-resale': recordResale,
   'v1-charge-classes': recordChargeClasses,

@@ -232,6 +232,7 @@ export class Deployment {
           MARTILLO_TEXTS_COUNTRIES: 'US,ES',
           MARTILLO_TEXTS_PER_DAY: '1000000',
           MARTILLO_TEXTS_PER_NUMBER: '500',
+          MARTILLO_TEXTS_PER_SECOND: '1000',
         }),
         ...(this.#isInstrumented && {
           NODE_OPTIONS: `--import ${new URL('instrument.mjs', import.meta.url)}`,

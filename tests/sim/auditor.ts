@@ -141,6 +141,7 @@ const unsimulated = [
   'reserve_text',
   'note_text',
   'note_texted',
+  'note_reply',
   'edit_sale',
   'announce_sale',
   'end_announcement',

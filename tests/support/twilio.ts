@@ -8,6 +8,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { createEmulator, type Emulator } from 'emulate'
 import { until } from './processes.ts'
+import { createHmac } from 'node:crypto'
 
 /** The emulator's built-in account. */
 export const twilioAccount = {
@@ -16,8 +17,8 @@ export const twilioAccount = {
   from: '+15551234567',
 }
 const { accountSid, authToken, from } = twilioAccount
-/** One emulator serves 5,000 requests per hour, so a long run starts more. */
-const textsPerEmulator = 4_000
+/** One emulator serves 5,000 requests per hour, and a text takes up to four. So a long run starts more. */
+const textsPerEmulator = 1_000
 
 export interface ReceivedText {
   readonly sid: string
@@ -76,6 +77,15 @@ export class LocalTwilio {
   /** Resolves once the site has had the delivery report. */
   report({ sid }: ReceivedText, status: 'delivered' | 'undelivered'): Promise<void> {
     return this.#control('/_twilio/simulate/message-status', { MessageSid: sid, Status: status })
+  }
+
+  /** Reports a failure with an error code, which the emulator cannot do. */
+  async reportError(siteUrl: string, { sid, to }: ReceivedText, errorCode: number): Promise<void> {
+    const url = `${siteUrl}/twilio/webhook`
+    const body = new URLSearchParams({ ErrorCode: String(errorCode), MessageSid: sid, MessageStatus: 'undelivered', To: to })
+    const signature = createHmac('sha1', authToken).update(url + [...body].flat().join('')).digest('base64')
+    const response = await fetch(url, { method: 'POST', headers: { 'x-twilio-signature': signature }, body })
+    if (!response.ok) throw new Error(await response.text())
   }
 
   /** Resolves once the site has had the reply. */

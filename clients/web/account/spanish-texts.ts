@@ -6,8 +6,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Turn on texts': 'Activar los SMS',
   'We text {0} when you are outbid or win.': 'Enviamos un SMS al {0} cuando superan tu puja o ganas.',
   'Our latest text to {0} did not arrive.': 'Nuestro último SMS al {0} no ha llegado.',
-  'You agree to automated texts about your bids and bills. You can bid without them. Message and data rates may apply. Reply STOP to end them.':
-    'Aceptas recibir SMS automáticos sobre tus pujas y pagos. Puedes pujar sin ellos. Tu operador puede cobrarlos. Responde STOP para darte de baja.',
+  'You agree to automated texts about your bids and bills. You can bid without them. Message frequency varies with your bids. Message and data rates may apply. Reply HELP for help, or STOP to end them.':
+    'Aceptas recibir SMS automáticos sobre tus pujas y pagos. Puedes pujar sin ellos. La frecuencia depende de tus pujas. Tu operador puede cobrarlos. Responde HELP para pedir ayuda o STOP para darte de baja.',
   'You replied STOP. To get texts again, reply START to any of them.':
     'Respondiste STOP. Para volver a recibir SMS, responde START a cualquiera de ellos.',
   'We cannot text this number. Enter a mobile number, with its country code if it is from abroad.':
@@ -30,4 +30,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'En esta cuenta se entra por SMS. Si aún no has entrado nunca, pide al personal que revise tu teléfono.',
   'Confirm this number for signing in': 'Confirmar este número para iniciar sesión',
   'Confirm {0} to sign in with it too.': 'Confirma {0} para iniciar sesión también con esa dirección.',
+  'Privacy notice': 'Aviso de privacidad',
+  'Terms for texts': 'Condiciones de los SMS',
 }

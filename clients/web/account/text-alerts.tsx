@@ -88,8 +88,22 @@ export function TextSwitch({
       {texts === 'failing' && <p role="status">{t`Our latest text to ${textNumber} did not arrive.`}</p>}
       <MobileField
         value={phone}
-        hint={t`You agree to automated texts about your bids and bills. You can bid without them. Message and data rates may apply. Reply STOP to end them.`}
+        hint={t`You agree to automated texts about your bids and bills. You can bid without them. Message frequency varies with your bids. Message and data rates may apply. Reply HELP for help, or STOP to end them.`}
       />
+      <ConsentLinks />
     </Form>
+  )
+}
+
+/** Carriers look for these when they review a sender. */
+function ConsentLinks(): JSX.Element | false {
+  const { textsPrivacyUrl, textsTermsUrl } = useLive((http) => http.signInMethods()).data ?? {}
+  return (
+    (textsPrivacyUrl ?? textsTermsUrl) !== undefined && (
+      <p class="actions">
+        {textsPrivacyUrl && <a href={textsPrivacyUrl} target="_blank" rel="noreferrer">{t`Privacy notice`}</a>}
+        {textsTermsUrl && <a href={textsTermsUrl} target="_blank" rel="noreferrer">{t`Terms for texts`}</a>}
+      </p>
+    )
   )
 }

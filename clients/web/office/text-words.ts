@@ -21,8 +21,17 @@ export const textCauseWords: Readonly<Record<TextCause, string>> = {
   other: t`The text was not delivered. Twilio’s message log has the details.`,
 }
 
-export function describeTexts({ textFailure = 'other', textNumber = '', texts }: TextDetails): string {
+export function describeTexts(details: TextDetails): string {
+  const state = describeState(details)
+  return details.textReply ? `${state} ${t`Latest reply: “${details.textReply.text}”`}` : state
+}
+
+function describeState({ textFailure = 'other', textNumber = '', texts }: TextDetails): string {
   if (texts === 'on') return t`Gets texts at ${textNumber}.`
   if (texts === 'failing') return t`The latest text failed. ${textCauseWords[textFailure]}`
   return texts === 'stopped' ? textCauseWords.stopped : t`Has not agreed to texts.`
 }
+
+export const warnOfTextLimit = (needed: number | string): string => t`Outbid texts may stop before the close. Raise “Texts per day” to ${needed}.`
+
+export const warnOfTextRate = (needed: number | string): string => t`Texts may be minutes late. Ask Twilio for a sender that carries ${needed} segments per second.`

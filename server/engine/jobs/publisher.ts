@@ -68,7 +68,7 @@ export interface OutboxMail {
   /** Whether an entry of this kind can lead to e-mail. */
   covers(kind: OutboxEntry['kind']): boolean
   /** Rejects with `ClusterError`. */
-  writePushNote?(data: NotificationData): Promise<PushNote>
+  writePushNote?(data: NotificationData, isLead: boolean): Promise<PushNote>
   /** Starts to read the recipients of a page of entries, so that they are read concurrently. */
   prefetch(entries: readonly OutboxEntry[], facts: OutboxFacts): void
   /** Yields one message for each recipient who gets e-mail. Rejects with `ClusterError`. */
@@ -320,6 +320,7 @@ export class Publisher {
           if (this.#context.mail?.covers(kind)) await this.#handMail({ entry, timeline, publication }, facts)
           if (kind === 'WIN_UNDONE' || kind === 'WIN_REPRICED')
             await this.#correctPushedWin({ entry, timeline, publication }, facts)
+          if (kind === 'STANDING_CHANGED') await this.#correctPushedOutbid({ entry, timeline, publication }, facts)
           if (isNotificationKind(kind))
             await this.#expand({ entry: { ...entry, kind }, timeline, publication }, facts)
         } catch (error) {
@@ -447,6 +448,21 @@ export class Publisher {
     for (const target of targets) await this.#handTo(target, buyer.id, { ...published, entry }, { auction })
   }
 
+  /** A correction can give the lead back to somebody whose browser still shows that they are outbid. */
+  async #correctPushedOutbid(published: Published<OutboxEntry['kind']>, facts: OutboxFacts): Promise<void> {
+    const { clock, cluster } = this.#context
+    const { auctionId } = published.entry
+    const auction = auctionId && !isPractice(auctionId) && (await facts.auction(auctionId))
+    if (!auction) return
+
+    const lead = { ...published, entry: { ...published.entry, kind: 'NEW_BID' } } as const
+    for await (const buyer of this.#biddersBut(new Set(), auctionId, facts))
+      for (const target of targetsOf(buyer, 'OUTBID', clock.nowMs()).filter(isPush)) {
+        const { status } = await cluster.read(reads.standing, { auctionId, bidderId: buyer.id })
+        if (status === 'winning') await this.#handTo(target, buyer.id, lead, { auction }, true)
+      }
+  }
+
   async #hand(published: Published<NotificationKind>, recipient: Recipient, facts: Facts): Promise<void> {
     if (isPractice(published.entry.auctionId)) return
     for (const target of targetsOf(recipient, published.entry.kind, this.#context.clock.nowMs()))
@@ -459,6 +475,7 @@ export class Publisher {
     recipient: SubjectId,
     { entry, publication, timeline }: Published<NotificationKind>,
     facts: Facts,
+    isLead = false,
   ): Promise<void> {
     const data: NotificationData = {
       kind: entry.kind,
@@ -467,7 +484,7 @@ export class Publisher {
       ...(entry.seq === undefined ? {} : { seq: entry.seq }),
       ...(entry.price === undefined ? {} : { price: entry.price }),
     }
-    const push = isPush(target) ? await this.#context.mail?.writePushNote?.(data) : undefined
+    const push = isPush(target) ? await this.#context.mail?.writePushNote?.(data, isLead) : undefined
 
     const name = target.line ?? recipient
     if (!(await this.#hasRoomFor(name, entry.kind)) || this.#isStopped) return

@@ -8,6 +8,7 @@ import { readPeople } from '../directory/contacts.ts'
 import type { MailLinks } from '../mail/mail-links.ts'
 import { readNextStep } from './own-bill.ts'
 
+const leads = { en: 'You are in the lead', es: 'Vas ganando' }
 const notWon = { en: 'You are not the buyer of this lot', es: 'No se te ha adjudicado este lote' }
 
 /** Rejects with `ClusterError`. */
@@ -15,12 +16,14 @@ export async function writePushNote(
   cluster: Cluster,
   links: MailLinks,
   { auction, kind, price, recipient }: NotificationData,
+  isLead: boolean,
 ): Promise<PushNote> {
   const site = links.baseUrl
-  if (auction === undefined || (kind !== 'WON_AUCTION' && kind !== 'END_OF_AUCTION')) return { site }
+  if (auction === undefined || (!isLead && kind !== 'WON_AUCTION' && kind !== 'END_OF_AUCTION')) return { site }
 
   const [person] = await readPeople(cluster, [recipient])
   const language = person?.language ?? 'en'
+  if (isLead) return { site, heading: leads[language], isLead }
   if (kind === 'END_OF_AUCTION') return { site, heading: notWon[language] }
 
   const payUrl = links.buildBillUrl(auction.id, recipient)

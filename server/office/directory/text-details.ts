@@ -7,12 +7,13 @@ export function describeTexts(person: Pick<PersonView, 'closedWays' | 'mobile'>)
   const texts = findTextState(person)
   if (texts === undefined || person.mobile === undefined) return {}
 
-  const { consent, failure, number } = person.mobile
+  const { consent, failure, number, reply } = person.mobile
   return {
     texts,
     textNumber: number,
     ...(person.closedWays && { closedWays: [...person.closedWays] }),
     ...(failure && texts === 'failing' && { textFailure: failure }),
+    ...(reply && { textReply: { at: reply.atMs, text: reply.text } }),
     ...(consent && { textConsent: { at: consent.atMs, ...(consent.by && { recordedBy: consent.by }) } }),
   }
 }

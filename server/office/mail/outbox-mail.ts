@@ -39,6 +39,14 @@ const standingMail: Partial<Record<OutboxEntry['kind'], MailKind>> = {
   STANDING_CHANGED: 'STANDING_CHANGED',
 }
 
+/** The notice that has a failed text written again. `WIN_REPRICED` covers all results in a sale, and waits for no section. */
+const resentTexts: Partial<Record<OutboxEntry['kind'], MailKind>> = {
+  RESEND_INVITATION: 'INVITATION',
+  RESEND_OUTBID: 'OUTBID',
+  RESEND_RESULT: 'WIN_REPRICED',
+  RESEND_BILL: 'INVOICE',
+}
+
 const findMailKind = (kind: OutboxEntry['kind']): MailKind | undefined =>
   standingMail[kind] ?? (isMailKind(kind) ? kind : undefined)
 
@@ -53,14 +61,31 @@ const hasChannel = ({ mailer, texts }: Channels): boolean => mailer !== undefine
 
 export function createOutboxMail(channels: Channels): OutboxMail {
   return {
-    covers: (kind) => findMailKind(kind) !== undefined,
+    covers: (kind) => kind in resentTexts || findMailKind(kind) !== undefined,
     prefetch(entries, facts) {
       if (!hasChannel(channels)) return
       for (const { kind, recipient } of entries)
         if (recipient !== undefined && isMailKind(kind)) void facts.person(recipient)
     },
-    prepare: (context, ...entry) => prepareNotices(context, channels, ...entry),
+    prepare: (context, entry, ...rest) => (entry.kind in resentTexts ? prepareResend : prepareNotices)(context, channels, entry, ...rest),
   }
+}
+
+async function* prepareResend(
+  { groupId }: OutboxContext,
+  { mailLinks, texts }: Channels,
+  entry: OutboxEntry,
+  timeline: number,
+  facts: OutboxFacts,
+): AsyncGenerator<MailMessage> {
+  const { auctionId: about, atMs, position, seq: resends = 1 } = entry
+  const kind = resentTexts[entry.kind]
+  const person = entry.recipient && (await facts.person(entry.recipient))
+  if (!texts.isOn || kind === undefined || person === undefined) return
+
+  const recipient = person.mergedInto ?? person.id
+  const notice = { kind, recipient, atMs, resends, ...mailLinks.buildFor(recipient), ...(about && { about }) }
+  yield buildTextMessage({ timeline, groupId, position }, completeText(mailLinks, notice, person))
 }
 
 async function* prepareNotices(

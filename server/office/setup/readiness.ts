@@ -19,6 +19,7 @@ import type { EmailSignIn } from '../people/sign-in/email-sign-in.ts'
 import type { Texts } from '../texts/texts.ts'
 import { createSameDiskCheck } from './same-disk.ts'
 import type { OfficeSetup } from './setup-routes.ts'
+import { forecastTexts } from '../texts/forecast.ts'
 
 export interface ReadinessContext extends Pick<BackupContext, 'clock' | 'drill' | 'readBackupHealth'> {
   readonly config: ServerConfig
@@ -85,6 +86,8 @@ const results = {
   ],
   mail_failing: ['mail', 'fault', 'not being sent: {}'],
   texts_on: ['texts', 'well', 'sent from {}'],
+  texts_limit_low: ['texts', 'warning', 'the guest list needs a limit of {} texts per day'],
+  texts_rate_low: ['texts', 'warning', 'the guest list needs a sender that carries {} segments per second'],
   texts_failing: ['texts', 'fault', 'not arriving: {}'],
   cards_live: ['Stripe', 'well', 'live mode: cards are charged'],
   cards_test: ['Stripe', 'warning', 'it is a test key, so no money moves'],
@@ -183,13 +186,18 @@ function checkMail({ emailSignIn, mailer, notifications }: ReadinessContext): Re
 }
 
 /** Many sites do without texts, so they are checked only once they are set up. */
-async function checkTexts({ cluster, texts }: ReadinessContext): Promise<ReadinessCheck[]> {
+async function checkTexts({ clock, cluster, texts }: ReadinessContext): Promise<ReadinessCheck[]> {
   const account = await texts.readAccount()
   if (account === undefined) return []
   const { problem } = await cluster.read(reads.textLog, {})
-  if (problem === undefined) return [report('texts_on', account.from)]
   // The pages translate the cause by its name.
+  if (problem !== undefined)
   return [{ ...report('texts_failing', textCauses[problem.cause]), detail: problem.cause }]
+
+  const { perDayNeeded, perSecondNeeded } = (await forecastTexts(cluster, clock.nowMs(), account)) ?? {}
+  if (perDayNeeded !== undefined) return [report('texts_limit_low', String(perDayNeeded))]
+  if (perSecondNeeded !== undefined) return [report('texts_rate_low', String(perSecondNeeded))]
+  return [report('texts_on', account.from)]
 }
 
 /** The other checks need no cluster, and matter most while it is down. */

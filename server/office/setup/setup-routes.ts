@@ -5,7 +5,7 @@
 
 import { parseSmtpUrl } from '../../../lib/mail/smtp-url.ts'
 import { isLiveKey } from '../../../lib/stripe/settings.ts'
-import { findTextAccount } from '../../../lib/texts/settings.ts'
+import { findTextAccount, textDefaults } from '../../../lib/texts/settings.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SetupPart, SetupStatus } from '../../../protocol/office/setup.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
@@ -87,8 +87,11 @@ async function readSetup({ config, readBackupHealth, setup }: SetupContext): Pro
       accountSid: config.twilioAccountSid,
       from: config.textsFrom,
       countries: config.textsCountries && [...config.textsCountries],
-      perDay: texts?.perDay ?? config.textsPerDay,
-      perNumber: texts?.perNumber ?? config.textsPerNumber,
+      perDay: config.textsPerDay ?? textDefaults.perDay,
+      perNumber: config.textsPerNumber ?? textDefaults.perNumber,
+perSecond: config.textsPerSecond ?? textDefaults.perSecond,
+privacyUrl: config.textsPrivacyUrl,
+termsUrl: config.textsTermsUrl,
       ...office?.texts,
     },
     cards: {

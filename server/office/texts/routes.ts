@@ -10,11 +10,15 @@ import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readPeople } from '../directory/contacts.ts'
 import { createTextLedger, type Texts, textsNotSetUp } from './texts.ts'
+import { forecastTexts } from './forecast.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { type Clock } from '../../../lib/runtime/clock.ts'
 
 /** Far more than the longest reply with all of its fields. */
 const eventBytes = 32_768
 
 interface TextContext {
+  readonly clock: Clock
   readonly texts: Texts
   readonly mailLinks: { readonly baseUrl: string }
 }
@@ -26,11 +30,12 @@ export function textHandlers(context: TextContext) {
   } satisfies Partial<Handlers>
 }
 
-async function readStatus({ mailLinks, texts }: TextContext, { cluster }: Call): Promise<TextStatus> {
+async function readStatus({ clock, mailLinks, texts }: TextContext, { cluster }: Call): Promise<TextStatus> {
   const account = await texts.readAccount()
-  if (account === undefined) return { configured: false, failures: [] }
+  const forecast = await forecastTexts(cluster, clock.nowMs(), account)
+  if (account === undefined) return { configured: false, failures: [], ...(forecast && { forecast }) }
 
-  const { failures, problem, sent } = await cluster.read(reads.textLog, {})
+  const { failures, problem, repliedIds = [], sent } = await cluster.read(reads.textLog, {})
   const people = await readPeople(
     cluster,
     failures.flatMap(({ buyerId }) => buyerId ?? []),
@@ -51,6 +56,9 @@ async function readStatus({ mailLinks, texts }: TextContext, { cluster }: Call):
     }
   }
 
+  const replies = (await readPeople(cluster, repliedIds)).flatMap(({ id, mobile, name }) =>
+    mobile?.reply ? { at: mobile.reply.atMs, text: mobile.reply.text, buyerId: id, name } : [],
+  )
   const limits = divideDailyLimit(account)
   const measure = (share: keyof typeof limits) => ({ used: sent[share], limit: limits[share] })
   const webhookUrl = findWebhookUrl(account, mailLinks.baseUrl)
@@ -60,6 +68,8 @@ async function readStatus({ mailLinks, texts }: TextContext, { cluster }: Call):
     shares: { alerts: measure('alerts'), codes: measure('codes'), newCodes: measure('newCodes') },
     ...(problem && { problem: describe(problem) }),
     failures: failures.map(describe).reverse(),
+    replies: replies.reverse(),
+    ...(forecast && { forecast }),
   }
 }
 
@@ -79,8 +89,10 @@ async function receiveEvent(
     })
 
   const event = readEvent(form)
-  if (event?.type === 'reply') await cluster.propose(firstGroup(cluster), { ...event, type: 'note_stop' })
+  if (event?.type === 'keyword') await cluster.propose(firstGroup(cluster), { ...event, type: 'note_stop' })
+  if (event?.type === 'reply' && (await isFeatureOn(cluster, 'right_phone')))
+    await cluster.propose(firstGroup(cluster), { ...event, type: 'note_reply' })
   if (event?.type === 'report')
-    await createTextLedger(cluster, true).note({ number: event.number }, event.failure)
+    await createTextLedger(cluster).report(event, event.failure)
   return { status: 204, headers: {}, body: '' }
 }

@@ -4,6 +4,7 @@ import type { EmailCodeCheckedBody } from '../../../protocol/office/identity.ts'
 import { reads } from '../../../state-cluster/index.ts'
 import { until } from '../../../tests/support/processes.ts'
 import { type Guest, TextingSite } from './testing/texting-site.ts'
+import { estimateTexts } from './forecast.ts'
 
 const site = new TextingSite()
 const reason = 'A slip'
@@ -298,7 +299,8 @@ it('SMS6 staff see why texts fail, and a win is sent once the account works agai
 it('SMS6 bids do not wait for Twilio, and a text that became untrue meanwhile is dropped', async () => {
   const { ana, lot, rival } = await openContest()
   let isHanging = false
-  site.twilio.mishap = () => {
+  site.twilio.mishap = (to) => {
+    if (to !== ana.phone) return undefined
     isHanging = true
     return 'hang'
   }
@@ -310,11 +312,84 @@ it('SMS6 bids do not wait for Twilio, and a text that became untrue meanwhile is
   expect(await site.listTexts(ana)).toEqual([])
 })
 
-it('SMS6 a text whose response is lost is sent at most twice', async () => {
+it('SMS6 an invitation whose response is lost is sent at most twice', async () => {
   const ana = await site.checkIn(await site.createSale([]))
   site.twilio.mishap = () => 'cut'
   await invite(ana)
   expect(await site.listTexts(ana)).toHaveLength(2)
+})
+
+async function winLot() {
+  const contest = await openContest()
+  await site.bid(contest.lot, [contest.ana])
+  await site.operate(`/auctions/${contest.lot}/close`, {})
+  await site.drain()
+  return contest
+}
+
+/** Twilio may repeat a report, so each is sent twice. */
+async function failNext({ phone }: Guest, errorCode: number): Promise<void> {
+  const text = await site.twilio.next(phone)
+  for (const _ of [1, 2]) await site.twilio.reportError(site.house.server.url, text, errorCode)
+}
+
+const listFailures = async ({ id }: Guest) => (await site.readStatus()).failures.filter(({ buyerId }) => buyerId === id)
+
+it('SMS6 a win whose responses are lost is sent five times', async () => {
+  site.twilio.mishap = () => 'cut'
+  expect(await site.listTexts((await winLot()).ana)).toHaveLength(5)
+})
+
+it('SMS9 a win is sent again after a passing failure, and staff see only the final one', async () => {
+  const { ana } = await winLot()
+  for (let copies = 1; copies <= 5; copies++) {
+    expect(await listFailures(ana)).toEqual([])
+    await failNext(ana, 30003)
+    for (let minute = 0; minute < 180; minute++) site.passMinute()
+    await site.drain()
+  }
+  expect(await site.listTexts(ana)).toEqual(Array(5).fill(expect.stringContaining('You won lot 1')))
+  expect(await listFailures(ana)).toMatchObject([{ cause: 'unreachable', errorCode: 30003 }])
+})
+
+it('SMS9 a failed correction is sent again, but not the failed win that it took back', async () => {
+  const { ana, lot } = await winLot()
+  await site.operate(`/auctions/${lot}/reopen`, { reason })
+  await site.drain()
+  await failNext(ana, 30022)
+  await failNext(ana, 30022)
+  expect((await site.listTexts(ana)).slice(1)).toEqual(Array(2).fill(expect.stringContaining('nobody has won')))
+})
+
+it('SMS9 a lasting failure is not retried, and Twilio is asked if no report comes', async () => {
+  site.twilio.mishap = (to) => to === '' ? { status: 200, body: { sid: 'SM1', status: 'undelivered', error_code: 30006 } } : undefined
+  const { ana } = await winLot()
+  site.passMinute()
+  await until('the failure is listed', async () => (await listFailures(ana)).length > 0)
+  expect(await site.listTexts(ana)).toHaveLength(1)
+})
+
+it('SMS4 a text to a number that two guests share says whose it is', async () => {
+  const { ana, lot, sale } = await openContest()
+  const ben = await site.list(sale, 'Benjamín', ana.phone)
+  await site.operate(`/sales/${sale}/arrivals`, { bidderId: ben.id, texts: true })
+  await site.bid(lot, [ben])
+  await site.operate(`/auctions/${lot}/close`, {})
+  expect(await site.listTexts(ana)).toEqual([expect.stringMatching(/^For Benjamin: You won/)])
+})
+
+it('SMS3 staff see a reply until they correct the number', async () => {
+  const ana = await site.checkIn(await site.createSale([]))
+  const reply = expect.objectContaining({ buyerId: ana.id, text: 'Wrong number' })
+  await site.twilio.reply(site.house.server.url, ana.phone, 'Wrong\nnumber')
+  expect((await site.readStatus()).replies).toContainEqual(reply)
+  await site.operate(`/buyers/${ana.id}`, { phone: site.takeNumber() }, 'PATCH')
+  expect((await site.readStatus()).replies).not.toContainEqual(reply)
+})
+
+it('SMS11 a gala of 400 guests fits the default limits, and lower ones get a warning', () => {
+  expect(estimateTexts(400, 150)).toEqual({ guests: 400, texts: 2_550, segments: 3_100 })
+  expect(estimateTexts(400, 150, { perDay: 3_000, perSecond: 1 })).toMatchObject({ perDayNeeded: 4_100, perSecondNeeded: 3 })
 })
 
 it('SMS7 a practice sale and drill mode send nothing', async () => {
@@ -359,6 +434,8 @@ it('SMS5 limits outlast a restart, strangers use up only their own share, and ro
   await small.open(1, limits)
   onTestFinished(() => small.close())
   const { ana, lot, rival } = await openContest(undefined, small)
+  expect((await small.readStatus()).forecast).toMatchObject({ saleTitle: 'Gala', guests: 2, perDayNeeded: 100 })
+  expect((await small.operate('/house/readiness'))['checks']).toContainEqual(expect.objectContaining({ code: 'texts_limit_low' }))
   const requestCode = async ({ phone, token }: Guest) =>
     (await small.must(token, '/sign-in/text/start', { phone, alerts: true }))['failure']
   async function outbid(dollars: number): Promise<number> {

@@ -11,16 +11,21 @@ import { firstGroup } from '../../engine/access/revoked.ts'
 
 export const textsNotSetUp = 'Text messages are not set up. Open Settings in the office.'
 
-/** With `isLate`, outcomes are noted as the carrier's. */
-export function createTextLedger(cluster: Cluster, isLate = false): TextLedger {
+export function createTextLedger(cluster: Cluster): TextLedger {
+  const isTracked = (): Promise<boolean> => isFeatureOn(cluster, 'right_phone')
   return {
-    async reserve(text) {
-      const reply = await cluster.propose(firstGroup(cluster), { type: 'reserve_text', ...text })
+    async reserve({ carryMs, ...text }) {
+      const paced = (await isTracked()) && { carryMs }
+      const reply = await cluster.propose(firstGroup(cluster), { type: 'reserve_text', ...text, ...paced })
       return reply.ok ? undefined : ((reply.field ?? 'other') as TextCause)
     },
     async note(text, failure) {
       const { isUncertain: _, ...outcome } = failure ?? {}
-      await cluster.propose(firstGroup(cluster), { type: 'note_text', ...text, ...outcome, isLate })
+      await cluster.propose(firstGroup(cluster), { type: 'note_text', ...text, ...outcome, isLate: false })
+    },
+    async report({ number, textId }, failure) {
+      const named = textId !== '' && (await isTracked()) && { textId }
+      await cluster.propose(firstGroup(cluster), { type: 'note_text', number, ...failure, isLate: true, ...named })
     },
   }
 }
@@ -77,6 +82,6 @@ export class Texts {
     const { cluster, drill, mailLinks } = this.#parts
     if (drill?.isOn === true || drill?.isInDoubt() === true) return 'unavailable'
     return (await sendText(account, createTextLedger(cluster), { ...text, baseUrl: mailLinks.baseUrl }))
-      ?.cause
+      .failure?.cause
   }
 }

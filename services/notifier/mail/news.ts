@@ -13,7 +13,7 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { belongsIn, type ClosingNews, findClosingNews, forgetMovedCloses, sortByClose } from './closing.ts'
 import type { InvitationDetails, Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
-import { addTold, findStandingNews, isStandingNotice, type StandingNews, takesBids } from './standing.ts'
+import { addTold, findStandingNews, isStandingNotice, type StandingNews, isStillTrue } from './standing.ts'
 
 export const outbidPaceMs = 60_000
 /** Allowance for the difference between the clocks of two Raft groups. */
@@ -57,7 +57,7 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
   }
   if (kind === 'WON_AUCTION' || kind === 'WIN_REPRICED') {
     const own = await source.readOwnBid(about as AuctionId, recipient)
-    if (own?.you.status !== 'won') return undefined
+    if (own === undefined || !isStillTrue.won(own)) return undefined
     const { auction: lot, you } = own
     const outcome = findOutcome(lot, you)
     const won = outcome?.type === 'won' ? outcome : undefined
@@ -118,7 +118,7 @@ async function findOutbid(source: MailSource, notice: MailNotice, nowMs: number)
       : { waitMs: Math.min(outbidPaceMs, last.sentAtMs + outbidPaceMs - nowMs) }
   const beaten: OwnBid[] = []
   for await (const own of source.listOwnBids(notice.recipient)) {
-    if (own.you.status === 'outbid' && takesBids(own.auction) && belongsIn(notice, own.auction.id))
+    if (isStillTrue.outbid(own) && belongsIn(notice, own.auction.id))
       beaten.push(own)
     if (beaten.length === lotsRememberedByMail) break
   }

@@ -23,6 +23,13 @@ export const isStandingNotice = ({ kind }: MailNotice): boolean => kinds.include
 export const takesBids = (lot: Lot): boolean =>
   (lot.status === 'open' || lot.status === 'paused') && lot.revealing === undefined
 
+/** What a message can say of its reader. Mail, texts and push check it here, just before they send. */
+export const isStillTrue = {
+  outbid: ({ auction, you }: OwnBid): boolean => you.status === 'outbid' && takesBids(auction),
+  leading: ({ you }: OwnBid): boolean => you.status === 'winning',
+  won: ({ you }: OwnBid): boolean => you.status === 'won',
+}
+
 /** The history's standings, with these in place of earlier ones for the same lots. */
 export function addTold({ standings = [] }: MailHistory, added: readonly ToldStanding[]): ToldStanding[] {
   const others = standings.filter((one) => added.every(({ auctionId }) => auctionId !== one.auctionId))

@@ -3,24 +3,30 @@
  * A text that is given up becomes no dead letter, because the replicated state lists it. Source: docs/operating/texts.md.
  */
 
-import pLimit from 'p-limit'
+import { LRUCache } from 'lru-cache'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
-import { sendText } from '../../../lib/texts/send.ts'
+import { sendText, measureCarryMs } from '../../../lib/texts/send.ts'
 import { findTextAccount, type TextAccount, type TextConfig } from '../../../lib/texts/settings.ts'
-import type { TextFailure } from '../../../lib/texts/twilio.ts'
+import { type TextFailure, type TwilioApi, twilioApi } from '../../../lib/texts/twilio.ts'
 import type { MailMessage, MailNotice } from '../../../protocol/office/mail.ts'
-import { isGeneralCause, textCauses, wantsTexts } from '../../../protocol/office/text-kinds.ts'
-import { BoundedSet } from '../bounded-set.ts'
+import { isGeneralCause, textCauses, wantsTexts, resendDelaysMs } from '../../../protocol/office/text-kinds.ts'
 import type { Passage } from '../gate.ts'
 import type { PostResult } from '../webhook.ts'
-import { findTextNews, type Sources, type TextNews } from './news.ts'
+import { findTextNews, type Sources, type TextNews, summariseText } from './news.ts'
 import { writeText } from './wording.ts'
+import { ReportPoller } from './report-poller.ts'
+import { SenderQueue } from './sender-queue.ts'
+import { type AcceptedText, type TextHistory, type TextSource } from './source.ts'
 
-const concurrentRequests = 4
-/** Beyond this many, texts are put back, so that a hanging Twilio cannot fill the notifier. */
-const waitingForRequest = 500
+/** The delay after each attempt whose response was lost. Each could be one more copy on the phone, which only money is worth. */
+const uncertainDelaysMs: Readonly<Record<TextNews['kind'], readonly number[]>> = {
+  invitation: [5_000],
+  outbid: [5_000],
+  result: [5_000, 20_000, 60_000, 300_000],
+  bill: [5_000, 20_000, 60_000, 300_000],
+}
 const uncertainRemembered = 10_000
 /** How long a text waits for a failure that concerns everybody to be fixed. */
 const retryForMs = { outbid: 15 * 60_000, other: 4 * 3_600_000 }
@@ -33,9 +39,10 @@ interface ChannelParts {
   readonly clock: Clock
   readonly logger: Logger
   readonly drill?: Drill
+  readonly twilio?: TwilioApi
 }
 
-type Signals = Pick<Passage, 'stop' | 'isOwned'>
+type Signals = Pick<Passage, 'stop' | 'isOwned' | 'recall'>
 
 const drop = (detail: string): PostResult => ({ ok: false, failure: 'obsolete', detail })
 const hold = (detail: string, retryAfterMs: number): PostResult => ({
@@ -48,22 +55,45 @@ const hold = (detail: string, retryAfterMs: number): PostResult => ({
 const statesWin = (news: TextNews): boolean =>
   news.kind === 'result' && (news.wins.length > 0 || news.corrections.some(({ kind }) => kind === 'repriced'))
 
+interface WrittenText {
+  readonly to: string
+  readonly body: string
+  readonly summary: Omit<AcceptedText, 'textId'>
+  /** The history to record after sending. */
+  readonly history: TextHistory
+}
+
+/** A text that may have arrived, because a response was lost. */
+interface Uncertain extends Pick<WrittenText, 'history' | 'summary'> {
+  readonly attempts: number
+  readonly retryAtMs: number
+}
+
 export class TextChannel {
   readonly #parts: ChannelParts
   #account: TextAccount | undefined
-  readonly #inTurn = pLimit(concurrentRequests)
+  readonly #queue: SenderQueue
+  readonly #poller: ReportPoller
   /** A person's queues share one history, so only one of them is served at a time. */
   readonly #busy = new Set<string>()
-  /** Messages whose first attempt got no response. */
-  readonly #uncertain = new BoundedSet(uncertainRemembered)
+  readonly #uncertain = new LRUCache<string, Uncertain>({ max: uncertainRemembered })
 
   constructor(parts: ChannelParts) {
     this.#parts = parts
+    this.#queue = new SenderQueue(parts.clock)
+    this.#poller = new ReportPoller(parts.clock)
     this.change(parts.config)
   }
 
   change(config: TextConfig): void {
     this.#account = findTextAccount(config)
+    this.#queue.setRate(this.#account?.perSecond ?? 1)
+  }
+
+  /** Turns away the waiting texts, so that a shutdown waits only for those in flight. */
+  stop(): void {
+    this.#queue.stop()
+    this.#poller.stop()
   }
 
   /** `body` is the queued event. Never rejects. */
@@ -76,37 +106,52 @@ export class TextChannel {
         failure: 'network',
         detail: 'The notifier cannot look up numbers. Give it --state.',
       }
-    if (this.#busy.has(notice.recipient)) return hold('Another text to this person is on its way.', 250)
-    if (this.#inTurn.pendingCount >= waitingForRequest) return hold('Many texts are waiting.', 15_000)
 
-    this.#busy.add(notice.recipient)
+    const waitMs = Math.min(this.#findStartMs(id, notice) - this.#parts.clock.nowMs(), retryDelayMs.longest)
+    if (waitMs > 0) return hold('The previous attempt failed.', waitMs)
+    if (!(await this.#queue.take(notice, signals.recall))) return hold('Many texts are waiting.', 15_000)
+    return await this.#attempt({ mail, texts }, id, notice, signals).finally(() => this.#queue.release())
+  }
+
+  #findStartMs(id: string, { atMs, resends }: MailNotice): number {
+    const resendAtMs = resends === undefined ? 0 : atMs + (resendDelaysMs[resends - 1] ?? 0)
+    return this.#uncertain.get(id)?.retryAtMs ?? resendAtMs
+  }
+
+  async #attempt(sources: Sources, id: string, notice: MailNotice, signals: Signals): Promise<PostResult> {
+    const { recipient } = notice
+    if (signals.stop.aborted) return { ok: false, failure: 'stopped', detail: 'the notifier is stopping' }
+    if (this.#busy.has(recipient)) return hold('Another text to this person is on its way.', 250)
+
+    this.#busy.add(recipient)
     try {
-      return await this.#inTurn(() => this.#attempt({ mail, texts }, id, notice, signals))
+      const written = await this.#write(sources, notice)
+      const result = 'body' in written ? await this.#post(sources.texts, id, notice, written, signals) : written
+
+      // A text that may have arrived must be corrected later too.
+      const uncertain = !result.ok && result.failure === 'obsolete' && this.#uncertain.get(id)
+      if (uncertain)
+        await sources.texts.noteHistory(recipient, uncertain.history, { ...uncertain.summary, textId: '' }).catch(() => undefined)
+      return result
     } catch (error) {
       // Errors of the state nodes have a code, and are expected during an outage.
       if (!(error instanceof Error && 'code' in error)) this.#parts.logger.warn('text_not_sent', { error })
       const detail = 'The recipient could not be looked up in the state nodes.'
       return { ok: false, failure: 'deferred', detail, retryAfterMs: 5_000 }
     } finally {
-      this.#busy.delete(notice.recipient)
+      this.#busy.delete(recipient)
     }
   }
 
-  /** The text is written only now, so that the wait cannot make it untrue. */
-  async #attempt(
-    sources: Sources,
-    id: string,
-    notice: MailNotice,
-    { isOwned, stop }: Signals,
-  ): Promise<PostResult> {
+  /** The text is written only at its turn, so that the wait cannot make it untrue. */
+  async #write(sources: Sources, notice: MailNotice): Promise<WrittenText | PostResult> {
     const { mail, texts } = sources
-    const { baseUrl, recipient: buyerId } = notice
-    if (stop.aborted) return { ok: false, failure: 'stopped', detail: 'the notifier is stopping' }
-
     await mail.refresh()
-    const reader = await mail.readPerson(buyerId)
+    const reader = await mail.readPerson(notice.recipient)
     if (reader?.mobile === undefined || !wantsTexts(reader)) return drop('This person gets no texts.')
-    const found = await findTextNews(sources, notice, this.#parts.clock.nowMs())
+
+    const phone = await texts.readHistory(notice.recipient)
+    const found = await findTextNews(sources, notice, phone, this.#parts.clock.nowMs())
     if (found === undefined) return drop('The notice is no longer true, or an earlier text covered it.')
     if ('waitMs' in found) return hold('This person got such a text less than a minute ago.', found.waitMs)
 
@@ -115,39 +160,58 @@ export class TextChannel {
       language: reader.language ?? 'en',
       organisation: (await mail.readOrganisation()).organisationName,
       name: reader.name,
+      sharesNumber: phone.sharesNumber === true,
       notice,
       next: statesWin(news) ? await mail.readNextStep(notice) : undefined,
       isFirst: !reader.wasTexted,
     })
-    const ledger = await texts.openLedger()
-    const to = reader.mobile.number
-    if (this.#parts.drill?.isOn) return hold('No texts are sent in drill mode.', retryDelayMs.shortest)
+    return { to: reader.mobile.number, body, history, summary: summariseText(news, notice) }
+  }
+
+  async #post(source: TextSource, id: string, notice: MailNotice, written: WrittenText, { isOwned }: Signals): Promise<PostResult> {
+    const { drill, logger, twilio = twilioApi } = this.#parts
+    const { baseUrl, recipient: buyerId } = notice
+    const { body, history, summary, to } = written
+    const ledger = await source.openLedger()
+    const account = this.#account
+    if (drill?.isOn) return hold('No texts are sent in drill mode.', retryDelayMs.shortest)
     if (isOwned?.() === false) return hold('Another member may be sending this text.', 0)
-    if (this.#account === undefined) {
-      this.#parts.logger.warn('text_not_sent', { reason: 'the notifier has no Twilio account' })
+    if (account === undefined) {
+      logger.warn('text_not_sent', { reason: 'the notifier has no Twilio account' })
       return drop('Texts are turned off.')
     }
 
-    const failure = await sendText(this.#account, ledger, { kind: news.kind, to, body, baseUrl, buyerId })
-    const result =
-      failure === undefined ? { ok: true as const, status: 201 } : this.#judge(id, notice, failure)
-    // A text that may have arrived must be corrected later too.
-    const isTold = result.ok || (result.failure === 'obsolete' && this.#uncertain.has(id))
-    if (isTold) await texts.noteHistory(buyerId, history).catch(() => undefined)
-    return result
+    // A text that a limit refuses takes none of the sender's time.
+    const post: TwilioApi['postText'] = (...request) => {
+      this.#queue.occupy(measureCarryMs(account, body))
+      return twilio.postText(...request)
+    }
+    const outcome = await sendText(account, ledger, { kind: summary.kind, to, body, baseUrl, buyerId }, post)
+
+    // Nothing may reject from here on, or the text would be sent again.
+    const phone = await source.readHistory(buyerId).catch(() => undefined)
+    this.#queue.noteBacklog(phone?.backlogMs ?? 0)
+    if (outcome.failure !== undefined) return this.#judge(id, notice, written, outcome.failure)
+
+    const textId = outcome.sid
+    await source.noteHistory(buyerId, history, { ...summary, textId }).catch(() => undefined)
+    if (textId !== '') this.#poller.follow({ buyerId, number: to, textId, source, ask: () => twilio.readText(account, textId) })
+    return { ok: true, status: 201 }
   }
 
-  #judge(id: string, { atMs, kind }: MailNotice, { cause, isUncertain }: TextFailure): PostResult {
+  #judge(id: string, { atMs }: MailNotice, { history, summary }: WrittenText, { cause, isUncertain }: TextFailure): PostResult {
     const detail = textCauses[cause]
+    const nowMs = this.#parts.clock.nowMs()
     if (isUncertain) {
-      // Each further attempt could be one more copy on the person's phone.
-      if (this.#uncertain.has(id)) return drop(detail)
-      this.#uncertain.add(id)
+      const attempts = (this.#uncertain.get(id)?.attempts ?? 0) + 1
+      const delayMs = uncertainDelaysMs[summary.kind][attempts - 1]
+      this.#uncertain.set(id, { attempts, history, summary, retryAtMs: nowMs + (delayMs ?? 0) })
+      return delayMs === undefined ? drop(detail) : hold(detail, retryDelayMs.shortest)
     }
 
-    const ageMs = this.#parts.clock.nowMs() - atMs
-    if (!isGeneralCause(cause) || ageMs > retryForMs[kind === 'OUTBID' ? 'outbid' : 'other'])
-      return drop(detail)
+    const ageMs = nowMs - atMs
+    const mayPass = isGeneralCause(cause) || cause === 'expired'
+    if (!mayPass || ageMs > retryForMs[summary.kind === 'outbid' ? 'outbid' : 'other']) return drop(detail)
     return hold(detail, Math.min(Math.max(ageMs, retryDelayMs.shortest), retryDelayMs.longest))
   }
 }

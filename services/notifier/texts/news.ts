@@ -12,8 +12,8 @@ import { isLinkMail } from '../../../protocol/office/mail-kinds.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findNews, outbidPaceMs } from '../mail/news.ts'
 import type { Lot, MailHistory, MailSource, OwnBid, Sale, ToldStanding } from '../mail/source.ts'
-import { addTold, takesBids } from '../mail/standing.ts'
-import type { TextHistory, TextSource } from './source.ts'
+import { addTold, isStillTrue, takesBids } from '../mail/standing.ts'
+import { type TextHistory, type TextSource, type AcceptedText, type PhoneState } from './source.ts'
 
 export interface Win {
   readonly lot: Lot
@@ -51,9 +51,9 @@ const findBookId = (id: string): string => lotOfId(id)?.saleId ?? id
 export async function findTextNews(
   sources: Sources,
   notice: MailNotice,
+  { groupTimeMs, history }: PhoneState,
   nowMs: number,
 ): Promise<TextFinding> {
-  const { groupTimeMs, history } = await sources.texts.readHistory(notice.recipient)
   if (notice.kind === 'INVOICE') {
     const next = await sources.mail.readNextStep(notice)
     const isDue = next?.type === 'pay_by_card' || next?.type === 'pay_directly'
@@ -73,6 +73,13 @@ export async function findTextNews(
   return { news: { kind: 'outbid', lots: news.lots }, history: { ...history, bidding } }
 }
 
+/** What the state needs in order to take a text's news back, and to have it sent again. */
+export function summariseText(news: TextNews, { about, resends = 0 }: MailNotice): Omit<AcceptedText, 'textId'> {
+  const results = news.kind === 'result' ? [...news.corrections, ...news.wins] : []
+  const lots = news.kind === 'outbid' ? news.lots : results.map(({ lot }) => lot)
+  return { kind: news.kind, ...(about && { about: findBookId(about) }), resends, lots: lots.map(({ id }) => id) }
+}
+
 function findWin({ auction: lot, you }: OwnBid): Win | undefined {
   const outcome = findOutcome(lot, you)
   return outcome?.type === 'won' ? { lot, price: outcome.total, quantity: outcome.quantity } : undefined
@@ -88,7 +95,7 @@ function findCorrection(own: OwnBid, { bidding, wins }: TextHistory): Correction
   if (toldWin !== undefined) return { kind: takesBids(lot) ? 'reopened' : 'undone', lot }
 
   const told = bidding.standings?.find(({ auctionId }) => auctionId === lot.id)?.told
-  if (you.status !== 'winning') return told === 'leading' ? { kind: 'not_leading', lot } : undefined
+  if (!isStillTrue.leading(own)) return told === 'leading' ? { kind: 'not_leading', lot } : undefined
   // A person who has bid again since needs no text about it.
   const beaten = bidding.outbid?.lots.find(({ auctionId }) => auctionId === lot.id)
   const hasRaised = beaten !== undefined && (you.maxBid ?? 0) > beaten.bid

@@ -11,10 +11,31 @@ export interface TextHistory {
   readonly winSentAtMs: number
 }
 
+export interface AcceptedText {
+  /** Empty if Twilio's response was lost. */
+  readonly textId: string
+  readonly kind: 'invitation' | 'outbid' | 'result' | 'bill'
+  /** The sale or the single item. */
+  readonly about?: string
+  readonly resends: number
+  readonly lots: readonly AuctionId[]
+}
+
+/** State nodes of release 0.8.0 leave out the optional fields. */
+export interface PhoneState {
+  readonly history: TextHistory
+  readonly groupTimeMs: number
+  /** The texts on which no carrier has reported yet. */
+  readonly openTextIds?: readonly string[]
+  readonly sharesNumber?: true
+  /** How long the sender needs for the texts that all processes have given it. */
+  readonly backlogMs?: number
+}
+
 export interface TextSource {
   openLedger(): Promise<TextLedger>
-  readHistory(buyerId: SubjectId): Promise<{ readonly history: TextHistory; readonly groupTimeMs: number }>
-  noteHistory(buyerId: SubjectId, history: TextHistory): Promise<void>
+  readHistory(buyerId: SubjectId): Promise<PhoneState>
+  noteHistory(buyerId: SubjectId, history: TextHistory, sent: AcceptedText): Promise<void>
   /** The lots on the person's bill in a sale or a single item, except wins that staff have yet to announce. */
   listWins(bookId: string, buyerId: SubjectId): Promise<readonly AuctionId[]>
 }

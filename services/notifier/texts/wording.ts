@@ -14,6 +14,7 @@ const english = {
   more: (count: number) => `${count} more`,
   invited: (sale: string | undefined) => (sale ? `You are invited to ${sale}.` : 'You are invited to bid.'),
   ownLink: (name: string) => `This link is only for ${name}:`,
+  addressee: (name: string) => `For ${name}:`,
   bill: 'Your bill is ready.',
   failedCharge: 'We could not charge your card.',
   stop: 'Reply STOP to end texts.',
@@ -33,6 +34,7 @@ const spanish: typeof english = {
   more: (count) => (count === 1 ? 'otro' : `otros ${count}`),
   invited: (sale) => (sale ? `Te invitamos a ${sale}.` : 'Te invitamos a pujar.'),
   ownLink: (name) => `Este enlace es solo para ${name}:`,
+  addressee: (name) => `Para ${name}:`,
   bill: 'Ya puedes pagar tu cuenta.',
   failedCharge: 'No hemos podido cobrar en tu tarjeta.',
   stop: 'Responde STOP para darte de baja.',
@@ -53,8 +55,9 @@ type Language = keyof typeof wordsByLanguage
 export interface TextSetting {
   readonly language: Language
   readonly organisation: string | undefined
-  /** An invitation names its reader, because several guests can share a number. */
   readonly name: string
+  /** Several guests have this number, so the text names its reader. A link that signs in always does. */
+  readonly sharesNumber: boolean
   readonly notice: Pick<MailNotice, 'baseUrl' | 'invitationKey' | 'payUrl'>
   /** For a text that states a win. */
   readonly next: NextStep | undefined
@@ -136,8 +139,10 @@ function writeSentences(news: TextNews, setting: TextSetting): string[] {
 }
 
 export function writeText(news: TextNews, setting: TextSetting): string {
-  const { isFirst, language, organisation } = setting
+  const { isFirst, language, name, notice, organisation, sharesNumber } = setting
   const sender = organisation ? `${shorten(organisation)}:` : ''
-  const text = [sender, ...writeSentences(news, setting)].filter(Boolean).join(' ')
+  const needsName = sharesNumber && notice.invitationKey === undefined
+  const addressee = needsName ? wordsByLanguage[language].addressee(shorten(name)) : ''
+  const text = [sender, addressee, ...writeSentences(news, setting)].filter(Boolean).join(' ')
   return isFirst || news.kind === 'invitation' ? `${text}\n${wordsByLanguage[language].stop}` : text
 }

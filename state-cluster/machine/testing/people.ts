@@ -117,6 +117,26 @@ export class PeopleStream {
     ])
   }
 
+  /** Like `nextWithTexts`, mixed with the commands and fields of the feature `right_phone`. */
+  nextWithReports(nowMs: number): Command {
+    const { random } = this
+    if (random.chance(0.6)) return this.nextWithTexts(nowMs)
+    const buyerId = random.pick(ids)
+    const number = '+12025550100'
+    const textId = `SM${random.below(4)}`
+    const auctionId = `a${random.below(4)}` as AuctionId
+    const history = { bidding: {}, wins: [{ auctionId, price: 100 }], winSentAtMs: nowMs }
+    const sent = { textId, kind: 'result', about: auctionId, resends: random.below(5), lots: [auctionId] } as const
+    return random.pick<Command>([
+      { type: 'change_buyer', buyerId, phone: '555 0100', listsPhone: true },
+      { type: 'allow_texts', buyerId, number, status: 'vouched', by: seller },
+      { type: 'reserve_text', number, share: 'codes', shareLimit: 40, numberLimit: 2, carryMs: 30_000 },
+      { type: 'note_texted', buyerId, history, sent },
+      { type: 'note_text', number, textId, isLate: true, ...(random.chance(0.7) && { cause: 'expired' }) },
+      { type: 'note_reply', number, text: 'Wrong number' },
+    ])
+  }
+
   private registration(buyerId: SubjectId): Command {
     const byStaff = this.random.chance(0.15)
     return {

@@ -7,7 +7,7 @@ import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { momentInWords } from '../../base/words.ts'
 import { Link, PageHead } from '../../staff/parts.tsx'
-import { textCauseWords } from '../text-words.ts'
+import { textCauseWords, warnOfTextLimit, warnOfTextRate } from '../text-words.ts'
 import './setup.css'
 import type { HouseHttp } from '../../../core/index.ts'
 import { useLive } from '../../base/ui/use-live.ts'
@@ -44,6 +44,8 @@ const sentences: Readonly<Record<string, (detail: string) => string>> = {
     t`The latest messages were all refused. Check that your provider lets this account write to anyone. ${why}`,
   mail_failing: (why) => t`E-mail is not being sent: ${why}`,
   texts_on: (from) => t`Texts are sent from ${from}.`,
+  texts_limit_low: warnOfTextLimit,
+  texts_rate_low: warnOfTextRate,
   texts_failing: (cause) => t`Texts are not arriving. ${textCauseWords[cause as TextCause]}`,
   cards_live: () => t`Stripe is in live mode: cards are charged.`,
   cards_test: () => t`Stripe is in test mode: no money moves.`,

@@ -10,7 +10,7 @@ import { momentInWords } from '../../base/words.ts'
 import { PageHead, Panel } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
-import { textCauseWords } from '../text-words.ts'
+import { textCauseWords, warnOfTextLimit, warnOfTextRate } from '../text-words.ts'
 import { type PartProps, SetupPanel, useFields } from './setup-panel.tsx'
 
 type Failure = TextStatus['failures'][number]
@@ -25,7 +25,9 @@ export function TextsPage(): JSX.Element {
           // A server of release 0.7.0 has no such part.
           texts && (
             <>
+              <Forecast />
               {texts.on && <TextDelivery />}
+              {texts.on && <Replies />}
               <TextSetup status={texts} />
             </>
           )
@@ -36,11 +38,11 @@ export function TextsPage(): JSX.Element {
 }
 
 function TextSetup(props: PartProps<'texts'>): JSX.Element {
-  const { from = '', on } = props.status
+  const { from = '', on, perSecond } = props.status
   const { bind, read, secret, text } = useFields(props.status, { perDay: '3000', perNumber: '40' })
 
   function readBody(): object {
-    const limits = Object.entries(read('perDay', 'perNumber')).map(([name, digits]) => {
+    const limits = Object.entries(read('perDay', 'perNumber', 'perSecond')).map(([name, digits]) => {
       if (!/^\d+$/.test(digits)) throw new InputError(t`Write the limits with digits only.`)
       return [name, Number(digits)]
     })
@@ -54,7 +56,7 @@ function TextSetup(props: PartProps<'texts'>): JSX.Element {
       throw new InputError(t`Write each country with two letters, such as US.`)
 
     return {
-      ...read('accountSid', 'authToken', 'testTo'),
+      ...read('accountSid', 'authToken', 'testTo', 'privacyUrl', 'termsUrl'),
       ...Object.fromEntries(limits),
       from: sender,
       countries,
@@ -88,13 +90,19 @@ function TextSetup(props: PartProps<'texts'>): JSX.Element {
         })}
         {text('perDay', t`Texts per day`, { inputMode: 'numeric' })}
         {text('perNumber', t`Alerts per number and day`, { inputMode: 'numeric' })}
+        {/* A server of release 0.8.0 reports no rate, and would ignore these. */}
+        {perSecond !== undefined && [
+          text('perSecond', t`Segments per second`, { inputMode: 'numeric', hint: t`Twilio states your sender’s rate. A toll-free number has 3.` }),
+          text('privacyUrl', t`Link to your privacy notice`, { type: 'url', hint: t`Carriers look for both links where guests agree to texts.` }),
+          text('termsUrl', t`Link to your terms`, { type: 'url' }),
+        ]}
       </div>
       {text('testTo', t`Mobile number for the test`, { required: true, type: 'tel', autocomplete: 'tel' })}
     </SetupPanel>
   )
 }
 
-const showRecipient = ({ buyerId, name }: Failure): JSX.Element => (
+const showRecipient = ({ buyerId, name }: Pick<Failure, 'buyerId' | 'name'>): JSX.Element => (
   <PersonLink id={buyerId}>{name ?? t`A number without a record`}</PersonLink>
 )
 
@@ -143,5 +151,40 @@ function TextDelivery(): JSX.Element {
         )}
       </Loaded>
     </Panel>
+  )
+}
+
+function Forecast(): JSX.Element | false {
+  const forecast = useLive((http) => apiOf(http).showTexts()).data?.forecast
+  if (forecast === undefined) return false
+
+  const { guests, perDayNeeded, perSecondNeeded, saleTitle, segments, texts } = forecast
+  return (
+    <Panel title={t`Texts that you will need`}>
+      <p>{t`Guests of ${saleTitle}: ${guests}. If all agree to texts, expect about ${texts} texts with ${segments} segments. Twilio charges for each segment.`}</p>
+      {perDayNeeded && <p class="fault">{warnOfTextLimit(perDayNeeded)}</p>}
+      {perSecondNeeded && <p class="fault">{warnOfTextRate(perSecondNeeded)}</p>}
+    </Panel>
+  )
+}
+
+const showReply = ({ at, text }: NonNullable<TextStatus['replies']>[number]): JSX.Element => (
+  <div>
+    <p dir="auto">{text}</p>
+    <p class="hint">{momentInWords(at)}</p>
+  </div>
+)
+
+function Replies(): JSX.Element | false {
+  const replies = useLive((http) => apiOf(http).showTexts()).data?.replies ?? []
+  return (
+    replies.length > 0 && (
+      <Panel title={t`Replies from guests`}>
+        <Table rows={replies} keyOf={({ buyerId }) => buyerId} empty="" columns={[
+            [t`Name`, showRecipient, 'title'],
+            [t`Latest reply`, showReply, 'note'],
+          ]} />
+      </Panel>
+    )
   )
 }

@@ -42,6 +42,11 @@ interface SignInContext {
   readonly tokens: Tokens
 }
 
+const listTextLinks = ({ textsPrivacyUrl, textsTermsUrl }: ServerConfig) => ({
+  ...(textsPrivacyUrl && { textsPrivacyUrl }),
+  ...(textsTermsUrl && { textsTermsUrl }),
+})
+
 export function signInHandlers(context: SignInContext) {
   const { oidcClientId } = context.config
   return {
@@ -54,6 +59,7 @@ export function signInHandlers(context: SignInContext) {
         oidc: oidcClientId !== undefined,
         email: context.config.smtpUrl !== undefined && !featuresOff.includes('people'),
         ...(context.texts.isOn && features.map(featureNameOf).includes('text_messages') && { texts: true }),
+        ...listTextLinks(context.config),
         ...(context.config.stripeKey !== undefined && {
           cards: features.map(featureNameOf).includes('cards'),
         }),

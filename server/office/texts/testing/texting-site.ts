@@ -61,6 +61,7 @@ export class TextingSite {
       twilioAuthToken: twilioAccount.authToken,
       textsFrom: twilioAccount.from,
       textsCountries: 'US,ES',
+      textsPerSecond: 1_000,
       ...shared,
     }
     const destination = { write: (line: string) => this.logLines.push(line) }

@@ -40,15 +40,7 @@ import { type DoorChange, doorChangeCodec } from './door-change.ts'
 import { type Endpoint, endpointCodec } from './endpoint.ts'
 import { type Invitation, invitationCodec, type MailHistory, mailHistoryCodec } from './mail-history.ts'
 import type { Mailboxes } from './mailboxes.ts'
-import {
-  hasSameDigits,
-  type Mobile,
-  mobileCodec,
-  NumberIndex,
-  spellsNumber,
-  type TextHistory,
-  textHistoryCodec,
-} from './mobile.ts'
+import { hasSameDigits, type Mobile, mobileCodec, NumberIndex, spellsNumber, type TextHistory, textHistoryCodec, type SentText, sentTextCodec } from './mobile.ts'
 import { changeSeat, type Seat, storedSeatCodec } from './seats.ts'
 import { type SignIns, signInsCodec } from './sign-ins.ts'
 import type { Tags } from './tags.ts'
@@ -89,6 +81,7 @@ const row = record('buyer', {
   textHistory: added(textHistoryCodec),
   textedMs: added(list(count)),
   signIns: added(signInsCodec),
+  sentTexts: added(list(sentTextCodec)),
 })
 
 export class Buyer extends Stored {
@@ -142,6 +135,8 @@ export class Buyer extends Stored {
   /** When the alerts of the last day were texted. */
   textedMs: readonly number[] | undefined = undefined
   signIns: SignIns | undefined = undefined
+  /** The latest alerts, the oldest first. */
+  sentTexts: readonly SentText[] | undefined = undefined
 
   constructor(id: SubjectId, name: string, interests: readonly string[], endpoint: string | undefined) {
     super()
@@ -485,6 +480,7 @@ export class Buyers {
       textHistory: undefined,
       textedMs: undefined,
       signIns: undefined,
+      sentTexts: undefined,
     })
     if (!buyer.isIdle) {
       this.replace(buyer, { name: '', interests: [], endpoint: undefined }, buyer.seenMs)

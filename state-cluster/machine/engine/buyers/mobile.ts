@@ -3,20 +3,10 @@
  *
  * Servers parse numbers. The state machine compares only digits. Source: docs/reference/spec.md SMS1, SMS2.
  */
-import {
-  count,
-  id,
-  list,
-  mark,
-  optional,
-  record,
-  text,
-  type ValueOf,
-  word,
-} from '../../../../lib/wire/codec.ts'
+import { count, id, list, mark, optional, record, text, type ValueOf, word, added } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { lotsRememberedByMail } from '../../../../protocol/office/mail.ts'
-import type { TextCause } from '../../../../protocol/office/text-kinds.ts'
+import { type TextCause, replyLength, textIdLength } from '../../../../protocol/office/text-kinds.ts'
 import type { Contact } from './contact.ts'
 import { mailHistoryCodec } from './mail-history.ts'
 
@@ -55,6 +45,8 @@ export const mobileCodec = record('mobile', {
   stop: optional(word({ reply: 1, refusal: 2 })),
   /** Of the latest text. */
   failure: optional(textCauseCodec),
+  /** The latest reply that was no keyword. */
+  reply: added(record('reply', { atMs: count, text: text(replyLength) })),
 })
 export type Mobile = ValueOf<typeof mobileCodec>
 
@@ -66,6 +58,26 @@ export const textHistoryCodec = record('text history', {
   winSentAtMs: count,
 })
 export type TextHistory = ValueOf<typeof textHistoryCodec>
+
+export const sentTextFields = {
+  /** The provider's id. */
+  textId: text(textIdLength),
+  kind: word({ invitation: 1, outbid: 2, result: 3, bill: 4 }),
+  /** The sale or the single item. */
+  about: optional(id()),
+  /** How many earlier copies have failed. */
+  resends: count,
+  lots: list(id<AuctionId>()),
+}
+
+export const sentTextCodec = record('sent text', {
+  ...sentTextFields,
+  atMs: count,
+  state: word({ accepted: 1, delivered: 2, failed: 3 }),
+  /** While the text is only accepted: what the person had been told about its lots before. */
+  before: optional(textHistoryCodec),
+})
+export type SentText = ValueOf<typeof sentTextCodec>
 
 /** Every way to write one number ends with the same digits. */
 const sharedDigits = 6

@@ -83,6 +83,9 @@ export function correctContact(context: ApplyContext, buyer: Buyer, change: Cont
   buyers.changeContact(buyer, change)
   if (!group.has('right_phone')) return
 
+  // The next phone has read nothing of what the wrong one was told.
+  if (changed.includes('phone') && buyer.mobile === undefined) buyer.textHistory = undefined
+
   const kept = used.filter(({ way }) => !changed.includes(way))
   if (kept.length < used.length) {
     endSessions(context, buyer)

@@ -1,9 +1,10 @@
-/** The domain of text messages. It lives in the first group, beside the people. Source: docs/reference/spec.md SMS1 to SMS7. */
+/** The domain of text messages. It lives in the first group, beside the people. Source: docs/reference/spec.md SMS1 to SMS11. */
 import type { ByType } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
 import { numberCommands } from './numbers.ts'
 import { sendingCommands } from './sending.ts'
 import { TextLog, textLogKind } from './text-log.ts'
+import { resendOutboxKinds } from './sent-texts.ts'
 
 declare module '../../core/domain.ts' {
   interface CommandTypes extends ByType<typeof commands> {}
@@ -18,6 +19,7 @@ export const texts: Domain = {
   name: 'texts',
   firstCode: 800,
   commands,
+  outboxKinds: resendOutboxKinds,
   parts: ({ changes }) => ({ textLog: new TextLog(changes) }),
   rowKinds: [textLogKind],
   rows: ({ textLog }) => (textLog.isStored ? [textLog] : []),

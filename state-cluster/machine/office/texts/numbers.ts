@@ -16,6 +16,7 @@ import { type Mobile, mobileStatusCodec, numberCodec, spellsNumber } from '../..
 import { addCode, checkCode } from '../../engine/buyers/sign-in-codes.ts'
 import { findKeyNumber, noteSignIn } from '../../engine/buyers/ways-in.ts'
 import { claimFields, judgeRepeatedClaim, recordClaim } from '../identity/claim-record.ts'
+import { replyLength } from '../../../../protocol/office/text-kinds.ts'
 
 const done: Reply = { ok: true, type: 'done' }
 const buyerId = id<SubjectId>()
@@ -91,6 +92,19 @@ const noteStopCommand = declareCommand('note_stop', 802, { number: numberCodec, 
   },
 })
 
+/** The owner of a number replied with words of their own. Idempotent. */
+const noteReplyCommand = declareCommand('note_reply', 809, { number: numberCodec, text: text(replyLength) }).as({
+  feature: 'right_phone',
+  mayRepeat: true,
+  run({ atMs, state: { buyers, textLog } }, command) {
+    for (const buyer of buyers.numbers.listHolders(command.number)) {
+      buyers.setMobile(buyer, { ...buyer.mobile, reply: { atMs, text: command.text } })
+      textLog.addReply(buyer.id)
+    }
+    return done
+  },
+})
+
 const code = {
   /** A keyed hash of the number, because a plain hash of so few digits would reveal it. */
   numberHash: text(128),
@@ -150,6 +164,7 @@ export const numberCommands = [
   allowTextsCommand,
   endTextsCommand,
   noteStopCommand,
+  noteReplyCommand,
   setTextCodeCommand,
   useTextCodeCommand,
   claimByNumberCommand,

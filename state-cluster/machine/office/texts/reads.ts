@@ -11,6 +11,7 @@ import { bookId, ofBook } from '../billing/ids.ts'
 import { isWinHeld } from '../billing/resale/notices.ts'
 import { listSharedPurchases, resolveParty } from '../billing/shared-bills.ts'
 import { dayMs, failureCodec } from './text-log.ts'
+import { emptyHistory } from './sent-texts.ts'
 
 const buyerId = id<SubjectId>()
 const scope = () => 'first' as const
@@ -41,13 +42,29 @@ const numberCandidates = readOfGroup({
 const textHistory = readOfGroup({
   code: 801,
   args: record('text history', { buyerId }),
-  answer: message('text history', { history: textHistoryCodec, groupTimeMs: count }),
-  scope,
-  dependsOn: ({ buyerId }) => [keys.person(buyerId)],
-  run: ({ state }, args) => ({
-    history: state.buyers.getPresent(args.buyerId)?.textHistory ?? { bidding: {}, wins: [], winSentAtMs: 0 },
-    groupTimeMs: state.group.lastAtMs,
+  answer: message('text history', {
+    history: textHistoryCodec,
+    groupTimeMs: count,
+    /** The texts on which no carrier has reported yet. */
+    openTextIds: added(list(text())),
+    /** Another record has the same mobile number. */
+    sharesNumber: added(mark),
+    /** How long the sender needs for the texts that it has. It is exact just after a command. */
+    backlogMs: added(count),
   }),
+  scope,
+  dependsOn: () => [keys.people, keys.texts, keys.moment],
+  run({ state: { buyers, group, textLog: log } }, args) {
+    const { mobile, sentTexts = [], textHistory: history = emptyHistory } = buyers.getPresent(args.buyerId) ?? {}
+    const sharesNumber = mobile !== undefined && buyers.numbers.listHolders(mobile.number).length > 1
+    return {
+      history,
+      groupTimeMs: group.lastAtMs,
+      openTextIds: sentTexts.filter(({ state }) => state === 'accepted').map(({ textId }) => textId),
+      ...(sharesNumber && { sharesNumber }),
+      backlogMs: Math.max(0, (log.content.busyUntilMs ?? 0) - group.lastAtMs),
+    }
+  },
 })
 
 const textLog = readOfGroup({
@@ -57,18 +74,19 @@ const textLog = readOfGroup({
     sent: message('sent texts', { alerts: count, codes: count, newCodes: count }),
     failures: list(failureCodec),
     problem: optional(failureCodec),
+    repliedIds: added(list(buyerId)),
   }),
   scope,
   dependsOn: () => [keys.texts, keys.moment],
   run({ state: { group, textLog: log } }) {
     const atMs = group.lastAtMs
-    const { failures, problem } = log.content
+    const { failures, problem, repliedIds = [] } = log.content
     const sent = {
       alerts: log.countSent('alerts', atMs),
       codes: log.countSent('codes', atMs),
       newCodes: log.countSent('newCodes', atMs),
     }
-    return { sent, failures, ...(problem && problem.atMs > atMs - dayMs && { problem }) }
+    return { sent, failures, repliedIds, ...(problem && problem.atMs > atMs - dayMs && { problem }) }
   },
 })
 

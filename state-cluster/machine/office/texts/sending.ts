@@ -1,10 +1,10 @@
 /**
  * The commands around each text: reserve_text counts it before it leaves, note_text records how it fared, and note_texted what it said.
  *
- * Replies: done; reserve_text also state_changed, with the cause in `field`. Events and outbox entries: none.
+ * Replies: done; reserve_text also state_changed, with the cause in `field`. Events: none. Outbox entries: those of sent-texts.ts.
  * Source: docs/reference/spec.md SMS3, SMS5, SMS6.
  */
-import { count, flag, id, optional } from '../../../../lib/wire/codec.ts'
+import { count, flag, id, optional, added, record } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { isGeneralCause } from '../../../../protocol/office/text-kinds.ts'
 import { declareCommand } from '../../core/command.ts'
@@ -12,8 +12,9 @@ import { compact } from '../../core/compact.ts'
 import type { ApplyContext, CommandOf, Reply } from '../../core/domain.ts'
 import { refuseState } from '../../core/refuse.ts'
 import type { Buyer } from '../../engine/buyers/buyers.ts'
-import { numberCodec, textCauseCodec, textHistoryCodec } from '../../engine/buyers/mobile.ts'
+import { numberCodec, textCauseCodec, textHistoryCodec, sentTextFields } from '../../engine/buyers/mobile.ts'
 import { dayMs, shareCodec } from './text-log.ts'
+import { noteSent, settleText } from './sent-texts.ts'
 
 const done: Reply = { ok: true, type: 'done' }
 const addressee = { number: numberCodec, buyerId: optional(id<SubjectId>()) }
@@ -28,9 +29,11 @@ const reserveTextCommand = declareCommand('reserve_text', 806, {
   shareLimit: count,
   /** Alerts to this number in a day. Codes have the limits of `set_text_code` instead. */
   numberLimit: count,
+  /** How long the sender needs for this text. */
+  carryMs: added(count),
 }).as({
-  feature: 'text_messages',
-  run({ atMs, state: { buyers, changes, textLog } }, { buyerId, number, numberLimit, share, shareLimit }) {
+  feature: ({ carryMs }) => (carryMs === undefined ? 'text_messages' : 'right_phone'),
+  run({ atMs, state: { buyers, changes, textLog } }, { buyerId, carryMs, number, numberLimit, share, shareLimit }) {
     const holders = buyers.numbers.listHolders(number)
     // Where only a refusal showed the STOP, only a code can show a START. The provider guards the number meanwhile.
     if (holders.some(({ mobile }) => mobile.stop === 'reply')) return refuseState('stopped')
@@ -45,6 +48,7 @@ const reserveTextCommand = declareCommand('reserve_text', 806, {
       changes.touch(buyer)
     }
     textLog.addSent(share, atMs)
+    if (carryMs !== undefined) textLog.occupySender(atMs, carryMs)
     return done
   },
 })
@@ -58,11 +62,14 @@ const noteTextCommand = declareCommand('note_text', 807, {
   isLate: flag,
   /** Gives the reservation back, because the text cost nothing. */
   refunds: optional(shareCodec),
+  /** With `isLate`: the text on which the carrier reports. */
+  textId: added(sentTextFields.textId),
 }).as({
-  feature: 'text_messages',
+  feature: ({ textId }) => (textId === undefined ? 'text_messages' : 'right_phone'),
   run(context, command) {
+    const { cause, number, textId } = command
     refund(context, command)
-    noteOutcome(context, command)
+    if (textId === undefined || settleText(context, number, textId, cause)) noteOutcome(context, command)
     return done
   },
 })
@@ -77,7 +84,7 @@ function refund({ state }: ApplyContext, { buyerId, refunds }: CommandOf<'note_t
 }
 
 function noteOutcome(
-  { atMs, state: { buyers, textLog } }: ApplyContext,
+  { atMs, state: { buyers, group, textLog } }: ApplyContext,
   command: CommandOf<'note_text'>,
 ): void {
   const { cause, errorCode, isLate, number } = command
@@ -96,6 +103,7 @@ function noteOutcome(
     textLog.addFailure(failure, isGeneralCause(cause))
     return
   }
+  if (command.buyerId && group.has('right_phone')) textLog.dropOvercome(command.buyerId, atMs)
   // The provider also accepts the texts that carriers then block.
   if (isLate || !textLog.content.problem?.isLate) textLog.clearProblem()
 }
@@ -104,13 +112,15 @@ function noteOutcome(
 const noteTextedCommand = declareCommand('note_texted', 808, {
   buyerId: id<SubjectId>(),
   history: textHistoryCodec,
+  sent: added(record('accepted text', sentTextFields)),
 }).as({
-  feature: 'text_messages',
+  feature: ({ sent }) => (sent === undefined ? 'text_messages' : 'right_phone'),
   mayRepeat: true,
-  run({ state }, { buyerId, history }) {
+  run({ atMs, state }, { buyerId, history, sent }) {
     const buyer = state.buyers.getPresent(buyerId)
     if (buyer === undefined) return done
-    buyer.textHistory = history
+    if (sent === undefined) buyer.textHistory = history
+    else noteSent(atMs, buyer, sent, history)
     state.changes.touch(buyer)
     return done
   },

@@ -1,25 +1,19 @@
 /** The one row that counts the texts of the last day, and lists the latest failures. It holds no number. */
-import {
-  count,
-  id,
-  list,
-  mark,
-  optional,
-  type Plain,
-  record,
-  type ValueOf,
-  word,
-} from '../../../../lib/wire/codec.ts'
+import { count, id, list, mark, optional, type Plain, record, type ValueOf, word, added } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
 import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { textCauseCodec } from '../../engine/buyers/mobile.ts'
+import { isGeneralCause } from '../../../../protocol/office/text-kinds.ts'
 
 export const textLogKind = 38
 
 const hourMs = 3_600_000
 export const dayMs = 24 * hourMs
 const failuresKept = 100
+const repliesKept = 100
+/** Longer than the delay between two attempts to post a text. */
+const retriedWithinMs = 600_000
 
 export const shareCodec = word({ alerts: 1, codes: 2, newCodes: 3 })
 type Share = ValueOf<typeof shareCodec>
@@ -41,6 +35,10 @@ const row = record('text log', {
   failures: list(failureCodec),
   /** The latest failure that concerns everybody, until a text gets through. */
   problem: optional(failureCodec),
+  /** When the sender will have carried the texts that it was given, by whichever process. */
+  busyUntilMs: added(count),
+  /** The people who replied last, the oldest first. Their own records hold the words. */
+  repliedIds: added(list(id<SubjectId>())),
 })
 type Content = ValueOf<typeof row>
 
@@ -104,6 +102,23 @@ export class TextLog extends Stored {
     this.save({ ...this.content, failures, ...(isGeneral && { problem: failure }) })
   }
 
+  /** A text has now been accepted, so a failure that only delayed it is no longer listed. */
+  dropOvercome(buyerId: SubjectId, atMs: number): void {
+    const failures = this.content.failures.filter(
+      (one) => one.buyerId !== buyerId || one.isLate || !isGeneralCause(one.cause) || one.atMs < atMs - retriedWithinMs,
+    )
+    if (failures.length < this.content.failures.length) this.save({ ...this.content, failures })
+  }
+
+  occupySender(atMs: number, forMs: number): void {
+    this.save({ ...this.content, busyUntilMs: Math.max(atMs, this.content.busyUntilMs ?? 0) + forMs })
+  }
+
+  addReply(buyerId: SubjectId): void {
+    const others = (this.content.repliedIds ?? []).filter((one) => one !== buyerId)
+    this.save({ ...this.content, repliedIds: [...others, buyerId].slice(-repliesKept) })
+  }
+
   clearProblem(): void {
     const { problem, ...rest } = this.content
     if (problem !== undefined) this.save(rest)
@@ -113,7 +128,8 @@ export class TextLog extends Stored {
   shift(move: (ms: number) => number): void {
     if (!this.isStored) return
     const periods = this.content.periods.map((one) => ({ ...one, fromMs: move(one.fromMs) }))
-    this.save({ ...this.content, periods })
+    const { busyUntilMs: _, ...rest } = this.content
+    this.save({ ...rest, periods })
   }
 
   /** A period counts until its last text is a day old. */
