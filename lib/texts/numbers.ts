@@ -1,7 +1,8 @@
 /** Parses phone numbers. The library's tables are large, so they load with the first number. */
 import type { CountryCode } from 'libphonenumber-js/max'
+import { once } from 'es-toolkit'
 
-const loadLibrary = () => import('libphonenumber-js/max')
+const loadLibrary = once(() => import('libphonenumber-js/max'))
 
 /** `number` is in the form E.164, such as +12025550143. */
 type ParsedNumber =

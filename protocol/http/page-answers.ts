@@ -29,6 +29,7 @@ export const pageFeatures = [
   'customer_accounts',
   'moved_dates',
   'one_position',
+  'right_phone',
 ] as const
 export type PageFeature = (typeof pageFeatures)[number]
 

@@ -5,6 +5,7 @@
  * contact-fields.ts has the same checks as schemas. Source: RFC 5321 (lengths), RFC 6531, E.164.
  */
 import { visibleTextFault, withoutLayout } from './visible-text.ts'
+import { listPhones, preferMobile } from './phones.ts'
 
 /** Every supported runtime has `URL`, but this module is compiled without Node or DOM types. */
 declare const URL: new (url: string) => { readonly hostname: string }
@@ -66,9 +67,10 @@ function encodeDomain(domain: string): string | undefined {
 const phoneShape =
   /^\(?\+?[\p{Nd} ()./\u00B7-]+(?:,? ?(?:x|ext\.?|extension|extensi\u00F3n|#):? ?\p{Nd}{1,6})?$/iu
 
-/** Keeps the number as it was written, because people read it. Only spaces and dashes are unified. */
+/** Keeps the number as it was written, because people read it. Only spaces and dashes are unified. Of several, it takes one that is labelled as mobile. */
 export function normalisePhone(input: string): Normalised {
-  const text = withoutLayout(input).normalize('NFKC').trim()
+  const [best, ...others] = listPhones(input).sort(preferMobile)
+  const text = best && (others.length === 0 || best.kind === 'mobile') ? best.number : withoutLayout(input).normalize('NFKC').trim()
   if (lineBreak.test(text)) return refuse('must not contain a line break')
   const value = text.replace(/\s+/g, ' ').replace(/[\p{Pd}\u2212\u30FC]/gu, '-')
   if (value.length > phoneLengthMax) return refuse(`must have at most ${phoneLengthMax} characters`)

@@ -21,6 +21,10 @@ const headings = {
     'mobile, mobile phone, cell, cell phone, movil, telefono movil, celular, telefono celular, phone, telephone, tel, ' +
     'phone 1 value, primary phone, phone 1, contact number, telefono, tlf, tfno, whatsapp, home phone, work phone, ' +
     'business phone, telefono fijo, phone 2',
+  /** Says what kind of number the nearest column of phones holds. */
+  phoneLabel: 'phone type, phone label, tipo de telefono',
+  acceptsTexts: 'sms opt in, text opt in, sms consent, text consent, ok to text, acepta sms',
+  refusesTexts: 'do not text, do not sms, no texts, no sms, sms opt out, text opt out',
   street:
     'address, postal address, mailing address, street address, address 1, address line 1, street, street 1, home address, ' +
     'home street, billing address, direccion, direccion postal, direccion 1, domicilio, calle',
@@ -94,8 +98,32 @@ function recognise(heading: string): { field: GuestField; rank: number } | undef
   if (/^(ticketbuyer|purchaser|purchasedby|orderedby)$/.test(key)) return known.get('buyer')
   if (/^(bid|bidder|paddle)(no|nr|num)$/.test(key)) return known.get('paddle')
   const numbered = known.get(plain.replace(/^number|(number|no|num)$/, ''))
-  return numbered && ['phone', 'paddle', 'table'].includes(numbered.field) ? numbered : undefined
+  if (numbered && ['phone', 'paddle', 'table'].includes(numbered.field)) return numbered
+  return recognisePhone(plain)
 }
+
+const phoneWord = /(tele)?phone|telefono|tel|mobile|cell(ular)?|movil|celular|sms/g
+const phoneQualifier = /home|work|office|business|landline|day(time)?|evening|personal|other|alt(ernat(iv)?e)?|secondary|fijo|casa|trabajo|number|value|\d/g
+
+/** Takes these words in any order, as in `Phone (Mobile)`. Any other word may mean somebody else, as in `Emergency phone`. */
+function recognisePhone(key: string): ReturnType<typeof recognise> {
+  const rest = key.replace(phoneWord, '')
+  if (rest === key) return undefined
+  const unknown = rest.replace(phoneQualifier, '')
+  if (unknown === '') return { field: 'phone', rank: 50 }
+  return unknown === 'type' || unknown === 'label' ? { field: 'phoneLabel', rank: 0 } : undefined
+}
+
+/** For a column of answers. A form asks in its own words, such as "May we text you?". */
+function recogniseTextChoice(heading: string): ReturnType<typeof recognise> {
+  const words = foldWords(heading)
+  if (!/\b(sms|texts?|texting)\b/.test(words) || /\b(sent|delivered|enviado)\b/.test(words)) return undefined
+  const isRefusal = /^no\b|\b(not|don ?t|opt(ed)? ?out|unsubscribed?)\b/.test(words)
+  return { field: isRefusal ? 'refusesTexts' : 'acceptsTexts', rank: 0 }
+}
+
+export const yesWord = /^(y|yes|true|x|1|s[ií]|✓|checked|opted.in|subscribed)([,.!].*)?$/i
+export const noWord = /^(n|no|false|0|unchecked|declined|opt(ed)?.out|unsubscribed)([,.! ].*)?$/i
 
 export const isGuestHeading = (heading: string): boolean => recognise(heading) !== undefined
 
@@ -104,6 +132,9 @@ export function judgeGuestColumn(heading: string, values: readonly string[]): Re
   const isMostly = (shape: RegExp): boolean =>
     2 * values.filter((text) => shape.test(text)).length > values.length
   const found = recognise(heading)
+  const hasAnswers = isMostly(new RegExp(`${yesWord.source}|${noWord.source}`, 'i'))
+  const choice = hasAnswers && recogniseTextChoice(heading)
+  if (choice) return choice
   if (found?.field !== 'notes' && isMostly(/^(yes|no|true|false|sí)$/i)) return undefined
   if (found?.field === 'name' && isMostly(/^#?\d+$/))
     return /^(bidder|buyer|postor|pujador)$/.test(keyOf(heading)) ? known.get('paddle') : undefined
@@ -164,7 +195,7 @@ function separateBuyer(columns: GuestColumn[]): GuestColumn[] {
   }
   return columns.map((column) => {
     const { field } = column
-    if (field === undefined || ['paddle', 'table', 'party', 'notes'].includes(field)) return column
+    if (field === undefined || ['paddle', 'table', 'party', 'notes', 'acceptsTexts', 'refusesTexts'].includes(field)) return column
     const role = findRole(column)
     const isImplied = role === '' && namesAttendee && field in buyerFields && !hasBuyerContact
     return role === 'buyer' || isImplied

@@ -156,3 +156,33 @@ it('imports a host and a companion from one row, and gives an unnamed buyer’s 
   expect(await guests('First,Last,Guest name', 'Jon,Lee,Dr Jon Lee')).toEqual([{ name: 'Dr Jon Lee' }])
   expect(await guests('Name,Email,Buyer email', 'Ivy Paz,,jon@x.example')).toEqual([{ name: 'Ivy Paz' }])
 })
+
+it.each([
+  ['Home Phone,Phone (Mobile)', '202-555-0120,202-555-0143'],
+  ['Phone,Cell Phone 1,Emergency mobile', '202-555-0120,202-555-0143,202-555-0199'],
+  ['Phone 1 - Label,Phone 1 - Value,Phone 2 - Label,Phone 2 - Value', 'Home,202-555-0120,Mobile,202-555-0143 ::: 202-555-0199'],
+  ['Phone', 'H: 202-555-0120 / C: 202-555-0143'],
+  ['Mobile,Phone', 'ask Ben,\u202D202-555-0143\u202C'],
+])('finds the mobile number under %s', async (headings, cells) => {
+  const { guests } = await read(`Name,${headings}`, `Ann Weller,${cells}`)
+  expect(guests).toEqual([{ row: 2, guest: { name: 'Ann Weller', phone: '202-555-0143' } }])
+})
+
+it.each([
+  ['May we text you?', 'Yes', 'No'],
+  ['Do Not Text', '', 'x'],
+  ['SMS Opt-Out', 'FALSE', 'TRUE'],
+])('respects a refusal under %s', async (heading, agrees, refuses) => {
+  const list = await read(`Name,Phone,${heading}`, `Ann,202-555-0143,${agrees}`, `Ben,202-555-0144,${refuses}`)
+  expect(list.guests.map(({ guest }) => guest)).toEqual([{ name: 'Ann', phone: '202-555-0143' }, { name: 'Ben', notes: 'No SMS: 202-555-0144' }])
+  expect(list.notices).toMatchObject([{ code: 'texts_refused', row: 3 }])
+})
+
+it('can keep a guest whose number is bad', async () => {
+  const table = await readGuestTable(Buffer.from('Name,Phone\nAnn,ask Ben'))
+  expect(readGuests(table, undefined, { dropsBadPhones: true })).toMatchObject({
+    guests: [{ guest: { name: 'Ann' } }],
+    faults: [],
+    notices: [{ code: 'phone_invalid', row: 2, value: 'ask Ben' }],
+  })
+})

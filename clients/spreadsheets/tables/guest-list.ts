@@ -12,14 +12,7 @@ import {
   orderedNameKey,
   seatFields,
 } from '../../../protocol/office/same-guest.ts'
-import {
-  type GuestColumn,
-  type GuestField,
-  isGuestHeading,
-  listsCompanions,
-  mapGuestColumns,
-  nameFields,
-} from './guest-columns.ts'
+import { type GuestColumn, type GuestField, isGuestHeading, listsCompanions, mapGuestColumns, nameFields, noWord, yesWord } from './guest-columns.ts'
 import { type FileOptions, readTable } from './read-table.ts'
 import {
   type Column,
@@ -33,6 +26,7 @@ import {
   type TableNoticeCode,
 } from './table.ts'
 import { type Holder, Tickets } from './tickets.ts'
+import { listRowPhones, findPhoneFault } from './guest-phones.ts'
 
 /** As many as a sale has paddles. */
 const guestsMax = 10_000
@@ -47,6 +41,8 @@ type GuestNotice = Notice<
   | TableNoticeCode
   | 'column_unused'
   | 'value_unused'
+  | 'phone_invalid'
+  | 'texts_refused'
   | 'duplicate'
   | 'address_shared'
   | 'address_kept'
@@ -70,11 +66,17 @@ export interface GuestList {
 export const readGuestTable = (bytes: Uint8Array, options: FileOptions = {}): Promise<Table> =>
   readTable(bytes, { ...options, isHeading: isGuestHeading, rowsMax: guestsMax })
 
+interface GuestOptions {
+  readonly sharesAddresses?: boolean
+  /** A phone number that cannot be read is a notice, and its guest is kept. Otherwise it is a fault. */
+  readonly dropsBadPhones?: boolean
+}
+
 /** Throws `TableError` if there is no row, or no column of names. */
 export function readGuests(
   table: Table,
   columns: readonly GuestColumn[] = mapGuestColumns(table),
-  { sharesAddresses = false }: { readonly sharesAddresses?: boolean } = {},
+  { dropsBadPhones = false, sharesAddresses = false }: GuestOptions = {},
 ): GuestList {
   const byField = new Map<GuestField, Column[]>()
   for (const column of columns.toSorted((a, b) => a.rank - b.rank))
@@ -118,7 +120,7 @@ export function readGuests(
     }
   }
   for (const row of splitRows()) {
-    const reader = new RowReader(row, byField, notices)
+    const reader = new RowReader(row, byField, notices, dropsBadPhones)
     const isSpare = row.cells.every((cell, index) => cell === undefined || spareIndexes.includes(index))
     const read = isSpare ? { name: row.cells.find(Boolean)?.text ?? '' } : readGuest(reader, tickets)
     if ('code' in read) list.faults.push(read)
@@ -144,11 +146,13 @@ class RowReader {
   readonly #row: Row
   readonly #byField: ReadonlyMap<GuestField, readonly Column[]>
   readonly #notices: GuestNotice[]
+  readonly #dropsBadPhones: boolean
   readonly #sources = new Map<GuestField, Column>()
   /** The first field that was read whose cell is a spreadsheet error, such as #REF!. */
   broken: GuestField | undefined
 
-  constructor(row: Row, byField: ReadonlyMap<GuestField, readonly Column[]>, notices: GuestNotice[]) {
+  constructor(row: Row, byField: ReadonlyMap<GuestField, readonly Column[]>, notices: GuestNotice[], dropsBadPhones = false) {
+    this.#dropsBadPhones = dropsBadPhones
     this.#row = row
     this.#byField = byField
     this.#notices = notices
@@ -169,6 +173,31 @@ class RowReader {
       if (kind === 'error' || /^#(REF!|N\/A|NAME\?|VALUE!|DIV\/0!|¡\w+!)$/.test(text)) this.broken ??= field
     }
     return value
+  }
+
+  /** The number that is likeliest to get texts. The others are reported. */
+  readPhone(field: GuestField): string {
+    const row = this.#row.number
+    const phones = listRowPhones(this.#row, this.#byField.get(field) ?? [], this.#byField.get('phoneLabel') ?? [])
+      .filter(({ number }) => number !== '' && !placeholder.test(number))
+    const chosen = phones.find(({ fault }) => fault === undefined) ?? (this.#dropsBadPhones ? undefined : phones[0])
+    if (chosen !== undefined) this.#sources.set(field, chosen.column)
+
+    for (const { column, fault, number: value } of phones.filter((one) => one !== chosen)) {
+      const message = `row ${row}, column ${column.letter} (${column.heading}): ${quote(value)} is not imported, because it ${fault}`
+      if (fault === undefined) this.noteUnused(column, value)
+      else this.#notices.push({ code: 'phone_invalid', message, row, column: column.letter, value })
+    }
+    return chosen?.number ?? ''
+  }
+
+  /** Whether a column says that this number must get no texts, which is then reported. */
+  refusesTexts(phone: string): boolean {
+    const isRefused = phone !== '' && (noWord.test(this.read('acceptsTexts')) || yesWord.test(this.read('refusesTexts')))
+    const row = this.#row.number
+    const message = `row ${row}: this guest wants no texts, so ${quote(phone)} is kept only in their notes`
+    if (isRefused) this.#notices.push({ code: 'texts_refused', message, row, value: phone })
+    return isRefused
   }
 
   /** Every filled column of notes, each after its heading if there are several. */
@@ -230,8 +259,7 @@ function readContact(reader: RowReader, emailField: GuestField, phoneField: Gues
   const { address, name } = parseMailbox(
     reader.keepFirst(emailField, splitAddresses(reader.read(emailField))),
   )
-  const phone = reader.keepFirst(phoneField, splitPhones(reader.read(phoneField).replace(/^('|tel:)/i, '')))
-  return { name, email: address, phone }
+  return { name, email: address, phone: reader.readPhone(phoneField) }
 }
 
 function readBuyer(reader: RowReader): Holder {
@@ -260,16 +288,15 @@ function readGuest(reader: RowReader, tickets: Tickets): Guest | GuestFault {
       'is a formula without a result: correct it in the spreadsheet and save again',
     )
   if (name === '') return reader.refuse(sourcesOf.name, 'the name is missing')
-  if (/^\d([.,]\d+)?E\+\d+$/i.test(phone))
-    return reader.refuse(
-      sourcesOf.phone,
-      'lost digits when the spreadsheet saved it: import the .xlsx file, or format the column as text',
-    )
+  const phoneFault = phone && findPhoneFault(phone)
+  if (phoneFault) return reader.refuse(sourcesOf.phone, phoneFault)
   const checked = checkGuest({
     name: name.replace(/\s+/g, ' '),
     email,
     ...seat,
-    phone: phone.replace(/^(\d+)\.0$/, '$1'),
+    phone,
+    // Without a number in the record, no later invitation can text them.
+    ...(reader.refusesTexts(phone) && { phone: '', notes: join([seat.notes, `No SMS: ${phone}`], '; ') }),
     postalAddress,
     ...(paddle !== '' && { paddle: parsePaddle(paddle) }),
   })
@@ -319,11 +346,6 @@ function splitAddresses(text: string): readonly string[] {
     .split(/\s*[;,\n]\s*|\s+(?:\/|or|and|&|y|o)\s+/)
     .filter((part) => part !== '')
   return parts.length > 0 && parts.every((part) => part.includes('@')) ? parts : [text]
-}
-
-function splitPhones(text: string): readonly string[] {
-  const parts = text.slice(0, 2_000).split(/\s*[;,\n/]\s*|\s+(?:or|o)\s+/)
-  return parts.every((part) => part.replace(/\D/g, '').length >= 7) ? parts : [text]
 }
 
 /** Understands what mail programs copy: `Ann Lee <ann@example.com>` and `mailto:ann@example.com?subject=Hello`. */

@@ -80,4 +80,12 @@ export const spanish: Readonly<Record<string, string>> = {
   'Carriers look for both links where guests agree to texts.': 'Los operadores buscan ambos enlaces donde los invitados aceptan los SMS.',
   'Texts that you will need': 'SMS que vas a necesitar',
   'Guests of {0}: {1}. If all agree to texts, expect about {2} texts with {3} segments. Twilio charges for each segment.': 'Invitados de {0}: {1}. Si todos aceptan los SMS, calcula unos {2} SMS con {3} segmentos. Twilio cobra por segmento.',
+  'This is no phone number, so the guest is imported without it.': 'Esto no es un teléfono, así que el invitado se importa sin él.',
+  'This guest wants no texts, so the number is kept only in their notes.': 'Este invitado no quiere SMS, así que el número solo se guarda en sus notas.',
+  'Type of phone': 'Tipo de teléfono',
+  'Accepts texts': 'Acepta SMS',
+  'Refuses texts': 'Rechaza los SMS',
+  'Texts go to': 'Los SMS van al',
+  'No mobile number': 'Sin número de móvil',
+  'The number is changed. If a stranger may have signed in as {0} with {1}, sign them out and check their bids.': 'El número ha cambiado. Si otra persona ha podido entrar como {0} con el {1}, cierra sus sesiones y revisa sus pujas.',
 }

@@ -7,12 +7,7 @@
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
-import type {
-  ListedPerson,
-  PeopleBody,
-  PeopleImportedBody,
-  PersonBody,
-} from '../../../protocol/office/guests.ts'
+import { type ListedPerson, type PeopleBody, type PeopleImportedBody, type PersonBody, type GuestResult } from '../../../protocol/office/guests.ts'
 import { checkGuest } from '../../../protocol/office/same-guest.ts'
 import { reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
@@ -27,6 +22,9 @@ import { Directory } from './directory.ts'
 import { Enrolment, type EnrolmentContext } from './enrolment.ts'
 import type { RefuseEdit } from './guest-updates.ts'
 import { findDuplicates, searchPeople } from './search.ts'
+import { parseMobile } from '../../../lib/texts/numbers.ts'
+import { type TextAccount } from '../../../lib/texts/settings.ts'
+import { normalisePhone } from '../../../protocol/values/contact.ts'
 
 export interface PeopleContext extends EnrolmentContext {
   readonly emailSignIn: {
@@ -34,6 +32,7 @@ export interface PeopleContext extends EnrolmentContext {
   }
   readonly admission: Pick<Admission, 'registration'>
   readonly clock: Clock
+  readonly texts: { readAccount(): Promise<TextAccount | undefined> }
   readonly metrics: Pick<ServerMetrics, 'rateLimited'>
 }
 
@@ -66,9 +65,17 @@ export function peopleHandlers(context: PeopleContext, refuseEdit: RefuseEdit) {
           const email = changes.find(({ field }) => field === 'email')?.before
           if (id !== undefined && email !== undefined) context.emailSignIn.tellOldAddress(call, { id, email })
         }
-        return jsonAnswer(200, { dryRun, results } satisfies PeopleImportedBody)
+        const account = dryRun ? await context.texts.readAccount() : undefined
+        const shown = await Promise.all(results.map((one, at) => addTextNumber(account, one, people[at]?.phone)))
+        return jsonAnswer(200, { dryRun, results: shown } satisfies PeopleImportedBody)
       }),
   } satisfies Partial<Handlers>
+}
+
+async function addTextNumber(account: TextAccount | undefined, result: GuestResult, phone = ''): Promise<GuestResult> {
+  const written = normalisePhone(phone)
+  if (account === undefined || !written.ok) return result
+  return { ...result, textNumber: (await parseMobile(written.value, account.countries)).number ?? null }
 }
 
 async function addArrivals({ cluster, sale }: Directory, people: PersonBody[]): Promise<ListedPerson[]> {

@@ -387,6 +387,12 @@ it('SMS3 staff see a reply until they correct the number', async () => {
   expect((await site.readStatus()).replies).not.toContainEqual(reply)
 })
 
+it('the preview of a guest list says where texts will go', async () => {
+  const people = [{ name: 'Dan', phone: '(202) 555-0198' }, { name: 'Eva', phone: '+34 912 345 678' }]
+  const { results } = await site.operate('/people/import', { people, dryRun: true })
+  expect(results).toMatchObject([{ textNumber: '+12025550198' }, { textNumber: null }])
+})
+
 it('SMS11 a gala of 400 guests fits the default limits, and lower ones get a warning', () => {
   expect(estimateTexts(400, 150)).toEqual({ guests: 400, texts: 2_550, segments: 3_100 })
   expect(estimateTexts(400, 150, { perDay: 3_000, perSecond: 1 })).toMatchObject({ perDayNeeded: 4_100, perSecondNeeded: 3 })

@@ -27,7 +27,7 @@ import { routeToPerson } from '../../staff/person-link.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { blameField, readDetails, readPaddle, useDetails } from '../people/fields.tsx'
 import { describeSeat } from '../people/people-list.tsx'
-import { confirmNumber, nameSharers, offerSignOut } from '../people/questions.ts'
+import { confirmNumber, nameSharers, useSignOutOffer } from '../people/questions.ts'
 import { SwapPaddles } from '../people/swap-paddles.tsx'
 import { useTextConsent } from '../people/text-consent.tsx'
 
@@ -185,6 +185,7 @@ function DetailsForm({
   const isUnnamed = isStandIn(guest.name)
   // A placeholder's contact details are its host's.
   const details = useDetails(isUnnamed ? { ...guest, name: '', email: '', phone: '' } : guest)
+  const offerSignOut = useSignOutOffer()
   const consent = useTextConsent(guest, details.phone.value)
   const typed = useSignal(String(newPaddle ?? guest.paddle ?? ''))
   const table = useSignal(guest.table ?? '')
@@ -232,7 +233,7 @@ function DetailsForm({
         .admitBidder(sale.id, { bidderId, status: 'approved', ...(paddle && { number: paddle }) })
         .catch(explain)
     const saved = await checkIn(request)
-    await offerSignOut(app, guest, saved.email ?? '')
+    await offerSignOut(guest, saved)
     onSaved(saved)
   }
   return (

@@ -130,7 +130,7 @@ function Rows({ table, saleId }: { readonly table: FileTable; readonly saleId: s
   const plan = useSnapshot(async (): Promise<Plan> => {
     const list = await loadReader()
       .then(({ readGuests }) =>
-        readGuests(applyFixes(table, fixes.value), columns, { sharesAddresses: true }),
+        readGuests(applyFixes(table, fixes.value), columns, { dropsBadPhones: true, sharesAddresses: true }),
       )
       .catch(explain)
     return { list, options, rows: await importGuests(http, list.guests, { ...options, dryRun: true }) }
@@ -216,7 +216,7 @@ function Outcome({ plan, isCurrent }: { readonly plan: Plan; readonly isCurrent:
   )
 }
 
-const needsLook = ({ changes, detail }: ImportedGuest): boolean => (changes ?? detail) !== undefined
+const needsLook = ({ changes, detail, textNumber }: ImportedGuest): boolean => (changes ?? detail) !== undefined || textNumber === null
 
 function describeOutcome({ changes = [], detail, outcome }: ImportedGuest): JSX.Element {
   const lines = changes.map(
@@ -247,6 +247,7 @@ function GuestTable({ rows }: { readonly rows: readonly ImportedGuest[] }): JSX.
         [t`Row`, ({ row }) => row],
         [t`Name`, ({ guest }) => <Name name={guest.name} />],
         [t`Contact`, ({ guest }) => <Contact {...guest} />],
+        rows.some(({ textNumber }) => textNumber !== undefined) && [t`Texts go to`, ({ textNumber }) => textNumber ?? t`No mobile number`],
         [t`Paddle`, ({ paddle }) => paddle],
         rows.some(({ guest }) => describeSeat(guest)) && [
           t`Table and notes`,

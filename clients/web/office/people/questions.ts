@@ -2,6 +2,10 @@
 import type { PersonBody } from '../../../../protocol/office/guests.ts'
 import type { App } from '../../base/app.ts'
 import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
+import { useIsOperator } from '../../staff/parts.tsx'
+import { isSamePhone } from '../../../../protocol/office/same-guest.ts'
 
 export const nameSharers = ({ sharedPaddle }: PersonBody): string =>
   sharedPaddle?.names.join(', ') || t`another guest`
@@ -20,14 +24,23 @@ export async function confirmNumber(
   )
 }
 
-/** Follows a change of address. Of the staff, only an operator can replace a verified one. */
-export async function offerSignOut(
-  app: App,
-  { email, emailStatus, id, name }: PersonBody,
-  typed: string,
-): Promise<void> {
-  if (email === undefined || emailStatus !== 'verified' || typed.trim().toLowerCase() === email.toLowerCase())
-    return
-  const question = t`The address is changed, but somebody has signed in as ${name} with ${email}. If that was the wrong person, sign them out and check their bids.`
-  if (await app.ask(question, t`Sign out all their devices`)) await app.http.revokeTokens({ subject: id })
+type Saved = Pick<PersonBody, 'email' | 'phone'>
+
+function describeLostWay({ email, emailStatus, name, phone, texts }: PersonBody, saved: Saved): string | undefined {
+  if (email !== undefined && emailStatus === 'verified' && saved.email?.toLowerCase() !== email.toLowerCase())
+    return t`The address is changed, but somebody has signed in as ${name} with ${email}. If that was the wrong person, sign them out and check their bids.`
+  if (phone !== undefined && texts !== undefined && !isSamePhone(phone, saved.phone ?? ''))
+    return t`The number is changed. If a stranger may have signed in as ${name} with ${phone}, sign them out and check their bids.`
+  return undefined
+}
+
+/** Follows a change of address or number. With the feature `right_phone`, the change has already ended those sessions. */
+export function useSignOutOffer(): (before: PersonBody, saved: Saved) => Promise<void> {
+  const app = useApp()
+  const isOperator = useIsOperator()
+  const isAutomatic = useIsFeatureOn('right_phone')
+  return async (before, saved) => {
+    const question = isOperator && !isAutomatic && describeLostWay(before, saved)
+    if (question && (await app.ask(question, t`Sign out all their devices`))) await app.http.revokeTokens({ subject: before.id })
+  }
 }
