@@ -1,7 +1,7 @@
 /** Lets the notifier's text channel use the replicated state. */
 import type { GroupId } from '../../protocol/ids.ts'
 import type { TextSource } from '../../services/notifier/index.ts'
-import { type Cluster, reads, featureNameOf } from '../../state-cluster/index.ts'
+import { type Cluster, featureNameOf, reads } from '../../state-cluster/index.ts'
 
 export function createTextSource(cluster: Cluster): TextSource {
   return {

@@ -168,9 +168,9 @@ export class OfficeSettings implements OfficeSetup {
           countries: server.textsCountries,
           perDay: server.textsPerDay,
           perNumber: server.textsPerNumber,
-perSecond: server.textsPerSecond,
-privacyUrl: server.textsPrivacyUrl,
-termsUrl: server.textsTermsUrl,
+          perSecond: server.textsPerSecond,
+          privacyUrl: server.textsPrivacyUrl,
+          termsUrl: server.textsTermsUrl,
         }),
       },
       cards: {

@@ -106,8 +106,8 @@ export function mergeTexts(given: TextConfig, saved: SavedSettings['texts']): Te
     textsCountries: given.textsCountries ?? used?.countries,
     textsPerDay: given.textsPerDay ?? used?.perDay,
     textsPerNumber: given.textsPerNumber ?? used?.perNumber,
-textsPerSecond: given.textsPerSecond ?? used?.perSecond,
-textsPrivacyUrl: given.textsPrivacyUrl ?? used?.privacyUrl,
-textsTermsUrl: given.textsTermsUrl ?? used?.termsUrl,
+    textsPerSecond: given.textsPerSecond ?? used?.perSecond,
+    textsPrivacyUrl: given.textsPrivacyUrl ?? used?.privacyUrl,
+    textsTermsUrl: given.textsTermsUrl ?? used?.termsUrl,
   }
 }

@@ -1,6 +1,7 @@
 /** Parses phone numbers. The library's tables are large, so they load with the first number. */
-import type { CountryCode } from 'libphonenumber-js/max'
+
 import { once } from 'es-toolkit'
+import type { CountryCode } from 'libphonenumber-js/max'
 
 const loadLibrary = once(() => import('libphonenumber-js/max'))
 

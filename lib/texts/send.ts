@@ -8,9 +8,9 @@
 import type { SubjectId } from '../../protocol/ids.ts'
 import type { TextCause, TextKind } from '../../protocol/office/text-kinds.ts'
 import { parseMobile } from './numbers.ts'
+import { countSegments, simplifyText } from './segments.ts'
 import type { TextAccount } from './settings.ts'
 import { type OutgoingText, postText, type TextFailure, type TextOutcome } from './twilio.ts'
-import { countSegments, simplifyText } from './segments.ts'
 
 type Share = 'alerts' | 'codes' | 'newCodes'
 
@@ -23,12 +23,20 @@ interface Addressee {
 export interface TextLedger {
   /** Counts a text, or resolves with the reason not to send it. */
   reserve(
-    text: Addressee & { readonly share: Share; readonly shareLimit: number; readonly numberLimit: number; readonly carryMs: number },
+    text: Addressee & {
+      readonly share: Share
+      readonly shareLimit: number
+      readonly numberLimit: number
+      readonly carryMs: number
+    },
   ): Promise<TextCause | undefined>
   /** `refunds` gives a reservation back. */
   note(text: Addressee & { readonly refunds?: Share }, failure: TextFailure | undefined): Promise<void>
   /** Records what became of a text that Twilio had accepted. */
-  report(text: { readonly number: string; readonly textId: string }, failure: TextFailure | undefined): Promise<void>
+  report(
+    text: { readonly number: string; readonly textId: string },
+    failure: TextFailure | undefined,
+  ): Promise<void>
 }
 
 /** `part` is how much of a limit the kind may use, so that room is left for wins, bills and corrections. */

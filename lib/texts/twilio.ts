@@ -1,13 +1,13 @@
 /** The one adapter for Twilio. Its error messages quote numbers, so only their codes leave this file. */
 import { createHmac, timingSafeEqual } from 'node:crypto'
-import { z } from 'zod'
-import { type TextCause, replyLength, textIdLength } from '../../protocol/office/text-kinds.ts'
-import { judgeReach } from '../runtime/reach.ts'
-import type { TextAccount } from './settings.ts'
 import { type IncomingMessage, request as requestHttp } from 'node:http'
 import { request as requestHttps } from 'node:https'
 import { json } from 'node:stream/consumers'
 import { deburr } from 'es-toolkit'
+import { z } from 'zod'
+import { replyLength, type TextCause, textIdLength } from '../../protocol/office/text-kinds.ts'
+import { judgeReach } from '../runtime/reach.ts'
+import type { TextAccount } from './settings.ts'
 
 /** Shorter than a client waits, so that the person who asked for a text sees the reason. */
 const timeoutMs = 6_000
@@ -63,7 +63,11 @@ function explainCode(errorCode: number | null | undefined, otherwise: TextCause 
 const hasFailed = (status: unknown): boolean => status === 'failed' || status === 'undelivered'
 
 /** Unlike `fetch`, this can tell whether a failed request ever had a connection. If not, nothing was sent. */
-function exchange({ accountSid, authToken, url }: TextAccount, path: string, form?: URLSearchParams): Promise<IncomingMessage | TextFailure> {
+function exchange(
+  { accountSid, authToken, url }: TextAccount,
+  path: string,
+  form?: URLSearchParams,
+): Promise<IncomingMessage | TextFailure> {
   return new Promise((resolve) => {
     const target = new URL(`${url}/2010-04-01/Accounts/${accountSid}/${path}.json`)
     const isSecure = target.protocol === 'https:'
@@ -163,10 +167,19 @@ const stopPhrases = [
 ]
 
 function readReply(number: string, body: string): TwilioEvent | undefined {
-  const text = body.replace(/[\s\p{Cc}\p{Bidi_Control}]+/gu, ' ').trim().slice(0, replyLength).replace(/\p{Cs}/gu, '')
-  const words = deburr(text).toUpperCase().replace(/['’]/g, '').match(/\p{L}+/gu) ?? []
+  const text = body
+    .replace(/[\s\p{Cc}\p{Bidi_Control}]+/gu, ' ')
+    .trim()
+    .slice(0, replyLength)
+    .replace(/\p{Cs}/gu, '')
+  const words =
+    deburr(text)
+      .toUpperCase()
+      .replace(/['’]/g, '')
+      .match(/\p{L}+/gu) ?? []
 
-  const isStopped = stopWords.test(words.join('')) || stopPhrases.some((phrase) => phrase.test(words.join(' ')))
+  const isStopped =
+    stopWords.test(words.join('')) || stopPhrases.some((phrase) => phrase.test(words.join(' ')))
   if (isStopped || startWords.test(words.join(''))) return { type: 'keyword', number, isStopped }
   return text === '' ? undefined : { type: 'reply', number, text }
 }
@@ -178,7 +191,11 @@ export function readEvent(form: URLSearchParams): TwilioEvent | undefined {
   if (!/^\+\d{1,15}$/.test(number)) return undefined
   if (status === 'received') return readReply(number, form.get('OptOutType') || form.get('Body') || '')
 
-  const report = { type: 'report', number, textId: (form.get('MessageSid') ?? '').slice(0, textIdLength) } as const
+  const report = {
+    type: 'report',
+    number,
+    textId: (form.get('MessageSid') ?? '').slice(0, textIdLength),
+  } as const
   if (hasFailed(status)) return { ...report, failure: explainCode(Number(form.get('ErrorCode'))) }
   return status === 'delivered' ? report : undefined
 }

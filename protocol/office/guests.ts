@@ -77,7 +77,13 @@ const guestResult = z.strictObject({
   id: subjectId.exactOptional().describe('Absent for a new person in a dry run'),
   paddle: count.exactOptional().describe('Absent in a dry run if the next free number will be used'),
   detail: z.string().exactOptional().describe('Why the guest was refused, or what to check'),
-  textNumber: z.string().nullable().exactOptional().describe("In a dry run with texts set up: the row's phone in international form, or null if it cannot get texts"),
+  textNumber: z
+    .string()
+    .nullable()
+    .exactOptional()
+    .describe(
+      "In a dry run with texts set up: the row's phone in international form, or null if it cannot get texts",
+    ),
   changes: list(
     z.strictObject({
       field: z.enum(['name', 'email', 'phone', 'postalAddress', 'table', 'party', 'notes']),

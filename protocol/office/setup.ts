@@ -20,7 +20,9 @@ const mailFields = {
 export const accountSidShape = /^AC[0-9a-fA-F]{32}$/
 export const senderShape = /^(\+\d{7,15}|MG[0-9a-fA-F]{32})$/
 
-const pageUrl = z.url({ protocol: /^https?$/, error: 'must be an address that starts with https://' }).max(500)
+const pageUrl = z
+  .url({ protocol: /^https?$/, error: 'must be an address that starts with https://' })
+  .max(500)
 
 const textFields = {
   accountSid: z.string().regex(accountSidShape, 'must be AC and 32 more characters'),

@@ -44,7 +44,10 @@ export const textDetails = {
     .exactOptional()
     .describe('These sign nobody in until the person, signed in another way, confirms them with a code'),
   textFailure: cause.exactOptional().describe('Why the latest text did not arrive'),
-  textReply: z.strictObject({ at: instantMs, text: z.string() }).exactOptional().describe('The latest reply from that number, apart from STOP and START'),
+  textReply: z
+    .strictObject({ at: instantMs, text: z.string() })
+    .exactOptional()
+    .describe('The latest reply from that number, apart from STOP and START'),
   textConsent: z
     .strictObject({ at: instantMs, recordedBy: subjectId.exactOptional() })
     .exactOptional()

@@ -4,8 +4,9 @@
  * A `fault` continues a sentence that begins with the field's name. It never repeats the input, so it is safe to log.
  * contact-fields.ts has the same checks as schemas. Source: RFC 5321 (lengths), RFC 6531, E.164.
  */
-import { visibleTextFault, withoutLayout } from './visible-text.ts'
+
 import { listPhones, preferMobile } from './phones.ts'
+import { visibleTextFault, withoutLayout } from './visible-text.ts'
 
 /** Every supported runtime has `URL`, but this module is compiled without Node or DOM types. */
 declare const URL: new (url: string) => { readonly hostname: string }
@@ -70,7 +71,10 @@ const phoneShape =
 /** Keeps the number as it was written, because people read it. Only spaces and dashes are unified. Of several, it takes one that is labelled as mobile. */
 export function normalisePhone(input: string): Normalised {
   const [best, ...others] = listPhones(input).sort(preferMobile)
-  const text = best && (others.length === 0 || best.kind === 'mobile') ? best.number : withoutLayout(input).normalize('NFKC').trim()
+  const text =
+    best && (others.length === 0 || best.kind === 'mobile')
+      ? best.number
+      : withoutLayout(input).normalize('NFKC').trim()
   if (lineBreak.test(text)) return refuse('must not contain a line break')
   const value = text.replace(/\s+/g, ' ').replace(/[\p{Pd}\u2212\u30FC]/gu, '-')
   if (value.length > phoneLengthMax) return refuse(`must have at most ${phoneLengthMax} characters`)

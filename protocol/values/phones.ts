@@ -17,7 +17,8 @@ const labels: readonly (readonly [PhoneKind, RegExp])[] = [
   ['unknown', /\b(tel|(tele)?phone|tel[eé]fono|main|other)\b/i],
 ]
 
-export const readPhoneLabel = (label: string): PhoneKind | undefined => labels.find(([, words]) => words.test(label))?.[0]
+export const readPhoneLabel = (label: string): PhoneKind | undefined =>
+  labels.find(([, words]) => words.test(label))?.[0]
 
 const labelBefore = /^\(?(\p{L}+(?: \p{L}+)?)\)?[.:]*(?: -)? */u
 const labelAfter = /(?: -)? ?\(?(\p{L}+(?: \p{L}+)?)\.?\)?$/u
@@ -38,7 +39,11 @@ function takeLabel(text: string): LabelledPhone {
 
 /** Returns at least one entry. It drops invisible marks, which address books put around a copied number. */
 export function listPhones(written: string): LabelledPhone[] {
-  const text = written.replace(/\p{Default_Ignorable_Code_Point}/gu, '').normalize('NFKC').trim().replace(/^'/, '')
+  const text = written
+    .replace(/\p{Default_Ignorable_Code_Point}/gu, '')
+    .normalize('NFKC')
+    .trim()
+    .replace(/^'/, '')
   if (text.length > lengthMax) return [{ number: text, kind: 'unknown' }]
 
   const parts = text.split(separator).map((part) => part.trim())
@@ -47,4 +52,5 @@ export function listPhones(written: string): LabelledPhone[] {
 }
 
 /** For a stable sort that puts mobile numbers first. */
-export const preferMobile = (one: LabelledPhone, other: LabelledPhone): number => kinds.indexOf(one.kind) - kinds.indexOf(other.kind)
+export const preferMobile = (one: LabelledPhone, other: LabelledPhone): number =>
+  kinds.indexOf(one.kind) - kinds.indexOf(other.kind)

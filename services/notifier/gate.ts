@@ -218,7 +218,9 @@ export class Gate {
     const cancel = clock.setTimer(slowAfterMs, () => this.#goSlow(lane))
     const result = await poster.post(post, lane.stop)
     cancel()
-    const isQuick = this.#nowMs - sinceMs < slowAfterMs && (result.ok || result.failure === 'status' || result.failure === 'obsolete')
+    const isQuick =
+      this.#nowMs - sinceMs < slowAfterMs &&
+      (result.ok || result.failure === 'status' || result.failure === 'obsolete')
     if (isQuick) this.#quick.add(lane.key)
     else this.#quick.delete(lane.key)
     return result

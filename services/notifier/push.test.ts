@@ -3,9 +3,9 @@ import { expect, it } from 'vitest'
 import { loadConfig } from '../../lib/runtime/config.ts'
 import { pushAddressOf } from '../../protocol/auctions/web-push.ts'
 import { notifierConfig } from './config.ts'
+import type { MailSource } from './mail/source.ts'
 import { pushKeyOf, withPush } from './push.ts'
 import type { Post } from './webhook.ts'
-import { type MailSource } from './mail/source.ts'
 
 const keys = {
   p256dh: createECDH('prime256v1').generateKeys('base64url'),
@@ -103,7 +103,13 @@ it('PUSH4 a message goes out only while it is true, and replaces an earlier one 
     }
     const auction = { id: 'clock', status: 'open' }
     const source = { refresh: async () => undefined, readOwnBid: async () => ({ auction, you: { status } }) }
-    const poster = withPush({ post, close: () => undefined }, notifier, () => randomBytes(32), Date.now, () => source as unknown as MailSource)
+    const poster = withPush(
+      { post, close: () => undefined },
+      notifier,
+      () => randomBytes(32),
+      Date.now,
+      () => source as unknown as MailSource,
+    )
     const endpoint = pushAddressOf({ endpoint: 'https://web.push.apple.com/a', keys })
     const body = JSON.stringify({ data: { kind, auction, recipient: 'ann' } })
     await poster.post({ endpoint, id: '1', body, secrets: [] }, new AbortController().signal)
@@ -113,5 +119,8 @@ it('PUSH4 a message goes out only while it is true, and replaces an earlier one 
   const outbid = await push('OUTBID', 'outbid')
   expect(outbid).toMatchObject({ TTL: 600, Topic: expect.any(String) })
   expect(await push('WON_AUCTION', 'won')).toMatchObject({ TTL: 86_400, Topic: outbid?.['Topic'] })
-  expect([await push('OUTBID', 'winning'), await push('WON_AUCTION', 'outbid')]).toEqual([undefined, undefined])
+  expect([await push('OUTBID', 'winning'), await push('WON_AUCTION', 'outbid')]).toEqual([
+    undefined,
+    undefined,
+  ])
 })

@@ -5,15 +5,15 @@
  * Invariant: the keys of a subscription are never sent anywhere, and the service sees only ciphertext.
  * Source: RFC 8030, RFC 8291, RFC 8292; docs/reference/spec.md PUSH1.
  */
-import { createECDH, createHmac, createHash } from 'node:crypto'
+import { createECDH, createHash, createHmac } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import type { NotificationData, PushNote } from '../../protocol/auctions/notifications.ts'
 import { type Subscription, subscriptionOf } from '../../protocol/auctions/web-push.ts'
 import type { NotifierConfig } from './config.ts'
+import type { MailSource } from './mail/source.ts'
+import { isStillTrue } from './mail/standing.ts'
 import type { WebhookKey } from './secret.ts'
 import type { Post, PostResult, WebhookPoster } from './webhook.ts'
-import { isStillTrue } from './mail/standing.ts'
-import { type MailSource } from './mail/source.ts'
 
 /** How long the service keeps a message for a browser that is offline. A standing can change with any bid. */
 const ttlSeconds = { standing: 600, other: 86_400 }
@@ -91,9 +91,13 @@ function findClaim({ kind, push }: Pushed): keyof typeof isStillTrue | undefined
 async function isOutdated(source: MailSource | undefined, data: Pushed): Promise<boolean> {
   const { auction, recipient } = data
   const claim = findClaim(data)
-  if (source === undefined || claim === undefined || auction === undefined || recipient === undefined) return false
+  if (source === undefined || claim === undefined || auction === undefined || recipient === undefined)
+    return false
 
-  const own = await source.refresh().then(() => source.readOwnBid(auction.id, recipient)).catch(() => undefined)
+  const own = await source
+    .refresh()
+    .then(() => source.readOwnBid(auction.id, recipient))
+    .catch(() => undefined)
   return own !== undefined && !isStillTrue[claim](own)
 }
 
@@ -168,7 +172,8 @@ export function withPush(
         return refused(
           'push notifications are not enabled for this host: check MARTILLO_PUSH_CONTACT and MARTILLO_PUSH_HOSTS',
         )
-      if (await isOutdated(findSource(), data)) return { ok: false, failure: 'obsolete', detail: 'the notice is no longer true' }
+      if (await isOutdated(findSource(), data))
+        return { ok: false, failure: 'obsolete', detail: 'the notice is no longer true' }
       return await encrypted(post, subscription, data, contact).then(
         async (ready) => markExpired(await poster.post(ready, stop)),
         () => refused('the keys of the push subscription are not valid'),

@@ -2,13 +2,14 @@
  * Twilio on loopback. The emulator of the package `emulate` judges each request and signs the callbacks. A relay in front of it
  * records the texts, and plays the failures that the emulator lacks.
  */
+
+import { createHmac } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { createEmulator, type Emulator } from 'emulate'
 import { until } from './processes.ts'
-import { createHmac } from 'node:crypto'
 
 /** The emulator's built-in account. */
 export const twilioAccount = {
@@ -82,8 +83,15 @@ export class LocalTwilio {
   /** Reports a failure with an error code, which the emulator cannot do. */
   async reportError(siteUrl: string, { sid, to }: ReceivedText, errorCode: number): Promise<void> {
     const url = `${siteUrl}/twilio/webhook`
-    const body = new URLSearchParams({ ErrorCode: String(errorCode), MessageSid: sid, MessageStatus: 'undelivered', To: to })
-    const signature = createHmac('sha1', authToken).update(url + [...body].flat().join('')).digest('base64')
+    const body = new URLSearchParams({
+      ErrorCode: String(errorCode),
+      MessageSid: sid,
+      MessageStatus: 'undelivered',
+      To: to,
+    })
+    const signature = createHmac('sha1', authToken)
+      .update(url + [...body].flat().join(''))
+      .digest('base64')
     const response = await fetch(url, { method: 'POST', headers: { 'x-twilio-signature': signature }, body })
     if (!response.ok) throw new Error(await response.text())
   }

@@ -103,7 +103,8 @@ function recognise(heading: string): { field: GuestField; rank: number } | undef
 }
 
 const phoneWord = /(tele)?phone|telefono|tel|mobile|cell(ular)?|movil|celular|sms/g
-const phoneQualifier = /home|work|office|business|landline|day(time)?|evening|personal|other|alt(ernat(iv)?e)?|secondary|fijo|casa|trabajo|number|value|\d/g
+const phoneQualifier =
+  /home|work|office|business|landline|day(time)?|evening|personal|other|alt(ernat(iv)?e)?|secondary|fijo|casa|trabajo|number|value|\d/g
 
 /** Takes these words in any order, as in `Phone (Mobile)`. Any other word may mean somebody else, as in `Emergency phone`. */
 function recognisePhone(key: string): ReturnType<typeof recognise> {
@@ -195,7 +196,11 @@ function separateBuyer(columns: GuestColumn[]): GuestColumn[] {
   }
   return columns.map((column) => {
     const { field } = column
-    if (field === undefined || ['paddle', 'table', 'party', 'notes', 'acceptsTexts', 'refusesTexts'].includes(field)) return column
+    if (
+      field === undefined ||
+      ['paddle', 'table', 'party', 'notes', 'acceptsTexts', 'refusesTexts'].includes(field)
+    )
+      return column
     const role = findRole(column)
     const isImplied = role === '' && namesAttendee && field in buyerFields && !hasBuyerContact
     return role === 'buyer' || isImplied

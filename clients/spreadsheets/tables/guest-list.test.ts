@@ -160,7 +160,10 @@ it('imports a host and a companion from one row, and gives an unnamed buyer’s 
 it.each([
   ['Home Phone,Phone (Mobile)', '202-555-0120,202-555-0143'],
   ['Phone,Cell Phone 1,Emergency mobile', '202-555-0120,202-555-0143,202-555-0199'],
-  ['Phone 1 - Label,Phone 1 - Value,Phone 2 - Label,Phone 2 - Value', 'Home,202-555-0120,Mobile,202-555-0143 ::: 202-555-0199'],
+  [
+    'Phone 1 - Label,Phone 1 - Value,Phone 2 - Label,Phone 2 - Value',
+    'Home,202-555-0120,Mobile,202-555-0143 ::: 202-555-0199',
+  ],
   ['Phone', 'H: 202-555-0120 / C: 202-555-0143'],
   ['Mobile,Phone', 'ask Ben,\u202D202-555-0143\u202C'],
 ])('finds the mobile number under %s', async (headings, cells) => {
@@ -173,8 +176,15 @@ it.each([
   ['Do Not Text', '', 'x'],
   ['SMS Opt-Out', 'FALSE', 'TRUE'],
 ])('respects a refusal under %s', async (heading, agrees, refuses) => {
-  const list = await read(`Name,Phone,${heading}`, `Ann,202-555-0143,${agrees}`, `Ben,202-555-0144,${refuses}`)
-  expect(list.guests.map(({ guest }) => guest)).toEqual([{ name: 'Ann', phone: '202-555-0143' }, { name: 'Ben', notes: 'No SMS: 202-555-0144' }])
+  const list = await read(
+    `Name,Phone,${heading}`,
+    `Ann,202-555-0143,${agrees}`,
+    `Ben,202-555-0144,${refuses}`,
+  )
+  expect(list.guests.map(({ guest }) => guest)).toEqual([
+    { name: 'Ann', phone: '202-555-0143' },
+    { name: 'Ben', notes: 'No SMS: 202-555-0144' },
+  ])
   expect(list.notices).toMatchObject([{ code: 'texts_refused', row: 3 }])
 })
 

@@ -12,7 +12,17 @@ import {
   orderedNameKey,
   seatFields,
 } from '../../../protocol/office/same-guest.ts'
-import { type GuestColumn, type GuestField, isGuestHeading, listsCompanions, mapGuestColumns, nameFields, noWord, yesWord } from './guest-columns.ts'
+import {
+  type GuestColumn,
+  type GuestField,
+  isGuestHeading,
+  listsCompanions,
+  mapGuestColumns,
+  nameFields,
+  noWord,
+  yesWord,
+} from './guest-columns.ts'
+import { findPhoneFault, listRowPhones } from './guest-phones.ts'
 import { type FileOptions, readTable } from './read-table.ts'
 import {
   type Column,
@@ -26,7 +36,6 @@ import {
   type TableNoticeCode,
 } from './table.ts'
 import { type Holder, Tickets } from './tickets.ts'
-import { listRowPhones, findPhoneFault } from './guest-phones.ts'
 
 /** As many as a sale has paddles. */
 const guestsMax = 10_000
@@ -151,7 +160,12 @@ class RowReader {
   /** The first field that was read whose cell is a spreadsheet error, such as #REF!. */
   broken: GuestField | undefined
 
-  constructor(row: Row, byField: ReadonlyMap<GuestField, readonly Column[]>, notices: GuestNotice[], dropsBadPhones = false) {
+  constructor(
+    row: Row,
+    byField: ReadonlyMap<GuestField, readonly Column[]>,
+    notices: GuestNotice[],
+    dropsBadPhones = false,
+  ) {
     this.#dropsBadPhones = dropsBadPhones
     this.#row = row
     this.#byField = byField
@@ -178,9 +192,13 @@ class RowReader {
   /** The number that is likeliest to get texts. The others are reported. */
   readPhone(field: GuestField): string {
     const row = this.#row.number
-    const phones = listRowPhones(this.#row, this.#byField.get(field) ?? [], this.#byField.get('phoneLabel') ?? [])
-      .filter(({ number }) => number !== '' && !placeholder.test(number))
-    const chosen = phones.find(({ fault }) => fault === undefined) ?? (this.#dropsBadPhones ? undefined : phones[0])
+    const phones = listRowPhones(
+      this.#row,
+      this.#byField.get(field) ?? [],
+      this.#byField.get('phoneLabel') ?? [],
+    ).filter(({ number }) => number !== '' && !placeholder.test(number))
+    const chosen =
+      phones.find(({ fault }) => fault === undefined) ?? (this.#dropsBadPhones ? undefined : phones[0])
     if (chosen !== undefined) this.#sources.set(field, chosen.column)
 
     for (const { column, fault, number: value } of phones.filter((one) => one !== chosen)) {
@@ -193,7 +211,8 @@ class RowReader {
 
   /** Whether a column says that this number must get no texts, which is then reported. */
   refusesTexts(phone: string): boolean {
-    const isRefused = phone !== '' && (noWord.test(this.read('acceptsTexts')) || yesWord.test(this.read('refusesTexts')))
+    const isRefused =
+      phone !== '' && (noWord.test(this.read('acceptsTexts')) || yesWord.test(this.read('refusesTexts')))
     const row = this.#row.number
     const message = `row ${row}: this guest wants no texts, so ${quote(phone)} is kept only in their notes`
     if (isRefused) this.#notices.push({ code: 'texts_refused', message, row, value: phone })

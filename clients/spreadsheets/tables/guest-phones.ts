@@ -2,7 +2,12 @@
 import { minBy, uniqBy } from 'es-toolkit'
 import { foldWords } from '../../../protocol/office/same-guest.ts'
 import { normalisePhone } from '../../../protocol/values/contact.ts'
-import { type LabelledPhone, listPhones, preferMobile, readPhoneLabel } from '../../../protocol/values/phones.ts'
+import {
+  type LabelledPhone,
+  listPhones,
+  preferMobile,
+  readPhoneLabel,
+} from '../../../protocol/values/phones.ts'
 import { type Column, cellAt, type Row } from './table.ts'
 
 interface ListedPhone extends LabelledPhone {
@@ -22,14 +27,24 @@ export function findPhoneFault(number: string): string | undefined {
 function findLabel(row: Row, column: Column, labels: readonly Column[]): string {
   const readNumber = ({ heading }: Column): string => heading.replace(/\D/g, '')
   const measure = ({ index }: Column): number => Math.abs(index - column.index)
-  const label = minBy(labels.filter((one) => readNumber(one) === readNumber(column) && measure(one) <= 2), measure)
+  const label = minBy(
+    labels.filter((one) => readNumber(one) === readNumber(column) && measure(one) <= 2),
+    measure,
+  )
   return label === undefined ? '' : cellAt(row, label).text
 }
 
 /** The different numbers in these columns, mobile ones first. A label in the cell counts before the heading, and that before a column of labels. */
-export function listRowPhones(row: Row, columns: readonly Column[], labels: readonly Column[]): ListedPhone[] {
+export function listRowPhones(
+  row: Row,
+  columns: readonly Column[],
+  labels: readonly Column[],
+): ListedPhone[] {
   const phones = columns.flatMap((column) => {
-    const around = [foldWords(column.heading.replace(/(?<=[a-z])(?=[A-Z\d])/g, ' ')), findLabel(row, column, labels)].map(readPhoneLabel)
+    const around = [
+      foldWords(column.heading.replace(/(?<=[a-z])(?=[A-Z\d])/g, ' ')),
+      findLabel(row, column, labels),
+    ].map(readPhoneLabel)
     return listPhones(cellAt(row, column).text).map((phone): ListedPhone => {
       const number = phone.number.replace(/^(\d+)\.0$/, '$1')
       const kind = [phone.kind, ...around].find((one) => one !== undefined && one !== 'unknown') ?? 'unknown'

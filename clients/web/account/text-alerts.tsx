@@ -101,7 +101,9 @@ function ConsentLinks(): JSX.Element | false {
   return (
     (textsPrivacyUrl ?? textsTermsUrl) !== undefined && (
       <p class="actions">
-        {textsPrivacyUrl && <a href={textsPrivacyUrl} target="_blank" rel="noreferrer">{t`Privacy notice`}</a>}
+        {textsPrivacyUrl && (
+          <a href={textsPrivacyUrl} target="_blank" rel="noreferrer">{t`Privacy notice`}</a>
+        )}
         {textsTermsUrl && <a href={textsTermsUrl} target="_blank" rel="noreferrer">{t`Terms for texts`}</a>}
       </p>
     )

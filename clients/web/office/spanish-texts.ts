@@ -68,24 +68,32 @@ export const spanish: Readonly<Record<string, string>> = {
     'Twilio no puede acceder a este sitio, así que aquí faltan los SMS que bloquee un operador. Están en el registro de mensajes de Twilio.',
   'To see STOP and START immediately, enter {0} at Twilio as the webhook for incoming messages.':
     'Para ver STOP y START al momento, indica {0} en Twilio como webhook de los mensajes entrantes.',
-  'Outbid texts may stop before the close. Raise “Texts per day” to {0}.': 'Los avisos de pujas superadas pueden agotarse antes del cierre. Sube el límite diario de SMS a {0}.',
-  'Texts may be minutes late. Ask Twilio for a sender that carries {0} segments per second.': 'Los SMS pueden tardar minutos. Pide a Twilio un remitente que envíe {0} segmentos por segundo.',
+  'Outbid texts may stop before the close. Raise “Texts per day” to {0}.':
+    'Los avisos de pujas superadas pueden agotarse antes del cierre. Sube el límite diario de SMS a {0}.',
+  'Texts may be minutes late. Ask Twilio for a sender that carries {0} segments per second.':
+    'Los SMS pueden tardar minutos. Pide a Twilio un remitente que envíe {0} segmentos por segundo.',
   'Latest reply: “{0}”': 'Última respuesta: «{0}»',
   'Latest reply': 'Última respuesta',
   'Replies from guests': 'Respuestas de los invitados',
   'Segments per second': 'Segmentos por segundo',
-  'Twilio states your sender’s rate. A toll-free number has 3.': 'Twilio indica la velocidad de tu remitente. La de un número gratuito es 3.',
+  'Twilio states your sender’s rate. A toll-free number has 3.':
+    'Twilio indica la velocidad de tu remitente. La de un número gratuito es 3.',
   'Link to your privacy notice': 'Enlace a tu aviso de privacidad',
   'Link to your terms': 'Enlace a tus condiciones',
-  'Carriers look for both links where guests agree to texts.': 'Los operadores buscan ambos enlaces donde los invitados aceptan los SMS.',
+  'Carriers look for both links where guests agree to texts.':
+    'Los operadores buscan ambos enlaces donde los invitados aceptan los SMS.',
   'Texts that you will need': 'SMS que vas a necesitar',
-  'Guests of {0}: {1}. If all agree to texts, expect about {2} texts with {3} segments. Twilio charges for each segment.': 'Invitados de {0}: {1}. Si todos aceptan los SMS, calcula unos {2} SMS con {3} segmentos. Twilio cobra por segmento.',
-  'This is no phone number, so the guest is imported without it.': 'Esto no es un teléfono, así que el invitado se importa sin él.',
-  'This guest wants no texts, so the number is kept only in their notes.': 'Este invitado no quiere SMS, así que el número solo se guarda en sus notas.',
+  'Guests of {0}: {1}. If all agree to texts, expect about {2} texts with {3} segments. Twilio charges for each segment.':
+    'Invitados de {0}: {1}. Si todos aceptan los SMS, calcula unos {2} SMS con {3} segmentos. Twilio cobra por segmento.',
+  'This is no phone number, so the guest is imported without it.':
+    'Esto no es un teléfono, así que el invitado se importa sin él.',
+  'This guest wants no texts, so the number is kept only in their notes.':
+    'Este invitado no quiere SMS, así que el número solo se guarda en sus notas.',
   'Type of phone': 'Tipo de teléfono',
   'Accepts texts': 'Acepta SMS',
   'Refuses texts': 'Rechaza los SMS',
   'Texts go to': 'Los SMS van al',
   'No mobile number': 'Sin número de móvil',
-  'The number is changed. If a stranger may have signed in as {0} with {1}, sign them out and check their bids.': 'El número ha cambiado. Si otra persona ha podido entrar como {0} con el {1}, cierra sus sesiones y revisa sus pujas.',
+  'The number is changed. If a stranger may have signed in as {0} with {1}, sign them out and check their bids.':
+    'El número ha cambiado. Si otra persona ha podido entrar como {0} con el {1}, cierra sus sesiones y revisa sus pujas.',
 }

@@ -32,6 +32,8 @@ function describeState({ textFailure = 'other', textNumber = '', texts }: TextDe
   return texts === 'stopped' ? textCauseWords.stopped : t`Has not agreed to texts.`
 }
 
-export const warnOfTextLimit = (needed: number | string): string => t`Outbid texts may stop before the close. Raise “Texts per day” to ${needed}.`
+export const warnOfTextLimit = (needed: number | string): string =>
+  t`Outbid texts may stop before the close. Raise “Texts per day” to ${needed}.`
 
-export const warnOfTextRate = (needed: number | string): string => t`Texts may be minutes late. Ask Twilio for a sender that carries ${needed} segments per second.`
+export const warnOfTextRate = (needed: number | string): string =>
+  t`Texts may be minutes late. Ask Twilio for a sender that carries ${needed} segments per second.`

@@ -320,7 +320,8 @@ export class Publisher {
           if (this.#context.mail?.covers(kind)) await this.#handMail({ entry, timeline, publication }, facts)
           if (kind === 'WIN_UNDONE' || kind === 'WIN_REPRICED')
             await this.#correctPushedWin({ entry, timeline, publication }, facts)
-          if (kind === 'STANDING_CHANGED') await this.#correctPushedOutbid({ entry, timeline, publication }, facts)
+          if (kind === 'STANDING_CHANGED')
+            await this.#correctPushedOutbid({ entry, timeline, publication }, facts)
           if (isNotificationKind(kind))
             await this.#expand({ entry: { ...entry, kind }, timeline, publication }, facts)
         } catch (error) {

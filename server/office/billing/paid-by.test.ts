@@ -167,6 +167,7 @@ test('COUPLE8 a former partner keeps her receipt, and hears of a reissue, a refu
 
   await must(`${reissued}/refunds`, { amount: 10_000, method: 'card' })
   const refund = await wen.next(/^Your updated receipt/)
+  expect(refund.text).toContain('$100.00 has been refunded to your card.')
   expect(refund.text).toContain('Total received: $400.00')
   expect(refund.text).not.toContain('Balance due')
 

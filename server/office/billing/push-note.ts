@@ -19,7 +19,8 @@ export async function writePushNote(
   isLead: boolean,
 ): Promise<PushNote> {
   const site = links.baseUrl
-  if (auction === undefined || (!isLead && kind !== 'WON_AUCTION' && kind !== 'END_OF_AUCTION')) return { site }
+  if (auction === undefined || (!isLead && kind !== 'WON_AUCTION' && kind !== 'END_OF_AUCTION'))
+    return { site }
 
   const [person] = await readPeople(cluster, [recipient])
   const language = person?.language ?? 'en'

@@ -5,10 +5,19 @@
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import { parseMobile } from '../../../lib/texts/numbers.ts'
+import type { TextAccount } from '../../../lib/texts/settings.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
-import { type ListedPerson, type PeopleBody, type PeopleImportedBody, type PersonBody, type GuestResult } from '../../../protocol/office/guests.ts'
+import type {
+  GuestResult,
+  ListedPerson,
+  PeopleBody,
+  PeopleImportedBody,
+  PersonBody,
+} from '../../../protocol/office/guests.ts'
 import { checkGuest } from '../../../protocol/office/same-guest.ts'
+import { normalisePhone } from '../../../protocol/values/contact.ts'
 import { reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
@@ -22,9 +31,6 @@ import { Directory } from './directory.ts'
 import { Enrolment, type EnrolmentContext } from './enrolment.ts'
 import type { RefuseEdit } from './guest-updates.ts'
 import { findDuplicates, searchPeople } from './search.ts'
-import { parseMobile } from '../../../lib/texts/numbers.ts'
-import { type TextAccount } from '../../../lib/texts/settings.ts'
-import { normalisePhone } from '../../../protocol/values/contact.ts'
 
 export interface PeopleContext extends EnrolmentContext {
   readonly emailSignIn: {
@@ -66,13 +72,19 @@ export function peopleHandlers(context: PeopleContext, refuseEdit: RefuseEdit) {
           if (id !== undefined && email !== undefined) context.emailSignIn.tellOldAddress(call, { id, email })
         }
         const account = dryRun ? await context.texts.readAccount() : undefined
-        const shown = await Promise.all(results.map((one, at) => addTextNumber(account, one, people[at]?.phone)))
+        const shown = await Promise.all(
+          results.map((one, at) => addTextNumber(account, one, people[at]?.phone)),
+        )
         return jsonAnswer(200, { dryRun, results: shown } satisfies PeopleImportedBody)
       }),
   } satisfies Partial<Handlers>
 }
 
-async function addTextNumber(account: TextAccount | undefined, result: GuestResult, phone = ''): Promise<GuestResult> {
+async function addTextNumber(
+  account: TextAccount | undefined,
+  result: GuestResult,
+  phone = '',
+): Promise<GuestResult> {
   const written = normalisePhone(phone)
   if (account === undefined || !written.ok) return result
   return { ...result, textNumber: (await parseMobile(written.value, account.countries)).number ?? null }
@@ -109,7 +121,7 @@ function withinRateLimit(
 
 /** Counts one registration towards the caller's rate limit. Returns the refusal if the limit is exceeded. */
 export function limitRegistration(
-  { admission, clock, metrics }: PeopleContext,
+  { admission, clock, metrics }: Pick<PeopleContext, 'admission' | 'clock' | 'metrics'>,
   call: Call,
 ): HttpAnswer | undefined {
   const waitMs = admission.registration(call.identity, call.address, clock.monotonicMs())

@@ -67,7 +67,8 @@ export function createOutboxMail(channels: Channels): OutboxMail {
       for (const { kind, recipient } of entries)
         if (recipient !== undefined && isMailKind(kind)) void facts.person(recipient)
     },
-    prepare: (context, entry, ...rest) => (entry.kind in resentTexts ? prepareResend : prepareNotices)(context, channels, entry, ...rest),
+    prepare: (context, entry, ...rest) =>
+      (entry.kind in resentTexts ? prepareResend : prepareNotices)(context, channels, entry, ...rest),
   }
 }
 

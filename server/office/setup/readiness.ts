@@ -16,10 +16,10 @@ import type { Handlers } from '../../engine/http/route.ts'
 import type { Notifications } from '../../engine/jobs/notification-routes.ts'
 import { readMailProgress } from '../mail/progress.ts'
 import type { EmailSignIn } from '../people/sign-in/email-sign-in.ts'
+import { forecastTexts } from '../texts/forecast.ts'
 import type { Texts } from '../texts/texts.ts'
 import { createSameDiskCheck } from './same-disk.ts'
 import type { OfficeSetup } from './setup-routes.ts'
-import { forecastTexts } from '../texts/forecast.ts'
 
 export interface ReadinessContext extends Pick<BackupContext, 'clock' | 'drill' | 'readBackupHealth'> {
   readonly config: ServerConfig
@@ -192,7 +192,7 @@ async function checkTexts({ clock, cluster, texts }: ReadinessContext): Promise<
   const { problem } = await cluster.read(reads.textLog, {})
   // The pages translate the cause by its name.
   if (problem !== undefined)
-  return [{ ...report('texts_failing', textCauses[problem.cause]), detail: problem.cause }]
+    return [{ ...report('texts_failing', textCauses[problem.cause]), detail: problem.cause }]
 
   const { perDayNeeded, perSecondNeeded } = (await forecastTexts(cluster, clock.nowMs(), account)) ?? {}
   if (perDayNeeded !== undefined) return [report('texts_limit_low', String(perDayNeeded))]

@@ -89,9 +89,9 @@ async function readSetup({ config, readBackupHealth, setup }: SetupContext): Pro
       countries: config.textsCountries && [...config.textsCountries],
       perDay: config.textsPerDay ?? textDefaults.perDay,
       perNumber: config.textsPerNumber ?? textDefaults.perNumber,
-perSecond: config.textsPerSecond ?? textDefaults.perSecond,
-privacyUrl: config.textsPrivacyUrl,
-termsUrl: config.textsTermsUrl,
+      perSecond: config.textsPerSecond ?? textDefaults.perSecond,
+      privacyUrl: config.textsPrivacyUrl,
+      termsUrl: config.textsTermsUrl,
       ...office?.texts,
     },
     cards: {

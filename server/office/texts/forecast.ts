@@ -15,7 +15,11 @@ const outbidTextsPerGuest = 4
 const outbidAtPeak = 1 / 3
 const secondsToTellWinners = 300
 
-export function estimateTexts(guests: number, lots: number, limits: Limits = textDefaults): Omit<TextForecast, 'saleTitle'> {
+export function estimateTexts(
+  guests: number,
+  lots: number,
+  limits: Limits = textDefaults,
+): Omit<TextForecast, 'saleTitle'> {
   const invitations = { texts: guests, segmentsEach: 2 }
   const codes = { texts: guests, segmentsEach: 1 }
   const outbid = { texts: guests * outbidTextsPerGuest, segmentsEach: 1 }
@@ -24,7 +28,9 @@ export function estimateTexts(guests: number, lots: number, limits: Limits = tex
 
   // Outbid texts stop first, and all other alerts count towards their limit.
   const perDayNeeded = findDailyLimitFor('outbid', invitations.texts + outbid.texts + wins.texts)
-  const perSecondNeeded = Math.ceil(Math.max((guests * outbidAtPeak) / 60, (wins.texts * wins.segmentsEach) / secondsToTellWinners))
+  const perSecondNeeded = Math.ceil(
+    Math.max((guests * outbidAtPeak) / 60, (wins.texts * wins.segmentsEach) / secondsToTellWinners),
+  )
   return {
     guests,
     texts: sumBy(all, ({ texts }) => texts),
@@ -36,12 +42,20 @@ export function estimateTexts(guests: number, lots: number, limits: Limits = tex
 
 /** A live sale has no closing time, so it counts for a day from its opening, or else for a month from its creation. */
 function findEndMs({ effectiveClosesAtMs, madeMs, terms: { closesAtMs, opensAtMs } }: SaleView): number {
-  return effectiveClosesAtMs ?? closesAtMs ?? (opensAtMs === undefined ? madeMs + 30 * dayMs : opensAtMs + dayMs)
+  return (
+    effectiveClosesAtMs ?? closesAtMs ?? (opensAtMs === undefined ? madeMs + 30 * dayMs : opensAtMs + dayMs)
+  )
 }
 
 /** For the coming sale with the most guests, if there is one. Rejects with `ClusterError`. */
-export async function forecastTexts(cluster: Cluster, nowMs: number, limits: Limits | undefined): Promise<TextForecast | undefined> {
-  const coming = (await readAllSales(cluster)).filter((one) => one.paddles > 0 && !isPractice(one.id) && findEndMs(one) > nowMs)
+export async function forecastTexts(
+  cluster: Cluster,
+  nowMs: number,
+  limits: Limits | undefined,
+): Promise<TextForecast | undefined> {
+  const coming = (await readAllSales(cluster)).filter(
+    (one) => one.paddles > 0 && !isPractice(one.id) && findEndMs(one) > nowMs,
+  )
   const sale = maxBy(coming, ({ paddles }) => paddles)
   return sale && { saleTitle: sale.terms.title, ...estimateTexts(sale.paddles, sale.lots, limits) }
 }

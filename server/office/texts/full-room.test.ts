@@ -29,7 +29,10 @@ class Evening {
     const { gala } = this
     await gala.start()
     for (const { id } of this.lots)
-      await gala.ask('create_auction', { auctionId: id, terms: { ...terms, title: id, durationMs: 2 * closeMs } })
+      await gala.ask('create_auction', {
+        auctionId: id,
+        terms: { ...terms, title: id, durationMs: 2 * closeMs },
+      })
     for (const { id: buyerId, number } of guests) {
       await gala.ask('register_buyer', { buyerId, name: buyerId, interests: [], byStaff: true })
       await gala.ask('allow_texts', { buyerId, number, status: 'vouched' })
@@ -40,7 +43,9 @@ class Evening {
   /** A third of the bids come in the last five minutes. */
   async play(): Promise<void> {
     const { gala, random } = this
-    const bidTimes = range(1_500).map((at) => closeMs - 1 - random.below(at % 5 === 0 ? 5 * minuteMs : closeMs)).sort((a, b) => b - a)
+    const bidTimes = range(1_500)
+      .map((at) => closeMs - 1 - random.below(at % 5 === 0 ? 5 * minuteMs : closeMs))
+      .sort((a, b) => b - a)
     for (let ms = 0; ms <= closeMs + 6 * minuteMs; ms += stepMs) {
       await gala.step()
       for (; (bidTimes.at(-1) ?? Number.POSITIVE_INFINITY) <= ms; bidTimes.pop()) await this.#bid()
@@ -52,7 +57,9 @@ class Evening {
 
   wasTold(to: string | undefined, words: string, lot: Lot, sinceMs: number, withinMs: number): boolean {
     return this.gala.sender.arrived
-      .filter((text) => text.to === to && text.postedAtMs >= sinceMs && text.arrivedAtMs <= sinceMs + withinMs)
+      .filter(
+        (text) => text.to === to && text.postedAtMs >= sinceMs && text.arrivedAtMs <= sinceMs + withinMs,
+      )
       .some(({ body }) => body.includes(words) && body.includes(`"${lot.id}"`))
   }
 
@@ -67,7 +74,9 @@ class Evening {
 
   async #close(): Promise<void> {
     this.closedAtMs = this.gala.clock.nowMs()
-    await Promise.all(this.lots.map(({ id }) => this.gala.ask('close_auction', { auctionId: id, MANAGE })))
+    await Promise.all(
+      this.lots.map(({ id }) => this.gala.ask('close_auction', { auctionId: id, operator: true })),
+    )
     for (const lot of this.lots) lot.isClosed = true
   }
 
@@ -79,7 +88,9 @@ class Evening {
   }
 }
 
-it('SMS9, SMS10 with 400 guests and 1,500 bids, every text is true and in time', { timeout: 300_000 }, async ({ annotate }) => {
+it('SMS9, SMS10 with 400 guests and 1,500 bids, every text is true and in time', {
+  timeout: 300_000,
+}, async ({ annotate }) => {
   const evening = new Evening()
   await evening.open()
   await evening.play()
@@ -87,14 +98,22 @@ it('SMS9, SMS10 with 400 guests and 1,500 bids, every text is true and in time',
   const listArrived = (words: string) => gala.sender.arrived.filter(({ body }) => body.includes(words))
 
   expect(untrue).toEqual([])
-  expect(lots.filter((lot) => lot.leader && !evening.wasTold(lot.leader, 'You won', lot, closedAtMs, 5 * minuteMs))).toEqual([])
+  expect(
+    lots.filter(
+      (lot) => lot.leader && !evening.wasTold(lot.leader, 'You won', lot, closedAtMs, 5 * minuteMs),
+    ),
+  ).toEqual([])
   expect(new Set(listArrived('invited').map(({ to }) => to)).size).toBe(guests.length)
 
-  const codeWaitsMs = listArrived('sign-in code').map(({ arrivedAtMs, postedAtMs }) => arrivedAtMs - postedAtMs)
+  const codeWaitsMs = listArrived('sign-in code').map(
+    ({ arrivedAtMs, postedAtMs }) => arrivedAtMs - postedAtMs,
+  )
   expect(codeWaitsMs.length).toBeGreaterThan(200)
   expect(Math.max(...codeWaitsMs)).toBeLessThanOrEqual(10_000)
 
   const told = outbid.filter(({ atMs, lot, to }) => evening.wasTold(to, 'outbid', lot, atMs, minuteMs))
   expect(told.length / outbid.length).toBeGreaterThan(0.9)
-  await annotate(`Outbid and told within a minute: ${told.length} of ${outbid.length}. Slowest code: ${Math.round(Math.max(...codeWaitsMs))} ms.`)
+  await annotate(
+    `Outbid and told within a minute: ${told.length} of ${outbid.length}. Slowest code: ${Math.round(Math.max(...codeWaitsMs))} ms.`,
+  )
 })

@@ -1,18 +1,19 @@
 /** Handlers for the status of text messages, and for Twilio's reports. Source: docs/reference/spec.md SMS3, SMS6. */
+
+import type { Clock } from '../../../lib/runtime/clock.ts'
 import { divideDailyLimit } from '../../../lib/texts/send.ts'
 import { findWebhookUrl, isSigned, readEvent } from '../../../lib/texts/twilio.ts'
 import { textCauses } from '../../../protocol/office/text-kinds.ts'
 import type { TextStatus } from '../../../protocol/office/texts.ts'
 import { reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readPeople } from '../directory/contacts.ts'
-import { createTextLedger, type Texts, textsNotSetUp } from './texts.ts'
 import { forecastTexts } from './forecast.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
-import { type Clock } from '../../../lib/runtime/clock.ts'
+import { createTextLedger, type Texts, textsNotSetUp } from './texts.ts'
 
 /** Far more than the longest reply with all of its fields. */
 const eventBytes = 32_768
@@ -92,7 +93,6 @@ async function receiveEvent(
   if (event?.type === 'keyword') await cluster.propose(firstGroup(cluster), { ...event, type: 'note_stop' })
   if (event?.type === 'reply' && (await isFeatureOn(cluster, 'right_phone')))
     await cluster.propose(firstGroup(cluster), { ...event, type: 'note_reply' })
-  if (event?.type === 'report')
-    await createTextLedger(cluster).report(event, event.failure)
+  if (event?.type === 'report') await createTextLedger(cluster).report(event, event.failure)
   return { status: 204, headers: {}, body: '' }
 }

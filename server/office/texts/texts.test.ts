@@ -3,8 +3,8 @@ import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vite
 import type { EmailCodeCheckedBody } from '../../../protocol/office/identity.ts'
 import { reads } from '../../../state-cluster/index.ts'
 import { until } from '../../../tests/support/processes.ts'
-import { type Guest, TextingSite } from './testing/texting-site.ts'
 import { estimateTexts } from './forecast.ts'
+import { type Guest, TextingSite } from './testing/texting-site.ts'
 
 const site = new TextingSite()
 const reason = 'A slip'
@@ -333,7 +333,8 @@ async function failNext({ phone }: Guest, errorCode: number): Promise<void> {
   for (const _ of [1, 2]) await site.twilio.reportError(site.house.server.url, text, errorCode)
 }
 
-const listFailures = async ({ id }: Guest) => (await site.readStatus()).failures.filter(({ buyerId }) => buyerId === id)
+const listFailures = async ({ id }: Guest) =>
+  (await site.readStatus()).failures.filter(({ buyerId }) => buyerId === id)
 
 it('SMS6 a win whose responses are lost is sent five times', async () => {
   site.twilio.mishap = () => 'cut'
@@ -358,11 +359,14 @@ it('SMS9 a failed correction is sent again, but not the failed win that it took 
   await site.drain()
   await failNext(ana, 30022)
   await failNext(ana, 30022)
-  expect((await site.listTexts(ana)).slice(1)).toEqual(Array(2).fill(expect.stringContaining('nobody has won')))
+  expect((await site.listTexts(ana)).slice(1)).toEqual(
+    Array(2).fill(expect.stringContaining('nobody has won')),
+  )
 })
 
 it('SMS9 a lasting failure is not retried, and Twilio is asked if no report comes', async () => {
-  site.twilio.mishap = (to) => to === '' ? { status: 200, body: { sid: 'SM1', status: 'undelivered', error_code: 30006 } } : undefined
+  site.twilio.mishap = (to) =>
+    to === '' ? { status: 200, body: { sid: 'SM1', status: 'undelivered', error_code: 30006 } } : undefined
   const { ana } = await winLot()
   site.passMinute()
   await until('the failure is listed', async () => (await listFailures(ana)).length > 0)
@@ -388,14 +392,20 @@ it('SMS3 staff see a reply until they correct the number', async () => {
 })
 
 it('the preview of a guest list says where texts will go', async () => {
-  const people = [{ name: 'Dan', phone: '(202) 555-0198' }, { name: 'Eva', phone: '+34 912 345 678' }]
+  const people = [
+    { name: 'Dan', phone: '(202) 555-0198' },
+    { name: 'Eva', phone: '+34 912 345 678' },
+  ]
   const { results } = await site.operate('/people/import', { people, dryRun: true })
   expect(results).toMatchObject([{ textNumber: '+12025550198' }, { textNumber: null }])
 })
 
 it('SMS11 a gala of 400 guests fits the default limits, and lower ones get a warning', () => {
   expect(estimateTexts(400, 150)).toEqual({ guests: 400, texts: 2_550, segments: 3_100 })
-  expect(estimateTexts(400, 150, { perDay: 3_000, perSecond: 1 })).toMatchObject({ perDayNeeded: 4_100, perSecondNeeded: 3 })
+  expect(estimateTexts(400, 150, { perDay: 3_000, perSecond: 1 })).toMatchObject({
+    perDayNeeded: 4_100,
+    perSecondNeeded: 3,
+  })
 })
 
 it('SMS7 a practice sale and drill mode send nothing', async () => {
@@ -440,8 +450,14 @@ it('SMS5 limits outlast a restart, strangers use up only their own share, and ro
   await small.open(1, limits)
   onTestFinished(() => small.close())
   const { ana, lot, rival } = await openContest(undefined, small)
-  expect((await small.readStatus()).forecast).toMatchObject({ saleTitle: 'Gala', guests: 2, perDayNeeded: 100 })
-  expect((await small.operate('/house/readiness'))['checks']).toContainEqual(expect.objectContaining({ code: 'texts_limit_low' }))
+  expect((await small.readStatus()).forecast).toMatchObject({
+    saleTitle: 'Gala',
+    guests: 2,
+    perDayNeeded: 100,
+  })
+  expect((await small.operate('/house/readiness'))['checks']).toContainEqual(
+    expect.objectContaining({ code: 'texts_limit_low' }),
+  )
   const requestCode = async ({ phone, token }: Guest) =>
     (await small.must(token, '/sign-in/text/start', { phone, alerts: true }))['failure']
   async function outbid(dollars: number): Promise<number> {

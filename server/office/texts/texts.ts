@@ -25,7 +25,13 @@ export function createTextLedger(cluster: Cluster): TextLedger {
     },
     async report({ number, textId }, failure) {
       const named = textId !== '' && (await isTracked()) && { textId }
-      await cluster.propose(firstGroup(cluster), { type: 'note_text', number, ...failure, isLate: true, ...named })
+      await cluster.propose(firstGroup(cluster), {
+        type: 'note_text',
+        number,
+        ...failure,
+        isLate: true,
+        ...named,
+      })
     },
   }
 }

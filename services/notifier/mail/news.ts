@@ -13,7 +13,7 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { belongsIn, type ClosingNews, findClosingNews, forgetMovedCloses, sortByClose } from './closing.ts'
 import type { InvitationDetails, Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
-import { addTold, findStandingNews, isStandingNotice, type StandingNews, isStillTrue } from './standing.ts'
+import { addTold, findStandingNews, isStandingNotice, isStillTrue, type StandingNews } from './standing.ts'
 
 export const outbidPaceMs = 60_000
 /** Allowance for the difference between the clocks of two Raft groups. */
@@ -118,8 +118,7 @@ async function findOutbid(source: MailSource, notice: MailNotice, nowMs: number)
       : { waitMs: Math.min(outbidPaceMs, last.sentAtMs + outbidPaceMs - nowMs) }
   const beaten: OwnBid[] = []
   for await (const own of source.listOwnBids(notice.recipient)) {
-    if (isStillTrue.outbid(own) && belongsIn(notice, own.auction.id))
-      beaten.push(own)
+    if (isStillTrue.outbid(own) && belongsIn(notice, own.auction.id)) beaten.push(own)
     if (beaten.length === lotsRememberedByMail) break
   }
   // Being outbid on a lot is news again only after the reader has bid again.

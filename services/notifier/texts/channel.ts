@@ -7,18 +7,23 @@ import { LRUCache } from 'lru-cache'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
-import { sendText, measureCarryMs } from '../../../lib/texts/send.ts'
+import { measureCarryMs, sendText } from '../../../lib/texts/send.ts'
 import { findTextAccount, type TextAccount, type TextConfig } from '../../../lib/texts/settings.ts'
 import { type TextFailure, type TwilioApi, twilioApi } from '../../../lib/texts/twilio.ts'
 import type { MailMessage, MailNotice } from '../../../protocol/office/mail.ts'
-import { isGeneralCause, textCauses, wantsTexts, resendDelaysMs } from '../../../protocol/office/text-kinds.ts'
+import {
+  isGeneralCause,
+  resendDelaysMs,
+  textCauses,
+  wantsTexts,
+} from '../../../protocol/office/text-kinds.ts'
 import type { Passage } from '../gate.ts'
 import type { PostResult } from '../webhook.ts'
-import { findTextNews, type Sources, type TextNews, summariseText } from './news.ts'
-import { writeText } from './wording.ts'
+import { findTextNews, type Sources, summariseText, type TextNews } from './news.ts'
 import { ReportPoller } from './report-poller.ts'
 import { SenderQueue } from './sender-queue.ts'
-import { type AcceptedText, type TextHistory, type TextSource } from './source.ts'
+import type { AcceptedText, TextHistory, TextSource } from './source.ts'
+import { writeText } from './wording.ts'
 
 /** The delay after each attempt whose response was lost. Each could be one more copy on the phone, which only money is worth. */
 const uncertainDelaysMs: Readonly<Record<TextNews['kind'], readonly number[]>> = {
@@ -126,12 +131,15 @@ export class TextChannel {
     this.#busy.add(recipient)
     try {
       const written = await this.#write(sources, notice)
-      const result = 'body' in written ? await this.#post(sources.texts, id, notice, written, signals) : written
+      const result =
+        'body' in written ? await this.#post(sources.texts, id, notice, written, signals) : written
 
       // A text that may have arrived must be corrected later too.
       const uncertain = !result.ok && result.failure === 'obsolete' && this.#uncertain.get(id)
       if (uncertain)
-        await sources.texts.noteHistory(recipient, uncertain.history, { ...uncertain.summary, textId: '' }).catch(() => undefined)
+        await sources.texts
+          .noteHistory(recipient, uncertain.history, { ...uncertain.summary, textId: '' })
+          .catch(() => undefined)
       return result
     } catch (error) {
       // Errors of the state nodes have a code, and are expected during an outage.
@@ -168,7 +176,13 @@ export class TextChannel {
     return { to: reader.mobile.number, body, history, summary: summariseText(news, notice) }
   }
 
-  async #post(source: TextSource, id: string, notice: MailNotice, written: WrittenText, { isOwned }: Signals): Promise<PostResult> {
+  async #post(
+    source: TextSource,
+    id: string,
+    notice: MailNotice,
+    written: WrittenText,
+    { isOwned }: Signals,
+  ): Promise<PostResult> {
     const { drill, logger, twilio = twilioApi } = this.#parts
     const { baseUrl, recipient: buyerId } = notice
     const { body, history, summary, to } = written
@@ -195,11 +209,23 @@ export class TextChannel {
 
     const textId = outcome.sid
     await source.noteHistory(buyerId, history, { ...summary, textId }).catch(() => undefined)
-    if (textId !== '') this.#poller.follow({ buyerId, number: to, textId, source, ask: () => twilio.readText(account, textId) })
+    if (textId !== '')
+      this.#poller.follow({
+        buyerId,
+        number: to,
+        textId,
+        source,
+        ask: () => twilio.readText(account, textId),
+      })
     return { ok: true, status: 201 }
   }
 
-  #judge(id: string, { atMs }: MailNotice, { history, summary }: WrittenText, { cause, isUncertain }: TextFailure): PostResult {
+  #judge(
+    id: string,
+    { atMs }: MailNotice,
+    { history, summary }: WrittenText,
+    { cause, isUncertain }: TextFailure,
+  ): PostResult {
     const detail = textCauses[cause]
     const nowMs = this.#parts.clock.nowMs()
     if (isUncertain) {

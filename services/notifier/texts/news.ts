@@ -13,7 +13,7 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findNews, outbidPaceMs } from '../mail/news.ts'
 import type { Lot, MailHistory, MailSource, OwnBid, Sale, ToldStanding } from '../mail/source.ts'
 import { addTold, isStillTrue, takesBids } from '../mail/standing.ts'
-import { type TextHistory, type TextSource, type AcceptedText, type PhoneState } from './source.ts'
+import type { AcceptedText, PhoneState, TextHistory, TextSource } from './source.ts'
 
 export interface Win {
   readonly lot: Lot
@@ -74,10 +74,18 @@ export async function findTextNews(
 }
 
 /** What the state needs in order to take a text's news back, and to have it sent again. */
-export function summariseText(news: TextNews, { about, resends = 0 }: MailNotice): Omit<AcceptedText, 'textId'> {
+export function summariseText(
+  news: TextNews,
+  { about, resends = 0 }: MailNotice,
+): Omit<AcceptedText, 'textId'> {
   const results = news.kind === 'result' ? [...news.corrections, ...news.wins] : []
   const lots = news.kind === 'outbid' ? news.lots : results.map(({ lot }) => lot)
-  return { kind: news.kind, ...(about && { about: findBookId(about) }), resends, lots: lots.map(({ id }) => id) }
+  return {
+    kind: news.kind,
+    ...(about && { about: findBookId(about) }),
+    resends,
+    lots: lots.map(({ id }) => id),
+  }
 }
 
 function findWin({ auction: lot, you }: OwnBid): Win | undefined {

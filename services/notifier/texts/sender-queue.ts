@@ -30,7 +30,11 @@ function findUrgency({ kind }: MailNotice): Urgency {
 
 export class SenderQueue {
   readonly #clock: Clock
-  readonly #waiting: Record<Urgency, Set<Waiting>> = { outbid: new Set(), result: new Set(), invitation: new Set() }
+  readonly #waiting: Record<Urgency, Set<Waiting>> = {
+    outbid: new Set(),
+    result: new Set(),
+    invitation: new Set(),
+  }
   /** Turns start together, before their texts have a length, so a slow sender gets few at a time. */
   #concurrentRequests = 1
   #inFlight = 0

@@ -126,7 +126,13 @@ export class PeopleStream {
     const textId = `SM${random.below(4)}`
     const auctionId = `a${random.below(4)}` as AuctionId
     const history = { bidding: {}, wins: [{ auctionId, price: 100 }], winSentAtMs: nowMs }
-    const sent = { textId, kind: 'result', about: auctionId, resends: random.below(5), lots: [auctionId] } as const
+    const sent = {
+      textId,
+      kind: 'result',
+      about: auctionId,
+      resends: random.below(5),
+      lots: [auctionId],
+    } as const
     return random.pick<Command>([
       { type: 'change_buyer', buyerId, phone: '555 0100', listsPhone: true },
       { type: 'allow_texts', buyerId, number, status: 'vouched', by: seller },

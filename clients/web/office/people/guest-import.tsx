@@ -216,7 +216,8 @@ function Outcome({ plan, isCurrent }: { readonly plan: Plan; readonly isCurrent:
   )
 }
 
-const needsLook = ({ changes, detail, textNumber }: ImportedGuest): boolean => (changes ?? detail) !== undefined || textNumber === null
+const needsLook = ({ changes, detail, textNumber }: ImportedGuest): boolean =>
+  (changes ?? detail) !== undefined || textNumber === null
 
 function describeOutcome({ changes = [], detail, outcome }: ImportedGuest): JSX.Element {
   const lines = changes.map(
@@ -247,7 +248,10 @@ function GuestTable({ rows }: { readonly rows: readonly ImportedGuest[] }): JSX.
         [t`Row`, ({ row }) => row],
         [t`Name`, ({ guest }) => <Name name={guest.name} />],
         [t`Contact`, ({ guest }) => <Contact {...guest} />],
-        rows.some(({ textNumber }) => textNumber !== undefined) && [t`Texts go to`, ({ textNumber }) => textNumber ?? t`No mobile number`],
+        rows.some(({ textNumber }) => textNumber !== undefined) && [
+          t`Texts go to`,
+          ({ textNumber }) => textNumber ?? t`No mobile number`,
+        ],
         [t`Paddle`, ({ paddle }) => paddle],
         rows.some(({ guest }) => describeSeat(guest)) && [
           t`Table and notes`,

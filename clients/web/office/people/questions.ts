@@ -1,11 +1,11 @@
 /** What staff are asked when a change to one person reaches somebody else. */
 import type { PersonBody } from '../../../../protocol/office/guests.ts'
+import { isSamePhone } from '../../../../protocol/office/same-guest.ts'
 import type { App } from '../../base/app.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { useIsOperator } from '../../staff/parts.tsx'
-import { isSamePhone } from '../../../../protocol/office/same-guest.ts'
+import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 
 export const nameSharers = ({ sharedPaddle }: PersonBody): string =>
   sharedPaddle?.names.join(', ') || t`another guest`
@@ -26,7 +26,10 @@ export async function confirmNumber(
 
 type Saved = Pick<PersonBody, 'email' | 'phone'>
 
-function describeLostWay({ email, emailStatus, name, phone, texts }: PersonBody, saved: Saved): string | undefined {
+function describeLostWay(
+  { email, emailStatus, name, phone, texts }: PersonBody,
+  saved: Saved,
+): string | undefined {
   if (email !== undefined && emailStatus === 'verified' && saved.email?.toLowerCase() !== email.toLowerCase())
     return t`The address is changed, but somebody has signed in as ${name} with ${email}. If that was the wrong person, sign them out and check their bids.`
   if (phone !== undefined && texts !== undefined && !isSamePhone(phone, saved.phone ?? ''))
@@ -41,6 +44,7 @@ export function useSignOutOffer(): (before: PersonBody, saved: Saved) => Promise
   const isAutomatic = useIsFeatureOn('right_phone')
   return async (before, saved) => {
     const question = isOperator && !isAutomatic && describeLostWay(before, saved)
-    if (question && (await app.ask(question, t`Sign out all their devices`))) await app.http.revokeTokens({ subject: before.id })
+    if (question && (await app.ask(question, t`Sign out all their devices`)))
+      await app.http.revokeTokens({ subject: before.id })
   }
 }

@@ -92,8 +92,14 @@ function TextSetup(props: PartProps<'texts'>): JSX.Element {
         {text('perNumber', t`Alerts per number and day`, { inputMode: 'numeric' })}
         {/* A server of release 0.8.0 reports no rate, and would ignore these. */}
         {perSecond !== undefined && [
-          text('perSecond', t`Segments per second`, { inputMode: 'numeric', hint: t`Twilio states your sender’s rate. A toll-free number has 3.` }),
-          text('privacyUrl', t`Link to your privacy notice`, { type: 'url', hint: t`Carriers look for both links where guests agree to texts.` }),
+          text('perSecond', t`Segments per second`, {
+            inputMode: 'numeric',
+            hint: t`Twilio states your sender’s rate. A toll-free number has 3.`,
+          }),
+          text('privacyUrl', t`Link to your privacy notice`, {
+            type: 'url',
+            hint: t`Carriers look for both links where guests agree to texts.`,
+          }),
           text('termsUrl', t`Link to your terms`, { type: 'url' }),
         ]}
       </div>
@@ -180,10 +186,15 @@ function Replies(): JSX.Element | false {
   return (
     replies.length > 0 && (
       <Panel title={t`Replies from guests`}>
-        <Table rows={replies} keyOf={({ buyerId }) => buyerId} empty="" columns={[
+        <Table
+          rows={replies}
+          keyOf={({ buyerId }) => buyerId}
+          empty=""
+          columns={[
             [t`Name`, showRecipient, 'title'],
             [t`Latest reply`, showReply, 'note'],
-          ]} />
+          ]}
+        />
       </Panel>
     )
   )

@@ -79,6 +79,9 @@ interface Tender {
   readonly method?: SettlementMethod
 }
 
+const isCardRefund = ({ isCorrection, isDispute, isFailedRefund, method }: Tender): boolean =>
+  isCorrection && method === 'card' && !isDispute && !isFailedRefund
+
 function explainCorrection({ language }: MailParts, { isDispute, isFailedRefund }: Tender): string {
   const { disputed, refundFailed, updated } = letterWords[language]
   if (isDispute) return disputed
@@ -221,6 +224,9 @@ export async function writeOwnMoney(
   const row = (label: string, value: number) => ({ label, amount: money(value) })
   const isPayment = tender?.isCorrection === false
   const blocks: Letter['blocks'][number][] = [isPayment ? received(money(tender.amount)) : ownMoney.changed]
+  // One refund can return the money of several payers, and its amount is then not the reader's.
+  if (tender && isCardRefund(tender))
+    blocks.push(ownMoney.refundedToCard(isOwn(tender) ? money(tender.amount) : undefined))
   if (whole && tender?.isCorrection) blocks.push(explainCorrection(parts, tender))
   blocks.push(
     ...describeUndone(words, { ...first, undonePayments: first.undonePayments?.filter(isOwn) ?? [] }, money),

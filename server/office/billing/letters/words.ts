@@ -33,8 +33,7 @@ const english = {
   ownMoney: {
     changed:
       'There is a change that concerns money you paid. You do not share this bill, and owe none of it.',
-    refunded: (amount: string) => `${amount} of your payment has been refunded.`,
-    refundedToCard: (amount: string) => `${amount} has been refunded to your card.`,
+    refundedToCard: (amount = 'Money') => `${amount} has been refunded to your card.`,
     returned: 'Returned or moved to another sale',
     inCredit: 'More has been paid than this bill now asks for. Please ask the organiser about a refund.',
     open: 'Open your receipt',
@@ -92,8 +91,7 @@ const spanish: typeof english = {
   ownMoney: {
     changed:
       'Hay un cambio que afecta a dinero que pagaste. No compartes esta cuenta y no debes nada de ella.',
-    refunded: (amount) => `Se han reembolsado ${amount} de tu pago.`,
-    refundedToCard: (amount) => `Se han reembolsado ${amount} a tu tarjeta.`,
+    refundedToCard: (amount = 'dinero') => `Hemos reembolsado ${amount} a tu tarjeta.`,
     returned: 'Devuelto o trasladado a otra venta',
     inCredit: 'Se ha pagado más de lo que ahora pide esta cuenta. Consulta el reembolso con la organización.',
     open: 'Abrir tu recibo',

@@ -3,11 +3,10 @@ import { createHash } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
 import { createMailSource } from '../../../../cmd/wiring/mail-source.ts'
 import { createTextSource } from '../../../../cmd/wiring/text-source.ts'
-import { readNextStep } from '../../billing/own-bill.ts'
-import { parseMobile } from '../../../../lib/texts/numbers.ts'
 import { ManualClock } from '../../../../lib/runtime/clock.ts'
 import { createLogger } from '../../../../lib/runtime/logger.ts'
 import type { Random } from '../../../../lib/runtime/random.ts'
+import { parseMobile } from '../../../../lib/texts/numbers.ts'
 import { sendText } from '../../../../lib/texts/send.ts'
 import { findTextAccount, type TextAccount, type TextConfig } from '../../../../lib/texts/settings.ts'
 import type { OutgoingText } from '../../../../lib/texts/twilio.ts'
@@ -18,6 +17,7 @@ import { TextChannel } from '../../../../services/notifier/texts/channel.ts'
 import type { Command, Reply } from '../../../../state-cluster/index.ts'
 import { Publisher } from '../../../engine/jobs/publisher.ts'
 import { MemoryCluster } from '../../../testing/memory-cluster.ts'
+import { readNextStep } from '../../billing/own-bill.ts'
 import { MailLinks } from '../../mail/mail-links.ts'
 import { createOutboxMail } from '../../mail/outbox-mail.ts'
 import { createTextLedger } from '../texts.ts'
@@ -26,7 +26,13 @@ import { SimulatedSender } from './simulated-sender.ts'
 export const stepMs = 250
 const groupId = 0 as GroupId
 const serverId = 's1' as ServerId
-const config = { twilioAccountSid: 'AC1', twilioAuthToken: 'test', twilioUrl: 'http://127.0.0.1:1', textsFrom: '+18885550100', textsCountries: ['US'] } as unknown as TextConfig
+const config = {
+  twilioAccountSid: 'AC1',
+  twilioAuthToken: 'test',
+  twilioUrl: 'http://127.0.0.1:1',
+  textsFrom: '+18885550100',
+  textsCountries: ['US'],
+} as unknown as TextConfig
 const logger = createLogger({ level: 'warn', role: 'notifier' })
 const ignore = (): void => undefined
 
@@ -50,7 +56,7 @@ export class SimulatedGala {
     const { clock, cluster } = this
     // The first number loads the library, which takes real time.
     await parseMobile('', ['US'])
-    const { epoch } = (await this.ask('register_server', { ENLIST })) as { epoch: number }
+    const { epoch } = (await this.ask('enlist_server', { webhooksOnly: true })) as { epoch: number }
     const sign = (text: string): string => createHash('sha256').update(text).digest('base64url')
     const site = { publicUrl: 'https://auction.hill-school.example', host: '', stripeKey: 'test' }
     const counter = { add: ignore }
@@ -63,7 +69,11 @@ export class SimulatedGala {
       epoch: () => epoch,
       fault: fail,
       random: this.#random,
-      mail: createOutboxMail({ mailer: undefined, texts: { isOn: true }, mailLinks: new MailLinks(site, () => '', sign) }),
+      mail: createOutboxMail({
+        mailer: undefined,
+        texts: { isOn: true },
+        mailLinks: new MailLinks(site, () => '', sign),
+      }),
       metrics: { notifications: counter, notificationFailures: counter, notificationsDropped: counter },
       sink: this.#openSink(),
       windowMax: 1_000,
@@ -81,7 +91,11 @@ export class SimulatedGala {
 
   /** As a server does, which passes no queue. */
   sendCode(to: string): void {
-    const text = { kind: 'code', to, body: 'Hill School: 12345678 is your sign-in code. Do not share it.' } as const
+    const text = {
+      kind: 'code',
+      to,
+      body: 'Hill School: 12345678 is your sign-in code. Do not share it.',
+    } as const
     void sendText(findTextAccount(config) as TextAccount, this.#ledger, text, this.sender.postText)
   }
 
@@ -101,7 +115,13 @@ export class SimulatedGala {
     // The usual sources import these on demand, which would take real time.
     const mail = { ...createMailSource(cluster, {}), readNextStep: readNextStep.bind(undefined, cluster) }
     const texts = { ...createTextSource(cluster), openLedger: async () => this.#ledger }
-    const channel = new TextChannel({ clock, config, logger, sources: () => ({ mail, texts }), twilio: this.sender })
+    const channel = new TextChannel({
+      clock,
+      config,
+      logger,
+      sources: () => ({ mail, texts }),
+      twilio: this.sender,
+    })
     const delivery = createDelivery({
       policy: { attemptsMax: 1, baseMs: 1_000, maxMs: 1_000 },
       post({ body }, _line, passage) {

@@ -43,7 +43,9 @@ export class SimulatedSender implements TwilioApi {
     await sleep(clock, this.isCutOff ? 6_000 : requestMs)
 
     if (sid === undefined) return { failure: { cause: 'unavailable' } }
-    return random.chance(failureChance) ? { failure: { cause: 'unavailable', isUncertain: true } } : { sid, isDelivered: false }
+    return random.chance(failureChance)
+      ? { failure: { cause: 'unavailable', isUncertain: true } }
+      : { sid, isDelivered: false }
   }
 
   readonly readText: TwilioApi['readText'] = async (_account, sid) =>
@@ -54,13 +56,17 @@ export class SimulatedSender implements TwilioApi {
     const sid = `SM${this.#outcomes.size}`
     const postedAtMs = clock.nowMs()
     this.#outcomes.set(sid, { sid, isDelivered: false })
-    this.#freeAtMs = Math.max(this.#freeAtMs, postedAtMs) + (1_000 * countSegments(text.body)) / segmentsPerSecond
+    this.#freeAtMs =
+      Math.max(this.#freeAtMs, postedAtMs) + (1_000 * countSegments(text.body)) / segmentsPerSecond
 
-    const failure = random.chance(failureChance) ? ({ cause: 'unavailable', errorCode: 30022 } as const) : undefined
+    const failure = random.chance(failureChance)
+      ? ({ cause: 'unavailable', errorCode: 30022 } as const)
+      : undefined
     if (failure === undefined) this.arrived.push({ ...text, postedAtMs, arrivedAtMs: this.#freeAtMs })
     clock.setTimer(Math.ceil(this.#freeAtMs - postedAtMs) + reportMs, () => {
       this.#outcomes.set(sid, failure ? { sid, failure } : { sid, isDelivered: true })
-      if (!this.isCutOff && !random.chance(lostReportChance)) void report({ number: text.to, textId: sid }, failure)
+      if (!this.isCutOff && !random.chance(lostReportChance))
+        void report({ number: text.to, textId: sid }, failure)
     })
     return sid
   }

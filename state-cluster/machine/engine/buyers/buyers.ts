@@ -40,7 +40,17 @@ import { type DoorChange, doorChangeCodec } from './door-change.ts'
 import { type Endpoint, endpointCodec } from './endpoint.ts'
 import { type Invitation, invitationCodec, type MailHistory, mailHistoryCodec } from './mail-history.ts'
 import type { Mailboxes } from './mailboxes.ts'
-import { hasSameDigits, type Mobile, mobileCodec, NumberIndex, spellsNumber, type TextHistory, textHistoryCodec, type SentText, sentTextCodec } from './mobile.ts'
+import {
+  hasSameDigits,
+  type Mobile,
+  mobileCodec,
+  NumberIndex,
+  type SentText,
+  sentTextCodec,
+  spellsNumber,
+  type TextHistory,
+  textHistoryCodec,
+} from './mobile.ts'
 import { changeSeat, type Seat, storedSeatCodec } from './seats.ts'
 import { type SignIns, signInsCodec } from './sign-ins.ts'
 import type { Tags } from './tags.ts'

@@ -3,10 +3,21 @@
  *
  * Servers parse numbers. The state machine compares only digits. Source: docs/reference/spec.md SMS1, SMS2.
  */
-import { count, id, list, mark, optional, record, text, type ValueOf, word, added } from '../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  id,
+  list,
+  mark,
+  optional,
+  record,
+  text,
+  type ValueOf,
+  word,
+} from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { lotsRememberedByMail } from '../../../../protocol/office/mail.ts'
-import { type TextCause, replyLength, textIdLength } from '../../../../protocol/office/text-kinds.ts'
+import { replyLength, type TextCause, textIdLength } from '../../../../protocol/office/text-kinds.ts'
 import type { Contact } from './contact.ts'
 import { mailHistoryCodec } from './mail-history.ts'
 

@@ -3,8 +3,8 @@ import type { ByType } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
 import { numberCommands } from './numbers.ts'
 import { sendingCommands } from './sending.ts'
-import { TextLog, textLogKind } from './text-log.ts'
 import { resendOutboxKinds } from './sent-texts.ts'
+import { TextLog, textLogKind } from './text-log.ts'
 
 declare module '../../core/domain.ts' {
   interface CommandTypes extends ByType<typeof commands> {}

@@ -6,6 +6,7 @@
  */
 import { flag, id, optional, text, word } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import { replyLength } from '../../../../protocol/office/text-kinds.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { DomainState, Reply } from '../../core/domain.ts'
@@ -16,7 +17,6 @@ import { type Mobile, mobileStatusCodec, numberCodec, spellsNumber } from '../..
 import { addCode, checkCode } from '../../engine/buyers/sign-in-codes.ts'
 import { findKeyNumber, noteSignIn } from '../../engine/buyers/ways-in.ts'
 import { claimFields, judgeRepeatedClaim, recordClaim } from '../identity/claim-record.ts'
-import { replyLength } from '../../../../protocol/office/text-kinds.ts'
 
 const done: Reply = { ok: true, type: 'done' }
 const buyerId = id<SubjectId>()
@@ -93,7 +93,10 @@ const noteStopCommand = declareCommand('note_stop', 802, { number: numberCodec, 
 })
 
 /** The owner of a number replied with words of their own. Idempotent. */
-const noteReplyCommand = declareCommand('note_reply', 809, { number: numberCodec, text: text(replyLength) }).as({
+const noteReplyCommand = declareCommand('note_reply', 809, {
+  number: numberCodec,
+  text: text(replyLength),
+}).as({
   feature: 'right_phone',
   mayRepeat: true,
   run({ atMs, state: { buyers, textLog } }, command) {

@@ -10,8 +10,8 @@ import { isLive } from '../billing/book.ts'
 import { bookId, ofBook } from '../billing/ids.ts'
 import { isWinHeld } from '../billing/resale/notices.ts'
 import { listSharedPurchases, resolveParty } from '../billing/shared-bills.ts'
-import { dayMs, failureCodec } from './text-log.ts'
 import { emptyHistory } from './sent-texts.ts'
+import { dayMs, failureCodec } from './text-log.ts'
 
 const buyerId = id<SubjectId>()
 const scope = () => 'first' as const
@@ -55,7 +55,11 @@ const textHistory = readOfGroup({
   scope,
   dependsOn: () => [keys.people, keys.texts, keys.moment],
   run({ state: { buyers, group, textLog: log } }, args) {
-    const { mobile, sentTexts = [], textHistory: history = emptyHistory } = buyers.getPresent(args.buyerId) ?? {}
+    const {
+      mobile,
+      sentTexts = [],
+      textHistory: history = emptyHistory,
+    } = buyers.getPresent(args.buyerId) ?? {}
     const sharesNumber = mobile !== undefined && buyers.numbers.listHolders(mobile.number).length > 1
     return {
       history,

@@ -4,7 +4,7 @@
  * Replies: done; reserve_text also state_changed, with the cause in `field`. Events: none. Outbox entries: those of sent-texts.ts.
  * Source: docs/reference/spec.md SMS3, SMS5, SMS6.
  */
-import { count, flag, id, optional, added, record } from '../../../../lib/wire/codec.ts'
+import { added, count, flag, id, optional, record } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { isGeneralCause } from '../../../../protocol/office/text-kinds.ts'
 import { declareCommand } from '../../core/command.ts'
@@ -12,9 +12,9 @@ import { compact } from '../../core/compact.ts'
 import type { ApplyContext, CommandOf, Reply } from '../../core/domain.ts'
 import { refuseState } from '../../core/refuse.ts'
 import type { Buyer } from '../../engine/buyers/buyers.ts'
-import { numberCodec, textCauseCodec, textHistoryCodec, sentTextFields } from '../../engine/buyers/mobile.ts'
-import { dayMs, shareCodec } from './text-log.ts'
+import { numberCodec, sentTextFields, textCauseCodec, textHistoryCodec } from '../../engine/buyers/mobile.ts'
 import { noteSent, settleText } from './sent-texts.ts'
+import { dayMs, shareCodec } from './text-log.ts'
 
 const done: Reply = { ok: true, type: 'done' }
 const addressee = { number: numberCodec, buyerId: optional(id<SubjectId>()) }
@@ -33,7 +33,10 @@ const reserveTextCommand = declareCommand('reserve_text', 806, {
   carryMs: added(count),
 }).as({
   feature: ({ carryMs }) => (carryMs === undefined ? 'text_messages' : 'right_phone'),
-  run({ atMs, state: { buyers, changes, textLog } }, { buyerId, carryMs, number, numberLimit, share, shareLimit }) {
+  run(
+    { atMs, state: { buyers, changes, textLog } },
+    { buyerId, carryMs, number, numberLimit, share, shareLimit },
+  ) {
     const holders = buyers.numbers.listHolders(number)
     // Where only a refusal showed the STOP, only a code can show a START. The provider guards the number meanwhile.
     if (holders.some(({ mobile }) => mobile.stop === 'reply')) return refuseState('stopped')

@@ -40,7 +40,10 @@ export const emptyHistory: TextHistory = { bidding: {}, wins: [], winSentAtMs: 0
 /** Takes what was told about `lots` from `source`, and about other lots from `base`. */
 function copyLots(lots: readonly AuctionId[], source: TextHistory, base: TextHistory): TextHistory {
   const named = new Set(lots)
-  const mix = <Told extends { readonly auctionId: AuctionId }>(taken: readonly Told[] = [], kept: readonly Told[] = []): Told[] =>
+  const mix = <Told extends { readonly auctionId: AuctionId }>(
+    taken: readonly Told[] = [],
+    kept: readonly Told[] = [],
+  ): Told[] =>
     [
       ...kept.filter(({ auctionId }) => !named.has(auctionId)),
       ...taken.filter(({ auctionId }) => named.has(auctionId)),
@@ -49,7 +52,9 @@ function copyLots(lots: readonly AuctionId[], source: TextHistory, base: TextHis
   const outbid = source.bidding.outbid ?? base.bidding.outbid
   return {
     bidding: {
-      ...(outbid && { outbid: { ...outbid, lots: mix(source.bidding.outbid?.lots, base.bidding.outbid?.lots) } }),
+      ...(outbid && {
+        outbid: { ...outbid, lots: mix(source.bidding.outbid?.lots, base.bidding.outbid?.lots) },
+      }),
       standings: mix(source.bidding.standings, base.bidding.standings),
     },
     wins: mix(source.wins, base.wins),
@@ -58,7 +63,12 @@ function copyLots(lots: readonly AuctionId[], source: TextHistory, base: TextHis
 }
 
 /** Only the text's own lots change, because another text may have failed since the notifier read `history`. */
-export function noteSent(atMs: number, buyer: Buyer, sent: RecordOf<typeof sentTextFields>, history: TextHistory): void {
+export function noteSent(
+  atMs: number,
+  buyer: Buyer,
+  sent: RecordOf<typeof sentTextFields>,
+  history: TextHistory,
+): void {
   const { sentTexts = [], textHistory = emptyHistory } = buyer
   if (sent.textId !== '' && sentTexts.some(({ textId }) => textId === sent.textId)) return
 
@@ -68,7 +78,12 @@ export function noteSent(atMs: number, buyer: Buyer, sent: RecordOf<typeof sentT
 }
 
 /** Applies the carrier's report. Returns false if the report is not final: another copy follows, or it came before. */
-export function settleText(context: ApplyContext, number: string, textId: string, cause: TextCause | undefined): boolean {
+export function settleText(
+  context: ApplyContext,
+  number: string,
+  textId: string,
+  cause: TextCause | undefined,
+): boolean {
   const { buyers, changes } = context.state
   for (const buyer of buyers.numbers.listHolders(number)) {
     const { sentTexts = [], textHistory = emptyHistory } = buyer
@@ -82,8 +97,14 @@ export function settleText(context: ApplyContext, number: string, textId: string
     changes.touch(buyer)
     if (cause === undefined) return true
 
-    const toldLater = new Set(sentTexts.slice(at + 1).flatMap((one) => (one.state === 'failed' ? [] : one.lots)))
-    buyer.textHistory = copyLots(sent.lots.filter((lot) => !toldLater.has(lot)), before, textHistory)
+    const toldLater = new Set(
+      sentTexts.slice(at + 1).flatMap((one) => (one.state === 'failed' ? [] : one.lots)),
+    )
+    buyer.textHistory = copyLots(
+      sent.lots.filter((lot) => !toldLater.has(lot)),
+      before,
+      textHistory,
+    )
     return !(isPassingCause(cause) && queueCopy(context, buyer, sent))
   }
   return true

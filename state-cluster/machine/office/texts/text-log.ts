@@ -1,10 +1,21 @@
 /** The one row that counts the texts of the last day, and lists the latest failures. It holds no number. */
-import { count, id, list, mark, optional, type Plain, record, type ValueOf, word, added } from '../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  id,
+  list,
+  mark,
+  optional,
+  type Plain,
+  record,
+  type ValueOf,
+  word,
+} from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import { isGeneralCause } from '../../../../protocol/office/text-kinds.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
 import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { textCauseCodec } from '../../engine/buyers/mobile.ts'
-import { isGeneralCause } from '../../../../protocol/office/text-kinds.ts'
 
 export const textLogKind = 38
 
@@ -105,7 +116,11 @@ export class TextLog extends Stored {
   /** A text has now been accepted, so a failure that only delayed it is no longer listed. */
   dropOvercome(buyerId: SubjectId, atMs: number): void {
     const failures = this.content.failures.filter(
-      (one) => one.buyerId !== buyerId || one.isLate || !isGeneralCause(one.cause) || one.atMs < atMs - retriedWithinMs,
+      (one) =>
+        one.buyerId !== buyerId ||
+        one.isLate ||
+        !isGeneralCause(one.cause) ||
+        one.atMs < atMs - retriedWithinMs,
     )
     if (failures.length < this.content.failures.length) this.save({ ...this.content, failures })
   }
