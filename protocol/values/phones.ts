@@ -27,7 +27,7 @@ const separator = /[;,\n/|]|:::| (?:or|o) /
 /** A slash or a comma can also be part of one number, so each part must be long enough to stand alone. */
 const wholeDigits = 7
 /** Longer text is no list of numbers, and is not searched. */
-const lengthMax = 200
+const searchedLength = 200
 
 function takeLabel(text: string): LabelledPhone {
   for (const shape of [labelBefore, labelAfter]) {
@@ -44,7 +44,7 @@ export function listPhones(written: string): LabelledPhone[] {
     .normalize('NFKC')
     .trim()
     .replace(/^'/, '')
-  if (text.length > lengthMax) return [{ number: text, kind: 'unknown' }]
+  if (text.length > searchedLength) return [{ number: text, kind: 'unknown' }]
 
   const parts = text.split(separator).map((part) => part.trim())
   const areWhole = parts.every((part) => part.replace(/\P{Nd}/gu, '').length >= wholeDigits)

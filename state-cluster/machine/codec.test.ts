@@ -112,7 +112,7 @@ function entries(count = 1_500, seed = 1) {
   const people: MachineEntry = {
     version: 1,
     atMs: startMs,
-    commands: Array.from({ length: 1_000 }, () => ofPeople.nextWithTexts(startMs)),
+    commands: Array.from({ length: 1_000 }, () => ofPeople.nextWithReports(startMs)),
   }
   const incident: MachineEntry = {
     version: 1,

@@ -31,6 +31,7 @@ import {
   type Request,
   receiverUrl,
 } from './steps.ts'
+import { type PushService, startPushService } from '../support/push-service.ts'
 
 const picture = readFileSync(join(root, 'clients/web/public/icon-192.png'))
 const responseTimeoutMs = 120_000
@@ -50,6 +51,7 @@ interface Services {
   readonly stripe: FakeStripe
   readonly receiver: Receiver
   readonly twilio: LocalTwilio
+  readonly push: PushService
 }
 
 export interface Build {
@@ -83,13 +85,14 @@ export class Deployment {
 
   /** Runs `work` on a new deployment, and removes the deployment afterwards. */
   static async use<Result>(build: Build, work: (deployment: Deployment) => Promise<Result>): Promise<Result> {
-    const [mail, stripe, receiver, twilio] = await Promise.all([
+    const [mail, stripe, receiver, twilio, push] = await Promise.all([
       startMailServer(),
       FakeStripe.start({ livemode: build.isInstrumented === true }),
       startReceiver(),
       LocalTwilio.start(),
+      startPushService(),
     ])
-    const deployment = new Deployment({ mail, stripe, receiver, twilio }, build)
+    const deployment = new Deployment({ mail, stripe, receiver, twilio, push }, build)
     try {
       await deployment.#station.start()
       return await work(deployment)
@@ -97,7 +100,7 @@ export class Deployment {
       await deployment.#station.kill()
       deployment.#agent.destroy()
       stripe.close()
-      await Promise.all([mail.close(), receiver.stop(), twilio.close()])
+      await Promise.all([mail.close(), receiver.stop(), twilio.close(), push.close()])
       removeFolder(deployment.#folder)
     }
   }
@@ -214,7 +217,7 @@ export class Deployment {
   }
 
   #createStation(): Station {
-    const { mail, stripe, twilio } = this.services
+    const { mail, push, stripe, twilio } = this.services
     const dataDir = join(this.#folder, `data-${this.#copies++}`)
     return new Station({
       name: 'server',
@@ -229,6 +232,7 @@ export class Deployment {
         ...mail.env,
         ...(this.sendsTexts && {
           ...twilio.env,
+          ...push.env,
           MARTILLO_TEXTS_COUNTRIES: 'US,ES',
           MARTILLO_TEXTS_PER_DAY: '1000000',
           MARTILLO_TEXTS_PER_NUMBER: '500',

@@ -102,6 +102,24 @@ test("a single item follows the same laws as a sale's lot", { timeout: 900_000 }
   expect(coverage.episodes, 'no move is refused').toBe(resales.flat().length)
 })
 
+/** Ann has signed in by e-mail before staff mistype her number, and Dee has not. */
+const eveningOnPhones = writeStory([
+  { name: 'signInByMail' },
+  { name: 'turnOnPush' },
+  { name: 'win' },
+  { name: 'voidPurchase' },
+  { name: 'regainLead' },
+  { name: 'mistypeNumber' },
+  { name: 'mistypeNumber', guest: 'dee' },
+])
+
+test('push and mistyped numbers break no law', { timeout: 900_000 }, async () => {
+  const coverage = new Coverage()
+  const reports = await Theatre.use({}, coverage, (theatre) => theatre.replay(eveningOnPhones))
+  expect(reports.map(formatReport).join('\n')).toBe('')
+  expect(coverage.episodes, 'no move is refused').toBe(eveningOnPhones.length)
+})
+
 const open = (address: string, reader: Reader, sale = 'gala', mishap?: Mishap['kind']) =>
   ({ name: 'page', sale, page: { act: 'open', address, reader, mishap } }) as const
 const disconnect = (reader: Reader) => ({ name: 'page', page: { act: 'disconnect', reader } }) as const

@@ -58,7 +58,7 @@ export async function dropOthersPush(app: App): Promise<void> {
 
   // After a merge, and for a subscription from an earlier release, only the server knows.
   const isOwn = id !== undefined && (await idOf(app, id, own).catch(() => undefined)) !== undefined
-  if (isOwn) return localStore.setItem(ownerKey, id)
+  if (isOwn) return void localStore.setItem(ownerKey, id)
 
   await own.unsubscribe()
   const worker = await navigator.serviceWorker.getRegistration()

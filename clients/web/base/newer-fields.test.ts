@@ -25,6 +25,9 @@ const harmless = {
     'GET /search ?after',
     'PATCH /buyers/{id} texts',
     'POST /buyers/{id}/invitation texts',
+    'POST /house/setup/texts perSecond',
+    'POST /house/setup/texts privacyUrl',
+    'POST /house/setup/texts termsUrl',
     'POST /sales/{id}/arrivals texts',
   ],
   'pages read the whole list from a server that names no features': [

@@ -14,9 +14,10 @@ type Urgency = keyof typeof yieldsForMs
 
 /** The work that Twilio may hold, so that the sender is not idle while the next text is written. */
 const leadMs = 1_000
-const concurrentRequestsMax = 16
-/** Beyond this many of one urgency, texts are put back, so that a hanging Twilio cannot fill the notifier. */
-const waitingMax = 1_000
+/** Requests to Twilio in flight. Further texts wait. */
+const textRequestsMax = 16
+/** Texts of one urgency that wait for the sender. Further ones are put back, so that a hanging Twilio cannot fill the notifier. */
+const waitingTextsMax = 1_000
 
 interface Waiting {
   readonly dueMs: number
@@ -51,7 +52,7 @@ export class SenderQueue {
   take(notice: MailNotice, recall?: AbortSignal): Promise<boolean> {
     const urgency = findUrgency(notice)
     const waiting = this.#waiting[urgency]
-    if (this.#isStopped || recall?.aborted || waiting.size >= waitingMax) return Promise.resolve(false)
+    if (this.#isStopped || recall?.aborted || waiting.size >= waitingTextsMax) return Promise.resolve(false)
 
     return new Promise((resolve) => {
       const leave = (): void => entry.finish(false)
@@ -70,7 +71,7 @@ export class SenderQueue {
   }
 
   setRate(segmentsPerSecond: number): void {
-    this.#concurrentRequests = Math.min(segmentsPerSecond, concurrentRequestsMax)
+    this.#concurrentRequests = Math.min(segmentsPerSecond, textRequestsMax)
   }
 
   release(): void {

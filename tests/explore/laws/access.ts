@@ -204,3 +204,17 @@ export function forgetEndedKeys(scene: Scene): void {
   for (const { socket } of ended) socket?.terminate()
   cast.keys = cast.keys.filter((key) => !ended.includes(key))
 }
+
+const listStrangers = ({ acts }: Scene): Act['body'][] => acts.filter(({ name }) => name === 'strangerSignsIn').map(({ body }) => body)
+
+export function* wrongNumberStaysOut(scene: Scene): Generator<Breach> {
+  for (const { holder, id } of listStrangers(scene))
+    if (scene.before.people[id]?.emailStatus === 'verified')
+      yield ['a mistyped number opens no account whose owner has signed in', `a stranger is ${holder}`]
+}
+
+export async function* correctionEndsAccess(scene: Scene): AsyncGenerator<Breach> {
+  for (const { holder, id, token } of listStrangers(scene))
+    if (await letsIn(scene, { kind: 'device', secret: token, subject: id, holder }))
+      yield ['correcting a number ends its sign-ins', `a stranger is still ${holder}`]
+}

@@ -4,7 +4,7 @@
  */
 
 import type { Stage } from '../stories/stage.ts'
-import { Acquaintance, accessEnds, forgetEndedKeys, recordHasOnePerson, winnerHasName } from './access.ts'
+import { Acquaintance, accessEnds, forgetEndedKeys, recordHasOnePerson, winnerHasName, correctionEndsAccess, wrongNumberStaysOut } from './access.ts'
 import { adviceSettles, depositsAreReturned } from './advice.ts'
 import { amountsAreTrue } from './amounts.ts'
 import { Unexplained } from './bills.ts'
@@ -20,6 +20,7 @@ import { previewIsEffect, replacementInherits } from './replacements.ts'
 import { lastTextIsTrue } from './texts.ts'
 import { wholeOrNotAtAll } from './whole.ts'
 import { writtenOffIsNotRaised } from './write-offs.ts'
+import { lastPushIsTrue } from './push.ts'
 
 type Check = (scene: Scene) => Breaches
 
@@ -33,6 +34,7 @@ const laws: readonly (readonly [string, ...Check[]])[] = [
     'The last word is true',
     lastWordIsTrue,
     lastTextIsTrue,
+    lastPushIsTrue,
     amountsAreTrue,
     outcomesAreTrue,
     adviceSettles,
@@ -41,8 +43,8 @@ const laws: readonly (readonly [string, ...Check[]])[] = [
     mailedLinksWork,
   ],
   ['Practice leaves no trace', practiceLeavesNoTrace],
-  ['A record has one person', recordHasOnePerson, winnerHasName],
-  ['Access ends', accessEnds],
+  ['A record has one person', recordHasOnePerson, winnerHasName, wrongNumberStaysOut],
+  ['Access ends', accessEnds, correctionEndsAccess],
   ['Whole or not at all', wholeOrNotAtAll],
 ]
 

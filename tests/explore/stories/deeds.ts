@@ -6,6 +6,7 @@ import { moneyPlays } from './money-deeds.ts'
 import type { Deed } from './moves.ts'
 import { offerPlays } from './offer-deeds.ts'
 import type { Play } from './stage.ts'
+import { phonePlays } from './texting.ts'
 
 const mailedCode = /^\d{6,8}$/m
 
@@ -13,6 +14,7 @@ export const plays: Readonly<Record<Deed, Play>> = {
   ...biddingPlays,
   ...moneyPlays,
   ...offerPlays,
+  ...phonePlays,
 
   /** The observer opens them. */
   openMailedLinks: async (stage) => stage.note(undefined, 'openMailedLinks', '(every mailbox)'),

@@ -43,8 +43,8 @@ export const deeds = {
   remind: 'documents',
   thank: 'documents',
 } as const
-/** An opened invitation signs its reader in, so `openMailedLinks` is never drawn, and only ends a story. */
-export type Deed = keyof typeof deeds | 'openMailedLinks'
+/** An opened invitation signs its reader in, so `openMailedLinks` is never drawn, and only ends a story. Only written stories use the phone's deeds. */
+export type Deed = keyof typeof deeds | 'openMailedLinks' | 'mistypeNumber' | 'turnOnPush' | 'regainLead'
 
 export interface Fault {
   readonly kind: 'exception' | 'kill' | 'backup'

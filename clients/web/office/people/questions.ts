@@ -2,10 +2,10 @@
 import type { PersonBody } from '../../../../protocol/office/guests.ts'
 import { isSamePhone } from '../../../../protocol/office/same-guest.ts'
 import type { App } from '../../base/app.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { useIsOperator } from '../../staff/parts.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 
 export const nameSharers = ({ sharedPaddle }: PersonBody): string =>
   sharedPaddle?.names.join(', ') || t`another guest`
@@ -41,7 +41,7 @@ function describeLostWay(
 export function useSignOutOffer(): (before: PersonBody, saved: Saved) => Promise<void> {
   const app = useApp()
   const isOperator = useIsOperator()
-  const isAutomatic = useIsFeatureOn('right_phone')
+  const isAutomatic = isFeatureOn('right_phone')
   return async (before, saved) => {
     const question = isOperator && !isAutomatic && describeLostWay(before, saved)
     if (question && (await app.ask(question, t`Sign out all their devices`)))

@@ -97,10 +97,9 @@ function TextSetup(props: PartProps<'texts'>): JSX.Element {
             hint: t`Twilio states your sender’s rate. A toll-free number has 3.`,
           }),
           text('privacyUrl', t`Link to your privacy notice`, {
-            type: 'url',
-            hint: t`Carriers look for both links where guests agree to texts.`,
+                        hint: t`Carriers look for both links where guests agree to texts.`,
           }),
-          text('termsUrl', t`Link to your terms`, { type: 'url' }),
+          text('termsUrl', t`Link to your terms`),
         ]}
       </div>
       {text('testTo', t`Mobile number for the test`, { required: true, type: 'tel', autocomplete: 'tel' })}

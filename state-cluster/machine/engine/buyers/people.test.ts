@@ -371,7 +371,7 @@ it('HASH1: random commands about people keep the invariants, and checkpoints res
   let signIns = 0
   for (let seed = 1; seed <= 100; seed++) {
     const stream = new PeopleStream(seed)
-    const mix = seed > 80 ? 'nextWithTexts' : seed > 40 ? 'nextWithMerges' : 'next'
+    const mix = seed > 80 ? 'nextWithReports' : seed > 40 ? 'nextWithMerges' : 'next'
     const random = new Random(seed + 1_000)
     const one = new People(bounds)
     const restarted = new People(bounds)
