@@ -218,7 +218,7 @@ it("only the pages' router imports the office's pages", () => {
 /** Practice is decided where an effect leaves the sale. A new feature goes through these files instead of asking again. */
 const practiceExits = {
   mail: ['services/notifier/mail/channel.ts', 'services/notifier/mail/news.ts'],
-  texts: ['server/office/mail/outbox-mail.ts'],
+  texts: ['server/office/mail/outbox-mail.ts', 'server/office/texts/forecast.ts'],
   cards: [
     'server/office/billing/cards/cards.ts',
     'server/office/mail/mail-links.ts',

@@ -2092,6 +2092,11 @@ InvoiceBody = TypedDict("InvoiceBody", {
     "ignoredFields": "NotRequired[list[str]]",
 })
 
+_InvoicesIssuedBody_unreached_textReply = TypedDict("_InvoicesIssuedBody_unreached_textReply", {
+    "at": "int",
+    "text": "str",
+})
+
 _InvoicesIssuedBody_unreached_textConsent = TypedDict("_InvoicesIssuedBody_unreached_textConsent", {
     "at": "int",
     "recordedBy": "NotRequired[str]",
@@ -2106,7 +2111,9 @@ _InvoicesIssuedBody_unreached = TypedDict("_InvoicesIssuedBody_unreached", {
     "obstacle": "NotRequired[Literal['no_mail', 'no_address', 'unverified', 'unsubscribed', 'bounced', 'removed', 'practice']]",
     "texts": "NotRequired[Literal['on', 'off', 'stopped', 'failing']]",
     "textNumber": "NotRequired[str]",
+    "closedWays": "NotRequired[list[Literal['email', 'phone']]]",
     "textFailure": "NotRequired[Literal['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit', 'code_limit', 'number_limit', 'country', 'number', 'stopped', 'unreachable', 'filtered', 'expired', 'other']]",
+    "textReply": "NotRequired[_InvoicesIssuedBody_unreached_textReply]",
     "textConsent": "NotRequired[_InvoicesIssuedBody_unreached_textConsent]",
     "leads": "NotRequired[list[str]]",
     "hasWon": "NotRequired[bool]",
@@ -2828,7 +2835,9 @@ _PeopleBody_people = TypedDict("_PeopleBody_people", {
     "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
     "texts": "NotRequired[Literal['on', 'off', 'stopped', 'failing']]",
     "textNumber": "NotRequired[str]",
+    "closedWays": "NotRequired[list[Literal['email', 'phone']]]",
     "textFailure": "NotRequired[Literal['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit', 'code_limit', 'number_limit', 'country', 'number', 'stopped', 'unreachable', 'filtered', 'expired', 'other']]",
+    "textReply": "NotRequired[_InvoicesIssuedBody_unreached_textReply]",
     "textConsent": "NotRequired[_InvoicesIssuedBody_unreached_textConsent]",
     "paddle": "NotRequired[int]",
     "sharedPaddle": "NotRequired[_PeopleBody_people_sharedPaddle]",
@@ -2857,7 +2866,9 @@ CheckInResponse = TypedDict("CheckInResponse", {
     "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
     "texts": "NotRequired[Literal['on', 'off', 'stopped', 'failing']]",
     "textNumber": "NotRequired[str]",
+    "closedWays": "NotRequired[list[Literal['email', 'phone']]]",
     "textFailure": "NotRequired[Literal['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit', 'code_limit', 'number_limit', 'country', 'number', 'stopped', 'unreachable', 'filtered', 'expired', 'other']]",
+    "textReply": "NotRequired[_InvoicesIssuedBody_unreached_textReply]",
     "textConsent": "NotRequired[_InvoicesIssuedBody_unreached_textConsent]",
     "paddle": "NotRequired[int]",
     "sharedPaddle": "NotRequired[_PeopleBody_people_sharedPaddle]",
@@ -2935,7 +2946,9 @@ PersonAddedBody = TypedDict("PersonAddedBody", {
     "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
     "texts": "NotRequired[Literal['on', 'off', 'stopped', 'failing']]",
     "textNumber": "NotRequired[str]",
+    "closedWays": "NotRequired[list[Literal['email', 'phone']]]",
     "textFailure": "NotRequired[Literal['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit', 'code_limit', 'number_limit', 'country', 'number', 'stopped', 'unreachable', 'filtered', 'expired', 'other']]",
+    "textReply": "NotRequired[_InvoicesIssuedBody_unreached_textReply]",
     "textConsent": "NotRequired[_InvoicesIssuedBody_unreached_textConsent]",
     "paddle": "NotRequired[int]",
     "sharedPaddle": "NotRequired[_PeopleBody_people_sharedPaddle]",
@@ -2981,6 +2994,7 @@ _PeopleImportedBody_results = TypedDict("_PeopleImportedBody_results", {
     "id": "NotRequired[str]",
     "paddle": "NotRequired[int]",
     "detail": "NotRequired[str]",
+    "textNumber": "NotRequired[str | None]",
     "changes": "NotRequired[list[_PeopleImportedBody_results_changes]]",
 })
 
@@ -3170,7 +3184,9 @@ BuyerProfile = TypedDict("BuyerProfile", {
     "mailOptOut": "NotRequired[Literal[True]]",
     "texts": "NotRequired[Literal['on', 'off', 'stopped', 'failing']]",
     "textNumber": "NotRequired[str]",
+    "closedWays": "NotRequired[list[Literal['email', 'phone']]]",
     "textFailure": "NotRequired[Literal['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit', 'code_limit', 'number_limit', 'country', 'number', 'stopped', 'unreachable', 'filtered', 'expired', 'other']]",
+    "textReply": "NotRequired[_InvoicesIssuedBody_unreached_textReply]",
     "textConsent": "NotRequired[_InvoicesIssuedBody_unreached_textConsent]",
     "ignoredFields": "NotRequired[list[str]]",
 })
@@ -3194,6 +3210,8 @@ SignInMethods = TypedDict("SignInMethods", {
     "oidc": "bool",
     "email": "bool",
     "texts": "NotRequired[Literal[True]]",
+    "textsPrivacyUrl": "NotRequired[str]",
+    "textsTermsUrl": "NotRequired[str]",
     "cards": "NotRequired[bool]",
     "required": "list[Literal['email', 'phone', 'postalAddress']]",
     "organisation": "_SignInMethods_organisation",
@@ -3202,7 +3220,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "replaced": "NotRequired[Literal[True]]",
     "upgradeWaits": "NotRequired[Literal[True]]",
     "featuresOn": "NotRequired[list[str]]",
-    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position']]]",
+    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone']]]",
 })
 
 _SearchLotsResponse_summary_sections = TypedDict("_SearchLotsResponse_summary_sections", {
@@ -3960,7 +3978,9 @@ BuyerExportBody = TypedDict("BuyerExportBody", {
     "mailOptOut": "NotRequired[bool]",
     "texts": "NotRequired[Literal['on', 'off', 'stopped', 'failing']]",
     "textNumber": "NotRequired[str]",
+    "closedWays": "NotRequired[list[Literal['email', 'phone']]]",
     "textFailure": "NotRequired[Literal['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit', 'code_limit', 'number_limit', 'country', 'number', 'stopped', 'unreachable', 'filtered', 'expired', 'other']]",
+    "textReply": "NotRequired[_InvoicesIssuedBody_unreached_textReply]",
     "textConsent": "NotRequired[_InvoicesIssuedBody_unreached_textConsent]",
     "seats": "NotRequired[list[_BuyerExportBody_seats]]",
     "addedBy": "NotRequired[str]",
@@ -4121,12 +4141,30 @@ _TextStatus_problem = TypedDict("_TextStatus_problem", {
     "name": "NotRequired[str]",
 })
 
+_TextStatus_replies = TypedDict("_TextStatus_replies", {
+    "at": "int",
+    "text": "str",
+    "buyerId": "str",
+    "name": "str",
+})
+
+_TextStatus_forecast = TypedDict("_TextStatus_forecast", {
+    "saleTitle": "str",
+    "guests": "int",
+    "texts": "int",
+    "segments": "int",
+    "perDayNeeded": "NotRequired[int]",
+    "perSecondNeeded": "NotRequired[int]",
+})
+
 TextStatus = TypedDict("TextStatus", {
     "configured": "bool",
     "webhookUrl": "NotRequired[str]",
     "shares": "NotRequired[_TextStatus_shares]",
     "problem": "NotRequired[_TextStatus_problem]",
     "failures": "list[_TextStatus_problem]",
+    "replies": "NotRequired[list[_TextStatus_replies]]",
+    "forecast": "NotRequired[_TextStatus_forecast]",
 })
 
 _ShowLetterResponse_recipients = TypedDict("_ShowLetterResponse_recipients", {
@@ -4663,7 +4701,9 @@ BuyerRegistered = TypedDict("BuyerRegistered", {
     "mailOptOut": "NotRequired[Literal[True]]",
     "texts": "NotRequired[Literal['on', 'off', 'stopped', 'failing']]",
     "textNumber": "NotRequired[str]",
+    "closedWays": "NotRequired[list[Literal['email', 'phone']]]",
     "textFailure": "NotRequired[Literal['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit', 'code_limit', 'number_limit', 'country', 'number', 'stopped', 'unreachable', 'filtered', 'expired', 'other']]",
+    "textReply": "NotRequired[_InvoicesIssuedBody_unreached_textReply]",
     "textConsent": "NotRequired[_InvoicesIssuedBody_unreached_textConsent]",
     "token": "str",
     "paddle": "NotRequired[int]",
@@ -5413,6 +5453,9 @@ _ShowSetupResponse_texts = TypedDict("_ShowSetupResponse_texts", {
     "countries": "NotRequired[list[str]]",
     "perDay": "NotRequired[int]",
     "perNumber": "NotRequired[int]",
+    "perSecond": "NotRequired[int]",
+    "privacyUrl": "NotRequired[str]",
+    "termsUrl": "NotRequired[str]",
     "on": "bool",
     "fixed": "bool",
     "fixedFields": "NotRequired[list[str]]",
@@ -5444,6 +5487,9 @@ SetUpTextsRequest = TypedDict("SetUpTextsRequest", {
     "countries": "list[str]",
     "perDay": "NotRequired[int]",
     "perNumber": "NotRequired[int]",
+    "perSecond": "NotRequired[int]",
+    "privacyUrl": "NotRequired[str]",
+    "termsUrl": "NotRequired[str]",
     "authToken": "NotRequired[str]",
     "testTo": "str",
     "language": "NotRequired[Literal['en', 'es']]",
