@@ -17,6 +17,7 @@ import {
   spawnMartillo,
   temporaryFolder,
 } from '../support/processes.ts'
+import { type PushService, startPushService } from '../support/push-service.ts'
 import { Station } from '../support/station.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'
 import { LocalTwilio } from '../support/twilio.ts'
@@ -31,7 +32,6 @@ import {
   type Request,
   receiverUrl,
 } from './steps.ts'
-import { type PushService, startPushService } from '../support/push-service.ts'
 
 const picture = readFileSync(join(root, 'clients/web/public/icon-192.png'))
 const responseTimeoutMs = 120_000

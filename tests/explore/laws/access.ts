@@ -205,7 +205,8 @@ export function forgetEndedKeys(scene: Scene): void {
   cast.keys = cast.keys.filter((key) => !ended.includes(key))
 }
 
-const listStrangers = ({ acts }: Scene): Act['body'][] => acts.filter(({ name }) => name === 'strangerSignsIn').map(({ body }) => body)
+const listStrangers = ({ acts }: Scene): Act['body'][] =>
+  acts.filter(({ name }) => name === 'strangerSignsIn').map(({ body }) => body)
 
 export function* wrongNumberStaysOut(scene: Scene): Generator<Breach> {
   for (const { holder, id } of listStrangers(scene))

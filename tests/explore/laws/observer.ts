@@ -4,7 +4,15 @@
  */
 
 import type { Stage } from '../stories/stage.ts'
-import { Acquaintance, accessEnds, forgetEndedKeys, recordHasOnePerson, winnerHasName, correctionEndsAccess, wrongNumberStaysOut } from './access.ts'
+import {
+  Acquaintance,
+  accessEnds,
+  correctionEndsAccess,
+  forgetEndedKeys,
+  recordHasOnePerson,
+  winnerHasName,
+  wrongNumberStaysOut,
+} from './access.ts'
 import { adviceSettles, depositsAreReturned } from './advice.ts'
 import { amountsAreTrue } from './amounts.ts'
 import { Unexplained } from './bills.ts'
@@ -16,11 +24,11 @@ import { offerIsKept, offersAreTold } from './offers.ts'
 import { outcomesAreTrue } from './outcomes.ts'
 import { actOnPersonIsPreviewed, historyShowsAmounts } from './person-acts.ts'
 import { practiceLeavesNoTrace } from './practice.ts'
+import { lastPushIsTrue } from './push.ts'
 import { previewIsEffect, replacementInherits } from './replacements.ts'
 import { lastTextIsTrue } from './texts.ts'
 import { wholeOrNotAtAll } from './whole.ts'
 import { writtenOffIsNotRaised } from './write-offs.ts'
-import { lastPushIsTrue } from './push.ts'
 
 type Check = (scene: Scene) => Breaches
 

@@ -97,7 +97,7 @@ function TextSetup(props: PartProps<'texts'>): JSX.Element {
             hint: t`Twilio states your sender’s rate. A toll-free number has 3.`,
           }),
           text('privacyUrl', t`Link to your privacy notice`, {
-                        hint: t`Carriers look for both links where guests agree to texts.`,
+            hint: t`Carriers look for both links where guests agree to texts.`,
           }),
           text('termsUrl', t`Link to your terms`),
         ]}

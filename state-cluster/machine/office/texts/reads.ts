@@ -1,8 +1,8 @@
 /** The reads of text messages. All need the feature `text_messages`. */
 import { added, count, id, list, mark, message, optional, record, text } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
-import { keys, listShareKeys } from '../../core/keys.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
+import { keys, listShareKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { numberCodec, textHistoryCodec } from '../../engine/buyers/mobile.ts'
 import { findKeyNumber } from '../../engine/buyers/ways-in.ts'
