@@ -31,6 +31,12 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./room/room-size.ts')).roomSize(options),
   },
   {
+    name: 'live',
+    description:
+      'how soon every open page shows a change, while 1,000 guests bid on 300 lots (needs a build)',
+    run: async (options) => (await import('./live/live.ts')).live(options),
+  },
+  {
     name: 'old-house',
     description:
       'CPU time of every read after 5 and after 500 weeks of sales, and of single items (needs a build)',

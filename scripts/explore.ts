@@ -44,6 +44,7 @@ const program = new Command('npm run explore --')
     'tell each story independently of the others, and take no backup in mid-work',
     false,
   )
+  .option('--other-server', 'open the pages on a second server, which handles none of the writes', false)
   .option('--shorten-minutes <number>', 'the time for shortening what was found', decimal, 2)
   .option('--replay <file>', 'run the steps that a finding saved')
   .option('--main <file>', "the main.js of another build (default: this checkout's)", (file) => resolve(file))
@@ -53,13 +54,14 @@ const options = program.opts<
     stories: number
     pages: number
     repeatable: boolean
+    otherServer: boolean
     minutes?: number
     shortenMinutes: number
     replay?: string
     main?: string
   }
 >()
-const build = { main: options.main }
+const build = { main: options.main, hasOtherServer: options.otherServer }
 
 const coverage = new Coverage()
 

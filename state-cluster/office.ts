@@ -8,7 +8,6 @@ export * from './engine.ts'
 export type * from './machine/index.ts'
 export {
   addShares,
-  describeChange,
   findTaxBase,
   formatNumber,
   namesKept,

@@ -57,6 +57,7 @@ type FeedFrame = Extract<
       | 'read_changed'
       | 'read_part'
       | 'read_ended'
+      | 'reads_behind'
       | 'reads_synced'
       | 'pushed'
       | 'listening'
@@ -482,6 +483,7 @@ export class Session {
         return
       case 'read_changed':
       case 'read_part':
+      case 'reads_behind':
       case 'reads_synced':
         this.readFrames.onFrame(frame)
         return

@@ -50,6 +50,7 @@ export const accountsOperations = {
     summary: 'The balance of the clearing account over all sales, which is zero when every set-off is whole',
     audit: 'none',
     answer: clearingBody,
+    live: { urgency: 'low' },
   },
   showTaxReport: {
     ...ofTax,
@@ -58,6 +59,7 @@ export const accountsOperations = {
     audit: 'none',
     query: 'taxReport',
     answer: taxReportBody,
+    live: { urgency: 'low' },
   },
   exportTaxReport: {
     ...ofTax,
@@ -76,6 +78,7 @@ export const accountsOperations = {
     permission: 'accounts.read',
     audit: 'none',
     answer: saleTotalsBody,
+    live: { urgency: 'low' },
   },
   exportSaleWorkbook: {
     ...ofSale,

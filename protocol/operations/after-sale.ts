@@ -34,6 +34,7 @@ export const afterSaleOperations = {
     status: 200,
     answer: saleOrdersBody,
     refusals: ['not_found'],
+    live: { pollMs: 2_000 },
   },
   showSaleOrder: {
     method: 'GET',
@@ -47,6 +48,7 @@ export const afterSaleOperations = {
     audit: 'none',
     status: 200,
     answer: saleOrderBody,
+    live: { pollMs: 2_000 },
   },
   markOrder: {
     method: 'POST',
@@ -78,6 +80,7 @@ export const afterSaleOperations = {
     status: 200,
     answer: parkedOrdersBody,
     refusals: ['not_found'],
+    live: { pollMs: 2_000 },
   },
   retryOrder: {
     method: 'POST',
@@ -101,6 +104,7 @@ export const afterSaleOperations = {
     audit: 'none',
     status: 200,
     answer: orderSagaBody,
+    live: { pollMs: 2_000 },
   },
   showOrderTotals: {
     method: 'GET',
@@ -114,6 +118,7 @@ export const afterSaleOperations = {
     status: 200,
     answer: orderTotalsBody,
     refusals: ['not_found'],
+    live: { pollMs: 2_000 },
   },
   listOffers: {
     method: 'GET',
@@ -128,6 +133,7 @@ export const afterSaleOperations = {
     status: 200,
     answer: offersBody,
     refusals: ['not_found'],
+    live: { pollMs: 2_000 },
   },
   answerOffer: {
     method: 'POST',

@@ -7,7 +7,7 @@ import { auctionView } from '../auctions/auction-view.ts'
 import { auctionsBody, bidPlaced, bidsBody } from '../http/http-answers.ts'
 import type { HttpBodyName } from '../http/http-bodies.ts'
 import { deskBody } from '../sales/live-sales.ts'
-import { byCommand, ofListing, plain } from './effects.ts'
+import { byCommand, plain } from './effects.ts'
 import { bidRefusals, decided, manageRefusals, type Operation } from './operation.ts'
 
 const sellers = ['seller', 'operator'] as const
@@ -80,6 +80,7 @@ export const auctionOperations = {
     query: 'auctions',
     status: 200,
     answer: auctionsBody,
+    live: { sharedBy: ['guests'], urgency: 'low' },
   },
   createAuction: {
     method: 'POST',
@@ -88,7 +89,7 @@ export const auctionOperations = {
     allow: sellers,
     resource: 'none',
     permission: 'sales.create',
-    audit: byCommand({ create_auction: 'Added a lot' }, ofListing),
+    audit: byCommand({ create_auction: 'Added a lot' }, plain),
     body: 'createAuction',
     status: 201,
     answer: auctionView,
@@ -118,7 +119,7 @@ export const auctionOperations = {
         edit_draft_lot: 'Edited a lot',
         correct_value: 'Corrected a lot’s value',
       },
-      { ...ofListing, amounts: 'lot-commission' },
+      { ...plain, amounts: 'lot-commission' },
     ),
     refusals: [...manageRefusals, 'terms_locked', 'reason_required', 'auction_exists'],
   },
@@ -139,38 +140,38 @@ export const auctionOperations = {
     ...manage('/auctions/:id/close', 'manageAuction', 'Closes an auction now'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: byCommand({ close_auction: 'Closed a lot' }, ofListing),
+    audit: byCommand({ close_auction: 'Closed a lot' }, plain),
   },
   cancelAuction: {
     ...manage('/auctions/:id/cancel', 'manageAuction', 'Cancels an auction'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: byCommand({ cancel_auction: 'Withdrew a lot' }, ofListing),
+    audit: byCommand({ cancel_auction: 'Withdrew a lot' }, plain),
   },
   cancelAuctionByOldPath: {
     ...manage('/auction/:id/cancel', 'manageAuction', 'The same as `/auctions/:id/cancel`'),
     isDeprecated: true,
     resource: 'auction',
     permission: 'lots.manage',
-    audit: byCommand({ cancel_auction: 'Withdrew a lot' }, ofListing),
+    audit: byCommand({ cancel_auction: 'Withdrew a lot' }, plain),
   },
   pauseAuction: {
     ...manage('/auctions/:id/pause', 'manageAuction', 'Pauses an auction'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: byCommand({ pause_auction: 'Paused a lot' }, ofListing),
+    audit: byCommand({ pause_auction: 'Paused a lot' }, plain),
   },
   resumeAuction: {
     ...manage('/auctions/:id/resume', 'manageAuction', 'Resumes a paused auction'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: byCommand({ resume_auction: 'Resumed a lot' }, ofListing),
+    audit: byCommand({ resume_auction: 'Resumed a lot' }, plain),
   },
   extendAuction: {
     ...manage('/auctions/:id/extend', 'extendAuction', 'Extends an auction'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: byCommand({ extend_auction: 'Extended a lot' }, ofListing),
+    audit: byCommand({ extend_auction: 'Extended a lot' }, plain),
   },
   openLot: {
     ...direct('/auctions/:id/open', 'directLot', 'Opens a lot'),
@@ -289,6 +290,7 @@ export const auctionOperations = {
     query: 'ownBids',
     status: 200,
     answer: auctionsBody,
+    live: { urgency: 'low' },
   },
   placeBid: {
     ...bid('/bids', 'placeBid', 'Places a bid, by the rules of `place_bid`'),

@@ -21,6 +21,7 @@ export const browsingOperations = {
       "Everything public that a sale's page shows first: the site, the sale, its index and its first lots",
     answer: firstScreen,
     link: 'path.id',
+    live: { sharedBy: ['guests'] },
   },
   searchLots: {
     ...read,
@@ -30,6 +31,7 @@ export const browsingOperations = {
     query: 'lotIndex',
     answer: catalogueIndex,
     link: 'path.id',
+    live: { sharedBy: ['guests'] },
   },
   listLotTexts: {
     ...read,
@@ -38,6 +40,7 @@ export const browsingOperations = {
     query: 'lotTexts',
     answer: cardTexts,
     link: 'path.id',
+    live: { sharedBy: ['guests'] },
   },
   listLotPrices: {
     ...read,
@@ -46,6 +49,7 @@ export const browsingOperations = {
     query: 'lotPrices',
     answer: cardPrices,
     link: 'path.id',
+    live: { sharedBy: ['guests'] },
   },
   showBoard: {
     method: 'GET',

@@ -185,5 +185,6 @@ export const consignorOperations = {
     status: 200,
     answer: statementProofBody,
     refusals: [...inSale, 'state_changed'],
+    live: { pollMs: 2_000 },
   },
 } as const satisfies Readonly<Record<string, Operation>>

@@ -1,7 +1,7 @@
 /** Operations that copy and hide a sale, and dispose of its unsold lots. Source: docs/reference/spec/copies.md. */
 import { lotsChangedBody, unsoldLotsBody } from '../office/copies.ts'
 import { saleBody } from '../sales/sale-answers.ts'
-import { byCommand, ofListing, plain } from './effects.ts'
+import { byCommand, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const onSale = {
@@ -23,7 +23,7 @@ export const copyOperations = {
     status: 201,
     answer: saleBody.extend(lotsChangedBody.omit({ changed: true }).shape),
     headers: ['Location'],
-    audit: byCommand({ copy_sale: 'Created the sale as a copy' }, ofListing),
+    audit: byCommand({ copy_sale: 'Created the sale as a copy' }, plain),
   },
   hideSale: {
     ...onSale,
@@ -34,7 +34,7 @@ export const copyOperations = {
     body: 'hideSale',
     answer: saleBody,
     refusals: [...onSale.refusals, 'sale_not_over'],
-    audit: byCommand({ hide_sale: 'Hid the sale', list_sale: 'Listed the sale again' }, ofListing),
+    audit: byCommand({ hide_sale: 'Hid the sale', list_sale: 'Listed the sale again' }, plain),
   },
   listUnsoldLots: {
     ...onSale,

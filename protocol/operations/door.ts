@@ -47,7 +47,6 @@ export const doorOperations = {
     audit: byDispatcher('Checked a guest in', {
       ...plain,
       concerns: ['body.bidderId', 'response.id'],
-      changesPaddle: true,
     }),
   },
   undoCheckIn: {
@@ -60,7 +59,6 @@ export const doorOperations = {
     audit: byDispatcher('Undid a check-in', {
       ...plain,
       concerns: ['response.seatReturnedTo', 'path.subject'],
-      changesPaddle: true,
     }),
   },
   previewAct: {

@@ -60,10 +60,6 @@ export interface Effects {
   readonly record?: FieldName
   /** The sale or lot in whose History the event appears. Default: the one that the resource belongs to. */
   readonly home?: FieldName
-  /** It can add a sale or an auction to a list, take one away, or change its entry, so the topic `listings` changes. */
-  readonly changesListing?: true
-  /** It can renumber the paddle of the person concerned without an event of that paddle, so their topic `paddles` changes. */
-  readonly changesPaddle?: true
 }
 
 /** An act that concerns no particular person, changes no amount and voids no purchase. */
@@ -71,9 +67,6 @@ export const plain: Effects = { concerns: [], amounts: 'none', voids: 'nothing' 
 
 /** An act on a person's own record, invoice or statement that changes no amount. */
 export const ofOwner: Effects = { ...plain, concerns: ['owner'] }
-
-/** An act that changes the lists of sales or auctions, and has no other effect to declare. */
-export const ofListing: Effects = { ...plain, changesListing: true }
 
 /** In place of a line: the act belongs to no sale, so no History shows it. */
 export const outsideSales = null

@@ -25,6 +25,7 @@ export const eveningOperations = {
     status: 200,
     answer: eveningBody,
     refusals: ['sale_not_found'],
+    live: { sharedBy: ['guests'] },
   },
   announceSale: {
     ...byStaff,

@@ -93,6 +93,7 @@ export const exchangeOperations = {
     audit: 'none',
     status: 200,
     answer: marketsBody,
+    live: { sharedBy: ['guests'] },
   },
   createMarket: {
     ...operate('/markets', 'createMarket', 201, 'Creates a market'),

@@ -41,6 +41,7 @@ export const givingOperations = {
     link: 'path.id',
     audit: 'none',
     answer: givingBody,
+    live: { sharedBy: ['guests'] },
   },
   setGiving: {
     ...replace,
@@ -62,6 +63,7 @@ export const givingOperations = {
     link: 'path.id',
     audit: 'none',
     answer: progressBody,
+    live: { sharedBy: ['guests'] },
   },
   showSaleFigures: {
     ...read,
@@ -74,6 +76,7 @@ export const givingOperations = {
     query: 'saleFigures',
     answer: saleFiguresBody,
     refusals: ['sale_not_found', 'not_the_seller'],
+    live: { urgency: 'low' },
   },
   listSaleProgress: {
     method: 'GET',

@@ -1,4 +1,4 @@
-/** Collects what the operations declare about their audit events: the lines in History, and which events change a listing. */
+/** Collects the lines in History that the operations declare for their audit events. */
 import { snakeCase } from 'es-toolkit'
 import { operations } from './index.ts'
 import type { Operation } from './operation.ts'
@@ -17,15 +17,3 @@ export const historyLines: ReadonlyMap<string, string> = new Map([
   ...Object.entries<Operation>(operations).flatMap(listLines),
   [amountsAct, 'Changed amounts'],
 ])
-
-/** The names of the audit events of the operations that declare an effect. */
-const findActsWith = (effect: 'changesListing' | 'changesPaddle'): ReadonlySet<string> =>
-  new Set(
-    Object.entries<Operation>(operations)
-      .filter(([, { audit }]) => audit !== 'none' && audit[effect])
-      .flatMap(listLines)
-      .map(([act]) => act),
-  )
-
-export const listingActs = findActsWith('changesListing')
-export const paddleActs = findActsWith('changesPaddle')

@@ -292,6 +292,7 @@ export const houseOperations = {
     audit: 'none',
     status: 200,
     answer: backupStatus,
+    live: { pollMs: 2_000 },
   },
   endDrill: {
     method: 'POST',

@@ -28,6 +28,7 @@ export const ledgerOperations = {
     status: 200,
     answer: ledgerBody,
     refusals: ['not_found'],
+    live: { pollMs: 2_000 },
   },
   showCheckpoint: {
     method: 'GET',
@@ -63,6 +64,7 @@ export const ledgerOperations = {
     query: 'consistency',
     status: 200,
     answer: consistencyBody,
+    live: { pollMs: 2_000 },
   },
   readAudit: {
     method: 'GET',
@@ -77,6 +79,7 @@ export const ledgerOperations = {
     query: 'audit',
     status: 200,
     answer: auditBody,
+    live: { pollMs: 2_000 },
   },
   showReceipt: {
     method: 'GET',
@@ -103,6 +106,7 @@ export const ledgerOperations = {
     query: 'outcome',
     status: 200,
     answer: outcomeBody,
+    live: { pollMs: 2_000 },
   },
   listVersions: {
     method: 'GET',

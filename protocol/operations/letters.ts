@@ -86,5 +86,6 @@ export const letterOperations = {
     status: 200,
     answer: lotDonor,
     refusals: ['auction_not_found'],
+    live: { sharedBy: ['guests'] },
   },
 } as const satisfies Record<string, Operation>

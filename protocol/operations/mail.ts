@@ -54,6 +54,7 @@ export const mailOperations = {
     audit: 'none',
     status: 200,
     answer: mailStatus,
+    live: { pollMs: 2_000 },
   },
   showMailSending: {
     method: 'GET',
@@ -65,6 +66,7 @@ export const mailOperations = {
     audit: 'none',
     status: 200,
     answer: mailSending,
+    live: { pollMs: 2_000 },
   },
   retryMail: {
     method: 'POST',

@@ -15,6 +15,7 @@ export const memberOperations = {
     audit: 'none',
     status: 200,
     answer: membersBody,
+    live: { pollMs: 2_000 },
   },
   inviteMember: {
     ...common,

@@ -54,6 +54,21 @@ export type Operation = Definition &
     | { readonly link?: never; readonly allow: readonly Exclude<Role, 'bidder'>[] }
   )
 
+/** How a GET behaves as a live read. It follows whatever it reads from the replicated state without any of this. */
+export interface Liveness {
+  /**
+   * `guests` get the same response as an anonymous client, and `operators` the same as each other. The read then runs once
+   * for all of them.
+   */
+  readonly sharedBy?: readonly ('guests' | 'operators')[]
+  /** With this query parameter, the response is the caller's own. */
+  readonly ownWith?: string
+  /** For a list that most bids change, or a long report, so that it does not hold up other reads. */
+  readonly urgency?: 'low'
+  /** The response also comes from another service, a file, a signer or a count of sockets, and is computed again this often. */
+  readonly pollMs?: number
+}
+
 interface Definition {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
   /** For example, `/auctions/:id/bids`. A final `:rest` parameter also matches slashes. */
@@ -99,6 +114,7 @@ interface Definition {
    * addressed by version. Health probes skip it too.
    */
   readonly skipsBarrier?: true
+  readonly live?: Liveness
   /** Not rate limited: a health probe. */
   readonly isProbe?: true
   /** The operation is an older name for another one. */

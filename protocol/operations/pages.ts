@@ -97,6 +97,7 @@ export const pageOperations = {
     status: 200,
     answer: watchersBody,
     refusals: ['auction_not_found'],
+    live: { sharedBy: ['guests'], pollMs: 2_000 },
   },
   showSignInMethods: {
     method: 'GET',
@@ -108,6 +109,7 @@ export const pageOperations = {
     audit: 'none',
     status: 200,
     answer: signInMethods,
+    live: { sharedBy: ['guests'] },
   },
   createSignInCode: {
     method: 'POST',
@@ -205,6 +207,7 @@ export const pageOperations = {
     audit: 'none',
     status: 200,
     answer: reachedLimits,
+    live: { pollMs: 2_000 },
   },
   listDeadLetters: {
     method: 'GET',
@@ -216,6 +219,7 @@ export const pageOperations = {
     audit: 'none',
     status: 200,
     answer: deadLetters,
+    live: { pollMs: 2_000 },
   },
   settleDeadLetter: {
     method: 'POST',
@@ -240,5 +244,6 @@ export const pageOperations = {
     audit: 'none',
     status: 200,
     answer: serversBody,
+    live: { pollMs: 2_000 },
   },
 } as const satisfies Readonly<Record<string, Operation>>

@@ -36,6 +36,7 @@ export const reportOperations = {
     audit: 'none',
     status: 200,
     answer: reportRunsBody,
+    live: { pollMs: 2_000 },
   },
   noteReportRun: {
     method: 'POST',
@@ -60,5 +61,6 @@ export const reportOperations = {
     status: 200,
     answer: logLinesBody,
     refusals: ['not_found'],
+    live: { pollMs: 2_000 },
   },
 } as const satisfies Readonly<Record<string, Operation>>

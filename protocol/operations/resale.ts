@@ -13,7 +13,7 @@ import {
   secondChanceBody,
 } from '../office/billing/resale.ts'
 import { underbidsBody } from '../office/copies.ts'
-import { byCommand, ofListing, plain } from './effects.ts'
+import { byCommand, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const staff = ['seller', 'operator'] as const
@@ -176,7 +176,7 @@ export const resaleOperations = {
     allow: staff,
     resource: 'book',
     permission: 'lots.manage',
-    audit: byCommand({ relist_auction: 'Relisted a lot' }, { ...ofListing, voids: 'replaced-purchase' }),
+    audit: byCommand({ relist_auction: 'Relisted a lot' }, { ...plain, voids: 'replaced-purchase' }),
     body: 'relistAuction',
     status: 201,
     answer: relistedBody,

@@ -22,7 +22,7 @@ import {
   salesBody,
 } from '../sales/sale-answers.ts'
 import { copyOperations } from './copies.ts'
-import { byCommand, ofListing, outsideSales, plain } from './effects.ts'
+import { byCommand, outsideSales, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 import { wholeSaleOperations } from './whole-sale.ts'
 
@@ -37,7 +37,7 @@ export const saleOperations = {
     allow: sellers,
     resource: 'none',
     permission: 'sales.create',
-    audit: byCommand({ create_sale: 'Created the sale', create_draft: 'Created the sale' }, ofListing),
+    audit: byCommand({ create_sale: 'Created the sale', create_draft: 'Created the sale' }, plain),
     body: 'createSale',
     status: 201,
     answer: saleBody,
@@ -55,6 +55,7 @@ export const saleOperations = {
     query: 'sales',
     status: 200,
     answer: salesBody,
+    live: { sharedBy: ['guests'], ownWith: 'staffed' },
   },
   showSale: {
     method: 'GET',
@@ -67,6 +68,7 @@ export const saleOperations = {
     status: 200,
     answer: saleBody,
     refusals: ['sale_not_found'],
+    live: { sharedBy: ['guests'] },
   },
   editSale: {
     method: 'PATCH',
@@ -77,7 +79,7 @@ export const saleOperations = {
     permission: 'sale.edit',
     audit: byCommand(
       { edit_sale: 'Edited the sale', edit_draft: 'Edited the sale' },
-      { ...ofListing, amounts: 'charges', voids: 'repriced-purchases' },
+      { ...plain, amounts: 'charges', voids: 'repriced-purchases' },
     ),
     body: 'editSale',
     status: 200,
@@ -91,7 +93,7 @@ export const saleOperations = {
     allow: sellers,
     resource: 'sale',
     permission: 'sale.edit',
-    audit: byCommand({ publish_sale: 'Published the sale' }, ofListing),
+    audit: byCommand({ publish_sale: 'Published the sale' }, plain),
     body: 'publishSale',
     status: 200,
     answer: saleBody,
@@ -106,7 +108,7 @@ export const saleOperations = {
     allow: sellers,
     resource: 'sale',
     permission: 'lots.edit',
-    audit: byCommand({ delete_draft_lot: 'Deleted a lot' }, ofListing),
+    audit: byCommand({ delete_draft_lot: 'Deleted a lot' }, plain),
     status: 204,
     refusals: [...decided, ...held, 'auction_not_found', 'state_changed'],
   },
@@ -122,6 +124,7 @@ export const saleOperations = {
     status: 200,
     answer: catalogueBody,
     refusals: held,
+    live: { sharedBy: ['operators'] },
   },
   showTerms: {
     method: 'GET',
@@ -142,7 +145,7 @@ export const saleOperations = {
     allow: sellers,
     resource: 'sale-if-any',
     permission: 'sale.remove',
-    audit: byCommand({ remove_sale: 'Removed the sale' }, ofListing),
+    audit: byCommand({ remove_sale: 'Removed the sale' }, plain),
     status: 204,
     refusals: [...decided, ...held, 'sale_not_over'],
   },
@@ -153,7 +156,7 @@ export const saleOperations = {
     allow: sellers,
     resource: 'sale',
     permission: 'lots.edit',
-    audit: byCommand({ create_auction: 'Added a lot', add_draft_lot: 'Added a lot' }, ofListing),
+    audit: byCommand({ create_auction: 'Added a lot', add_draft_lot: 'Added a lot' }, plain),
     body: 'createLot',
     status: 201,
     answer: auctionView,
@@ -167,7 +170,7 @@ export const saleOperations = {
     allow: sellers,
     resource: 'sale',
     permission: 'lots.edit',
-    audit: byCommand({ create_auction: 'Added a lot', edit_auction: 'Edited a lot' }, ofListing),
+    audit: byCommand({ create_auction: 'Added a lot', edit_auction: 'Edited a lot' }, plain),
     body: 'batchLots',
     status: 200,
     answer: lotBatchBody,
@@ -185,6 +188,7 @@ export const saleOperations = {
     status: 200,
     answer: lotsBody,
     refusals: ['sale_not_found'],
+    live: { sharedBy: ['guests', 'operators'], urgency: 'low' },
   },
   listWrittenBids: {
     method: 'GET',

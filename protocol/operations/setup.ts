@@ -21,6 +21,7 @@ export const setupOperations = {
     summary: 'Checks the public address, certificate, mail, Stripe, backup, clock and disk space',
     ...read,
     answer: readiness,
+    live: { pollMs: 2_000 },
   },
   showSetup: {
     method: 'GET',
@@ -28,6 +29,7 @@ export const setupOperations = {
     summary: 'Returns the settings of mail, texts, cards and the backup, without their secrets',
     ...read,
     answer: setupStatus,
+    live: { pollMs: 2_000 },
   },
   setUpMail: {
     method: 'POST',

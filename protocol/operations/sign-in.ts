@@ -9,7 +9,7 @@ import {
   staffList,
   staffSetUp,
 } from '../office/sign-in.ts'
-import { byCommand, ofListing, outsideSales, plain } from './effects.ts'
+import { byCommand, outsideSales, plain } from './effects.ts'
 import { identityOperations } from './identity.ts'
 import { decided, type Operation } from './operation.ts'
 
@@ -174,7 +174,7 @@ export const signInOperations = {
     allow: ['seller', 'operator'],
     resource: 'sale',
     permission: 'sale.staff',
-    audit: byCommand({ set_sale_staff: 'Changed jobs' }, ofListing),
+    audit: byCommand({ set_sale_staff: 'Changed jobs' }, plain),
     body: 'setSaleStaff',
     status: 200,
     answer: saleStaffBody,

@@ -36,6 +36,7 @@ export const textOperations = {
     audit: 'none',
     status: 200,
     answer: textStatus,
+    live: { pollMs: 2_000 },
   },
   receiveTwilioEvent: {
     ...posted,

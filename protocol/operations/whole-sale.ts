@@ -1,6 +1,6 @@
 /** Operations on all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5, DATE1 to DATE5. */
 import { saleChangeBody } from '../sales/sale-answers.ts'
-import { byCommand, ofListing } from './effects.ts'
+import { byCommand, plain } from './effects.ts'
 import { eveningOperations } from './evening.ts'
 import { decided, type Operation } from './operation.ts'
 
@@ -22,7 +22,7 @@ export const wholeSaleOperations = {
     path: '/sales/:id/extend',
     summary: 'Postpones the close of every timed lot that has not ended',
     body: 'extendSale',
-    audit: byCommand({ extend_sale: 'Extended the sale' }, ofListing),
+    audit: byCommand({ extend_sale: 'Extended the sale' }, plain),
   },
   moveSale: {
     ...onSale,
@@ -31,20 +31,20 @@ export const wholeSaleOperations = {
     permission: 'sale.edit',
     body: 'moveSale',
     refusals: [...onSale.refusals, 'terms_locked', 'reason_required'],
-    audit: byCommand({ move_sale: 'Changed the date' }, ofListing),
+    audit: byCommand({ move_sale: 'Changed the date' }, plain),
   },
   pauseSale: {
     ...onSale,
     path: '/sales/:id/pause',
     summary: 'Stops the bidding and the clock of every lot',
-    audit: byCommand({ pause_sale: 'Paused the sale' }, ofListing),
+    audit: byCommand({ pause_sale: 'Paused the sale' }, plain),
   },
   resumeSale: {
     ...onSale,
     path: '/sales/:id/resume',
     summary: 'Resumes a paused sale. Each lot gets the time that it had left',
     refusals: [...onSale.refusals, 'not_paused'],
-    audit: byCommand({ resume_sale: 'Resumed the sale' }, ofListing),
+    audit: byCommand({ resume_sale: 'Resumed the sale' }, plain),
   },
   closeSale: {
     ...onSale,
@@ -53,7 +53,7 @@ export const wholeSaleOperations = {
     body: 'closeSale',
     audit: byCommand(
       { close_sale: 'Closed the sale', withdraw_sale: 'Called the sale off' },
-      { ...ofListing, sellsAnyLot: true },
+      { ...plain, sellsAnyLot: true },
     ),
   },
   reopenSale: {
@@ -61,6 +61,6 @@ export const wholeSaleOperations = {
     path: '/sales/:id/reopen',
     summary: 'Reopens the unpaid timed lots that closed recently, with their bids',
     body: 'reopenSale',
-    audit: byCommand({ reopen_sale: 'Reopened the sale' }, { ...ofListing, voids: 'purchases-of-sale' }),
+    audit: byCommand({ reopen_sale: 'Reopened the sale' }, { ...plain, voids: 'purchases-of-sale' }),
   },
 } as const satisfies Readonly<Record<string, Operation>>

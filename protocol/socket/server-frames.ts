@@ -485,6 +485,9 @@ export const serverFrames = {
       'A part of a long body. The `body` of the next `read_result` or `read_changed` of this live read is the last part',
     ),
   read_ended: z.strictObject({ type: z.literal('read_ended'), replyTo }),
+  reads_behind: z
+    .strictObject({ type: z.literal('reads_behind'), behind: z.boolean() })
+    .describe("Whether changes to this socket's live reads are waiting for a busy server"),
   reads_synced: z
     .strictObject({ type: z.literal('reads_synced'), replyTo })
     .describe('Follows the new responses of all live reads that had changed'),

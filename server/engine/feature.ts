@@ -103,6 +103,8 @@ export interface Engine extends Omit<EngineOptions, 'metrics'> {
   readonly isCutOff: () => boolean
   /** Counts a session without a socket as a client of this server for a while. */
   readonly notePollingClient: () => void
+  /** Brings all live reads up to date with this server's settings. */
+  readonly settingsChanged: () => void
   /** Applies the latest revocations to this server. */
   readonly revoked: () => Promise<void>
   /** Returns a function that says whether the HTTP writes that are in flight now have finished. */

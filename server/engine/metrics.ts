@@ -53,6 +53,10 @@ export function serverMetrics(
       help: 'Responses computed for live reads, changed or not, by audience',
       labels: { audience: ['staff', 'public', 'account'] },
     }),
+    liveReadMisses: metrics.counter({
+      name: 'martillo_server_live_read_misses_total',
+      help: 'Changes to live reads that only the slow audit found. Each is a bug, and reached its readers late',
+    }),
     frames: metrics.counter({ name: 'martillo_server_frames_total', help: 'Frames received' }),
     frameErrors: metrics.counter({
       name: 'martillo_server_frame_errors_total',

@@ -45,17 +45,14 @@ import { Backlog } from './limits/backlog.ts'
 import { clientOf, type Holder } from './limits/budget.ts'
 import { ExportPace } from './limits/export-pace.ts'
 import { ReadQueue } from './limits/read-queue.ts'
-import { Rush } from './limits/rush.ts'
 import { Tally } from './limits/tally.ts'
 import { type Listener, listen } from './listener.ts'
-import { AccountTurns } from './live/account-turns.ts'
-import { LiveReads } from './live/live-reads.ts'
+import { LiveUpdates } from './live-updates.ts'
 import { type ServerMetrics, serverMetrics } from './metrics.ts'
 import { loadPages, type Pages } from './pages/pages.ts'
 import type { EngineOptions, RunningEngine, ServerLoad } from './server-options.ts'
 import { listOrigins, listOtherUrls, parseServerUrl, type ServerUrl } from './server-urls.ts'
 import type { TopicSet } from './topics/topic-set.ts'
-import { Topics } from './topics/topics.ts'
 import { BookFanOut } from './ws/books.ts'
 import { Commands } from './ws/commands.ts'
 import { FanOut, type FanOutContext } from './ws/fan-out.ts'
@@ -113,13 +110,11 @@ class Server<O extends Office> {
   readonly #watchers: WatcherCounts
   readonly #streams: StreamReaders
   readonly #catalogues: Catalogues
-  readonly #topics: Topics
-  readonly #liveReads: LiveReads
+  readonly #live: LiveUpdates
   readonly #books: BookFanOut
   readonly #scheduler: Scheduler
   readonly #sweeps: TaskScheduler
   readonly #readQueue: ReadQueue
-  readonly #rush: Rush
   /** The cluster handle for reads that several clients share. They are scheduled round-robin by kind. */
   readonly #clusterOfClients: Cluster
   readonly #gateway: Gateway
@@ -192,7 +187,6 @@ class Server<O extends Office> {
     this.#readQueue = new ReadQueue(cluster, clock, this.#scheduler.openQueue(), () =>
       this.#metrics.stateReads.add(1),
     )
-    this.#rush = new Rush(clock)
     this.#clusterOfClients = this.#readQueue.clusterOf()
     const sweeps = this.#newSweeps()
     this.#sweeps = sweeps
@@ -223,8 +217,7 @@ class Server<O extends Office> {
       buildRoutes({ ...own.handlers, ...handlers }, [...own.policies, ...policies]),
     )
     this.#routes = new Map(this.#http.routes.map((route) => [route.id, route]))
-    this.#topics = this.#newTopics([...own.topics, ...this.office.topics], sweeps)
-    this.#liveReads = this.#newLiveReads(sweeps)
+    this.#live = this.#newLive([...own.topics, ...this.office.topics], sweeps)
     this.#gateway = this.#newGateway()
   }
 
@@ -353,32 +346,21 @@ class Server<O extends Office> {
     })
   }
 
-  #newTopics(sets: readonly TopicSet[], sweeps: TaskScheduler): Topics {
-    const { office } = this
-    return new Topics({
+  #newLive(sets: readonly TopicSet[], sweeps: TaskScheduler): LiveUpdates {
+    const { clock, cluster, logger } = this.#options
+    return new LiveUpdates({
+      clock,
+      cluster,
+      logger,
       sets,
-      clock: this.#options.clock,
-      routes: this.#routes,
-      clusterFor: (client) => this.#readQueue.clusterOf(client),
-      get buildPayUrl() {
-        return office.buildPayUrl
-      },
       sweeps,
-      fault: this.#faults.report,
-    })
-  }
-
-  #newLiveReads(sweeps: TaskScheduler): LiveReads {
-    return new LiveReads({
-      clock: this.#options.clock,
       http: this.#http,
-      topics: this.#topics,
+      routes: this.#routes,
+      office: this.office,
+      clusterFor: (client) => this.#readQueue.clusterOf(client),
       tokens: this.#tokens,
       admission: this.#admission,
-      queue: this.#scheduler.openQueue(),
-      rush: this.#rush,
-      accountTurns: new AccountTurns(this.#scheduler, this.#rush),
-      sweeps,
+      scheduler: this.#scheduler,
       metrics: this.#metrics,
       fault: this.#faults.report,
     })
@@ -409,8 +391,8 @@ class Server<O extends Office> {
       boards: this.#boards,
       streams: this.#streams,
       books: this.#books,
-      topics: this.#topics,
-      liveReads: this.#liveReads,
+      topics: this.#live.topics,
+      liveReads: this.#live.reads,
       orders: new Orders(ofOrders, commands),
       isEnding: () => this.#isEnding,
     }
@@ -508,13 +490,11 @@ class Server<O extends Office> {
       isDraining: () => this.#isDraining,
       isCutOff: () => this.#cutOff.isCutOff,
       notePollingClient: () => this.#notePollingClient(),
+      settingsChanged: () => this.#live.touchEverything(),
       revoked: () => this.#revocations.look(),
       watchWrites: () => this.#http.watchWrites(),
       watchersOf: (auctionId) => this.#watchers.of(auctionId),
-      bidChanged: (subject, auctionId) => {
-        this.#fanOut.refreshes.afterBid(subject, auctionId)
-        this.#liveReads.noteBid(subject)
-      },
+      bidChanged: (subject, auctionId) => this.#fanOut.refreshes.afterBid(subject, auctionId),
       paddleBidChanged: (saleId, paddle) => void this.#fanOut.refreshes.afterPaddle(saleId, paddle),
       dueAt: (auctionId, atMs) => {
         const groupId = cluster.groupOf(auctionId)
@@ -539,7 +519,6 @@ class Server<O extends Office> {
       get buildPayUrl() {
         return office.buildPayUrl
       },
-      wrote: (identity) => this.#liveReads.noteWrite(identity),
       readOtherUrls: () => listOtherUrls(this.#readServerUrls(), config.serverId),
       readOwnOrigins: () => listOrigins(this.#readServerUrls()),
       page,
@@ -559,8 +538,7 @@ class Server<O extends Office> {
           this.#streams.deliver(batch)
           this.#books.deliver(batch)
           this.#catalogues.deliver(batch)
-          this.#topics.deliver(batch)
-          this.#liveReads.deliver(batch)
+          this.#live.deliver(batch)
           this.#corrections.deliver(batch)
         })
         this.#arrivals.fed(batch.groupId, batch.events)
@@ -580,7 +558,7 @@ class Server<O extends Office> {
     this.#catalogues.clear()
     this.#boards.markAllOutdated()
     this.#fanOut.recentBids.clear()
-    this.#liveReads.noteGap()
+    this.#live.touchEverything()
     for (const groupId of groups) this.#books.missed(groupId)
   }
 
@@ -655,7 +633,7 @@ class Server<O extends Office> {
     if (!this.#hasReleased) await this.#release()
     for (const end of this.#endFeeds) end()
     this.#cancelTending()
-    this.#liveReads.stop()
+    this.#live.stop()
     this.#watchers.stop()
     this.#boards.stop()
     this.#cutOff.stop()

@@ -139,6 +139,12 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
   if (mailer !== undefined) noteMailer()
   const { jobs, ...features } = openFeatures<OfficeContext>(officeFeatures, context)
   const ownMailer = { stop: () => (options.mailer === undefined ? context.mailer?.close() : undefined) }
+
+  function changeConfig(changed: Partial<ServerConfig>): void {
+    Object.assign(config, changed)
+    engine.settingsChanged()
+  }
+
   return {
     ...features,
     jobs: [context.intents, ...jobs, ownMailer],
@@ -156,17 +162,17 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
     },
     checkReadiness: createReadinessCheck(context),
     changeMail(changed, next) {
-      Object.assign(config, changed)
+      changeConfig(changed)
       if (next === context.mailer) return
       context.mailer = next
       context.emailSignIn.changeMailer(next)
       noteMailer()
     },
-    changeTexts: (changed) => void Object.assign(config, changed),
-    changeRegistration: (changed) => void Object.assign(config, changed),
+    changeTexts: changeConfig,
+    changeRegistration: changeConfig,
     changeCards(changed) {
       const isSameKey = changed.stripeKey === config.stripeKey
-      Object.assign(config, changed)
+      changeConfig(changed)
       if (isSameKey) return
       context.cards?.link.close()
       context.cards = openCards()

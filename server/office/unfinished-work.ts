@@ -1,10 +1,12 @@
 /** HTTP handlers that list and abandon work across sales that cannot finish. Source: docs/reference/spec.md INTENT3. */
 import type { UnfinishedWorkBody } from '../../protocol/operating/incidents.ts'
 import { ClusterError, compact, reads } from '../../state-cluster/index.ts'
+import { ifUnsupported } from '../engine/access/features.ts'
+import { expireAfter } from '../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer } from '../engine/http/answers.ts'
 import { identityOf } from '../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../engine/http/route.ts'
-import { runOperation, staffNotice, type TopicSet } from '../engine/topics/topic-set.ts'
+import { runOperation, type TopicSet } from '../engine/topics/topic-set.ts'
 import type { HttpAnswer } from '../engine/transport/socket.ts'
 import { readRecipients } from './billing/invoice-reader.ts'
 import type { Intents, WorkSubject } from './intents.ts'
@@ -19,6 +21,10 @@ async function readTitle({ cluster }: Call, subject: WorkSubject): Promise<strin
 
 export function unfinishedWorkHandlers({ intents }: { readonly intents: Intents }) {
   async function listUnfinishedWork(call: Call): Promise<HttpAnswer> {
+    // Open work joins the list as it grows older.
+    const open = await call.cluster.read(reads.openIntents, {}).catch(ifUnsupported)
+    if (open?.length) expireAfter(call, 1_000)
+
     const work = []
     for (const { id, kind, startedAtMs, subject } of await intents.listUnfinished(listedAfterMs)) {
       const title = subject && (await readTitle(call, subject))
@@ -46,6 +52,6 @@ export function unfinishedWorkHandlers({ intents }: { readonly intents: Intents 
 
 export const unfinishedWorkTopics = {
   sources: {
-    unfinished: { ...staffNotice, read: (reading) => runOperation('listUnfinishedWork', reading) },
+    unfinished: { isPrivate: true, read: (reading) => runOperation('listUnfinishedWork', reading) },
   },
 } satisfies TopicSet

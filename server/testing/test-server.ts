@@ -151,6 +151,9 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
     for (const client of this.#clients) client.terminate()
     await this.server.close()
     await rm(this.dataDir, { recursive: true, force: true })
+
+    const miss = this.logLines.find((line) => line.includes('live_read_missed'))
+    if (miss !== undefined) throw new Error(`no key announced a change to a live read: ${miss}`)
   }
 
   async ask(path: string, options: AskOptions = {}): Promise<Answer> {

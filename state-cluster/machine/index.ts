@@ -143,7 +143,6 @@ export type {
   PurchaseStanding,
   ReturnView,
 } from './office/billing/cards/view.ts'
-export { type BookChange, describeChange } from './office/billing/concerns.ts'
 export type { ConsignorAccountView, NamingLot } from './office/billing/consignors/reads.ts'
 export { type Consignor, namesKept } from './office/billing/consignors/register.ts'
 export { listClearing, sumClearing } from './office/billing/customers/clearing.ts'

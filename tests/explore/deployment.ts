@@ -59,6 +59,8 @@ export interface Build {
   readonly main?: string | undefined
   /** Preloads `instrument.mjs`, and uses Stripe's live mode, in which payments count as money. */
   readonly isInstrumented?: boolean
+  /** Pages connect to a second server, which handles none of the writes. It needs `isInstrumented`. */
+  readonly hasOtherServer?: boolean
 }
 
 export class Deployment {
@@ -66,17 +68,24 @@ export class Deployment {
   readonly #folder = temporaryFolder()
   readonly #backupFile = join(this.#folder, 'backup.tar.gz')
   readonly #faultFile = join(this.#folder, 'fault')
+  /** Holds the URL of the pages' server, if that is another. */
+  readonly #readersFile: string | undefined
   readonly #main: string
   readonly #isInstrumented: boolean
   readonly #agent = new Agent({ keepAlive: true, timeout: 2_000 })
   readonly #tokens = new Map<string, string>()
+  readonly #seenMisses = new Set<string>()
   #station: Station
   #copies = 0
   /** Stripe's undelivered events. A walk that picks the webhook sends the latest. */
   readonly #stripeEvents: unknown[] = []
 
-  private constructor(services: Services, { isInstrumented = false, main = builtMain() }: Build) {
+  private constructor(
+    services: Services,
+    { hasOtherServer, isInstrumented = false, main = builtMain() }: Build,
+  ) {
     this.services = services
+    this.#readersFile = hasOtherServer ? join(this.#folder, 'readers') : undefined
     this.#main = main
     this.#isInstrumented = isInstrumented
     services.stripe.onEvent = (event) => void this.#stripeEvents.push(event)
@@ -112,6 +121,19 @@ export class Deployment {
 
   get url(): string {
     return String(this.#station.facts['url'])
+  }
+
+  get pagesUrl(): string {
+    return this.#readersFile === undefined ? this.url : readFileSync(this.#readersFile, 'utf8')
+  }
+
+  /** The operations in which the server's audit has found a change that no key announced, since the last call. */
+  takeMissedReads(): string[] {
+    const lines = this.#station.log
+      .split('\n')
+      .filter((line) => line.includes('live_read_missed') && !this.#seenMisses.has(line))
+    for (const line of lines) this.#seenMisses.add(line)
+    return lines.map((line) => JSON.parse(line).read)
   }
 
   /** Throws a `Finding` for a 500, and if no response arrives. */
@@ -241,6 +263,7 @@ export class Deployment {
         ...(this.#isInstrumented && {
           NODE_OPTIONS: `--import ${new URL('instrument.mjs', import.meta.url)}`,
           EXPLORE_FAULT_FILE: this.#faultFile,
+          EXPLORE_READERS_FILE: this.#readersFile,
         }),
         AWS_EC2_METADATA_DISABLED: 'true',
         MARTILLO_PUBLIC_URL: publicUrl,

@@ -141,6 +141,9 @@ const eveningWithEveryPage = writeStory([
   open('#/desk/ID', 'omar', 'spring'),
   open('#/manage/ID/door', 'vera'),
   open('#/manage/ID/checkout', 'carl'),
+  open('#/desk/ID', 'vera'),
+  open('#/office/balances', 'manager'),
+  open('#/manage/ID', 'manager'),
   open('#/manage/ID', 'sol', 'market'),
   disconnect('ann'),
   disconnect('carl'),
@@ -156,9 +159,11 @@ const eveningWithEveryPage = writeStory([
   compare,
 ])
 
-test('every page that stays open equals a fresh one', { timeout: 900_000 }, async () => {
+test('every page that stays open on another server equals a fresh one', { timeout: 900_000 }, async () => {
   const coverage = new Coverage()
-  const reports = await Theatre.use({}, coverage, (theatre) => theatre.replay(eveningWithEveryPage))
+  const reports = await Theatre.use({ hasOtherServer: true }, coverage, (theatre) =>
+    theatre.replay(eveningWithEveryPage),
+  )
   expect(reports.map(({ detail }) => detail).join('\n')).toBe('')
   expect(addresses).toEqual(expect.arrayContaining(['#/bids', '#/desk/ID', '#/manage/ID/guests/PERSON']))
   expect(coverage.pageComparisons).toBeGreaterThan(addresses.length)

@@ -1,9 +1,20 @@
-/** Module hooks that make two edits to the built server. Release builds have no switch for either. */
+/** Module hooks that edit the built server. Release builds have no switch for any of these edits. */
+const auditEveryMs = process.env['EXPLORE_AUDIT'] ? 50 : Number.POSITIVE_INFINITY
+
 const edits = [
   // Every event of the state machine passes here.
   [/(EntryContext = class \{[\s\S]*?\tpublish\(event\) \{)/, '$1 beforeEvent(this.atMs, event);'],
   // A second outbid message or winner's text waits for a minute, and that person's later messages wait behind it.
   [/(sentAtMs\) < )(6e4|outbidPaceMs)/g, '$1 0'],
+  // No timer may hide a change that nothing has reported. The second pattern is the timer of release 0.8.0.
+  [/(registry\.repeat\()\w+(, \(\) => \{\s+if \(this\.#isBusy)/, `$1${auditEveryMs}$2`],
+  [/this\.#queueAfter\(timing, Math\.max\(leastMs/, 'if (isOfDeployment) $&'],
+  // The readers' server owns no auctions and runs no jobs, so a story goes the same way with it as without it.
+  [/await startEngine\(options, [^\n]+/, '$& await startReadersServer(given, startServer);'],
+  [
+    /for \(const (group|job) of this\.#\w+\) (group\.(start|reportClients)|job\.start\?\.)\(\)/g,
+    'if (!this.#options.isForReaders) $&',
+  ],
 ]
 
 export async function load(url, context, nextLoad) {

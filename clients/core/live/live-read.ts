@@ -71,7 +71,8 @@ export class LiveRead {
   }
 
   get isLive(): boolean {
-    return this.#isConfirmed && this.writesAwaited === 0 && this.#context.session.isLive
+    const { isLive, readFrames } = this.#context.session
+    return this.#isConfirmed && this.writesAwaited === 0 && isLive && !readFrames.isBehind
   }
 
   /** The id of the read on the open socket, if it has one. */
@@ -143,6 +144,7 @@ export class LiveRead {
         this.#cancelTimer?.()
         this.#take(body, parseBody(status, body), !possiblyStale, version)
       },
+      onLateness: onChange,
       onRefused: ({ code, retryAfterMs = pollMsMin }) => {
         this.#isConfirmed = false
         this.#isRefused = !isRetried(code)

@@ -93,6 +93,17 @@ it('a dependent read follows the response that names it, and a long body arrives
   expect(transport.last.sentOf('end_read')).toMatchObject([{ readId: findId('/sales/1') }])
 })
 
+it('FRESH10 reads are not live while the server says that it is behind', async () => {
+  const { show, transport } = await openShowing()
+  const sales = show((http) => http.get('/sales'))
+
+  for (const behind of [true, false]) {
+    transport.last.push({ type: 'reads_behind', behind })
+    await settle()
+    expect(sales.get()).toEqual({ data: { count: 1 }, isLive: !behind })
+  }
+})
+
 it('ROOM12 a change while the socket opens is shown, and a late HTTP response does not undo it', async () => {
   const { greet, push, server, show } = open()
   let respond = (_body: object): void => undefined

@@ -13,6 +13,8 @@ interface ReadListener {
   onResponse(response: ReadResponse): void
   /** The server has not registered the read, or has ended it. */
   onRefused(error: ServerFrameOf<'error'>): void
+  /** `isBehind` has changed. */
+  onLateness(): void
 }
 
 export class ReadFrames {
@@ -22,6 +24,8 @@ export class ReadFrames {
   readonly #socketListeners: (() => void)[] = []
   /** Whether a socket is open to a server that knows live reads. */
   isAvailable = false
+  /** Whether the server has said that its pushes are late. */
+  isBehind = false
 
   constructor(channel: Channel) {
     this.#channel = channel
@@ -64,7 +68,15 @@ export class ReadFrames {
   }
 
   /** Returns false if the frame belongs to another request. */
-  onFrame(frame: ReadResponse | ServerFrameOf<'read_part' | 'reads_synced' | 'error'>): boolean {
+  onFrame(
+    frame: ReadResponse | ServerFrameOf<'read_part' | 'reads_behind' | 'reads_synced' | 'error'>,
+  ): boolean {
+    if (frame.type === 'reads_behind') {
+      this.isBehind = frame.behind
+      for (const { listener } of this.#reads.values()) listener.onLateness()
+      return true
+    }
+
     const id = 'readId' in frame ? frame.readId : frame.replyTo
     const read = this.#reads.get(id)
     if (read === undefined || frame.type === 'reads_synced') {
@@ -93,6 +105,7 @@ export class ReadFrames {
   /** Clears the state of a lost socket. */
   reset(): void {
     this.isAvailable = false
+    this.isBehind = false
     this.#reads.clear()
     this.abandonSyncs()
   }

@@ -5,17 +5,22 @@ import { lotIdOf, lotOfId } from '../../../protocol/sales/lots.ts'
 import {
   type Cluster,
   type FeedBatch,
+  findLotOfKey,
+  keys,
+  listPriceKeys,
   reads,
   type SaleView,
   type StreamEvent,
 } from '../../../state-cluster/engine.ts'
 import { isFeatureOn } from '../access/features.ts'
+import { type Caller, dependOnKeys } from '../dependencies.ts'
 import { SaleIndex } from './sale-index.ts'
 
 const indexedLots = 30_000
 /** An index is rebuilt after this long, because removing old history changes lots without an event for each. */
 const keptMs = 10 * 60_000
 
+/** State nodes up to release 0.8.0 report no keys, so their events must name the lots. */
 function findObject(event: StreamEvent): string | undefined {
   if ('auctionId' in event) return event.auctionId
   if (event.type === 'lot_changed') return lotIdOf(event.saleId, event.number)
@@ -40,7 +45,10 @@ export class Catalogues {
   }
 
   /** A draft has no events and few readers, so its index is not kept. Rejects with `ClusterError`. */
-  async read(sale: SaleView): Promise<SaleIndex> {
+  async read(sale: SaleView, caller?: Caller): Promise<SaleIndex> {
+    if (caller !== undefined)
+      dependOnKeys(caller, [...listPriceKeys(sale.id), ...(sale.stage === 'draft' ? [keys.moment] : [])])
+
     const kept = sale.stage === 'draft' ? undefined : this.#indexes.get(sale.id)
     const index = kept ?? new SaleIndex(this.#cluster, sale)
     if (kept === undefined && sale.stage !== 'draft')
@@ -67,11 +75,12 @@ export class Catalogues {
     return index
   }
 
-  deliver({ events }: FeedBatch): void {
+  deliver({ events, keys: touched }: FeedBatch): void {
     if (this.#indexes.size === 0) return
-    for (const event of events) {
-      const id = findObject(event) ?? ''
-      const lot = lotOfId(id)
+    if (touched?.includes(keys.everything)) this.clear()
+
+    for (const id of touched?.map(findLotOfKey) ?? events.map(findObject)) {
+      const lot = id === undefined ? undefined : lotOfId(id)
       if (lot !== undefined) this.#indexes.peek(lot.saleId)?.markOutdated(id as AuctionId)
     }
   }

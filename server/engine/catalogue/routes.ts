@@ -17,16 +17,16 @@ const readNumbers = (ranges: string): readonly string[] => readLotRanges(ranges,
 export function browsingHandlers(catalogues: Catalogues) {
   const encoded = new LRUCache<string, HttpAnswer>({ maxSize: 16 * 1024 * 1024 })
   return {
-    async searchLots({ query }, _, sale) {
-      const index = await catalogues.read(sale)
+    async searchLots({ cluster, query }, _, sale) {
+      const index = await catalogues.read(sale, { cluster })
       return jsonAnswer(200, { summary: index.summary, lots: index.search(query) } satisfies CatalogueIndex)
     },
-    async listLotPrices({ query }, _, sale) {
-      const lots = (await catalogues.read(sale)).pick(readNumbers(query.lots))
+    async listLotPrices({ cluster, query }, _, sale) {
+      const lots = (await catalogues.read(sale, { cluster })).pick(readNumbers(query.lots))
       return jsonAnswer(200, { lots: lots.map(({ prices }) => prices) } satisfies CardPrices)
     },
-    async listLotTexts({ query, request }, _, sale) {
-      const index = await catalogues.read(sale)
+    async listLotTexts({ cluster, query, request }, _, sale) {
+      const index = await catalogues.read(sale, { cluster })
       const list = (): CardTexts => ({ lots: index.pick(readNumbers(query.lots)).map(({ text }) => text) })
       if (sale.stage === 'draft' || query.version !== index.version) return jsonAnswer(200, list())
       if (!acceptsCoding(request, 'gzip')) return jsonAnswer(200, list(), cacheable)

@@ -4,6 +4,7 @@ import type { IncidentBody, IncidentsBody } from '../../../protocol/operating/in
 import { compact, reads } from '../../../state-cluster/engine.ts'
 import { type FindStaffed, may } from '../access/policy.ts'
 import { hasRole } from '../auth/auth.ts'
+import { dependOnValue } from '../dependencies.ts'
 import type { Faults } from '../faults.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { senderOf } from '../http/call-parts.ts'
@@ -48,7 +49,7 @@ export function incidentHandlers({ faults, findStaffed }: IncidentContext) {
         found.push({ groupId, incident: { id, kind: 'command', at, source, held, paused, ...place } })
       }
     if (may(call.identity, 'deployment.read'))
-      for (const { atMs: at, id, where: source } of faults.recent)
+      for (const { atMs: at, id, where: source } of dependOnValue(call, () => faults.recent))
         found.push({ incident: { id, kind: 'request', at, source, held: false, paused: false } })
     return found
   }

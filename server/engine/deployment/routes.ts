@@ -69,7 +69,7 @@ export function processHandlers({
 
 export function houseHandlers({ beforeUpgrade, cluster }: DeploymentContext) {
   return {
-    showHouse: () => showHouse(cluster),
+    showHouse: (call) => showHouse(call.cluster),
     async configureHouse(call, body) {
       try {
         if (body.features !== undefined) await beforeUpgrade?.()

@@ -12,6 +12,7 @@ import type { Operation } from '../../../protocol/operations/operation.ts'
 import type { Admitted, Guard, Guards } from '../access/guards.ts'
 import { confineToSale } from '../access/link-confinement.ts'
 import type { AnyRule, Policy } from '../access/rules.ts'
+import { expireAfter } from '../dependencies.ts'
 import { problemAnswer } from '../http/answers.ts'
 import { type Call, type Handlers, type Outcome, type Route, routeOf } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
@@ -43,7 +44,7 @@ function buildRoute(
   auditLog: AuditLog,
 ): Route {
   const operation: Operation = operations[id]
-  const { audit, personFields = [], resource: kind } = operation
+  const { audit, live, personFields = [], resource: kind } = operation
   const guard: Guard<unknown> | undefined = policies
     .map(({ guards }) => guards?.[kind as keyof Guards])
     .find(Boolean)
@@ -61,6 +62,7 @@ function buildRoute(
   const findStoredId = policies.map((policy) => policy.findStoredId).find(Boolean)
 
   function handle(call: Call, body: unknown, admitted: Admitted): Outcome {
+    if (live?.pollMs !== undefined) expireAfter(call, live.pollMs)
     if (audit === 'none') return handler(call, body, admitted.resource)
     const act = { id, operation, audit, meter, owedMeter, call, body: Object(body), admitted }
     return auditLog.record(act, () => handler(call, body, admitted.resource))

@@ -19,6 +19,7 @@ import { encodeUserId } from '../../../protocol/user-ids.ts'
 import type { Admission } from '../auth/admission.ts'
 import { bearerToken, hasRole, type Identity, type TokenCheck, type Tokens } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
+import type { Dependencies } from '../dependencies.ts'
 import type { Following, RequestKind } from '../following.ts'
 import { clientOf, type Holder } from '../limits/budget.ts'
 import { Tally } from '../limits/tally.ts'
@@ -43,8 +44,6 @@ export interface HttpContext {
   readonly following: Following
   readonly clusterFor: (holder: Holder, isAbandoned?: () => boolean) => Call['cluster']
   readonly buildPayUrl?: Call['buildPayUrl']
-  /** Called after a signed-in client's write, other than a bid. */
-  readonly wrote: (identity: Identity) => void
   /** A page of the web client, or `undefined` when there is none at this path. */
   readonly page: (request: HttpRequest, ownOrigins: readonly string[]) => HttpAnswer | undefined
   /** The origins of the deployment's servers, between which an open page may move. */
@@ -159,7 +158,12 @@ export class Http {
   }
 
   /** Runs a live read. The server chooses how often, so a run is neither logged nor charged to the client's rate limit. */
-  answerLive(target: string, match: Match, { address, holder, host, identity }: SocketCaller): Outcome {
+  answerLive(
+    target: string,
+    match: Match,
+    { address, holder, host, identity }: SocketCaller,
+    dependencies: Dependencies,
+  ): Outcome {
     const { buildPayUrl, clusterFor } = this.#context
     const request = buildSocketRequest(target, address, host)
     const call = {
@@ -169,7 +173,7 @@ export class Http {
       identity,
       address,
       requestId: newRequestId(),
-      cluster: clusterFor(holder),
+      cluster: dependencies.record(clusterFor(holder)),
       buildPayUrl,
     }
     return checkRole(match.route, identity) ?? handled(match.route, call, '')
@@ -354,11 +358,7 @@ export class Http {
   #checked(request: HttpRequest, match: Match, body: Content, verified: TokenCheck): Outcome {
     // The token may have been revoked while the body was arriving.
     const check = this.#context.tokens.recheck(verified)
-    if (check.ok) {
-      const outcome = this.#admit(request, match, body, check.identity)
-      if (methodOf(request) === 'GET' || isBid(match)) return outcome
-      return Promise.resolve(outcome).finally(() => this.#context.wrote(check.identity))
-    }
+    if (check.ok) return this.#admit(request, match, body, check.identity)
 
     const { clock, admission } = this.#context
     const waitMs = admission.request(undefined, admission.addressOf(request), clock.monotonicMs())

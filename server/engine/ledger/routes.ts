@@ -138,14 +138,14 @@ class LedgerRoutes {
   async versions(call: Call<HttpQueryOf<'versions'>>): Promise<HttpAnswer> {
     const auctionId = idOf(call) as AuctionId
     const { version = 1 } =
-      (await this.#prover.cluster.read(reads.auction, { auctionId })) ?? notFound('there is no such auction')
-    return jsonAnswer(200, await readLotVersions(this.#prover.cluster, auctionId, call.query.after, version))
+      (await call.cluster.read(reads.auction, { auctionId })) ?? notFound('there is no such auction')
+    return jsonAnswer(200, await readLotVersions(call.cluster, auctionId, call.query.after, version))
   }
 
-  async conditions({ params: { id }, query }: Call<HttpQueryOf<'versions'>>): Promise<HttpAnswer> {
-    const sale = isId(id) ? await this.#prover.cluster.read(reads.sale, { saleId: id as SaleId }) : undefined
+  async conditions({ cluster, params: { id }, query }: Call<HttpQueryOf<'versions'>>): Promise<HttpAnswer> {
+    const sale = isId(id) ? await cluster.read(reads.sale, { saleId: id as SaleId }) : undefined
     if (sale === undefined || sale.stage === 'draft') return problemAnswer('sale_not_found')
-    return jsonAnswer(200, await readConditions(this.#prover.cluster, sale, query.after))
+    return jsonAnswer(200, await readConditions(cluster, sale, query.after))
   }
 
   async audit(call: Call<HttpQueryOf<'audit'>>): Promise<HttpAnswer> {

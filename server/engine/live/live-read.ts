@@ -1,93 +1,72 @@
 /**
- * One GET request that stays live, for all the readers who get the same response to it.
+ * One computed response that stays live for all who share it: that of a GET request, or the value of a topic.
  *
  * It keeps a response only for a crowd. Each reader remembers only the version that it has, so an idle read costs little memory.
  * Invariant: runs never overlap, so no reader gets an older response after a newer one.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import type { FrameId } from '../../../protocol/socket/client-frames.ts'
-import type { Match } from '../http/http.ts'
+import type { Dependencies } from '../dependencies.ts'
 import type { ReadResponse } from '../ws/read-frames.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import type { ReadPlan } from './audience.ts'
-
-/** One `read` frame of one socket. */
-export interface Reader {
-  readonly id: FrameId
-  readonly session: SocketSession
-  readonly read: LiveRead
-  /** The version that the client has, or is being sent. */
-  version: string | undefined
-  possiblyStale: boolean
-  /** The number of the latest run whose response it was offered. */
-  run: number
-  isAnswered: boolean
-  /** A response for which the socket has had no room yet. */
-  waiting: ReadResponse | undefined
-}
-
-/** Whether the reader would end up with another response, if it were not offered this one. */
-export function needs(reader: Reader, { possiblyStale, version }: ReadResponse): boolean {
-  const latest = reader.waiting ?? reader
-  return !reader.isAnswered || latest.version !== version || latest.possiblyStale !== possiblyStale
-}
-
-/** Whether the same request may soon get a better response, although nothing has changed. */
-export const isFailure = ({ possiblyStale, status }: ReadResponse): boolean =>
-  status >= 500 || status === 429 || possiblyStale
 
 export interface RunResult extends ReadResponse {
   /** Counts the runs of one read, from 1. */
   readonly run: number
 }
 
-/** A crowd's response is kept if it has at most this many characters for each reader, which their memory budgets cover. */
-const keptLengthPerReader = 256
-export const fewReaders = 8
-
-interface ReadStart {
-  readonly clock: Pick<Clock, 'monotonicMs'>
-  readonly key: string
-  readonly path: string
-  readonly match: Match
-  readonly plan: ReadPlan
-  /** Never rejects. */
-  readonly request: (read: LiveRead, session: SocketSession) => Promise<ReadResponse>
+/** One socket's subscription to a read. */
+export interface Subscriber {
+  readonly session: SocketSession
+  /** Whether it would end up with another response, if it were not offered this one. */
+  needs(result: RunResult): boolean
+  offer(result: RunResult): void
 }
 
-/** Takes the count of paddles out of a sale's JSON. Quotes within a string are escaped, so no text can match. */
-export const omitPaddles = (sale: string): string => sale.replace(/,"paddles":\d+/, '')
+export interface ReadDefinition {
+  /** Equal for all who may share the read. */
+  readonly key: string
+  /** The operation or the kind of topic, for logs. */
+  readonly name: string
+  readonly plan: ReadPlan
+  /** Computes the response in the turns of `session`. */
+  compute(session: SocketSession, dependencies: Dependencies): Promise<ReadResponse>
+}
+
+/** Whether the same request may soon get a better response, although nothing has changed. */
+export const isFailure = ({ possiblyStale, status }: ReadResponse): boolean =>
+  status >= 500 || status === 429 || possiblyStale
+
+/** A crowd's response is kept if it has at most this many characters for each reader, which their memory budgets cover. */
+const keptLengthPerReader = 256
+
+/** Never rejects. */
+type Execute = (read: LiveRead, session: SocketSession) => Promise<ReadResponse>
 
 export class LiveRead {
-  readonly key: string
-  readonly path: string
-  readonly match: Match
-  readonly plan: ReadPlan
-  readonly readers = new Set<Reader>()
-  /** The version of the last response, if that was a success and no run that a cue may have caused is in flight. */
-  settledVersion: string | undefined
-  /** Whether the last response was a paddle with a limit, which each bid uses up or frees. */
-  showsLimit = false
-  hasFailed = false
+  readonly definition: ReadDefinition
+  readonly readers = new Set<Subscriber>()
+  /** The number of the last run that has started. */
   runCount = 0
-  /** How the responses have differed since one was last offered to all readers. Every arrival changes a sale's count of `paddles`. */
-  news: 'none' | 'paddles' | 'other' = 'other'
-  /** When that was, in the registry's time, and the run that it came from. */
-  offeredMs = 0
-  offeredRun = 0
+  /** The version of the last response, unless that was a failure. */
+  version: string | undefined
+  status = 0
+  /** An estimate of one run's time. */
+  costMs = 0.25
   #kept: { readonly result: RunResult; readonly beganMs: number } | undefined
-  readonly #clock: ReadStart['clock']
-  readonly #request: ReadStart['request']
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #execute: Execute
   #running: Promise<RunResult> | undefined
   #next: Promise<RunResult> | undefined
 
-  constructor({ clock, key, match, path, plan, request }: ReadStart) {
+  constructor(definition: ReadDefinition, clock: Pick<Clock, 'monotonicMs'>, execute: Execute) {
+    this.definition = definition
     this.#clock = clock
-    this.key = key
-    this.path = path
-    this.match = match
-    this.plan = plan
-    this.#request = request
+    this.#execute = execute
+  }
+
+  get isRunning(): boolean {
+    return (this.#running ?? this.#next) !== undefined
   }
 
   /** Resolves with the result of a run that starts after this call, in the turns of `session`. Concurrent callers share it. */
@@ -104,45 +83,26 @@ export class LiveRead {
     return this.#kept !== undefined && this.#kept.beganMs > sinceMs ? this.#kept.result : undefined
   }
 
-  /** Call when a result is offered to all readers. */
-  noteOffered({ run }: RunResult, nowMs: number): void {
-    if (run === this.runCount) this.news = 'none'
-    this.offeredMs = nowMs
-    this.offeredRun = run
-  }
-
   #start(session: SocketSession): Promise<RunResult> {
-    // A shared read has no cues. If it forgot its version, a returning crowd would keep it running without a pause.
-    if (this.plan.cues.length > 0) this.settledVersion = undefined
-    this.#next = undefined
     const beganMs = this.#clock.monotonicMs()
-    this.#running = this.#request(this, session).then((response) => {
+    const run = ++this.runCount
+    this.#next = undefined
+    this.#running = this.#execute(this, session).then((response) => {
+      const result = { run, ...response }
       this.#running = undefined
-      this.runCount += 1
-      this.hasFailed = isFailure(response)
-      this.showsLimit = this.match.route.id === 'showPaddle' && response.body.includes('"limit":')
-      this.settledVersion = response.status === 200 && !response.possiblyStale ? response.version : undefined
-
-      const result = { ...response, run: this.runCount }
-      this.#noteNews(result)
+      this.version = isFailure(response) ? undefined : response.version
+      this.status = response.status
       this.#kept = this.#mayKeep(result) ? { result, beganMs } : undefined
+
+      // The estimate rises in steps, so that one stall of the process does not make a cheap read wait long.
+      this.costMs = Math.min(this.#clock.monotonicMs() - beganMs, 2 * this.costMs + 0.1)
       return result
     })
     return this.#running
   }
 
-  #noteNews({ body, version }: RunResult): void {
-    const before = this.#kept?.result
-    if (before === undefined || this.hasFailed) this.news = 'other'
-    else if (before.version !== version && this.news !== 'other') {
-      const isCountOnly = this.match.route.id === 'showSale' && omitPaddles(before.body) === omitPaddles(body)
-      this.news = isCountOnly ? 'paddles' : 'other'
-    }
-  }
-
-  #mayKeep({ body }: RunResult): boolean {
-    const { size } = this.readers
-    const isShared = this.plan.identity === undefined && size > fewReaders
-    return isShared && !this.hasFailed && body.length <= size * keptLengthPerReader
+  #mayKeep(result: RunResult): boolean {
+    const isShared = this.definition.plan.identity === undefined
+    return isShared && !isFailure(result) && result.body.length <= this.readers.size * keptLengthPerReader
   }
 }

@@ -1,10 +1,14 @@
 /** Live reads on a real server, whose clock stands still. A second server makes the changes that the first cannot see. */
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { liveReadsPerSocketMax, readBodyLengthMax } from '../../../protocol/limits.ts'
 import { operations } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import { eventually, type Frame, type TestClient, TestHouse } from '../../testing/test-server.ts'
-import { catalogueOperations, sharedOperations } from './audience.ts'
+import { ReadAudit } from './read-audit.ts'
+import { RunQueue } from './run-queue.ts'
+
+const listSharedBy = (callers: 'guests' | 'operators'): [string, Operation][] =>
+  Object.entries<Operation>(operations).filter(([, { live }]) => live?.sharedBy?.includes(callers))
 
 let house: TestHouse
 let other: TestHouse
@@ -57,8 +61,11 @@ async function disconnectAll(): Promise<void> {
 }
 
 beforeAll(async () => {
+  // The audit would deliver a change that the keys have missed.
+  vi.spyOn(ReadAudit.prototype, 'start').mockReturnValue()
   house = await TestHouse.open()
   other = await TestHouse.openOn(house.cluster, { settings: { serverId: 'other' } })
+  vi.restoreAllMocks()
 
   const terms = { title: 'Gala', mode: 'silent', closesAt: Date.now() + 3_600_000 }
   saleId = String((await send('POST /sales', terms))['id'])
@@ -147,8 +154,8 @@ test('FRESH3 each shared operation responds to a bidder as it does to anybody', 
   const { token } = await admitGuest()
   await send('POST /bids', { auctionId: `${saleId}:1`, amount: 900 }, token)
 
-  for (const id of sharedOperations) {
-    const path = `${fillIds(operations[id].path)}?lots=1&limit=2`
+  for (const [id, operation] of listSharedBy('guests')) {
+    const path = `${fillIds(operation.path)}?lots=1&limit=2`
     expect(await house.ask(path, { token }), id).toMatchObject({
       status: 200,
       text: (await house.ask(path)).text,
@@ -160,8 +167,8 @@ test('FRESH3 returning operators share a catalogue, which stays live and closed 
   const tokens = await Promise.all(['eva', 'max'].map((name) => house.tokenFor(name, 'operator')))
   const desks = await Promise.all(tokens.map((token) => connect(token)))
 
-  for (const id of catalogueOperations) {
-    const path = `${fillIds(operations[id].path)}?limit=1`
+  for (const [id, operation] of listSharedBy('operators')) {
+    const path = `${fillIds(operation.path)}?limit=1`
     const restored = await Promise.all(desks.map((desk) => readLive(desk, path, { version: 'earlier' })))
     for (const [at, token] of tokens.entries())
       expect(restored[at], id).toMatchObject({ status: 200, body: (await house.ask(path, { token })).text })
@@ -238,7 +245,6 @@ test('FRESH6 a guest resumes an unchanged account without a run, and a changed o
   const auctionId = await house.createAuction()
   await send('POST /bids', { auctionId, amount: 500 }, token)
 
-  // Each read ends in the batch that resumes it, so that no periodic run is counted.
   async function visit(known: readonly Frame[], ended: readonly string[] = []): Promise<Frame[]> {
     const client = await connect(token)
     const reads = paths.map((path, at) => ({
@@ -320,4 +326,48 @@ test('FRESH2 in a crowd, a guest learns of her bid from another device and of be
   await send('POST /bids', { auctionId, amount: 9_000 }, (await admitGuest()).token)
   expect(await findPush(phone, '"outbid"')).toMatchObject({ status: 200 })
   expect(await findPush(office, guest.id)).toMatchObject({ status: 200 })
+})
+
+test("FRESH2 a payment, an arrival and the end of a lot run none of another guest's own reads", async () => {
+  const guest = await admitGuest()
+  const payer = await admitGuest()
+  for (const [at, { token }] of [guest, payer].entries()) {
+    await send('POST /bids', { auctionId: `${saleId}:1${at}`, amount: 500 }, token)
+    await send(`POST /auctions/${saleId}:1${at}/close`)
+  }
+  const { invoices } = await send(`POST ${sale}/invoices`, { bidderId: payer.id })
+  const phone = await connect(guest.token)
+  for (const path of [`${sale}/paddle`, `/buyers/${guest.id}/bills`, `/buyers/${guest.id}/purchases`])
+    expect(await readLive(phone, path)).toMatchObject({ status: 200 })
+  const office = await connect(house.operatorToken)
+  await readLive(office, `${sale}/lots?after=11&limit=1`)
+  const before = await countRuns('account')
+
+  await send(`POST /invoices/${Object(invoices)[0].id}/payments`, { amount: 100, method: 'cash' })
+  await admitGuest()
+  await send(`POST /auctions/${saleId}:12/close`)
+
+  // A list has the longest beat, so any other read would have run by now.
+  await findPush(office, '"passed"')
+  expect(await countRuns('account')).toBe(before)
+
+  await send('POST /house', { paymentInstructions: 'Account 2222' })
+  expect(await findPush(phone, 'Account 2222')).toMatchObject({ status: 200 })
+})
+
+test('FRESH10 the readers of a late lane are told so, and told when it has caught up', async () => {
+  const phone = await connect((await admitGuest()).token)
+  const office = await connect(house.operatorToken)
+  await readLive(phone, `${sale}/paddle`)
+  await readLive(office, `${sale}/paddles`)
+
+  const late = vi
+    .spyOn(RunQueue.prototype, 'findLateness')
+    .mockReturnValue({ lanes: new Set(['account']), clients: new Set() })
+  await phone.find(({ behind }) => behind === true)
+  late.mockRestore()
+  await phone.find(({ behind }) => behind === false)
+
+  expect(phone.all('reads_behind')).toHaveLength(2)
+  expect(office.all('reads_behind')).toEqual([])
 })

@@ -13,7 +13,7 @@ import { problemAnswer } from '../http/answers.ts'
 import { type Budget, clientOf } from '../limits/budget.ts'
 import { describeResponse, type ReadResponse } from '../ws/read-frames.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
-import { needs, type Reader, type RunResult } from './live-read.ts'
+import type { Reader } from './reader.ts'
 
 const fullSocketMs = 50
 
@@ -45,12 +45,8 @@ export class ReadSender {
     this.#context = context
   }
 
-  /** Sends the response, unless the reader has it. Returns false if the reader gets `overloaded` instead. */
-  offer(reader: Reader, result: RunResult): boolean {
-    if (result.run < reader.run) return true
-    reader.run = result.run
-    if (!needs(reader, result)) return true
-
+  /** Returns false if the reader gets `overloaded` instead. */
+  send(reader: Reader, result: ReadResponse): boolean {
     if (this.sent === undefined && this.#hasRoom() && result.body.length <= readBodyLengthMax) {
       this.#sendLast(reader, result, this.#begin(reader, result))
       return true
@@ -69,7 +65,7 @@ export class ReadSender {
       const response = reader.waiting as ReadResponse
       reader.waiting = undefined
 
-      if (needs(reader, response)) await this.#sendParts(reader, response)
+      if (reader.lacks(response)) await this.#sendParts(reader, response)
       this.#release(response)
       if (this.sent === sent) this.sent = undefined
     })

@@ -1,15 +1,21 @@
 /** The engine's own topics: a bidder's bids, the recovery from a failed server, and incidents. */
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
-import { reads } from '../../../state-cluster/engine.ts'
-import { countOwnChanges, runOperation, staffNotice, type TopicSet } from './topic-set.ts'
+import { type Key, reads, type StreamEvent } from '../../../state-cluster/engine.ts'
+import { countOwnChanges, runOperation, type TopicSet } from './topic-set.ts'
 
-const bidsKey = (subject: string): string => `bids ${subject}`
+const publicBidKey = (subject: string): Key => `public-bid ${subject}`
+
+/** One key for each public bid. The feed's keys would count hidden bids too, and several bids in one entry once. */
+export const listPublicBids = (events: readonly StreamEvent[]): Key[] =>
+  events.flatMap((event) => {
+    if (event.type === 'bid_placed') return publicBidKey(event.secret.bidderId)
+    return event.type === 'leading' ? publicBidKey(event.bidderId) : []
+  })
 
 export const engineTopics = {
   sources: {
-    bids: { keys: (_, subject) => [bidsKey(subject)], read: countOwnChanges },
+    bids: countOwnChanges((subject) => [publicBidKey(subject)]),
     recovery: {
-      everyMs: 500,
       async read({ cluster, id }) {
         if (!isId(id)) return null
         // A sale and its lots are in one group.
@@ -18,10 +24,6 @@ export const engineTopics = {
         return reconnectingUntilMs === undefined ? null : { until: reconnectingUntilMs }
       },
     },
-    incidents: { ...staffNotice, read: (reading) => runOperation('listIncidents', reading) },
-  },
-  events: {
-    bid_placed: ({ secret }, { changed }) => changed(bidsKey(secret.bidderId)),
-    leading: ({ bidderId }, { changed }) => changed(bidsKey(bidderId)),
+    incidents: { isPrivate: true, read: (reading) => runOperation('listIncidents', reading) },
   },
 } satisfies TopicSet

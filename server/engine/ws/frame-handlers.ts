@@ -49,7 +49,6 @@ export interface FrameContext extends CommandContext {
     open(session: SocketSession, frame: ClientFrameOf<'read'>): Promise<void>
     end(session: SocketSession, frame: ClientFrameOf<'end_read'>): void
     sync(session: SocketSession, frame: ClientFrameOf<'sync_reads'>): Promise<void>
-    noteBid(subject: string, from: SocketSession): void
   }
   readonly streams: StreamReaders
   readonly topics: {
@@ -216,7 +215,6 @@ function bidHandlers(
     const { frame, session } = asked
     if (typeof outcome !== 'string' && outcome.ok && session.identity !== undefined) {
       context.fanOut.refreshes.afterBid(session.identity.subject, frame.auctionId, session)
-      context.liveReads.noteBid(session.identity.subject, session)
     }
   }
   const handle = (session: SocketSession, frame: BidFrame): void => bid(context, answer, session, frame)

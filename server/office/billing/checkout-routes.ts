@@ -28,6 +28,7 @@ import {
   type TakingView,
 } from '../../../state-cluster/index.ts'
 import { isFeatureOn, readUnlessUnsupported } from '../../engine/access/features.ts'
+import { dependOnDate } from '../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { invalid } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
@@ -52,7 +53,7 @@ export function checkoutHandlers({ clock }: { readonly clock: Clock }) {
     searchCheckout: (call, _, book) => searchCheckout(call, book),
     addInvoiceLine: (call, body, book) => addLine(call, book, body),
     removeInvoiceLine: (call, _, book) => removeLine(call, book),
-    getTill: (call, _, book) => getTill(call, book, clock.nowMs()),
+    getTill: (call, _, book) => getTill(call, book, dependOnDate(call, clock.nowMs())),
   } satisfies Partial<Handlers>
 }
 

@@ -16,6 +16,7 @@ import {
   type SaleView,
 } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
+import { expireAfter } from '../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf, requestOf } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
@@ -97,10 +98,10 @@ async function listBills(context: Context, call: Call<HttpQueryOf<'bills'>>): Pr
 }
 
 /** A sale counts until three days after its last date. Without dates, it counts for 90 days after it was made. */
-function isCurrent({ madeMs, terms }: SaleView, nowMs: number): boolean {
+function findEndMs({ madeMs, terms }: SaleView): number {
   const opens = [terms, ...(terms.sections ?? [])].flatMap(({ opensAtMs }) => opensAtMs ?? [])
   const dates = [...opens, ...listCloses(terms)]
-  return dates.length === 0 ? nowMs < madeMs + 90 * dayMs : nowMs < Math.max(...dates) + 3 * dayMs
+  return dates.length === 0 ? madeMs + 90 * dayMs : Math.max(...dates) + 3 * dayMs
 }
 
 /** A shared bill is charged only to the card of its payer, so a partner is offered none. */
@@ -111,8 +112,10 @@ async function listCardSales(context: Context, call: Call, person: ResolvedPerso
   const found: CardSaleBody[] = []
   for (const sale of await readJoinedSales(cluster, person)) {
     const { id, stage, terms } = sale
-    if (stage === 'draft' || findCards(context, id) === undefined || !isCurrent(sale, context.clock.nowMs()))
-      continue
+    const leftMs = findEndMs(sale) - context.clock.nowMs()
+    if (stage === 'draft' || findCards(context, id) === undefined || leftMs <= 0) continue
+    expireAfter(call, leftMs)
+
     const paddle = await cluster.read(reads.paddle, { saleId: id, bidderId })
     if (paddle?.linkedTo !== undefined || paddle?.status === 'refused' || paddle?.status === 'blocked')
       continue

@@ -1,8 +1,9 @@
 /** The topics of accounts fire for the people whom an event concerns, also if the event does not name them. */
 import { memoize } from 'es-toolkit'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
-import { ClusterError, openSingleNode, reads } from '../../../state-cluster/index.ts'
+import { openSingleNode } from '../../../state-cluster/index.ts'
 import { removeFolder, temporaryFolder } from '../../../tests/support/processes.ts'
+import { LiveUpdates } from '../../engine/live-updates.ts'
 import { TestHouse } from '../../testing/test-server.ts'
 
 const dataDir = temporaryFolder()
@@ -131,21 +132,19 @@ test('ROOM8 the holder of a joined paddle learns of a swap', async () => {
   await expect.poll(paddles, slowly).toBeGreaterThan(0)
 })
 
-test('ROOM8 with state nodes that cannot say whom an event concerns, a collected lot still reaches its buyer', async () => {
-  const read = house.cluster.read.bind(house.cluster)
-  const spy = vi
-    .spyOn(house.cluster, 'read')
-    .mockImplementation((wanted, args) =>
-      wanted.code === reads.bookChanges.code
-        ? Promise.reject(new ClusterError('unsupported', 'an older state node'))
-        : read(wanted, args),
-    )
-  onTestFinished(() => spy.mockRestore())
+test('ROOM8 with state nodes that report no keys, a collected lot still reaches its buyer', async () => {
   const invoice = await issueInvoice(await sellLot('cy'))
   const holdings = await listen('holdings', 'cy')
+  const { deliver } = LiveUpdates.prototype
+  const spy = vi.spyOn(LiveUpdates.prototype, 'deliver').mockImplementation(function (
+    this: LiveUpdates,
+    { keys: _, ...batch },
+  ) {
+    deliver.call(this, batch)
+  })
+  onTestFinished(() => spy.mockRestore())
 
   await post(`/invoices/${invoice.id}/collection`, { collected: true })
 
-  await expect.poll(holdings, slowly).toBe(1)
-  expect(spy).toHaveBeenCalledWith(reads.billingFeed, expect.anything())
+  await expect.poll(holdings, slowly).toBeGreaterThan(0)
 })

@@ -8,7 +8,6 @@ import type { Engine } from '../../engine/feature.ts'
 import { jsonAnswer } from '../../engine/http/answers.ts'
 import { acceptsCoding } from '../../engine/http/compression.ts'
 import type { Handlers } from '../../engine/http/route.ts'
-import { omitPaddles } from '../../engine/live/live-read.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 
 const screensKept = 64
@@ -44,20 +43,21 @@ export function firstScreenHandlers({ catalogues, findRoute }: Pick<Engine, 'cat
       const [site, sale, index] = await Promise.all([
         findRoute('showSignInMethods').handle(inner, ''),
         findRoute('showSale').handle(inner, ''),
-        catalogues.read(saleView),
+        catalogues.read(saleView, call),
       ])
       const refusal = [site, sale].find(({ status }) => status !== 200)
       if (refusal !== undefined) return refusal
 
+      const saleBody: FirstScreen['sale'] = JSON.parse(sale.body as string)
       const buildScreen = (): FirstScreen => ({
         site: JSON.parse(site.body as string),
-        sale: JSON.parse(sale.body as string),
+        sale: saleBody,
         index: { summary: index.summary, lots: index.search({}) },
         cards: index.listFirstCards(cardsMax),
       })
 
       // Every arrival changes the count of paddles, so guests could share nothing if the tag covered it.
-      const heading = site.body + omitPaddles(sale.body as string)
+      const heading = site.body + JSON.stringify({ ...saleBody, paddles: 0 })
       let shared = sharedBySale.get(saleView.id)
       if (shared?.heading !== heading || shared.summary !== index.summary) {
         const screen = buildScreen()

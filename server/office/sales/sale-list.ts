@@ -6,6 +6,7 @@ import type { SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.t
 import { placeOfSale, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isStaff } from '../../engine/access/policy.ts'
 import { maySeeSale } from '../../engine/access/sale-access.ts'
+import { expireAfter } from '../../engine/dependencies.ts'
 import { jsonAnswer } from '../../engine/http/answers.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
@@ -26,8 +27,13 @@ export async function listSales(call: Call<HttpQueryOf<'sales'>>, nowMs: number)
     staffed === undefined
       ? maySeeSale(identity, sale) && !sale.isHidden && !isPractice(sale.id)
       : isStaff(identity, sale)
-  const isWanted = (sale: SaleView): boolean =>
-    (current === undefined || isCurrent(sale, nowMs)) && isShown(sale)
+  function isWanted(sale: SaleView): boolean {
+    if (current === undefined) return isShown(sale)
+    if (!isCurrent(sale, nowMs)) return false
+    const { closesAtMs = Number.POSITIVE_INFINITY } = sale.terms
+    expireAfter(call, closesAtMs + currentAfterCloseMs - nowMs)
+    return isShown(sale)
+  }
   const describe = (sale: SaleView): SaleBody => ({
     ...saleBody(sale, identity),
     ...(staffed !== undefined && { createdAt: sale.madeMs }),

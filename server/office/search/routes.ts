@@ -15,10 +15,11 @@ import type {
 } from '../../../protocol/office/office-search.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findPracticeSale, isPractice } from '../../../protocol/sales/practice.ts'
-import { type Cluster, ClusterError, reads, type SaleView } from '../../../state-cluster/index.ts'
+import { type Cluster, ClusterError, keys, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isPeopleOn } from '../../engine/access/features.ts'
 import { isStaff, listPermissions, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
+import { dependOnKeys } from '../../engine/dependencies.ts'
 import type { Engine } from '../../engine/feature.ts'
 import { wireView } from '../../engine/frames/frames.ts'
 import { jsonAnswer } from '../../engine/http/answers.ts'
@@ -83,6 +84,9 @@ export function searchHandlers({ catalogues, clusterFor }: Engine) {
       const search = { ...parseWanted(query.q), cluster, identity, sales, chosen, practiceSale }
       const seeks = (kind: Wanted['kind']): boolean => search.text !== '' && (search.kind ?? kind) === kind
       const none: Found<never> = { items: [] }
+
+      // The indexes of lots and of invoice numbers are shared.
+      dependOnKeys(search, [keys.listings, keys.books])
       const isFirst = query.after === undefined
       const [invoices, people] = await Promise.all([
         isFirst && seeks('invoice') ? findInvoices(search, numbers) : none,

@@ -8,12 +8,12 @@ import { describeDifference } from '../pages/compare.ts'
 import type { Mishap } from '../pages/network.ts'
 import type { PageWindow } from '../pages/window.ts'
 import { operator } from '../steps.ts'
-import type { Move, PageMove } from '../stories/moves.ts'
+import type { Move, PageMove, Reader } from '../stories/moves.ts'
 import type { Stage } from '../stories/stage.ts'
 import type { View } from '../stories/view.ts'
 import type { Violation } from './observer.ts'
 
-/** Allows for the server's slowest timer on a busy machine. */
+/** Allows for a reconnect on a busy machine. */
 const catchUpTimeoutMs = 20_000
 const comparedTogether = 6
 
@@ -38,7 +38,7 @@ export class OpenPages {
   }
 
   async play(move: Move, page: PageMove, view: View): Promise<Violation[]> {
-    if (page.act === 'compare') return await this.#compareAll()
+    if (page.act === 'compare') return [...(await this.#compareAll()), ...this.#listMisses()]
     if (page.act === 'open') await this.#open(move, page, view)
     else
       for (const { opening, tab } of this.#pages) if (opening.reader === page.reader) tab.network.disconnect()
@@ -55,7 +55,7 @@ export class OpenPages {
   }
 
   async #open(move: Move, opening: Opening, view: View): Promise<void> {
-    const { cast, deployment } = this.#stage
+    const { cast } = this.#stage
     const { address, reader } = opening
     const random = new Random(move.seed, 0)
     const personId = cast.findId(move.guest)
@@ -68,8 +68,7 @@ export class OpenPages {
     const hash = address
       .replace('PERSON', encodeURIComponent(personId))
       .replace('/ID', `/${encodeURIComponent(ids[findRecordKind(address)] ?? id)}`)
-    const device = reader === 'visitor' ? undefined : cast.listDevices(reader).at(-1)
-    const token = reader === 'olga' ? await deployment.findToken(operator) : device?.secret
+    const token = await this.#findToken(reader)
 
     let mishap: Mishap | undefined
     if (opening.mishap !== undefined) {
@@ -79,6 +78,21 @@ export class OpenPages {
       mishap = { kind: opening.mishap, at: 1 + random.below(Math.max(1, trial.network.readCount)) }
     }
     this.#pages.add({ opening, hash, token, tab: await this.#browser.open(hash, token, mishap) })
+  }
+
+  async #findToken(reader: Reader): Promise<string | undefined> {
+    const { cast, deployment } = this.#stage
+    if (reader === 'olga') return await deployment.findToken(operator)
+    if (reader === 'manager') return await deployment.findToken(cast.manager)
+    return reader === 'visitor' ? undefined : cast.listDevices(reader).at(-1)?.secret
+  }
+
+  #listMisses(): Violation[] {
+    return this.#stage.deployment.takeMissedReads().map((name) => ({
+      law: 12,
+      rule: `a key announces every change to ${name}`,
+      detail: `only the audit found a change to ${name}`,
+    }))
   }
 
   async #compareAll(): Promise<Violation[]> {

@@ -5,7 +5,7 @@ import { pickWeighted } from '../choices.ts'
 import { addresses, findRecordKind, isForStaff } from '../pages/addresses.ts'
 import type { Move, PageMove, Reader } from './moves.ts'
 
-const jobHolders: readonly Reader[] = ['vera', 'carl', 'sol']
+const jobHolders: readonly Reader[] = ['vera', 'carl', 'sol', 'manager']
 
 /** Guests spend their evening on these pages. */
 const weigh = (address: string): number => (/^#\/(auction|bids|invoice|sale)\b/.test(address) ? 6 : 1)

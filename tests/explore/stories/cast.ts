@@ -50,6 +50,11 @@ export class Cast {
     this.serial = serial
   }
 
+  /** Manages the gala without an operator's rights, and only reads pages. */
+  get manager(): { readonly subject: string; readonly role: 'seller' } {
+    return { subject: `manager-${this.serial}`, role: 'seller' }
+  }
+
   findId(name: string): string {
     return this.ids.get(name) ?? 'nobody'
   }

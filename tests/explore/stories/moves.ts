@@ -52,7 +52,7 @@ export interface Fault {
   readonly at: number
 }
 
-export type Reader = Name | 'visitor'
+export type Reader = Name | 'manager' | 'visitor'
 
 /** Opens a page and leaves it open, takes a reader's pages offline for one move, or compares all pages with fresh copies. */
 export type PageMove =

@@ -102,5 +102,7 @@ export async function setScene(stage: Stage): Promise<void> {
     await must('olga', `/sales/${id}/giving`, { donations: true }, 'PATCH')
     for (const [name, given] of Object.entries(jobs))
       await must('olga', `/sales/${id}/staff/${cast.findId(name)}`, { jobs: given }, 'PUT')
+    await must('olga', `/sales/${id}/staff/${cast.manager.subject}`, { jobs: ['manager'] }, 'PUT')
+    await stage.deployment.findToken(cast.manager)
   }
 }

@@ -30,7 +30,11 @@ export class Theatre {
     work: (theatre: Theatre) => Promise<Result>,
   ): Promise<Result> {
     return await Deployment.use({ ...build, isInstrumented: true }, async (deployment) => {
-      const browser = await Browser.start(build.main ?? builtMain(), deployment)
+      const browser = await Browser.start(build.main ?? builtMain(), {
+        get url() {
+          return deployment.pagesUrl
+        },
+      })
       return await work(new Theatre(deployment, browser, coverage)).finally(() => browser?.stop())
     })
   }

@@ -91,14 +91,18 @@ export class AccessServer {
     await this.send('otherSeller', 'PUT', `/sales/${other['id']}/staff/otherManager`, { jobs: ['manager'] })
   }
 
+  get url(): string {
+    return (this.#server as RunningServer).url
+  }
+
   async stop(): Promise<void> {
     await this.#server?.close()
     await rm(this.#dataDir, { recursive: true, force: true })
   }
 
   async send(caller: Caller, method: string, path: string, body?: object, key?: string): Promise<Sent> {
-    const token = await this.#readToken(caller)
-    const response = await fetch(`${this.#server?.url}${path}`, {
+    const token = await this.readToken(caller)
+    const response = await fetch(`${this.url}${path}`, {
       method,
       redirect: 'manual',
       headers: {
@@ -121,7 +125,7 @@ export class AccessServer {
     return sent.body
   }
 
-  async #readToken(caller: Caller): Promise<string | undefined> {
+  async readToken(caller: Caller): Promise<string | undefined> {
     const role = callerRoles[caller]
     if (role !== undefined && !this.#tokens.has(caller)) {
       const subject = caller === 'consignor' ? this.consignorId : caller

@@ -14,6 +14,7 @@ import {
 import { type BillingBookView, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { may, seesAllPayers } from '../../../engine/access/policy.ts'
+import { dependOnDate } from '../../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { identityOf, invalid } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -56,12 +57,16 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
   const { clock, cluster, exportPace } = context
   let running = 0
 
-  async function withReader(use: (reader: AccountsReader) => Promise<HttpAnswer>): Promise<HttpAnswer> {
+  /** A response that can be a live read passes its call's cluster as `source`. */
+  async function withReader(
+    use: (reader: AccountsReader) => Promise<HttpAnswer>,
+    source = cluster,
+  ): Promise<HttpAnswer> {
     if (running >= accountsExportsMax)
       return problemAnswer('overloaded', { detail: 'too many exports are running: try again shortly' })
     running += 1
     try {
-      return await use(new AccountsReader(cluster, exportPace))
+      return await use(new AccountsReader(source, exportPace))
     } catch (error) {
       if (error instanceof TooLargeError) return problemAnswer('limit_exceeded', { detail: error.message })
       throw error
@@ -70,11 +75,15 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
     }
   }
 
-  const withAccounts = (book: BillingBookView, use: (reader: AccountsReader) => Promise<HttpAnswer>) =>
+  const withAccounts = (
+    book: BillingBookView,
+    use: (reader: AccountsReader) => Promise<HttpAnswer>,
+    source = cluster,
+  ) =>
     withReader(async (reader) => {
-      await linkConsignors(cluster, book.id)
+      await linkConsignors(source, book.id)
       return use(reader)
-    })
+    }, source)
 
   return {
     exportSaleAccounts: (call, _, book) =>
@@ -107,16 +116,24 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
       })
     },
 
-    showClearingAccount: () =>
-      withReader(async (reader) => jsonAnswer(200, await readClearing(cluster, reader))),
-    showTaxReport: ({ query }) => withReader((reader) => answerTaxReport(context, reader, query)),
+    showClearingAccount: (call) =>
+      withReader(async (reader) => jsonAnswer(200, await readClearing(call.cluster, reader)), call.cluster),
+    showTaxReport: (call) =>
+      withReader(
+        (reader) => answerTaxReport({ clock, cluster: call.cluster }, reader, call.query),
+        call.cluster,
+      ),
     exportTaxReport: ({ query }) => withReader((reader) => answerTaxReport(context, reader, query)),
 
-    showSaleTotals: (_call, _body, book) =>
-      withAccounts(book, async (reader) => {
-        const totals = computeTotals(await readRecords(reader, book))
-        return jsonAnswer(200, { ...totals, unsettled: await readUnsettled(cluster, book.id) })
-      }),
+    showSaleTotals: (call, _body, book) =>
+      withAccounts(
+        book,
+        async (reader) => {
+          const totals = computeTotals(await readRecords(reader, book))
+          return jsonAnswer(200, { ...totals, unsettled: await readUnsettled(call.cluster, book.id) })
+        },
+        call.cluster,
+      ),
 
     exportSaleWorkbook: (call, _, book) =>
       withAccounts(book, async (reader) => {
@@ -133,13 +150,14 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
 
 /** Responds with JSON unless the query has a `format`. */
 async function answerTaxReport(
-  { clock, cluster }: Context,
+  { clock, cluster }: Pick<Context, 'clock' | 'cluster'>,
   reader: AccountsReader,
   query: Partial<HttpQueryOf<'taxReportFile'>>,
 ): Promise<HttpAnswer> {
   if (!(await isFeatureOn(cluster, 'invoices'))) return invoicesOffAnswer()
   const { timeZone } = await readIssuer(cluster)
-  const { format, to = formatLocalDate(clock.nowMs(), timeZone), from = findQuarterStart(to) } = query
+  const today = formatLocalDate(dependOnDate({ cluster }, clock.nowMs()), timeZone)
+  const { format, to = today, from = findQuarterStart(to) } = query
   const report = await readTaxReport(reader, { from, to, timeZone })
   if (report === undefined)
     return invalid('from must not be after to, and both must be in the years 1970 to 2999')

@@ -8,8 +8,9 @@ import type {
   CustomerTransferBody,
   OpenItem,
 } from '../../../../protocol/office/billing/customers.ts'
-import { ClusterError } from '../../../../state-cluster/index.ts'
+import { ClusterError, keys } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
+import { dependOnDate, dependOnKeys } from '../../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'
@@ -68,7 +69,9 @@ export function customerHandlers(context: PaymentContext) {
       })
   return {
     listDebtors: (call) =>
-      withAccounts(call, async () => jsonAnswer(200, await readDebtors(call, context.clock.nowMs()))),
+      withAccounts(call, async () =>
+        jsonAnswer(200, await readDebtors(call, dependOnDate(call, context.clock.nowMs()))),
+      ),
     showCustomerAccount: (call) =>
       withCustomer(call, async (customer) =>
         jsonAnswer(200, await describeAccount({ context, job, call, customer }, customer.items)),
@@ -96,8 +99,9 @@ const rereadItems = async ({ call, customer }: Visit): Promise<Item[]> =>
 
 async function describeAccount(visit: Visit, items: readonly Item[]): Promise<CustomerAccountBody> {
   const { call, context, customer } = visit
+  dependOnKeys(call, [keys.intents])
   const { timeZone } = await readIssuer(call.cluster)
-  const countDays = createAgeCounter(context.clock.nowMs(), timeZone)
+  const countDays = createAgeCounter(dependOnDate(call, context.clock.nowMs()), timeZone)
   const describe = (item: Item): OpenItem => ({
     ...pick(item, ['kind', 'amount', 'invoiceId', 'number', 'waiting', 'carried', 'withheld']),
     ...pick(item.book, ['title', 'currency']),

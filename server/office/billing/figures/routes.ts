@@ -6,9 +6,10 @@ import type {
   SaleProgress,
   SaleProgressBody,
 } from '../../../../protocol/office/billing/figures.ts'
-import { ClusterError, reads, type SaleView } from '../../../../state-cluster/index.ts'
+import { ClusterError, keys, listPriceKeys, reads, type SaleView } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { isStaff, may } from '../../../engine/access/policy.ts'
+import { dependOnKeys } from '../../../engine/dependencies.ts'
 import type { Engine } from '../../../engine/feature.ts'
 import { jsonAnswer } from '../../../engine/http/answers.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -43,6 +44,7 @@ export function figuresHandlers({ clusterFor, readAuctionTime }: Engine) {
       const seesBidders = seesMoney || may(identity, 'desk.read', sale)
       const hasInvoices = await isFeatureOn(call.cluster, 'invoices')
 
+      dependOnKeys(call, [...listPriceKeys(sale.id), keys.book(sale.id), keys.paddles(sale.id), keys.moment])
       const [figures, unsettled] = await Promise.all([
         readFigures(sale),
         seesMoney && hasInvoices ? readUnsettled(call.cluster, sale.id) : undefined,

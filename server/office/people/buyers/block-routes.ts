@@ -30,7 +30,7 @@ const roundsMax = 8
 export function blockHandlers(cluster: Cluster): Pick<Handlers, 'blockBidder' | 'listBlocked'> {
   return {
     blockBidder: (call, body) => blockBidder(cluster, call, body),
-    listBlocked: (call) => listBlocked(cluster, call),
+    listBlocked: (call) => listBlocked(call.cluster, call),
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Whom the events of books concern. Servers use it to tell open pages that something has changed.
+ * Whom the events of books concern. It decides which keys they touch, and so whose open pages are updated.
  *
  * A declaration is neither stored nor hashed, so it can be corrected without a numbered feature.
  * Source: docs/reference/spec.md ROOM8.

@@ -138,7 +138,7 @@ const billingFeed = readOfGroup({
     sharers: added(list(id<SubjectId>())),
   }),
   scope: ({ groupId }) => ({ groupId }),
-  dependsOn: () => allBookKeys,
+  dependsOn: () => [...allBookKeys, keys.moment],
   run({ state }, { after, fromMs, limit, types }) {
     const from = after ?? (fromMs === undefined ? 0 : findFeedStart(state, fromMs))
     const timeline = timelineOf(state.house.timelineEpoch)

@@ -196,7 +196,7 @@ export class Sales {
     sale.task = task
     if (task.isDone) this.busy.delete(sale.id)
     else this.busy.add(sale.id)
-    this.changes.touchQuietly(sale)
+    this.changes.touch(sale)
   }
 
   /** The sales that have an unfinished task, in order of ids. */

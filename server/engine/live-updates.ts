@@ -1,0 +1,68 @@
+/**
+ * Assembles everything that keeps reads and topics current.
+ *
+ *   an entry ─► the keys that it touched ─► feed ─┐
+ *                                                 ├─► ReadRegistry ─► RunQueue ─► run again ─► push if different
+ *   a run ────► the keys that it read ────────────┘
+ *
+ * Source: docs/internals/load.md, "Live reads"; docs/reference/spec.md FRESH2, FRESH11.
+ */
+import type { Scheduler } from '../../lib/runtime/scheduler.ts'
+import { type FeedBatch, keys } from '../../state-cluster/engine.ts'
+import { LiveReads, type LiveReadsContext } from './live/live-reads.ts'
+import { ReadAudit } from './live/read-audit.ts'
+import { ReadRegistry, type RegistryContext } from './live/read-registry.ts'
+import { RunQueue } from './live/run-queue.ts'
+import type { EngineOptions } from './server-options.ts'
+import { Topics, type TopicsContext } from './topics/topics.ts'
+
+/** While the feed comes from a state node that reports no keys, everything counts as changed this often. */
+const withoutKeysMs = 2_000
+
+type LiveContext = Omit<LiveReadsContext & TopicsContext & RegistryContext, 'registry' | 'runs' | 'queue'> &
+  Pick<EngineOptions, 'cluster' | 'logger'> & { readonly scheduler: Scheduler }
+
+export class LiveUpdates {
+  readonly reads: LiveReads
+  readonly topics: Topics
+  readonly #registry: ReadRegistry
+  #hasMissedKeys = false
+
+  constructor(context: LiveContext) {
+    const { clock, cluster, logger, metrics, scheduler } = context
+    const runs = new RunQueue(clock, scheduler)
+    const queue = scheduler.openQueue()
+    const registry = new ReadRegistry({ ...context, runs, queue })
+    this.#registry = registry
+    this.reads = new LiveReads({ ...context, registry, runs, queue })
+    this.topics = new Topics({ ...context, registry })
+
+    const hasKeys = (): boolean => !this.#hasMissedKeys && cluster.lacksKeys?.() !== true
+    registry.repeat(withoutKeysMs, () => {
+      if (!hasKeys()) this.touchEverything()
+      this.#hasMissedKeys = cluster.lacksKeys?.() === true
+    })
+
+    const missed = (read: string): void => {
+      metrics.liveReadMisses.add(1)
+      logger.warn('live_read_missed', { read })
+    }
+    new ReadAudit({ registry, runs, hasKeys, missed }).start()
+  }
+
+  deliver({ events, keys: touched }: FeedBatch): void {
+    if (touched === undefined) this.#hasMissedKeys = true
+    else this.#registry.touch(touched)
+    this.topics.count(touched ?? [], events)
+  }
+
+  /** Call after a gap in the feed, or a change of this server's settings. */
+  touchEverything(): void {
+    this.#registry.touch([keys.everything])
+    this.topics.count([keys.everything], [])
+  }
+
+  stop(): void {
+    this.#registry.stop()
+  }
+}
