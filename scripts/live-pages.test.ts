@@ -58,7 +58,7 @@ const rules: readonly Rule[] = [
     isBrokenBy: ({ callee }) => callee.endsWith('.listen'),
     examples: ["session.listen('office', id, reload)"],
     exceptions: {
-      'No route reports that bidders are reconnecting': ['desk/controls.tsx'],
+      'No route reports that bidders are reconnecting': ['staff/recovery.tsx'],
       'The route with the total raised is too large to push to a whole room': ['giving/giving-feed.ts'],
     },
   },

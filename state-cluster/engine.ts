@@ -68,5 +68,11 @@ export { archiveAfterMsDefault } from './machine/engine/house/house.ts'
 export type { HouseView, RevokedTokens } from './machine/engine/house/view.ts'
 export { proofsPerReadMax } from './machine/engine/ledger/reads.ts'
 export { replayAuction } from './machine/engine/ledger/replay.ts'
+export {
+  type Conducted,
+  hashBidder,
+  movingBiddersMax,
+  type SentAway,
+} from './machine/engine/owners/commands.ts'
 export { reads } from './machine/engine-reads.ts'
 export type { OutboxEntry } from './machine/outbox.ts'

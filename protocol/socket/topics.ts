@@ -1,5 +1,6 @@
 /** The values that a server pushes to the sockets that listen to them. Source: docs/reference/protocol.md, "Topics". */
 
+import type { WaitReason } from '../auctions/recovery.ts'
 import type { WatchersBody } from '../http/page-answers.ts'
 import type { ReachedLimitsBody } from '../http/reached-limits.ts'
 import type { CustomerAccountBody } from '../office/billing/customers.ts'
@@ -34,8 +35,8 @@ export interface TopicValues {
   readonly unfinished: UnfinishedWorkBody
   readonly limits: ReachedLimitsBody
   readonly problems: string
-  /** Null unless the clients of a failed server are being given time to reconnect. */
-  readonly recovery: { readonly until: number }
+  /** Null unless lots stay open after a failure or an overload. While `waitsFor` is present, `until` keeps moving. */
+  readonly recovery: { readonly until: number; readonly waitsFor?: WaitReason }
 }
 
 export type TopicKind = keyof TopicValues

@@ -8,7 +8,7 @@ import type { FindStaffed } from './access/policy.ts'
 import type { Policy } from './access/rules.ts'
 import type { Arrivals } from './arrivals.ts'
 import type { Admission } from './auth/admission.ts'
-import type { Tokens } from './auth/auth.ts'
+import type { Identity, Tokens } from './auth/auth.ts'
 import type { SessionRecords } from './auth/ended-tokens.ts'
 import type { Catalogues } from './catalogue/catalogues.ts'
 import type { Faults } from './faults.ts'
@@ -102,7 +102,7 @@ export interface Engine extends Omit<EngineOptions, 'metrics'> {
   readonly isDraining: () => boolean
   readonly isCutOff: () => boolean
   /** Counts a session without a socket as a client of this server for a while. */
-  readonly notePollingClient: () => void
+  readonly notePollingClient: (identity: Identity) => void
   /** Brings all live reads up to date with this server's settings. */
   readonly settingsChanged: () => void
   /** Applies the latest revocations to this server. */

@@ -17,10 +17,10 @@ import { passingTraces } from '../../lib/runtime/traces.ts'
 import type { GroupId, ServerId } from '../../protocol/ids.ts'
 import type { OperationId } from '../../protocol/operations/index.ts'
 import type { FrameId } from '../../protocol/socket/client-frames.ts'
-import { type Cluster, ClusterError, reads } from '../../state-cluster/engine.ts'
+import type { Cluster } from '../../state-cluster/engine.ts'
 import { Arrivals } from './arrivals.ts'
 import { Admission } from './auth/admission.ts'
-import type { Tokens } from './auth/auth.ts'
+import type { Identity, Tokens } from './auth/auth.ts'
 import { Revocations } from './auth/revocations.ts'
 import { keepOperatorToken, operatorFile } from './auth/secrets.ts'
 import { type OpenedTokens, openTokens } from './auth/tokens.ts'
@@ -52,6 +52,7 @@ import { type ServerMetrics, serverMetrics } from './metrics.ts'
 import { loadPages, type Pages } from './pages/pages.ts'
 import type { EngineOptions, RunningEngine, ServerLoad } from './server-options.ts'
 import { listOrigins, listOtherUrls, parseServerUrl, type ServerUrl } from './server-urls.ts'
+import { ServiceWatch } from './service-watch.ts'
 import type { TopicSet } from './topics/topic-set.ts'
 import { BookFanOut } from './ws/books.ts'
 import { Commands } from './ws/commands.ts'
@@ -69,8 +70,6 @@ import { TaskScheduler } from './ws/task-scheduler.ts'
 const closeGraceMs = 5000
 /** The shortest pause between two checks of the sockets; usually it is a quarter of a heartbeat. */
 const tendMsMin = 25
-/** A polling session sends a heartbeat every five seconds, and counts as a client for this long after each. */
-const pollingClientMs = 20_000
 
 /**
  * Rejects with `ListenError`, `EdgeUnavailableError`, `TlsFilesError` or `SecretFileError`, and then leaves
@@ -133,6 +132,7 @@ class Server<O extends Office> {
   readonly #following: Following
   readonly #exportPace: ExportPace
   readonly #cutOff: CutOffWatch
+  readonly #service: ServiceWatch
   readonly #readServerUrls: () => readonly ServerUrl[]
   #endFeeds: readonly (() => void)[] = []
   #listener: Listener | undefined
@@ -142,10 +142,8 @@ class Server<O extends Office> {
   #isDraining = false
   /** The last server's clients are still waiting for it after the drain has sent them away. */
   #hadClientsAtDrain = false
-  #lastPolledMs = Number.NEGATIVE_INFINITY
   /** Whether new bids are refused. */
   #isEnding = false
-  #hasReleased = false
   #draining: Promise<void> | undefined
   #closing: Promise<void> | undefined
 
@@ -162,7 +160,8 @@ class Server<O extends Office> {
     this.#admission = new Admission(config)
     this.#bids = new Tally(clock)
     this.#scheduler = findScheduler({ clock })
-    this.#backlog = new Backlog(clock, this.#scheduler.bids)
+    this.#service = new ServiceWatch(clock)
+    this.#backlog = new Backlog(clock, this.#scheduler.bids, (bidder) => this.#service.noteRefusal(bidder))
     this.#following = new Following(options.traces ?? passingTraces, clock, config.logRequests)
     this.#exportPace = new ExportPace(clock)
     this.#houseTime = new HouseTime(clock)
@@ -416,6 +415,7 @@ class Server<O extends Office> {
         sessionCount: () => this.#gateway.sessionCount,
         limits: config,
       }),
+      service: this.#service,
       opened: () => {
         for (const group of this.#groups) group.reportClients()
       },
@@ -440,6 +440,7 @@ class Server<O extends Office> {
         stamped: this.#houseTime.stamped.bind(this.#houseTime),
       }),
       hasClients: () => this.#hadClientsAtDrain || this.#hasClients(),
+      service: this.#service,
       fault: this.#faults.reportBackground,
       // Buyers are stored in the first group, so the others cannot tell who has a webhook.
       webhooksOnly: (sink === undefined || sink.webhooksOnly === true) && groupId === cluster.groups[0],
@@ -489,8 +490,8 @@ class Server<O extends Office> {
       readAuctionTime: () => this.#houseTime.nowMs(),
       isDraining: () => this.#isDraining,
       isCutOff: () => this.#cutOff.isCutOff,
-      notePollingClient: () => this.#notePollingClient(),
       settingsChanged: () => this.#live.touchEverything(),
+      notePollingClient: (identity) => this.#notePollingClient(identity),
       revoked: () => this.#revocations.look(),
       watchWrites: () => this.#http.watchWrites(),
       watchersOf: (auctionId) => this.#watchers.of(auctionId),
@@ -564,12 +565,11 @@ class Server<O extends Office> {
 
   /** Whether anybody would need time to reconnect if this server failed. */
   #hasClients(): boolean {
-    const sincePollMs = this.#options.clock.monotonicMs() - this.#lastPolledMs
-    return this.#gateway.sessionCount > 0 || sincePollMs < pollingClientMs
+    return this.#gateway.sessionCount > 0 || this.#service.hasPollingClients
   }
 
-  #notePollingClient(): void {
-    this.#lastPolledMs = this.#options.clock.monotonicMs()
+  #notePollingClient(identity: Identity): void {
+    this.#service.notePoll(identity)
     for (const group of this.#groups) group.reportClients()
   }
 
@@ -617,20 +617,19 @@ class Server<O extends Office> {
     this.#http.isDraining = true
     this.#options.logger.info('server_draining', { graceMs, sockets: gateway.sessionCount })
     gateway.announceDrain(graceMs)
-    const released = this.#hasSuccessor().then((isThere) => (isThere ? this.#release() : undefined))
+    const released = this.#release()
     await gateway.untilEmpty(graceMs)
-    await released
     this.#listener?.edge.stopListening()
     this.#isEnding = true
     await Promise.all([this.#bids.untilZero(closeGraceMs), this.#http.untilIdle(closeGraceMs)])
     gateway.closeAll(1012)
     await gateway.untilEmpty(closeGraceMs)
+    await released
   }
 
   async #close(): Promise<void> {
     const { url } = this
     await this.#drainOnce(0)
-    if (!this.#hasReleased) await this.#release()
     for (const end of this.#endFeeds) end()
     this.#cancelTending()
     this.#live.stop()
@@ -644,23 +643,9 @@ class Server<O extends Office> {
     this.#options.logger.info('server_closed', { url })
   }
 
+  /** The last server gives up its lots too, because none may close while their bidders are being sent away. */
   async #release(): Promise<void> {
-    this.#hasReleased = true
     this.#released.abort()
     await Promise.all(this.#groups.map((group) => group.release()))
-  }
-
-  /** Whether another live server can take over this server's auctions. */
-  async #hasSuccessor(): Promise<boolean> {
-    const { cluster, config } = this.#options
-    try {
-      const all = await Promise.all(cluster.groups.map((groupId) => cluster.read(reads.owners, { groupId })))
-      return all.every(({ servers }) =>
-        servers.some(({ serverId, standing }) => standing === 'live' && serverId !== config.serverId),
-      )
-    } catch (error) {
-      if (error instanceof ClusterError) return false
-      throw error
-    }
   }
 }

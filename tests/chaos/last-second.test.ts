@@ -1,4 +1,4 @@
-/** Three rounds of the last-second chaos test with real processes. The simulator and `npm run chaos -- last-second` try them all. */
+/** Four rounds of the last-second chaos test with real processes. The simulator and `npm run chaos -- last-second` try them all. */
 import { expect, test } from 'vitest'
 import { testSeed } from '../support/seed.ts'
 import { describeReport, optionsOfTest, splitMisses } from './drill.ts'
@@ -9,8 +9,9 @@ test('FAIR3 no bid that was sent in time is late when a server or a whole machin
     ['other server', 'freeze'],
     ['machine', 'kill'],
     ['leader', 'freeze'],
+    ['other server', 'stop'],
   ] as const
   const report = await playLastSeconds(failures, optionsOfTest(testSeed))
   expect(splitMisses(report).faults, describeReport(report)).toEqual([])
-  expect(report.counts).toMatchObject({ failures: 3, lost: 0, refusedAsLate: 0, neverJudged: 0 })
+  expect(report.counts).toMatchObject({ failures: 4, lost: 0, refusedAsLate: 0, neverJudged: 0 })
 })

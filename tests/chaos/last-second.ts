@@ -28,16 +28,26 @@ import { type Drill, type DrillOptions, type DrillReport, openLimits, tooSlow } 
 import { actingMonitor } from './faults.ts'
 import { pause } from './load.ts'
 import { Namespaces } from './network.ts'
+import { playSlowReturn, starve } from './slow-return.ts'
 
 const roles = ['owner', 'other server', 'leader', 'follower', 'monitor', 'machine'] as const
 const kinds = ['kill', 'freeze', 'cut', 'cut incoming', 'cut outgoing', 'cut from leader'] as const
-export type Failure = readonly [role: (typeof roles)[number], kind: (typeof kinds)[number]]
+/** Only servers suffer these, and their bidders know no other address. */
+const serverKinds = ['stop', 'starve'] as const
+export type Failure = readonly [
+  role: (typeof roles)[number],
+  kind: (typeof kinds)[number] | (typeof serverKinds)[number] | 'slow return',
+]
 
 const names = ['node-1', 'node-2', 'node-3', 'server-1', 'server-2', 'monitor-1', 'monitor-2']
 /** When the lots close after the failure. The first is the hardest, and helps the others, so each further run leaves out one more. */
 const leadsMs = [1_300, 2_200, 4_000, 7_000, 10_000]
 /** The time for creating and watching a round's lots. */
 const setUpMs = 3_000
+/** These lots close once a starved server's stalls have become usual, at every phase of a stall. */
+const starvedLeadsMs = Array.from({ length: 9 }, (_, at) => 10_000 + 400 * at)
+/** How long a server stays away after a planned stop. */
+const stoppedMs = 7_000
 const staleMsMax = 5_500
 
 type Network = 'sockets' | 'polling'
@@ -81,10 +91,11 @@ export class LastSecondBidders {
     fail: () => void,
     closesAfterMs: readonly number[] = leadsMs,
     networks: readonly Network[] = ['sockets', 'polling'],
+    knowsOthers = true,
   ): Promise<void> {
     const operator = connectHttp(this.#urls[0] as string, this.#operatorToken)
     const bidders = await Promise.all(
-      this.#urls.flatMap((url) => networks.map((network) => this.#connect(url, network))),
+      this.#urls.flatMap((url) => networks.map((network) => this.#connect(url, network, knowsOthers))),
     )
     const failsAt = Date.now() + setUpMs
     const lots = await Promise.all(closesAfterMs.map((ms) => createLot(operator, failsAt + ms)))
@@ -123,7 +134,7 @@ export class LastSecondBidders {
       this.#accepted.push({ token, auctionId, record: { ...bid, outcome: 'accepted', seq: outcome.seq } })
   }
 
-  async #connect(url: string, network: Network): Promise<Bidder> {
+  async #connect(url: string, network: Network, knowsOthers: boolean): Promise<Bidder> {
     const key = randomUUID() as RequestId
     const { token } = await persist(() => connectHttp(url).registerBuyer({ name: 'A bidder' }, key))
     const platform = { fetch, clock: systemClock, random: Math.random, newId: randomUUID }
@@ -131,7 +142,7 @@ export class LastSecondBidders {
       network === 'sockets'
         ? { transport: nodeTransport }
         : { transport: blockedTransport, fallback: httpFallback(platform) }
-    const otherUrls = this.#urls.filter((other) => other !== url)
+    const otherUrls = this.#urls.filter((other) => knowsOthers && other !== url)
     const session = new Session({ ...platform, ...way, url, otherUrls, token: () => token, batches: true })
     await until('a bidder is connected', () => session.isLive)
     return { session, token }
@@ -147,10 +158,17 @@ function createLot(operator: HouseHttp, closesAt: number): ReturnType<HouseHttp[
 export const lastSecond: Drill = {
   name: 'last-second',
   description:
-    'every role is killed, frozen and cut off just before a close: no bid that was sent in time is late',
+    'every role is killed, frozen and cut off, and servers are stopped and slowed, just before a close: no bid that was sent in time is late',
   run: (options) =>
     playLastSeconds(
-      kinds.flatMap((kind) => roles.map((role): Failure => [role, kind])),
+      [
+        ...kinds.flatMap((kind) => roles.map((role): Failure => [role, kind])),
+        ...serverKinds.flatMap((kind): Failure[] => [
+          ['owner', kind],
+          ['other server', kind],
+        ]),
+        ['other server', 'slow return'],
+      ],
       options,
     ),
 }
@@ -179,15 +197,15 @@ export async function playLastSeconds(
       if (signal.aborted) throw new Error('stopped')
       const before = bidders.read()
       const closesAfterMs = leadsMs.slice(Math.floor(round / possible.length) % leadsMs.length)
-      await bidders.play(await prepare(cluster, network, failure), closesAfterMs)
+      const leftBehind = await playRound({ bidders, cluster, network }, failure, closesAfterMs)
       await heal(cluster, network)
 
       const after = bidders.read()
       const late = after.refusedAsLate - before.refusedAsLate
       const unjudged = after.neverJudged - before.neverJudged
-      const text = `${failure.join(', ')}, ${closesAfterMs[0]} ms before a close: ${late} refused as late, ${unjudged} never judged`
+      const text = `${failure.join(', ')}, ${closesAfterMs[0]} ms before a close: ${late} refused as late, ${unjudged} never judged, ${leftBehind} not back in time`
       note(text)
-      if (late + unjudged > 0) missed.push(text)
+      if (late + unjudged + leftBehind > 0) missed.push(text)
     }
 
     const fairness = bidders.read()
@@ -214,6 +232,36 @@ export async function playLastSeconds(
     network?.close()
     removeFolder(releaseFolder)
   }
+}
+
+/** Returns how many guests were still waiting for their lots at the close. The bidders keep their own record. */
+async function playRound(
+  {
+    bidders,
+    cluster,
+    network,
+  }: { bidders: LastSecondBidders; cluster: TestCluster; network: Namespaces | undefined },
+  failure: Failure,
+  closesAfterMs: readonly number[],
+): Promise<number> {
+  const [role, kind] = failure
+  const server = cluster.servers[role === 'owner' ? 0 : 1] as Station
+  if (kind === 'slow return') return await playSlowReturn(cluster)
+
+  if (kind === 'stop') {
+    let restarted: Promise<unknown> | undefined
+    const restart = (): void => {
+      restarted = Promise.all([server.stop(), pause(stoppedMs)]).then(() => server.start())
+    }
+    await bidders.play(restart, closesAfterMs, ['sockets', 'polling'], false).finally(() => restarted)
+  } else if (kind === 'starve') {
+    let endStarving: (() => Promise<void>) | undefined
+    const begin = (): void => {
+      endStarving = starve(server, 150, 1_650)
+    }
+    await bidders.play(begin, starvedLeadsMs, ['sockets', 'polling'], false).finally(() => endStarving?.())
+  } else await bidders.play(await prepare(cluster, network, failure), closesAfterMs)
+  return 0
 }
 
 function findBuild(version: string | undefined, folder: string): { mainOf?: () => string } {

@@ -611,6 +611,7 @@ export class Auditor {
     this.sales.blocksEverywhere ||= command.features.includes(featureNumbers.site_users)
     this.#restoresLastMinutes ||= command.features.includes(featureNumbers.lost_time)
     this.recovery.isOn ||= command.features.includes(featureNumbers.fair_closes)
+    this.recovery.takesReports ||= command.features.includes(featureNumbers.served_closes)
     this.#followsStandings ||= command.features.includes(featureNumbers.own_records)
     this.#correctsBids ||= command.features.includes(featureNumbers.corrections)
     this.#hasBooks ||= command.features.includes(featureNumbers.invoices)
@@ -1531,13 +1532,13 @@ export class Auditor {
 
   // ── Conducting ───────────────────────────────────────────────────────────────────────────────────────
 
-  #conduct({ epoch, hasClients, serverId }: Extract<Command, { type: 'conduct' }>): Reply {
+  #conduct(heartbeat: Extract<Command, { type: 'conduct' }>): Reply {
+    const { epoch, serverId } = heartbeat
     const server = this.servers.get(serverId)
     if (server?.epoch !== epoch) return stale
     const { outageThresholdMs } = this.#settings
     const gapMs = this.#atMs - (this.recovery.awaitedOf(server)?.heardMs ?? server.lastConductedMs)
-    this.recovery.heard(server, hasClients === true, gapMs)
-    this.#endSilence(server)
+    this.recovery.heard(server, heartbeat, gapMs)
     const lots = [...server.lots]
     // Order matters: it decides which lot of a sale opened last, and who is notified first.
     const byOpening = [...lots].sort((a, b) => a.opensAt - b.opensAt || a.ordinal - b.ordinal)
@@ -1575,6 +1576,7 @@ export class Auditor {
       more,
       atMs: this.#atMs,
       ...(isAwaited && { isAwaited }),
+      ...this.recovery.ask(server),
     } as const
     let nextDueMs = this.recovery.nextDueMs()
     for (const lot of lots) {
@@ -1606,18 +1608,21 @@ export class Auditor {
     const gapMs = server.outageGapMs
     server.outageGapMs = 0
     if (gapMs === 0) return
-    for (const lot of server.lots) this.#giveBack(lot, gapMs)
+    const isStall = this.recovery.isStall(server, gapMs)
+    const isShort = isStall && gapMs <= Math.min(1_500, this.#settings.outageThresholdMs)
+    for (const lot of server.lots)
+      if (!isShort || lot.falling !== undefined || lot.twin.isSealed) this.#giveBack(lot, gapMs, isStall)
   }
 
-  #giveBack(lot: ModelLot, gapMs: number): void {
+  #giveBack(lot: ModelLot, gapMs: number, isStall = false): void {
     const minMs = this.#settings.outageExtensionMinMs
     const leastMs = this.#atMs + minMs
     if (lot.status !== 'open') return
     if (lot.falling !== undefined) {
       if (dueOf(lot) < leastMs) this.#holdPrice(lot, gapMs, minMs)
     } else if (lot.closesAt < leastMs) {
-      if (this.recovery.leftMs(lot) === 0) return
-      this.recovery.add(lot, leastMs - Math.max(lot.closesAt + gapMs, this.#atMs))
+      if (this.recovery.leftMs(lot, isStall) === 0) return
+      this.recovery.add(lot, leastMs - Math.max(lot.closesAt + gapMs, this.#atMs), isStall)
       this.#extend(lot, Math.max(lot.closesAt + gapMs, leastMs), 'outage')
     } else if (this.#restoresLastMinutes && gapMs >= 5_000) {
       const lostMs = Math.min(gapMs, this.#atMs - (lot.closesAt - 300_000))
@@ -1687,6 +1692,14 @@ export class Auditor {
     )
     this.#epochs.set(id, server.epoch)
     return { ok: true, type: 'server', epoch: server.epoch }
+  }
+
+  /** The open lots whose result is overdue by more than heartbeats can explain. */
+  listOverdue(): string[] {
+    const owned = [...this.servers.values()].flatMap(({ lots }) => [...lots])
+    return owned
+      .filter(({ closesAt, status }) => status === 'open' && closesAt < this.#atMs - 2_000)
+      .map(({ id }) => id)
   }
 
   holdsLease(monitorId: string): boolean {

@@ -4,6 +4,7 @@
  * Frames and commands are built by production code. Tokens are plain subject ids, and a watch always starts from a snapshot.
  */
 import type { SocketHandlers, Transport } from '../../clients/core/index.ts'
+import { sleep } from '../../lib/runtime/clock.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import type { ClientFrame, ClientFrameOf } from '../../protocol/socket/client-frames.ts'
 import { protocolVersion, type ServerFrame } from '../../protocol/socket/server-frames.ts'
@@ -16,6 +17,7 @@ import {
   wireView,
 } from '../../server/engine/frames/frames.ts'
 import { faultOf } from '../../server/engine/http/answers.ts'
+import type { SocketProgress } from '../../server/engine/service-watch.ts'
 import { isPublic, type PublicEvent, type StreamEvent } from '../../state-cluster/machine/index.ts'
 import type { Process } from './process.ts'
 import type { RunParts } from './run-parts.ts'
@@ -23,6 +25,7 @@ import type { SimServer } from './server.ts'
 
 /** The time that a packet takes between a bidder and a server. */
 const latencyMs = 40
+const drainGraceMs = 5_000
 const withoutVersions = { hasSaleDay: () => false, hasVersions: () => false, of: () => undefined }
 
 /** The server's end of a socket. */
@@ -34,17 +37,32 @@ export interface SimSocket {
   close(code: number): void
 }
 
+const identify = ({ subject }: SimSocket) => ({ subject, roles: ['bidder'], issuedAtMs: 0 }) as const
+
 export class SimGateway {
+  /** The time that each snapshot takes, one after another, as on a slow core. */
+  snapshotMs = 0
+  /** Bids are refused as `overloaded`. */
+  isBusy = false
   readonly sockets = new Set<SimSocket>()
   readonly #server: SimServer
   #isCutOff = false
+  #isDraining = false
+  /** When the last waiting snapshot has its turn (monotonic ms). */
+  #busyUntilMs = 0
 
   constructor(server: SimServer) {
     this.#server = server
   }
 
   open(socket: SimSocket): void {
+    if (this.#isDraining) {
+      socket.close(1012)
+      return
+    }
+
     this.sockets.add(socket)
+    this.#server.service?.noteSocket(identify(socket), () => this.#readProgress(socket))
     socket.send({
       type: 'hello',
       version: protocolVersion,
@@ -54,6 +72,28 @@ export class SimGateway {
       you: { id: socket.subject, roles: ['bidder'] },
       ...(this.#isCutOff && { cutOff: true }),
     })
+  }
+
+  #readProgress(socket: SimSocket): SocketProgress {
+    if (!this.sockets.has(socket)) return 'closed'
+    if (socket.watches.size === 0) return 'silent'
+    return [...socket.watches.values()].every((waiting) => waiting === undefined) ? 'served' : 'waiting'
+  }
+
+  /** Sends the clients away, and resolves when their time to leave is over. */
+  async drain(process: Process): Promise<void> {
+    this.#isDraining = true
+    this.#server.service?.noteDrain([...this.sockets].map(identify), drainGraceMs)
+    for (const socket of this.sockets) socket.send({ type: 'drain', graceMs: drainGraceMs })
+    if (this.sockets.size > 0) await sleep(process.timing.clock, drainGraceMs)
+  }
+
+  /** The process has ended. */
+  reset(): void {
+    this.closeAll(1006)
+    this.#isCutOff = false
+    this.#isDraining = false
+    this.#busyUntilMs = 0
   }
 
   closeAll(code: number): void {
@@ -68,6 +108,7 @@ export class SimGateway {
   }
 
   receive(socket: SimSocket, frame: ClientFrame): void {
+    if (!this.sockets.has(socket)) return
     const nowMs = this.#server.clock.nowMs()
     if (frame.type === 'sync_time')
       socket.send({ type: 'time', replyTo: frame.id, t0: frame.t0, t1: nowMs, t2: nowMs })
@@ -85,7 +126,14 @@ export class SimGateway {
       }
   }
 
-  #subscribe(socket: SimSocket, { auctionId, id: replyTo }: ClientFrameOf<'subscribe'>): void {
+  #subscribe(socket: SimSocket, frame: ClientFrameOf<'subscribe'>): void {
+    const { clock, process } = this.#server
+    socket.watches.set(frame.auctionId, [])
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, clock.monotonicMs()) + this.snapshotMs
+    process?.after(this.#busyUntilMs - clock.monotonicMs(), () => this.#sendSnapshot(socket, frame))
+  }
+
+  #sendSnapshot(socket: SimSocket, { auctionId, id: replyTo }: ClientFrameOf<'subscribe'>): void {
     const waiting: PublicEvent[] = []
     socket.watches.set(auctionId, waiting)
     this.#server.read(
@@ -111,6 +159,12 @@ export class SimGateway {
     const { auctionId, id: replyTo, requestId } = frame
     const groupId = this.#server.cluster?.groupOf(auctionId)
     if (groupId === undefined) return
+    if (this.isBusy) {
+      this.#server.service?.noteRefusal(identify(socket))
+      socket.send({ type: 'error', replyTo, code: 'overloaded', message: '' })
+      return
+    }
+
     this.#server.receive(groupId, buildBidCommand(frame, socket.subject, withoutVersions), (outcome) => {
       if (typeof outcome === 'string')
         socket.send({ type: 'error', replyTo, code: faultOf(outcome), message: '' })

@@ -34,3 +34,28 @@ test.each([
   expect(violation).toBeNull()
   expect(counts['rare.handover'] ?? 0).toBe(handovers)
 })
+
+test.each([
+  ['other server', 'stop', 5_000],
+  ['only server', 'starve', 400],
+  ['only server', 'overload', 1_150],
+  ['only server', 'slow return', 3_000],
+] as const)(
+  'FAIR10 %s, %s: only the rules of release 0.8.0 cost bidders the lot',
+  async (role, kind, leadMs) => {
+    const playWith = (hasOldServers: boolean) =>
+      play({ seed: 1, minutes: 1, lastSecond: { role, kind, leadMs, hasOldServers } })
+    expect((await playWith(false)).violation).toBeNull()
+    expect((await playWith(true)).violation?.rule).toBe('a failure costs no bidder the lot')
+  },
+)
+
+test.each(['owner', 'other server'] as const)(
+  'FAIR12 a planned stop moves no close if all bidders move in time: %s',
+  async (role) => {
+    const lastSecond = { role, kind: 'rolling stop', leadMs: 5_000 } as const
+    const { counts, violation } = await play({ seed: 1, minutes: 1, lastSecond })
+    expect(violation).toBeNull()
+    expect(counts['lastSecond.movedMs']).toBe(0)
+  },
+)

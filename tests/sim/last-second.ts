@@ -4,6 +4,7 @@
  * Bidders use the production client, on every server. The seed chooses who fails, how, when and for how long. Consecutive
  * seeds go through every role and kind of failure first. Source: docs/internals/sim.md, "The last seconds".
  */
+import { after, range } from 'es-toolkit'
 import { FairnessRecord, inTimeMs } from '../../clients/cli/demo/fairness.ts'
 import { ClientError, Session } from '../../clients/core/index.ts'
 import type { Random } from '../../lib/runtime/random.ts'
@@ -19,6 +20,14 @@ import type { SimServer } from './server.ts'
 /** A `machine` has a server, a state node and a monitor. `only server` runs without a second one. */
 const roles = ['owner', 'other server', 'only server', 'leader', 'follower', 'monitor', 'machine'] as const
 const kinds = ['kill', 'freeze', 'cut', 'cut incoming', 'cut outgoing', 'cut from leader', 'unplug'] as const
+/**
+ * Only servers suffer these. After a `stop`, some bidders know no other address, and after a `rolling stop` all do. A `slow
+ * return` is a kill, after which a room needs twice the recovery time. An `overload` refuses every bid as busy.
+ */
+const serverKinds = ['stop', 'rolling stop', 'starve', 'overload', 'slow return'] as const
+const slowRoom = { guests: 60, snapshotMs: 1_000 }
+/** A starved server runs for a moment between stalls, which are too short for it to be lost. */
+const starving = { runMs: 150, stallMs: 1_650 }
 /** When the failure begins, in ms before the close. */
 const leadsMs = [1_150, 3_000, 1_600, 8_000, 2_200, 5_000, 400, 9_900]
 /** When each bidder bids, in ms before the close that was announced first. */
@@ -42,6 +51,9 @@ const failures = [
   ...Object.keys(diskStallsMs)
     .filter(isOfDisk)
     .flatMap((kind) => (['leader', 'follower'] as const).map((role) => ({ role, kind }))),
+  ...serverKinds.flatMap((kind) =>
+    (['owner', 'other server', 'only server'] as const).map((role) => ({ role, kind })),
+  ),
 ]
 
 /** This many consecutive seeds try every role with every kind of failure, at one moment. */
@@ -50,10 +62,12 @@ export const seedsPerMoment = failures.length
 export interface LastSecondPlan {
   /** `every node` is beyond the promise, and shows that leadership stays where it is. */
   readonly role: (typeof roles)[number] | 'every node'
-  readonly kind: (typeof kinds)[number] | DiskFailure
+  readonly kind: (typeof kinds)[number] | (typeof serverKinds)[number] | DiskFailure
   readonly leadMs: number
   /** Overrides the deployment's default. */
   readonly recoveryMs?: number | undefined
+  /** Servers do not report whether they are serving, so the rules of release 0.8.0 apply. */
+  readonly hasOldServers?: boolean
 }
 
 export function planLastSecond(seed: number): LastSecondPlan {
@@ -83,6 +97,7 @@ export async function playLastSecond(context: RunParts, plan: LastSecondPlan, ra
   const phones = new Process(world, 'bidders', new HostClock(world, 0, 1), random)
   const record = new FairnessRecord(phones.timing.clock)
 
+  for (const server of servers) server.reportsService = plan.hasOldServers !== true
   await world.runUntil(6_000)
   for (const command of listOpeningCommands(plan, servers[0] as SimServer))
     servers[0]?.receive(groupId, command, () => undefined)
@@ -91,10 +106,18 @@ export async function playLastSecond(context: RunParts, plan: LastSecondPlan, ra
   if (lot === undefined) return checks.violate('progress', 'the lot was not created')
   const untilMs = (leadMs: number): number => lot.closesAt - leadMs - beginningMs - world.elapsedMs
 
+  const announcedMs = lot.closesAt
+  const connect = prepareSessions(context, servers, phones, random)
+  const victimAt = plan.role === 'other server' ? 1 : 0
+  const bidders = servers.flatMap((_, at) => [connect(at, 'all'), connect(at, 'balancer')])
+  if (plan.kind === 'stop' || plan.kind === 'starve') bidders.push(connect(victimAt, 'one'))
+  const guests = range(plan.kind === 'slow return' ? slowRoom.guests : 0).map(() => connect(victimAt, 'one'))
+  const withoutLot = watchAsRoom(guests)
+
   let amount = 0
   let pendingCount = 0
   let longestLaterWaitMs = 0
-  for (const session of openSessions(context, servers, phones, random)) {
+  for (const session of bidders) {
     record.watch(session, auctionId)
     for (const leadMs of bidsMs)
       phones.after(untilMs(leadMs), () => {
@@ -113,9 +136,13 @@ export async function playLastSecond(context: RunParts, plan: LastSecondPlan, ra
   }
 
   // Most failures outlast the lot. The only server must be back while the simulator's short memory of requests has its bids.
-  const lengthMs = random.pick([1_300, 3_500, 20_000, plan.role === 'only server' ? 25_000 : 120_000])
-  world.schedule(untilMs(plan.leadMs), () => world.schedule(lengthMs, injectFailure(context, servers, plan)))
-  const endMs = world.elapsedMs + 110_000
+  const isWaitedFor = plan.role === 'only server' || ['stop', 'overload', 'slow return'].includes(plan.kind)
+  const pickedMs = random.pick([1_300, 3_500, 20_000, isWaitedFor ? 22_000 : 120_000])
+  const endMs = world.elapsedMs + (plan.kind === 'slow return' ? 200_000 : 110_000)
+  // A server starves from long before the close until the end, and the lot must close all the same.
+  const lengthMs = plan.kind === 'starve' ? endMs : pickedMs
+  const leadMs = plan.kind === 'starve' ? 10_000 + (plan.leadMs % 1_800) : plan.leadMs
+  world.schedule(untilMs(leadMs), () => world.schedule(lengthMs, injectFailure(context, servers, plan)))
   while (
     checks.violation === undefined &&
     world.elapsedMs < endMs &&
@@ -125,12 +152,21 @@ export async function playLastSecond(context: RunParts, plan: LastSecondPlan, ra
 
   const fairness = record.read()
   for (const [name, count] of Object.entries(fairness)) counts.add(`lastSecond.${name}`, count)
+  counts.add('lastSecond.movedMs', lot.closesAt - announcedMs)
   const facts = (): string =>
-    JSON.stringify({ ...plan, lengthMs, longestLaterWaitMs, ...fairness, status: lot.status })
+    JSON.stringify({
+      ...plan,
+      lengthMs,
+      longestLaterWaitMs,
+      ...fairness,
+      withoutLot: withoutLot.size,
+      status: lot.status,
+    })
   if (plan.role === 'every node') return
 
   checks.hold(!isOfDisk(plan.kind) || longestLaterWaitMs <= quickMs, 'progress', facts)
   checks.hold(fairness.refusedAsLate + fairness.neverJudged === 0, 'a failure costs no bidder the lot', facts)
+  checks.hold(withoutLot.size === 0, 'a failure costs no bidder the lot', facts)
   checks.hold(fairness.longestStaleMs <= staleMsMax, 'what looks live is live', facts)
   checks.hold(lot.status === 'sold' && pendingCount === 0, 'progress', facts)
 }
@@ -157,31 +193,63 @@ function listOpeningCommands({ recoveryMs }: LastSecondPlan, owner: SimServer): 
   return [{ type: 'configure_house', settings, features: [] }, create]
 }
 
-/** Each server gets a bidder who knows the other addresses, and one who knows only a load balancer that checks no health. */
-function openSessions(
+/** Returns a function that connects a new bidder to a server. The load balancer checks no health. */
+function prepareSessions(
   context: RunParts,
   servers: readonly SimServer[],
   phones: Process,
   random: Random,
-): Session[] {
+): (at: number, addresses: 'all' | 'balancer' | 'one') => Session {
   const urls = servers.map(({ host }) => `http://${host}`)
   let ids = 0
-  return servers.flatMap((_, at) =>
-    [true, false].map((knowsOthers) => {
-      let turn = at
-      const findServer = (host: string) =>
-        servers.find((server) => server.host === host) ?? (servers[turn++ % servers.length] as SimServer)
-      return new Session({
-        url: knowsOthers ? (urls[at] as string) : 'http://balancer',
-        otherUrls: knowsOthers ? urls.toSpliced(at, 1) : [],
-        token: () => `bidder-${at}-${knowsOthers}`,
-        transport: connectToServers(context, findServer),
-        clock: phones.timing.clock,
-        random: () => random.unit(),
-        newId: () => `request-${++ids}`,
-      })
-    }),
-  )
+  return (at, addresses) => {
+    const token = `guest-${++ids}`
+    let turn = at
+    const findServer = (host: string) =>
+      servers.find((server) => server.host === host) ?? (servers[turn++ % servers.length] as SimServer)
+    return new Session({
+      url: addresses === 'balancer' ? 'http://balancer' : (urls[at] as string),
+      otherUrls: addresses === 'all' ? urls.toSpliced(at, 1) : [],
+      token: () => token,
+      transport: connectToServers(context, findServer),
+      clock: phones.timing.clock,
+      random: () => random.unit(),
+      newId: () => `request-${++ids}`,
+    })
+  }
+}
+
+/** Returns the guests who have lost the lot from view, and have not seen it open since. The set stays current. */
+function watchAsRoom(guests: readonly Session[]): ReadonlySet<Session> {
+  const withoutLot = new Set<Session>()
+  for (const guest of guests)
+    guest.watch(
+      auctionId,
+      (event) => event.type !== 'refused' && event.auction.status === 'open' && withoutLot.delete(guest),
+      (isCurrent) => isCurrent || withoutLot.add(guest),
+    )
+  return withoutLot
+}
+
+/** Returns the function that starts the server again, as soon as it has stopped. */
+function stopServer(server: SimServer): () => void {
+  const start = after(2, () => server.start())
+  server.stop(start)
+  return start
+}
+
+function starveServer({ world }: RunParts, { process }: SimServer): () => void {
+  let isOver = false
+  const stall = (): void => {
+    if (isOver) return
+    process?.pause()
+    world.schedule(starving.stallMs, () => process?.resume())
+    world.schedule(starving.stallMs + starving.runMs, stall)
+  }
+  stall()
+  return () => {
+    isOver = true
+  }
 }
 
 /** Returns the function that ends the failure. */
@@ -214,7 +282,17 @@ function injectFailure(
       for (const disk of disks) disk.stallMs = 0
     }
   }
-  if (kind === 'kill') {
+  const server = victims[0] as SimServer
+  if (kind === 'stop' || kind === 'rolling stop') return stopServer(server)
+  if (kind === 'starve') return starveServer(context, server)
+  if (kind === 'overload') {
+    server.gateway.isBusy = true
+    return () => {
+      server.gateway.isBusy = false
+    }
+  }
+  if (kind === 'slow return') server.gateway.snapshotMs = slowRoom.snapshotMs
+  if (kind === 'kill' || kind === 'slow return') {
     for (const victim of victims) victim.crash()
     return () => victims.map((victim) => victim.start())
   }

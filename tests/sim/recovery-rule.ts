@@ -1,7 +1,7 @@
 /**
  * The auditor's model of how a server's failure moves the closes of every owner's lots.
  *
- * It shares no code with the state machine, and has no batches. Source: docs/reference/spec.md FAIR1 to FAIR8.
+ * It shares no code with the state machine, and has no batches. Source: docs/reference/spec.md FAIR1 to FAIR14.
  */
 import type { Command, HouseSettings } from '../../state-cluster/machine/index.ts'
 import { dueOf, type ModelLot, type ModelServer } from './model-lot.ts'
@@ -21,27 +21,40 @@ interface Auditing {
   holdPrice(lot: ModelLot, holdMs: number): void
 }
 
+type Heartbeat = Extract<Command, { type: 'conduct' }>
+
+const bids = ['place_bid', 'buy_now', 'withdraw_bid', 'commit_bid', 'reveal_bid']
+
 interface Awaited {
   readonly heardMs: number
   readonly hasClients: boolean
   readonly timeoutMs: number
   excusedMs: number
   isLate: boolean
+  service: Heartbeat['service']
+  /** The heartbeat before the last. */
+  readonly earlierMs: number
 }
 
 export class RecoveryRule {
   isOn = false
+  /** Whether the feature `served_closes` is on. */
+  takesReports = false
   /** How many recoveries have begun. */
   count = 0
   readonly #auditing: Auditing
   readonly #awaited = new Map<ModelServer, Awaited>()
   readonly #addedMs = new Map<ModelLot, number>()
+  readonly #waitedMs = new Map<ModelLot, number>()
   /** Owners whose outage has been counted before their next heartbeat. */
   readonly #silent = new Set<ModelServer>()
   #lastOrdinal = 0
   #untilMs = 0
   #reconnectingUntilMs = 0
   #hasWork = false
+  #isWait = false
+  #troubleAtMs: number | undefined
+  #departure: { readonly sinceMs: number; untilMs: number; readonly missing: Set<number> } | undefined
 
   constructor(auditing: Auditing) {
     this.#auditing = auditing
@@ -55,18 +68,128 @@ export class RecoveryRule {
     return this.#awaited.get(server)
   }
 
-  heard(server: ModelServer, hasClients: boolean, gapMs: number): void {
+  /** Records a heartbeat, and acts on what it reports. */
+  heard(server: ModelServer, heartbeat: Heartbeat, gapMs: number): void {
+    const wasWaiting = this.#listTroubles().length > 0
+    this.#await(server, heartbeat, gapMs)
+    this.#auditing.endSilence(server)
+    if (this.#recoveryMs === 0) return
+
+    this.#followMoves(heartbeat)
+    this.#judgeDeparture()
+    this.#renew()
+    if (!wasWaiting || this.#listTroubles().length > 0) return
+    this.#restartTime()
+    this.#waitUntil(this.#reconnectingUntilMs)
+  }
+
+  /** The fields of a heartbeat's reply that ask for a report. */
+  ask(server: ModelServer): object {
+    if (!this.#awaited.has(server) || !this.takesReports) return {}
+    const isRecovering = this.#auditing.nowMs() < this.#reconnectingUntilMs && this.#troubleAtMs !== undefined
+    return {
+      takesReports: true,
+      ...(isRecovering && { troubleAtMs: this.#troubleAtMs }),
+      ...(this.#departure && { departureAtMs: this.#departure.sinceMs }),
+    }
+  }
+
+  #listTroubles(): string[] {
+    return [...this.#awaited].flatMap(([{ standing }, { service = 'serving' }]) =>
+      standing === 'live' && service !== 'serving' ? [service] : [],
+    )
+  }
+
+  #followMoves({ arrived = [], sentAway }: Heartbeat): void {
+    const nowMs = this.#auditing.nowMs()
+    for (const bidder of arrived) this.#departure?.missing.delete(bidder)
+    if (sentAway !== undefined) {
+      this.#departure ??= { sinceMs: nowMs, untilMs: 0, missing: new Set() }
+      this.#departure.untilMs = Math.max(this.#departure.untilMs, nowMs + sentAway.withinMs)
+      for (const bidder of sentAway.bidders) this.#departure.missing.add(bidder)
+    }
+    if (this.#departure?.missing.size === 0) this.#departure = undefined
+  }
+
+  #judgeDeparture(): void {
+    if (this.#departure === undefined) return
+    const servers = [...this.#auditing.servers.values()]
+    if (Math.min(this.#departure.untilMs, this.#earliestDue(servers)) > this.#auditing.nowMs()) return
+    if (!servers.some(({ standing }) => standing === 'live')) return
+    this.#begin(true)
+    this.#countOutages()
+    this.extendLots()
+  }
+
+  #renew(): void {
+    const troubles = this.#listTroubles()
+    if (troubles.length === 0) return
+    const hasNewLots = troubles.includes('busy') && this.#lastOrdinal < this.#auditing.lots.size
+    const isDue = this.#reconnectingUntilMs - this.#auditing.nowMs() < Math.min(10_000, this.#recoveryMs / 2)
+    if (hasNewLots) this.#lastOrdinal = this.#auditing.lots.size
+    if (isDue) this.#restartTime()
+    if (isDue || hasNewLots) this.#waitUntil(this.#reconnectingUntilMs)
+  }
+
+  #restartTime(): void {
+    const nowMs = this.#auditing.nowMs()
+    if (nowMs >= this.#reconnectingUntilMs) this.#troubleAtMs = nowMs
+    this.#reconnectingUntilMs = Math.max(this.#reconnectingUntilMs, nowMs + this.#recoveryMs)
+  }
+
+  #waitUntil(untilMs: number): void {
+    this.#untilMs = Math.max(this.#untilMs, untilMs)
+    this.#isWait = true
+    this.#hasWork = true
+    this.extendLots()
+  }
+
+  #waitForHeldBids(commands: readonly Command[]): void {
+    const { lots, nowMs, settings } = this.#auditing
+    const isHeld = commands.some((one) => {
+      const lot = bids.includes(one.type) && 'auctionId' in one ? lots.get(one.auctionId ?? '') : undefined
+      if (lot?.status !== 'open' || lot.closesAt > nowMs()) return false
+      return this.#mayHoldBids(lot.closesAt) && this.leftMs(lot, true) > 0
+    })
+    if (!isHeld) return
+    this.#lastOrdinal = lots.size
+    this.#countOutages()
+    this.#waitUntil(nowMs() + Math.min(this.#recoveryMs, settings().outageExtensionMinMs))
+  }
+
+  #mayHoldBids(closesAt: number): boolean {
+    return [...this.#awaited.values()].some(
+      ({ earlierMs, isLate, service }) => service !== undefined && !isLate && earlierMs < closesAt - 900,
+    )
+  }
+
+  #await(server: ModelServer, { hasClients, service }: Heartbeat, gapMs: number): void {
     const heardMs = this.#auditing.nowMs()
     this.forget(server)
     this.returned(server)
     if (this.#recoveryMs === 0 || server.standing !== 'live') return
     const isNear = this.#earliestDue([server, ...this.#awaited.keys()]) <= heardMs + 5_000
-    const timeoutMs = isNear ? Math.min(2_000, Math.max(900, 2 * gapMs)) : 2_000
-    this.#awaited.set(server, { heardMs, hasClients, timeoutMs, excusedMs: 0, isLate: false })
+    const timeoutMs = isNear && service === undefined ? Math.min(2_000, Math.max(900, 2 * gapMs)) : 2_000
+    this.#awaited.set(server, {
+      heardMs,
+      hasClients: hasClients === true,
+      service,
+      earlierMs: heardMs - gapMs,
+      timeoutMs,
+      excusedMs: 0,
+      isLate: false,
+    })
+  }
+
+  /** Whether this gap in a server's heartbeats is a stall, and not a failure. */
+  isStall(server: ModelServer, gapMs: number): boolean {
+    return this.#recoveryMs > 0 && gapMs < 5_000 && this.#awaited.get(server)?.service !== undefined
   }
 
   returned(server: ModelServer): void {
     this.#silent.delete(server)
+    const awaited = this.#awaited.get(server)
+    if (awaited !== undefined) awaited.service = undefined
   }
 
   forget(server: ModelServer): void {
@@ -81,10 +204,18 @@ export class RecoveryRule {
     if (!commands.some((one) => one.type === 'conduct' || one.type === 'enlist_server' || 'auctionId' in one))
       return
 
+    this.#judgeSilence(commands)
+    this.#judgeDeparture()
+    this.#renew()
+    this.#waitForHeldBids(commands)
+  }
+
+  #judgeSilence(commands: readonly Command[]): void {
     const nowMs = this.#auditing.nowMs()
     const isClosing = this.#earliestDue(this.#auditing.servers.values()) <= nowMs + 1_000
     let countsOutages = false
     for (const [server, awaited] of [...this.#awaited].sort(([a], [b]) => (a.id < b.id ? -1 : 1))) {
+      if (server.standing === 'left' && awaited.service !== undefined) continue
       const ownMs = nowMs - awaited.heardMs - awaited.excusedMs
       if (ownMs > Math.max(2_000, this.#auditing.settings().outageThresholdMs)) {
         countsOutages = true
@@ -100,13 +231,18 @@ export class RecoveryRule {
       const lot = 'auctionId' in one ? this.#auditing.lots.get(one.auctionId ?? '') : undefined
       return lot?.status === 'open' && lot.closesAt <= nowMs && this.#silent.has(lot.owner)
     })
-    for (const owner of countsOutages ? this.#auditing.servers.values() : [])
+    if (countsOutages) this.#countOutages()
+    this.extendLots()
+  }
+
+  #countOutages(): void {
+    const nowMs = this.#auditing.nowMs()
+    for (const owner of this.#auditing.servers.values())
       if (owner.lots.size > 0 && nowMs - owner.lastConductedMs > owner.pulseTimeoutMs) {
         this.#auditing.endSilence(owner)
         this.#silent.add(owner)
         this.#hasWork = true
       }
-    this.extendLots()
   }
 
   /** Call after each entry's commands, with the types of its events. */
@@ -128,7 +264,12 @@ export class RecoveryRule {
   #begin(hasClients: boolean): void {
     const minMs = Math.min(this.#recoveryMs, this.#auditing.settings().outageExtensionMinMs)
     this.#untilMs = Math.max(this.#untilMs, this.#auditing.nowMs() + (hasClients ? this.#recoveryMs : minMs))
-    if (hasClients) this.#reconnectingUntilMs = this.#untilMs
+    if (hasClients) {
+      this.#reconnectingUntilMs = this.#untilMs
+      this.#departure = undefined
+      if (this.takesReports) this.#troubleAtMs = this.#auditing.nowMs()
+    }
+    this.#isWait = false
     this.#hasWork = true
     this.#lastOrdinal = this.#auditing.lots.size
     this.count += 1
@@ -158,7 +299,9 @@ export class RecoveryRule {
     const later = open
       .filter((lot) => sale !== undefined && lot !== first && sales.ofLot(lot) === sale)
       .filter((lot) => lot.falling === undefined && lot.closesAt >= first.closesAt)
-      .filter((lot) => !(this.#addedMs.has(lot) && lot.closesAt === this.#untilMs))
+      .filter(
+        (lot) => !((this.#addedMs.has(lot) || this.#waitedMs.has(lot)) && lot.closesAt === this.#untilMs),
+      )
       .sort((a, b) => a.closesAt - b.closesAt || a.ordinal - b.ordinal)
 
     let lastOldMs = first.closesAt
@@ -167,26 +310,30 @@ export class RecoveryRule {
       lastNewMs += Math.min(lot.closesAt - lastOldMs, sale?.terms.closesEveryMs ?? this.#recoveryMs)
       lastOldMs = lot.closesAt
       if (lastNewMs <= lot.closesAt) return
-      this.add(lot, Math.min(lastNewMs, this.#untilMs) - Math.max(lot.closesAt, this.#auditing.nowMs()))
+      const countedMs = this.#isWait ? lastNewMs : Math.min(lastNewMs, this.#untilMs)
+      this.add(lot, countedMs - Math.max(lot.closesAt, this.#auditing.nowMs()))
       this.#auditing.extend(lot, lastNewMs)
     }
   }
 
-  /** How much time failures may still add to a lot. */
-  leftMs(lot: ModelLot): number {
+  /** How much time failures, or waits, may still add to a lot. */
+  leftMs(lot: ModelLot, isWait = this.#isWait): number {
     if (this.#recoveryMs === 0) return Number.POSITIVE_INFINITY
+    if (isWait) return Math.max(0, 600_000 - (this.#waitedMs.get(lot) ?? 0))
     const limitMs = 5 * Math.max(this.#recoveryMs, this.#auditing.settings().outageExtensionMinMs)
     return Math.max(0, limitMs - (this.#addedMs.get(lot) ?? 0))
   }
 
-  add(lot: ModelLot, ms: number): void {
-    if (ms > 0 && this.#recoveryMs > 0) this.#addedMs.set(lot, (this.#addedMs.get(lot) ?? 0) + ms)
+  add(lot: ModelLot, ms: number, isWait = this.#isWait): void {
+    const spentMs = isWait ? this.#waitedMs : this.#addedMs
+    if (ms > 0 && this.#recoveryMs > 0) spentMs.set(lot, (spentMs.get(lot) ?? 0) + ms)
   }
 
   /** Whether every awaited server has been heard from since this deadline. */
   isConfirmed(closesAt: number): boolean {
     const all = [...this.#awaited.values()]
-    return this.#recoveryMs === 0 || all.every(({ heardMs, isLate }) => isLate || heardMs >= closesAt)
+    if (this.#recoveryMs === 0) return true
+    return !this.#mayHoldBids(closesAt) && all.every(({ heardMs, isLate }) => isLate || heardMs >= closesAt)
   }
 
   /** When a server must next send a heartbeat for other owners' lots. */

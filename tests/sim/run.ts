@@ -293,6 +293,7 @@ class Simulation {
       const openCount = this.#traders.openCount + this.#workload.openCount
       const isWaiting = openCount > 0 || isMissing().length > 0 || this.#streamReaders.behind.length > 0
       if (!isProbed || isWaiting || operator.isBusy || this.#bugs.isActive) continue
+      if (this.#listOverdueLots().length > 0) continue
       targets ??= groups.map(({ ledger }) => ledger.lastIndex)
       const indexes = targets
       const isThere = ({ id, replicas }: SimNode): boolean =>
@@ -318,8 +319,13 @@ class Simulation {
     checks.violate(
       isAnswered && isMissing().length > 0 ? 'notifications are complete' : 'progress',
       `a healed cluster did not come to rest: probe ${isProbed}, ${this.#workload.openCount} requests open, ` +
+        `overdue lots ${this.#listOverdueLots().slice(0, 3).join()}, ` +
         `missing ${isMissing().slice(0, 3).join()}, readers behind ${this.#streamReaders.behind.join('; ')}, targets ${targets}; ${operator}; ${states.join('; ')}`,
     )
+  }
+
+  #listOverdueLots(): string[] {
+    return this.#context.groups.flatMap(({ auditor }) => auditor.listOverdue())
   }
 
   /** Checks that no replica counts finished commands as in flight: each must be idle at some moment. */

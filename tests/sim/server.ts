@@ -13,6 +13,7 @@ import type { Place } from '../../protocol/socket/streams.ts'
 import { CutOffWatch } from '../../server/engine/cut-off.ts'
 import { publicEventFrame } from '../../server/engine/frames/frames.ts'
 import { GroupDuties } from '../../server/engine/jobs/group-duties.ts'
+import { ServiceWatch } from '../../server/engine/service-watch.ts'
 import { readPage, type Stream, type StreamPage } from '../../server/engine/streams/stream-pages.ts'
 import {
   ClusterError,
@@ -66,6 +67,9 @@ export class SimServer extends LinkedProcess {
   readonly published: Set<string>
   positions = new Map<string, FeedPosition>()
   readonly gateway: SimGateway = new SimGateway(this)
+  service: ServiceWatch | undefined
+  /** False for a server that behaves like release 0.8.0, from its next start. */
+  reportsService = true
   /** Shuts down the server's components in order. */
   #ending: (() => Promise<void>) | undefined
 
@@ -77,8 +81,7 @@ export class SimServer extends LinkedProcess {
 
   override crash(): void {
     super.crash()
-    this.gateway.closeAll(1006)
-    this.gateway.setCutOff(false)
+    this.gateway.reset()
     this.cluster = undefined
     this.#ending = undefined
     this.positions = new Map()
@@ -173,6 +176,7 @@ export class SimServer extends LinkedProcess {
   protected begin(process: Process, cluster: RemoteCluster): void {
     const { context } = this
     this.cluster = cluster
+    this.service = this.reportsService ? new ServiceWatch(process.timing.clock) : undefined
     const duties = cluster.groups.map((groupId) => this.#conduct(process, cluster, groupId))
     const changed = (isCutOff: boolean): void => this.gateway.setCutOff(isCutOff)
     const cutOff = new CutOffWatch({ cluster, clock: process.timing.clock, changed })
@@ -194,7 +198,9 @@ export class SimServer extends LinkedProcess {
     this.#ending = async () => {
       heartbeats.leave()
       cutOff.stop()
+      const drained = this.gateway.drain(process)
       await Promise.all(duties.map(({ group }) => group.release()))
+      await drained
       for (const { unsubscribe } of duties) unsubscribe()
       this.cluster = undefined
       await cluster.close()
@@ -227,6 +233,7 @@ export class SimServer extends LinkedProcess {
       windowMax: 64,
       // The workload's requests count as clients, except on one server, whose loss then gives the shorter extension.
       hasClients: () => this.gateway.sockets.size > 0 || !this.id.endsWith('3'),
+      service: this.service,
       fault: (error) => context.fail(error),
     })
     const unsubscribe = cluster.subscribe(

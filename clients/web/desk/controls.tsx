@@ -1,7 +1,8 @@
 /** The clerk's entry field and buttons. A button presses its key, and no button moves when the lot changes. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { announcementLengthMax } from '../../../protocol/limits.ts'
@@ -18,6 +19,7 @@ import type { Stake } from '../base/ui/use-tap-guard.ts'
 import { sentences } from '../base/words.ts'
 import { type DeskAct, findLowerAsk, keyOfAct, listActs, lotToOpen } from '../staff/desk-model.ts'
 import { describeHammer, explainRefusal, explainUnavailable, warnIfFinal } from '../staff/desk-words.ts'
+import { useRecovery } from '../staff/recovery.tsx'
 import type { Rostrum } from '../staff/rostrum.ts'
 import type { Clerk, Prompt } from './clerk.ts'
 import { fieldIds } from './shortcuts.tsx'
@@ -145,7 +147,7 @@ function Entry({ saleId, rostrum, clerk, lot, reserve }: ControlsProps): JSX.Ele
   const paddle =
     prompt?.kind === 'reserve' ? String(prompt.paddle ?? '') : prompt?.kind === 'ask' ? '' : entry
   const holder = useHolder(saleId, paddle, lot.currency, prompt !== undefined || !lot.live)
-  const isReconnecting = useIsRecovering(saleId) && !findSection(rostrum.sale, lot.section)?.roomOnly
+  const isReconnecting = useRecovery(saleId) !== null && !findSection(rostrum.sale, lot.section)?.roomOnly
   const short = (amount: number | null): string => shortMoney(amount ?? 0, lot.currency)
   return (
     <form
@@ -200,17 +202,6 @@ function Entry({ saleId, rostrum, clerk, lot, reserve }: ControlsProps): JSX.Ele
       </div>
     </form>
   )
-}
-
-/** Whether the bidders of a failed server are being given time to reconnect. Only a topic reports this. */
-function useIsRecovering(saleId: SaleId): boolean {
-  const { session } = useApp()
-  const [isRecovering, setIsRecovering] = useState(false)
-  useLayoutEffect(
-    () => session.listen('recovery', saleId, (value) => setIsRecovering(value !== null)),
-    [saleId],
-  )
-  return isRecovering
 }
 
 /** Describes the holder of a typed paddle number. `isPaddle` is false while the number may still be an amount. */

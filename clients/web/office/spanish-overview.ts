@@ -102,6 +102,15 @@ export const spanish: Readonly<Record<string, string>> = {
   'Add your tax ID, if you have one.': 'Añade tu número fiscal, si lo tienes.',
   'Complete your invoices and receipts': 'Completa tus facturas y recibos',
   'Fill in': 'Completar',
+  'Closing is delayed': 'El cierre se retrasa',
+  'Guests are reconnecting after an interruption, and some are still waiting for their lots.':
+    'Los invitados se están reconectando tras una interrupción, y algunos aún esperan sus lotes.',
+  'The server is too busy for some bids, and guests need time to send them again.':
+    'El servidor está demasiado ocupado para algunas pujas, y los invitados necesitan tiempo para reenviarlas.',
+  'There was an interruption, so everybody gets a little more time to bid.':
+    'Hubo una interrupción, así que todos tienen un poco más de tiempo para pujar.',
+  'Lots will close by themselves. You can also close or extend them here.':
+    'Los lotes se cerrarán solos. También puede cerrarlos o prorrogarlos aquí.',
   'Time for checkout': 'Es hora de cobrar',
   'No lot is open any more. See who still has to pay, and hand over the lots.':
     'Ya no hay lotes abiertos. Mira quién falta por pagar y entrega los lotes.',

@@ -4,7 +4,7 @@ import { assert } from '../../../lib/runtime/assert.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { isShortOfAskingBid } from '../../../protocol/auctions/formats.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
-import { reads } from '../../../state-cluster/engine.ts'
+import { ClusterError, reads } from '../../../state-cluster/engine.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
 import { chargeForOldLot } from '../auth/old-lot-bids.ts'
@@ -54,11 +54,20 @@ async function bid(context: BidContext, call: Call, request: BidRequest): Promis
 
   const identity = identityOf(call)
   const refusal = refusalNow(context, identity)
-  if (refusal !== undefined) return refusal
+  if (refusal !== undefined) {
+    context.backlog.noteRefusal(identity)
+    return refusal
+  }
 
   const sinceMs = clock.monotonicMs()
   const command = buildBidCommand(request, identity.subject, arrivals)
-  const reply = await proposeCounted(context, cluster.groupOf(auctionId), command, call.span)
+  const reply = await proposeCounted(context, cluster.groupOf(auctionId), command, call.span).catch(
+    (error: unknown) => {
+      if (error instanceof ClusterError && error.code === 'overloaded')
+        context.backlog.noteFullQueue(identity)
+      throw error
+    },
+  )
   chargeForOldLot(context, identity, reply)
 
   // Sealed bids are not counted, because the metrics would reveal how many there are.

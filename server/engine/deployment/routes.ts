@@ -2,6 +2,7 @@ import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { Metrics } from '../../../lib/runtime/metrics.ts'
 import { cutOffHeader } from '../../../protocol/http/server-status.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
+import type { Identity } from '../auth/auth.ts'
 import { faultMessage, jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { senderOf } from '../http/call-parts.ts'
 import type { Handlers } from '../http/route.ts'
@@ -15,7 +16,7 @@ export interface DeploymentContext {
   readonly beforeUpgrade?: (() => Promise<void>) | undefined
   readonly isDraining: () => boolean
   readonly isCutOff: () => boolean
-  readonly notePollingClient: () => void
+  readonly notePollingClient: (identity: Identity) => void
   readonly isSecondSite?: (() => boolean) | undefined
   readonly readAuctionTime: () => number
 }
@@ -48,7 +49,7 @@ export function processHandlers({
         })
 
       // This request is the heartbeat of a polling session. A load balancer's check has no token.
-      if (identity !== undefined) notePollingClient()
+      if (identity !== undefined) notePollingClient(identity)
 
       // A client without WebSockets learns from these headers what `hello` tells the others.
       const headers = {

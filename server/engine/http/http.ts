@@ -335,6 +335,10 @@ export class Http {
 
   /** A bid needs no turn, and a read has had its turn. */
   #serveInTurn(request: HttpRequest, match: Match, body: Content, token: Token): Outcome {
+    // No close would wait for a bid that queued among other writes, only because its token is new here.
+    if (isBid(match) && token instanceof Promise)
+      return token.then((verified) => this.#serveInTurn(request, match, body, verified))
+
     const serve = (): Outcome => this.#identify(request, match, body, token)
     if (methodOf(request) === 'GET' || (isBid(match) && identityIn(token) !== undefined)) return serve()
     return this.#waiting.write(this.#clientOf(request), serve)

@@ -15,8 +15,17 @@ import { assert } from '../../../lib/runtime/assert.ts'
 import { type CancelTimer, type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { GroupId, ServerId } from '../../../protocol/ids.ts'
-import { type Cluster, ClusterError, type FeedBatch, reads } from '../../../state-cluster/engine.ts'
+import {
+  type Cluster,
+  ClusterError,
+  type Command,
+  type Conducted,
+  compact,
+  type FeedBatch,
+  reads,
+} from '../../../state-cluster/engine.ts'
 import type { ServerMetrics } from '../metrics.ts'
+import type { ServiceWatch } from '../service-watch.ts'
 
 export interface ConductorContext {
   readonly cluster: Cluster
@@ -36,6 +45,8 @@ export interface ConductorContext {
   readonly stamped?: (stampMs: number, heardMs: number, sentMs: number) => void
   /** Whether clients would have to reconnect if this server failed now. Default: they would not. */
   readonly hasClients?: () => boolean
+  /** Without it, heartbeats do not say whether this server is serving its bidders. */
+  readonly service?: ServiceWatch | undefined
   /** Reports an unexpected error to the process. */
   readonly fault: (error: unknown, where: string) => void
 }
@@ -61,6 +72,9 @@ export class Conductor {
   /** Whether every owner's lots wait for this server's heartbeats. Only then may a heartbeat mention clients. */
   #isAwaited = false
   #hasReportedClients = false
+  #hasReportedDeparture = false
+  /** The last reply, if it asked for a report, and when its heartbeat was sent on the monotonic clock. */
+  #asked: { readonly reply: Conducted; readonly sentMs: number } | undefined
   /** The timestamp of the last heartbeat, and the monotonic time of its reply. */
   #stamp: { readonly atMs: number; readonly heardMs: number } | undefined
 
@@ -97,6 +111,7 @@ export class Conductor {
     let auctions = 0
     while (clock.monotonicMs() < untilMs) {
       try {
+        if (this.#owesDeparture) await this.#pulse(epoch)
         const reply = await cluster.propose(groupId, { type: 'release_server', serverId, epoch })
         if (!reply.ok || reply.type !== 'reassigned') break
         auctions += reply.auctions
@@ -204,23 +219,49 @@ export class Conductor {
     return own === undefined || own.standing === 'dead'
   }
 
+  /** Whether the group has yet to learn which bidders this server has sent away. */
+  get #owesDeparture(): boolean {
+    return (
+      this.#asked !== undefined &&
+      this.#context.service?.sentAway !== undefined &&
+      !this.#hasReportedDeparture
+    )
+  }
+
+  #buildHeartbeat(epoch: number): Extract<Command, { type: 'conduct' }> {
+    const { hasClients, serverId, service } = this.#context
+    service?.review(this.#asked?.reply.troubleAtMs)
+    const heartbeat = compact({
+      type: 'conduct',
+      serverId,
+      epoch,
+      hasClients: (this.#isAwaited && hasClients?.()) || undefined,
+    })
+    if (service === undefined || this.#asked === undefined) return heartbeat
+
+    const { departureAtMs } = this.#asked.reply
+    return compact({
+      ...heartbeat,
+      service: service.findWaitReason(this.#asked.sentMs) ?? 'serving',
+      sentAway: this.#owesDeparture ? service.sentAway : undefined,
+      arrived:
+        departureAtMs === undefined ? undefined : service.listArrivals(this.#leaderNowMs() - departureAtMs),
+    })
+  }
+
   async #pulse(epoch: number): Promise<number> {
     const { cluster, clock, logger, metrics, serverId, groupId } = this.#context
     const sentMs = clock.monotonicMs()
     const lateMs = this.#leaderNowMs() - this.#nextDueMs
     const dueMs = this.#nextDueMs
     this.#nextDueMs = Number.POSITIVE_INFINITY
-    const hasClients = this.#isAwaited && this.#context.hasClients?.() === true
-    this.#hasReportedClients = hasClients
+    const heartbeat = this.#buildHeartbeat(epoch)
+    this.#hasReportedClients = heartbeat.hasClients === true
     try {
-      const reply = await cluster.propose(groupId, {
-        type: 'conduct',
-        serverId,
-        epoch,
-        ...(hasClients && { hasClients }),
-      })
+      const reply = await cluster.propose(groupId, heartbeat)
       if (!reply.ok) {
         this.#isAwaited = false
+        this.#asked = undefined
         logger.warn('conductor_fenced', { serverId, groupId, epoch, code: reply.code })
         this.#epoch = undefined
         this.#stamp = undefined
@@ -228,6 +269,8 @@ export class Conductor {
       }
       assert(reply.type === 'conducted', 'the reply to a pulse carries the next deadline')
       this.#isAwaited = reply.isAwaited === true
+      this.#asked = reply.takesReports && { reply, sentMs }
+      this.#hasReportedDeparture ||= heartbeat.sentAway !== undefined
       metrics.conducted.add(1)
       if (lateMs >= 0) metrics.conductLateSeconds.observe(lateMs / 1000)
       this.#nextDueMs = Math.min(this.#nextDueMs, reply.nextDueMs ?? Number.POSITIVE_INFINITY)

@@ -16,6 +16,13 @@ import type { BidWaits } from '../../../lib/runtime/bid-waits.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
 
+/** The claims of a token that say whether lots wait for its owner. */
+export interface BidderClaims {
+  readonly subject: string
+  readonly roles: readonly string[]
+  readonly issuedAtMs: number
+}
+
 /**
  * The longest expected wait of a bid once the queue has been long for two seconds. Beyond it, bids get `overloaded`. A
  * queue is long if a bid would wait this long.
@@ -49,6 +56,7 @@ const silentWaitMsMax = 2_000
 export class Backlog {
   readonly #clock: Clock
   readonly #waits: Pick<BidWaits, 'begin' | 'end'>
+  readonly #onCrowdedOut: ((bidder: BidderClaims) => void) | undefined
   readonly #byBidder = new KeyedCounts()
   #waiting = 0
   /** The waiting bids beyond the first `fewBids` of each bidder. */
@@ -64,9 +72,14 @@ export class Backlog {
   #longFromMs = 0
   #longMs = Number.NEGATIVE_INFINITY
 
-  constructor(clock: Clock, waits: Pick<BidWaits, 'begin' | 'end'>) {
+  constructor(
+    clock: Clock,
+    waits: Pick<BidWaits, 'begin' | 'end'>,
+    onCrowdedOut?: (bidder: BidderClaims) => void,
+  ) {
     this.#clock = clock
     this.#waits = waits
+    this.#onCrowdedOut = onCrowdedOut
   }
 
   /** Whether another bid of this bidder must be refused, because it would wait for too long. */
@@ -86,6 +99,16 @@ export class Backlog {
 
     const counted = this.#byBidder.get(bidder) < fewBids ? this.#waiting - this.#excess : this.#waiting
     return counted >= Math.max(waitingMin, rate * Math.min(waitMs + extraMs, silentWaitMsMax))
+  }
+
+  /** Call when this server has refused a bid unjudged, for whatever reason. */
+  noteRefusal(bidder: BidderClaims | undefined): void {
+    if (bidder !== undefined && this.isFullFor(bidder.subject)) this.noteFullQueue(bidder)
+  }
+
+  /** Call when a full queue has refused a bid. Reports the bidder, unless their own bids have filled it. */
+  noteFullQueue(bidder: BidderClaims): void {
+    if (this.#byBidder.get(bidder.subject) < fewBids) this.#onCrowdedOut?.(bidder)
   }
 
   /** Counts a bid that starts waiting. */

@@ -1,6 +1,6 @@
 /** The engine's own topics: a bidder's bids, the recovery from a failed server, and incidents. */
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
-import { type Key, reads, type StreamEvent } from '../../../state-cluster/engine.ts'
+import { compact, type Key, reads, type StreamEvent } from '../../../state-cluster/engine.ts'
 import { countOwnChanges, runOperation, type TopicSet } from './topic-set.ts'
 
 const publicBidKey = (subject: string): Key => `public-bid ${subject}`
@@ -20,8 +20,9 @@ export const engineTopics = {
         if (!isId(id)) return null
         // A sale and its lots are in one group.
         const groupId = cluster.groupOf(id as AuctionId)
-        const { reconnectingUntilMs } = await cluster.read(reads.owners, { groupId })
-        return reconnectingUntilMs === undefined ? null : { until: reconnectingUntilMs }
+        const { reconnectingUntilMs, service } = await cluster.read(reads.owners, { groupId })
+        if (reconnectingUntilMs === undefined) return null
+        return compact({ until: reconnectingUntilMs, waitsFor: service === 'serving' ? undefined : service })
       },
     },
     incidents: { isPrivate: true, read: (reading) => runOperation('listIncidents', reading) },

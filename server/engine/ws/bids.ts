@@ -16,12 +16,13 @@ import { refuse } from './refuse.ts'
 
 export type BidFrame = ClientFrameOf<BidType>
 
-export function bidAnswer({ clock, metrics }: CommandContext): Answer<BidFrame> {
+export function bidAnswer({ backlog, clock, metrics }: CommandContext): Answer<BidFrame> {
   return ({ frame, session, sinceMs }, outcome) => {
     const { id, requestId, auctionId } = frame
 
     // The cluster returned an error code instead of the state machine's reply.
     if (typeof outcome === 'string') {
+      if (outcome === 'overloaded' && session.identity !== undefined) backlog.noteFullQueue(session.identity)
       const code = faultOf(outcome)
       metrics.bids.add(1, { outcome: code })
       refuse(session, id, { code, message: faultMessage(outcome) })

@@ -337,8 +337,10 @@ function bid(context: FrameContext, answer: Answer<BidFrame>, session: SocketSes
     return
   }
   const refusal = refusalOf(context, session, identity)
-  if (refusal !== undefined) refuse(session, id, refusal)
-  else {
+  if (refusal !== undefined) {
+    context.backlog.noteRefusal(identity)
+    refuse(session, id, refusal)
+  } else {
     const span = following.begin(frame.type, frame.traceparent)
     const groupId = cluster.groupOf(auctionId)
     const command = buildBidCommand(frame, identity.subject, context.arrivals)

@@ -24,6 +24,7 @@ import { SocketTokens } from '../auth/socket-tokens.ts'
 import { problemAnswer, rateAnswer } from '../http/answers.ts'
 import { clientOf } from '../limits/budget.ts'
 import { Tally } from '../limits/tally.ts'
+import type { ServiceWatch } from '../service-watch.ts'
 import type { HttpRequest, Socket, UpgradeDecision } from '../transport/socket.ts'
 import type { BookFanOut } from './books.ts'
 import type { FanOut } from './fan-out.ts'
@@ -46,6 +47,7 @@ export interface GatewayContext extends Omit<SessionContext, 'closing'>, Incomin
   readonly liveReads?: { leave(session: SocketSession): void }
   readonly books: BookFanOut
   readonly orders: Orders
+  readonly service: ServiceWatch
   /** Called when a client has connected. */
   readonly opened?: () => void
   readonly readStatus: () => ServerStatus
@@ -241,7 +243,7 @@ export class Gateway {
     }
 
     this.#sessions.add(session)
-    this.#context.opened?.()
+    this.#noteArrival(session)
     this.#open.add()
     this.#context.fanOut.enter(session)
 
@@ -250,6 +252,14 @@ export class Gateway {
     const early = session.early ?? []
     session.early = undefined
     for (const { bytes, isBinary } of early) this.message(session, bytes, isBinary)
+  }
+
+  #noteArrival(session: SocketSession): void {
+    const { clock, opened, service } = this.#context
+    // Nothing has been sent yet, so `readMs` is still the time of the upgrade.
+    const waitedMs = clock.monotonicMs() - session.readMs
+    service.noteSocket(session.identity, () => this.#incoming.readProgress(session), waitedMs)
+    opened?.()
   }
 
   #sendHello(session: SocketSession): void {
@@ -428,6 +438,9 @@ export class Gateway {
   /** Sends `drain` to every client. From now on new sockets are closed with 1012. */
   announceDrain(graceMs: number): void {
     this.#isDraining = true
+    const connected = [...this.#sessions].map(({ identity }) => identity)
+    this.#context.service.noteDrain(connected, graceMs)
+
     const frame = encodeServerFrame({ type: 'drain', graceMs })
     for (const session of this.#sessions) session.send(frame)
   }

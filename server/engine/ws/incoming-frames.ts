@@ -23,6 +23,7 @@ import { hasRole } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
 import { rejectedFrame } from '../frames/frames.ts'
 import type { Backlog } from '../limits/backlog.ts'
+import type { SocketProgress } from '../service-watch.ts'
 import { LoadShedder } from './load-shedder.ts'
 import { type FaultContext, refuse, refuseByFault, runGuarded } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
@@ -74,6 +75,8 @@ export class IncomingFrames {
   readonly #heartbeats: TokenBucket
   /** A `resume` is large, so each socket may send only one. */
   readonly #resumed = new WeakSet<SocketSession>()
+  /** Sockets that have sent more than bids and time requests. */
+  readonly #hasAsked = new WeakSet<SocketSession>()
 
   constructor(context: IncomingContext) {
     const { clock, isCrowded, metrics, scheduler } = context
@@ -109,7 +112,10 @@ export class IncomingFrames {
     // An overloaded server sheds a bid before decoding it, so that a refusal costs less than a bid.
     const isFull =
       backlog.isFullFor(session.holder.key) || session.commandCount >= config.commandsPerSocketMax
-    if (waitMs === 0 && isFull && !isEnding() && this.#shedder.refuse(session, bytes, isBinary)) return
+    if (waitMs === 0 && isFull && !isEnding() && this.#shedder.refuse(session, bytes, isBinary)) {
+      backlog.noteRefusal(session.identity)
+      return
+    }
 
     // A frame over the rate limit is decoded too, because its error response names the frame's id.
     if (waitMs > 0) {
@@ -119,8 +125,10 @@ export class IncomingFrames {
 
     const { incoming, type } = this.#classify(session, bytes, isBinary)
     if (bidTypes.has(type) && session.identity !== undefined) this.#act(session, incoming)
-    else if (type !== 'sync_time') this.#frames.take(session, incoming, bytes.length)
-    else if (this.#isHeartbeat(session)) this.#act(session, incoming)
+    else if (type !== 'sync_time') {
+      this.#hasAsked.add(session)
+      this.#frames.take(session, incoming, bytes.length)
+    } else if (this.#isHeartbeat(session)) this.#act(session, incoming)
     else this.#timeRequests.take(session, incoming, bytes.length)
   }
 
@@ -246,6 +254,13 @@ export class IncomingFrames {
     if (hasRole(session.identity, 'operator') || session.frames.take(nowMs) === 0) return
     this.#context.metrics.rateLimited.add(1, { what: 'frame' })
     if (session.strikes.take(nowMs) > 0) session.close(4429)
+  }
+
+  /** Whether a socket has the lots that it asked for. Its live reads may follow later. */
+  readProgress(session: SocketSession): SocketProgress {
+    if (!session.isOpen) return 'closed'
+    if (!this.#hasAsked.has(session)) return 'silent'
+    return this.#frames.has(session) || session.turns.size > 0 ? 'waiting' : 'served'
   }
 
   /** Drops the frames that a closed session has waiting. */

@@ -75,7 +75,7 @@ async function queueReminders(context: ReminderContext, before: Round): Promise<
   const departed = [...before.lotIds].filter((id) => !lotIds.has(id)).map((id) => ({ id }))
   const watches = [
     ...(await listUnreminded(context, lots)),
-    ...(await listMisinformed(context, [...lots, ...departed])),
+    ...(await listMisinformed(context, [...(await omitWaitingLots(context, lots)), ...departed])),
   ]
 
   const nameWatch = ({ auctionId, buyerId, closesAt }: Watch): string => `${buyerId} ${auctionId} ${closesAt}`
@@ -104,6 +104,19 @@ async function listUnreminded(
   for (const auctionIds of chunk(dueIds, lotsPerRead))
     watches.push(...(await cluster.read(reads.watchersToRemind, { auctionIds, limit: watchesPerRead })))
   return watches
+}
+
+/** While lots wait for their bidders, their closes move again and again. Watchers are told once, when that has ended. */
+async function omitWaitingLots(
+  { cluster }: ReminderContext,
+  lots: readonly ClosingLot[],
+): Promise<ClosingLot[]> {
+  const waiting = new Set<GroupId>()
+  for (const groupId of new Set(lots.map(({ id }) => cluster.groupOf(id)))) {
+    const { service } = await cluster.read(reads.owners, { groupId })
+    if (service !== undefined) waiting.add(groupId)
+  }
+  return lots.filter(({ id }) => !waiting.has(cluster.groupOf(id)))
 }
 
 /** The watches of open lots whose reminder stated a time that is no longer true. */

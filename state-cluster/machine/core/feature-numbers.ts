@@ -86,6 +86,8 @@ export const featureNumbers = {
   text_messages: 37,
   /** Each group indexes the books in which a person was offered a lot. It also refuses a flood of bids on archived lots sooner. */
   indexed_past: 38,
+  /** Servers report whether they are serving their bidders, and lots wait for a slow return, an overload or a planned stop. */
+  served_closes: 39,
   /** A corrected address or number ends its sign-ins, a second way in needs confirming, and failed texts are sent again. */
   right_phone: 40,
 } as const satisfies Readonly<Record<string, number>>

@@ -192,6 +192,8 @@ export interface Limits {
   readonly outageMsMax: number
   /** Recovery times that failures may add to one lot. After that, the lot closes in spite of further failures. */
   readonly recoveriesMax: number
+  /** The time that slow or busy servers may add to one lot, apart from what failures add. */
+  readonly waitMsMax: number
   /** The largest value of the setting `archiveAfterMs` (`terms_invalid`). */
   readonly archiveAfterMsMax: number
   /** The smallest value of the setting `historyForMs` (`terms_invalid`). */
@@ -370,6 +372,7 @@ export const limits: Limits = {
   extendMsMax: 366 * dayMs,
   outageMsMax: dayMs,
   recoveriesMax: 5,
+  waitMsMax: 600_000,
   archiveAfterMsMax: 3_660 * dayMs,
   historyForMsMin: dayMs,
   historyForMsMax: 3_660 * dayMs,

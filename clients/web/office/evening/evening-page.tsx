@@ -13,6 +13,7 @@ import { useWatchedLot } from '../../base/ui/use-watched-lot.ts'
 import { nameSection, SectionTime } from '../../evening/section-list.tsx'
 import { Link, Panel } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
+import { RecoveryNotice } from '../../staff/recovery.tsx'
 import { TimeControls } from '../catalogue/time-controls.tsx'
 import { DoorSummary } from '../door/summary.tsx'
 import { countLots } from '../overview/stage.ts'
@@ -59,6 +60,7 @@ function Evening(props: CatalogueProps): JSX.Element {
         <div class="evening">
           <div class="stack">
             {isOver && <ToCheckout id={id} />}
+            {next[0] && <RecoveryNotice saleId={id} nextClosesAt={next[0].closesAt} />}
             <Panel title={t`Bidding`}>
               {sale.sections && <Sections {...props} />}
               <TimeControls {...props} />

@@ -15,7 +15,7 @@ import { rowCountOf } from './archive.ts'
 const busy: Rejected = { ok: false, code: 'outcome_unknown', isBusy: true }
 
 /** Anybody who registers can send these, and bids on open lots wait while a whole burst of them is applied. */
-const bidTypes: ReadonlySet<RequestedCommand['type']> = new Set([
+export const bidTypes: ReadonlySet<string> = new Set([
   'place_bid',
   'buy_now',
   'withdraw_bid',

@@ -181,6 +181,8 @@ export class Auction extends Stored implements DueItem {
    * `fair_closes`.
    */
   recoveredMs: number | undefined = undefined
+  /** The time that slow or busy servers have added. Only set beside `recoveredMs`. Needs the feature `served_closes`. */
+  waitedMs: number | undefined = undefined
   bidCount = 0
   /** The high bid; absent before the first. */
   price: Amount | undefined = undefined
@@ -271,7 +273,7 @@ export class Auction extends Stored implements DueItem {
   }
 
   rowValue(): readonly Plain[] {
-    const { allocations, clock, isRevealing, lot, recoveredMs } = this
+    const { allocations, clock, isRevealing, lot, recoveredMs, waitedMs } = this
     const value: Plain[] = [
       this.owner.id,
       this.epoch,
@@ -296,7 +298,8 @@ export class Auction extends Stored implements DueItem {
     if (recoveredMs !== undefined) {
       value.push(clock === undefined ? null : schedule.encode(clock.schedule), clock?.nextMs ?? null)
       value.push(allocations?.map((one) => allocation.encode(one)) ?? null)
-      return [...value, lot === undefined ? null : lotState.encode(lot), isRevealing || null, recoveredMs]
+      value.push(lot === undefined ? null : lotState.encode(lot), isRevealing || null, recoveredMs)
+      return waitedMs === undefined ? value : [...value, waitedMs]
     }
     // Only sealed auctions that are not lots have a reveal phase, so the four fields before it are null.
     if (isRevealing) return [...value, null, null, null, null, true]

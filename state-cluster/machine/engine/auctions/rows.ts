@@ -57,6 +57,7 @@ export const auctionRow = record('auction', {
   lot: added(lotState),
   isRevealing: added(mark),
   recoveredMs: added(count),
+  waitedMs: added(count),
 })
 
 /** key: auction id/alias */
@@ -97,6 +98,7 @@ export function auctionOf(terms: Terms, owner: Owner, row: ValueOf<typeof auctio
   auction.extensions = row.extensions
   auction.softExtensions = row.softExtensions
   auction.recoveredMs = row.recoveredMs
+  auction.waitedMs = row.waitedMs
   auction.bidCount = row.bidCount
   auction.price = row.price
   auction.hammerPrice = row.hammerPrice

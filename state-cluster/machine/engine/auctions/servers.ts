@@ -18,6 +18,7 @@ import {
   type ValueOf,
   word,
 } from '../../../../lib/wire/codec.ts'
+import type { WaitReason } from '../../../../protocol/auctions/recovery.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
 import { DueHeap } from '../../core/due.ts'
@@ -38,6 +39,14 @@ export type ServerStanding = 'live' | 'dead' | 'left'
 
 export const serverStanding: Codec<ServerStanding> = word<ServerStanding>({ live: 1, dead: 2, left: 3 })
 
+export const service = word<'serving' | WaitReason>({ serving: 1, returning: 2, busy: 3 })
+
+const report = record('report', {
+  service,
+  /** Every bid that had reached the server by this time is in the log. It is the timestamp of the heartbeat before the last. */
+  clearedMs: count,
+})
+
 /** What the group knows of a server that lots wait for before they close (owners/silence.ts). */
 const contact = record('contact', {
   /** The timestamp of its last heartbeat. */
@@ -49,6 +58,8 @@ const contact = record('contact', {
   excusedMs: count,
   /** Lots have been extended for its present silence. */
   isLate: flag,
+  /** Absent if its heartbeat did not say whether it is serving. Needs the feature `served_closes`. */
+  report: added(report),
 })
 export type Contact = ValueOf<typeof contact>
 

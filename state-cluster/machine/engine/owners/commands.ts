@@ -6,11 +6,36 @@
  * Source: docs/reference/spec.md ENTRY1, OWNER1 to OWNER10, MONITOR1 to MONITOR3.
  */
 
-import { added, count, flag, id, mark, optional, type VariantOf } from '../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  flag,
+  id,
+  integer,
+  list,
+  mark,
+  optional,
+  record,
+  type ValueOf,
+  type VariantOf,
+} from '../../../../lib/wire/codec.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import { accepted } from '../../core/domain.ts'
+import { hashPlain } from '../../core/plain.ts'
 
 export const enlisted = { serverId: id<ServerId>(), epoch: count }
+
+/** The most bidders whose move to another server is followed. A larger room is judged by this many. */
+export const movingBiddersMax = 10_000
+
+/** Stands for a bidder in a heartbeat, where a room's ids would be too long. */
+export const hashBidder = (subject: string): number => hashPlain(0, subject).a >>> 0
+
+export const movingBidders = list(count, movingBiddersMax)
+
+/** The bidders of a server that is stopping, and the time that they have to arrive at another. */
+export const sentAway = record('sent away', { bidders: movingBidders, withinMs: integer(0, 3_600_000) })
+export type SentAway = ValueOf<typeof sentAway>
 
 export const serverEnlisted = accepted('server', 48, { epoch: count })
 
@@ -23,6 +48,12 @@ export const conducted = accepted('conducted', 49, {
   atMs: count,
   /** Every owner's lots wait for this server before they close, and its heartbeats may say whether it has clients. */
   isAwaited: added(mark),
+  /** Its heartbeats may also say whether it is serving, and which bidders have moved. */
+  takesReports: added(mark),
+  /** When the present recovery began. Only bidders from before then can lengthen it. */
+  troubleAtMs: added(count),
+  /** When a server sent away bidders who have not all arrived elsewhere. */
+  departureAtMs: added(count),
 })
 
 /** The lease's holder until `untilMs` (cluster time), which may not be the monitor that asked. */

@@ -75,6 +75,7 @@ describe('closes', () => {
       more: false,
       atMs: startMs + 60_000,
       isAwaited: true,
+      takesReports: true,
     })
 
     const passed = sale()
@@ -116,6 +117,7 @@ describe('closes', () => {
       more: false,
       atMs: startMs + 1_000,
       isAwaited: true,
+      takesReports: true,
     })
     expect(one.state.auctions.countOf('passed')).toBe(5)
   })

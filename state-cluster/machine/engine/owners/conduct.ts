@@ -1,18 +1,19 @@
 /**
  * conduct: an owner's heartbeat, which opens and closes its auctions that are due.
  *
- * Input: server, its epoch, and whether it has clients. Replies: conducted · stale_epoch. Events: auction_extended (outage),
+ * Input: server, its epoch, and how its clients fare. Replies: conducted · stale_epoch. Events: auction_extended (outage),
  * auction_opened, auction_sold or auction_passed, private won and lost. Outbox entries: those of the closes.
  * One heartbeat handles one batch of auctions, and the reply says whether more are due. A Dutch auction is
  * due at every price step. A heartbeat also takes one step of a sale that is being published, and one of a sale's task.
  *
  * Invariant: after an outage, nothing is opened or closed until every affected auction has been extended,
  * even if that takes several heartbeats.
- * Source: docs/reference/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3, FAIR2.
+ * Source: docs/reference/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3, FAIR2, FAIR10.
  */
 
 import { added, mark } from '../../../../lib/wire/codec.ts'
 import { declareCommand } from '../../core/command.ts'
+import { compact } from '../../core/compact.ts'
 import type { ApplyContext, CommandOf, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { close, open } from '../auctions/lifecycle.ts'
@@ -21,11 +22,12 @@ import { continuePublishing } from '../auctions/sales/drafts/publish-sale.ts'
 import { placeAbsenteeBids } from '../auctions/sales/opening-bids.ts'
 import { closeAfterRestart, makeRoom } from '../auctions/sales/schedule.ts'
 import { continueTasks } from '../auctions/sales/whole-sale/run-task.ts'
-import type { Server } from '../auctions/servers.ts'
+import { type Server, service } from '../auctions/servers.ts'
 import { pauseForSale } from '../incidents/holds.ts'
-import { enlisted } from './commands.ts'
+import { type Conducted, enlisted, movingBidders, sentAway } from './commands.ts'
 import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage.ts'
 import { findConfirmedTime, findNextConfirmation, noteHeartbeat } from './silence.ts'
+import { findWaitReason, followReport } from './waits.ts'
 
 type Conduct = CommandOf<'conduct'>
 
@@ -38,8 +40,15 @@ export const conductCommand = declareCommand('conduct', 49, {
   ...enlisted,
   /** Clients would have to reconnect if this server failed. */
   hasClients: added(mark),
+  service: added(service),
+  sentAway: added(sentAway),
+  /** The bidders who have come to this server since `departureAtMs` of the last reply. */
+  arrived: added(movingBidders),
 }).as({
-  feature: ({ hasClients }) => hasClients && 'fair_closes',
+  feature: (command) =>
+    (command.service ?? command.sentAway ?? command.arrived)
+      ? 'served_closes'
+      : command.hasClients && 'fair_closes',
   mayRepeat: true,
   run: conduct,
 })
@@ -52,8 +61,10 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
   const gapMs = context.atMs - (server.contact?.heardMs ?? server.lastConductedMs)
   measureOutage(context, server)
   server.lastConductedMs = context.atMs
-  noteHeartbeat(context, server, command.hasClients === true, gapMs)
+  const reasonBefore = findWaitReason(context.state)
+  noteHeartbeat(context, server, command, gapMs)
   changes.touch(server)
+  followReport(context, command, reasonBefore)
 
   const tasks = continueTasks(context)
   // A lot must not close while it waits for the step that extends or pauses it.
@@ -78,15 +89,31 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
     recovery.isExtending ||
     nextDueMs <= context.atMs
   setPulseTimeout(context, server, gapMs)
-  const isAwaited = server.contact !== undefined
   const reply = {
     ok: true,
     type: 'conducted',
     more,
     atMs: context.atMs,
-    ...(isAwaited && { isAwaited }),
+    ...askForReport(context, server),
   } as const
   return nextDueMs === Number.POSITIVE_INFINITY ? reply : { ...reply, nextDueMs }
+}
+
+/** The fields of a reply that say what the server's next heartbeat should report. */
+function askForReport(
+  { atMs, state }: ApplyContext,
+  server: Server,
+): Pick<Conducted, 'departureAtMs' | 'isAwaited' | 'takesReports' | 'troubleAtMs'> {
+  if (server.contact === undefined) return {}
+  if (!state.group.has('served_closes')) return { isAwaited: true }
+
+  const { departure, reconnectingUntilMs, troubleAtMs } = state.recovery
+  return compact({
+    isAwaited: true,
+    takesReports: true,
+    troubleAtMs: atMs < reconnectingUntilMs ? troubleAtMs : undefined,
+    departureAtMs: departure?.sinceMs,
+  })
 }
 
 /** An auction that opens late by more than the outage threshold, or too late to run, gets its whole duration (OPEN3). */

@@ -12,6 +12,7 @@
 import { added, id, mark } from '../../../../lib/wire/codec.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
+import { compact } from '../../core/compact.ts'
 import { refuse } from '../../core/refuse.ts'
 import { Batch, beginOutage, extendForOutage, setPulseTimeout } from './outage.ts'
 import { continueRecovery } from './recovery.ts'
@@ -33,6 +34,8 @@ export const enlistServerCommand = declareCommand('enlist_server', 48, {
     const { servers } = context.state
     const server = servers.getOrAdd(command.serverId, context.atMs)
     if (server === undefined) return refuse('limit_exceeded')
+    // A restart is a failure, however short it was, and never a stall.
+    server.contact &&= compact({ ...server.contact, report: undefined })
     if (server.load > 0) beginOutage(context, server, context.atMs - server.lastConductedMs)
     server.lastConductedMs = context.atMs
     server.silentSinceMs = undefined

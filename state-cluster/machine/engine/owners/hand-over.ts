@@ -60,7 +60,7 @@ function moveAuctions(context: ApplyContext, from: Server, gapMs: number | undef
     // The previous owner may have had an outage whose extensions are not finished. That time counts too.
     const isAffected = gapMs !== undefined || from.outageGapMs > 0
     if (isAffected && auction.status === 'open' && auction.dueMs < nearMs)
-      extendBy(context, auction, (gapMs ?? 0) + from.outageGapMs)
+      extendBy(context, auction, (gapMs ?? 0) + from.outageGapMs, 'failure')
     else restoreLastMinutes(context, auction, gapMs ?? 0)
     count++
   }

@@ -2,7 +2,7 @@
  * The owners domain: the servers that open and close auctions on time, and the monitor that watches them.
  *
  * Invariant: each epoch and lease token is issued once, so a command from a former holder can be rejected.
- * Source: docs/reference/spec.md OWNER1 to OWNER10, MONITOR1 to MONITOR3, OUTAGE1 to OUTAGE9, FAIR1 to FAIR9.
+ * Source: docs/reference/spec.md OWNER1 to OWNER10, MONITOR1 to MONITOR3, OUTAGE1 to OUTAGE9, FAIR1 to FAIR14.
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { ByType } from '../../core/command.ts'
@@ -20,6 +20,7 @@ import { includeOpenedLots } from './recovery.ts'
 import { Recovery, recoveryKind } from './recovery-row.ts'
 import { releaseServerCommand } from './release-server.ts'
 import { noticeSilence } from './silence.ts'
+import { waitForBidders } from './waits.ts'
 
 declare module '../../core/domain.ts' {
   interface CommandTypes extends ByType<typeof commands> {}
@@ -73,7 +74,10 @@ export const owners: Domain = {
     },
     finish: () => [],
   }),
-  beginEntry: noticeSilence,
+  beginEntry(context, silentMs, commands) {
+    noticeSilence(context, silentMs, commands)
+    waitForBidders(context, commands)
+  },
   endEntry(context) {
     const { outbox, servers } = context.state
     includeOpenedLots(context)
@@ -99,12 +103,20 @@ function shiftClock({ atMs: toMs, state }: ApplyContext, fromMs: number): void {
     server.outageGapMs = 0
     server.outageHorizonMs = 0
     server.contact &&= { ...server.contact, heardMs: toMs, excusedMs: 0 }
+    if (server.contact?.report !== undefined)
+      server.contact = { ...server.contact, report: { ...server.contact.report, clearedMs: toMs } }
     changes.touch(server)
   }
 
   if (recovery.flags !== 0) {
     for (const name of ['untilMs', 'reconnectingUntilMs'] as const)
       recovery[name] = recovery[name] > fromMs ? toMs + recovery[name] - fromMs : 0
+    recovery.troubleAtMs &&= toMs
+    recovery.departure &&= {
+      ...recovery.departure,
+      sinceMs: toMs,
+      untilMs: toMs + Math.max(0, recovery.departure.untilMs - fromMs),
+    }
     changes.touch(recovery)
   }
 

@@ -5,7 +5,7 @@
  *
  * Invariant: an outage is measured between log timestamps, and extends each auction once, before anything is
  * opened or closed. It never reopens a closed auction.
- * Source: docs/reference/spec.md OUTAGE1–OUTAGE10.
+ * Source: docs/reference/spec.md OUTAGE1–OUTAGE10, FAIR13.
  */
 import { nextFallAfter } from '../../../../protocol/auctions/price-schedule.ts'
 import { fail } from '../../core/assert.ts'
@@ -15,7 +15,7 @@ import { extend } from '../auctions/lifecycle.ts'
 import { continueClock, moveClockOn } from '../auctions/price-clock.ts'
 import { makeRoom } from '../auctions/sales/schedule.ts'
 import type { Server } from '../auctions/servers.ts'
-import { addRecoveredTime, findRecoveryLeftMs, findRecoveryMs } from './recovery-time.ts'
+import { type DelayCause, findAllowanceMs, findRecoveryMs, spendAllowance } from './recovery-time.ts'
 
 /*
  * lastConducted            now            now + least
@@ -27,6 +27,8 @@ import { addRecoveredTime, findRecoveryLeftMs, findRecoveryMs } from './recovery
 const lastMinutesMs = 300_000
 /** A shorter outage, such as an election, is not worth changing an announced time for. */
 export const noticedOutageMs = 5_000
+/** Clients stay with a server through a stall of this length, so it can only have delayed their bids. */
+const shortStallMs = 1_500
 
 /** The work limit of one command, in auctions and in events. */
 export class Batch {
@@ -94,33 +96,44 @@ export function setPulseTimeout(context: ApplyContext, server: Server, gapMs: nu
 export function extendForOutage(context: ApplyContext, server: Server, batch: Batch): void {
   if (server.outageGapMs === 0) return
   context.state.changes.touch(server)
-  for (const auction of findAffected(context, server)) {
+  const isStall = server.contact?.report !== undefined && server.outageGapMs < noticedOutageMs
+  const cause = isStall ? 'wait' : 'failure'
+  for (const auction of findAffected(context, server, cause)) {
     if (!batch.take(auction)) return
-    extendBy(context, auction, server.outageGapMs)
+    extendBy(context, auction, server.outageGapMs, cause)
   }
   server.outageGapMs = 0
   server.outageHorizonMs = 0
 }
 
 /** Yields the auctions that the server's outage has still to extend. The caller extends each before it takes the next. */
-function* findAffected(context: ApplyContext, { outageHorizonMs, running }: Server): Generator<Auction> {
+function* findAffected(context: ApplyContext, server: Server, cause: DelayCause): Generator<Auction> {
+  const { outageGapMs, outageHorizonMs, running } = server
   if (findRecoveryMs(context.state) > 0) {
+    const { outageThresholdMs } = context.state.house.settings
+    const isShort = cause === 'wait' && outageGapMs <= Math.min(shortStallMs, outageThresholdMs)
     // An auction that has reached its limit stays at the top of the heap.
-    yield* running.listBefore(outageHorizonMs).filter((auction) => mayBeExtended(context, auction))
+    yield* running
+      .listBefore(outageHorizonMs)
+      .filter((auction) => !isShort || isMovedByShortStall(auction))
+      .filter((auction) => mayBeExtended(context, auction, cause))
     return
   }
   while (running.peekDueMs() < outageHorizonMs) yield running.peek() as Auction
 }
 
+/** Other lots move only if the stall held up a bid (waits.ts). For a sealed lot, that would show that somebody had bid. */
+const isMovedByShortStall = ({ clock, format }: Auction): boolean => clock !== undefined || format.isSealed
+
 /** A Dutch auction is always rewound, because its price would otherwise fall while nobody can bid. */
-const mayBeExtended = ({ state }: ApplyContext, auction: Auction): boolean =>
-  auction.clock !== undefined || findRecoveryLeftMs(state, auction) > 0
+const mayBeExtended = ({ state }: ApplyContext, auction: Auction, cause: DelayCause): boolean =>
+  auction.clock !== undefined || findAllowanceMs(state, auction, cause) > 0
 
 /** Extends an open auction by an outage, to at least `outageExtensionMinMs` from now. */
-export function extendBy(context: ApplyContext, auction: Auction, gapMs: number): void {
+export function extendBy(context: ApplyContext, auction: Auction, gapMs: number, cause: DelayCause): void {
   const { atMs, state } = context
   const minMs = state.house.settings.outageExtensionMinMs
-  if (!mayBeExtended(context, auction)) return
+  if (!mayBeExtended(context, auction, cause)) return
   if (auction.clock !== undefined) {
     extendClocked(context, auction, gapMs, minMs)
     return
@@ -128,7 +141,7 @@ export function extendBy(context: ApplyContext, auction: Auction, gapMs: number)
 
   const restoredMs = auction.closesAtMs + gapMs
   const closesAtMs = Math.max(restoredMs, atMs + minMs)
-  addRecoveredTime(state, auction, closesAtMs - Math.max(restoredMs, atMs))
+  spendAllowance(state, auction, cause, closesAtMs - Math.max(restoredMs, atMs))
   extend(context, auction, closesAtMs, 'outage')
   makeRoom(context, auction)
 }

@@ -472,6 +472,7 @@ describe('outages of owners', () => {
       more: false,
       atMs: startMs + 100,
       isAwaited: true,
+      takesReports: true,
     }
     expect(reply).toEqual(expected)
   })

@@ -2,13 +2,25 @@
  * The row of the group's latest recovery: the time for which lots stay open after a server has failed. It exists from the
  * first such failure on.
  *
- * Source: docs/reference/spec.md FAIR1, FAIR9.
+ * Source: docs/reference/spec.md FAIR1, FAIR9 to FAIR12.
  */
-import { count, flag, type Plain, record } from '../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  flag,
+  list,
+  mark,
+  type Plain,
+  record,
+  type ValueOf,
+} from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../core/changes.ts'
 import { keys, type TouchedKeys } from '../../core/keys.ts'
 
 export const recoveryKind = 51
+
+/** The hashes of bidders whom a stopping server has sent away, and who must arrive elsewhere by `untilMs`. */
+const departure = record('departure', { sinceMs: count, untilMs: count, bidders: list(count) })
 
 /** key: recovery */
 const row = record('recovery', {
@@ -16,6 +28,10 @@ const row = record('recovery', {
   reconnectingUntilMs: count,
   lastOrdinal: count,
   isExtending: flag,
+  // These need the feature `served_closes`.
+  troubleAtMs: added(count),
+  isWait: added(mark),
+  departure: added(departure),
 })
 
 export class Recovery extends Stored {
@@ -27,6 +43,11 @@ export class Recovery extends Stored {
   lastOrdinal = 0
   /** Some lots may still need their extension, so nothing closes. */
   isExtending = false
+  /** When the failure or overload was noticed that `reconnectingUntilMs` is for. */
+  troubleAtMs: number | undefined = undefined
+  /** The latest extension is for a slow or busy server, not for a failure. */
+  isWait: true | undefined = undefined
+  departure: ValueOf<typeof departure> | undefined = undefined
 
   reportKeys(touched: TouchedKeys): void {
     touched.add(keys.recovery)
@@ -41,7 +62,8 @@ export class Recovery extends Stored {
   }
 
   rowValue(): readonly Plain[] {
-    return row.encode(this) as readonly Plain[]
+    // The codec writes an undefined field as absent.
+    return row.encode(this as ValueOf<typeof row>) as readonly Plain[]
   }
 
   /** Throws `CodecError`. */

@@ -1,8 +1,8 @@
 /**
- * The length of a recovery, and the limit on the time that failures may add to one lot.
+ * The length of a recovery, and the limits on the time that failures and waits may add to one lot.
  *
- * Time that an outage took and gives back does not count against that limit: it cannot keep a lot open while bids are possible.
- * Source: docs/reference/spec.md FAIR7, FAIR8.
+ * Time that an outage took and gives back does not count against those limits: it cannot keep a lot open while bids are possible.
+ * Source: docs/reference/spec.md FAIR7, FAIR8, FAIR14.
  */
 import { recoveryMsDefault } from '../../../../protocol/auctions/recovery.ts'
 import type { DomainState } from '../../core/domain.ts'
@@ -13,16 +13,28 @@ export function findRecoveryMs({ group, house }: DomainState): number {
   return group.has('fair_closes') ? (house.settings.recoveryMs ?? recoveryMsDefault) : 0
 }
 
-/** How much time failures may still add to this auction. Unlimited while deadlines are hard. */
-export function findRecoveryLeftMs(state: DomainState, auction: Auction): number {
+/** Each has its own allowance, so that a slow server cannot use up what a lot needs after a crash. */
+export type DelayCause = 'failure' | 'wait'
+
+/** How much time this cause may still add to an auction. Unlimited while deadlines are hard. */
+export function findAllowanceMs(state: DomainState, auction: Auction, cause: DelayCause): number {
   const recoveryMs = findRecoveryMs(state)
   if (recoveryMs === 0) return Number.POSITIVE_INFINITY
+  if (cause === 'wait') return Math.max(0, state.limits.waitMsMax - (auction.waitedMs ?? 0))
+
   const longestMs = Math.max(recoveryMs, state.house.settings.outageExtensionMinMs)
   return Math.max(0, state.limits.recoveriesMax * longestMs - (auction.recoveredMs ?? 0))
 }
 
-export function addRecoveredTime(state: DomainState, auction: Auction, addedMs: number): void {
+export function spendAllowance(
+  state: DomainState,
+  auction: Auction,
+  cause: DelayCause,
+  addedMs: number,
+): void {
   if (addedMs <= 0 || findRecoveryMs(state) === 0) return
-  auction.recoveredMs = (auction.recoveredMs ?? 0) + addedMs
+  auction.recoveredMs ??= 0
+  if (cause === 'wait') auction.waitedMs = (auction.waitedMs ?? 0) + addedMs
+  else auction.recoveredMs += addedMs
   state.changes.touch(auction)
 }

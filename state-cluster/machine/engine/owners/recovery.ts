@@ -2,6 +2,7 @@
  * Keeps every lot open for a while after a server has failed, whoever owns the lot, so that bidders can reconnect.
  *
  * silence.ts decides when a server has failed. Call `beginRecovery` then, and `continueRecovery` until it has finished.
+ * waits.ts lengthens a recovery for servers that are slow or busy.
  * Events: auction_extended (outage).
  *
  * Invariant: a recovery keeps the order of a sale's closes, and never reopens an auction.
@@ -14,16 +15,25 @@ import { clockTimeOf } from '../auctions/price-clock.ts'
 import { makeRoom } from '../auctions/sales/schedule.ts'
 import { listUnfinishedLots, termsOfLot } from '../auctions/sales/sections/terms.ts'
 import { Batch, extendClocked, extendForOutage } from './outage.ts'
-import { addRecoveredTime, findRecoveryLeftMs, findRecoveryMs } from './recovery-time.ts'
+import { type DelayCause, findAllowanceMs, findRecoveryMs, spendAllowance } from './recovery-time.ts'
+
+const findCause = ({ recovery }: DomainState): DelayCause => (recovery.isWait ? 'wait' : 'failure')
 
 /** Starts or lengthens a recovery. Without clients to wait for, lots get only the minimum of an outage. */
 export function beginRecovery({ atMs, state }: ApplyContext, hasClients: boolean): void {
-  const { auctions, changes, house, recovery } = state
+  const { auctions, changes, group, house, recovery } = state
   const recoveryMs = findRecoveryMs(state)
   const lengthMs = hasClients ? recoveryMs : Math.min(recoveryMs, house.settings.outageExtensionMinMs)
 
   recovery.untilMs = Math.max(recovery.untilMs, atMs + lengthMs)
-  if (hasClients) recovery.reconnectingUntilMs = recovery.untilMs
+  if (hasClients) {
+    recovery.reconnectingUntilMs = recovery.untilMs
+    if (group.has('served_closes')) recovery.troubleAtMs = atMs
+    // Bidders who were sent away get the same time.
+    recovery.departure = undefined
+  }
+
+  recovery.isWait = undefined
   recovery.lastOrdinal = auctions.made.auctions
   recovery.isExtending = true
   changes.touch(recovery)
@@ -104,14 +114,17 @@ function extendNamedLots(context: ApplyContext, commands: readonly Command[]): v
 function findEarliestDue({ atMs, state }: ApplyContext, auction: Auction): number | undefined {
   if (auction.ordinal > state.recovery.lastOrdinal) return undefined
   const fromMs = Math.max(auction.dueMs, atMs)
-  const earliestMs = Math.min(state.recovery.untilMs, fromMs + findRecoveryLeftMs(state, auction))
+  const earliestMs = Math.min(
+    state.recovery.untilMs,
+    fromMs + findAllowanceMs(state, auction, findCause(state)),
+  )
   return earliestMs > fromMs ? earliestMs : undefined
 }
 
 /** A Dutch auction keeps the price that its clock shows, and its schedule continues afterwards. */
 function holdPrice(context: ApplyContext, auction: Auction, untilMs: number): void {
-  const { atMs } = context
-  addRecoveredTime(context.state, auction, untilMs - Math.max(auction.dueMs, atMs))
+  const { atMs, state } = context
+  spendAllowance(state, auction, findCause(state), untilMs - Math.max(auction.dueMs, atMs))
   extendClocked(context, auction, atMs - clockTimeOf(auction, atMs), untilMs - atMs)
 }
 
@@ -142,8 +155,8 @@ function listLaterLots(state: DomainState, first: Auction): Auction[] {
   const sale = state.sales.ofLot(first)
   if (sale === undefined) return []
   // A lot that this recovery has already moved may have been the earlier one.
-  const isHeld = ({ closesAtMs, recoveredMs = 0 }: Auction): boolean =>
-    recoveredMs > 0 && closesAtMs === state.recovery.untilMs
+  const isHeld = ({ closesAtMs, recoveredMs = 0, waitedMs = 0 }: Auction): boolean =>
+    recoveredMs + waitedMs > 0 && closesAtMs === state.recovery.untilMs
   return listUnfinishedLots(state, sale)
     .filter(({ clock, status, terms }) => status === 'open' && clock === undefined && !terms.isLive)
     .filter((lot) => lot !== first && lot.terms.section === first.terms.section)
@@ -152,10 +165,14 @@ function listLaterLots(state: DomainState, first: Auction): Auction[] {
     .slice(0, state.limits.movedLotsMax)
 }
 
-/** Only the time within the recovery counts against the lot's limit, so that a lot far down a sale keeps its own. */
+/**
+ * After a failure, only the time within the recovery counts against the lot's limit, so that a lot far down a sale keeps its
+ * own. A wait counts in full, because bidders could otherwise hold each lot of a sale in turn.
+ */
 function moveClose(context: ApplyContext, auction: Auction, closesAtMs: number): void {
   const { atMs, state } = context
-  const addedMs = Math.min(closesAtMs, state.recovery.untilMs) - Math.max(auction.closesAtMs, atMs)
-  addRecoveredTime(state, auction, addedMs)
+  const cause = findCause(state)
+  const countedUntilMs = cause === 'wait' ? closesAtMs : Math.min(closesAtMs, state.recovery.untilMs)
+  spendAllowance(state, auction, cause, countedUntilMs - Math.max(auction.closesAtMs, atMs))
   extend(context, auction, closesAtMs, 'outage')
 }

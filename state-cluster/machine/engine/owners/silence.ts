@@ -1,6 +1,6 @@
 /**
- * Decides from the log whether a server may be holding bids that were sent in time. This file enforces the promise that a
- * failure costs no bidder the lot; recovery.ts moves the closes.
+ * Decides from the log whether a server may be holding bids that were sent in time. With waits.ts, this file enforces the
+ * promise that a failure costs no bidder the lot; recovery.ts moves the closes.
  *
  *     not awaited ──heartbeat──► heard ──silent as a deadline comes──► late ──heartbeat──► heard
  *          ▲                       │                                    │
@@ -10,9 +10,9 @@
  * Silence is judged before an entry's commands run, so a bid that a failure delayed finds its lot extended.
  *
  * Invariant: a lot closes only once every awaited server has been heard from since its deadline, or is late.
- * Source: docs/reference/spec.md FAIR1 to FAIR4.
+ * Source: docs/reference/spec.md FAIR1 to FAIR4, FAIR11.
  */
-import type { ApplyContext, Command, DomainState } from '../../core/domain.ts'
+import type { ApplyContext, Command, CommandOf, DomainState } from '../../core/domain.ts'
 import { isPastClose } from '../auctions/lifecycle.ts'
 import type { Contact, Server } from '../auctions/servers.ts'
 import { measureOutage, noticedOutageMs } from './outage.ts'
@@ -32,7 +32,7 @@ const waitMs = 25
 export function noteHeartbeat(
   context: ApplyContext,
   server: Server,
-  hasClients: boolean,
+  { hasClients, service }: CommandOf<'conduct'>,
   gapMs: number,
 ): void {
   const { atMs, state } = context
@@ -40,9 +40,18 @@ export function noteHeartbeat(
   server.silentSinceMs = undefined
   if (findRecoveryMs(state) === 0 || !server.isLive) return
 
-  const heard = { heardMs: atMs, hasClients, timeoutMs: lostMs, excusedMs: 0, isLate: false }
+  const heard = {
+    heardMs: atMs,
+    hasClients: hasClients === true,
+    timeoutMs: lostMs,
+    excusedMs: 0,
+    isLate: false,
+  }
   server.contact = heard
-  if (findNextDeadline(state) <= atMs + state.limits.outageNearMs)
+  // A server reads its sockets between the reply to one heartbeat and the next, and its bids and heartbeats keep their order.
+  if (service !== undefined) server.contact = { ...heard, report: { service, clearedMs: atMs - gapMs } }
+  // Without that report, a short silence before a deadline must count as if it had held up a bid.
+  else if (findNextDeadline(state) <= atMs + state.limits.outageNearMs)
     server.contact = { ...heard, timeoutMs: Math.min(lostMs, Math.max(lateMs, 2 * gapMs)) }
 }
 
@@ -61,7 +70,7 @@ export function noticeSilence(context: ApplyContext, silentMs: number, commands:
   continueRecovery(context, commands)
 }
 
-const isFromServer = (command: Command): boolean =>
+export const isFromServer = (command: Command): boolean =>
   command.type === 'conduct' || command.type === 'enlist_server' || 'auctionId' in command
 
 /**
@@ -99,6 +108,8 @@ function judgeSilence(context: ApplyContext, server: Server, isClosing: boolean)
   const { atMs, state } = context
   const { contact } = server
   if (contact === undefined) return
+  // The last server still takes bids while it stops. Its recovery begins when the next one registers.
+  if (server.standing === 'left' && contact.report !== undefined) return
   const silentMs = atMs - contact.heardMs
   const ownSilenceMs = silentMs - contact.excusedMs
 
@@ -117,7 +128,7 @@ function judgeSilence(context: ApplyContext, server: Server, isClosing: boolean)
 }
 
 /** Counts the outages that overdue owners would report with their next heartbeat. `continueRecovery` extends their lots. */
-function countOwnersOutages(context: ApplyContext): void {
+export function countOwnersOutages(context: ApplyContext): void {
   const { atMs, state } = context
   context.runJob({ name: 'recover_lots' }, () => {
     for (const owner of state.servers.sorted()) {
@@ -155,7 +166,16 @@ export function findConfirmedTime({ atMs, state }: ApplyContext): number {
   if (findRecoveryMs(state) === 0) return confirmedMs
   for (const { contact } of state.servers.all())
     if (contact !== undefined && !contact.isLate) confirmedMs = Math.min(confirmedMs, contact.heardMs)
-  return confirmedMs
+  return Math.min(confirmedMs, findDeliveredTime(state))
+}
+
+/** The latest deadline for which no server that reports can still be holding a bid that was sent in time. */
+export function findDeliveredTime({ servers }: DomainState): number {
+  let deliveredMs = Number.POSITIVE_INFINITY
+  for (const { contact } of servers.all())
+    if (contact?.report !== undefined && !contact.isLate)
+      deliveredMs = Math.min(deliveredMs, contact.report.clearedMs + lateMs)
+  return deliveredMs
 }
 
 /** When a server must next be heard from, so that any owner's lots can close. `Infinity` if no lot waits for it. */

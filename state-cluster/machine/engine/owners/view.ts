@@ -7,7 +7,8 @@
 import { added, count, id, list, message, optional, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
-import { serverStanding } from '../auctions/servers.ts'
+import { serverStanding, service } from '../auctions/servers.ts'
+import { findWaitReason } from './waits.ts'
 
 /** A server as an owner of auctions of one group. */
 const ownerView = message('owner', {
@@ -33,11 +34,15 @@ export const ownersViewCodec = message('owners', {
   lease: optional(message('lease', { monitorId: id(), token: count, untilMs: count })),
   /** Present while the clients of a failed server are given time to reconnect (epoch ms). */
   reconnectingUntilMs: added(count),
+  /** Present while a server is not serving its bidders, so that the recovery time has not started yet. */
+  service: added(service),
 })
 export type OwnersView = ValueOf<typeof ownersViewCodec>
 
 /** All servers of the group and its monitor's lease. O(servers). */
-export function ownersView({ group, lease, outbox, recovery, servers }: DomainState): OwnersView {
+export function ownersView(state: DomainState): OwnersView {
+  const { group, lease, outbox, recovery, servers } = state
+  const reason = findWaitReason(state)
   const { monitorId, token, untilMs } = lease
   const { reconnectingUntilMs } = recovery
   return {
@@ -52,5 +57,6 @@ export function ownersView({ group, lease, outbox, recovery, servers }: DomainSt
     })),
     ...(token === 0 ? {} : { lease: { monitorId, token, untilMs } }),
     ...(group.lastAtMs < reconnectingUntilMs && { reconnectingUntilMs }),
+    ...(reason && { service: reason }),
   }
 }

@@ -31,6 +31,7 @@ export function relist(context: ApplyContext, withdrawn: Auction, fresh: Auction
   auction.extensions = 0
   auction.softExtensions = 0
   auction.recoveredMs = undefined
+  auction.waitedMs = undefined
   auction.clock = undefined
   auctions.reopen(auction)
   auctions.setStatus(auction, 'scheduled')

@@ -1,0 +1,191 @@
+/**
+ * Tells whether this server is serving its bidders. Its heartbeats report that, and lots stay open while it is not.
+ *
+ * Registering is free, so only bidders count whose token is older than the trouble, and each of them only for a moment. A
+ * crowd therefore holds lots for as long as it really waits, and one person cannot.
+ * Source: docs/reference/spec.md FAIR10, FAIR12, FAIR15.
+ */
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { WaitReason } from '../../protocol/auctions/recovery.ts'
+import { hashBidder, movingBiddersMax, type SentAway } from '../../state-cluster/engine.ts'
+import type { BidderClaims } from './limits/backlog.ts'
+
+/** How far a new socket has come. It is `silent` until it asks for something. */
+export type SocketProgress = 'silent' | 'waiting' | 'served' | 'closed'
+
+/** A bidder's recent connection. Times are monotonic ms. */
+interface Visit {
+  readonly person: BidderClaims
+  readonly arrivedMs: number
+  readonly readProgress: () => SocketProgress
+  /** Stays `served`, whatever the socket asks for later. */
+  progress: SocketProgress
+  waitingSinceMs?: number
+  wasKeptWaiting: boolean
+}
+
+/** A returning bidder who waits this long for their lots counts as not served. */
+const slowReturnMs = 1_000
+/** One bidder's wait, or one refusal, marks the server as not serving for this long. */
+const holdMs = 2_000
+/** If this many bidders return within `holdMs`, more are probably in queues that the server cannot see, such as the kernel's. */
+const crowdBidders = 20
+/** Refusals of one bidder that count in one overload. A client's retries need fewer, and a flood uses them up immediately. */
+const refusalsMax = 64
+/** Trouble that follows after this long is new, and everybody counts again. */
+const calmMs = 60_000
+/** A bidder has arrived once their client has had this long to send the bids that it holds. */
+const settleMs = 500
+/** A stopping server sends its bidders away up to this long before the log says so. */
+const departureLagMs = 2_000
+/** How long after the grace time of a drain its bidders may take to arrive. */
+const moveMs = 5_000
+/** A polling session sends a heartbeat every five seconds. It counts for this long after each, and so does a visit. */
+const recentMs = 20_000
+
+const isBidder = (person: BidderClaims | undefined): person is BidderClaims =>
+  person?.roles.includes('bidder') === true
+
+export class ServiceWatch {
+  readonly #clock: Pick<Clock, 'monotonicMs' | 'nowMs'>
+  readonly #startedMs: number
+  readonly #visits = new Map<string, Visit>()
+  readonly #polls = new Map<string, { readonly person: BidderClaims; readonly polledMs: number }>()
+  readonly #heldUntilMs = { returning: Number.NEGATIVE_INFINITY, busy: Number.NEGATIVE_INFINITY }
+  /** The bidders whose arrival, and whose wait, no longer count in the present recovery. */
+  readonly #counted = { arrivals: new Set<string>(), waits: new Set<string>() }
+  #recoveringMs = Number.NEGATIVE_INFINITY
+  /** `sinceMs` is epoch ms, like the date of a token. */
+  #overload: { readonly sinceMs: number; lastMs: number; readonly refusals: Map<string, number> } | undefined
+  #sentAway: SentAway | undefined
+
+  constructor(clock: Pick<Clock, 'monotonicMs' | 'nowMs'>) {
+    this.#clock = clock
+    this.#startedMs = clock.monotonicMs()
+  }
+
+  get hasPollingClients(): boolean {
+    return this.#polls.size > 0
+  }
+
+  /** Set once this server has begun to stop, if it had bidders. */
+  get sentAway(): SentAway | undefined {
+    return this.#sentAway
+  }
+
+  /** Call when a socket is admitted. `waitedMs` is the time that its token took to be verified. */
+  noteSocket(person: BidderClaims | undefined, readProgress: () => SocketProgress, waitedMs = 0): void {
+    if (!isBidder(person)) return
+    // A person's further sockets wait behind each other, which is their own doing.
+    const earlier = this.#visits.get(person.subject)
+    if (earlier !== undefined && earlier.readProgress() !== 'closed') return
+
+    this.#visits.set(person.subject, {
+      person,
+      arrivedMs: this.#clock.monotonicMs(),
+      readProgress,
+      progress: 'silent',
+      wasKeptWaiting: earlier === undefined && waitedMs >= slowReturnMs,
+    })
+  }
+
+  /** Call for each heartbeat of a client without a socket. */
+  notePoll(person: BidderClaims): void {
+    if (!this.#polls.has(person.subject)) this.noteSocket(person, () => 'served')
+    this.#polls.set(person.subject, { person, polledMs: this.#clock.monotonicMs() })
+  }
+
+  /** Call when a bid was refused because of other people's bids. */
+  noteRefusal(person: BidderClaims): void {
+    const nowMs = this.#clock.monotonicMs()
+    this.#overload ??= { sinceMs: this.#clock.nowMs(), lastMs: nowMs, refusals: new Map() }
+    this.#overload.lastMs = nowMs
+    const { refusals, sinceMs } = this.#overload
+    if (!isBidder(person) || person.issuedAtMs > sinceMs) return
+
+    const count = refusals.get(person.subject) ?? 0
+    if (count >= refusalsMax) return
+    refusals.set(person.subject, count + 1)
+    this.#heldUntilMs.busy = nowMs + holdMs
+  }
+
+  /** Call before a drain is announced, with the owners of the open sockets. */
+  noteDrain(connected: readonly (BidderClaims | undefined)[], graceMs: number): void {
+    const polling = [...this.#polls.values()].map(({ person }) => person)
+    const bidders = hashBidders([...connected, ...polling].filter(isBidder))
+    if (bidders.length > 0) this.#sentAway = { bidders, withinMs: graceMs + moveMs }
+  }
+
+  /** Call before each heartbeat. During a recovery, `troubleAtMs` is when it began (epoch ms). */
+  review(troubleAtMs: number | undefined): void {
+    const nowMs = this.#clock.monotonicMs()
+    for (const visit of this.#visits.values()) followVisit(visit, nowMs)
+    if (troubleAtMs !== undefined) this.#countReturns(troubleAtMs, nowMs)
+    this.#forgetOld(nowMs)
+  }
+
+  /** Why this server was not serving at some time after `sinceMs` (monotonic), so that a stall hides nothing. */
+  findWaitReason(sinceMs: number): WaitReason | undefined {
+    if (this.#heldUntilMs.busy > sinceMs) return 'busy'
+    return this.#heldUntilMs.returning > sinceMs ? 'returning' : undefined
+  }
+
+  /** The bidders who have come here since another server began to stop, `agoMs` ago, and can bid again. */
+  listArrivals(agoMs: number): readonly number[] {
+    const nowMs = this.#clock.monotonicMs()
+    // Bidders who had to wait for this server to start have not moved in good order.
+    if (this.#startedMs > nowMs - agoMs || this.#sentAway !== undefined) return []
+
+    const arrivals = [...this.#visits.values()]
+      .filter(({ arrivedMs }) => arrivedMs >= nowMs - agoMs - departureLagMs && arrivedMs <= nowMs - settleMs)
+      .filter(({ progress }) => progress === 'served' || progress === 'silent')
+    return hashBidders(arrivals.map(({ person }) => person))
+  }
+
+  #countReturns(troubleAtMs: number, nowMs: number): void {
+    const { arrivals, waits } = this.#counted
+    const returns = [...this.#visits.values()].filter(({ person }) => person.issuedAtMs <= troubleAtMs)
+    this.#recoveringMs = nowMs
+
+    const crowd = returns.filter(
+      ({ arrivedMs, person }) => nowMs - arrivedMs <= holdMs && !arrivals.has(person.subject),
+    )
+    if (crowd.length >= crowdBidders) {
+      for (const { person } of crowd) arrivals.add(person.subject)
+      this.#heldUntilMs.returning = nowMs + holdMs
+    }
+
+    // Those who wait are counted one after another, so that the last of a crowd still have their turn.
+    for (const { person, progress, wasKeptWaiting } of returns) {
+      const isCounted = wasKeptWaiting && this.#heldUntilMs.returning <= nowMs && !waits.has(person.subject)
+      if (isCounted) this.#heldUntilMs.returning = nowMs + holdMs
+      if (isCounted || progress === 'served') waits.add(person.subject)
+    }
+  }
+
+  #forgetOld(nowMs: number): void {
+    for (const [subject, { arrivedMs, progress }] of this.#visits)
+      if (progress !== 'waiting' && nowMs - arrivedMs > recentMs) this.#visits.delete(subject)
+    for (const [subject, { polledMs }] of this.#polls)
+      if (nowMs - polledMs > recentMs) this.#polls.delete(subject)
+
+    if (this.#overload !== undefined && nowMs - this.#overload.lastMs > calmMs) this.#overload = undefined
+    if (nowMs - this.#recoveringMs > calmMs)
+      for (const counted of Object.values(this.#counted)) counted.clear()
+  }
+}
+
+function followVisit(visit: Visit, nowMs: number): void {
+  if (visit.progress !== 'served') visit.progress = visit.readProgress()
+  if (visit.progress === 'closed') visit.wasKeptWaiting = false
+  if (visit.progress !== 'waiting') return
+
+  visit.waitingSinceMs ??= nowMs
+  visit.wasKeptWaiting ||= nowMs - visit.waitingSinceMs >= slowReturnMs
+}
+
+/** Of too many bidders, every server keeps those with the lowest hashes, so that their lists still match. */
+function hashBidders(people: readonly BidderClaims[]): readonly number[] {
+  const hashes = new Set(people.map(({ subject }) => hashBidder(subject)))
+  return [...hashes].sort((x, y) => x - y).slice(0, movingBiddersMax)
+}

@@ -1,0 +1,81 @@
+/** Checks that a whole server's sockets, routes and drain reach its heartbeats. service-watch.test.ts has the rules. */
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import type { GroupId, ServerId } from '../../protocol/ids.ts'
+import { hashBidder, reads } from '../../state-cluster/engine.ts'
+import { eventually, TestHouse } from '../testing/test-server.ts'
+import { Backlog } from './limits/backlog.ts'
+
+const groupId = 0 as GroupId
+
+const untilReported = ({ cluster }: TestHouse, service: string): Promise<void> =>
+  eventually(() =>
+    cluster.applied.some((command) => command.type === 'conduct' && command.service === service),
+  )
+
+async function openHouse(): Promise<{ house: TestHouse; token: string; auctionId: string }> {
+  const house = await TestHouse.open({ clock: systemClock, settings: { drainGraceMs: 60_000 } })
+  onTestFinished(() => house.close())
+  const token = await house.tokenFor('ann', 'bidder')
+  await house.call(house.operatorToken, 'configureHouse', { body: { recoveryMs: 400_000 } })
+  const auctionId = await house.createAuction({ durationMs: 300_000 })
+  await untilReported(house, 'serving')
+  return { house, token, auctionId }
+}
+
+test.each([
+  ['server', 'a socket'],
+  ['server', 'HTTP'],
+  ['leader', 'a socket'],
+  ['leader', 'HTTP'],
+])('FAIR10 a bidder whom a busy %s refuses over %s gets time to retry', async (busy, way) => {
+  const { house, token, auctionId } = await openHouse()
+  const bidder = await house.client({ token })
+  const isFull = vi.spyOn(Backlog.prototype, 'isFullFor').mockReturnValue(busy === 'server')
+  onTestFinished(() => isFull.mockRestore())
+  if (busy === 'leader') house.cluster.failure = 'overloaded'
+
+  const body = { auctionId, amount: 500 }
+  const refusal =
+    way === 'HTTP'
+      ? (await house.ask('/bids', { method: 'POST', token, body })).body
+      : await bidder.ask({ type: 'place_bid', requestId: 'first', ...body })
+  house.cluster.failure = undefined
+  expect(refusal).toMatchObject({ code: 'overloaded' })
+
+  await untilReported(house, 'busy')
+  expect((await house.ask(`/auctions/${auctionId}`)).body).toMatchObject({ extendedByOutage: true })
+})
+
+test('FAIR10 a server is not serving while the bidder of a failed one waits for a lot', async () => {
+  const { house, token, auctionId } = await openHouse()
+  const { cluster } = house
+  const serverId = 'failing' as ServerId
+  await cluster.propose(groupId, { type: 'enlist_server', serverId })
+  await cluster.propose(groupId, { type: 'conduct', serverId, epoch: 1, hasClients: true })
+  await cluster.propose(groupId, { type: 'enlist_server', serverId })
+
+  const bidder = await house.client({ token })
+  let answer = (): void => undefined
+  cluster.readGate = new Promise((resolve) => {
+    answer = resolve
+  })
+  const subscribed = bidder.ask({ type: 'subscribe', auctionId })
+  await untilReported(house, 'returning').finally(answer)
+
+  expect(await subscribed).toMatchObject({ type: 'subscribed' })
+  await expect.poll(() => cluster.read(reads.owners, { groupId })).not.toHaveProperty('service')
+})
+
+test('CONDUCT8 the only server names its bidders and stops closing lots as soon as it drains', async () => {
+  const { house, token } = await openHouse()
+  const bidder = await house.client({ token })
+  onTestFinished(() => bidder.terminate())
+  void house.server.drain()
+
+  await eventually(() => house.cluster.applied.some(({ type }) => type === 'release_server'))
+  expect(house.cluster.applied.filter((command) => 'sentAway' in command)).toMatchObject([
+    { sentAway: { bidders: [hashBidder('ann')] } },
+  ])
+  expect(bidder.closeCode).toBeUndefined()
+})

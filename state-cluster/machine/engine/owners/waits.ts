@@ -1,0 +1,145 @@
+/**
+ * Keeps lots open while bidders wait for a server that is still running. silence.ts does that for a server that has failed.
+ *
+ *     a server says that it is not serving ───────────► the recovery time starts again, until all are serving
+ *     a bid may have queued since before its deadline ─► the minimum of an outage, before the bid is judged
+ *     bidders were sent away, and have not arrived ────► a recovery, as if their server had crashed
+ *
+ * Invariant: a wait never blocks a close. It only extends lots, within a limit of its own (recovery-time.ts).
+ * Source: docs/reference/spec.md FAIR10 to FAIR14.
+ */
+import type { WaitReason } from '../../../../protocol/auctions/recovery.ts'
+import type { ApplyContext, Command, CommandOf, DomainState } from '../../core/domain.ts'
+import { bidTypes } from '../auctions/archive-pace.ts'
+import { isPastClose } from '../auctions/lifecycle.ts'
+import { beginRecovery, continueRecovery } from './recovery.ts'
+import { findAllowanceMs, findRecoveryMs } from './recovery-time.ts'
+import { countOwnersOutages, findDeliveredTime, isFromServer } from './silence.ts'
+
+/** Closes move again when this much of the recovery time is left, or half of it. Each renewal costs an event for each lot. */
+const renewBeforeMs = 10_000
+
+/** Why some server is not serving its bidders, or `undefined` if all are. */
+export function findWaitReason({ servers }: DomainState): WaitReason | undefined {
+  let reason: WaitReason | undefined
+  for (const { contact, isLive } of servers.all()) {
+    const service = isLive ? contact?.report?.service : undefined
+    if (service === 'busy') return service
+    if (service === 'returning') reason = service
+  }
+  return reason
+}
+
+/** Runs before each entry's commands, so that they find their lots extended. */
+export function waitForBidders(context: ApplyContext, commands: readonly Command[]): void {
+  const { state } = context
+  if (findRecoveryMs(state) === 0 || !commands.some(isFromServer)) return
+
+  judgeDeparture(context, commands)
+  renewWait(context, commands)
+  if (!hasHeldBid(context, commands)) return
+
+  const lengthMs = Math.min(findRecoveryMs(state), state.house.settings.outageExtensionMinMs)
+  holdLots(context, context.atMs + lengthMs, state.auctions.made.auctions)
+  countOwnersOutages(context)
+  continueRecovery(context, commands)
+}
+
+/** Acts on a heartbeat that has just been recorded. `reasonBefore` is what `findWaitReason` gave until then. */
+export function followReport(
+  context: ApplyContext,
+  heartbeat: CommandOf<'conduct'>,
+  reasonBefore: WaitReason | undefined,
+): void {
+  const { state } = context
+  const reason = findWaitReason(state)
+  // Live reads follow the recovery's row, and not those of the servers, which change with every heartbeat.
+  if (reason !== reasonBefore) state.changes.touch(state.recovery)
+  if (findRecoveryMs(state) === 0) return
+
+  noteMoves(context, heartbeat)
+  judgeDeparture(context)
+  renewWait(context)
+  if (reasonBefore === undefined || reason !== undefined) return
+
+  restartRecoveryTime(context)
+  holdLots(context, state.recovery.reconnectingUntilMs, state.recovery.lastOrdinal)
+  continueRecovery(context)
+}
+
+function renewWait(context: ApplyContext, commands?: readonly Command[]): void {
+  const { atMs, state } = context
+  const { auctions, recovery } = state
+  const reason = findWaitReason(state)
+  if (reason === undefined) return
+
+  // A returning room waits for the lots that it had. A busy server refuses bids on newer ones too.
+  const lastOrdinal = reason === 'busy' ? auctions.made.auctions : recovery.lastOrdinal
+  const isRunningOut =
+    recovery.reconnectingUntilMs - atMs < Math.min(renewBeforeMs, findRecoveryMs(state) / 2)
+  if (!isRunningOut && lastOrdinal === recovery.lastOrdinal) return
+
+  if (isRunningOut) restartRecoveryTime(context)
+  holdLots(context, recovery.reconnectingUntilMs, lastOrdinal)
+  continueRecovery(context, commands)
+}
+
+function restartRecoveryTime({ atMs, state }: ApplyContext): void {
+  const { recovery } = state
+  if (recovery.reconnectingUntilMs <= atMs) recovery.troubleAtMs = atMs
+  recovery.reconnectingUntilMs = Math.max(recovery.reconnectingUntilMs, atMs + findRecoveryMs(state))
+}
+
+function holdLots({ state }: ApplyContext, untilMs: number, lastOrdinal: number): void {
+  const { changes, recovery } = state
+  // Lots that a failure has still to extend keep their claim to its allowance.
+  if (!recovery.isExtending) recovery.isWait = true
+  recovery.untilMs = Math.max(recovery.untilMs, untilMs)
+  recovery.lastOrdinal = lastOrdinal
+  recovery.isExtending = true
+  changes.touch(recovery)
+}
+
+/** Whether a bid would be refused as late, although it may have reached a server in time. */
+function hasHeldBid({ atMs, state }: ApplyContext, commands: readonly Command[]): boolean {
+  const deliveredMs = findDeliveredTime(state)
+  if (deliveredMs >= atMs || !isAnyLotDue(state, atMs)) return false
+
+  return commands.some((command) => {
+    const id = bidTypes.has(command.type) && 'auctionId' in command ? command.auctionId : undefined
+    const lot = id === undefined ? undefined : state.auctions.inMemory(id)
+    if (lot === undefined || !isPastClose(lot, atMs)) return false
+    return lot.closesAtMs > deliveredMs && findAllowanceMs(state, lot, 'wait') > 0
+  })
+}
+
+/** Adds the bidders that a stopping server has sent away, and removes those who have arrived at another. */
+function noteMoves({ atMs, state }: ApplyContext, { arrived, sentAway }: CommandOf<'conduct'>): void {
+  if (arrived === undefined && sentAway === undefined) return
+  const { changes, recovery } = state
+  const { sinceMs = atMs, untilMs = 0, bidders = [] } = recovery.departure ?? {}
+
+  const missing = new Set(bidders)
+  for (const bidder of arrived ?? []) missing.delete(bidder)
+  for (const bidder of sentAway?.bidders ?? []) missing.add(bidder)
+
+  const dueMs = sentAway === undefined ? untilMs : Math.max(untilMs, atMs + sentAway.withinMs)
+  recovery.departure = missing.size === 0 ? undefined : { sinceMs, untilMs: dueMs, bidders: [...missing] }
+  changes.touch(recovery)
+}
+
+/** A planned stop becomes a failure if a bidder is still missing when a lot falls due, or when the time to move is over. */
+function judgeDeparture(context: ApplyContext, commands?: readonly Command[]): void {
+  const { atMs, state } = context
+  const { departure } = state.recovery
+  if (departure === undefined || (atMs < departure.untilMs && !isAnyLotDue(state, atMs))) return
+
+  // Without a live server nobody can arrive, and the recovery begins when one registers.
+  if (state.servers.liveCount === 0) return
+  beginRecovery(context, true)
+  countOwnersOutages(context)
+  continueRecovery(context, commands)
+}
+
+const isAnyLotDue = ({ servers }: DomainState, atMs: number): boolean =>
+  [...servers.all()].some(({ running }) => running.peekDueMs() <= atMs)
