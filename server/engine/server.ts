@@ -312,6 +312,7 @@ class Server<O extends Office> {
       // Ticks are the heartbeat, so they do not queue behind other sweeps.
       sweeps: this.#newSweeps(),
       isCutOff: () => this.#cutOff.isCutOff,
+      isBusy: () => !this.#scheduler.mayRunNow(),
       findSessions: (subject) => this.#fanOut.findSessions(subject),
       readFailed: this.#readFailed,
     })

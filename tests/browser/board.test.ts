@@ -61,6 +61,11 @@ test.runIf(hasChromium())(
 
     await operator.manage(auctionId, 'close')
     await waitForText(card, 'Another bidder won')
+
+    // The filter knows the loss even before the lot has a card.
+    await page.goto('about:blank')
+    await page.goto(`${url}/#/sale/${sale.id}?show=own`)
+    await waitForText(card, 'Another bidder won')
   },
   240_000,
 )

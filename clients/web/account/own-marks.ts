@@ -1,4 +1,4 @@
-/** The reader's standing in every lot of a sale, for its filter "Your bids" and for cards that are not watched yet. */
+/** The reader's standing in every lot of a sale, for its filter "Your bids" and for cards that are not on the board yet. */
 import { computed, type ReadonlySignal, signal } from '@preact/signals'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { callRoute } from '../../core/api/call.ts'
@@ -8,34 +8,37 @@ import { shareRunningBids } from '../auction/running-bids.ts'
 import type { App } from '../base/app.ts'
 import { followLive } from '../base/follow-live.ts'
 import { type Share, share } from '../base/shared.ts'
-import { readResults } from './own-results.ts'
+import { readResults, readWins } from './own-results.ts'
 
 interface FollowedMarks {
   readonly marks: ReadonlySignal<OwnMarks>
+  /** Adds the lots that the reader has lost. Cards know that by themselves, so a room need not read it at the close. */
+  includeLosses(): void
   leave(): void
 }
 
 /** A sale has no result until a lot has ended. The catalogue reads its index anyway, and the whole room shares that read. */
-async function readSaleResults(
-  http: HouseHttp,
-  buyerId: string,
-  saleId: SaleId,
-): Promise<readonly OwnResult[]> {
+async function hasResults(http: HouseHttp, saleId: SaleId): Promise<boolean> {
   const { summary } = await callRoute(http, 'GET /sales/:id/index', { id: saleId, query: {} })
-  return summary.over === 0 ? [] : await readResults(http, buyerId, { saleId })
+  return summary.over > 0
 }
 
 function followMarks(app: App, saleId: SaleId): FollowedMarks {
   const { identity } = app
   const running = shareRunningBids(app)
   const results = signal<readonly OwnResult[]>([])
-  const stop = followLive(
-    app,
-    async (http) => (identity?.roles.includes('bidder') ? readSaleResults(http, identity.id, saleId) : []),
-    (read) => {
-      results.value = read
-    },
-  )
+  const follow = (read: typeof readWins): (() => void) =>
+    followLive(
+      app,
+      async (http) => {
+        const mayHaveAny = identity?.roles.includes('bidder') && (await hasResults(http, saleId))
+        return mayHaveAny && identity ? await read(http, identity.id, { saleId }) : []
+      },
+      (latest) => {
+        results.value = latest
+      },
+    )
+  let stop = follow(readWins)
 
   // A result counts only once it is final. The running auctions have newer information on who is outbid.
   const marks = computed(() => {
@@ -46,6 +49,11 @@ function followMarks(app: App, saleId: SaleId): FollowedMarks {
   })
   return {
     marks,
+    includeLosses() {
+      const stopEarlier = stop
+      stop = follow(readResults)
+      stopEarlier()
+    },
     leave() {
       running.release()
       stop()

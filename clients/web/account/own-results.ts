@@ -4,7 +4,7 @@ import { pageLimitMax } from '../../../protocol/limits.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { readAccountEvents } from '../auction/account-events.ts'
 import { noteResult, type OwnResult } from '../auction/own-mark.ts'
-import { applyPurchases, readOwnPurchases } from '../invoices/own-purchases.ts'
+import { applyPurchases, hasInvoices, isAsHammered, readOwnPurchases } from '../invoices/own-purchases.ts'
 
 /** A first guess. A lot takes an event for each bid and each loss of the lead, and one for its result. */
 const eventsPerResult = 5
@@ -27,6 +27,15 @@ export async function readResults(
   for (const event of events) noteResult(results, event)
   applyPurchases(results, purchases)
   return [...results.values()]
+}
+
+/** At least the wins in one sale. The purchases alone tell those, unless staff have changed one. */
+export async function readWins(http: HouseHttp, buyerId: string, scope: { readonly saleId: SaleId }): Promise<readonly OwnResult[]> {
+  const purchases = await readOwnPurchases(http, buyerId, scope)
+  const isUnchanged = isAsHammered(purchases) && purchases.every(({ lost, status }) => status === 'live' && !lost)
+  if (!isUnchanged || !(await hasInvoices(http))) return await readResults(http, buyerId, scope)
+
+  return purchases.map(({ at, auctionId, price }) => ({ auctionId, status: 'won', price, atMs: at }))
 }
 
 /**

@@ -23,6 +23,8 @@ export async function readRunningBids(http: HouseHttp): Promise<readonly Auction
 
 export class RunningBids {
   readonly auctions = signal<ReadonlyMap<AuctionId, AuctionView>>(new Map())
+  /** Set while listeners hear that a lot has left the list because it was sold. */
+  isSelling = false
   readonly #app: LotApp
   readonly #ends: readonly (() => void)[] = []
   #stopReading: (() => void) | undefined
@@ -36,7 +38,7 @@ export class RunningBids {
     this.#ends = [
       () => this.#stopReading?.(),
       session.on('private', (event) => this.#onPrivate(event)),
-      session.on('view', ({ auction }) => isEnded(auction) && this.#remove(auction.id, auction.seq)),
+      session.on('view', ({ auction }) => isEnded(auction) && this.#remove(auction.id, auction.seq, auction.status === 'sold')),
       session.on('bid', ({ auction, outcome }) =>
         outcome.then(
           (one) => this.#onOutcome(one, auction),
@@ -76,14 +78,16 @@ export class RunningBids {
     this.auctions.value = new Map(this.auctions.peek()).set(auction.id, auction)
   }
 
-  #remove(id: AuctionId, seq: number): void {
+  #remove(id: AuctionId, seq: number, isSold: boolean): void {
+    this.isSelling = isSold
     const auctions = new Map(this.auctions.peek())
     if (seq >= (auctions.get(id)?.seq ?? 0) && auctions.delete(id)) this.auctions.value = auctions
+    this.isSelling = false
   }
 
   /** A resumed watch replays old events, so each is compared with the `seq` that is known. */
   #onPrivate(event: PrivateEventFrame): void {
-    if (event.type === 'won' || event.type === 'lost') this.#remove(event.auctionId, event.seq)
+    if (event.type === 'won' || event.type === 'lost') this.#remove(event.auctionId, event.seq, event.type === 'won')
     const known = this.auctions.peek().get(event.auctionId)
     if (event.type !== 'outbid' || known?.status !== 'open' || event.seq <= known.seq) return
 

@@ -76,7 +76,7 @@ export function applyPurchases(
   }
 }
 
-const isAsHammered = (purchases: readonly Bought[]): boolean =>
+export const isAsHammered = (purchases: readonly Bought[]): boolean =>
   purchases.every(
     ({ status, via }) => status === 'void' || ['hammer', 'buy_now', 'relisting', 'derived'].includes(via),
   )

@@ -15,10 +15,10 @@ export function announceWithdrawals(app: App, running: RunningBids): () => void 
 
   let before = running.auctions.peek()
   return running.auctions.subscribe((auctions) => {
-    // A lot that ends on time costs no request, because a whole room would make it together.
+    // A lot that ends on time or is sold costs no request, because a whole room would make it together.
     for (const { closesAt, id, you } of before.values()) {
       const hasLeftEarly = !auctions.has(id) && closesAt > app.session.serverNowMs()
-      if (hasLeftEarly && you?.status === 'winning') announce(id).catch(sentenceFor)
+      if (hasLeftEarly && !running.isSelling && you?.status === 'winning') announce(id).catch(sentenceFor)
     }
     before = auctions
   })

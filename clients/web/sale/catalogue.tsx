@@ -1,6 +1,8 @@
 /** The lots of a sale as a picture grid with search and filters. Going back from a lot returns to its card. */
 
 import { useSignal } from '@preact/signals'
+import { shareMarks } from '../account/own-marks.ts'
+import { useShared } from '../base/ui/use-shared.ts'
 import type { JSX } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
@@ -164,6 +166,12 @@ export function Catalogue(props: CatalogueProps): JSX.Element {
   const { ids, isBusy } = useSearch(lots, query)
   const summaries = lots.summary?.sections
   const code = useModule(summaries !== undefined, () => import('../evening/section-list.tsx'))
+
+  const app = useApp()
+  const ownMarks = useShared(() => shareMarks(app, sale.id))
+  useLayoutEffect(() => {
+    if (choices.show === 'own') ownMarks.includeLosses()
+  }, [choices.show])
   function isOwn(id: AuctionId): boolean {
     const lot = lots.get(id)
     return lot === undefined ? marks.has(id) : markCard(lot, marks.get(id)).status !== 'none'

@@ -7,6 +7,7 @@
  * ```
  *
  * The sweep visits a fixed number of boards per second, so a larger room gets a longer tick instead of more writes.
+ * The tick also lengthens while other work waits, so the guests who are back do not slow those who are reconnecting.
  *
  * Invariant: a tick is sent only when its board is current, so a client that gets ticks needs no other sign of life.
  * Source: docs/reference/websocket.md, "Boards"; docs/reference/spec.md BOARD.
@@ -54,6 +55,8 @@ export interface BoardsContext {
   readonly clock: Clock
   readonly sweeps: TaskScheduler
   readonly isCutOff: () => boolean
+  /** Whether work is waiting for the CPU. */
+  readonly isBusy: () => boolean
   readonly findSessions: (subject: string) => Iterable<SocketSession>
   readonly readFailed: (session: SocketSession, replyTo: FrameId | undefined, error: unknown) => void
 }
@@ -90,6 +93,7 @@ export class Boards {
   readonly #auditedBoards = new Rounds(this.#boards, auditMsMin)
   readonly #auditedLots = new Rounds(this.lots.all, auditMsMin)
   #visitsOwed = 0
+  #tickMs = tickMsMin
   #isSweeping = false
   #cancelStep: CancelTimer | undefined
 
@@ -184,10 +188,6 @@ export class Boards {
 
   // ── The sweep ────────────────────────────────────────────────────────────────────────────────────────
 
-  get #tickMs(): number {
-    return clamp((1_000 * this.#boards.size) / visitsPerSecond, tickMsMin, closingTickMs)
-  }
-
   #stepLater(): void {
     const { clock } = this.#context
     const sinceMs = clock.monotonicMs()
@@ -201,9 +201,11 @@ export class Boards {
   }
 
   #step(sinceMs: number): void {
-    const { clock, sweeps } = this.#context
+    const { clock, isBusy, sweeps } = this.#context
     const { size } = this.#boards
     const nowMs = clock.monotonicMs()
+    const shortestMs = clamp((1_000 * size) / visitsPerSecond, tickMsMin, closingTickMs)
+    this.#tickMs = clamp(this.#tickMs + (isBusy() ? stepMs : -stepMs), shortestMs, closingTickMs)
     this.#visitsOwed = Math.min(size, this.#visitsOwed + (size * (nowMs - sinceMs)) / this.#tickMs)
 
     const lot = this.#auditedLots.take(nowMs)

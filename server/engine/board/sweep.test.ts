@@ -22,7 +22,7 @@ function createGuest() {
 async function openRoom(size: number, closesInMs: number) {
   const clock = new ManualClock()
   const closesAt = clock.nowMs() + closesInMs
-  const state = { seq: 1, readCount: 0, isCutOff: false, isFailing: false }
+  const state = { seq: 1, readCount: 0, isCutOff: false, isBusy: false, isFailing: false }
   const cluster = {
     async read() {
       if (state.isFailing) throw new ClusterError('unavailable', 'no node')
@@ -36,6 +36,7 @@ async function openRoom(size: number, closesInMs: number) {
     clock,
     sweeps: new TaskScheduler(queueMicrotask),
     isCutOff: () => state.isCutOff,
+    isBusy: () => state.isBusy,
     findSessions: () => [],
     readFailed: () => expect.unreachable(),
   })
@@ -71,6 +72,15 @@ it.each([
 
   for (const session of sessions) boards.leave(session)
   expect([boards.lots.all.size, boards.lots.holdCount]).toEqual([0, 0])
+})
+
+it('BOARD1 ticks slow down while the server is busy, and recover afterwards', async () => {
+  const { play, state } = await openRoom(10, 3_600_000)
+  for (const [isBusy, ticks] of [[true, 2], [false, 40]] as const) {
+    state.isBusy = isBusy
+    await play(2_000, 1)
+    expect(await play(4_000, 1)).toEqual([ticks])
+  }
 })
 
 it.each([
