@@ -9,6 +9,7 @@
  */
 
 import { assert } from '../../../lib/runtime/assert.ts'
+import type { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
 import type { Span } from '../../../lib/runtime/traces.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { booksPerSocketMax, streamsPerSocketMax, unansweredBoardsMax } from '../../../protocol/limits.ts'
@@ -22,7 +23,6 @@ import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import { reaches } from '../auth/link-scope.ts'
-import type { Boards } from '../board/boards.ts'
 import { type Following, followNext } from '../following.ts'
 import { buildBidCommand } from '../frames/bid-commands.ts'
 import type { OrderRequest } from '../frames/exchange-frames.ts'
@@ -43,7 +43,12 @@ export interface FrameContext extends CommandContext {
   readonly cluster: Cluster
   readonly admission: Admission
   readonly fanOut: FanOut
-  readonly boards: Boards
+  readonly boards: {
+    readonly unanswered: KeyedCounts
+    readonly lots: { readonly holdCount: number }
+    countLots(session: SocketSession): number
+    show(session: SocketSession, frame: ClientFrameOf<'board'>): Promise<void>
+  }
   readonly http: Pick<Http, 'findGet' | 'answerSocket'>
   readonly liveReads: {
     open(session: SocketSession, frame: ClientFrameOf<'read'>): Promise<void>
