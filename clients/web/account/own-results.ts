@@ -30,9 +30,14 @@ export async function readResults(
 }
 
 /** At least the wins in one sale. The purchases alone tell those, unless staff have changed one. */
-export async function readWins(http: HouseHttp, buyerId: string, scope: { readonly saleId: SaleId }): Promise<readonly OwnResult[]> {
+export async function readWins(
+  http: HouseHttp,
+  buyerId: string,
+  scope: { readonly saleId: SaleId },
+): Promise<readonly OwnResult[]> {
   const purchases = await readOwnPurchases(http, buyerId, scope)
-  const isUnchanged = isAsHammered(purchases) && purchases.every(({ lost, status }) => status === 'live' && !lost)
+  const isUnchanged =
+    isAsHammered(purchases) && purchases.every(({ lost, status }) => status === 'live' && !lost)
   if (!isUnchanged || !(await hasInvoices(http))) return await readResults(http, buyerId, scope)
 
   return purchases.map(({ at, auctionId, price }) => ({ auctionId, status: 'won', price, atMs: at }))

@@ -38,7 +38,10 @@ export class RunningBids {
     this.#ends = [
       () => this.#stopReading?.(),
       session.on('private', (event) => this.#onPrivate(event)),
-      session.on('view', ({ auction }) => isEnded(auction) && this.#remove(auction.id, auction.seq, auction.status === 'sold')),
+      session.on(
+        'view',
+        ({ auction }) => isEnded(auction) && this.#remove(auction.id, auction.seq, auction.status === 'sold'),
+      ),
       session.on('bid', ({ auction, outcome }) =>
         outcome.then(
           (one) => this.#onOutcome(one, auction),
@@ -87,7 +90,8 @@ export class RunningBids {
 
   /** A resumed watch replays old events, so each is compared with the `seq` that is known. */
   #onPrivate(event: PrivateEventFrame): void {
-    if (event.type === 'won' || event.type === 'lost') this.#remove(event.auctionId, event.seq, event.type === 'won')
+    if (event.type === 'won' || event.type === 'lost')
+      this.#remove(event.auctionId, event.seq, event.type === 'won')
     const known = this.auctions.peek().get(event.auctionId)
     if (event.type !== 'outbid' || known?.status !== 'open' || event.seq <= known.seq) return
 

@@ -48,6 +48,28 @@ it.each([false, true])(
   },
 )
 
+it("BOARD1 a sale's new total comes with a tick", async () => {
+  const { id } = (
+    await asStaff('/sales', { title: 'Gala', mode: 'silent', closesAt: Date.now() + 3_600_000 })
+  ).body
+  await house.ask(`/sales/${id}/giving`, {
+    method: 'PATCH',
+    token: house.operatorToken,
+    body: { goal: 9_000 },
+  })
+  await asStaff(`/sales/${id}/lots`, { lot: '1', title: 'A quilt', openingBid: 100 })
+  await asStaff(`/sales/${id}/paddles`, { bidderId: 'ana', status: 'approved' })
+  const guest = await house.client()
+  await guest.ask({ type: 'board', lots: [] })
+  await guest.ask({ type: 'listen', topic: `raised/${id}` })
+  await guest.next('pushed')
+
+  await bid(ana, `${id}:1`, 500)
+  const pushed = await guest.next('pushed')
+  expect(pushed['value']).toEqual({ raised: 100 })
+  expect(guest.frames[guest.frames.indexOf(pushed) - 1]?.type).toBe('tick')
+})
+
 it("BOARD2 a bidder's board has their running bids, and nobody else's", async () => {
   const id = await createLot()
   await bid(ana, id, 777)

@@ -83,6 +83,12 @@ class Rounds<Member> {
   }
 }
 
+function sendWaiting(session: SocketSession): void {
+  if (!session.framesForTick?.size) return
+  for (const frame of session.framesForTick.values()) session.send(frame)
+  session.framesForTick.clear()
+}
+
 export class Boards {
   readonly lots = new HeldLots()
   /** The `board` frames that wait for their response, by session id. */
@@ -114,6 +120,7 @@ export class Boards {
     const board =
       known ?? new SocketBoard(session, this.lots, { shared: cluster, own: clusterFor(session.holder) })
     this.#boards.set(session, board)
+    session.framesForTick ??= new Map()
     if (this.#cancelStep === undefined) this.#stepLater()
 
     board.show(lots)
@@ -128,6 +135,8 @@ export class Boards {
   leave(session: SocketSession): void {
     this.#boards.get(session)?.end()
     this.#boards.delete(session)
+    sendWaiting(session)
+    session.framesForTick = undefined
   }
 
   stop(): void {
@@ -261,9 +270,10 @@ export class Boards {
 
   #tick(board: SocketBoard): void {
     const changes = board.takeChanges()
+    const hasNews = changes !== '' || board.session.framesForTick?.size !== 0
     const nextVisitMs = this.#context.clock.monotonicMs() + this.#tickMs
     // Visits are up to a step early or late, which must not decide whether a tick is sent.
-    if (changes !== '' || nextVisitMs > board.dueMs + 2 * stepMs) this.#send(board, '"type":"tick"', changes)
+    if (hasNews || nextVisitMs > board.dueMs + 2 * stepMs) this.#send(board, '"type":"tick"', changes)
   }
 
   #send(board: SocketBoard, head: string, changes: string): void {
@@ -275,5 +285,6 @@ export class Boards {
     const frame = `{${head},"nextMs":${nextMs}${changes}}`
     if (session.subprotocol === jsonSubprotocol) session.sendJson(frame)
     else session.send(encodeServerFrame(JSON.parse(frame)))
+    sendWaiting(session)
   }
 }

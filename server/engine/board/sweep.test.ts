@@ -76,7 +76,10 @@ it.each([
 
 it('BOARD1 ticks slow down while the server is busy, and recover afterwards', async () => {
   const { play, state } = await openRoom(10, 3_600_000)
-  for (const [isBusy, ticks] of [[true, 2], [false, 40]] as const) {
+  for (const [isBusy, ticks] of [
+    [true, 2],
+    [false, 40],
+  ] as const) {
     state.isBusy = isBusy
     await play(2_000, 1)
     expect(await play(4_000, 1)).toEqual([ticks])

@@ -22,6 +22,8 @@ export type Sources = { readonly [Kind in TopicKind]?: Source<TopicValues[Kind]>
 export interface Source<Value = unknown> {
   /** The shortest time between two values, if listeners respond to each with expensive reads. */
   readonly gapMs?: number
+  /** A whole room listens, and a new value can wait for the tick of a socket that has a board. */
+  readonly waitsForTick?: true
   /** A private topic is read with its listener's token. Any other is shared, and is read without one. */
   readonly isPrivate?: true
   /** The keys whose touches `changes` counts. The listener must be entitled to know of each. */

@@ -81,6 +81,7 @@ export class Topics {
 
     const { read } = listener
     this.#bySession.get(session)?.delete(name)
+    session.framesForTick?.delete(name)
     this.#context.registry.leave(read, listener)
     if (read.readers.size > 0) return
     this.#counters.delete(read)
@@ -149,9 +150,11 @@ export class Topics {
       offer: (result) => {
         if (!read.readers.has(listener) || !listener.needs(result)) return
         if (version !== undefined) registry.rest(read, source.gapMs ?? gapMs)
+        const waiting = source.waitsForTick && version !== undefined ? session.framesForTick : undefined
         version = result.version
 
         if (session.identity !== undefined && tokens.isOver(session.identity)) session.close(4401)
+        else if (waiting !== undefined) waiting.set(name, this.#encode(name, result))
         else session.send(this.#encode(name, result))
       },
     }

@@ -75,6 +75,8 @@ export class SocketSession {
    * Its shard, from the first live subscription on. Flushed before any direct send, to keep frames in order.
    */
   section: Section | undefined
+  /** Frames that share the write of the next tick, the latest for each key. Undefined while the socket has no board. */
+  framesForTick: Map<string, EncodedFrame> | undefined
   /** Commands in progress. */
   commandCount = 0
   /** The number of errors and rejections sent to this client. */

@@ -18,6 +18,7 @@ export const billingTopics = {
     giving: { read: (reading) => runOperation('showGiving', reading) },
     progress: { read: (reading) => runOperation('showProgress', reading) },
     raised: {
+      waitsForTick: true,
       async read(reading) {
         const progress = await runOperation<ProgressBody>('showProgress', reading)
         return progress && { raised: progress.raised }
