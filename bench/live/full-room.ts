@@ -23,7 +23,7 @@ export interface FullRoom {
 
 export const billPath = ({ id }: Person): string => `/buyers/${id}/bills`
 
-function listPaths(saleId: string, invoiceId: string) {
+function listPaths(saleId: string, invoiceId: string, history: string) {
   const sale = `/sales/${saleId}`
   return {
     sale,
@@ -38,7 +38,7 @@ function listPaths(saleId: string, invoiceId: string) {
     laterGuests: `${sale}/paddles?limit=1000&after=1000`,
     invoice: `/invoices/${encodeURIComponent(invoiceId)}`,
     balances: '/debtors',
-    history: `${sale}/history`,
+    history,
     catalogue: `${sale}/catalogue?limit=1000`,
     prices: `${sale}/lots?limit=1000`,
     progress: `${sale}/progress`,
@@ -52,6 +52,12 @@ async function mapInBatches<Item, Result>(
   const results: Result[] = []
   for (const batch of chunk(items, 50)) results.push(...(await Promise.all(batch.map(act))))
   return results
+}
+
+/** A history grows on its last page. */
+async function findLastPage(http: HouseHttp, first: string, path = first): Promise<string> {
+  const { next } = await http.get<{ next?: number }>(path)
+  return next === undefined ? path : findLastPage(http, first, `${first}&after=${next}`)
 }
 
 async function createSale(http: HouseHttp, lotCount: number): Promise<string> {
@@ -110,7 +116,7 @@ export async function fillRoom(
     bidderId: people[0]?.id,
   })
   const invoiceId = invoices[0].id
-  const paths = listPaths(saleId, invoiceId)
+  const paths = listPaths(saleId, invoiceId, await findLastPage(http, `${sale}/history?limit=1000`))
 
   const everyPage = ['/sign-in', sale, `${sale}/paddle`, `${sale}/evening`, `${sale}/giving`]
   const screens = [paths.ownBids, paths.home, paths.noBids, ...range(7).map(() => paths.index)]
