@@ -56,7 +56,7 @@ async function mapInBatches<Item, Result>(
 
 /** A history grows on its last page. */
 async function findLastPage(http: HouseHttp, first: string, path = first): Promise<string> {
-  const { next } = await http.get<{ next?: number }>(path)
+  const { next } = await http.get<{ next?: string }>(path)
   return next === undefined ? path : findLastPage(http, first, `${first}&after=${next}`)
 }
 
