@@ -1,4 +1,4 @@
-/** Lots that wait for their bidders, as staff see them. The server's clock stands still, so the wait does not end. */
+/** Lots that wait for their bidders, as staff and guests see them. The server's clock stands still, so the wait does not end. */
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { GroupId, ServerId } from '../../protocol/ids.ts'
@@ -16,6 +16,7 @@ test.runIf(hasChromium())(
     const browser = await openChromium()
     onTestFinished(() => browser.close())
     const { cluster } = house
+    await house.call(house.operatorToken, 'configureHouse', { body: { recoveryMs: 600_000 } })
     const token = await house.tokenFor('sam', 'seller')
     const terms = { title: 'Spring gala', mode: 'silent', closesAt: cluster.clock.nowMs() + 20_000 }
     const { id } = (await house.ask('/sales', { token, body: terms })).body
@@ -42,5 +43,10 @@ test.runIf(hasChromium())(
     }
     for (const name of ['Close now', 'Extend everything']) await page.getByRole('button', { name }).waitFor()
     await keepScreenshot(page, 'delayed-close')
+
+    await page.setViewportSize({ width: 390, height: 844 })
+    await page.goto(`${house.server.url}/#/sale/${id}`)
+    await waitForText(page, 'Extended after an interruption on our side')
+    await keepScreenshot(page, 'delayed-close-guest')
   },
 )

@@ -114,6 +114,9 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
             </span>
           </p>
         )}
+        {isCounting && sale.effectiveClosesAt !== undefined && (
+          <p class="hint">{t`Extended after an interruption on our side, so that everybody has time to bid`}</p>
+        )}
         {place !== undefined && <p class="sale-when">{place}</p>}
         {isComplete && totals.sold > 0 && (stage === 'over' || !isSilent(sale)) && (
           <p class="sale-when">
