@@ -11,9 +11,9 @@ import { until } from '../support/processes.ts'
 import type { Station } from '../support/station.ts'
 import { pause } from './load.ts'
 
-const guestCount = 400
+const guestCount = 800
 const lotCount = 20
-const recoveryMs = 8_000
+const recoveryMs = 5_000
 /** The time for the room to load its lots before the failure. */
 const setUpMs = 15_000
 
@@ -49,17 +49,20 @@ export async function playSlowReturn(cluster: TestCluster): Promise<number> {
   // Every guest who is back in time sees the lots open, with the close to which the failure has moved them.
   const waiting = new Set(guests)
   let hasClosed = false
-  for (const guest of guests)
-    for (const { id } of lots)
-      guest.watch(id, (event) => {
+  for (const guest of guests) {
+    const unseen = new Set(lots)
+    for (const lot of lots)
+      guest.watch(lot.id, (event) => {
         if (event.type === 'refused' || hasClosed || victim.isRunning) return
         if (event.auction.status !== 'open') hasClosed = true
-        else if (event.auction.closesAt > Date.now()) waiting.delete(guest)
+        else if (event.auction.closesAt > Math.max(lot.closesAt, Date.now())) unseen.delete(lot)
+        if (unseen.size === 0) waiting.delete(guest)
       })
+  }
 
   await pause(failsAt - Date.now())
   victim.signal('SIGKILL')
-  const endStarving = starve(survivor, 5, 100)
+  const endStarving = starve(survivor, 2, 60)
   try {
     await until('the room is back, or a lot has closed', () => waiting.size === 0 || hasClosed, 300_000)
   } finally {
