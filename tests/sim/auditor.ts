@@ -1611,7 +1611,7 @@ export class Auditor {
     const isStall = this.recovery.isStall(server, gapMs)
     const isShort = isStall && gapMs <= Math.min(1_500, this.#settings.outageThresholdMs)
     for (const lot of server.lots)
-      if (!isShort || lot.falling !== undefined || lot.twin.isSealed) this.#giveBack(lot, gapMs, isStall)
+      if (!isShort || lot.falling !== undefined) this.#giveBack(lot, gapMs, isStall)
   }
 
   #giveBack(lot: ModelLot, gapMs: number, isStall = false): void {

@@ -146,11 +146,11 @@ export class RecoveryRule {
 
   #waitForHeldBids(commands: readonly Command[]): void {
     const { lots, nowMs, settings } = this.#auditing
-    const isHeld = commands.some((one) => {
-      const lot = bids.includes(one.type) && 'auctionId' in one ? lots.get(one.auctionId ?? '') : undefined
-      if (lot?.status !== 'open' || lot.closesAt > nowMs()) return false
-      return this.#mayHoldBids(lot.closesAt) && this.leftMs(lot, true) > 0
-    })
+    const isNamed = ({ id }: ModelLot): boolean =>
+      commands.some((one) => bids.includes(one.type) && 'auctionId' in one && one.auctionId === id)
+    const isHeld = this.#openLots(this.#auditing.servers.values())
+      .filter(({ closesAt }) => closesAt <= nowMs() && this.#mayHoldBids(closesAt))
+      .some((lot) => (lot.twin.isSealed || isNamed(lot)) && this.leftMs(lot, true) > 0)
     if (!isHeld) return
     this.#lastOrdinal = lots.size
     this.#countOutages()

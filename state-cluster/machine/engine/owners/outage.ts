@@ -111,19 +111,17 @@ function* findAffected(context: ApplyContext, server: Server, cause: DelayCause)
   const { outageGapMs, outageHorizonMs, running } = server
   if (findRecoveryMs(context.state) > 0) {
     const { outageThresholdMs } = context.state.house.settings
+    // A short stall only rewinds Dutch prices. waits.ts extends the lots whose bids it held up.
     const isShort = cause === 'wait' && outageGapMs <= Math.min(shortStallMs, outageThresholdMs)
     // An auction that has reached its limit stays at the top of the heap.
     yield* running
       .listBefore(outageHorizonMs)
-      .filter((auction) => !isShort || isMovedByShortStall(auction))
+      .filter((auction) => !isShort || auction.clock !== undefined)
       .filter((auction) => mayBeExtended(context, auction, cause))
     return
   }
   while (running.peekDueMs() < outageHorizonMs) yield running.peek() as Auction
 }
-
-/** Other lots move only if the stall held up a bid (waits.ts). For a sealed lot, that would show that somebody had bid. */
-const isMovedByShortStall = ({ clock, format }: Auction): boolean => clock !== undefined || format.isSealed
 
 /** A Dutch auction is always rewound, because its price would otherwise fall while nobody can bid. */
 const mayBeExtended = ({ state }: ApplyContext, auction: Auction, cause: DelayCause): boolean =>

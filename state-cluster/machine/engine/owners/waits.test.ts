@@ -142,11 +142,16 @@ describe('a server that stalls', () => {
     expect(sale.runUntil(20_425).read()).toEqual(onTime)
   })
 
-  it('FAIR13: a short stall moves a sealed lot, although nobody has bid', () => {
-    const sale = new Closing()
-    sale.auction('a1', { format: 'sealed', durationMs: 20_000 })
-    sale.runUntil(19_000).runUntil(20_400, {}, 1_400)
-    expect(sale.view('a1').closesAt).toBe(startMs + 25_400)
+  it.each([250, 1_800])('FAIR11: with heartbeats %d ms apart, it reveals no sealed bid', (everyMs) => {
+    const [withBid, without] = [true, false].map((hasBid) => {
+      const sale = new Closing()
+      sale.auction('a1', { format: 'sealed', durationMs: 20_000 })
+      sale.runUntil(900).runUntil(18_900, {}, everyMs).pass(1_400)
+      if (hasBid) sale.accept('ann', 1_000, 'max', 'a1')
+      return sale.beat('s2').beat('s1').runUntil(22_000).view('a1')
+    })
+    expect(withBid).toEqual(without)
+    expect(without).toMatchObject({ status: 'open', closesAt: startMs + 25_300 })
   })
 
   it('FAIR14: late bids on a slow server hold a lot only up to the limit', () => {

@@ -105,12 +105,13 @@ function hasHeldBid({ atMs, state }: ApplyContext, commands: readonly Command[])
   const deliveredMs = findDeliveredTime(state)
   if (deliveredMs >= atMs || !isAnyLotDue(state, atMs)) return false
 
-  return commands.some((command) => {
-    const id = bidTypes.has(command.type) && 'auctionId' in command ? command.auctionId : undefined
-    const lot = id === undefined ? undefined : state.auctions.inMemory(id)
-    if (lot === undefined || !isPastClose(lot, atMs)) return false
-    return lot.closesAtMs > deliveredMs && findAllowanceMs(state, lot, 'wait') > 0
-  })
+  const named = new Set(commands.map((one) => bidTypes.has(one.type) && 'auctionId' in one && one.auctionId))
+  const inDoubt = [...state.servers.all()]
+    .flatMap(({ running }) => running.listBefore(atMs + 1))
+    .filter((lot) => isPastClose(lot, atMs) && lot.closesAtMs > deliveredMs)
+    .filter((lot) => findAllowanceMs(state, lot, 'wait') > 0)
+  // A sealed lot always counts as having such a bid, so that its extension reveals none.
+  return inDoubt.some(({ format, id }) => format.isSealed || named.has(id))
 }
 
 /** Adds the bidders that a stopping server has sent away, and removes those who have arrived at another. */
