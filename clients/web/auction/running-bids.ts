@@ -27,6 +27,8 @@ export class RunningBids {
   isSelling = false
   readonly #app: LotApp
   readonly #ends: readonly (() => void)[] = []
+  /** The `seq` at which each lot ended, so that a list from before its end does not bring it back. */
+  readonly #endSeqs = new Map<AuctionId, number>()
   #stopReading: (() => void) | undefined
 
   constructor(app: LotApp) {
@@ -37,6 +39,8 @@ export class RunningBids {
     this.takeFromBoard(undefined)
     this.#ends = [
       () => this.#stopReading?.(),
+      // After a restore, a lot may run again with a lower `seq`.
+      session.on('hello', () => this.#endSeqs.clear()),
       session.on('private', (event) => this.#onPrivate(event)),
       session.on(
         'view',
@@ -69,8 +73,9 @@ export class RunningBids {
 
   #onList(listed: readonly AuctionView[]): void {
     const before = this.auctions.peek()
+    const running = listed.filter(({ id, seq }) => seq >= (this.#endSeqs.get(id) ?? 0))
     this.auctions.value = new Map(
-      listed.map((one) => {
+      running.map((one) => {
         const known = before.get(one.id)
         return [one.id, known !== undefined && known.seq > one.seq ? known : one]
       }),
@@ -82,6 +87,7 @@ export class RunningBids {
   }
 
   #remove(id: AuctionId, seq: number, isSold: boolean): void {
+    this.#endSeqs.set(id, seq)
     this.isSelling = isSold
     const auctions = new Map(this.auctions.peek())
     if (seq >= (auctions.get(id)?.seq ?? 0) && auctions.delete(id)) this.auctions.value = auctions
