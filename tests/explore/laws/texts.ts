@@ -31,8 +31,8 @@ const listReaders = ({ people }: View, number: string): string[] =>
 
 /** A text names a lot by its number and the start of its title. Its link, or else the move, tells the sales apart. */
 function findLots(
-  { after, saleId }: Episode,
-  body: string,
+  { acts, after, saleId }: Episode,
+  { body, to }: ReceivedText,
   number: string | undefined,
   title: string,
 ): string[] {
@@ -41,6 +41,12 @@ function findLots(
     .map((one: Json): string => one.auctionId ?? one.id)
     .filter((id) => id.split(':')[1] === number)
   const linked = /\/(?:auction|pay)\/([\w-]+)/.exec(body)?.[1]
+
+  // A merge announces wins in any of the person's sales, whichever sale the move names.
+  const isMerge = acts.some(({ name }) => name === 'mergePeople')
+  const won = ids.filter((id) => after.listWins(id, listReaders(after, to)).length > 0)
+  if (isMerge && linked === undefined && body.includes('You won') && won.length > 0) return [...new Set(won)]
+
   const inSale = ids.filter((id) => id.startsWith(linked ?? saleId))
   return [...new Set(linked !== undefined || inSale.length > 0 ? inSale : ids)]
 }
@@ -50,7 +56,7 @@ function readText(claims: Map<string, Claim>, text: ReceivedText, episode: Episo
   for (let index = 1; index < parts.length; index += 2) {
     const [verb = '', lots = ''] = parts.slice(index)
     for (const [, number, title, single, amount] of lots.matchAll(namedLot)) {
-      const lotIds = findLots(episode, text.body, number, title ?? single ?? '')
+      const lotIds = findLots(episode, text, number, title ?? single ?? '')
       const price = amount === undefined ? undefined : parseDollars(amount)
       for (const lotId of lotIds) {
         if (lotIds.length > 1) claims.delete(`${text.to} ${lotId}`)
