@@ -15,9 +15,9 @@ import {
   type RunningNotifier,
   visitDeadLetters,
 } from '../../services/notifier/index.ts'
-import { deadlines } from '../process/settings.ts'
 import { toldSchema } from '../alarms/alarm-mail.ts'
 import type { SharedAlarms } from '../alarms/readiness-alarms.ts'
+import { deadlines } from '../process/settings.ts'
 import { SharedDeadLetters } from './dead-letters.ts'
 import { Deliverer, electEveryMs } from './deliverer.ts'
 import { judgeMembers } from './health.ts'

@@ -55,14 +55,19 @@ describe('the bytes of a command', () => {
       { type: 'conduct', serverId: 'server-1', epoch: 1.5 },
       { type: 'acknowledge_positions', serverId: 's', epoch: 1, positions: 'all' },
       { type: 'create_auction', subject: 's', requestId: 'r', serverId: 'x', auctionId: 'a' },
-      // Half a pair of surrogates is no UTF-8, and not every machine reads the same from it.
-      { type: 'configure_house', settings, features: [], expected: 'a\ud800' },
     ] as unknown as Command[]
     // Ids are parts of keys on the disk, which would name another one there: no state could be loaded again.
     for (const auctionId of ['', '\u0141', 'a\u0000', 'a'.repeat(129)] as AuctionId[])
       poison.push({ ...bid, auctionId }, { ...bid, type: 'buy_now', auctionId } as Command)
     for (const command of poison)
       expect(encodeForLog(command), String(Object.values(command))).toEqual(refused)
+  })
+
+  it('STORE18: half a pair of surrogates, which is no UTF-8, enters the log as the replacement character', () => {
+    const encodeWith = (expected: string): number[] => [
+      ...bytesOf({ type: 'configure_house', settings, features: [], expected }),
+    ]
+    expect(encodeWith('a\ud800')).toEqual(encodeWith('a\ufffd'))
   })
 
   it('LINK15: a command that is longer than any may be is refused', () => {
