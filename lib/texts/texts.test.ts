@@ -18,7 +18,7 @@ it.each([
   expect(readReply(body)).toEqual({ type: 'keyword', number, isStopped: true })
 })
 
-it.each(['Don’t stop texting me', 'Cancel my bid', 'Can I stop by at 5?', 'wrong number'])(
+it.each(['Don’t stop texting me', 'Cancel my bid', 'Can I stop by at 5?', 'Who is this?'])(
   'SMS3 the reply %j is left to staff',
   (text) => {
     expect(readReply(text)).toEqual({ type: 'reply', number, text })

@@ -151,7 +151,7 @@ export function isSigned(
 
 type TwilioEvent = { readonly number: string } & (
   | { readonly type: 'keyword'; readonly isStopped: boolean }
-  | { readonly type: 'reply'; readonly text: string }
+  | { readonly type: 'reply'; readonly text: string; readonly isWrongNumber?: true }
   | { readonly type: 'report'; readonly textId: string; readonly failure?: TextFailure }
 )
 
@@ -181,7 +181,8 @@ function readReply(number: string, body: string): TwilioEvent | undefined {
   const isStopped =
     stopWords.test(words.join('')) || stopPhrases.some((phrase) => phrase.test(words.join(' ')))
   if (isStopped || startWords.test(words.join(''))) return { type: 'keyword', number, isStopped }
-  return text === '' ? undefined : { type: 'reply', number, text }
+  const isWrongNumber = /\b(WRONG (NUMBER|PERSON)|NUMERO (EQUIVOCADO|INCORRECTO))\b/.test(words.join(' '))
+  return text === '' ? undefined : { type: 'reply', number, text, ...(isWrongNumber && { isWrongNumber }) }
 }
 
 /** `undefined` for a text that is still on its way, and for an empty reply. */

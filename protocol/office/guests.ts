@@ -120,6 +120,11 @@ const guest = z.object(
 
 const listedGuest = guest.extend({
   ...seatShape,
+  refusesTexts: flag
+    .exactOptional()
+    .describe(
+      "Send it without `phone`. With `update`, it ends a known guest's texts, or removes a number that has had none",
+    ),
   sharesAddress: flag
     .exactOptional()
     .describe('The guest keeps `email` although somebody with another name has it too'),

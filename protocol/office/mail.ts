@@ -155,6 +155,8 @@ export interface MailNotice {
   readonly seq?: number
   /** For a text: how many earlier copies a carrier has failed to deliver. */
   readonly resends?: number
+  /** For a text: a partner with the same number hears of new wins, so this one only corrects. */
+  readonly onlyCorrects?: true
 }
 
 interface MailEvent {

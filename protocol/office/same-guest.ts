@@ -38,7 +38,7 @@ export function checkGuest(given: Guest): CheckedGuest {
   const hidden = visibleTextFault(name)
   if (hidden !== undefined)
     return { ok: false, field: 'name', fault: `must be text that can be read, but it ${hidden}` }
-  const guest: Guest = { name }
+  const guest: Guest = { name, ...(given.refusesTexts && { refusesTexts: true }) }
   for (const [field, normalise] of normalisers) {
     const text = given[field] ?? ''
     if (text.trim() === '') continue

@@ -123,7 +123,8 @@ function recogniseTextChoice(heading: string): ReturnType<typeof recognise> {
   return { field: isRefusal ? 'refusesTexts' : 'acceptsTexts', rank: 0 }
 }
 
-export const yesWord = /^(y|yes|true|x|1|s[ií]|✓|checked|opted.in|subscribed)([,.!].*)?$/i
+export const yesWord =
+  /^(y|yes|true|x|1|s[ií]|✓|ok|checked|opt(ed)?.in|subscribed|(i )?agreed?|acepto)([,.! ].*)?$/i
 export const noWord = /^(n|no|false|0|unchecked|declined|opt(ed)?.out|unsubscribed)([,.! ].*)?$/i
 
 export const isGuestHeading = (heading: string): boolean => recognise(heading) !== undefined

@@ -173,6 +173,7 @@ it.each([
 
 it.each([
   ['May we text you?', 'Yes', 'No'],
+  ['OK to text?', 'Yes please', 'email only'],
   ['Do Not Text', '', 'x'],
   ['SMS Opt-Out', 'FALSE', 'TRUE'],
 ])('respects a refusal under %s', async (heading, agrees, refuses) => {
@@ -183,16 +184,16 @@ it.each([
   )
   expect(list.guests.map(({ guest }) => guest)).toEqual([
     { name: 'Ann', phone: '202-555-0143' },
-    { name: 'Ben', notes: 'No SMS: 202-555-0144' },
+    { name: 'Ben', notes: 'No SMS: 202-555-0144', refusesTexts: true },
   ])
   expect(list.notices).toMatchObject([{ code: 'texts_refused', row: 3 }])
 })
 
 it('can keep a guest whose number is bad', async () => {
-  const table = await readGuestTable(Buffer.from('Name,Phone\nAnn,ask Ben'))
+  const table = await readGuestTable(Buffer.from('Name,Phone\nAnn,202-555-0108 (wife)'))
   expect(readGuests(table, undefined, { dropsBadPhones: true })).toMatchObject({
-    guests: [{ guest: { name: 'Ann' } }],
+    guests: [{ guest: { name: 'Ann', notes: '202-555-0108 (wife)' } }],
     faults: [],
-    notices: [{ code: 'phone_invalid', row: 2, value: 'ask Ben' }],
+    notices: [{ code: 'phone_invalid', row: 2, value: '202-555-0108 (wife)' }],
   })
 })

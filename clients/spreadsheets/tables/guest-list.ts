@@ -11,6 +11,8 @@ import {
   nameKey,
   orderedNameKey,
   seatFields,
+  localPhoneDigits,
+  phoneDigits,
 } from '../../../protocol/office/same-guest.ts'
 import {
   type GuestColumn,
@@ -150,6 +152,10 @@ export function readGuests(
 /** What people type for "none". Not applied to names, because Na is one. */
 const placeholder = /^([-–—?.]+|n\/a|n\.a\.|none|null|unknown|tb[ad]|no (e-?mail|phone)|ninguno|no tiene)$/i
 
+/** Notes are short, and refuse control characters. */
+const isWorthNoting = (text: string): boolean =>
+  phoneDigits(text).length >= localPhoneDigits && /^\P{C}{1,100}$/u.test(text)
+
 /** Reads the fields of one row, and remembers where each came from. */
 class RowReader {
   readonly #row: Row
@@ -159,6 +165,8 @@ class RowReader {
   readonly #sources = new Map<GuestField, Column>()
   /** The first field that was read whose cell is a spreadsheet error, such as #REF!. */
   broken: GuestField | undefined
+  /** The guest's only number, if a person could dial it but a remark keeps it from being imported. */
+  unreadPhone = ''
 
   constructor(
     row: Row,
@@ -200,6 +208,8 @@ class RowReader {
     const chosen =
       phones.find(({ fault }) => fault === undefined) ?? (this.#dropsBadPhones ? undefined : phones[0])
     if (chosen !== undefined) this.#sources.set(field, chosen.column)
+    else if (field === 'phone')
+      this.unreadPhone = phones.find(({ number }) => isWorthNoting(number))?.number ?? ''
 
     for (const { column, fault, number: value } of phones.filter((one) => one !== chosen)) {
       const message = `row ${row}, column ${column.letter} (${column.heading}): ${quote(value)} is not imported, because it ${fault}`
@@ -211,8 +221,12 @@ class RowReader {
 
   /** Whether a column says that this number must get no texts, which is then reported. */
   refusesTexts(phone: string): boolean {
+    const accepts = this.read('acceptsTexts')
+    const refuses = this.read('refusesTexts')
+    // An unclear answer, such as "e-mail only", is no consent.
     const isRefused =
-      phone !== '' && (noWord.test(this.read('acceptsTexts')) || yesWord.test(this.read('refusesTexts')))
+      phone !== '' &&
+      ((accepts !== '' && !yesWord.test(accepts)) || (refuses !== '' && !noWord.test(refuses)))
     const row = this.#row.number
     const message = `row ${row}: this guest wants no texts, so ${quote(phone)} is kept only in their notes`
     if (isRefused) this.#notices.push({ code: 'texts_refused', message, row, value: phone })
@@ -267,6 +281,7 @@ const sourcesOf: Readonly<Record<keyof Guest, readonly GuestField[]>> = {
   namesake: [],
   sharesPaddle: [],
   sharesAddress: [],
+  refusesTexts: [],
   postalAddress: ['street', 'street2', 'city', 'region', 'postcode', 'country'],
   paddle: ['paddle'],
 }
@@ -309,13 +324,15 @@ function readGuest(reader: RowReader, tickets: Tickets): Guest | GuestFault {
   if (name === '') return reader.refuse(sourcesOf.name, 'the name is missing')
   const phoneFault = phone && findPhoneFault(phone)
   if (phoneFault) return reader.refuse(sourcesOf.phone, phoneFault)
+  const refusesTexts = reader.refusesTexts(phone)
   const checked = checkGuest({
     name: name.replace(/\s+/g, ' '),
     email,
     ...seat,
     phone,
+    notes: join([seat.notes, reader.unreadPhone, refusesTexts ? `No SMS: ${phone}` : ''], '; '),
     // Without a number in the record, no later invitation can text them.
-    ...(reader.refusesTexts(phone) && { phone: '', notes: join([seat.notes, `No SMS: ${phone}`], '; ') }),
+    ...(refusesTexts && { phone: '', refusesTexts }),
     postalAddress,
     ...(paddle !== '' && { paddle: parsePaddle(paddle) }),
   })

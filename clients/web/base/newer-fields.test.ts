@@ -21,6 +21,9 @@ const harmless = {
     'GET /streams/{kind}/{id} ?last',
     'GET /streams/{kind}/{id} ?saleId',
   ],
+  'the preview comes from the same server, and shows what it will change': [
+    'POST /people/import people.refusesTexts',
+  ],
   'pages send it only after the server has offered it': [
     'GET /search ?after',
     'PATCH /buyers/{id} texts',

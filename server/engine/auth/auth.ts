@@ -557,7 +557,7 @@ export function isBuyerSession({ isOwn, roles: granted, subject }: Identity): bo
 export const isRenewable = ({ isOwn, subject }: Identity): boolean => isOwn && !isOutside(subject)
 
 export const endedSessionMessage =
-  "the token ended when the account's e-mail address was verified: sign in with a code"
+  "the token ended when the account's e-mail address or phone number was verified or corrected: sign in with a code"
 
 export function isEndedSession(identity: Identity, validAfterMs: number): boolean {
   return validAfterMs > 0 && identity.issuedAtMs <= validAfterMs && isBuyerSession(identity)

@@ -92,7 +92,7 @@ export class Enrolment {
       requestId: newRequestId(),
       serverId: config.serverId as ServerId,
       buyerId,
-      ...omit(guest, ['paddle', 'namesake', 'sharesAddress', 'sharesPaddle', ...seatFields]),
+      ...omit(guest, ['paddle', 'namesake', 'refusesTexts', 'sharesAddress', 'sharesPaddle', ...seatFields]),
       interests: [],
       byStaff: true,
       ...(isOperator && { mayUseReserve: true as const }),
@@ -206,6 +206,13 @@ export class Enrolment {
 
   async #saveDetails(step: Step): Promise<void> {
     const { cluster } = this.#context
+    if (step.endsTexts && step.person !== undefined)
+      await propose(cluster, firstGroup(cluster), {
+        type: 'end_texts',
+        buyerId: step.person.id,
+        reason: 'by_staff',
+      })
+
     const command = buildUpdate(this.#directory, step)
     const reply = command && (await propose(cluster, firstGroup(cluster), command))
     if (reply?.ok === false) refuseStep(step, explain(reply))

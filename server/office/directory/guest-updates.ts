@@ -1,5 +1,5 @@
 /**
- * Adds and corrects the details of guests from a later list. An empty cell removes nothing, and a verified address stays.
+ * Adds and corrects the details of guests from a later list. An empty cell removes nothing, and a verified address or number stays.
  *
  * Source: docs/reference/protocol.md, "People".
  */
@@ -12,6 +12,7 @@ import { type Cluster, type Command, type PersonView, reads } from '../../../sta
 import type { Identity } from '../../engine/auth/auth.ts'
 import type { Directory, Person } from './directory.ts'
 import { refuseStep, type Step } from './import-plan.ts'
+import { wantsTexts } from '../../../protocol/office/text-kinds.ts'
 
 /** The rule of `PATCH /buyers/:id`. It gives `undefined` if this seller may change the person's details. */
 export type RefuseEdit = (
@@ -63,6 +64,9 @@ async function planContact(
   const { caller, cluster, isOperator } = directory
   const { details, guest } = step
   let changes = listChanges(contactFields, person, guest)
+  // A number that has no recorded choice would get texts at the next invitation.
+  if (guest.refusesTexts && person.phone !== undefined && person.mobile === undefined)
+    changes.push({ field: 'phone', before: person.phone, after: '' })
   if (changes.length === 0) return []
   if (step.isOneOfSeveral && update) {
     refuseStep(step, 'several guests have this name: add the paddle number to say who this is')
@@ -78,6 +82,10 @@ async function planContact(
     details.push('keeps the e-mail address that they have verified')
     changes = changes.filter(({ field }) => field !== 'email')
   }
+  if (person.mobile?.status === 'verified' && changes.some(({ field }) => field === 'phone')) {
+    details.push('keeps the phone number that they have verified')
+    changes = changes.filter(({ field }) => field !== 'phone')
+  }
   if (isOperator || changes.length === 0) return changes
   const record = await cluster.read(reads.person, { buyerId: person.id })
   const wanted = Object.fromEntries(changes.map(({ after, field }) => [field, after]))
@@ -85,6 +93,17 @@ async function planContact(
     return changes
   details.push(`differs in details that only the guest or an operator can change: ${listFields(changes)}`)
   return []
+}
+
+/** A seller ends only the texts of somebody who is already in their sale. */
+function planEndOfTexts({ isOperator }: Directory, step: Step, { update }: UpdateOptions): void {
+  const { details, guest, outcome, person } = step
+  if (!guest.refusesTexts || !wantsTexts(person) || outcome === 'refused') return
+  if (!isOperator && outcome !== 'unchanged') return
+
+  details.push(update ? 'gets no more texts' : 'still gets texts, because stored details stay as they are')
+  step.endsTexts = update
+  if (update && outcome === 'unchanged') step.outcome = 'updated'
 }
 
 /** Completes the step with its `changes`, and with the details that `buildUpdate` saves. */
@@ -96,6 +115,7 @@ export async function planUpdate(directory: Directory, step: Step, options: Upda
     return
   }
   const contact = person === undefined ? [] : await planContact(directory, step, person, options)
+  planEndOfTexts(directory, step, options)
   const seat = listChanges(seatFields, directory.findSeat(person?.seats), guest)
   const all = [...contact, ...seat]
   if (all.length === 0 || step.outcome === 'refused') return
@@ -117,7 +137,7 @@ export function buildUpdate(
   { guest, outcome, person, saved = [] }: Step,
 ): Command | undefined {
   if (person === undefined || saved.length === 0 || outcome === 'refused') return undefined
-  const given: Partial<Guest> = pick(guest, saved)
+  const given: Partial<Guest> = pick({ phone: '', ...guest }, saved)
   const contact = pick(given, contactFields)
   const seat = pick(given, seatFields)
   return {

@@ -25,6 +25,8 @@ import type { Directory, Person, Roster } from './directory.ts'
 export const importConcurrency = 16
 
 export interface Step {
+  /** The list says that a guest who gets texts wants none. */
+  endsTexts?: boolean
   /** Normalised. */
   guest: Guest
   /** Identifies a platform's buyer. Such a step is never matched with a person by name alone. */

@@ -124,8 +124,8 @@ async function* prepareNotices(
     })
     for (const reader of isTexted ? await listTextReaders(context, facts, begin(recipient)) : []) {
       const readerId = reader.mergedInto ?? reader.id
-      if (!texted.has(readerId))
-        yield buildTextMessage(place, completeText(mailLinks, begin(readerId), reader))
+      const notice = { ...begin(readerId), ...(reader.onlyCorrects && { onlyCorrects: reader.onlyCorrects }) }
+      if (!texted.has(readerId)) yield buildTextMessage(place, completeText(mailLinks, notice, reader))
       texted.add(readerId)
     }
 
@@ -146,7 +146,7 @@ async function listTextReaders(
   { cluster }: OutboxContext,
   facts: OutboxFacts,
   { about, kind, recipient }: MailNotice,
-): Promise<PersonView[]> {
+): Promise<(PersonView & Pick<MailNotice, 'onlyCorrects'>)[]> {
   const saleId = about && kind !== 'INVITATION' && (lotOfId(about)?.saleId ?? (about as SaleId))
   const paddle = saleId ? await cluster.read(reads.paddle, { saleId, bidderId: recipient }) : undefined
   const people = await Promise.all([recipient, ...(paddle?.partnerIds ?? [])].map((id) => facts.person(id)))
@@ -154,7 +154,9 @@ async function listTextReaders(
 
   // A couple with one number hears news once. Corrections go to each, because either may have had the earlier text.
   const isNews = kind === 'OUTBID' || kind === 'WON_AUCTION' || kind === 'SECTION_WON'
-  return isNews ? uniqBy(sortBy(readers, ['id']), ({ mobile }) => mobile?.number) : readers
+  const firsts = uniqBy(sortBy(readers, ['id']), ({ mobile }) => mobile?.number)
+  const others = readers.filter((one) => !isNews && !firsts.includes(one))
+  return [...firsts, ...others.map((one) => ({ ...one, onlyCorrects: true as const }))]
 }
 
 async function isMailed(

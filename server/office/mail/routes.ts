@@ -8,7 +8,7 @@ import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { type AuctionId, type GroupId, isId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
 import { type MailStatus, mailEndpoint, signInCodeKind } from '../../../protocol/office/mail.ts'
 import { findMailObstacle } from '../../../protocol/office/mail-kinds.ts'
-import { wantsTexts } from '../../../protocol/office/text-kinds.ts'
+import { wantsTexts, textCauses } from '../../../protocol/office/text-kinds.ts'
 import { belongsTo } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads, type SaleView } from '../../../state-cluster/index.ts'
 import type { CodeFailure } from '../../engine/auth/code-mail.ts'
@@ -163,7 +163,10 @@ async function invite(
   if (!belongsTo(buyerId, saleId))
     return refuse('A practice sale invites only its own guests, and they are invited to no other sale.')
 
-  const noConsent = await saveConsent(call, await planConsent(context.texts, call, person, { texts }))
+  const isLandline = wantsTexts(person) && person.mobile?.failure === 'number'
+  const noConsent = isLandline
+    ? refuse(textCauses.number)
+    : await saveConsent(call, await planConsent(context.texts, call, person, { texts }))
   const byText = context.texts.isOn && noConsent === undefined && (texts ?? wantsTexts(person))
   const noMail = explainNoMail(context, person)
   if (noMail !== undefined && !byText) return noConsent ?? refuse(noMail)

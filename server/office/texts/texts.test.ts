@@ -370,6 +370,7 @@ it('SMS9 a lasting failure is not retried, and Twilio is asked if no report come
   const { ana } = await winLot()
   site.passMinute()
   await until('the failure is listed', async () => (await listFailures(ana)).length > 0)
+  await expect(invite(ana)).rejects.toThrow('not a mobile number')
   expect(await site.listTexts(ana)).toHaveLength(1)
 })
 
@@ -387,6 +388,7 @@ it('SMS3 staff see a reply until they correct the number', async () => {
   const reply = expect.objectContaining({ buyerId: ana.id, text: 'Wrong number' })
   await site.twilio.reply(site.house.server.url, ana.phone, 'Wrong\nnumber')
   expect((await site.readStatus()).replies).toContainEqual(reply)
+  expect([(await readProfile(ana))['texts'], await listOwners(ana.phone)]).toEqual(['off', []])
   await site.operate(`/buyers/${ana.id}`, { phone: site.takeNumber() }, 'PATCH')
   expect((await site.readStatus()).replies).not.toContainEqual(reply)
 })
@@ -398,6 +400,36 @@ it('the preview of a guest list says where texts will go', async () => {
   ]
   const { results } = await site.operate('/people/import', { people, dryRun: true })
   expect(results).toMatchObject([{ textNumber: '+12025550198' }, { textNumber: null }])
+})
+
+it('SMS1 a later list keeps a verified number, and ends the texts of those who refuse them', async () => {
+  const { ana, rival, sale: saleId } = await openContest()
+  const update = (...people: object[]) => site.operate('/people/import', { saleId, people, update: true })
+  await site.enterCode(ana.phone)
+  await update({ name: 'Ana', paddle: 1, phone: site.takeNumber() })
+  expect(await readProfile(ana)).toMatchObject({ texts: 'on', textNumber: ana.phone })
+
+  await update(
+    { name: 'Ana', paddle: 1, refusesTexts: true },
+    { name: 'Rival', paddle: 2, refusesTexts: true },
+  )
+  expect(await readProfile(ana)).toMatchObject({ texts: 'off' })
+  expect(await readProfile(rival)).not.toHaveProperty('phone')
+})
+
+it('SMS4 the underbidder hears of a reopening, and a couple hears of its second win once', async () => {
+  const { ana, lot, rival, sale } = await openContest()
+  const ben = await site.list(sale, 'Ben', ana.phone)
+  for (const { id } of [ben, rival]) await site.operate(`/buyers/${id}`, { texts: true }, 'PATCH')
+  await site.operate(`/sales/${sale}/paddles/merge`, { from: 3, into: 1, reason })
+  await site.bid(lot, [rival, ana])
+  for (const act of ['close', 'reopen', 'close']) {
+    await site.drain()
+    await site.operate(`/auctions/${lot}/${act}`, { reason })
+  }
+  const saying = (...all: string[]) => all.map((words) => expect.stringContaining(words))
+  expect(await site.listTexts(ana)).toEqual(saying('You won', 'open again', 'You won'))
+  expect(await site.listTexts(rival)).toEqual(saying('outbid', 'open again'))
 })
 
 it('SMS11 a gala of 400 guests fits the default limits, and lower ones get a warning', () => {

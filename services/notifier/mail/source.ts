@@ -19,7 +19,12 @@ export interface Reader {
   /** The person was removed, and only the details on their invoices are kept. */
   readonly isRetained?: boolean
   readonly language?: MailLanguage
-  readonly mobile?: { readonly number: string; readonly consent?: object; readonly stop?: string }
+  readonly mobile?: {
+    readonly number: string
+    readonly consent?: object
+    readonly stop?: string
+    readonly failure?: string
+  }
   readonly wasTexted?: true
 }
 

@@ -157,6 +157,8 @@ export class TextChannel {
     await mail.refresh()
     const reader = await mail.readPerson(notice.recipient)
     if (reader?.mobile === undefined || !wantsTexts(reader)) return drop('This person gets no texts.')
+    // Carriers can be wrong about that, so news of a bid is still worth an attempt.
+    if (notice.kind === 'INVITATION' && reader.mobile.failure === 'number') return drop(textCauses.number)
 
     const phone = await texts.readHistory(notice.recipient)
     const found = await findTextNews(sources, notice, phone, this.#parts.clock.nowMs())

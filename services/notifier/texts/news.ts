@@ -94,7 +94,11 @@ function findWin({ auction: lot, you }: OwnBid): Win | undefined {
 }
 
 /** Compares a lot with the latest text about it. */
-function findCorrection(own: OwnBid, { bidding, wins }: TextHistory): Correction | undefined {
+function findCorrection(
+  own: OwnBid,
+  { bidding, wins }: TextHistory,
+  { kind }: MailNotice,
+): Correction | undefined {
   const { auction: lot, you } = own
   const win = findWin(own)
   const toldWin = wins.find(({ auctionId }) => auctionId === lot.id)
@@ -103,6 +107,8 @@ function findCorrection(own: OwnBid, { bidding, wins }: TextHistory): Correction
   if (toldWin !== undefined) return { kind: takesBids(lot) ? 'reopened' : 'undone', lot }
 
   const told = bidding.standings?.find(({ auctionId }) => auctionId === lot.id)?.told
+  if (kind === 'LOT_REOPENED' && told === 'outbid' && isStillTrue.outbid(own))
+    return { kind: 'reopened', lot }
   if (!isStillTrue.leading(own)) return told === 'leading' ? { kind: 'not_leading', lot } : undefined
   // A person who has bid again since needs no text about it.
   const beaten = bidding.outbid?.lots.find(({ auctionId }) => auctionId === lot.id)
@@ -149,10 +155,10 @@ async function findResults(
   const corrections: Correction[] = []
   for (const id of listToldLots(history, notice.about ?? '')) {
     const own = await sources.mail.readOwnBid(id, notice.recipient)
-    const correction = own && findCorrection(own, history)
+    const correction = own && findCorrection(own, history, notice)
     if (correction !== undefined) corrections.push(correction)
   }
-  const wins = await listNewWins(sources, notice, history)
+  const wins = notice.onlyCorrects ? [] : await listNewWins(sources, notice, history)
   if (corrections.length + wins.length === 0) return undefined
 
   // Lots often close seconds apart, so further wins gather for a minute.

@@ -2971,6 +2971,7 @@ _ImportPeopleRequest_people = TypedDict("_ImportPeopleRequest_people", {
     "table": "NotRequired[str]",
     "party": "NotRequired[str]",
     "notes": "NotRequired[str]",
+    "refusesTexts": "NotRequired[bool]",
     "sharesAddress": "NotRequired[bool]",
     "sharesPaddle": "NotRequired[bool]",
     "namesake": "NotRequired[int]",

@@ -221,7 +221,7 @@ const needsLook = ({ changes, detail, textNumber }: ImportedGuest): boolean =>
 
 function describeOutcome({ changes = [], detail, outcome }: ImportedGuest): JSX.Element {
   const lines = changes.map(
-    ({ after, before = t`none`, field }) => `${fieldNames[field]}: ${before} → ${after}`,
+    ({ after, before = t`none`, field }) => `${fieldNames[field]}: ${before} → ${after || t`none`}`,
   )
   return (
     <span class="office-lines">
@@ -250,7 +250,7 @@ function GuestTable({ rows }: { readonly rows: readonly ImportedGuest[] }): JSX.
         [t`Contact`, ({ guest }) => <Contact {...guest} />],
         rows.some(({ textNumber }) => textNumber !== undefined) && [
           t`Texts go to`,
-          ({ textNumber }) => textNumber ?? t`No mobile number`,
+          ({ textNumber }) => textNumber ?? t`No mobile number in the countries that you text`,
         ],
         [t`Paddle`, ({ paddle }) => paddle],
         rows.some(({ guest }) => describeSeat(guest)) && [

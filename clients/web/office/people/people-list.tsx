@@ -65,12 +65,13 @@ export function usePeople(search: string, sale: SaleBody | undefined): People {
   }
 }
 
-export function describeMail({ bouncedAt, email, emailStatus, invitedAt }: PersonBody): string {
+export function describeMail({ bouncedAt, email, emailStatus, invitedAt, texts }: PersonBody): string {
   const notes = [
     emailStatus === 'unverified' && t`E-mail not confirmed`,
     bouncedAt === undefined
       ? invitedAt !== undefined && (email === undefined ? t`Invited by text` : t`Invited by e-mail`)
       : t`E-mail bounced: check the address`,
+    texts === 'failing' && t`The latest text did not arrive`,
   ]
   return notes.filter(Boolean).join(' · ')
 }

@@ -4,7 +4,7 @@
  * Replies: done · state_changed; set_text_code replies as set_sign_in_code does. Events and outbox entries: none. The server
  * decides who may ask. Source: docs/reference/spec.md SMS1 to SMS3.
  */
-import { flag, id, optional, text, word } from '../../../../lib/wire/codec.ts'
+import { flag, id, optional, text, word, added, mark } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { replyLength } from '../../../../protocol/office/text-kinds.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
@@ -96,6 +96,8 @@ const noteStopCommand = declareCommand('note_stop', 802, { number: numberCodec, 
 const noteReplyCommand = declareCommand('note_reply', 809, {
   number: numberCodec,
   text: text(replyLength),
+  /** Ends the consent. Unless it is verified, the number also stops signing in. */
+  isWrongNumber: added(mark),
 }).as({
   feature: 'right_phone',
   mayRepeat: true,
@@ -103,6 +105,11 @@ const noteReplyCommand = declareCommand('note_reply', 809, {
     for (const buyer of buyers.numbers.listHolders(command.number)) {
       buyers.setMobile(buyer, { ...buyer.mobile, reply: { atMs, text: command.text } })
       textLog.addReply(buyer.id)
+      if (!command.isWrongNumber) continue
+
+      const status = buyer.mobile.status === 'verified' ? 'verified' : 'alerts_only'
+      buyer.isPhoneListed = undefined
+      buyers.setMobile(buyer, { ...buyer.mobile, status, consent: undefined })
     }
     return done
   },
