@@ -42,7 +42,7 @@ export function listRowPhones(
 ): ListedPhone[] {
   const phones = columns.flatMap((column) => {
     const around = [
-      foldWords(column.heading.replace(/(?<=[a-z])(?=[A-Z\d])/g, ' ')),
+      foldWords(column.heading.replace(/([a-z])([A-Z\d])/g, '$1 $2')),
       findLabel(row, column, labels),
     ].map(readPhoneLabel)
     return listPhones(cellAt(row, column).text).map((phone): ListedPhone => {
