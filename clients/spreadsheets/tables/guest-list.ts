@@ -8,11 +8,11 @@ import {
   checkGuest,
   isRepeatedRow,
   isStandIn,
+  localPhoneDigits,
   nameKey,
   orderedNameKey,
-  seatFields,
-  localPhoneDigits,
   phoneDigits,
+  seatFields,
 } from '../../../protocol/office/same-guest.ts'
 import {
   type GuestColumn,

@@ -7,12 +7,12 @@
 import { pick } from 'es-toolkit'
 import type { Guest, GuestResult } from '../../../protocol/office/guests.ts'
 import { isSamePhone, orderedNameKey, seatFields } from '../../../protocol/office/same-guest.ts'
+import { wantsTexts } from '../../../protocol/office/text-kinds.ts'
 import { belongsTo } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type Command, type PersonView, reads } from '../../../state-cluster/index.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import type { Directory, Person } from './directory.ts'
 import { refuseStep, type Step } from './import-plan.ts'
-import { wantsTexts } from '../../../protocol/office/text-kinds.ts'
 
 /** The rule of `PATCH /buyers/:id`. It gives `undefined` if this seller may change the person's details. */
 export type RefuseEdit = (

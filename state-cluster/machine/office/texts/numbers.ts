@@ -4,7 +4,7 @@
  * Replies: done · state_changed; set_text_code replies as set_sign_in_code does. Events and outbox entries: none. The server
  * decides who may ask. Source: docs/reference/spec.md SMS1 to SMS3.
  */
-import { flag, id, optional, text, word, added, mark } from '../../../../lib/wire/codec.ts'
+import { added, flag, id, mark, optional, text, word } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { replyLength } from '../../../../protocol/office/text-kinds.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
