@@ -44,6 +44,7 @@ test.each([
   expect(refusal).toMatchObject({ code: 'overloaded' })
 
   await untilReported(house, 'busy')
+  await expect.poll(() => house.logLines.find((line) => line.includes('closes_held'))).toBeDefined()
   expect((await house.ask(`/auctions/${auctionId}`)).body).toMatchObject({ extendedByOutage: true })
 })
 

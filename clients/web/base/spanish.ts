@@ -256,8 +256,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Extended by five minutes.': 'Se añadieron cinco minutos.',
   'Extended after an interruption on our side, so that everybody has time to bid':
     'Prolongada tras una interrupción del servicio, para que todos tengan tiempo de pujar',
-  'A server has failed, and online bidders are reconnecting.':
-    'Ha fallado un servidor y quienes pujan en línea se están reconectando.',
+  'After an interruption, online bidders are reconnecting or retrying.':
+    'Tras una interrupción, quienes pujan en línea se están reconectando o reintentando.',
   'Extended once': 'Prolongada una vez',
   'Extension after an outage (seconds)': 'Prolongación por interrupción (segundos)',
   Failed: 'Fallido',

@@ -20,7 +20,7 @@ export const sentences: Readonly<Record<ProblemCode | FrameErrorCode, string>> =
   auction_closed: t`Bidding has already closed.`,
   paddle_needed: t`Enter the buyer’s paddle number.`,
   reserve_not_met: t`The reserve has not been met.`,
-  bidders_reconnecting: t`A server has failed, and online bidders are reconnecting.`,
+  bidders_reconnecting: t`After an interruption, online bidders are reconnecting or retrying.`,
   room_only: t`Raise your paddle in the room to bid on this lot.`,
   would_lower: t`That is lower than the bid you have already left.`,
   invoice_not_found: t`Invoice not found.`,

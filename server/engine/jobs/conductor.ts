@@ -73,6 +73,8 @@ export class Conductor {
   #isAwaited = false
   #hasReportedClients = false
   #hasReportedDeparture = false
+  /** Why lots are held, as it was last logged. */
+  #holdReason: string | undefined
   /** The last reply, if it asked for a report, and when its heartbeat was sent on the monotonic clock. */
   #asked: { readonly reply: Conducted; readonly sentMs: number } | undefined
   /** The timestamp of the last heartbeat, and the monotonic time of its reply. */
@@ -249,6 +251,18 @@ export class Conductor {
     })
   }
 
+  /** Logs each change in why the group's lots are held. The reason is `recovery` unless this server is the cause. */
+  #logHold(service: string | undefined, { troubleAtMs }: Conducted): void {
+    const { groupId, logger } = this.#context
+    const ownReason = service === 'serving' ? undefined : service
+    const reason = troubleAtMs === undefined ? undefined : (ownReason ?? 'recovery')
+    if (reason === this.#holdReason) return
+
+    this.#holdReason = reason
+    if (reason === undefined) logger.info('closes_resumed', { groupId })
+    else logger.info('closes_held', { groupId, reason })
+  }
+
   async #pulse(epoch: number): Promise<number> {
     const { cluster, clock, logger, metrics, serverId, groupId } = this.#context
     const sentMs = clock.monotonicMs()
@@ -269,6 +283,7 @@ export class Conductor {
       }
       assert(reply.type === 'conducted', 'the reply to a pulse carries the next deadline')
       this.#isAwaited = reply.isAwaited === true
+      this.#logHold(heartbeat.service, reply)
       this.#asked = reply.takesReports && { reply, sentMs }
       this.#hasReportedDeparture ||= heartbeat.sentAway !== undefined
       metrics.conducted.add(1)
