@@ -12,6 +12,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, FieldError } from '../base/ui/form.tsx'
 import { Loaded } from '../base/ui/load.tsx'
+import type { Question } from '../base/ui/question.ts'
 import { type Live, useLive } from '../base/ui/use-live.ts'
 import { nameBidder } from '../staff/desk-words.ts'
 import { isRefusal, type LotEntry, LotEntryForm } from '../staff/lot-entry.tsx'
@@ -52,7 +53,7 @@ export function WrittenBids({ sale, rostrum }: DeskProps): JSX.Element {
         throw new FieldError('amount', t`The opening bid is ${shortMoney(lot.openingBid, lot.currency)}.`)
       if (!isRefusal(error, 'would_lower')) throw error
       const question = t`Paddle ${paddle} already has a higher bid on lot ${number}. Replace it?`
-      if (!(await app.ask(question, t`Replace the bid`))) return undefined
+      if (!(await app.ask(askAboutBid(bid, sale.currency, question), t`Replace the bid`))) return undefined
       await enterWrittenBid(http, lot.id, { ...bid, mayLower: true })
     }
     return t`Entered for lot ${number}, paddle ${paddle}.`
@@ -82,6 +83,17 @@ export function WrittenBids({ sale, rostrum }: DeskProps): JSX.Element {
   )
 }
 
+/** A telephone bid may have no amount. */
+function askAboutBid(
+  { amount, paddle }: Pick<WrittenBid, 'amount' | 'paddle'>,
+  currency: string,
+  text: string,
+): Question {
+  return amount === undefined
+    ? text
+    : { person: t`Paddle ${paddle}`, amount: shortMoney(amount, currency), text }
+}
+
 function BidList({
   sale,
   rostrum,
@@ -92,8 +104,10 @@ function BidList({
     rostrum.all.value.filter(({ status }) => status === 'scheduled').map(({ id }) => id),
   )
 
-  async function withdraw({ auctionId, lot, paddle }: WrittenBid): Promise<void> {
-    if (!(await app.ask(t`Withdraw the bid of paddle ${paddle} on lot ${lot}?`, t`Withdraw`))) return
+  async function withdraw(bid: WrittenBid): Promise<void> {
+    const { auctionId, lot, paddle } = bid
+    const question = t`Withdraw the bid of paddle ${paddle} on lot ${lot}?`
+    if (!(await app.ask(askAboutBid(bid, sale.currency, question), t`Withdraw`))) return
     await withdrawWrittenBid(app.http, auctionId, paddle)
   }
 

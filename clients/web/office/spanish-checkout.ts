@@ -101,4 +101,7 @@ export const spanish: Readonly<Record<string, string>> = {
   Cashier: 'Cajero',
   'Refunds of {0} have been deducted.': 'Se han descontado reembolsos por {0}.',
   'All {0} bidders': 'Los {0} postores',
+  'Balance now: {0}': 'Saldo actual: {0}',
+  'Buyers who owe: {0}': 'Compradores con deuda: {0}',
+  'up to {0} in all': 'hasta {0} en total',
 }

@@ -6,12 +6,12 @@ import { apiOf } from '../../core/api/index.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { money } from '../base/money-text.ts'
-import { t } from '../base/text.ts'
+import { type MoneyText, t } from '../base/text.ts'
 import { useLive } from '../base/ui/use-live.ts'
 import { PersonLink } from './person-link.tsx'
 
-const joinAmounts = (amounts: OtherDebts['amounts']): string =>
-  amounts.map(({ amount, currency }) => money(amount, currency)).join(' + ')
+const joinAmounts = (amounts: OtherDebts['amounts']): MoneyText =>
+  amounts.map(({ amount, currency }) => money(amount, currency)).join(' + ') as MoneyText
 
 const hasAmounts = ({ amounts, writtenOff = [] }: OtherDebts): boolean =>
   amounts.length + writtenOff.length > 0
@@ -71,8 +71,18 @@ export function AccountWarning({ personId }: { readonly personId: string }): JSX
 }
 
 /** Resolves with true if there are no debts, or staff press `deed` in spite of them. */
-export const confirmDespiteDebts = async (
+export async function confirmDespiteDebts(
   app: Pick<App, 'ask'>,
+  person: string,
   debts: OtherDebts | undefined,
   deed: string,
-): Promise<boolean> => debts === undefined || (await app.ask(describeDebts(debts), deed))
+): Promise<boolean> {
+  if (debts === undefined) return true
+
+  const text = describeDebts(debts)
+  // Staff who may not see the other sale's money get no amount.
+  if (!hasAmounts(debts)) return await app.ask(`${person}: ${text}`, deed)
+
+  const amount = joinAmounts([...debts.amounts, ...(debts.writtenOff ?? [])])
+  return await app.ask({ person, amount, text }, deed)
+}

@@ -22,7 +22,7 @@ export function askTwice(question: Question, deed: string, home: Node = document
       <p id="question">
         {typeof question !== 'string' && 'person' in question && (
           <strong class="question-subject">
-            <bdi>{question.person}</bdi> · <span class="money">{question.amount}</span>{' '}
+            <bdi>{question.person}</bdi> · {question.amount}{' '}
           </strong>
         )}
         {typeof question === 'string' ? question : question.text}

@@ -3,26 +3,44 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
+import { addCapped } from '../../../../protocol/money.ts'
 import type { ChargesBody } from '../../../../protocol/office/billing/cards.ts'
 import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { chargeAllInvoices, chargeInvoice } from '../../../core/billing/cards.ts'
+import { listAllInvoices } from '../../../core/billing/invoices.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Form } from '../../base/ui/form.tsx'
+import type { Question } from '../../base/ui/question.ts'
 import { momentInWords } from '../../base/words.ts'
 import { Panel } from '../../staff/parts.tsx'
 import { SetOffOffer } from '../customers/set-off-offer.tsx'
 import { outcomeWords, problemWords } from './words.ts'
+
+/** The sum is a limit, because the server skips buyers without a card. */
+function askAboutAll(invoices: readonly InvoiceBody[]): Question {
+  const text = warnOfCharge(t`Charge every unpaid invoice to its buyer’s saved card?`)
+  const unpaid = invoices.filter(({ position }) => position.toAsk > 0)
+  const currency = unpaid[0]?.currency
+  if (currency === undefined) return text
+
+  const total = unpaid.reduce((sum, { position }) => addCapped(sum, position.toAsk), 0)
+  const buyers = new Set(unpaid.map(({ bidderId }) => bidderId))
+  return {
+    person: t`Buyers who owe: ${buyers.size}`,
+    amount: t`up to ${money(total, currency)} in all`,
+    text,
+  }
+}
 
 export function ChargeAllPanel({ saleId }: { readonly saleId: string }): JSX.Element {
   const app = useApp()
   const result = useSignal<ChargesBody | undefined>(undefined)
   const { inCredit = [], withoutReceipt = [] } = result.value ?? {}
   async function chargeAll(): Promise<string | undefined> {
-    if (!(await app.ask(warnOfCharge(t`Charge every unpaid invoice to its buyer’s saved card?`), t`Charge`)))
-      return undefined
+    if (!(await app.ask(askAboutAll(await listAllInvoices(app.http, saleId)), t`Charge`))) return undefined
     result.value = await chargeAllInvoices(app.http, saleId)
     const { charged, failed, pending, skipped } = result.value
     return t`Charged: ${charged}. Waiting for the bank: ${pending}. Failed: ${failed}. Skipped: ${skipped}.`

@@ -195,7 +195,7 @@ async function confirmHandOver(app: App, buyer: CheckoutBuyerBody, currency: str
     !(await app.ask({ person: nameBuyer(buyer), amount: money(unpaid, currency), text }, t`Mark collected`))
   )
     return false
-  return confirmDespiteDebts(app, buyer.otherDebts, t`Hand over anyway`)
+  return confirmDespiteDebts(app, nameBuyer(buyer), buyer.otherDebts, t`Hand over anyway`)
 }
 
 /** Issues what is not invoiced yet, unless the amount is no longer the one that the cashier saw. */
@@ -357,7 +357,9 @@ function Uninvoiced({ saleId, currency, buyer, retake }: BuyerDeskProps): JSX.El
     const lines = [...uninvoiced.purchases, ...buyer.invoices.flatMap((invoice) => invoice.lines)]
     const keepsTax = !taxExempt && lines.some((line) => line.chargeClass?.marginScheme && !line.credited)
     const exception = t`Margin-scheme lots keep their tax. To exempt one, press Change beside it under Money, Results, and choose a charge class outside the scheme.`
-    if (!(await app.ask(keepsTax ? `${question} ${exception}` : question, label))) return
+    const text = keepsTax ? `${question} ${exception}` : question
+    const amount = t`Balance now: ${formatSigned(buyer.balance, currency)}`
+    if (!(await app.ask({ person: nameBuyer(buyer), amount, text }, label))) return
     await setTaxExempt(app.http, saleId, bidderId, !taxExempt, undefined, { reinvoice: true }).finally(retake)
   }
   function closeDialog(): void {

@@ -52,6 +52,7 @@ export function WriteOffButtons(props: WriteOffProps): JSX.Element {
 }
 
 function WriteOffDialog({
+  person,
   debt,
   currency,
   send,
@@ -75,6 +76,9 @@ function WriteOffDialog({
 
   return (
     <Dialog title={t`Write off ${money(debt, currency)}`} onClose={onClose}>
+      <strong>
+        <bdi>{person}</bdi>
+      </strong>
       <p>{t`The debt no longer counts as owed, and is booked as a bad debt. Nobody is told, the tax stays due, and no lot counts as paid. You can take this back.`}</p>
       <Form submit={t`Write off the debt`} onSubmit={writeOff}>
         <TextField label={t`Reason`} name="reason" value={reason} maxLength={invoiceTextLengthMax} />

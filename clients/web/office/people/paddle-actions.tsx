@@ -23,7 +23,10 @@ export async function decidePaddle(
   paddle: PaddleBody,
   status: 'approved' | 'refused',
 ): Promise<void> {
-  if (status === 'refused' || (await confirmDespiteDebts(app, paddle.otherDebts, t`Approve anyway`)))
+  if (
+    status === 'refused' ||
+    (await confirmDespiteDebts(app, holderOf(paddle), paddle.otherDebts, t`Approve anyway`))
+  )
     await changePaddle(app.http, sale, paddle, { status })
 }
 

@@ -53,7 +53,7 @@ function listAdmissionActs({ app, dialogs, isOperator, may, profile }: Scene): A
   const mayAdmit = may('paddles.admit')
 
   async function lift(): Promise<void> {
-    if (!(await confirmDespiteDebts(app, paddle?.otherDebts, t`Approve anyway`))) return
+    if (!(await confirmDespiteDebts(app, name, paddle?.otherDebts, t`Approve anyway`))) return
     await unblock(app.http, id, sale, isOperator)
     dialogs.onDone(t`${name} is no longer blocked.`)
   }

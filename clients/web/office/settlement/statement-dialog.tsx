@@ -363,7 +363,11 @@ function PayoutForm({
       !(await confirmDay(app, paidOn.value))
     )
       return
-    if (balance > 0 && !(await confirmDespiteDebts(app, statement.otherDebts, t`Record it anyway`))) return
+    if (
+      balance > 0 &&
+      !(await confirmDespiteDebts(app, statement.name, statement.otherDebts, t`Record it anyway`))
+    )
+      return
     const again = statement.payouts.some((one) => one.reference === payout.reference)
     const text = t`This reference has already been used for another payment.`
     if (
