@@ -94,6 +94,12 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     await press(page, 'Check in')
     await page.getByRole('img', { name: 'Sign-in code for Zoë Hill' }).waitFor()
     await look(page, 'code')
+    // Opening the guest again cancels no code.
+    for (const name of ['Next guest', /Zoë Hill/]) await press(page, name)
+    await waitForText(page, 'It replaces any earlier sign-in code')
+    expect(await page.locator('.qr-code').count()).toBe(0)
+    await press(page, 'Show a new code')
+    await page.getByRole('img', { name: 'Sign-in code for Zoë Hill' }).waitFor()
     await press(page, 'Next guest')
     await page.getByLabel('Show').selectOption('Not arrived')
     await press(page, /Guest of Hill/)
@@ -183,7 +189,7 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
 
   test('a guest with a flat battery bids through staff, and then on a borrowed phone', async () => {
     await go(office, `manage/${saleId}/door`)
-    await press(office, /Rita Regular/)
+    for (const name of [/Rita Regular/, 'Show a new code']) await press(office, name)
     const link = await office.getByLabel('Link', { exact: true }).inputValue()
     await findLink(office, 'Open this guest’s page').click()
     await pressInMore(office, 'Bid for this guest')

@@ -197,6 +197,31 @@ describe.runIf(here)('a guest with text at 200%', () => {
     await expect.poll(heard).toContain('A quilt: You won')
   })
 
+  test('TAP13 hears of a pause, and of a win that is taken back', async () => {
+    const { id } = await operator.createSale({ title: 'Spring gala' })
+    await addLots(operator, id, 2)
+    const gil = await register('Gil', id)
+    const globe = lotIdOf(id, '2')
+    await raise(gil, globe)
+    const page = await openPhone('#/bids', gil.token)
+    await waitForText(page, 'You are in the lead')
+    const heard = await listenToPage(page)
+
+    for (const [action, news] of [
+      ['close', 'You won'],
+      ['reopen', 'Reopened'],
+      ['pause', 'Paused'],
+      ['resume', 'The auction has resumed'],
+    ] as const) {
+      await operator.send(
+        'POST',
+        `/auctions/${globe}/${action}`,
+        action === 'reopen' ? { reason: 'A bid was missed' } : {},
+      )
+      await expect.poll(heard).toContain(`A library globe: ${news}`)
+    }
+  })
+
   test('TAP14 registers, and is back on the bid button', async () => {
     const page = await openPhone(`#/auction/${await createLot('A lamp')}`)
     await findButton(page, 'Register to bid').and(page.locator('[aria-disabled=false]')).press('Enter')

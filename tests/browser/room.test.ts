@@ -171,7 +171,7 @@ test.runIf(here)('the leader of a lot that is withdrawn is told so in My bids', 
   await waitForText(page, 'You are signed in.')
   await findLink(page, 'My bids').click()
   await waitForText(page, 'A kite')
-  await page.locator('.notice-list[aria-relevant]').first().waitFor({ state: 'attached' })
+  await page.locator('.notice-stack').waitFor({ state: 'attached' })
 
   await operator.manage(id, 'cancel')
   await waitForText(page, '“A kite” is no longer for sale')

@@ -203,7 +203,7 @@ export function OwnBids({
           >{t`Show more`}</button>
         )}
         <p class="hint" role="status" hidden={error === undefined && lines.length > 0}>
-          {error ?? (data === undefined ? t`Loading…` : t`Your bids will appear here.`)}
+          {error ?? (data === undefined ? t`Loading…` : lines.length === 0 && t`Your bids will appear here.`)}
         </p>
         {data !== undefined && lines.length === 0 && <a class="button" href="#/">{t`Browse the lots`}</a>}
       </section>

@@ -1,6 +1,6 @@
 /**
  * Tells a screen reader, on every page, about the lots that the reader has bid on or watches: each notice, a change of
- * standing, the last minute and an extension. Other bidders' prices are not news. Source: docs/reference/spec.md TAP13.
+ * standing, a pause, the last minute and an extension. Other bidders' prices are not news. Source: docs/reference/spec.md TAP13.
  */
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
@@ -35,6 +35,7 @@ const speakOf = (lot: AuctionView, news: string): void =>
 export function Announcer({ notices, running, watched }: AnnouncerProps): JSX.Element {
   useNoticeNews(notices)
   useStandingNews(running)
+  useReopeningNews(notices, running)
 
   const ids = new Set([...running.keys(), ...watched.filter(isShownHere).slice(0, watchedMax)])
   return (
@@ -84,12 +85,50 @@ function useStandingNews(running: AnnouncerProps['running']): void {
   )
 }
 
+/** A lot that runs again after its result has been reopened. A late list can still have it, but with an earlier `seq`. */
+function useReopeningNews(notices: readonly BidNotice[], running: AnnouncerProps['running']): void {
+  const { session } = useApp()
+  const endSeqs = useRef(new Map<AuctionId, number>()).current
+  const before = useRef(running)
+
+  useLayoutEffect(
+    () =>
+      session.on('private', (event) => {
+        if (event.type === 'won' || event.type === 'lost') endSeqs.set(event.auctionId, event.seq)
+      }),
+    [session],
+  )
+
+  useLayoutEffect(() => {
+    for (const { auction, kind } of notices) if (kind === 'won') endSeqs.set(auction.id, auction.seq)
+    for (const [id, lot] of running) {
+      const isReopened = !before.current.has(id) && lot.seq > (endSeqs.get(id) ?? lot.seq)
+      if (isReopened && id !== shownLot()) speakOf(lot, t`Reopened, so its result no longer counts.`)
+    }
+    before.current = running
+  }, [notices, running])
+}
+
+function usePauseNews(lot: AuctionView | undefined): void {
+  const before = useRef(lot?.status)
+  useLayoutEffect(() => {
+    if (lot === undefined) return
+    const was = before.current
+    before.current = lot.status
+    if (lot.id === shownLot()) return
+
+    if (was === 'open' && lot.status === 'paused') speakOf(lot, t`Paused`)
+    if (was === 'paused' && lot.status === 'open') speakOf(lot, t`The auction has resumed.`)
+  }, [lot?.status])
+}
+
 function FollowedClock({ id, own }: { readonly id: AuctionId; readonly own: AuctionView | undefined }): null {
   const app = useApp()
   const { session, ticker } = app
   const [news] = useState(() => new ClosingNews())
   const { auction } = useWatchedLot(own ? undefined : id, undefined, own ? undefined : openPageBoard(app))
   const lot = own ?? auction
+  usePauseNews(lot)
 
   useLayoutEffect(() => {
     // An auctioneer's lot has no clock.

@@ -24,6 +24,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Bidding has ended, and you did not win.': 'Las pujas terminaron y no ganaste.',
   'Extended, with {0} left.': 'Plazo ampliado: cierra en {0}.',
   'Last minute, with {0} left.': 'Último minuto: cierra en {0}.',
+  'Reopened, so its result no longer counts.': 'Se reabrió, así que su resultado ya no cuenta.',
   Notices: 'Avisos',
   'Show fewer': 'Ver menos',
   'Show {0} more': 'Ver {0} más',

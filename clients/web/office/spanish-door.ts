@@ -71,4 +71,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Checked a guest in': 'Registró una llegada',
   'Undid a check-in': 'Deshizo una llegada',
   'Approved a pledge': 'Aprobó una aportación',
+  'It replaces any earlier sign-in code of this guest.':
+    'Sustituye a cualquier código de acceso anterior de este invitado.',
 }

@@ -50,6 +50,8 @@ export function GuestDialog({
   const app = useApp()
   const current = useSignal(first)
   const step = useSignal<'details' | 'code' | 'swap'>(first.arrivedAt === undefined ? 'details' : 'code')
+  // A new code cancels the last one, which a colleague may be showing to this guest.
+  const wantsCode = useSignal(first.arrivedAt === undefined)
   const guest = current.value
   const page = routeToPerson(guest.id, sale.id)
   const goTo = (next: typeof step.value) => async (): Promise<void> => {
@@ -65,8 +67,12 @@ export function GuestDialog({
       'good',
     )
   }
+  async function showCode(): Promise<void> {
+    wantsCode.value = true
+  }
   function showSaved(saved: DoorGuestBody): void {
     current.value = saved
+    wantsCode.value = true
     step.value = 'code'
   }
   return (
@@ -92,7 +98,14 @@ export function GuestDialog({
             >{t`Checked in ${momentInWords(guest.arrivedAt ?? 0, sale.timeZone)}`}</p>
             <button type="button" class="button button-primary" onClick={onClose}>{t`Next guest`}</button>
           </div>
-          <WayIn sale={sale} guest={guest} />
+          {wantsCode.value ? (
+            <WayIn sale={sale} guest={guest} />
+          ) : (
+            <>
+              <ActionButton label={t`Show a new code`} onPress={showCode} />
+              <p class="hint">{t`It replaces any earlier sign-in code of this guest.`}</p>
+            </>
+          )}
           {takesCards.value && !sale.practice && (
             <p class="hint">{t`To skip the checkout, they then tap “Save a card”.`}</p>
           )}
