@@ -14,10 +14,10 @@ const priorities = {
   staff: 'urgent',
   public: 'urgent',
   account: 'normal',
-  staffLists: 'normal',
-  lists: 'normal',
+  staffLists: 'bulk',
+  lists: 'bulk',
   /** These may wait long for other services, and must not fill the places of the rest. */
-  polled: 'normal',
+  polled: 'bulk',
   /** A returning page has its earlier responses, and marks them as out of date until they are confirmed. */
   restored: 'last',
 } as const
@@ -116,9 +116,12 @@ export class RunQueue {
   readonly #lanes: Readonly<Record<LaneName, Lane>>
 
   constructor(clock: Pick<Clock, 'monotonicMs'>, scheduler: Pick<Scheduler, 'openQueue'>) {
+    const hasUrgentWork = (): boolean => this.#lanes.staff.hasWork || this.#lanes.public.hasWork
     const queues = {
       urgent: scheduler.openQueue(),
-      normal: scheduler.openQueue(() => this.#lanes.staff.hasWork || this.#lanes.public.hasWork),
+      normal: scheduler.openQueue(hasUrgentWork),
+      // Apart from `normal`, so that a guest's bill does not pay for the time that a long list took.
+      bulk: scheduler.openQueue(hasUrgentWork),
       last: scheduler.openQueue(() => true),
     }
     this.#clock = clock
