@@ -13,6 +13,9 @@ const isPassing = (node: PageNode): boolean =>
   (node.hasClass('visually-hidden') && node.getAttribute('aria-live') !== undefined) ||
   node.hasClass('history-when')
 
+/** A device asks once how to reach its bidder, and a fresh page is on a new device. */
+const isAskedOnce = (node: PageNode): boolean => node.hasClass('reach-prompt')
+
 /** A page stays with the lot that it features, where a fresh one may choose another. */
 const isFeatured = (node: PageNode): boolean =>
   ['front', 'room-lot', 'desk-main', 'desk-lot'].some((name) => node.hasClass(name))
@@ -37,6 +40,7 @@ export function describeDifference(open: PageWindow, fresh: PageWindow): string 
   const hasStillForm = pagesWithStillForms.test(open.location.hash)
   const isLeftOut = (node: PageNode): boolean =>
     isPassing(node) ||
+    isAskedOnce(node) ||
     (featuresOther && isFeatured(node)) ||
     (isFolded && node.hasClass('notice')) ||
     (hasStillForm && node.localName === 'form')
