@@ -3,10 +3,11 @@
  *
  * Different crowds of such clients connect, one after another, to the server that takes the bids. It passes
  * only if no bid fails or takes over a second, the p99 beside each crowd is at most three times that beside nobody,
- * and no rare event occurred (docs/reference/spec.md RARE1).
+ * no close moved, and no rare event occurred (docs/reference/spec.md RARE1).
  */
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { type AuctionId, connectHttp } from '../clients/core/index.ts'
 import { removeFolder, temporaryFolder } from '../tests/support/processes.ts'
 import { largeLots, seedArchive, smallLots } from './load/archive.ts'
 import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
@@ -131,12 +132,14 @@ async function beside(folder: string, seconds: number, chosen: RegExp): Promise<
     ])
 
     const crowds: BesideCrowd[] = []
+    const moves: string[] = []
     for (const [name, crowd] of Object.entries(crowdsOf(ids))) {
       if (crowd.count > 0 && !chosen.test(name)) continue
       await house.load.clear()
       const before = await house.rare()
       const load = await LoadProcess.start()
       const ms = 1_000 * seconds + leavingMs
+      const closing = await house.createAuctions(Math.ceil(seconds), (at) => Date.now() + 1_000 * (at + 1.5))
       const [{ committed, refused, unanswered, waits }] = await Promise.all([
         bidding.bid({ auctionIds: ids.slice(0, 1), ms, pace: { perSecond: bidsPerSecond } }),
         house.load.trade({ ms, perSecond: ordersPerSecond }),
@@ -146,16 +149,24 @@ async function beside(folder: string, seconds: number, chosen: RegExp): Promise<
       ])
       const failed = Object.values(refused).reduce((sum, count) => sum + count, unanswered)
       crowds.push({ strangers: name, bids: waits, failed, rare: roseFrom(before, await house.rare()) })
+      const moved = await countMovedCloses(house, closing)
+      moves.push(...missedZeros({ 'closes that moved': moved }).map((line) => `${name}: ${line}`))
       process.stderr.write(
-        `strangers: ${name}: ${committed} bids, ${failed} failed, p50 ${waits.p50Ms} ms, p99 ${waits.p99Ms} ms\n`,
+        `strangers: ${name}: ${committed} bids, ${failed} failed, ${moved} closes moved, p50 ${waits.p50Ms} ms, p99 ${waits.p99Ms} ms\n`,
       )
     }
-    const missed = crowds.flatMap((crowd) => missedBeside(crowd, crowds[0] as BesideCrowd))
+    const missed = [...crowds.flatMap((crowd) => missedBeside(crowd, crowds[0] as BesideCrowd)), ...moves]
     return { passed: missed.length === 0, bidsPerSecond, crowds, missed }
   } finally {
     bidding.stop()
     await house.close()
   }
+}
+
+async function countMovedCloses(house: LoadedHouse, ids: readonly string[]): Promise<number> {
+  const http = connectHttp(house.url, house.operatorToken)
+  const lots = await Promise.all(ids.map((id) => http.auction(id as AuctionId)))
+  return lots.filter(({ extendedByOutage }) => extendedByOutage).length
 }
 
 function missedBeside(
