@@ -23,6 +23,8 @@ export const hasTexts = (version: string): boolean =>
 /** The settings of the recording, and of the test. Payment links appear only with a Stripe key. */
 export const toSaleDaySettings = ({ key, url }: FakeStripe, twilio?: LocalTwilio): NodeJS.ProcessEnv => ({
   ...twilio?.env,
+  // The recorded responses state the daily limit, whose default was lower in release 0.8.0.
+  ...(twilio && { MARTILLO_TEXTS_PER_DAY: '3000' }),
   MARTILLO_PUBLIC_URL: 'https://gala.example',
   MARTILLO_REQUESTS_BURST: '100000',
   MARTILLO_STRIPE_KEY: key,
