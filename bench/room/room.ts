@@ -66,8 +66,7 @@ function judgePhone({ phases }: Evening, phone: PhoneFigures): readonly (string 
 
 export async function room(options: BenchOptions) {
   const { baseline = release, profile } = options
-  if (baseline !== release && baseline !== 'none')
-    throw new Error(`--baseline must be ${release} or none; room-bids compares with other releases`)
+  if (baseline !== release && baseline !== 'none') throw new Error(`--baseline must be ${release} or none`)
   const size = readRoomSize(options)
   const writer = prepareRelease(release)
   const order = { size, writer, profile, build: describeCurrentBuild() }
