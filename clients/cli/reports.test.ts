@@ -187,6 +187,7 @@ describe('martillo reports', () => {
       'clients/reports',
       'clients/core',
       'clients/cli',
+      'clients/spreadsheets',
     ])
       cpSync(join(root, path), join(copy, path), { recursive: true })
     symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'))
