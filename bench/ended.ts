@@ -9,7 +9,7 @@
  * after a second, so that it behaves like a long run.
  *
  * It fails if the log, state or memory keep growing, or if the p99 for reading an archived auction and its
- * history exceeds 20 ms. Source: docs/reference/spec.md ARCHIVE1, ARCHIVE3.
+ * history exceeds 20 ms. Source: docs/internals/spec.md ARCHIVE1, ARCHIVE3.
  */
 import type { RequestId, SubjectId } from '../protocol/ids.ts'
 import type { Command, SingleNode } from '../state-cluster/index.ts'

@@ -5,7 +5,7 @@
  * sent on schedule at 10,000, 60,000 and 1,000,000 per minute. Latency counts from when an order was due, so
  * a stall shows in every trade that it delays.
  *
- * It passes only if both sides are notified of every trade and no rare event occurred (docs/reference/spec.md
+ * It passes only if both sides are notified of every trade and no rare event occurred (docs/internals/spec.md
  * RARE1).
  */
 import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'

@@ -2,7 +2,7 @@
  * Benchmark: a server with thousands of bidders dies, and another server takes them over. Needs a build.
  *
  * Every bidder must reconnect on the first attempt, and none may be refused. The other server's own bidders must never
- * wait so long that their client would switch servers (docs/reference/spec.md CLIENT17). The times are compared with
+ * wait so long that their client would switch servers (docs/internals/spec.md CLIENT17). The times are compared with
  * those of release 0.6.0, which serves the same clients.
  */
 import { setTimeout } from 'node:timers/promises'

@@ -2,7 +2,7 @@
  * Sends real HTTP calls through the timeout, bulkhead and circuit breaker.
  *
  * Invariant: it passes only if every call is answered, none stalls, and the heap after garbage collection stays flat.
- * Source: docs/reference/spec.md AFTER17.
+ * Source: docs/internals/spec.md AFTER17.
  */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'

@@ -4,7 +4,7 @@
  * The relay can neither read the log nor publish. Its replication connection stays open, which is the worst case for the disk.
  * It passes only if the outage wrote more WAL than the limit, the replication slots retained less, and every
  * order ends exactly once.
- * Source: docs/reference/spec.md AFTER18.
+ * Source: docs/internals/spec.md AFTER18.
  */
 
 import { sleep } from '../lib/runtime/clock.ts'

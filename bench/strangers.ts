@@ -3,7 +3,7 @@
  *
  * Different crowds of such clients connect, one after another, to the server that takes the bids. It passes
  * only if no bid fails or takes over a second, the p99 beside each crowd is at most three times that beside nobody,
- * no close moved, and no rare event occurred (docs/reference/spec.md RARE1).
+ * no close moved, and no rare event occurred (docs/internals/spec.md RARE1).
  */
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'

@@ -3,7 +3,7 @@
  *
  * Only orders connects to the state cluster. Any number of processes can run the same service, and share its work.
  * Invariant: the process starts and waits while its database, the broker or another service is down.
- * Source: docs/guides/after-sale.md; docs/reference/spec.md AFTER19.
+ * Source: docs/guides/after-sale.md; docs/internals/spec.md AFTER19.
  */
 
 import { randomBytes } from 'node:crypto'

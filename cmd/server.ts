@@ -7,7 +7,7 @@
  * The health port, if set, opens first. Clients are served once a state node has responded. Without a queue,
  * notifications stay in the outbox and a warning is logged.
  *
- * Source: ARCHITECTURE.md, "Processes"; docs/reference/spec.md HEALTH6.
+ * Source: ARCHITECTURE.md, "Processes"; docs/internals/spec.md HEALTH6.
  */
 
 import { randomBytes } from 'node:crypto'

@@ -2,7 +2,7 @@
  * `martillo state` runs one node of the state cluster.
  *
  * The node listens only after its state is loaded, and transfers leadership before it stops.
- * Source: ARCHITECTURE.md, "Processes"; docs/reference/spec.md NODE1 to NODE3.
+ * Source: ARCHITECTURE.md, "Processes"; docs/internals/spec.md NODE1 to NODE3.
  */
 
 import { FolderDrill } from '../deployment/backup/folder-drill.ts'

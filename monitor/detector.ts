@@ -10,7 +10,7 @@
  * irregular under load and during startup, so the timeout grows to twice the longest recent gap. A server
  * that announced a planned stop is never a suspect, and one that keeps flapping gets a growing grace period.
  *
- * Source: docs/reference/spec.md WATCH3 to WATCH6.
+ * Source: docs/internals/spec.md WATCH3 to WATCH6.
  */
 
 import { assert } from '../lib/runtime/assert.ts'

@@ -6,7 +6,7 @@
  *
  * The connection itself is handled by `lib/wire/`. A monitor sends no frames of its own after its hello.
  *
- * Source: docs/reference/spec.md WATCH1 and WATCH2.
+ * Source: docs/internals/spec.md WATCH1 and WATCH2.
  */
 
 import { added, type Codec, count, flag, list, message, type ValueOf } from '../lib/wire/codec.ts'

@@ -3,7 +3,7 @@
  *
  * A server works without any monitor, so an unreachable monitor is not an error.
  *
- * Source: docs/reference/spec.md WATCH1 and WATCH5.
+ * Source: docs/internals/spec.md WATCH1 and WATCH5.
  */
 
 import type { BackoffLimits } from '../lib/runtime/backoff.ts'

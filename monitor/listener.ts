@@ -3,7 +3,7 @@
  *
  * A connection represents only the server named in its hello. It is closed if it breaks the protocol.
  *
- * Source: docs/reference/spec.md WATCH1 and WATCH2.
+ * Source: docs/internals/spec.md WATCH1 and WATCH2.
  */
 
 import type { Logger } from '../lib/runtime/logger.ts'

@@ -4,7 +4,7 @@
  * It shows what `/status` returns as JSON: the picture of the cluster, and below it this monitor's own details. All
  * names are HTML-escaped.
  *
- * Source: docs/reference/spec.md WATCH11.
+ * Source: docs/internals/spec.md WATCH11.
  */
 import { type ClusterTier, describeCluster, listClusterLines } from '../protocol/operating/cluster-picture.ts'
 import type { ClusterView } from '../protocol/operating/cluster-view.ts'

@@ -5,7 +5,7 @@
  *     auth0|123    ext:_.auth0_7C_123     each run of other characters becomes its UTF-8 in hex, between underscores
  *
  * Invariant: two users never share a subject. `POST /tokens` refuses ids that start with `ext:`, and in an identity
- * provider's subjects a hex digit follows every underscore. Source: docs/reference/spec.md AUTH30.
+ * provider's subjects a hex digit follows every underscore. Source: docs/internals/spec.md AUTH30.
  */
 import { idLengthMax, idShape, isId, type SubjectId } from './ids.ts'
 

@@ -2,7 +2,7 @@
  * Checks compose.yaml with the same rules as the manifests in k8s/: each service has valid settings for its
  * role, and every address in them names another service.
  *
- * Source: docs/reference/spec.md CONFIG1 to CONFIG7.
+ * Source: docs/internals/spec.md CONFIG1 to CONFIG7.
  */
 import { expect, test } from 'vitest'
 import { parseCompose, composeText as text } from './containers/compose.ts'

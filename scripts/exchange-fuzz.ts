@@ -3,7 +3,7 @@
  * model, and checks that they agree.
  *
  * Each seed runs its own market, with restarts, and gives the same result for any number of workers. The
- * comparison is in exchange-pair.ts. Source: docs/reference/spec/exchange.md "The exchange", "The order
+ * comparison is in exchange-pair.ts. Source: docs/internals/spec/exchange.md "The exchange", "The order
  * book".
  */
 import { spawn } from 'node:child_process'

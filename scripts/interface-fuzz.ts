@@ -5,7 +5,7 @@
  * half of the ids in requests exist, so that it tests more than refusals.
  *
  * Needs `npm run build`, Python 3.10 and PyPI; without them it exits with 77, which counts as skipped. Source:
- * docs/reference/spec.md HTTP30.
+ * docs/internals/spec.md HTTP30.
  */
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'

@@ -2,7 +2,7 @@
  * Creates the sample data for a release fixture's folder and backup, using only that build's public API.
  *
  * It has auctions in every state, bids of each kind, buyers, settings, revoked tokens and archived auctions.
- * release-keep.ts packs the result. Source: docs/reference/spec.md COMPAT1.
+ * release-keep.ts packs the result. Source: docs/internals/spec.md COMPAT1.
  */
 import { randomUUID } from 'node:crypto'
 import { houseHttp } from '../tests/support/bidder.ts'

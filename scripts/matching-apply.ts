@@ -5,7 +5,7 @@
  * recorded flow it always loses its priority. All buyers share one account, and all sellers another.
  * order-flow.ts parses the files, and the header of matching.ts describes the report.
  *
- * Source: docs/reference/spec.md BOOK8.
+ * Source: docs/internals/spec.md BOOK8.
  */
 
 import type { Flow, FlowMessage } from '../clients/cli/replay/order-flow.ts'

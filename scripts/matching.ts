@@ -8,7 +8,7 @@
  *   0,seq,side,id,price,quantity  taken        1,seq,price,quantity,maker,taker  traded      2,seq,side,id,price  cancelled
  *   3,seq,side,id,price,quantity  modified     4,seq,id  nothing to cancel                   5,seq,id  nothing to modify
  *
- * Invariant: the stream depends on the flow alone. Source: Flash One's matching-engine benchmark (MIT); docs/reference/spec.md BOOK8.
+ * Invariant: the stream depends on the flow alone. Source: Flash One's matching-engine benchmark (MIT); docs/internals/spec.md BOOK8.
  */
 import { createHash } from 'node:crypto'
 import { parseArgs } from 'node:util'

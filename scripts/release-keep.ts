@@ -7,7 +7,7 @@
  *
  * The packed forms are described in tests/support/releases.ts. Exit codes: 0 kept, 1 refused or failed, 2 wrong usage.
  * Storing the same build again changes nothing.
- * Source: docs/operating/compatibility.md; docs/reference/spec.md COMPAT12.
+ * Source: docs/operating/compatibility.md; docs/internals/spec.md COMPAT12.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'

@@ -5,7 +5,7 @@
  * (`baseline.binpb`), and checks that the generated code is up to date. For a release, add `--release` to
  * rewrite the baseline.
  *
- * Source: buf documentation, "Breaking change detection"; docs/reference/spec.md SCHEMA1, SCHEMA2.
+ * Source: buf documentation, "Breaking change detection"; docs/internals/spec.md SCHEMA1, SCHEMA2.
  */
 import { spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

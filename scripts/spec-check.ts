@@ -1,5 +1,5 @@
 /**
- * Compares the rules in docs/reference/spec/ with the titles of the tests.
+ * Compares the rules in docs/internals/spec/ with the titles of the tests.
  *
  * `npm test -- --only spec` runs it. A rule is a list item that begins `**BID1**`. Exit code 1, with the names, when
  * one is missing on either side. It also lists the rules that CI leaves to `npm run test:peers`.
@@ -24,7 +24,7 @@ function* testFiles(folder: string): Generator<string> {
   }
 }
 
-const folder = join(root, 'docs/reference/spec')
+const folder = join(root, 'docs/internals/spec')
 const pages = readdirSync(folder).map((page) => ({
   page,
   rules: [...readFileSync(join(folder, page), 'utf8').matchAll(/^\s*[-*] \*\*([A-Z]+\d+)\*\*/gm)].map(
@@ -64,11 +64,11 @@ for (const path of testFiles(root)) {
 
 const untested = rules.filter((rule) => !tested.has(rule))
 const unknown = [...tested].filter(([rule]) => families.has(familyOf(rule)) && !rules.includes(rule))
-for (const rule of repeated) console.error(`spec: ${rule} appears twice in docs/reference/spec/`)
+for (const rule of repeated) console.error(`spec: ${rule} appears twice in docs/internals/spec/`)
 for (const rule of untested) console.error(`spec: ${rule} has no test whose title begins with it`)
 for (const [rule, path] of unknown)
-  console.error(`spec: ${path} names ${rule}, which docs/reference/spec/ does not have`)
-for (const family of unlisted) console.error(`spec: docs/reference/spec.md does not list ${family}`)
+  console.error(`spec: ${path} names ${rule}, which docs/internals/spec/ does not have`)
+for (const family of unlisted) console.error(`spec: docs/internals/spec.md does not list ${family}`)
 const wrong = repeated.length + untested.length + unknown.length + unlisted.length
 console.log(`spec: ${rules.length} rules, ${rules.length - untested.length} tested`)
 

@@ -5,7 +5,7 @@
  * connected to any node. Being up is not enough: bidding counts as stopped unless an entry has just been committed and
  * applied, and some server has a route to the leaders.
  *
- * Source: docs/reference/spec.md WATCH12, WATCH14.
+ * Source: docs/internals/spec.md WATCH12, WATCH14.
  */
 import { groupBy, maxBy, sumBy, uniq, uniqBy } from 'es-toolkit'
 import { formatAddress } from '../lib/wire/stream.ts'

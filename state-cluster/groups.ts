@@ -5,7 +5,7 @@
  * number of groups is fixed when the cluster is created. The hash is CRC-32, which is the same on every
  * platform.
  *
- * Source: docs/reference/spec.md STORE15.
+ * Source: docs/internals/spec.md STORE15.
  */
 
 import { crc32 } from '../lib/runtime/checksum.ts'

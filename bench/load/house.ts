@@ -12,7 +12,7 @@ import { LoadProcess } from './load.ts'
 import { openMarket } from './market.ts'
 
 /**
- * The rare events: counters that must stay at zero on healthy nodes under any load (docs/reference/spec.md
+ * The rare events: counters that must stay at zero on healthy nodes under any load (docs/internals/spec.md
  * RARE1).
  */
 const neverInHealth = ['campaigns', 'elections_won', 'snapshots_sent', 'unknown_outcomes', 'stalls'] as const

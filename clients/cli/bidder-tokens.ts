@@ -3,7 +3,7 @@
  *
  * A user has one bidder for each server and name, in their configuration folder, so that they never bid against themselves
  * from another working directory. A token in the data folder comes first, because earlier releases stored it there.
- * Source: docs/reference/spec.md CLI5.
+ * Source: docs/internals/spec.md CLI5.
  */
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'

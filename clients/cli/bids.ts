@@ -2,7 +2,7 @@
  * `martillo bids`: lists a bidder's bids in unfinished auctions, or the auctions that they have won.
  *
  * Unlike `martillo bid`, it never registers a new bidder. Amounts are in each auction's own currency.
- * Source: docs/reference/spec.md LIST2, LIST3.
+ * Source: docs/internals/spec.md LIST2, LIST3.
  */
 import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'

@@ -2,7 +2,7 @@
  * `martillo buyer block`, `unblock` and `blocked`: manages the bidders who may not bid in any sale or auction.
  *
  * Requires an operator token. The reason is stored with the block.
- * Source: docs/reference/spec.md PADDLE5.
+ * Source: docs/internals/spec.md PADDLE5.
  */
 
 import type { Command } from 'commander'

@@ -3,7 +3,7 @@
  *  deposits`: records and lists the deposits that bidders paid, had refunded or forfeited.
  *
  * Each entry has the payment's own reference, so an entry that is recorded twice counts once.
- * Source: docs/reference/spec.md PADDLE7, PADDLE8.
+ * Source: docs/internals/spec.md PADDLE7, PADDLE8.
  */
 import type { Command } from 'commander'
 import type { SubjectId } from '../../protocol/ids.ts'

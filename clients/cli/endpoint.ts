@@ -1,7 +1,7 @@
 /**
  * `martillo endpoint …`: manages a buyer's additional webhook endpoints.
  *
- * A secret is printed only once, by the command that created it. Source: docs/reference/spec.md ENDPOINT1 to
+ * A secret is printed only once, by the command that created it. Source: docs/internals/spec.md ENDPOINT1 to
  * ENDPOINT4.
  */
 import type { Command } from 'commander'

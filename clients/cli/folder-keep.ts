@@ -3,7 +3,7 @@
  *
  * The data folder is not used, because it may be the server's. Each value is flushed to disk before `setItem`
  * returns, in a file that only its owner can read (0600).
- * Source: docs/reference/protocol.md, "Commitments"; docs/reference/spec.md COMMIT8.
+ * Source: docs/reference/protocol.md, "Commitments"; docs/internals/spec.md COMMIT8.
  */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'

@@ -2,7 +2,7 @@
  * The parts of the process that commands may use: output streams, environment and stop signal.
  *
  * Commands never access the process directly or exit it; `run` returns the exit code. Output is sanitised, so
- * that text from a server, a file or an argument cannot control the terminal (docs/reference/spec.md CLI40).
+ * that text from a server, a file or an argument cannot control the terminal (docs/internals/spec.md CLI40).
  */
 import { withHiddenReplaced } from '../../protocol/values/visible-text.ts'
 

@@ -2,7 +2,7 @@
  * The servers that a command may use. Each command is a new process, so the addresses that a server names are stored in the
  * user's configuration folder, for a later command that finds this server down.
  *
- * Source: docs/reference/spec.md CLIENT60.
+ * Source: docs/internals/spec.md CLIENT60.
  */
 import { join } from 'node:path'
 import { systemClock } from '../../lib/runtime/clock.ts'

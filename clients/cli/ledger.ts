@@ -3,7 +3,7 @@
  * offline.
  *
  * A checkpoint saved in a file is replaced only by one that is proven to extend it. Source:
- * docs/guides/ledger.md; docs/reference/spec.md LEDGER7, LEDGER8, AUDIT1.
+ * docs/guides/ledger.md; docs/internals/spec.md LEDGER7, LEDGER8, AUDIT1.
  */
 import { existsSync } from 'node:fs'
 import { rename, writeFile } from 'node:fs/promises'
@@ -177,7 +177,7 @@ async function showReceipt(id: string, options: Options, io: Io): Promise<void> 
   if (options.json) return printJson(io, outcome)
   const { lost } = outcome
   if (lost !== undefined)
-    note(io, `Your bid lost by rule ${lost.rule}: ${reasons[lost.rule] ?? 'see docs/reference/spec.md'}.`)
+    note(io, `Your bid lost by rule ${lost.rule}: ${reasons[lost.rule] ?? 'see docs/internals/spec.md'}.`)
   else if (why) throw new CliFailure(exitCodes.refused, 'nothing has beaten your bid')
   io.stdout.write(inert((why && lost ? lost : outcome).receipt))
 }

@@ -1,7 +1,7 @@
 /**
  * Code shared by the ledger commands: reading trusted keys, reporting failed proofs and formatting timelines.
  *
- * An invalid `--key` gives exit code 2, and a failed proof gives exit code 1. Source: docs/reference/spec.md
+ * An invalid `--key` gives exit code 2, and a failed proof gives exit code 1. Source: docs/internals/spec.md
  * LEDGER9.
  */
 import { existsSync } from 'node:fs'

@@ -2,7 +2,7 @@
  * The conformance scenarios. Each scripts a server's behaviour, and checks how the client reacts.
  *
  * Scenarios wait for the expected event rather than for a fixed time. They sleep only to check that something
- * does not happen, or to let a connection age. Source: docs/reference/spec.md CLIENT1 to CLIENT23, CLIENT45 to CLIENT50.
+ * does not happen, or to let a connection age. Source: docs/internals/spec.md CLIENT1 to CLIENT23, CLIENT45 to CLIENT50.
  */
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'

@@ -1,4 +1,4 @@
-/** The scenarios for a bidder's own standing. Source: docs/reference/spec.md CLIENT51. */
+/** The scenarios for a bidder's own standing. Source: docs/internals/spec.md CLIENT51. */
 import { deepEqual, equal } from 'node:assert/strict'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { Driver, Report, Scenario } from './driver.ts'

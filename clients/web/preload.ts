@@ -3,7 +3,7 @@
  *
  * Scripts come only from the server that served the page, so the code of all the bidders' pages is loaded ahead of
  * need. It is also stored for the service worker, which starts the page after a reload (public/page-cache.js).
- * Source: docs/reference/spec.md TAP6.
+ * Source: docs/internals/spec.md TAP6.
  */
 import { loadFile, reloadReason } from './base/load-code.ts'
 import { localStore } from './base/storage.ts'

@@ -4,7 +4,7 @@
  *
  * It uses the same declarations as the role itself, and prints no secrets.
  *
- * Source: docs/reference/spec.md CONFIG5, CONFIG6.
+ * Source: docs/internals/spec.md CONFIG5, CONFIG6.
  */
 import { describeConfig, loadConfig } from '../../lib/runtime/config.ts'
 import { knownVariables, type RoleName, roles } from '../roles.ts'

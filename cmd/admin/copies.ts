@@ -3,7 +3,7 @@
  *
  * A backup file gets its final name only when it is complete and durable, and never overwrites an existing
  * file.
- * Source: docs/reference/spec.md BACKUP1, BACKUP2, MEMBER5, STORE18.
+ * Source: docs/internals/spec.md BACKUP1, BACKUP2, MEMBER5, STORE18.
  */
 import { createReadStream, existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'

@@ -4,7 +4,7 @@
  * This file parses the arguments and connects, and `MembershipClient` makes the changes. Each subcommand can
  * be run again, and continues where the last run stopped.
  *
- * Source: docs/reference/spec.md MEMBER1 to MEMBER4, REBUILD1.
+ * Source: docs/internals/spec.md MEMBER1 to MEMBER4, REBUILD1.
  */
 import { randomBytes } from 'node:crypto'
 import { hostname, userInfo } from 'node:os'

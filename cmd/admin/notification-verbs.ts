@@ -1,7 +1,7 @@
 /**
  * Registers the subcommands of `martillo notifications`. The notifier's code is loaded only when one runs.
  *
- * Source: docs/reference/spec.md NOTE25 to NOTE27.
+ * Source: docs/internals/spec.md NOTE25 to NOTE27.
  */
 import type { Command } from 'commander'
 import type { AttemptOptions, LetterOptions, TestOptions } from './notifications.ts'

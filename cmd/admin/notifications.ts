@@ -3,7 +3,7 @@
  * webhooks.
  *
  * Only the dead letters that the options select are retried or dropped.
- * Source: docs/reference/spec.md NOTE25 to NOTE27.
+ * Source: docs/internals/spec.md NOTE25 to NOTE27.
  */
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'

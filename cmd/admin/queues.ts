@@ -3,7 +3,7 @@
  *
  * It is for deployments whose processes lack the permission to create queues. An existing queue keeps its
  * settings, so the command is safe to repeat.
- * Source: docs/reference/spec.md NOTE23.
+ * Source: docs/internals/spec.md NOTE23.
  */
 
 import { loadConfig } from '../../lib/runtime/config.ts'

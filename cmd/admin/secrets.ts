@@ -4,7 +4,7 @@
  *
  * A secret file is created with mode 0600 and never overwritten. The secret is printed only if no file was
  * named.
- * Source: docs/reference/spec.md PEER18, HEALTH1.
+ * Source: docs/internals/spec.md PEER18, HEALTH1.
  */
 import { open } from 'node:fs/promises'
 import {

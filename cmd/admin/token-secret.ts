@@ -7,7 +7,7 @@
  *
  * Invariant: rotating the token key never changes a webhook secret. Only the token key's file is ever
  * overwritten.
- * Source: docs/reference/spec.md AUTH16, NOTE6.
+ * Source: docs/internals/spec.md AUTH16, NOTE6.
  */
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'

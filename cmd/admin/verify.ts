@@ -4,7 +4,7 @@
  * It is here and not in clients/cli because it uses the state machine to replay auctions, and opens data
  * folders. It exits with 0 only if every path is verified, and reports what it could not replay.
  *
- * Source: docs/reference/spec.md LEDGER9 to LEDGER11.
+ * Source: docs/internals/spec.md LEDGER9 to LEDGER11.
  */
 import type { Stats } from 'node:fs'
 import { access, constants, stat } from 'node:fs/promises'

@@ -3,7 +3,7 @@
  *
  * `lib/wire/` reads the current keys for each new connection; open connections are not affected. An unusable
  * or missing file never replaces the keys in use, and never turns protection off.
- * Source: docs/reference/spec.md PEER24.
+ * Source: docs/internals/spec.md PEER24.
  */
 
 import { deadlines, type KeySettings, secretsOf, tcpOptionsOf } from '../../deployment/process/settings.ts'

@@ -2,7 +2,7 @@
  * Carries the trace of a request from the sale it caused to the order's steps.
  *
  * Invariant: memory is bounded, and no order depends on it: after a restart, open orders continue without a trace.
- * Source: docs/reference/spec.md LOG6.
+ * Source: docs/internals/spec.md LOG6.
  */
 import type { Traces } from '../../lib/runtime/traces.ts'
 import type { TracedEvent } from '../../state-cluster/index.ts'

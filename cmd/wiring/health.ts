@@ -5,7 +5,7 @@
  * ready. /metrics requires an allowed Host header. /status, /logs, /backup and the page also require the
  * health token, as a `Bearer` token or, for browsers, as the `Basic` password. Only DELETE /drill changes anything.
  *
- * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HEALTH1 to HEALTH6.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/internals/spec.md HEALTH1 to HEALTH6.
  */
 
 import { createHash, timingSafeEqual } from 'node:crypto'

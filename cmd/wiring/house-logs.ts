@@ -5,7 +5,7 @@
  * the request's traces, the second their lines.
  *
  * A peer that fails is named in the response, and costs at most one timeout.
- * Source: docs/reference/spec.md LOG7.
+ * Source: docs/internals/spec.md LOG7.
  */
 
 import type { LogPlaces } from '../../deployment/process/logs.ts'

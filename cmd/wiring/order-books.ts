@@ -1,7 +1,7 @@
 /**
  * Connects the after-sale services to the books in the cluster.
  *
- * Source: docs/reference/spec.md AFTER24.
+ * Source: docs/internals/spec.md AFTER24.
  */
 import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { readCursor, writeCursor } from '../../protocol/socket/streams.ts'

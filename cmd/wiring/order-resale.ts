@@ -1,4 +1,4 @@
-/** Makes second-chance offers and relistings for the after-sale services, through the books. Source: docs/reference/spec.md AFTER23. */
+/** Makes second-chance offers and relistings for the after-sale services, through the books. Source: docs/internals/spec.md AFTER23. */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import type { SubjectId } from '../../protocol/ids.ts'

@@ -1,7 +1,7 @@
 /**
  * Tracing settings and setup. OpenTelemetry is loaded only if a collector is configured.
  *
- * Source: docs/reference/spec.md TRACE4.
+ * Source: docs/internals/spec.md TRACE4.
  */
 
 import { chooseOtlpProtocol, otlpProtocolSetting } from '../../deployment/process/otlp-protocol.ts'

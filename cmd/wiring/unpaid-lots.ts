@@ -2,7 +2,7 @@
  * Finds the underbidder of an unpaid lot, and lists such a lot again, in a deployment that has not switched invoices on.
  *
  * Both apply to English auctions only. The original reserve is secret, so the unpaid hammer price takes its place.
- * Invariant: the new auction's id follows from the old one's, so a repeat creates nothing. Source: docs/reference/spec.md AFTER23.
+ * Invariant: the new auction's id follows from the old one's, so a repeat creates nothing. Source: docs/internals/spec.md AFTER23.
  */
 
 import { createHash } from 'node:crypto'

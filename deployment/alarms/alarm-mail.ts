@@ -1,7 +1,7 @@
 /**
  * Mails the operators once when a problem has lasted, and once when it is over. The caller finds the problems and words the mail.
  *
- * Source: docs/reference/spec.md MEMBERS14, HEALTH7.
+ * Source: docs/internals/spec.md MEMBERS14, HEALTH7.
  */
 import { z } from 'zod'
 import { layOutMail, type MailLanguage } from '../../lib/mail/layout.ts'

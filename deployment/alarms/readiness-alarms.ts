@@ -1,7 +1,7 @@
 /**
  * Turns the checks of "Ready for guests?" and `martillo doctor` into alarms.
  *
- * Source: docs/reference/spec.md HEALTH7.
+ * Source: docs/internals/spec.md HEALTH7.
  */
 import type { MailLanguage } from '../../lib/mail/layout.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'

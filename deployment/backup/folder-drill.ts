@@ -5,7 +5,7 @@
  *       │                                                        │ an operator overrules
  *       └──► source_running, source_unknown ──an operator──► ended
  *
- * A folder that becomes real or ended marks what it replaces. Source: docs/reference/spec.md BACKUP10, BACKUP11.
+ * A folder that becomes real or ended marks what it replaces. Source: docs/internals/spec.md BACKUP10, BACKUP11.
  */
 import { randomBytes } from 'node:crypto'
 import pLimit from 'p-limit'

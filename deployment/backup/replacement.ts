@@ -2,7 +2,7 @@
  * The mark that tells a deployment that a restored copy has taken its place.
  *
  * It is an object in each prefix of the replaced deployment. Its name says everything, so a listing is enough to read it.
- * Source: docs/reference/spec.md BACKUP11.
+ * Source: docs/internals/spec.md BACKUP11.
  */
 import { nameIdOf } from '../../lib/wire/cluster-id.ts'
 import { isPrefix } from './layout.ts'

@@ -1,4 +1,4 @@
-/** What operators do with members: list, invite and remove. Source: docs/reference/spec.md MEMBERS2, MEMBERS6. */
+/** What operators do with members: list, invite and remove. Source: docs/internals/spec.md MEMBERS2, MEMBERS6. */
 
 import { randomBytes } from 'node:crypto'
 import type { Drill } from '../../lib/runtime/drill.ts'

@@ -3,7 +3,7 @@
  *
  * Until the new member has caught up, the same invitation works again at the same address, and gives the same name.
  *
- * Source: docs/reference/spec.md MEMBERS2, MEMBERS7.
+ * Source: docs/internals/spec.md MEMBERS2, MEMBERS7.
  */
 import { z } from 'zod'
 import { connectWithKey } from '../../lib/wire/psk.ts'

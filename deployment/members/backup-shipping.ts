@@ -2,7 +2,7 @@
  * The continuous backup in a member's replica process, which has the log. It writes only while its replica leads the
  * first group. The main process (backup.ts) has the settings and decides on drill mode.
  *
- * Source: docs/reference/spec.md MEMBERS17, MEMBERS18.
+ * Source: docs/internals/spec.md MEMBERS17, MEMBERS18.
  */
 import { Drill, type DrillReason } from '../../lib/runtime/drill.ts'
 import type { Service } from '../../lib/runtime/services.ts'

@@ -4,7 +4,7 @@
  * Only the writer watches the destination for the mark of a restored copy. The other members notice that the writer has
  * fallen silent, and then look for themselves. They learn in the same way that an operator has overruled the mark.
  *
- * Source: docs/reference/spec.md MEMBERS17, MEMBERS18.
+ * Source: docs/internals/spec.md MEMBERS17, MEMBERS18.
  */
 import type { StartService } from '../../lib/runtime/services.ts'
 import { scaleTimeout } from '../../lib/wire/timing.ts'

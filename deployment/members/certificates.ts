@@ -5,7 +5,7 @@
  * A member responds only to challenges that another member has announced. It could compute the response to any token from
  * the account's key, but then anybody who has learned that key could obtain certificates.
  *
- * Source: docs/reference/spec.md MEMBERS15.
+ * Source: docs/internals/spec.md MEMBERS15.
  */
 
 import { z } from 'zod'

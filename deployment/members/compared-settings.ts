@@ -1,7 +1,7 @@
 /**
  * The part of the shared record in which members compare their settings, and the rules for changing it.
  *
- * Source: docs/reference/spec.md MEMBERS19, MEMBERS20.
+ * Source: docs/internals/spec.md MEMBERS19, MEMBERS20.
  */
 import { maxBy } from 'es-toolkit'
 import { z } from 'zod'

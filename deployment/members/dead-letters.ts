@@ -3,7 +3,7 @@
  * a single server.
  *
  * The file only grows: a line is a dead letter, or says that one is settled. A new line counts once a majority has it,
- * and each member fetches the lines that it lacks. Source: docs/reference/spec.md MEMBERS11.
+ * and each member fetches the lines that it lacks. Source: docs/internals/spec.md MEMBERS11.
  */
 import type { DeadLetterCopy } from '../../services/notifier/index.ts'
 import { CallError } from './calls.ts'

@@ -3,7 +3,7 @@
  *
  * Its name is in the shared record. It keeps the job for as long as its server is live, and then the first member to
  * notice takes over. The monitor's lease would not do, because it outlasts a server that hangs or is still starting.
- * Source: docs/reference/spec.md MEMBERS10.
+ * Source: docs/internals/spec.md MEMBERS10.
  */
 import { z } from 'zod'
 import type { Clock } from '../../lib/runtime/clock.ts'

@@ -5,7 +5,7 @@
  * A copy of a data folder has the same keys as the original. It is told apart by its run: a new run of a member is
  * admitted only if no other run responds at the member's known address.
  *
- * Source: docs/reference/spec.md MEMBERS5, MEMBERS6.
+ * Source: docs/internals/spec.md MEMBERS5, MEMBERS6.
  */
 
 import { z } from 'zod'

@@ -3,7 +3,7 @@
  * warnings have an instance each, so that a standing warning does not hide a fault.
  *
  * The shared record remembers who was told what, so a change of the sending member repeats nothing.
- * Source: docs/reference/spec.md MEMBERS14.
+ * Source: docs/internals/spec.md MEMBERS14.
  */
 
 import type { MailLanguage } from '../../lib/mail/layout.ts'

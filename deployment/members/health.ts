@@ -2,7 +2,7 @@
  * The one verdict on each member's health. The list of members, the cluster view, the metrics and the operators' mail
  * all take it from here.
  *
- * Source: docs/reference/spec.md MEMBERS21.
+ * Source: docs/internals/spec.md MEMBERS21.
  */
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import type { MemberProblem, MemberVerdict } from '../../protocol/operating/members.ts'

@@ -5,7 +5,7 @@
  *
  * The replica process does the rest, so a join that is interrupted after this continues at the next start.
  *
- * Source: docs/reference/spec.md MEMBERS2, MEMBERS7.
+ * Source: docs/internals/spec.md MEMBERS2, MEMBERS7.
  */
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import { connectWithKey, listenWithKeys } from '../../lib/wire/psk.ts'

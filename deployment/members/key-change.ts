@@ -8,7 +8,7 @@
  * replaces the offer.
  *
  * Invariant: every member has a key on disk before that key seals the record.
- * Source: docs/reference/spec.md MEMBERS6.
+ * Source: docs/internals/spec.md MEMBERS6.
  */
 import type { Directory } from './directory.ts'
 import { createKeyPair, createMemberKey, formatPublicKey, nameKey, unwrapKey, wrapKey } from './keys.ts'

@@ -5,7 +5,7 @@
  * The acting member notes each set of voters in the shared record. Every member keeps a copy in a file, for the day
  * when it goes on alone.
  *
- * Source: docs/reference/spec.md MEMBERS9.
+ * Source: docs/internals/spec.md MEMBERS9.
  */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -3,7 +3,7 @@
  *
  * Without a queue, one member delivers the whole outbox (deliverer.ts), and all keep the dead letters and the log of
  * attempts. With a queue, every member publishes its own entries and delivers from the queue, as the separate roles do.
- * Source: docs/reference/spec.md MEMBERS10, MEMBERS11, MEMBERS13.
+ * Source: docs/internals/spec.md MEMBERS10, MEMBERS11, MEMBERS13.
  */
 
 import type { Drill } from '../../lib/runtime/drill.ts'

@@ -2,7 +2,7 @@
  * One member's copy of the pictures, and the calls with which the other members read and change it.
  *
  * Invariant: a change for an older generation than this member knows does nothing.
- * Source: docs/reference/spec.md MEMBERS12.
+ * Source: docs/internals/spec.md MEMBERS12.
  */
 import { randomUUID } from 'node:crypto'
 import { readdir } from 'node:fs/promises'

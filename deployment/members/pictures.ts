@@ -3,7 +3,7 @@
  *
  * An upload or a deletion first learns the picture's generation from a majority, and is acknowledged once a majority
  * has it. Each member also copies what it lacks from the others: at its start, every few seconds, and on a read.
- * Source: docs/reference/spec.md MEMBERS12.
+ * Source: docs/internals/spec.md MEMBERS12.
  */
 import { join } from 'node:path'
 import pLimit from 'p-limit'

@@ -6,7 +6,7 @@
  *   a removed member          is told so, even with a retired key
  *   a guest                   may only ask to join
  *
- * Source: docs/reference/spec.md MEMBERS3, MEMBERS6.
+ * Source: docs/internals/spec.md MEMBERS3, MEMBERS6.
  */
 import { isIP, type Socket } from 'node:net'
 import { networkInterfaces } from 'node:os'

@@ -1,7 +1,7 @@
 /**
  * Decides what `martillo start` makes of its data folder and options, and refuses what does not fit before it changes anything.
  *
- * Source: docs/reference/spec.md MEMBERS7.
+ * Source: docs/internals/spec.md MEMBERS7.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'

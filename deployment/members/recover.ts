@@ -4,7 +4,7 @@
  * The data gets a new cluster id, so the lost members are refused if they return. Like a restore, it also marks them
  * as replaced in the continuous backup at its next start.
  *
- * Source: docs/reference/spec.md MEMBERS8.
+ * Source: docs/internals/spec.md MEMBERS8.
  */
 import { randomBytes } from 'node:crypto'
 import { systemClock } from '../../lib/runtime/clock.ts'

@@ -4,7 +4,7 @@
  * Its real cluster goes on calling it, but it has no key to tell those calls from a stranger's. So the calls always
  * raise an alarm, and take it out of service only while there is nothing that it could serve.
  *
- * Source: docs/reference/spec.md MEMBERS22.
+ * Source: docs/internals/spec.md MEMBERS22.
  */
 import type { StartService } from '../../lib/runtime/services.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'

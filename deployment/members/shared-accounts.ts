@@ -4,7 +4,7 @@
  * An authority remembers for weeks that an account has proved a name. So an account that a removed member may know is
  * no longer used, and stays in the record until the authority has deactivated it.
  *
- * Source: docs/reference/spec.md MEMBERS15; RFC 8555, 7.3.6.
+ * Source: docs/internals/spec.md MEMBERS15; RFC 8555, 7.3.6.
  */
 import { z } from 'zod'
 import { type AccountStore, type AcmeAccount, acmeAccount } from '../certificates/account.ts'

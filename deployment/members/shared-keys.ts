@@ -6,7 +6,7 @@
  * `martillo change-token-secret`, goes into the record, and from there to the others. `member-keys.json` tells such a
  * change from a file that is merely behind: it has the fingerprint of each key as of its last match with the record.
  *
- * Source: docs/reference/spec.md MEMBERS4.
+ * Source: docs/internals/spec.md MEMBERS4.
  */
 
 import { createHash } from 'node:crypto'

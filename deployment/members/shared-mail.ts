@@ -1,7 +1,7 @@
 /**
  * Makes the members' mail look like one sender's: they count one daily quota, and each can say how delivery is going.
  *
- * Source: docs/reference/spec.md MEMBERS13.
+ * Source: docs/internals/spec.md MEMBERS13.
  */
 import { z } from 'zod'
 import { keepRecent, periodsSchema, type SharedCount } from '../../lib/mail/sent-count.ts'

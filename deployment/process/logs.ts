@@ -2,7 +2,7 @@
  * The logs of a process: standard error, rolling files and an OTLP collector.
  *
  * Invariant: a full disk or a dead collector loses lines and delays nothing. Files are written only once the role has started,
- * so a refused start leaves its data folder untouched. Source: docs/operating/logs.md; docs/reference/spec.md LOG5, LOG8.
+ * so a refused start leaves its data folder untouched. Source: docs/operating/logs.md; docs/internals/spec.md LOG5, LOG8.
  */
 import { join } from 'node:path'
 import type { Clock } from '../../lib/runtime/clock.ts'

@@ -3,7 +3,7 @@
  *
  * Every metric series starts at zero and has a fixed set of labels. Every event is counted, but at most one
  * line per second is logged for each kind. The node logs link faults itself, because it knows the peer.
- * Source: docs/reference/spec.md RARE1, METRIC1, METRIC2, LOG4.
+ * Source: docs/internals/spec.md RARE1, METRIC1, METRIC2, LOG4.
  */
 import { NoteLimit } from '../../lib/runtime/note-limit.ts'
 import { type NodeRareEvent, snapshotReasons, stallKinds } from '../../state-cluster/index.ts'

@@ -4,7 +4,7 @@
  * This happens only if the store is intact; the cluster continues with the other nodes meanwhile. Any other
  * failure ends the process (`onFatal`). At most one node has the folder open.
  *
- * Source: docs/reference/spec.md DISK1.
+ * Source: docs/internals/spec.md DISK1.
  */
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'

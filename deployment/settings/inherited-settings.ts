@@ -2,7 +2,7 @@
  * The settings that a member takes from the others if it lacks them, because it would otherwise lose messages or lower a guard.
  *
  * The guards are also kept in a file, for a start without the shared record and for a later single server.
- * Source: docs/reference/spec.md MEMBERS20.
+ * Source: docs/internals/spec.md MEMBERS20.
  */
 
 import { readFile } from 'node:fs/promises'

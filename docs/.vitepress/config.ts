@@ -11,7 +11,7 @@ const sections = {
   guides: 'Guides',
   operating: 'Operating',
   reference: 'Reference',
-  'reference/spec': 'Specification',
+  'internals/spec': 'Specification',
   internals: 'Internals',
 }
 const pagesIn = (section: string): string[] =>

@@ -3,7 +3,7 @@
  *
  * Invalid input and disk failures are not invariants and have their own errors. Never catch an
  * `InvariantError` to continue: the process exits and restarts from the log. There are two exceptions. The cluster link closes
- * only the session whose request broke an invariant (docs/reference/spec.md LINK12), and a server fails only that request.
+ * only the session whose request broke an invariant (docs/internals/spec.md LINK12), and a server fails only that request.
  *
  * Source: docs/internals/style.md, "Errors", 3.
  */

@@ -4,7 +4,7 @@
  * The step doubles from `baseMs` up to `maxMs`, and each delay is random between half the step and the whole
  * step. The jitter keeps the processes of a restarting cluster from retrying in lockstep.
  *
- * Source: docs/reference/spec.md PEER16, CLIENT3.
+ * Source: docs/internals/spec.md PEER16, CLIENT3.
  */
 
 export interface BackoffLimits {

@@ -2,7 +2,7 @@
  * Tells the scheduler whether bids are waiting, and whether they wait longer than they need to.
  *
  * The fastest recent bid shows what the disk and the network cost, so a slow disk alone does not make bids late.
- * Source: docs/reference/spec.md LOAD9.
+ * Source: docs/internals/spec.md LOAD9.
  */
 import type { Clock } from './clock.ts'
 

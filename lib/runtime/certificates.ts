@@ -4,7 +4,7 @@
  * Node silently treats an empty text as absent: without a CA it trusts the public ones, and without a
  * certificate it presents none. A file that is being rewritten can be empty or truncated for a moment.
  *
- * Source: docs/reference/spec.md TLS2, PEER24.
+ * Source: docs/internals/spec.md TLS2, PEER24.
  */
 import { X509Certificate } from 'node:crypto'
 import { createSecureContext } from 'node:tls'

@@ -4,7 +4,7 @@
  * A value that cannot be read or applied never replaces the one in use, and its error is reported once, not
  * at every poll. Polls never overlap.
  *
- * Source: docs/reference/spec.md TLS2, PEER24, AUTH17.
+ * Source: docs/internals/spec.md TLS2, PEER24, AUTH17.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { CancelTimer, Clock } from './clock.ts'

@@ -4,7 +4,7 @@
  * Code that takes a `Clock` runs unchanged on the system clock in production and on a `ManualClock` in tests
  * and the simulator.
  *
- * Source: docs/reference/spec.md CLOCK1 to CLOCK7.
+ * Source: docs/internals/spec.md CLOCK1 to CLOCK7.
  */
 import { setMaxListeners } from 'node:events'
 import { uptime } from 'node:os'

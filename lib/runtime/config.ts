@@ -5,7 +5,7 @@
  * environment variable, command-line override, validation and listing are derived from that. An undeclared
  * `MARTILLO_…` variable is an error. Secrets are never printed.
  *
- * Source: docs/internals/style.md, "Configuration"; docs/reference/spec.md CONFIG1 to CONFIG7.
+ * Source: docs/internals/style.md, "Configuration"; docs/internals/spec.md CONFIG1 to CONFIG7.
  */
 import { z } from 'zod'
 

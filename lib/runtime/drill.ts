@@ -2,7 +2,7 @@
  * Drill mode, in which a deployment has no effect on the outside world. Work that sends, charges or ships waits for its end.
  * A copy is in drill mode from its start. A deployment that a copy has replaced enters it later, and also changes nothing.
  *
- * Source: docs/reference/spec.md BACKUP9 to BACKUP11.
+ * Source: docs/internals/spec.md BACKUP9 to BACKUP11.
  */
 
 /** In a cluster whose nodes give several reasons, the first one counts. */

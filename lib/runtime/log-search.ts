@@ -4,7 +4,7 @@
  * Each process has a subfolder of rolling files. A search reads them backwards and skips lines torn by a
  * crash. It reads and returns a limited number of bytes, and yields to the event loop while it parses.
  *
- * Source: docs/reference/spec.md LOG7.
+ * Source: docs/internals/spec.md LOG7.
  */
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -4,7 +4,7 @@
  * Every line has the trace id, and the server's line also has the request id, so a search can join them.
  * Untraced requests log nothing, and the number of lines per second is limited.
  *
- * Source: docs/reference/spec.md LOG6.
+ * Source: docs/internals/spec.md LOG6.
  */
 import { randomBytes } from 'node:crypto'
 import type { Clock } from './clock.ts'

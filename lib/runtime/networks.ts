@@ -2,7 +2,7 @@
  * Parses IP addresses and networks, and tests membership.
  *
  * An IPv4-mapped IPv6 address (`::ffff:127.0.0.1`) is treated as its IPv4 address. Node's `isIP` decides what is valid,
- * because ipaddr.js also accepts octal, hexadecimal and shortened IPv4 forms. Source: docs/reference/spec.md CONFIG9;
+ * because ipaddr.js also accepts octal, hexadecimal and shortened IPv4 forms. Source: docs/internals/spec.md CONFIG9;
  * RFC 4291 §2.5.5.2.
  */
 import { isIP, isIPv4 } from 'node:net'

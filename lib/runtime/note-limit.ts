@@ -4,7 +4,7 @@
  * At most one line of each kind passes per `everyMs`, together with the number suppressed since the previous
  * one.
  *
- * Source: docs/reference/spec.md LOG4.
+ * Source: docs/internals/spec.md LOG4.
  */
 import type { Clock } from './clock.ts'
 

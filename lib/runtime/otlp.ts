@@ -3,7 +3,7 @@
  *
  * This is the only file that imports OpenTelemetry, and it is loaded only when a collector is configured. The queues are
  * limited, so an unreachable collector loses data and delays nothing.
- * Source: opentelemetry.io, "OTLP Specification"; docs/reference/spec.md TRACE4.
+ * Source: opentelemetry.io, "OTLP Specification"; docs/internals/spec.md TRACE4.
  */
 
 import {

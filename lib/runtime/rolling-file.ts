@@ -5,7 +5,7 @@
  * Use it for records that nothing depends on. A full, slow or missing disk loses lines but never blocks the
  * caller, and writing resumes when the disk recovers.
  *
- * Source: docs/reference/spec.md NOTE27.
+ * Source: docs/internals/spec.md NOTE27.
  */
 import { createReadStream } from 'node:fs'
 import { readdir } from 'node:fs/promises'

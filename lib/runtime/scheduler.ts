@@ -8,7 +8,7 @@
  * process idles between slices only while a bid is late, to leave the CPU to the replicas.
  *
  * Invariant: a client's tasks of one kind run in order, and every task runs in the end. Callers limit how many wait.
- * Source: docs/internals/load.md; docs/reference/spec.md LOAD5, LOAD9.
+ * Source: docs/internals/load.md; docs/internals/spec.md LOAD5, LOAD9.
  */
 import { clamp } from 'es-toolkit'
 import { BidWaits } from './bid-waits.ts'

@@ -5,7 +5,7 @@
  * the running services are stopped before the error is rethrown. A service that does not stop in time is
  * reported and abandoned, so shutdown always finishes.
  *
- * Source: docs/reference/spec.md SERVICE1 to SERVICE5.
+ * Source: docs/internals/spec.md SERVICE1 to SERVICE5.
  */
 import type { Clock } from './clock.ts'
 import type { Logger } from './logger.ts'

@@ -4,7 +4,7 @@
  * In any period at most `burst + rate × seconds` passes, minus what is charged. The number of buckets is
  * limited. At the limit the least recently used bucket is dropped, and its key starts again with a full one.
  *
- * Source: docs/reference/spec.md RATE1.
+ * Source: docs/internals/spec.md RATE1.
  */
 
 export interface Rate {

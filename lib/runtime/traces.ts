@@ -5,7 +5,7 @@
  * exporter, a client's sampled context is passed on unchanged. otlp.ts is the exporting implementation. An
  * untraced request creates no span.
  *
- * Source: W3C Trace Context, "traceparent"; docs/reference/spec.md TRACE1 to TRACE5.
+ * Source: W3C Trace Context, "traceparent"; docs/internals/spec.md TRACE1 to TRACE5.
  */
 
 export type TraceAttributes = Readonly<Record<string, string | number | boolean>>

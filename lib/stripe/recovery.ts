@@ -4,7 +4,7 @@
  *
  * An idempotency key is not enough. Stripe forgets a key after a day, and until then replays its first response, even a 500, after
  * which the money may or may not have moved. So a retry first looks for what was created, and a key is given up only when Stripe
- * has listed nothing for `lostAfterMs`. Source: docs/reference/spec.md CARD11.
+ * has listed nothing for `lostAfterMs`. Source: docs/internals/spec.md CARD11.
  */
 import type { StripeAdapter } from './adapter.ts'
 import { StripeCallError } from './errors.ts'

@@ -3,7 +3,7 @@
  * or open a Checkout page in a restored deployment.
  *
  * The first search lists 400 days of payments. Later ones list only what is new, and read again the unfinished payments that
- * concern the debt. Source: docs/reference/spec.md CARD8.
+ * concern the debt. Source: docs/internals/spec.md CARD8.
  */
 import type { StripeAdapter } from './adapter.ts'
 import type { CardPayment } from './objects.ts'

@@ -3,7 +3,7 @@
  *
  *   check the country ──► reserve it in the ledger ──► post it ──► note the outcome
  *
- * Source: docs/reference/spec.md SMS5, SMS6.
+ * Source: docs/internals/spec.md SMS5, SMS6.
  */
 import type { SubjectId } from '../../protocol/ids.ts'
 import type { TextCause, TextKind } from '../../protocol/office/text-kinds.ts'

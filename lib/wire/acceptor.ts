@@ -4,7 +4,7 @@
  * The number of connections is limited. Connections that are still in the handshake have a separate limit, so
  * they cannot crowd out established ones.
  *
- * Source: docs/reference/spec.md PEER1 to PEER5, PEER21.
+ * Source: docs/internals/spec.md PEER1 to PEER5, PEER21.
  */
 import { Connection, type ConnectionHandlers, type ConnectionLimits, connectionLimits } from './connection.ts'
 import { TransportError } from './errors.ts'

@@ -9,7 +9,7 @@
  * `*` in place of a name grants the role under any name. Only whole URI entries count: a name in the subject,
  * or inside another entry, grants nothing.
  *
- * Source: RFC 5280, 4.2.1.6; docs/reference/spec.md PEER20.
+ * Source: RFC 5280, 4.2.1.6; docs/internals/spec.md PEER20.
  */
 import { type Hello, principalOf, type Refusal } from './handshake.ts'
 

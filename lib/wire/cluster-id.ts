@@ -10,7 +10,7 @@
  * Clusters that were created, restored or recovered separately have different ids even under the same name,
  * so their processes refuse each other.
  *
- * Source: docs/reference/spec.md TIMELINE4, IDENT6; docs/reference/glossary.md, "timeline".
+ * Source: docs/internals/spec.md TIMELINE4, IDENT6; docs/reference/glossary.md, "timeline".
  */
 
 const mark = '.'

@@ -7,7 +7,7 @@
  * `decode(encode(value))` equals `value`, except that −0 becomes 0. Invalid input throws `CodecError`. A
  * released code or field must keep its meaning and position, and new fields are `added` at the end.
  *
- * Source: docs/reference/spec.md ENTRY1, HASH4, PEER7, COMPAT6.
+ * Source: docs/internals/spec.md ENTRY1, HASH4, PEER7, COMPAT6.
  */
 
 /** The data that rows, log entries and frames are made of. Only frames may contain bytes. */

@@ -9,7 +9,7 @@
  * connection's own timer, so a process that was paused reads before it declares the other side dead. `closed`
  * is called once, and no handler is called after it.
  *
- * Source: docs/reference/spec.md PEER1 to PEER9.
+ * Source: docs/internals/spec.md PEER1 to PEER9.
  */
 import type { CancelTimer } from '../runtime/clock.ts'
 import { TransportError } from './errors.ts'

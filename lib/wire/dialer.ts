@@ -6,7 +6,7 @@
  * an operator can fix the cause. If the other side accepts but is slow in the handshake, later attempts get a
  * longer timeout.
  *
- * Source: docs/reference/spec.md PEER16.
+ * Source: docs/internals/spec.md PEER16.
  */
 
 import { Backoff, type BackoffLimits } from '../runtime/backoff.ts'

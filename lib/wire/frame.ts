@@ -8,7 +8,7 @@
  * damaged length is detected too. After the decoder has thrown, the stream is unusable and the connection
  * must be closed.
  *
- * Source: docs/reference/spec.md PEER6.
+ * Source: docs/internals/spec.md PEER6.
  */
 import { crc32 } from '../runtime/checksum.ts'
 import { TransportError } from './errors.ts'

@@ -10,7 +10,7 @@
  * Without a secret, the same frames are sent with empty proofs. A side that has a secret reveals nothing
  * about itself until the other side has proved it. connection.ts handles the framing and the deadline.
  *
- * Source: docs/reference/spec.md PEER1, PEER2, PEER18, PEER20.
+ * Source: docs/internals/spec.md PEER1, PEER2, PEER18, PEER20.
  */
 
 import { judgeCertificate } from './certificate.ts'

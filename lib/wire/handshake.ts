@@ -10,7 +10,7 @@
  * incompatible one can be refused with a clear message. Unknown trailing fields are skipped. No other frame
  * is read until the other side's hello has been accepted.
  *
- * Source: docs/reference/spec.md PEER1 to PEER5, COMPAT6.
+ * Source: docs/internals/spec.md PEER1 to PEER5, COMPAT6.
  */
 import { createHash } from 'node:crypto'
 import { isSameCluster } from './cluster-id.ts'

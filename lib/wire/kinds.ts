@@ -4,7 +4,7 @@
  * A released number keeps its meaning forever, and 0 is never used. Frames of an unknown kind come from a
  * newer version and are skipped.
  *
- * Source: docs/reference/spec.md COMPAT6.
+ * Source: docs/internals/spec.md COMPAT6.
  */
 
 export const frameKinds = {

@@ -4,7 +4,7 @@
  * Like TCP, they are ordered and reliable until they break. They use no timers or randomness: the `carry`
  * option decides all delays. Data is copied, so the two ends share no memory.
  *
- * Source: docs/reference/spec.md PEER8, PEER15.
+ * Source: docs/internals/spec.md PEER8, PEER15.
  */
 import { TransportError } from './errors.ts'
 import {

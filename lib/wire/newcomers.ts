@@ -5,7 +5,7 @@
  * others out by holding connections open: a real handshake takes milliseconds, and an idle one is displaced
  * as more arrive.
  *
- * Source: docs/reference/spec.md PEER21.
+ * Source: docs/internals/spec.md PEER21.
  */
 export interface NewcomerLimits {
   readonly inAllMax: number

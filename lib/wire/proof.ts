@@ -7,7 +7,7 @@
  * replayed. The label names the sender and the step, so a proof cannot be reflected. The secret itself is
  * never sent, and proofs are compared in constant time.
  *
- * Source: RFC 2104; docs/reference/spec.md PEER18, PEER19.
+ * Source: RFC 2104; docs/internals/spec.md PEER18, PEER19.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 

@@ -4,7 +4,7 @@
  * The dialling side names the key by an identity. The identity travels unencrypted, but the handshake fails if it is
  * changed, so the accepting side may rely on what it says.
  *
- * Source: RFC 8446, 2.2 and 4.2.11; docs/reference/spec.md MEMBERS3.
+ * Source: RFC 8446, 2.2 and 4.2.11; docs/internals/spec.md MEMBERS3.
  */
 import type { Socket } from 'node:net'
 import { connect, createSecureContext, createServer, type TLSSocket } from 'node:tls'

@@ -5,7 +5,7 @@
  * fallback to plain TCP. Listening on an address that other machines can reach requires TLS or a cluster
  * secret.
  *
- * Source: RFC 8446; docs/reference/spec.md PEER11, PEER20 to PEER22.
+ * Source: RFC 8446; docs/internals/spec.md PEER11, PEER20 to PEER22.
  */
 import { createServer, connect as netConnect, type Server, type Socket } from 'node:net'
 import { createServer as createTlsServer, type TLSSocket, connect as tlsConnect } from 'node:tls'

@@ -3,7 +3,7 @@
  *
  * `unpackTuple` returns an array or throws `malformed`. Callers validate every field with a codec.
  *
- * Source: docs/reference/spec.md PEER7.
+ * Source: docs/internals/spec.md PEER7.
  */
 import { Packr } from 'msgpackr'
 import { type Codec, CodecError } from './codec.ts'

@@ -1,4 +1,4 @@
-/** Decides whether a lot's donor may be named, for the import and for "Donated by". Source: docs/reference/spec.md LETTER5. */
+/** Decides whether a lot's donor may be named, for the import and for "Donated by". Source: docs/internals/spec.md LETTER5. */
 
 const saysAnonymous = (text: string): boolean => /an[oó]n[iy]m/i.test(text.normalize('NFC'))
 

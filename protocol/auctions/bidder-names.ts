@@ -3,7 +3,7 @@
  *
  * In a silent or live sale a bidder is `paddle-214`, and a bid that has no paddle yet comes from `room` or `telephone`.
  * Elsewhere a bidder is `bidder-3`, numbered within one auction.
- * Source: docs/reference/spec.md LIVE3.
+ * Source: docs/internals/spec.md LIVE3.
  */
 
 export type BidderName =

@@ -4,7 +4,7 @@
  * The bidder's client sends a digest of the bid and keeps the amount and nonce. The state machine checks them
  * against the digest when they are revealed. The hashed text is unambiguous, because none of its parts can
  * contain a line feed. Its format must never change.
- * Source: docs/reference/protocol.md "Commitments"; docs/reference/spec.md COMMIT1, COMMIT2.
+ * Source: docs/reference/protocol.md "Commitments"; docs/internals/spec.md COMMIT1, COMMIT2.
  */
 import type { AuctionId, SubjectId } from '../ids.ts'
 import type { Amount } from '../money.ts'

@@ -6,7 +6,7 @@
  *
  * A test checks that these formats match the state machine's. Released formats and terms must keep their
  * meaning.
- * Source: docs/reference/protocol.md, "Formats"; docs/reference/spec.md FORMAT1 to FORMAT3.
+ * Source: docs/reference/protocol.md, "Formats"; docs/internals/spec.md FORMAT1 to FORMAT3.
  */
 import { type Amount, amountMax } from '../money.ts'
 

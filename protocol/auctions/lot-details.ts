@@ -4,7 +4,7 @@
  * Any other member is a fact that the seller names freely. Clients render the texts as a small subset of
  * Markdown. An image URL is either a path on this server (`/pictures/…`) or an https URL without spaces,
  * quotes or credentials, so that a page can use it without escaping.
- * Source: docs/reference/protocol.md, "What a lot is"; docs/reference/spec.md SALE10.
+ * Source: docs/reference/protocol.md, "What a lot is"; docs/internals/spec.md SALE10.
  */
 import { endpointLengthMax, imageSideMax, imagesMax, languagesMax, provenanceMax } from '../limits.ts'
 import { type Amount, isAmount } from '../money.ts'

@@ -3,7 +3,7 @@
  *
  * The server sends a schedule only when the clock starts, stops or resumes. In between, everyone computes the
  * price from the time. The price never rises, and never falls below the floor.
- * Source: docs/reference/spec.md DUTCH2, DUTCH3; docs/reference/protocol.md, "Dutch auctions".
+ * Source: docs/internals/spec.md DUTCH2, DUTCH3; docs/reference/protocol.md, "Dutch auctions".
  */
 import type { Amount } from '../money.ts'
 

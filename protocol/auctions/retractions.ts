@@ -1,4 +1,4 @@
-/** Finds the bids that a `bid_retracted` event strikes out. Source: docs/reference/spec.md UNDO1. */
+/** Finds the bids that a `bid_retracted` event strikes out. Source: docs/internals/spec.md UNDO1. */
 
 /** On an auction with more public events than this, only the very last bid can be retracted. */
 export const correctedEventsMax = 10_000

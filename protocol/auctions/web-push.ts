@@ -4,7 +4,7 @@
  *     <endpoint>?martillo-push=<p256dh>.<auth>
  *
  * It is then stored, ordered and retried like any webhook. `subscriptionOf` is the inverse of
- * `pushAddressOf`, and removes the keys from the endpoint. Source: RFC 8291; docs/reference/spec.md PUSH1.
+ * `pushAddressOf`, and removes the keys from the endpoint. Source: RFC 8291; docs/internals/spec.md PUSH1.
  */
 export interface Subscription {
   readonly endpoint: string

@@ -3,7 +3,7 @@
  * them to routes.
  *
  * Prices are in minor units of the quote asset per lot, and quantities are in lots.
- * Source: docs/guides/exchange.md; docs/reference/spec.md HTTP30.
+ * Source: docs/guides/exchange.md; docs/internals/spec.md HTTP30.
  */
 import { z } from 'zod'
 import { count, instantMs, list, rejectionCode } from '../values/fields.ts'

@@ -5,7 +5,7 @@
  *   LevelBook   the best levels: book_snapshot and book_changed
  *
  * The same events always give the same levels and the same checksum.
- * Source: docs/guides/exchange.md, "Market data"; docs/reference/spec.md TRADER1, TRADER3.
+ * Source: docs/guides/exchange.md, "Market data"; docs/internals/spec.md TRADER1, TRADER3.
  */
 
 import type { ServerFrameOf } from '../socket/server-frames.ts'

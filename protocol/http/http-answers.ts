@@ -4,7 +4,7 @@
  *
  * A response has only the fields of its schema, which the server's tests check
  * (`server/testing/answer-check.ts`).
- * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/internals/spec.md HTTP30.
  */
 import { z } from 'zod'
 import { auctionView } from '../auctions/auction-view.ts'

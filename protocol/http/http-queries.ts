@@ -2,7 +2,7 @@
  * The registry of query parameters (`?status=open&limit=10`). `operations/` assigns them to routes.
  *
  * An empty parameter counts as absent, an unknown one is ignored, and a number may contain only digits.
- * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP8.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/internals/spec.md HTTP8.
  */
 
 import { z } from 'zod'

@@ -2,7 +2,7 @@
  * Finds the fields of a write that the server does not know.
  *
  * Such fields are accepted, so that a newer client can talk to an older server. The response names them, because a misspelled
- * `reserve` must not vanish unnoticed. Source: docs/reference/protocol.md, "Unknown fields"; docs/reference/spec.md WIRE6.
+ * `reserve` must not vanish unnoticed. Source: docs/reference/protocol.md, "Unknown fields"; docs/internals/spec.md WIRE6.
  *
  * The web page loads this file at startup, so it must not import zod; the schema is in ignored-fields-schema.ts.
  */

@@ -1,7 +1,7 @@
 /**
  * Response schemas for `operations/pages.ts`.
  *
- * Source: docs/guides/web.md; docs/reference/spec.md HTTP30.
+ * Source: docs/guides/web.md; docs/internals/spec.md HTTP30.
  */
 import { z } from 'zod'
 import { contactDetails } from '../auctions/buyers.ts'

@@ -1,7 +1,7 @@
 /**
  * The response headers that tell an HTTP client what `hello` and `server_status` tell a socket.
  *
- * Source: docs/reference/spec.md HTTP34.
+ * Source: docs/internals/spec.md HTTP34.
  */
 
 /** The base URLs of the deployment's other servers, separated by commas. Absent if there are none. */

@@ -7,7 +7,7 @@
  *   {"entries":12,"digest":"…"}                          the digest depends only on the events
  *
  * A bundle has exactly one valid encoding, so changing any byte makes its line fail.
- * Source: docs/reference/spec.md LEDGER9.
+ * Source: docs/internals/spec.md LEDGER9.
  */
 import { type Policy, type SignedCheckpoint, verifyCheckpoint } from './checkpoint.ts'
 import { type Entry, type OpenedEntry, verifyEntry } from './entry.ts'

@@ -3,7 +3,7 @@
  *
  * A checkpoint is valid only with cosignatures from a quorum of distinct trusted keys. Signatures of unknown
  * keys are ignored, but a wrong signature of a trusted key invalidates the checkpoint.
- * Source: c2sp.org/signed-note, c2sp.org/tlog-checkpoint, c2sp.org/tlog-cosignature; docs/reference/spec.md LEDGER5.
+ * Source: c2sp.org/signed-note, c2sp.org/tlog-checkpoint, c2sp.org/tlog-cosignature; docs/internals/spec.md LEDGER5.
  */
 import { hashBytes, type TreeHead } from './merkle.ts'
 import {

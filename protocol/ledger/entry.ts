@@ -5,7 +5,7 @@
  *   secret   ["salt",{"amount":1250,"kind":"max"}]       fields that can be disclosed apart from all others
  *
  * Invariant: every field of a verified event is in its leaf, or in a secret whose hash is in its leaf.
- * Source: c2sp.org/tlog-proof; docs/guides/ledger.md; docs/reference/spec.md LEDGER3, LEDGER7.
+ * Source: c2sp.org/tlog-proof; docs/guides/ledger.md; docs/internals/spec.md LEDGER3, LEDGER7.
  */
 import { isIncluded, leafHash, type TreeHead } from './merkle.ts'
 import {

@@ -3,7 +3,7 @@
  *
  * It uses only the public fields of proven events. Rejected bids are not in the journal, so they are not
  * included.
- * Source: docs/reference/spec.md LEDGER12.
+ * Source: docs/internals/spec.md LEDGER12.
  */
 import type { LedgerEvent } from './entry.ts'
 

@@ -5,7 +5,7 @@
  * receipt as extra signature lines of its checkpoint, and lead to the same root. Verifiers must ignore signatures of unknown
  * keys (c2sp.org/signed-note), so those that know nothing of versions still accept the receipt.
  *
- * Source: docs/guides/ledger.md; docs/reference/spec.md PROOF3.
+ * Source: docs/guides/ledger.md; docs/internals/spec.md PROOF3.
  */
 import type { AuctionId } from '../ids.ts'
 import { lotOfId } from '../sales/lots.ts'

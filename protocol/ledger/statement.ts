@@ -5,7 +5,7 @@
  * the ledger entries of that commitment and of each lot's purchase, without their secrets. It therefore shows nothing about
  * buyers or other consignors. The encoding of a commitment must never change.
  *
- * Source: docs/guides/ledger.md; docs/reference/spec.md CONSIGN6, CONSIGN7.
+ * Source: docs/guides/ledger.md; docs/internals/spec.md CONSIGN6, CONSIGN7.
  */
 import { isAmount } from '../money.ts'
 import { sha256 } from '../values/sha256.ts'

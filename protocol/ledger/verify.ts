@@ -1,7 +1,7 @@
 /**
  * Verifies a receipt, a bundle, a consignor's statement or a checkpoint offline. The CLI and the web page both use this function.
  *
- * Source: docs/reference/spec.md LEDGER9.
+ * Source: docs/internals/spec.md LEDGER9.
  */
 import { type Verified, verifyBundle } from './bundle.ts'
 import { type Policy, verifyCheckpoint } from './checkpoint.ts'

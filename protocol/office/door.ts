@@ -1,4 +1,4 @@
-/** Schemas of check-in and self-checkout. Source: docs/reference/spec.md GUEST1 to GUEST7. */
+/** Schemas of check-in and self-checkout. Source: docs/internals/spec.md GUEST1 to GUEST7. */
 
 import { z } from 'zod'
 import { paddleNumberMax, searchLengthMax } from '../limits.ts'

@@ -1,4 +1,4 @@
-/** A sale's announcement and its projector. Source: docs/reference/spec.md EVENING1 to EVENING3. */
+/** A sale's announcement and its projector. Source: docs/internals/spec.md EVENING1 to EVENING3. */
 import { z } from 'zod'
 import { announcementLengthMax } from '../limits.ts'
 import { instantMs, integer, line } from '../values/fields.ts'

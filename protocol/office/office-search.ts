@@ -1,4 +1,4 @@
-/** Schemas of the office's search across sales. Source: docs/reference/spec.md SEARCH1. */
+/** Schemas of the office's search across sales. Source: docs/internals/spec.md SEARCH1. */
 import { z } from 'zod'
 import { auctionView } from '../auctions/auction-view.ts'
 import { idShape } from '../ids.ts'

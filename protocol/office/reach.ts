@@ -1,4 +1,4 @@
-/** Schemas that say how a person can be reached, and whom a message misses. Source: docs/reference/spec.md REACH1 to REACH3. */
+/** Schemas that say how a person can be reached, and whom a message misses. Source: docs/internals/spec.md REACH1 to REACH3. */
 import { z } from 'zod'
 import { count, list, subjectId } from '../values/fields.ts'
 import { textDetails } from './texts.ts'

@@ -1,4 +1,4 @@
-/** The health of the continuous backup, and drill mode. Source: docs/reference/spec.md BACKUP8 to BACKUP10. */
+/** The health of the continuous backup, and drill mode. Source: docs/internals/spec.md BACKUP8 to BACKUP10. */
 import { z } from 'zod'
 import { count, instantMs } from '../values/fields.ts'
 

@@ -1,7 +1,7 @@
 /**
  * The state of a whole deployment, which the office, the monitor's page, `state members` and `doctor` all show.
  *
- * Source: docs/reference/spec.md WATCH12.
+ * Source: docs/internals/spec.md WATCH12.
  */
 
 import { z } from 'zod'

@@ -1,7 +1,7 @@
 /**
  * Operations on after-sale orders. A deployment without after-sale responds to each with "not found".
  *
- * Source: docs/guides/after-sale.md; docs/reference/spec.md AFTER11, HTTP30.
+ * Source: docs/guides/after-sale.md; docs/internals/spec.md AFTER11, HTTP30.
  */
 import {
   offerBody,

@@ -1,7 +1,7 @@
 /**
  * Operations on auctions and bids, including an auctioneer's actions on a lot. Every write requires a role.
  *
- * Source: docs/reference/protocol.md, "HTTP" and "Sales"; docs/reference/spec.md HTTP30.
+ * Source: docs/reference/protocol.md, "HTTP" and "Sales"; docs/internals/spec.md HTTP30.
  */
 import { auctionView } from '../auctions/auction-view.ts'
 import { auctionsBody, bidPlaced, bidsBody } from '../http/http-answers.ts'

@@ -1,7 +1,7 @@
 /**
  * Operations with which staff correct bids, and bid from the book.
  *
- * Source: docs/reference/spec.md UNDO2 to UNDO5, LIVE14.
+ * Source: docs/internals/spec.md UNDO2 to UNDO5, LIVE14.
  */
 import { auctionView } from '../auctions/auction-view.ts'
 import { bidsRemovedBody } from '../sales/live-sales.ts'

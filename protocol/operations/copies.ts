@@ -1,4 +1,4 @@
-/** Operations that copy and hide a sale, and dispose of its unsold lots. Source: docs/reference/spec/copies.md. */
+/** Operations that copy and hide a sale, and dispose of its unsold lots. Source: docs/internals/spec/copies.md. */
 import { lotsChangedBody, unsoldLotsBody } from '../office/copies.ts'
 import { saleBody } from '../sales/sale-answers.ts'
 import { byCommand, plain } from './effects.ts'

@@ -1,7 +1,7 @@
 /**
  * What an operation declares about its effects. The server acts on these declarations and infers nothing from paths or bodies.
  *
- * Source: docs/reference/spec.md PERMIT1, PERMIT4, PERMIT7, PERMIT9, SELLER6.
+ * Source: docs/internals/spec.md PERMIT1, PERMIT4, PERMIT7, PERMIT9, SELLER6.
  */
 
 /** A parameter of the path, or a field of the request's or the response's body. */

@@ -1,4 +1,4 @@
-/** Operations that address everyone in a sale. Source: docs/reference/spec.md EVENING1 to EVENING3. */
+/** Operations that address everyone in a sale. Source: docs/internals/spec.md EVENING1 to EVENING3. */
 import { eveningBody } from '../office/evening.ts'
 import { byCommand, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'

@@ -2,7 +2,7 @@
  * Operations of the exchange: markets, books, accounts and orders. Market data is public, and accounts are
  * private.
  *
- * Source: docs/guides/exchange.md; docs/reference/spec.md HTTP30.
+ * Source: docs/guides/exchange.md; docs/internals/spec.md HTTP30.
  */
 import {
   accountBody,

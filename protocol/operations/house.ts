@@ -1,7 +1,7 @@
 /**
  * Operations on the process and the deployment: health probes, buyers, tokens, settings and streams.
  *
- * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/internals/spec.md HTTP30.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
  * Operations that keep one account for each person.
  *
- * Source: docs/reference/spec.md PERSON1 to PERSON7.
+ * Source: docs/internals/spec.md PERSON1 to PERSON7.
  */
 import { emailCodeChecked, invitationBody, likelyDuplicates, peopleMerged } from '../office/identity.ts'
 import { signedInAccount } from '../office/sign-in.ts'

@@ -1,4 +1,4 @@
-/** Operations on incidents and unfinished work. Source: docs/reference/spec.md INCIDENT6, INTENT3. */
+/** Operations on incidents and unfinished work. Source: docs/internals/spec.md INCIDENT6, INTENT3. */
 import { incidentsBody, unfinishedWorkBody } from '../operating/incidents.ts'
 import { byCommand, byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'

@@ -4,7 +4,7 @@
  * To add an operation, add an entry here. The server's handler table then fails to compile until it has a
  * handler, and `openapi.json` is generated from the registry. A released id, path or method must never
  * change.
- * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/internals/spec.md HTTP30.
  */
 
 import { accountsOperations } from './accounts.ts'

@@ -2,7 +2,7 @@
  * Operations of the ledger: checkpoints, tiles, receipts and audits. Hashes are public, but events require
  * permission.
  *
- * Source: docs/guides/ledger.md; docs/reference/spec.md HTTP30.
+ * Source: docs/guides/ledger.md; docs/internals/spec.md HTTP30.
  */
 import {
   auditBody,

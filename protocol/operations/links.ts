@@ -1,4 +1,4 @@
-/** Operations that let people share a paddle and a bill, or swap paddles. Source: docs/reference/spec.md COUPLE1 to COUPLE7, GUEST9. */
+/** Operations that let people share a paddle and a bill, or swap paddles. Source: docs/internals/spec.md COUPLE1 to COUPLE7, GUEST9. */
 import { linkBody, swapBody } from '../office/billing/links.ts'
 import { purchaseChangeBody } from '../office/billing/resale.ts'
 import { byCommand, plain } from './effects.ts'

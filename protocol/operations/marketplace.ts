@@ -1,4 +1,4 @@
-/** Operations of a marketplace. Source: docs/guides/marketplace.md; docs/reference/spec.md SELLER1 to SELLER4. */
+/** Operations of a marketplace. Source: docs/guides/marketplace.md; docs/internals/spec.md SELLER1 to SELLER4. */
 import {
   moneyEventsBody,
   platformFeeBody,

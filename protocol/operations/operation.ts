@@ -4,7 +4,7 @@
  * The server takes its paths, methods, permissions, parameters and bodies only from operations
  * (`server/engine/http/http.ts`). It responds with the operation's `answer` or with a problem from `problemsOf`,
  * which the server's tests check.
- * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30; RFC 9457.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/internals/spec.md HTTP30; RFC 9457.
  */
 import type { z } from 'zod'
 import { type HttpBodyName, httpBodies } from '../http/http-bodies.ts'

@@ -1,7 +1,7 @@
 /**
  * Operations that the web pages need: pictures, link previews, sign-in, profile and servers.
  *
- * Source: docs/guides/web.md; docs/reference/spec.md PICTURE, SIGNIN, HTTP30.
+ * Source: docs/guides/web.md; docs/internals/spec.md PICTURE, SIGNIN, HTTP30.
  */
 import {
   buyerProfile,

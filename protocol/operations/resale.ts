@@ -1,7 +1,7 @@
 /**
  * Operations that change who buys a lot after it has ended: corrections, second chances, offers and relisting.
  *
- * Source: docs/reference/billing.md; docs/reference/spec.md HTTP30.
+ * Source: docs/reference/billing.md; docs/internals/spec.md HTTP30.
  */
 
 import {

@@ -2,7 +2,7 @@
  * Operations on sales: terms, lots, paddles, deposits, purchases and blocks.
  *
  * Only the bidder and the sale's staff can see what a bidder owes.
- * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md HTTP30.
+ * Source: docs/reference/protocol.md, "Sales"; docs/internals/spec.md HTTP30.
  */
 
 import { auctionView } from '../auctions/auction-view.ts'

@@ -1,4 +1,4 @@
-/** The office's search. It covers the sales in which the caller has a position. Source: docs/reference/spec.md SEARCH1. */
+/** The office's search. It covers the sales in which the caller has a position. Source: docs/internals/spec.md SEARCH1. */
 import { officeSearchBody, singleItemsBody } from '../office/office-search.ts'
 import type { Operation } from './operation.ts'
 

@@ -1,4 +1,4 @@
-/** Operations on all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5, DATE1 to DATE5. */
+/** Operations on all lots of a sale. Source: docs/internals/spec.md WHOLE1 to WHOLE5, DATE1 to DATE5. */
 import { saleChangeBody } from '../sales/sale-answers.ts'
 import { byCommand, plain } from './effects.ts'
 import { eveningOperations } from './evening.ts'

@@ -3,7 +3,7 @@
  *
  * Servers, clients and invoices all use this code, so a buyer pays exactly the amount that was shown. Every
  * part is an exact integer in minor units. Premium and tax are each rounded once, half up.
- * Source: docs/reference/spec.md CHARGE1 to CHARGE4; docs/reference/protocol.md, "Sales".
+ * Source: docs/internals/spec.md CHARGE1 to CHARGE4; docs/reference/protocol.md, "Sales".
  */
 import { type Amount, amountMax, isAmount } from '../money.ts'
 

@@ -2,7 +2,7 @@
  * Requests and responses for running a sale from the desk: the hammer, written bids and paper results.
  *
  * Amounts are in minor units of the sale's currency.
- * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md LIVE4 to LIVE12.
+ * Source: docs/reference/protocol.md, "Sales"; docs/internals/spec.md LIVE4 to LIVE12.
  */
 import { z } from 'zod'
 import { auctionView } from '../auctions/auction-view.ts'

@@ -4,7 +4,7 @@
  * A lot is an auction whose id is the sale's id, a colon and the lot number, such as `spring:12A`. This puts
  * all lots of a sale in the same Raft group. `placeOfLot` sorts them like a printed catalogue: 2, 12, 12A,
  * 12B, 13, A9, A101, L-1.
- * Source: docs/reference/spec.md SALE2.
+ * Source: docs/internals/spec.md SALE2.
  */
 import type { AuctionId, SaleId } from '../ids.ts'
 

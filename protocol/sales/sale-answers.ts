@@ -3,7 +3,7 @@
  * them to routes.
  *
  * All amounts are in minor units of the sale's currency.
- * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md HTTP30.
+ * Source: docs/reference/protocol.md, "Sales"; docs/internals/spec.md HTTP30.
  */
 import { z } from 'zod'
 import { auctionView } from '../auctions/auction-view.ts'

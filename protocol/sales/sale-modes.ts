@@ -2,7 +2,7 @@
  * The two kinds of sale, their default increments, and where a bid can come from. This file has no schemas, so the state
  * machine and the web pages can import it.
  *
- * Source: docs/reference/spec.md LIVE1, LIVE2.
+ * Source: docs/internals/spec.md LIVE1, LIVE2.
  */
 import { digitsOf, type IncrementTable } from '../money.ts'
 

@@ -1,4 +1,4 @@
-/** The sections of a sale in requests and responses. Source: docs/reference/spec.md SECTION1. */
+/** The sections of a sale in requests and responses. Source: docs/internals/spec.md SECTION1. */
 import { z } from 'zod'
 import { titleLengthMax } from '../limits.ts'
 import { line, timestampMs } from '../values/fields.ts'

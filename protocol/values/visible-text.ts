@@ -5,7 +5,7 @@
  * selectors, and the tags that spell a flag. These are accepted. A character is "hidden" if it can drive a terminal, make a
  * price read backwards, change the text around it, or carry a message that nobody sees: control characters, direction
  * overrides, direction embeddings that are not closed, line separators, fillers, and tags outside a flag.
- * Source: Unicode UAX 9, UTR 36 and UTS 51; docs/reference/spec.md WIRE40, CLI40.
+ * Source: Unicode UAX 9, UTR 36 and UTS 51; docs/internals/spec.md WIRE40, CLI40.
  */
 
 const suspect = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\u2800]/u

@@ -3,7 +3,7 @@
  * clients use.
  *
  * It is written from the server's point of view: "receive" means that a client sends. Source: AsyncAPI 3.0.0;
- * docs/reference/spec.md HTTP31.
+ * docs/internals/spec.md HTTP31.
  */
 import { auctionView } from '../../protocol/auctions/auction-view.ts'
 import { rejections } from '../../protocol/rejection-codes.ts'

@@ -1,7 +1,7 @@
 /**
  * Takes examples for the published API documents from the golden frames.
  *
- * An example is used only if it passes the schema that it illustrates. Source: docs/reference/spec.md WIRE11.
+ * An example is used only if it passes the schema that it illustrates. Source: docs/internals/spec.md WIRE11.
  */
 import type { z } from 'zod'
 import { type GoldenFrame, goldenFrames } from '../../tests/support/golden-frames.ts'

@@ -1,7 +1,7 @@
 /**
  * Builds the OpenAPI document from `protocol/operations`, the same definitions that the server uses.
  *
- * Source: OpenAPI 3.1.1; RFC 9457; docs/reference/spec.md HTTP30.
+ * Source: OpenAPI 3.1.1; RFC 9457; docs/internals/spec.md HTTP30.
  */
 
 import type { z } from 'zod'

@@ -1,7 +1,7 @@
 /**
  * Loads each container's settings with its role's own configuration code.
  *
- * Any settings error that would stop a pod at startup is reported here. Source: docs/reference/spec.md
+ * Any settings error that would stop a pod at startup is reported here. Source: docs/internals/spec.md
  * CONFIG1 to CONFIG7.
  */
 import { readFileSync } from 'node:fs'

@@ -4,7 +4,7 @@
  *
  * The arrival time is added only for a group whose ledger is known to be open, because any other might refuse
  * the bid.
- * Source: docs/reference/spec.md LEDGER12, COMPAT8.
+ * Source: docs/internals/spec.md LEDGER12, COMPAT8.
  */
 
 import type { Clock } from '../../lib/runtime/clock.ts'

@@ -2,7 +2,7 @@
  * The server's settings: addresses, tokens and limits. `lib/runtime/config.ts` loads them.
  *
  * Every limit has a default, so nothing in the server is unbounded. Limits that contradict each other are
- * refused with the reason. Source: docs/reference/spec.md CONFIG8, RATE, FLOW.
+ * refused with the reason. Source: docs/internals/spec.md CONFIG8, RATE, FLOW.
  */
 
 import { mailRule, mailSettings } from '../../lib/mail/settings.ts'

@@ -3,7 +3,7 @@
  *
  * It passes the read barrier twice a second. A pass already waits for an election, and one failure may only mean that this
  * process was stalled, so the server is cut off after two failures in a row. It cannot tell whether the other servers are
- * better off; clients and the monitor find that out for themselves. Source: docs/reference/spec.md READ5.
+ * better off; clients and the monitor find that out for themselves. Source: docs/internals/spec.md READ5.
  */
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
 import type { Cluster } from '../../state-cluster/engine.ts'

@@ -3,7 +3,7 @@
  *
  * Every read through `call.cluster` is recorded, so most handlers need nothing from this file. A handler that uses a cache,
  * the clock or this server's memory says so with the functions below, which do nothing outside a live read.
- * Source: docs/reference/spec.md FRESH2.
+ * Source: docs/internals/spec.md FRESH2.
  */
 import { type Cluster, type Key, keys, type Read } from '../../state-cluster/engine.ts'
 

@@ -2,7 +2,7 @@
  * Decides what an unexpected error does to a server.
  *
  * A server holds no auction state, so an error in work for clients ends that request or those sockets, never the process.
- * Source: docs/reference/spec.md HTTP15.
+ * Source: docs/internals/spec.md HTTP15.
  */
 import { randomBytes } from 'node:crypto'
 import { InvariantError } from '../../lib/runtime/assert.ts'

@@ -2,7 +2,7 @@
  * Request tracing: starts a span for a client's request and passes its context along with the command.
  *
  * Each traced request adds a short command to the log, so tracing is limited by `followedPerSecondMax`.
- * Further requests are served normally but not traced. Source: docs/reference/spec.md TRACE1 to TRACE3.
+ * Further requests are served normally but not traced. Source: docs/internals/spec.md TRACE1 to TRACE3.
  */
 
 import type { Clock } from '../../lib/runtime/clock.ts'

@@ -5,7 +5,7 @@
  *                                                 ├─► ReadRegistry ─► RunQueue ─► run again ─► push if different
  *   a run ────► the keys that it read ────────────┘
  *
- * Source: docs/internals/load.md, "Live reads"; docs/reference/spec.md FRESH2, FRESH11.
+ * Source: docs/internals/load.md, "Live reads"; docs/internals/spec.md FRESH2, FRESH11.
  */
 import type { Scheduler } from '../../lib/runtime/scheduler.ts'
 import { type FeedBatch, keys } from '../../state-cluster/engine.ts'

@@ -1,7 +1,7 @@
 /**
  * The public addresses of a deployment's servers, to which clients move when their own server fails.
  *
- * Source: docs/reference/spec.md HTTP34.
+ * Source: docs/internals/spec.md HTTP34.
  */
 import { serverUrlsMax } from '../../protocol/limits.ts'
 

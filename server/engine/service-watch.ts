@@ -3,7 +3,7 @@
  *
  * Registering is free, so only bidders count whose token is older than the trouble, and each of them only for a moment. A
  * crowd therefore holds lots for as long as it really waits, and one person cannot.
- * Source: docs/reference/spec.md FAIR10, FAIR12, FAIR15.
+ * Source: docs/internals/spec.md FAIR10, FAIR12, FAIR15.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { WaitReason } from '../../protocol/auctions/recovery.ts'

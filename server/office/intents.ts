@@ -3,7 +3,7 @@
  *
  * The intent is recorded first, and its state after each step. The server that took the request runs the steps. Any server
  * takes over an intent that has stopped moving, so the work also finishes after a crash. Staff can abandon work that cannot finish.
- * Source: docs/reference/spec.md INTENT1 to INTENT3.
+ * Source: docs/internals/spec.md INTENT1 to INTENT3.
  */
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Metrics } from '../../lib/runtime/metrics.ts'

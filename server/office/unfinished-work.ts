@@ -1,4 +1,4 @@
-/** HTTP handlers that list and abandon work across sales that cannot finish. Source: docs/reference/spec.md INTENT3. */
+/** HTTP handlers that list and abandon work across sales that cannot finish. Source: docs/internals/spec.md INTENT3. */
 import type { UnfinishedWorkBody } from '../../protocol/operating/incidents.ts'
 import { ClusterError, compact, reads } from '../../state-cluster/index.ts'
 import { ifUnsupported } from '../engine/access/features.ts'

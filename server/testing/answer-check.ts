@@ -2,7 +2,7 @@
  * Checks a running server's responses against the protocol.
  *
  * `TestHouse.ask` passes every response through it, so each server test is also a contract test. A status,
- * code or field that `protocol/operations` does not declare is an error. Source: docs/reference/spec.md
+ * code or field that `protocol/operations` does not declare is an error. Source: docs/internals/spec.md
  * HTTP30.
  */
 import { memoize } from 'es-toolkit'

@@ -4,7 +4,7 @@
  * Published messages are delivered at `sweep`, or before a direct message to the same socket. A socket over
  * its buffer limit refuses direct messages. It also drops the rest of a published batch, and reports the
  * first dropped message.
- * Source: docs/reference/spec.md EDGE7; uws.ts.
+ * Source: docs/internals/spec.md EDGE7; uws.ts.
  */
 import type { Socket } from '../engine/transport/socket.ts'
 

@@ -3,7 +3,7 @@
  *
  * Tests of the server use it, and inject faults through its fields. The commands of one event-loop iteration
  * are applied as one log entry, and replies and feed follow in the state machine's order.
- * Source: docs/reference/spec.md ENTRY3; state-cluster/cluster.ts.
+ * Source: docs/internals/spec.md ENTRY3; state-cluster/cluster.ts.
  */
 
 import type { Clock } from '../../lib/runtime/clock.ts'

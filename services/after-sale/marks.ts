@@ -2,7 +2,7 @@
  * Lets staff carry out a step that has no provider, or whose order is parked.
  *
  * A mark is committed as the provider's reply would be, so the events that follow are the same.
- * Source: docs/reference/spec.md AFTER30.
+ * Source: docs/internals/spec.md AFTER30.
  */
 import { z } from 'zod'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'

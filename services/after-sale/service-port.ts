@@ -5,7 +5,7 @@
  *   POST /SERVICE/QUERY    a question from a server (queries.ts)
  *   POST /books/CALL       a call from the payments service to orders (payments/books.ts)
  *
- * Invariant: nothing is read or changed without the shared token. Source: docs/reference/spec.md AFTER19.
+ * Invariant: nothing is read or changed without the shared token. Source: docs/internals/spec.md AFTER19.
  */
 import type { Running } from './after-sale.ts'
 import type { Bus } from './bus/bus.ts'

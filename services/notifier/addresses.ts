@@ -5,7 +5,7 @@
  * all other lookups. At most `lookupsMax` run concurrently, and at most one per domain. A cached host is
  * returned immediately, even while it is being refreshed. A queued lookup is dropped if no caller waits for
  * it any more.
- * Source: docs/reference/spec.md NOTE21.
+ * Source: docs/internals/spec.md NOTE21.
  */
 import { lookup as dnsLookup, type LookupAddress } from 'node:dns'
 import { isIP } from 'node:net'

@@ -2,7 +2,7 @@
  * The log of delivery attempts, for operators.
  *
  * Each record has the time, recipient, status and duration, but never a body or a secret. The log's size is
- * limited, and deliveries never wait for it. Source: docs/reference/spec.md NOTE27.
+ * limited, and deliveries never wait for it. Source: docs/internals/spec.md NOTE27.
  */
 import { join } from 'node:path'
 import type { Clock } from '../../lib/runtime/clock.ts'

@@ -2,7 +2,7 @@
  * Manual operations for an operator: reviewing dead letters and testing webhooks.
  *
  * They work whether or not the server is running. Requests are signed, limited and address-checked like the
- * notifier's own. Source: docs/reference/spec.md NOTE25, NOTE26.
+ * notifier's own. Source: docs/internals/spec.md NOTE25, NOTE26.
  */
 
 import { existsSync } from 'node:fs'

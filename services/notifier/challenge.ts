@@ -6,7 +6,7 @@
  * `{"challenge": …}`, shows that it also understands them. gate.ts decides when to send one.
  *
  * A challenge cannot be guessed, and reveals nothing about the deployment or its auctions.
- * Source: docs/reference/protocol.md, "Notifications"; docs/reference/spec.md NOTE19.
+ * Source: docs/reference/protocol.md, "Notifications"; docs/internals/spec.md NOTE19.
  */
 import { randomBytes } from 'node:crypto'
 import { rfc3339 } from '../../protocol/auctions/notifications.ts'

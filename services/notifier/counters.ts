@@ -1,6 +1,6 @@
 /**
  * The notifier's metrics. Every series starts at zero and has a fixed set of label values.
- * Source: docs/reference/spec.md METRIC1, METRIC2.
+ * Source: docs/internals/spec.md METRIC1, METRIC2.
  */
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import type { Outcome } from './delivery.ts'

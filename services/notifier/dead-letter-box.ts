@@ -4,7 +4,7 @@
  * Each one can be kept, dropped or retried. They are stored in the dead-letter queue, or in a file on a
  * single-machine deployment. A dead letter is removed only when it is delivered, requeued or dropped, and
  * each buyer's dead letters stay in order.
- * Source: docs/reference/spec.md NOTE25.
+ * Source: docs/internals/spec.md NOTE25.
  */
 import { randomBytes } from 'node:crypto'
 import { appendFile } from 'node:fs/promises'

@@ -3,7 +3,7 @@
  * retry.
  *
  * When the file reaches `fileBytesMax` it is rotated, and only one old file is kept. A line is never split
- * between files. Source: docs/reference/spec.md NOTE9, MEMBERS11.
+ * between files. Source: docs/internals/spec.md NOTE9, MEMBERS11.
  */
 import { existsSync } from 'node:fs'
 import { appendFile, readFile, rename, stat } from 'node:fs/promises'

@@ -7,7 +7,7 @@
  *
  * The messages of a line are delivered in order, one at a time. A message that waits for a retry holds no
  * concurrency slot, and a slow attempt gives up its slot.
- * Source: docs/reference/spec.md NOTE2, NOTE8, NOTE12.
+ * Source: docs/internals/spec.md NOTE2, NOTE8, NOTE12.
  */
 import { setMaxListeners } from 'node:events'
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'

@@ -6,7 +6,7 @@
  *
  * Fast and slow posts have separate concurrency limits. The bytes sent can exceed the token bucket by at most
  * one post. The number of destinations is limited, and the least recently used one is evicted.
- * Source: docs/reference/spec.md NOTE20, NOTE21; docs/reference/limits.md.
+ * Source: docs/internals/spec.md NOTE20, NOTE21; docs/reference/limits.md.
  */
 import { Semaphore } from '../../lib/runtime/semaphore.ts'
 import { TokenBucket } from '../../lib/runtime/token-bucket.ts'

@@ -3,7 +3,7 @@
  *
  * Its queues are only in memory, so a message counts as published only once it is settled: delivered,
  * dead-lettered, or dropped because the buyer has no webhook.
- * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md NOTE2, NOTE3, NOTE12.
+ * Source: docs/internals/design.md, "Notifications"; docs/internals/spec.md NOTE2, NOTE3, NOTE12.
  */
 
 import type { NotificationMessage } from '../../protocol/auctions/notifications.ts'

@@ -9,7 +9,7 @@
  * An endpoint receives only challenges until it has answered one, and is challenged again after a failure. A
  * post that is slow or must wait is reported immediately (`onSlow`). One host or IP address gets at most a
  * quarter of the slow lane. A post connects only to addresses whose limits were charged for it.
- * Source: docs/reference/spec.md NOTE12, NOTE19 to NOTE21.
+ * Source: docs/internals/spec.md NOTE12, NOTE19 to NOTE21.
  */
 import { createHash } from 'node:crypto'
 import type { LookupAddress } from 'node:dns'

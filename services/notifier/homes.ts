@@ -1,6 +1,6 @@
 /**
  * A deployment keeps its notifications either in a queue or in its data folder, never in both.
- * Source: docs/reference/spec.md NOTE3, NOTE9.
+ * Source: docs/internals/spec.md NOTE3, NOTE9.
  */
 import { join } from 'node:path'
 import type { NotifierConfig } from './config.ts'

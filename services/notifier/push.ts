@@ -3,7 +3,7 @@
  *
  * A push service cannot answer a challenge, so only configured hosts count as one. The VAPID key derives from the webhook key.
  * Invariant: the keys of a subscription are never sent anywhere, and the service sees only ciphertext.
- * Source: RFC 8030, RFC 8291, RFC 8292; docs/reference/spec.md PUSH1.
+ * Source: RFC 8030, RFC 8291, RFC 8292; docs/internals/spec.md PUSH1.
  */
 import { createECDH, createHash, createHmac } from 'node:crypto'
 import { LRUCache } from 'lru-cache'

@@ -4,7 +4,7 @@
  * A message counts as published once the queue has accepted it. A batch never has two messages for the same
  * buyer, because SQS might accept the second and refuse the first. The publisher's window limits how many
  * messages wait here.
- * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md NOTE2, NOTE4.
+ * Source: docs/internals/design.md, "Notifications"; docs/internals/spec.md NOTE2, NOTE4.
  */
 
 import { Backoff } from '../../lib/runtime/backoff.ts'

@@ -3,7 +3,7 @@
  *
  * Each buyer's secret is derived from the deployment's webhook key, so nothing has to be stored or
  * distributed per buyer. One buyer's secret reveals nothing about other secrets or about the key.
- * Source: Standard Webhooks, "Signature scheme" (24 to 64 bytes, `whsec_` and base64); docs/reference/spec.md
+ * Source: Standard Webhooks, "Signature scheme" (24 to 64 bytes, `whsec_` and base64); docs/internals/spec.md
  * NOTE6.
  */
 import { createHmac, randomBytes } from 'node:crypto'

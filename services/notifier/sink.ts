@@ -4,7 +4,7 @@
  *
  * `publish` resolves only when none of its messages can be lost any more. Until then the publisher keeps them
  * in the outbox, and resends them with the same ids after a crash.
- * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md NOTE3.
+ * Source: docs/internals/design.md, "Notifications"; docs/internals/spec.md NOTE3.
  */
 
 import type { NotificationMessage } from '../../protocol/auctions/notifications.ts'

@@ -6,7 +6,7 @@
  * up on the same node. A node signs only roots that it computed itself, and publishes only checkpoints that a
  * majority of voters signed.
  *
- * Source: c2sp.org/tlog-cosignature; docs/reference/spec.md LEDGER5, LEDGER6.
+ * Source: c2sp.org/tlog-cosignature; docs/internals/spec.md LEDGER5, LEDGER6.
  */
 
 import { isSignedBy, type Signer, sha256 } from '../../lib/runtime/signatures.ts'

@@ -5,7 +5,7 @@
  * are not stored: they are the AES-CTR key stream of the ledger's seed, 48 bytes per position. A leaf depends
  * only on the seed, position and event. Its format, including field names, must never change once released.
  *
- * Source: RFC 8785; protocol/ledger/entry.ts; docs/reference/spec.md LEDGER3.
+ * Source: RFC 8785; protocol/ledger/entry.ts; docs/internals/spec.md LEDGER3.
  */
 import { createCipheriv, hash } from 'node:crypto'
 import { type BidPlaced, type Leaf, type StreamEvent, splitSecrets } from '../machine/index.ts'

@@ -4,7 +4,7 @@
  * Events are buffered and hashed in batches, after the replies to their commands have been sent. Leaf `i` is
  * the event at position `base + i + 1`. Reads and checkpoints always include the buffered events.
  *
- * Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER1, LEDGER2.
+ * Source: docs/guides/ledger.md; docs/internals/spec.md LEDGER1, LEDGER2.
  */
 import { hash } from 'node:crypto'
 import { consistencySpans, inclusionSpans, type Span, tileWidth } from '../../protocol/ledger/merkle.ts'

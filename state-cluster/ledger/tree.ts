@@ -5,7 +5,7 @@
  * nodes between levels are computed on demand. The levels are the only stored state, so a restart, a snapshot
  * or a restore needs nothing else.
  *
- * Source: RFC 6962 §2.1; c2sp.org/tlog-tiles; docs/reference/spec.md LEDGER2.
+ * Source: RFC 6962 §2.1; c2sp.org/tlog-tiles; docs/internals/spec.md LEDGER2.
  */
 import { hash } from 'node:crypto'
 import { sha256 } from '../../lib/runtime/signatures.ts'

@@ -3,7 +3,7 @@
  *
  * A read sees the local applied state at one moment. A watcher receives an entry before any read reflects it.
  *
- * Source: ARCHITECTURE.md, "The life of a bid"; docs/reference/spec.md LINK9.
+ * Source: ARCHITECTURE.md, "The life of a bid"; docs/internals/spec.md LINK9.
  */
 
 import type { Address } from '../../lib/wire/stream.ts'

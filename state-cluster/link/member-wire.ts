@@ -3,7 +3,7 @@
  *
  * Decoders throw `CodecError` for invalid input.
  *
- * Source: docs/reference/spec.md MEMBER1 to MEMBER5.
+ * Source: docs/internals/spec.md MEMBER1 to MEMBER5.
  */
 import {
   type Codec,

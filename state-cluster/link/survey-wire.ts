@@ -1,7 +1,7 @@
 /**
  * Codecs for the link messages behind the view of the cluster: what processes announce, and what a node reports.
  *
- * Source: docs/reference/spec.md WATCH12.
+ * Source: docs/internals/spec.md WATCH12.
  */
 import {
   added,

@@ -5,7 +5,7 @@
  * events that a response reflects before it sends the response. Decoders throw `malformed` for invalid input.
  * Codes never change their meaning.
  *
- * Source: docs/reference/spec.md LINK1 to LINK4, COMPAT6, COMPAT7.
+ * Source: docs/internals/spec.md LINK1 to LINK4, COMPAT6, COMPAT7.
  */
 
 import {

@@ -6,7 +6,7 @@
  * introduced is applied only once that feature is on, when no older replica remains. Until then the leader
  * logs a refusal in its place, so that every later leader gives the same response.
  *
- * Source: docs/reference/spec.md HOUSE2, LINK6, STORE18, COMPAT7, COMPAT8.
+ * Source: docs/internals/spec.md HOUSE2, LINK6, STORE18, COMPAT7, COMPAT8.
  */
 import { isIdText } from '../../lib/wire/codec.ts'
 import type { Command, RequestedCommand } from './core/domain.ts'

@@ -2,7 +2,7 @@
  * The context in which one log entry is applied. It collects the entry's events, in order of publication,
  * queues its outbox entries and looks up the replies to known requests.
  *
- * Source: docs/reference/spec.md ENTRY3, OUTBOX1, REQUEST1, REQUEST2, REQUEST7, TIME8, TIMELINE1, TRACE3.
+ * Source: docs/internals/spec.md ENTRY3, OUTBOX1, REQUEST1, REQUEST2, REQUEST7, TIME8, TIMELINE1, TRACE3.
  */
 
 import type { AuctionId, ServerId } from '../../protocol/ids.ts'

@@ -6,7 +6,7 @@
  *
  * Invariant: the result depends on the state, the entry and what earlier entries published (past.ts), so replicas that
  * applied the same entries are equal.
- * Source: docs/reference/spec.md ENTRY1–ENTRY3, ENTRY5, REQUEST1, REQUEST2, REQUEST5–REQUEST8; docs/internals/design.md "Two pure cores and one shell".
+ * Source: docs/internals/spec.md ENTRY1–ENTRY3, ENTRY5, REQUEST1, REQUEST2, REQUEST5–REQUEST8; docs/internals/design.md "Two pure cores and one shell".
  */
 
 import type { ServerId } from '../../protocol/ids.ts'

@@ -5,7 +5,7 @@
  *
  * Invariant: `decodeEntry(encodeEntry(entry))` equals `entry`, except that −0 becomes 0. Data that does not fit throws
  * `CodecError`; half a command is never returned.
- * Source: ARCHITECTURE.md "The life of a bid"; docs/reference/spec.md ENTRY1, ENTRY5, REQUEST9.
+ * Source: ARCHITECTURE.md "The life of a bid"; docs/internals/spec.md ENTRY1, ENTRY5, REQUEST9.
  */
 import { corrupt, count, list, type Plain, record, type ValueOf } from '../../lib/wire/codec.ts'
 import type { Command } from './core/domain.ts'

@@ -1,7 +1,7 @@
 /**
  * The reads that need no office: the outbox, streams, and those of the engine's domains.
  *
- * Source: docs/reference/spec.md LINK1.
+ * Source: docs/internals/spec.md LINK1.
  */
 
 import {

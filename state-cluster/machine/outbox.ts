@@ -8,7 +8,7 @@
  * Invariant: positions rise by one in the group and never repeat. An entry stays until its owner acknowledges
  * it, or it is replaced or evicted as above. Such entries may linger in memory (`isGone`), but are never
  * counted or stored.
- * Source: docs/reference/spec.md OUTBOX1–OUTBOX7, OUTBOX11; docs/internals/design.md "Notifications".
+ * Source: docs/internals/spec.md OUTBOX1–OUTBOX7, OUTBOX11; docs/internals/design.md "Notifications".
  */
 
 import { added, count, id, optional, type Plain, record, text, type ValueOf } from '../../lib/wire/codec.ts'

@@ -5,7 +5,7 @@
  *
  * Invariant: reads stop at the last applied entry, even if the disk has later events from before a crash. So
  * all replicas read the same events at the same entry.
- * Source: docs/reference/spec.md ARCHIVE3.
+ * Source: docs/internals/spec.md ARCHIVE3.
  */
 import type { PastPort, StreamEvent, StreamKinds } from './core/domain.ts'
 import type { PlacedEvent, StreamId } from './core/events.ts'

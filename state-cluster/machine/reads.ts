@@ -3,7 +3,7 @@
  *
  * Add a read to the reads.ts of its domain, which engine/index.ts or office/index.ts lists.
  *
- * Source: docs/reference/spec.md LINK1; CONTRIBUTING.md.
+ * Source: docs/internals/spec.md LINK1; CONTRIBUTING.md.
  */
 
 import type { Read } from './core/read.ts'

@@ -7,7 +7,7 @@
  *
  * Invariant: a request is known exactly if it is within the time window, and among the latest of its subject
  * and of the group, up to their limits.
- * Source: docs/reference/spec.md REQUEST1–REQUEST5, REQUEST7, REQUEST8; docs/reference/protocol.md "Retries".
+ * Source: docs/internals/spec.md REQUEST1–REQUEST5, REQUEST7, REQUEST8; docs/reference/protocol.md "Retries".
  */
 
 import { count, id, record, type ValueOf } from '../../lib/wire/codec.ts'

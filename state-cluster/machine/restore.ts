@@ -5,7 +5,7 @@
  * know.
  *
  * Invariant: the restored state has the same hash and behaviour as the one that was saved.
- * Source: docs/reference/spec.md HASH1, HASH4, HOUSE2, SNAP4.
+ * Source: docs/internals/spec.md HASH1, HASH4, HOUSE2, SNAP4.
  */
 import { corrupt } from '../../lib/wire/codec.ts'
 import type { Row } from './core/changes.ts'

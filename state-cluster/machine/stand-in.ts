@@ -1,7 +1,7 @@
 /**
  * Builds the `set_aside` command that stands in for a command that threw, and the record that parks a job.
  *
- * Source: docs/reference/spec.md INCIDENT2, INCIDENT5.
+ * Source: docs/internals/spec.md INCIDENT2, INCIDENT5.
  */
 import type { AuctionId } from '../../protocol/ids.ts'
 import { encodeCommand } from './commands.ts'

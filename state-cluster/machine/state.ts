@@ -6,7 +6,7 @@
  *
  * Invariant: two states built from the same entries, or restored from the same rows, behave the same for ever and have
  * equal hashes.
- * Source: docs/reference/spec.md HASH1, HASH2, HOUSE3, ARCHIVE3.
+ * Source: docs/internals/spec.md HASH1, HASH2, HOUSE3, ARCHIVE3.
  */
 import type { AuctionId } from '../../protocol/ids.ts'
 import { Changes, type Row, type RowChange, type Stored } from './core/changes.ts'

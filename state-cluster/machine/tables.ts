@@ -5,7 +5,7 @@
  * events, rejections and kinds of outbox entries.
  *
  * Invariant: a code means one thing in its table, and is in the range of its domain.
- * Source: docs/reference/spec.md ENTRY1; domain.ts.
+ * Source: docs/internals/spec.md ENTRY1; domain.ts.
  */
 import {
   added,

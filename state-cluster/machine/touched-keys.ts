@@ -1,4 +1,4 @@
-/** The keys of entries and streams (core/keys.ts). Source: docs/reference/spec.md FRESH2. */
+/** The keys of entries and streams (core/keys.ts). Source: docs/internals/spec.md FRESH2. */
 import type { StreamEvent, StreamKinds } from './core/domain.ts'
 import { keyOfEvent } from './core/events.ts'
 import { type Key, keys, type TouchedKeys } from './core/keys.ts'

@@ -12,7 +12,7 @@
  * A restore fails unless the state has the hash recorded in the backup. The restored cluster must
  * have a new name and gets its own timeline, so that no process mistakes it for the original.
  *
- * Source: docs/reference/spec.md BACKUP1, BACKUP2, TIMELINE4.
+ * Source: docs/internals/spec.md BACKUP1, BACKUP2, TIMELINE4.
  */
 
 import { crc32 } from '../../lib/runtime/checksum.ts'

@@ -5,7 +5,7 @@
  * checksum. Given a checkpoint that was kept elsewhere, it even detects one for which the whole Merkle tree
  * was recomputed. It decodes every row, event and hash up to the state's last checkpoint, and loads every book.
  *
- * Source: docs/reference/spec.md LEDGER11.
+ * Source: docs/internals/spec.md LEDGER11.
  */
 
 import { systemTiming } from '../../lib/wire/timing.ts'

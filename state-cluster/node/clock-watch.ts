@@ -4,7 +4,7 @@
  * It runs after each comparison round of peer-clocks.ts. A problem is reported when it starts and then once
  * per minute while it lasts.
  *
- * Source: docs/reference/spec.md TIME4.
+ * Source: docs/internals/spec.md TIME4.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { clockBoundMs, type PeerClocks } from '../peers/peer-clocks.ts'

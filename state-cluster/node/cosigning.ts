@@ -4,7 +4,7 @@
  * A replica signs nothing after it has stopped or while it installs a snapshot. A leader starts signing only
  * once its timeline has begun.
  *
- * Source: docs/reference/spec.md LEDGER5.
+ * Source: docs/internals/spec.md LEDGER5.
  */
 
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'

@@ -3,7 +3,7 @@
  *
  * Work that spans groups is driven by an intent in the first group, and each of its steps can be repeated. So a set of log
  * positions is a safe cut if it has the intent of every step in it, and every step that its intents count as done.
- * Source: docs/reference/spec.md BACKUP12.
+ * Source: docs/internals/spec.md BACKUP12.
  */
 import { decodeEntry } from '../machine/index.ts'
 import { unpack } from '../storage/pack.ts'

@@ -5,7 +5,7 @@
  * nodes. The index and term are kept, so the logs still match afterwards. An entry that a checkpoint covers,
  * or that has a different term, is refused.
  *
- * Source: docs/reference/spec.md STORE18.
+ * Source: docs/internals/spec.md STORE18.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { EMPTY_BYTES } from '../raft/index.ts'

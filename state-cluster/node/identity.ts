@@ -11,7 +11,7 @@
  * incarnation. A replacement for a lost folder is therefore always recognized. An outdated copy of the same
  * folder is detected by replica/stale-folder.ts.
  *
- * Source: docs/reference/spec.md IDENT1 to IDENT5; docs/internals/raft.md, duty 11.
+ * Source: docs/internals/spec.md IDENT1 to IDENT5; docs/internals/raft.md, duty 11.
  */
 
 import type { Hello, Refusal } from '../../lib/wire/handshake.ts'

@@ -4,7 +4,7 @@
  * Only a leader that has applied all earlier entries responds, so a response is never older than an
  * acknowledged change.
  *
- * Source: docs/reference/spec.md MEMBER1, MEMBER4.
+ * Source: docs/internals/spec.md MEMBER1, MEMBER4.
  */
 
 import type { Address } from '../../lib/wire/stream.ts'

@@ -10,7 +10,7 @@
  * Temporary failures are retried until the timeout. A permanent refusal fails with the leader's reason, and
  * earlier changes stay in effect. Every call is safe to repeat and continues where the last one stopped.
  *
- * Source: docs/reference/spec.md MEMBER1 to MEMBER6, REBUILD1.
+ * Source: docs/internals/spec.md MEMBER1 to MEMBER6, REBUILD1.
  */
 
 import { sleep } from '../../lib/runtime/clock.ts'

@@ -7,7 +7,7 @@
  * A node takes part only in the cluster, and under the id, for which its folder was created. It connects to
  * the members named in its log, or to those it was started with until the log names any.
  *
- * Source: docs/reference/spec.md NODE1 to NODE3, IDENT1 to IDENT5, MEMBER1 to MEMBER4.
+ * Source: docs/internals/spec.md NODE1 to NODE3, IDENT1 to IDENT5, MEMBER1 to MEMBER4.
  */
 
 import { createHash } from 'node:crypto'

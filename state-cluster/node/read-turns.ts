@@ -4,7 +4,7 @@
  * Each kind of read counts as one client. A read of archived auctions can take 50 ms and cannot be cut into slices,
  * so those reads run one at a time, with a pause after each. Callers must limit how many other reads wait.
  *
- * Source: docs/reference/spec.md LOAD5, LOAD8.
+ * Source: docs/internals/spec.md LOAD5, LOAD8.
  */
 
 import type { Clock } from '../../lib/runtime/clock.ts'

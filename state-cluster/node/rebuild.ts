@@ -8,7 +8,7 @@
  * The old folder is touched only after the node has left, and it is renamed, not deleted. An interrupted
  * rebuild can be run again.
  *
- * Source: docs/reference/spec.md REBUILD1; Raft dissertation §4.2.
+ * Source: docs/internals/spec.md REBUILD1; Raft dissertation §4.2.
  */
 import { nameIdOf } from '../../lib/wire/cluster-id.ts'
 import { newConfState } from '../raft/index.ts'

@@ -5,7 +5,7 @@
  * had are lost. The cluster gets a new name and its own timeline, so that old nodes and servers do not
  * mistake it for the original. Two folders recovered under the same name also refuse each other.
  *
- * Source: docs/reference/spec.md MEMBER5, TIMELINE4.
+ * Source: docs/internals/spec.md MEMBER5, TIMELINE4.
  */
 
 import { inTimeline, nameIdOf } from '../../lib/wire/cluster-id.ts'

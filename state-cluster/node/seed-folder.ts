@@ -5,7 +5,7 @@
  * log, and saved by the production checkpoint code, so the result equals that of a real replica. Each node
  * gets a copy and takes its members from its startup list, as after a restore.
  *
- * Source: docs/reference/spec.md BACKUP2, STORE7.
+ * Source: docs/internals/spec.md BACKUP2, STORE7.
  */
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'

@@ -4,7 +4,7 @@
  * Forwarding (LINK18) bridges that time, except for servers of an older version. One connected server is enough to keep
  * the lead, and the successor has one, so leadership does not move back and forth.
  *
- * Source: docs/reference/spec.md LINK19.
+ * Source: docs/internals/spec.md LINK19.
  */
 import { sleep } from '../../lib/runtime/clock.ts'
 import { scaleTimeout, type Timing } from '../../lib/wire/timing.ts'

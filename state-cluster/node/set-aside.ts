@@ -4,7 +4,7 @@
  * This is for a node that cannot start, and for a cluster that does not have `agreed_incidents` yet. The operator runs it on
  * every node. The result depends only on the log and the build, so the logs still match afterwards.
  *
- * Source: docs/reference/spec.md INCIDENT5.
+ * Source: docs/internals/spec.md INCIDENT5.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { groupsOf } from '../groups.ts'

@@ -4,7 +4,7 @@
  * Every 100 ms it checks how late its timer fired and times an empty commit, which writes nothing. A stall is
  * reported once, with its duration, when it is over.
  *
- * Source: docs/reference/spec.md RARE1.
+ * Source: docs/internals/spec.md RARE1.
  */
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
 

@@ -3,7 +3,7 @@
  *
  * It contains everything needed to verify it, so any node may forward it.
  *
- * Source: docs/reference/spec.md LEDGER6.
+ * Source: docs/internals/spec.md LEDGER6.
  */
 import { bytes, count, message, text, type ValueOf } from '../../lib/wire/codec.ts'
 

@@ -1,4 +1,4 @@
-/** What a replica tells its peers while it cannot get past a log entry. Source: docs/reference/spec.md INCIDENT5. */
+/** What a replica tells its peers while it cannot get past a log entry. Source: docs/internals/spec.md INCIDENT5. */
 import { count, flag, message, optional, text, type ValueOf, word } from '../../lib/wire/codec.ts'
 
 export const failureReport = message('failure report', {

@@ -4,7 +4,7 @@
  * The bodies are opaque here: they are link requests that a node forwards (link/service/forwarding.ts).
  * A call is never queued or retried, so it cannot outlive its connection.
  *
- * Source: docs/reference/spec.md LINK18.
+ * Source: docs/internals/spec.md LINK18.
  */
 import { bytes, count, message, optional } from '../../lib/wire/codec.ts'
 import type { Connection } from '../../lib/wire/connection.ts'

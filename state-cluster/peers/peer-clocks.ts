@@ -6,7 +6,7 @@
  * stored relative to the local monotonic clock, so a jump of the local wall clock does not affect them. Old
  * readings and those with a slow round trip are ignored.
  *
- * Source: docs/reference/spec.md TIME3; K. Marzullo, "Maintaining the time in a distributed system" (1984);
+ * Source: docs/internals/spec.md TIME3; K. Marzullo, "Maintaining the time in a distributed system" (1984);
  * RFC 5905, §8.
  */
 

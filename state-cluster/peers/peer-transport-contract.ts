@@ -3,7 +3,7 @@
  *
  * A harness opens nodes that know each other and that record what they receive.
  *
- * Source: docs/reference/spec.md PEER8 to PEER14.
+ * Source: docs/internals/spec.md PEER8 to PEER14.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { InvariantError } from '../../lib/runtime/assert.ts'

@@ -6,7 +6,7 @@
  * arrive whole, at most once, and in order on one connection. Handlers are never called synchronously from a
  * method of this interface.
  *
- * Source: docs/reference/spec.md PEER1 to PEER14; docs/internals/design.md.
+ * Source: docs/internals/spec.md PEER1 to PEER14; docs/internals/design.md.
  */
 
 import type { TransportError } from '../../lib/wire/errors.ts'

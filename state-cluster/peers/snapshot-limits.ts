@@ -1,7 +1,7 @@
 /**
  * The limits of snapshot transfers, shared by sender and receiver. On either side, a transfer uses less
  * memory than `windowChunks` × (`chunkBytes` + `rowBytesMax`).
- * Source: docs/reference/spec.md PEER12.
+ * Source: docs/internals/spec.md PEER12.
  */
 import type { FrameKind } from '../../lib/wire/kinds.ts'
 

@@ -5,7 +5,7 @@
  * stored, and delivers the Raft message at the end. The sink gets `finish` only if every row arrived intact
  * and in order. Otherwise it gets one `abort`.
  *
- * Source: docs/reference/spec.md PEER12 to PEER14.
+ * Source: docs/internals/spec.md PEER12 to PEER14.
  */
 import { crc32 } from '../../lib/runtime/checksum.ts'
 import type { CancelTimer } from '../../lib/runtime/clock.ts'

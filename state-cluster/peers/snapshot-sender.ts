@@ -4,7 +4,7 @@
  * It packs rows into chunks and keeps at most `windowChunks` of them unacknowledged, so memory use on either
  * side does not depend on the size of the state. Each transfer ends exactly once, done or aborted.
  *
- * Source: docs/reference/spec.md PEER12 to PEER14.
+ * Source: docs/internals/spec.md PEER12 to PEER14.
  */
 
 import { crc32 } from '../../lib/runtime/checksum.ts'

@@ -4,7 +4,7 @@
  *
  * The report must be deferred because Raft is still emitting messages when one is dropped.
  *
- * Source: docs/reference/spec.md PEER10.
+ * Source: docs/internals/spec.md PEER10.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 

@@ -7,7 +7,7 @@
  * rejected without affecting the others. A command that is unsafe to retry gets a batch of its own. Within a
  * lane, batches keep the order of the calls.
  *
- * Source: docs/reference/spec.md LINK5, LINK15, STORE11, STORE18.
+ * Source: docs/internals/spec.md LINK5, LINK15, STORE11, STORE18.
  */
 import type { Batch, BatchOutcome } from '../cluster.ts'
 import { type Command, type Lane, laneOf, mayRepeat, type Rejected } from '../machine/index.ts'

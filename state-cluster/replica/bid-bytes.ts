@@ -9,7 +9,7 @@
  * Unusual bids (an invalid id, a quantity) fall back to command-bytes.ts. The fast
  * path writes the same bytes as the general codec, and everything it recognizes decodes to a bid.
  *
- * Source: `placeBidFields` in machine/engine/auctions/commands.ts; docs/reference/spec.md LINK15.
+ * Source: `placeBidFields` in machine/engine/auctions/commands.ts; docs/internals/spec.md LINK15.
  */
 import { commandCodes, type PlaceBid } from '../machine/index.ts'
 

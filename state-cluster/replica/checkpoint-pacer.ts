@@ -6,7 +6,7 @@
  * incoming changes. The pacer never delays it for more than `spreadMsMax`, or once the next one is nearly
  * due.
  *
- * Source: docs/reference/spec.md STORE24; PostgreSQL's `checkpoint_completion_target`.
+ * Source: docs/internals/spec.md STORE24; PostgreSQL's `checkpoint_completion_target`.
  */
 import type { CancelTimer } from '../../lib/runtime/clock.ts'
 import type { Timing } from '../../lib/wire/timing.ts'

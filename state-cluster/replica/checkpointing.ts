@@ -3,7 +3,7 @@
  *
  * One job runs at a time. The log is compacted only up to a durable checkpoint. A failure is reported once.
  *
- * Source: docs/reference/spec.md STORE7, STORE8, STORE16, STORE23, STORE24, ARCHIVE5.
+ * Source: docs/internals/spec.md STORE7, STORE8, STORE16, STORE23, STORE24, ARCHIVE5.
  */
 
 import type { Timing } from '../../lib/wire/timing.ts'

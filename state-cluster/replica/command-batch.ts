@@ -9,7 +9,7 @@
  * machine/commands.ts. A batch goes into one entry whole or not at all, and its commands are not encoded
  * again. A command that some replica could not apply is replaced by a command that records its refusal.
  *
- * Source: docs/reference/spec.md LINK15, STORE10, STORE18, COMPAT7, COMPAT8; ARCHITECTURE.md "The life
+ * Source: docs/internals/spec.md LINK15, STORE10, STORE18, COMPAT7, COMPAT8; ARCHITECTURE.md "The life
  * of a bid".
  */
 import { corrupt } from '../../lib/wire/codec.ts'

@@ -7,7 +7,7 @@
  * everywhere. Bytes that pass decode to the same command on every replica, in any entry. Bids have a fast
  * path in bid-bytes.ts.
  *
- * Source: docs/reference/spec.md STORE18, LINK15; the MessagePack specification.
+ * Source: docs/internals/spec.md STORE18, LINK15; the MessagePack specification.
  */
 import { CodecError, corrupt, knownHere } from '../../lib/wire/codec.ts'
 import { type Command, decodeCommand, encodeCommand, type Rejected } from '../machine/index.ts'

@@ -4,7 +4,7 @@
  * Heartbeats and read barriers cannot tell: they also succeed while a disk hangs or an entry cannot be applied.
  * The probe waits for an entry that is in flight anyway, and proposes an empty one only in an idle group.
  *
- * Source: docs/reference/spec.md WATCH14.
+ * Source: docs/internals/spec.md WATCH14.
  */
 import { EMPTY_BYTES, type RawNode } from '../raft/index.ts'
 import type { ReplicaSettings } from './settings.ts'

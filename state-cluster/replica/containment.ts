@@ -10,7 +10,7 @@
  * A state that threw is half changed, so every trial starts from the checkpoint. This module writes nothing, and
  * its result depends only on the log and the build. failed-entries.ts decides whether the remedy is used.
  *
- * Source: docs/reference/spec.md INCIDENT1, INCIDENT2, INCIDENT5.
+ * Source: docs/internals/spec.md INCIDENT1, INCIDENT2, INCIDENT5.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import {

@@ -3,7 +3,7 @@
  *
  * It comes after the entry that it is about, so a replica must know the decisions in the part of its log that it has yet to apply.
  *
- * Source: docs/reference/spec.md INCIDENT5.
+ * Source: docs/internals/spec.md INCIDENT5.
  */
 import { createHash } from 'node:crypto'
 import { bytes, count, message, optional, text, type ValueOf } from '../../lib/wire/codec.ts'

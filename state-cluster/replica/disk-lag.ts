@@ -8,7 +8,7 @@
  * The comparison needs no message. It finds nothing when all disks are slow, and it counts ticks, which a busy
  * process skips.
  *
- * Source: docs/reference/spec.md LINK20.
+ * Source: docs/internals/spec.md LINK20.
  */
 import type { ReplicaSettings } from './settings.ts'
 

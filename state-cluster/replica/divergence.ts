@@ -4,7 +4,7 @@
  * A replica counts as divergent only when a majority of voters agree on a hash other than its own. One
  * damaged state therefore stops only one node, even if that node is the leader.
  *
- * Source: docs/internals/design.md; docs/reference/spec.md GUARD1.
+ * Source: docs/internals/design.md; docs/internals/spec.md GUARD1.
  */
 
 /** Replicas exchange state hashes at every index that is a multiple of this number. */

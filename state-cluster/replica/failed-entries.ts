@@ -10,7 +10,7 @@
  * The mark makes a report binding. A replica that restarts with a mark, for example with a fixed build, does not apply the entry
  * until a decision has committed, because the leader may still count its report.
  *
- * Source: docs/reference/spec.md INCIDENT1, INCIDENT5, INCIDENT7.
+ * Source: docs/internals/spec.md INCIDENT1, INCIDENT5, INCIDENT7.
  */
 import type { FailureReport } from '../peers/failure-report.ts'
 import { type Entry, NONE, type RawNode } from '../raft/index.ts'

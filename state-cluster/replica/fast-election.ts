@@ -5,7 +5,7 @@
  * at most `triesMax` times and never while it knows a leader. Pre-vote keeps a campaign from disturbing a
  * leader that is still alive. If no attempt succeeds, the normal election timeout applies.
  *
- * Source: docs/reference/spec.md NODE2; Raft dissertation §9.6.
+ * Source: docs/internals/spec.md NODE2; Raft dissertation §9.6.
  */
 import type { CancelTimer } from '../../lib/runtime/clock.ts'
 import { scaleTimeout, type Timing } from '../../lib/wire/timing.ts'

@@ -4,7 +4,7 @@
  * Subscribers receive event batches. Watchers also receive progress, gaps and leader changes. Both are called
  * in index order and without duplicates for as long as they are subscribed.
  *
- * Source: docs/reference/spec.md STORE13, LINK8.
+ * Source: docs/internals/spec.md STORE13, LINK8.
  */
 import type { FeedBatch } from '../cluster.ts'
 import { NONE } from '../raft/index.ts'

@@ -9,7 +9,7 @@
  * counts as removed, so a restart finds everything it needs. An auction leaves the `ended` stream last, so a
  * deletion interrupted by a crash is redone. The cost depends on what is removed, not on what remains.
  *
- * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE6.
+ * Source: docs/internals/spec.md ARCHIVE5, ARCHIVE6.
  */
 import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import { removalOf, streamCodes } from '../machine/index.ts'

@@ -9,7 +9,7 @@
  * any client command, the leader proposes its own where needed: it enables a new group's features, opens the
  * ledger, or starts a new timeline after a restore or recovery.
  *
- * Source: docs/reference/spec.md STORE10 to STORE12, STORE14, STORE18, ENTRY6, ENTRY8, TIME1, TIME2,
+ * Source: docs/internals/spec.md STORE10 to STORE12, STORE14, STORE18, ENTRY6, ENTRY8, TIME1, TIME2,
  * TIMELINE3, HOUSE3, COMPAT8.
  */
 

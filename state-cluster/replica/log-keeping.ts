@@ -9,7 +9,7 @@
  * nothing. Only the leader knows each member's progress, so it tells the followers, which retain the same
  * entries because any of them may lead next. disk-log.ts limits the retained bytes.
  *
- * Source: docs/reference/spec.md SNAP5.
+ * Source: docs/internals/spec.md SNAP5.
  */
 import type { Progress, RawNode } from '../raft/index.ts'
 

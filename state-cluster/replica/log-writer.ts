@@ -8,7 +8,7 @@
  * replaces both the log and the state, and later appends wait until it is installed. Appends are also delayed
  * while checkpoints are falling behind.
  *
- * Source: docs/internals/raft.md, the caller's duties 1 to 4; docs/reference/spec.md STORE1, STORE5, STORE23,
+ * Source: docs/internals/raft.md, the caller's duties 1 to 4; docs/internals/spec.md STORE1, STORE5, STORE23,
  * SNAP2.
  */
 import type { HardState, Message, Snapshot } from '../raft/index.ts'

@@ -7,7 +7,7 @@
  * exactly once. A change and its audit event share one log entry, so neither exists without the other.
  * membership.ts decides which changes are allowed.
  *
- * Source: docs/internals/raft.md, duties 6, 9 and 18; docs/reference/spec.md MEMBER1 to MEMBER4.
+ * Source: docs/internals/raft.md, duties 6, 9 and 18; docs/internals/spec.md MEMBER1 to MEMBER4.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import type { ActFacts, EntryTuple, Sender } from '../machine/index.ts'

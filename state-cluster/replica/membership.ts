@@ -4,7 +4,7 @@
  * No change is proposed that would leave the reachable voters without a majority. The leader is never removed
  * while it leads.
  *
- * Source: docs/internals/raft.md, duties 6 and 18; Raft dissertation §4.2; docs/reference/spec.md MEMBER1 to
+ * Source: docs/internals/raft.md, duties 6 and 18; Raft dissertation §4.2; docs/internals/spec.md MEMBER1 to
  * MEMBER4.
  */
 import type { Sender } from '../machine/index.ts'

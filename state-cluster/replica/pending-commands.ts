@@ -11,7 +11,7 @@
  * later term may put another entry at the same index. An entry is "cut" when the state machine stops partway
  * through it at its work limit. Callers must check `commandsLeft` and `bytesLeft` before adding a batch.
  *
- * Source: Raft dissertation §3.5 (log matching); docs/reference/spec.md STORE10, STORE11, ENTRY6.
+ * Source: Raft dissertation §3.5 (log matching); docs/internals/spec.md STORE10, STORE11, ENTRY6.
  */
 import { assert } from '../../lib/runtime/assert.ts'
 import type { ClusterErrorCode } from '../cluster.ts'

@@ -4,7 +4,7 @@
  * A replica reports them through its `onRare` port. Metric labels come only from the fixed lists in this
  * file, never from client input.
  *
- * Source: docs/reference/spec.md RARE1.
+ * Source: docs/internals/spec.md RARE1.
  */
 
 /** Why a member needs a snapshot: the log was compacted, the member is new, or the last transfer failed. */

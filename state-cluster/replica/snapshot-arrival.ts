@@ -8,7 +8,7 @@
  * transfer the rows are kept, so the next transfer of the same state resumes after them, even in the middle
  * of the history. A restart discards the staged rows. History blocks are kept in every case.
  *
- * Source: docs/reference/spec.md SNAP2, SNAP6, SNAP7.
+ * Source: docs/internals/spec.md SNAP2, SNAP6, SNAP7.
  */
 
 import { TransportError } from '../../lib/wire/errors.ts'

@@ -5,7 +5,7 @@
  * either from the old state or, through `finishInstall`, from the new one. `finish` loads the state from
  * durable data.
  *
- * Source: docs/internals/raft.md, the caller's duty 4; docs/reference/spec.md SNAP2 to SNAP4.
+ * Source: docs/internals/raft.md, the caller's duty 4; docs/internals/spec.md SNAP2 to SNAP4.
  */
 
 import type { Timing } from '../../lib/wire/timing.ts'

@@ -7,7 +7,7 @@
  *
  * Decoding anything else throws StoreError `corrupt`.
  *
- * Source: docs/reference/spec.md SNAP6, SNAP7.
+ * Source: docs/internals/spec.md SNAP6, SNAP7.
  */
 import { corrupt } from '../storage/layout.ts'
 import { pack, unpack } from '../storage/pack.ts'

@@ -4,7 +4,7 @@
  * A transfer sends one checkpoint, read from one store view. After an interruption, the view and the log
  * after it are kept for a while so that the transfer can resume. snapshot-arrival.ts is the receiving side.
  *
- * Source: docs/internals/raft.md, the caller's duties 5, 9 and 12; docs/reference/spec.md SNAP1 to SNAP7.
+ * Source: docs/internals/raft.md, the caller's duties 5, 9 and 12; docs/internals/spec.md SNAP1 to SNAP7.
  */
 
 import { TransportError } from '../../lib/wire/errors.ts'

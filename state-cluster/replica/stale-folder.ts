@@ -5,7 +5,7 @@
  * Messages can be late and reordered, so one from an earlier term proves nothing. An intact folder is never
  * reported. An old copy goes undetected if the leader that received the acknowledgement no longer leads.
  *
- * Source: docs/reference/spec.md IDENT5; Raft dissertation §3.8.
+ * Source: docs/internals/spec.md IDENT5; Raft dissertation §3.8.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import type { Message } from '../raft/index.ts'

@@ -8,7 +8,7 @@
  * after all nodes were down it jumps forwards, to a wall time on which a majority of voters agree (see
  * peer-clocks.ts).
  *
- * Source: docs/reference/spec.md TIME1, TIME2, TIME6.
+ * Source: docs/internals/spec.md TIME1, TIME2, TIME6.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { AgreedTime } from '../peers/peer-clocks.ts'

@@ -5,7 +5,7 @@
  * that is over a minute earlier or over 30 days later, unless the operator accepts the clock. With nothing on
  * sale, it allows four years.
  *
- * Source: docs/reference/spec.md TIME5.
+ * Source: docs/internals/spec.md TIME5.
  */
 
 /** A clock further behind the last timestamp is an error. Smaller differences are corrected gradually. */

@@ -6,7 +6,7 @@
  * At most one transaction is in flight. Commits resolve in call order, before the next transaction starts. A
  * failed transaction is never retried, and every later commit is rejected with the same error.
  *
- * Source: docs/reference/spec.md STORE1 to STORE3.
+ * Source: docs/internals/spec.md STORE1 to STORE3.
  */
 import { StoreError, type StoreWrite } from './store.ts'
 

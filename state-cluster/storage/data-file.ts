@@ -12,7 +12,7 @@
  * The check only reads. It refuses the file unless every page that a tree refers to lies within it. Values
  * have their own checksums (layout.ts).
  *
- * Source: liblmdb mdb.c; docs/reference/spec.md STORE19.
+ * Source: liblmdb mdb.c; docs/internals/spec.md STORE19.
  */
 import { closeSync, existsSync, fstatSync, fsyncSync, openSync, readSync, rmSync, writeSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'

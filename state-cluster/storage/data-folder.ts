@@ -6,7 +6,7 @@
  * A folder that once had data is never mistaken for a new one: `open` throws StoreError `data_lost` until
  * `setAside` is called.
  *
- * Source: docs/reference/spec.md STORE19, REBUILD1.
+ * Source: docs/internals/spec.md STORE19, REBUILD1.
  */
 
 import { existsSync, renameSync } from 'node:fs'

@@ -9,7 +9,7 @@
  * number is behind at startup, `unfinished` supplies the missing log writes. All later commits wait while a
  * joint commit is in flight.
  *
- * Source: docs/reference/spec.md STORE21.
+ * Source: docs/internals/spec.md STORE21.
  */
 import { corrupt, decodeBytes, encodeBytes, isLogKey, jointDoneKey, jointKey } from './layout.ts'
 import { pack, unpack } from './pack.ts'

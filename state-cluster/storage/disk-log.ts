@@ -6,7 +6,7 @@
  * StoreError `corrupt` instead of shortening the log. The commit index is the highest of those in the hard
  * state, the last entry and the checkpoint.
  *
- * Source: raft/storage.ts; docs/internals/raft.md, the caller's duties; docs/reference/spec.md STORE5.
+ * Source: raft/storage.ts; docs/internals/raft.md, the caller's duties; docs/internals/spec.md STORE5.
  */
 
 import { assert } from '../../lib/runtime/assert.ts'

@@ -5,7 +5,7 @@
  * transaction that might use it fails with StoreError `disk_full`. The store stays intact and can be reopened
  * as soon as there is space.
  *
- * Source: docs/reference/spec.md STORE4.
+ * Source: docs/internals/spec.md STORE4.
  */
 import { statfsSync } from 'node:fs'
 import { transactionBytesMax } from './commit-queue.ts'

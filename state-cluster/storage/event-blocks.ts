@@ -8,7 +8,7 @@
  * An event is packed once and appended to its block as it is. The block is compressed once, when it can get no
  * more events. Blocks from release 0.5.0 and earlier may have a compressed chunk before their single events.
  *
- * Source: docs/reference/spec.md STORE9.
+ * Source: docs/internals/spec.md STORE9.
  */
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib'
 import { fromColumns, type Tuple, toColumns } from './columns.ts'

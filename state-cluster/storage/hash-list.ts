@@ -7,7 +7,7 @@
  * level `l` covers the events up to position `base + (i + 1) × 256^l`. As with events, the disk may be ahead
  * of the list, and a write never shortens a block.
  *
- * Source: docs/reference/spec.md LEDGER2.
+ * Source: docs/internals/spec.md LEDGER2.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { hashBytes, tileWidth } from '../../protocol/ledger/merkle.ts'

@@ -5,7 +5,7 @@
  * state. Replaying the log would produce the same events again. Without the log, different events will
  * follow, so the extra ones must be deleted. Only the last blocks of each stream are read.
  *
- * Source: docs/reference/spec.md BACKUP2.
+ * Source: docs/internals/spec.md BACKUP2.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { blockUpTo } from './history.ts'

@@ -9,7 +9,7 @@
  * differ. "Strays" are blocks that the follower has and the leader has removed. Both sides hold only one page
  * of streams in memory at a time.
  *
- * Source: docs/reference/spec.md SNAP6.
+ * Source: docs/internals/spec.md SNAP6.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import {

@@ -4,7 +4,7 @@
  * Each write deletes one block, so an interrupted deletion keeps its progress. A block with any event after
  * the position is kept whole. Readers are not shown the removed events in it.
  *
- * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE6.
+ * Source: docs/internals/spec.md ARCHIVE5, ARCHIVE6.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { endsBy } from './history.ts'

@@ -11,7 +11,7 @@
  * A record is read whole or not at all. An incomplete last record marks the end of the journal. A damaged
  * record that is followed by others throws StoreError `data_damaged`.
  *
- * Source: docs/reference/spec.md STORE22.
+ * Source: docs/internals/spec.md STORE22.
  */
 import { dirname } from 'node:path'
 import { crc32 } from '../../lib/runtime/checksum.ts'

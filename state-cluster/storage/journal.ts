@@ -12,7 +12,7 @@
  * The guarantees are those of `Store`. A failed write stops the journal, and the next start reads it up to
  * the last complete record. The file format is in journal-file.ts.
  *
- * Source: docs/reference/spec.md STORE22.
+ * Source: docs/internals/spec.md STORE22.
  */
 
 import { randomBytes } from 'node:crypto'

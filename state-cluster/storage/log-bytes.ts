@@ -5,7 +5,7 @@
  * less than one mark and never keeps more than the limit. Entries that were on disk before the first `added`
  * call have an unknown size and count as zero.
  *
- * Source: docs/reference/spec.md SNAP5.
+ * Source: docs/internals/spec.md SNAP5.
  */
 
 interface Mark {

@@ -5,7 +5,7 @@
  * an unknown format, is refused with StoreError `foreign_data` before anything is written. The incarnation is
  * a random id that never changes, and distinguishes folders that use the same node id.
  *
- * Source: docs/reference/spec.md IDENT1.
+ * Source: docs/internals/spec.md IDENT1.
  */
 import { randomBytes } from 'node:crypto'
 import { corrupt, decodeBytes, encodeBytes, metaKey } from './layout.ts'

@@ -9,7 +9,7 @@
  * a few near the stored one, and the event's hash in the ledger tells which.
  *
  * Invariant: an event that the ledger confirms as it is stored is never changed.
- * Source: docs/reference/spec.md STORE9.
+ * Source: docs/internals/spec.md STORE9.
  */
 import type { Tuple } from './columns.ts'
 

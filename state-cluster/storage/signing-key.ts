@@ -4,7 +4,7 @@
  * It is a separate file next to the state, so a rebuild keeps it and snapshots never contain it. A new key is
  * durable before it is used, and a damaged key is never silently replaced.
  *
- * Source: docs/reference/spec.md LEDGER5.
+ * Source: docs/internals/spec.md LEDGER5.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'

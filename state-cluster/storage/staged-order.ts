@@ -4,7 +4,7 @@
  * A checkpoint under full load has several hundred thousand rows. Sorting them synchronously would block a
  * leader's heartbeats for seconds and trigger an election.
  *
- * Source: docs/reference/spec.md SNAP9.
+ * Source: docs/internals/spec.md SNAP9.
  */
 import type { NamedRow } from './layout.ts'
 

@@ -5,7 +5,7 @@
  * warehouse and carrier stand still, are gone, answer nonsense, or do what they are asked for and lose the answer.
  *
  * Invariant: it passes only when every sale has ended once, and money taken = delivered + refunded, by an auditor that shares no
- * code with the services. Source: docs/guides/after-sale.md; docs/reference/spec.md AFTER5, AFTER15.
+ * code with the services. Source: docs/guides/after-sale.md; docs/internals/spec.md AFTER5, AFTER15.
  */
 import { chmodSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -6,7 +6,7 @@
  * state is restored from a backup while the services and the providers keep what they know (resales.ts).
  * With `--processes 2` or more, processes are also added, paused and removed (order-scaling.ts).
  * Invariant: it passes only if every fault took effect, every sale ended once, money taken = delivered + refunded, and the
- * invoices agree, by an auditor that shares no code with the services. Source: docs/reference/spec.md AFTER15.
+ * invoices agree, by an auditor that shares no code with the services. Source: docs/internals/spec.md AFTER15.
  */
 import { renameSync } from 'node:fs'
 import { join } from 'node:path'

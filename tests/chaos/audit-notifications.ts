@@ -5,7 +5,7 @@
  * notifications for an auction, only the last is required, because later ones replace earlier ones. The
  * expected notifications are derived from the public history alone.
  *
- * Source: docs/reference/protocol.md, notifications; docs/reference/spec.md OUTBOX1, OUTBOX6, OUTBOX7.
+ * Source: docs/reference/protocol.md, notifications; docs/internals/spec.md OUTBOX1, OUTBOX6, OUTBOX7.
  */
 import { type AuditedAuction, type Find, groupBy, type Post } from './record.ts'
 

@@ -4,7 +4,7 @@
  * A difference is a failure unless an outage later rolled the auction's clock back over that moment, which no
  * client could know at the time (DUTCH4). One unsold auction per owner reveals those outages.
  *
- * Source: docs/reference/spec.md DUTCH3, DUTCH4, DUTCH6.
+ * Source: docs/internals/spec.md DUTCH3, DUTCH4, DUTCH6.
  */
 import { askingBidAt } from '../../clients/core/index.ts'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'

@@ -5,7 +5,7 @@
  * A bidder's exposure is recomputed from the events of all lots, in log order, and from the maximums in the
  * bidders' own history. The server's totals are then compared with these.
  *
- * Source: docs/reference/spec.md SALE2, SALE4, SALE5, PADDLE3, PADDLE4.
+ * Source: docs/internals/spec.md SALE2, SALE4, SALE5, PADDLE3, PADDLE4.
  */
 import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import type { AuditedAuction, AuditedSale, Find } from './record.ts'

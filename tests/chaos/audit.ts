@@ -4,7 +4,7 @@
  * What bidders, watchers and webhooks received is compared with the history and views that the API returns
  * afterwards. Every finding names its rule, its auction and the facts.
  *
- * Source: docs/internals/design.md, "What must never happen"; docs/reference/spec.md BID, CLOSE, OUTAGE,
+ * Source: docs/internals/design.md, "What must never happen"; docs/internals/spec.md BID, CLOSE, OUTAGE,
  * OUTBOX.
  */
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'

@@ -7,7 +7,7 @@
  * order, fill and cancellation must appear once in its trader's account, and each trade once in both
  * accounts.
  *
- * Source: docs/reference/spec.md ORDER1, ORDER2, TRADER1 to TRADER4.
+ * Source: docs/internals/spec.md ORDER1, ORDER2, TRADER1 to TRADER4.
  */
 import { ClientError, ProblemError } from '../../clients/core/index.ts'
 import { bookDepths } from '../../protocol/exchange/exchange.ts'

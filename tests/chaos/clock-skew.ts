@@ -6,7 +6,7 @@
  * impossible clock.
  *
  * This process has the true time. Timestamps, closes and refusals are compared with when bidders sent and
- * received them. Source: docs/reference/spec.md TIME1, TIME4 to TIME7.
+ * received them. Source: docs/internals/spec.md TIME1, TIME4 to TIME7.
  */
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

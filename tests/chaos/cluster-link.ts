@@ -1,6 +1,6 @@
 /**
  * Opens a cluster link to the state nodes, so that a chaos test sees what a server sees. Source:
- * docs/reference/spec.md LINK1 to LINK6.
+ * docs/internals/spec.md LINK1 to LINK6.
  */
 
 import { parseSecrets } from '../../lib/wire/proof.ts'

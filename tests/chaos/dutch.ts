@@ -6,7 +6,7 @@
  * Between bids, clients learn the server's price by bidding too low. Halfway through, all state nodes are
  * paused. audit-prices.ts decides which differences the outage explains.
  *
- * Source: docs/reference/spec.md DUTCH1 to DUTCH6.
+ * Source: docs/internals/spec.md DUTCH1 to DUTCH6.
  */
 import type { Session } from '../../clients/core/index.ts'
 import { askingBidAt } from '../../clients/core/index.ts'

@@ -6,7 +6,7 @@
  * never reused.
  *
  * Each change must end with the requested members, and bidding must continue while one of three or more
- * voters is down. Source: docs/reference/spec.md MEMBER1 to MEMBER6.
+ * voters is down. Source: docs/internals/spec.md MEMBER1 to MEMBER6.
  */
 import { martillo, until } from '../support/processes.ts'
 import type { Station } from '../support/station.ts'

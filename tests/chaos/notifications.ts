@@ -6,7 +6,7 @@
  * letters, and arrive after the webhooks are fixed and `martillo notifications dead retry` is run. The
  * expected notifications are derived from the public history alone.
  *
- * Source: docs/reference/spec.md NOTE2 to NOTE12, NOTE25.
+ * Source: docs/internals/spec.md NOTE2 to NOTE12, NOTE25.
  */
 import { ProblemError } from '../../clients/core/index.ts'
 import { Random } from '../../lib/runtime/random.ts'

@@ -2,7 +2,7 @@
  * Measures two latencies of a server with `--after-sale`: its first order, and its API while a provider hangs.
  *
  * The baseline for the API is a second, healthy server that gets the same requests at the same time, so that other
- * load on the machine affects both equally. Source: docs/reference/spec.md AFTER14, AFTER17.
+ * load on the machine affects both equally. Source: docs/internals/spec.md AFTER14, AFTER17.
  */
 import { chmodSync } from 'node:fs'
 import type { HouseHttp } from '../../clients/core/index.ts'

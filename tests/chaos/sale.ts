@@ -4,7 +4,7 @@
  * Bidders have limits across all lots, and reach them. audit.ts checks each lot as an ordinary auction, and
  * audit-sale.ts checks the sale, both through the public API.
  *
- * Source: docs/reference/spec.md SALE1 to SALE5, PADDLE1 to PADDLE4.
+ * Source: docs/internals/spec.md SALE1 to SALE5, PADDLE1 to PADDLE4.
  */
 import type { SaleId, SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'

@@ -6,7 +6,7 @@
  * except its bidder's own responses.
  *
  * To prove that the scan works, it must find the amounts after the close, and a planted amount in places that
- * never have any. Source: docs/reference/spec.md SEALED2, SECRET1.
+ * never have any. Source: docs/internals/spec.md SEALED2, SECRET1.
  */
 import { type Codec, jsonCodec, msgpackCodec, type Session } from '../../clients/core/index.ts'
 import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'

@@ -2,7 +2,7 @@
  * Generates recognizable bid amounts, and scans any text for them.
  *
  * While bids are sealed, an amount that anyone but its bidder sees is a leak. After they are opened, the same
- * scan must find some, which proves that it works. Source: docs/reference/spec.md SEALED2, SECRET1.
+ * scan must find some, which proves that it works. Source: docs/internals/spec.md SEALED2, SECRET1.
  */
 
 /** The first amount, and a prime step. Amounts have 10 or 11 digits, unlike timestamps (13) and counts. */

@@ -9,7 +9,7 @@
  * No bid may be lost, duplicated or refused because of the upgrade, and no monitor may declare a server dead.
  * While any process runs the old release, the feature must stay off and the response must name that process.
  *
- * Source: docs/operating/compatibility.md; docs/reference/spec.md COMPAT4, COMPAT9 to COMPAT11, HOUSE6.
+ * Source: docs/operating/compatibility.md; docs/internals/spec.md COMPAT4, COMPAT9 to COMPAT11, HOUSE6.
  */
 import { join } from 'node:path'
 import { call, removeFolder, temporaryFolder, until } from '../support/processes.ts'

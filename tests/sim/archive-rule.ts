@@ -4,7 +4,7 @@
  * It shares no code with the state machine, and rescans all auctions on every entry. The auditor checks the
  * replies about archived auctions, because it keeps every auction forever.
  *
- * Source: docs/reference/spec.md ARCHIVE1, ARCHIVE2, ARCHIVE9.
+ * Source: docs/internals/spec.md ARCHIVE1, ARCHIVE2, ARCHIVE9.
  */
 import type { StreamEvent } from '../../state-cluster/machine/index.ts'
 import type { Checks } from './checks.ts'

@@ -6,7 +6,7 @@
  * speed.
  *
  * Source: docs/internals/design.md, "What must never happen"; the state machine rules in
- * docs/reference/spec.md.
+ * docs/internals/spec.md.
  */
 
 import { featureNumbers } from '../../state-cluster/machine/core/feature-numbers.ts'

@@ -8,7 +8,7 @@
  * A node that throws is often killed during its recovery. One bug is active at a time. The ledger finds any mistake, because a
  * bid that is applied here and set aside there gives two hashes at one index.
  *
- * Source: docs/reference/spec.md INCIDENT5, INCIDENT7.
+ * Source: docs/internals/spec.md INCIDENT5, INCIDENT7.
  */
 import type { Random } from '../../lib/runtime/random.ts'
 import type { SubjectId } from '../../protocol/ids.ts'

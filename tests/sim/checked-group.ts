@@ -1,7 +1,7 @@
 /**
  * The checks for one Raft group: its committed log and the rules that inspect it.
  *
- * Groups share nodes, disks and connections but no state (docs/reference/spec.md STORE15), and an auction
+ * Groups share nodes, disks and connections but no state (docs/internals/spec.md STORE15), and an auction
  * never changes group. So each group is checked separately, with the same rules.
  */
 import type { GroupId } from '../../protocol/ids.ts'

@@ -5,7 +5,7 @@
  * A completed commit survives a crash unless the disk is damaged (a flipped bit or a torn write), lost or
  * replaced. `isDamaged` reports those cases, and only then may a node refuse its data folder.
  *
- * Source: docs/reference/spec.md STORE1, STORE2, STORE19.
+ * Source: docs/internals/spec.md STORE1, STORE2, STORE19.
  */
 import { sleep } from '../../lib/runtime/clock.ts'
 import type { Random } from '../../lib/runtime/random.ts'

@@ -3,7 +3,7 @@
  *
  * It covers the title, opening bid, reserve, duration and fee, and shares no code with the state machine.
  *
- * Source: docs/reference/spec.md EDIT1 to EDIT7.
+ * Source: docs/internals/spec.md EDIT1 to EDIT7.
  */
 import type { Random } from '../../lib/runtime/random.ts'
 import type {

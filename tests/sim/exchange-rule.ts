@@ -5,7 +5,7 @@
  * no code with the machine, and knows only the committed entries and the market terms in traders.ts. The
  * machine's own `violations` check covers holds and balances.
  *
- * Source: docs/reference/spec/exchange.md "The exchange", "The order book".
+ * Source: docs/internals/spec/exchange.md "The exchange", "The order book".
  */
 import type { Command, StreamEvent } from '../../state-cluster/machine/index.ts'
 import type { Checks } from './checks.ts'

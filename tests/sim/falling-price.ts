@@ -2,7 +2,7 @@
  * The auditor's model of a Dutch auction's price, computed step by step.
  *
  * It shares no code with protocol/auctions/price-schedule.ts, which the state machine and clients use. Source:
- * docs/reference/spec.md DUTCH2 to DUTCH4.
+ * docs/internals/spec.md DUTCH2 to DUTCH4.
  */
 export interface FallingTerms {
   readonly floor: number

@@ -2,7 +2,7 @@
  * The auditor's data model of auctions and servers. It shares no code with the state machine.
  *
  * The commands are in auditor.ts, and the rules of each format in twins.ts. Source:
- * docs/reference/spec/auctions.md, "Auctions".
+ * docs/internals/spec/auctions.md, "Auctions".
  */
 
 import type { AuctionStatus, AuctionTerms } from '../../state-cluster/machine/index.ts'

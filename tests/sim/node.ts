@@ -6,7 +6,7 @@
  *
  * Invariant: a process exits only if it is killed or stopped, or if its disk fails, is damaged or is lost.
  * Any other exit is a violation. A node that lost its folder must not take part in Raft
- * (docs/reference/spec.md IDENT1 to IDENT3).
+ * (docs/internals/spec.md IDENT1 to IDENT3).
  */
 
 import type { Random } from '../../lib/runtime/random.ts'

@@ -5,7 +5,7 @@
  * with a lost folder come first.
  *
  * Invariant: healthy disks remain a majority of every voter set that may be in effect, because no cluster
- * survives otherwise. The fault injector asks `mayLose` for the same reason. Source: docs/reference/spec.md
+ * survives otherwise. The fault injector asks `mayLose` for the same reason. Source: docs/internals/spec.md
  * MEMBER1 to MEMBER6, REBUILD1.
  */
 import type { Random } from '../../lib/runtime/random.ts'

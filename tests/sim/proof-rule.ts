@@ -2,7 +2,7 @@
  * Checks the Merkle ledger of each replica, and replays every auction from its records.
  *
  * Invariant: the expected root is computed from the committed events as a reader would decode them, by the recursion of the
- * RFC, without tiles. Source: RFC 6962 §2.1; docs/reference/spec.md LEDGER1, LEDGER10.
+ * RFC, without tiles. Source: RFC 6962 §2.1; docs/internals/spec.md LEDGER1, LEDGER10.
  */
 
 import { sha256 } from '../../lib/runtime/signatures.ts'

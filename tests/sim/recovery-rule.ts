@@ -1,7 +1,7 @@
 /**
  * The auditor's model of how a server's failure moves the closes of every owner's lots.
  *
- * It shares no code with the state machine, and has no batches. Source: docs/reference/spec.md FAIR1 to FAIR14.
+ * It shares no code with the state machine, and has no batches. Source: docs/internals/spec.md FAIR1 to FAIR14.
  */
 import type { Command, HouseSettings } from '../../state-cluster/machine/index.ts'
 import { dueOf, type ModelLot, type ModelServer } from './model-lot.ts'

@@ -5,7 +5,7 @@
  * that a wrong reply to a retry is detected however late it comes. It uses plain lists and shares no code
  * with the machine.
  *
- * Source: docs/reference/spec.md REQUEST1 to REQUEST9.
+ * Source: docs/internals/spec.md REQUEST1 to REQUEST9.
  */
 
 import { type Command, type Limits, limits, type Reply } from '../../state-cluster/machine/index.ts'

@@ -4,7 +4,7 @@
  * It shares no code or bookkeeping with the state machine, and rescans all ended auctions on every entry. The
  * auditor checks the replies about removed auctions, and run.ts checks the disks.
  *
- * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE7.
+ * Source: docs/internals/spec.md ARCHIVE5, ARCHIVE7.
  */
 import type { StreamEvent } from '../../state-cluster/machine/index.ts'
 import type { Checks } from './checks.ts'

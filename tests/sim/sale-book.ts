@@ -3,7 +3,7 @@
  *
  * What a bidder owes is recomputed from all lots each time. The lots themselves are modelled in auditor.ts.
  *
- * Source: docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE8.
+ * Source: docs/internals/spec.md SALE1 to SALE6, PADDLE1 to PADDLE8.
  */
 import { billOf, chargesOn } from '../../protocol/sales/charges.ts'
 import type { Command, Reply } from '../../state-cluster/machine/index.ts'

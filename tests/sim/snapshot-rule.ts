@@ -5,7 +5,7 @@
  * until it has them, however slow it is, and across leader changes.
  *
  * A leader whose own log starts with a snapshot may lack those entries, so it may send a snapshot. Even then
- * it must not send two to the same process in one term. Source: docs/reference/spec.md SNAP5.
+ * it must not send two to the same process in one term. Source: docs/internals/spec.md SNAP5.
  */
 import { TransportError } from '../../lib/wire/errors.ts'
 import type { Checks } from './checks.ts'

@@ -5,7 +5,7 @@
  * starts over. Every page must continue where the last one ended and match the ledger. At the end, each
  * reader must have every event that had not been removed.
  *
- * Source: docs/reference/spec.md STREAM2, STREAM5.
+ * Source: docs/internals/spec.md STREAM2, STREAM5.
  */
 
 import type { Random } from '../../lib/runtime/random.ts'

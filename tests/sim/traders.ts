@@ -5,7 +5,7 @@
  * the book enters a call auction, or a stop or all-or-nothing order is placed. exchange-rule.ts checks the
  * trades. Whichever attempt gets the reply, the resting order that it reports must match the log.
  *
- * Source: docs/reference/spec.md ORDER1 to ORDER5.
+ * Source: docs/internals/spec.md ORDER1 to ORDER5.
  */
 
 import type { Random } from '../../lib/runtime/random.ts'

@@ -5,7 +5,7 @@
  * refuse a bid. An entry is checked when it is first written to a disk, just after its leader timestamps it.
  * The check uses only true time, the hosts' clocks and disk writes, never what a replica reports.
  *
- * Source: docs/internals/sim.md, "What is checked"; docs/reference/spec.md TIME7.
+ * Source: docs/internals/sim.md, "What is checked"; docs/internals/spec.md TIME7.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { decodeEntry as decodeMachineEntry } from '../../state-cluster/machine/index.ts'

@@ -3,7 +3,7 @@
  *
  * They recompute everything from all offers each time, and share no code with the state machine. A run
  * refuses to start if the machine has a format that is missing here. Source: the bidding rules in
- * docs/reference/spec.md.
+ * docs/internals/spec.md.
  */
 import type { AuctionTerms, BidKind } from '../../state-cluster/machine/index.ts'
 import type { FallingTerms } from './falling-price.ts'

@@ -2,7 +2,7 @@
  * The auditor's model of a sealed multi-unit auction. It allocates one unit at a time, and shares no code
  * with the state machine.
  *
- * Source: docs/reference/spec.md UNITS1 to UNITS6.
+ * Source: docs/internals/spec.md UNITS1 to UNITS6.
  */
 import type { AuctionTerms } from '../../state-cluster/machine/index.ts'
 

@@ -3,7 +3,7 @@
  * bytes.
  *
  * Tests check the codecs and clients against them, and the published API documents use them as examples.
- * Source: docs/reference/spec.md WIRE11.
+ * Source: docs/internals/spec.md WIRE11.
  */
 import { readFileSync } from 'node:fs'
 

@@ -7,7 +7,7 @@
  * from node_modules are not included; release.json lists their versions. The same sources give the same build
  * and hash on every machine.
  *
- * Source: docs/operating/compatibility.md; docs/reference/spec.md COMPAT1, COMPAT12.
+ * Source: docs/operating/compatibility.md; docs/internals/spec.md COMPAT1, COMPAT12.
  */
 import { createHash } from 'node:crypto'
 import {

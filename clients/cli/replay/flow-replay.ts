@@ -4,7 +4,7 @@
  * Buy and sell orders use separate accounts, so that no account trades with itself. Consecutive messages on
  * the same side are sent as one batch. Each batch waits for the response to the previous one, so the server
  * applies the messages in their recorded order. Source: docs/guides/exchange.md, "Replay";
- * docs/reference/spec.md BOOK8, ORDER7.
+ * docs/internals/spec.md BOOK8, ORDER7.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { BatchedRequest, BookEvent } from '../../../protocol/exchange/exchange.ts'

@@ -7,7 +7,7 @@
  * A trade event does not name the incoming order. Trades are therefore attributed to the current message, as
  * long as their price is within its limit and no new order has been added to the book. The format matches the
  * public matching-engine benchmark, so the hashes can be compared.
- * Source: Flash One's matching-engine benchmark (MIT); docs/reference/spec.md BOOK8.
+ * Source: Flash One's matching-engine benchmark (MIT); docs/internals/spec.md BOOK8.
  */
 import { createHash } from 'node:crypto'
 import type { BookEvent } from '../../../protocol/exchange/exchange.ts'

@@ -2,7 +2,7 @@
  * Fetches the verified ledger history of an id, and exports a buyer's data.
  *
  * A line counts as proven only after this client has checked its proof against a cosigned checkpoint. A line
- * that fails the check is kept and marked. Source: docs/reference/spec.md AUDIT1, AUDIT3.
+ * that fails the check is kept and marked. Source: docs/internals/spec.md AUDIT1, AUDIT3.
  */
 import type { AuditBody, LedgerBody } from '../../../protocol/ledger/answers.ts'
 import { BundleWriter, bundleHeader } from '../../../protocol/ledger/bundle.ts'

@@ -6,7 +6,7 @@
  * A bid without a response after two seconds is sent once more, beside the first attempt.
  * With a `Failover`, retries go to another server if this one has failed.
  * An error response throws `ProblemError`, and a missing or unreadable response throws `ClientError`.
- * Source: docs/reference/spec.md CLIENT14.
+ * Source: docs/internals/spec.md CLIENT14.
  */
 import { staleHeader } from '../../../protocol/http/consistency.ts'
 import { ignoredFieldsHeader, readIgnoredFields } from '../../../protocol/http/ignored-fields.ts'

@@ -5,7 +5,7 @@
  * The amount and nonce stay on this device. They are stored before the commitment is sent, so every bid that
  * the server has can be revealed. The session handles responses and retries, and protocol/auctions/commitments.ts
  * computes the commitment.
- * Source: docs/reference/protocol.md, "Commitments"; docs/reference/spec.md COMMIT8.
+ * Source: docs/reference/protocol.md, "Commitments"; docs/internals/spec.md COMMIT8.
  */
 import { commitmentOf, isNonce, nonceBytes } from '../../../protocol/auctions/commitments.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'

@@ -1,4 +1,4 @@
-/** Keeps an anonymous donor private, whichever columns an import shows or leaves out. Source: docs/reference/spec.md LETTER5. */
+/** Keeps an anonymous donor private, whichever columns an import shows or leaves out. Source: docs/internals/spec.md LETTER5. */
 import { asksForAnonymity } from '../../../protocol/auctions/anonymous-donor.ts'
 import { cellAt, type Row } from '../tables/table.ts'
 import { matchHeading } from './fields.ts'

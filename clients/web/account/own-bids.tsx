@@ -1,7 +1,7 @@
 /**
  * Lists the reader's bids with their pictures: running auctions first, in order of closing, then the results of the others.
  *
- * Source: docs/reference/protocol.md, "Streams"; docs/reference/spec.md LIST2.
+ * Source: docs/reference/protocol.md, "Streams"; docs/internals/spec.md LIST2.
  */
 
 import { useSignal } from '@preact/signals'

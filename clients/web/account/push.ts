@@ -2,7 +2,7 @@
  * Turns push notifications on and off for this browser.
  *
  * Invariant: the browser asks for permission only after a click; the subscription ends with the sign-in that turned it on.
- * Source: Push API; docs/reference/spec.md PUSH2.
+ * Source: Push API; docs/internals/spec.md PUSH2.
  */
 
 import { pushAddressOf, type Subscription, subscriptionOf } from '../../../protocol/auctions/web-push.ts'

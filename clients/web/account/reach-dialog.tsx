@@ -1,4 +1,4 @@
-/** Offers the channels for alerts that this site and this browser support. Source: docs/reference/spec.md REACH2. */
+/** Offers the channels for alerts that this site and this browser support. Source: docs/internals/spec.md REACH2. */
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'

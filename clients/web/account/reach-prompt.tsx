@@ -1,5 +1,5 @@
 /**
- * Asks a bidder once how to reach them, unless alerts already do. Source: docs/reference/spec.md REACH2.
+ * Asks a bidder once how to reach them, unless alerts already do. Source: docs/internals/spec.md REACH2.
  *
  * Render it after the last bid button of a page, so that it moves none.
  */

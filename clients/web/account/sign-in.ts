@@ -3,7 +3,7 @@
  *
  * A provider's response is accepted once, and only in the tab that started the sign-in. It is removed from
  * the URL immediately.
- * Source: docs/reference/spec.md SIGNIN1, SIGNIN2.
+ * Source: docs/internals/spec.md SIGNIN1, SIGNIN2.
  */
 
 import type { OidcStartedBody } from '../../../protocol/http/page-answers.ts'

@@ -1,7 +1,7 @@
 /**
  * The webhooks of a buyer: add, pause, rotate, remove.
  *
- * A secret is shown once and never stored. Source: docs/reference/spec.md ENDPOINT1.
+ * A secret is shown once and never stored. Source: docs/internals/spec.md ENDPOINT1.
  */
 
 import { useSignal } from '@preact/signals'

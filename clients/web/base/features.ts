@@ -1,7 +1,7 @@
 /**
  * What the page's server can do. During an upgrade, that server may be older than the page, and it then ignores
  * the fields that it does not know. So a feature counts as off until the server has named it.
- * Source: docs/reference/spec.md COMPAT13.
+ * Source: docs/internals/spec.md COMPAT13.
  */
 import { signal } from '@preact/signals'
 import type { PageFeature, SignInMethodsBody } from '../../../protocol/http/page-answers.ts'

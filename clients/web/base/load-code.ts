@@ -2,7 +2,7 @@
  * Downloads the files behind every `import()` of the pages. The build routes them all through here (vite.config.ts).
  *
  * A browser remembers a failed import until the page is reloaded. So each file is first fetched into the browser's
- * cache, as often as that takes, and is imported only then. Source: docs/reference/spec.md TAP4.
+ * cache, as often as that takes, and is imported only then. Source: docs/internals/spec.md TAP4.
  */
 import { signal } from '@preact/signals'
 

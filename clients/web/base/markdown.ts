@@ -4,7 +4,7 @@
  * The subset is paragraphs, headings, lists, `*emphasis*`, `**strong**`, `[links](https://…)` and `\*`.
  * Everything else, including HTML, is plain text. Links must be https, markup does not nest, and parsing
  * takes linear time.
- * Source: https://spec.commonmark.org/0.31.2/; docs/reference/spec.md SALE11.
+ * Source: https://spec.commonmark.org/0.31.2/; docs/internals/spec.md SALE11.
  */
 
 export type Span =

@@ -1,4 +1,4 @@
-/** Bids for a paddle from the book, on the lot at the rostrum. Source: docs/reference/spec.md LIVE14. */
+/** Bids for a paddle from the book, on the lot at the rostrum. Source: docs/internals/spec.md LIVE14. */
 
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'

@@ -4,7 +4,7 @@
  * A clerk types ahead of the server, so keys are queued and applied in order, each to the result of the one
  * before. If anything happens that the clerk cannot have foreseen (a refusal, somebody else's bid, another
  * lot), the keys behind it are not applied. The desk then lists them, and takes no more until Escape.
- * Source: docs/reference/spec.md CLERK10, CLERK11.
+ * Source: docs/internals/spec.md CLERK10, CLERK11.
  */
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'

@@ -2,7 +2,7 @@
  * The auctioneer's desk: the console for running a sale, the written bids and the paper results.
  *
  * The page shows the server's state and never acts on its own.
- * Source: docs/reference/spec.md CLERK1 to CLERK11.
+ * Source: docs/internals/spec.md CLERK1 to CLERK11.
  */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'

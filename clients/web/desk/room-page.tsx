@@ -2,7 +2,7 @@
  * The saleroom display: the current lot and its picture in large type, with no controls and no names.
  *
  * In a sale without a mode, paddle numbers are not public, so it shows them only if staff are signed in.
- * Source: docs/reference/spec.md SALE5, SALE7, PADDLE9.
+ * Source: docs/internals/spec.md SALE5, SALE7, PADDLE9.
  */
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'

@@ -2,7 +2,7 @@
  * Lists the paddle requests that are waiting for approval by staff.
  *
  * A new request can have a lower number than a printed paddle, so the whole list is read.
- * Source: docs/reference/spec.md PADDLE1.
+ * Source: docs/internals/spec.md PADDLE1.
  */
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../protocol/ids.ts'

@@ -2,7 +2,7 @@
  * The `/docs` page, which renders openapi.json with Swagger UI.
  *
  * It contacts only its own server, and runs under the same Content-Security-Policy as the other pages.
- * Source: docs/reference/spec.md HTTP32.
+ * Source: docs/internals/spec.md HTTP32.
  */
 import 'swagger-ui-dist/swagger-ui.css'
 import drawer from 'swagger-ui-dist/swagger-ui-bundle.js?url'

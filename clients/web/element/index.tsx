@@ -5,7 +5,7 @@
  * came from, or to the URL in its `house` attribute. The host page identifies its reader through
  * `MartilloAuction.tokens`, and bidding needs a token. The element reads and changes nothing else in the host
  * page.
- * Source: docs/guides/marketplace.md; docs/reference/spec.md CLIENT27.
+ * Source: docs/guides/marketplace.md; docs/internals/spec.md CLIENT27.
  */
 
 import '../base/old-browsers.ts'

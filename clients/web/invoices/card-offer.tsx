@@ -1,4 +1,4 @@
-/** Offers a guest to leave a card for a sale, and so skip its checkout. Source: docs/reference/spec.md GUEST10. */
+/** Offers a guest to leave a card for a sale, and so skip its checkout. Source: docs/internals/spec.md GUEST10. */
 import type { JSX } from 'preact'
 import type { CardSaleBody } from '../../../protocol/office/door.ts'
 import { hashOf } from '../base/route.ts'

@@ -1,4 +1,4 @@
-/** Shows what the server has decided that a winner does next. Source: docs/reference/spec.md PAY1. */
+/** Shows what the server has decided that a winner does next. Source: docs/internals/spec.md PAY1. */
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'

@@ -1,4 +1,4 @@
-/** What a guest paid towards a bill that they no longer share. Source: docs/reference/spec.md COUPLE8. */
+/** What a guest paid towards a bill that they no longer share. Source: docs/internals/spec.md COUPLE8. */
 import type { JSX } from 'preact'
 import type { PayerInvoice } from '../../../protocol/office/billing/payer-view.ts'
 import { money } from '../base/money-text.ts'

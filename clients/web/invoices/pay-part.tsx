@@ -1,4 +1,4 @@
-/** Lets each of the people on a shared bill pay a part with their own card. Source: docs/reference/spec.md COUPLE9. */
+/** Lets each of the people on a shared bill pay a part with their own card. Source: docs/internals/spec.md COUPLE9. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { money, typedAmount } from '../base/money-text.ts'

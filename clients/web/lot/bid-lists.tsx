@@ -22,7 +22,7 @@ export function BidLists({ feed, auction }: ListProps): JSX.Element | false {
   return showsRanks(auction) && mayReadRanking(auction, identity) && <Ranking auction={auction} />
 }
 
-/** The reader's bids in a multi-unit auction. Source: docs/reference/spec.md UNITS5. */
+/** The reader's bids in a multi-unit auction. Source: docs/internals/spec.md UNITS5. */
 function UnitBids({ feed, auction: { currency, status } }: ListProps): JSX.Element | null {
   const { bids } = feed.state.value.you
   if (!bids?.length) return null

@@ -2,7 +2,7 @@
  * An auction's description: text, named facts and provenance.
  *
  * Text is never treated as HTML (see markdown.ts). A malformed detail is shown as a plain fact or left out.
- * Source: docs/reference/protocol.md, "What a lot is"; docs/reference/spec.md SALE10, SALE11.
+ * Source: docs/reference/protocol.md, "What a lot is"; docs/internals/spec.md SALE10, SALE11.
  */
 import type { ComponentChildren, JSX } from 'preact'
 import { detailsOf, type LotDetails } from '../../../protocol/auctions/lot-details.ts'

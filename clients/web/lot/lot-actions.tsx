@@ -1,7 +1,7 @@
 /**
  * The buttons that watch and share an auction, and the number of people who are watching it.
  *
- * The shared address is the one with a link preview. Source: docs/reference/spec.md PAGE1, PAGE12.
+ * The shared address is the one with a link preview. Source: docs/internals/spec.md PAGE1, PAGE12.
  */
 
 import { useSignal } from '@preact/signals'

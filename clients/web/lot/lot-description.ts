@@ -2,7 +2,7 @@
  * Reads the estimate, the named facts and the texts of an auction's `item`, for `description.tsx`.
  *
  * A malformed detail is shown as a plain fact or left out.
- * Source: docs/reference/protocol.md, "What a lot is"; docs/reference/spec.md SALE10, SALE11.
+ * Source: docs/reference/protocol.md, "What a lot is"; docs/internals/spec.md SALE10, SALE11.
  */
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import { withHiddenReplaced } from '../../../protocol/values/visible-text.ts'

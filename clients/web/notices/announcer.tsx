@@ -1,6 +1,6 @@
 /**
  * Tells a screen reader, on every page, about the lots that the reader has bid on or watches: each notice, a change of
- * standing, a pause, the last minute and an extension. Other bidders' prices are not news. Source: docs/reference/spec.md TAP13.
+ * standing, a pause, the last minute and an extension. Other bidders' prices are not news. Source: docs/internals/spec.md TAP13.
  */
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'

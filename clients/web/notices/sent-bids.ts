@@ -2,7 +2,7 @@
  * Follows each bid until it is accepted or not placed, on whichever page the bidder is, and across a reload.
  *
  * A prompt response is left to the page that sent the bid. A bid whose response was lost is looked up and never sent
- * again, because the bidder may no longer want it. Source: docs/reference/spec.md ROOM7.
+ * again, because the bidder may no longer want it. Source: docs/internals/spec.md ROOM7.
  */
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
@@ -136,7 +136,7 @@ export class SentBids {
     }
   }
 
-  /** A failure can extend a lot just after it has refused a bid. Source: docs/reference/spec.md TAP7. */
+  /** A failure can extend a lot just after it has refused a bid. Source: docs/internals/spec.md TAP7. */
   #watchForExtension(bid: SentBid, missedClose = 0): void {
     const { session } = this.#app
     const lot = session.lot(bid.auctionId)

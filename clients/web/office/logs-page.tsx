@@ -2,7 +2,7 @@
  * The logs of all processes: a live tail, or one request from start to end.
  *
  * The filter is in the address, so a search can be shared. The page holds `tailLines` lines at most, and a line that
- * stays keeps its element. Source: docs/reference/spec.md LOG9.
+ * stays keeps its element. Source: docs/internals/spec.md LOG9.
  */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'

@@ -1,4 +1,4 @@
-/** Shows staff whom alerts and mailings do not reach, and why. Source: docs/reference/spec.md REACH3. */
+/** Shows staff whom alerts and mailings do not reach, and why. Source: docs/internals/spec.md REACH3. */
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'

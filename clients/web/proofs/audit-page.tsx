@@ -1,7 +1,7 @@
 /**
  * The audit viewer: the timeline of one id, with each entry verified in the browser.
  *
- * The page says which keys it trusted and whether the timeline is complete. Source: docs/reference/spec.md
+ * The page says which keys it trusted and whether the timeline is complete. Source: docs/internals/spec.md
  * AUDIT3.
  */
 import { useSignal } from '@preact/signals'

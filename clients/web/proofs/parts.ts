@@ -1,4 +1,4 @@
-/** Shared by the proof pages: browser cryptography, trusted keys and files. Source: docs/reference/spec.md AUDIT3. */
+/** Shared by the proof pages: browser cryptography, trusted keys and files. Source: docs/internals/spec.md AUDIT3. */
 
 import { invalid, type Primitives, ProofError } from '../../../protocol/ledger/primitives.ts'
 import { sha256Bytes } from '../../../protocol/values/sha256.ts'

@@ -1,7 +1,7 @@
 /**
  * A bidder's receipt, and why the bid lost.
  *
- * A receipt is shown and offered for download only after it was verified here. Source: docs/reference/spec.md LEDGER8.
+ * A receipt is shown and offered for download only after it was verified here. Source: docs/internals/spec.md LEDGER8.
  */
 
 import type { JSX } from 'preact'

@@ -2,7 +2,7 @@
  * Shows ledger entries on the proof pages.
  *
  * A proof mark always reflects this browser's own check, and gives the result in words as well as colour.
- * Source: docs/reference/spec.md AUDIT3.
+ * Source: docs/internals/spec.md AUDIT3.
  */
 import type { ComponentChildren, JSX } from 'preact'
 import { detailsOf, type OpenedEntry } from '../../../protocol/ledger/entry.ts'

@@ -1,7 +1,7 @@
 /**
  * Checks a receipt, a bundle or a checkpoint in the browser.
  *
- * The file is not uploaded, and the check needs no connection. Source: docs/reference/spec.md LEDGER9.
+ * The file is not uploaded, and the check needs no connection. Source: docs/internals/spec.md LEDGER9.
  */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'

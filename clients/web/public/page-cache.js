@@ -2,7 +2,7 @@
  * The part of the service worker that starts the page while its server is silent. The page then moves to another.
  *
  * The page fills the cache (preload.ts). Invariant: only the start page and its code come from there, so a price is
- * never stale. Source: docs/reference/spec.md TAP6.
+ * never stale. Source: docs/internals/spec.md TAP6.
  */
 const home = self.registration.scope
 const cacheName = `martillo:${home}`

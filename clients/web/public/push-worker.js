@@ -2,7 +2,7 @@
  * The service worker. It shows push notifications, and opens the lot or the pay page when one is clicked.
  *
  * Its texts come in its own address, so that they are in the reader's language.
- * Source: docs/reference/spec.md PUSH2.
+ * Source: docs/internals/spec.md PUSH2.
  */
 importScripts('./page-cache.js')
 

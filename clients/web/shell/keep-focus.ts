@@ -5,7 +5,7 @@
  *     it had a `data-place`           its successor with that name gets it, as after a registration
  *     the reader comes back           the link by which they left gets it
  *
- * Source: docs/reference/spec.md TAP14.
+ * Source: docs/internals/spec.md TAP14.
  */
 
 export function keepFocus(main: HTMLElement): void {

@@ -1,6 +1,6 @@
 /**
  * Notices that the server has another release than this page, and reloads when that costs the reader nothing.
- * Source: docs/reference/spec.md TAP5.
+ * Source: docs/internals/spec.md TAP5.
  */
 import { reloadReason } from '../base/load-code.ts'
 import { sessionStore } from '../base/storage.ts'

@@ -1,4 +1,4 @@
-/** Lists what an act on a person moves, restores and leaves. Source: docs/reference/spec.md GUEST12. */
+/** Lists what an act on a person moves, restores and leaves. Source: docs/internals/spec.md GUEST12. */
 import type { JSX } from 'preact'
 import type { PreviewBody, PreviewItem } from '../../../protocol/office/billing/previews.ts'
 import { money } from '../base/money-text.ts'

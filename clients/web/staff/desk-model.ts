@@ -1,7 +1,7 @@
 /**
  * Pure functions that decide which lot the desk shows and which actions it offers.
  *
- * Source: docs/reference/spec.md CLERK1 to CLERK11.
+ * Source: docs/internals/spec.md CLERK1 to CLERK11.
  */
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'

@@ -1,4 +1,4 @@
-/** Removes one person's bids from a lot or from a whole sale. Source: docs/reference/spec.md UNDO2 to UNDO5. */
+/** Removes one person's bids from a lot or from a whole sale. Source: docs/internals/spec.md UNDO2 to UNDO5. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'

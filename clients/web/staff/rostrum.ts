@@ -2,7 +2,7 @@
  * Follows a sale for the desk and the saleroom display, and keeps one of its lots "at the rostrum".
  *
  * A lot's state arrives by the sale's stream, by a watch and in responses. The view with the highest `seq` wins.
- * Source: docs/reference/spec.md SALE5, CLERK11.
+ * Source: docs/internals/spec.md SALE5, CLERK11.
  */
 import { signal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'

@@ -1,6 +1,6 @@
 /**
  * Keeps a table's rows in place while colleagues change its data: a row that leaves becomes a gap, and a new row goes to
- * the end. The table is put in order when the reader does something. Source: docs/reference/spec.md TAP8.
+ * the end. The table is put in order when the reader does something. Source: docs/internals/spec.md TAP8.
  */
 import type { RefObject } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'

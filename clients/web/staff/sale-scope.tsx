@@ -1,4 +1,4 @@
-/** Gives a page the reader's permissions in a sale. Source: docs/reference/spec.md TAP10. */
+/** Gives a page the reader's permissions in a sale. Source: docs/internals/spec.md TAP10. */
 import type { ComponentChildren, JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import { DialogHost } from './dialog-host.tsx'

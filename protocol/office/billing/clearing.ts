@@ -1,4 +1,4 @@
-/** The balance of the clearing account over all sales. Source: docs/reference/spec.md BACKUP12. */
+/** The balance of the clearing account over all sales. Source: docs/internals/spec.md BACKUP12. */
 import { z } from 'zod'
 import { formatAmount } from '../../values/amounts.ts'
 import { currency, list } from '../../values/fields.ts'

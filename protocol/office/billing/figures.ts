@@ -1,4 +1,4 @@
-/** Schemas of the figures on a sale's overview and in the list of sales. Source: docs/reference/spec.md FIGURES1 to FIGURES3. */
+/** Schemas of the figures on a sale's overview and in the list of sales. Source: docs/internals/spec.md FIGURES1 to FIGURES3. */
 import { z } from 'zod'
 import { idShape } from '../../ids.ts'
 import { amount, count, instantMs, list, saleId, subjectId } from '../../values/fields.ts'

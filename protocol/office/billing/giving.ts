@@ -1,7 +1,7 @@
 /**
  * Schemas of donations, fund-a-need appeals, fixed-price items and a sale's progress. Amounts are in minor units.
  *
- * Source: docs/reference/billing.md; docs/reference/spec.md GIVE1 to GIVE6.
+ * Source: docs/reference/billing.md; docs/internals/spec.md GIVE1 to GIVE6.
  */
 import { z } from 'zod'
 import { amountMax } from '../../money.ts'

@@ -1,4 +1,4 @@
-/** Requests and responses for linking people and swapping paddles. Source: docs/reference/spec.md COUPLE1 to COUPLE7, GUEST9. */
+/** Requests and responses for linking people and swapping paddles. Source: docs/internals/spec.md COUPLE1 to COUPLE7, GUEST9. */
 import { z } from 'zod'
 import { paddleNumberMax } from '../../limits.ts'
 import { amount, count, integer, list, namedSubject, subjectId } from '../../values/fields.ts'

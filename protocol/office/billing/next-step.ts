@@ -1,6 +1,6 @@
 /**
  * What a winner does next. The server decides it (server/office/billing/own-bill.ts), and messages and pages only put it into words.
- * Source: docs/reference/spec.md PAY1.
+ * Source: docs/internals/spec.md PAY1.
  */
 
 export const nextStepTypes = [

@@ -3,7 +3,7 @@
  *
  * A write-off is the auction house's own affair and releases nobody, so in this view the debt is still due. Code that writes for a
  * payer takes `ForPayer` types, which only `toPayerView` returns. scripts/imports.test.ts lists the files that may do without.
- * Source: docs/reference/spec.md INVOICE20.
+ * Source: docs/internals/spec.md INVOICE20.
  */
 import { addCapped } from '../../money.ts'
 import type { CustomerEntry } from './customers.ts'

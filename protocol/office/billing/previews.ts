@@ -1,4 +1,4 @@
-/** The preview of an act on a person: a swap, a link, a joining of paddles, a block or an undone check-in. Source: docs/reference/spec.md GUEST12. */
+/** The preview of an act on a person: a swap, a link, a joining of paddles, a block or an undone check-in. Source: docs/internals/spec.md GUEST12. */
 import { z } from 'zod'
 import { amount, count, currency, list, saleId, subjectId } from '../../values/fields.ts'
 import { settlementMethods } from './invoice-terms.ts'

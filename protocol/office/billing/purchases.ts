@@ -1,7 +1,7 @@
 /**
  * Responses that list purchases. A purchase says who pays whom, and how much. Amounts are in minor units of its currency.
  *
- * Source: docs/reference/billing.md; docs/reference/spec.md PURCHASE7.
+ * Source: docs/reference/billing.md; docs/internals/spec.md PURCHASE7.
  */
 import { z } from 'zod'
 import {

@@ -2,7 +2,7 @@
  * Requests and responses for changing who buys a lot after it has ended: corrections, second chances, offers and relisting.
  *
  * Amounts are in minor units. A price is the hammer price of all the units in the purchase, without charges.
- * Source: docs/reference/billing.md; docs/reference/spec.md RESALE1 to RESALE9.
+ * Source: docs/reference/billing.md; docs/internals/spec.md RESALE1 to RESALE9.
  */
 import { z } from 'zod'
 import { paddleNumberMax, reasonLengthMax } from '../../limits.ts'

@@ -1,4 +1,4 @@
-/** Signs a subject out on every device, and leaves the sessions that they handed out. Source: docs/reference/spec.md SIGNIN8. */
+/** Signs a subject out on every device, and leaves the sessions that they handed out. Source: docs/internals/spec.md SIGNIN8. */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
 import { problemAnswer } from '../http/answers.ts'

@@ -2,7 +2,7 @@
  * Keeps staff who cannot see a lot's reserve from changing it, and from finding it by trial.
  *
  * Invariant: the decision depends on whether the lot has a reserve, and never on its amount.
- * Source: docs/reference/spec.md PERMIT8.
+ * Source: docs/internals/spec.md PERMIT8.
  */
 import { isEqual } from 'es-toolkit'
 import { LRUCache } from 'lru-cache'

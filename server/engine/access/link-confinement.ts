@@ -2,7 +2,7 @@
  * Confines a token from a clerk's link to its sale, because the clerk may have kept a copy.
  *
  * Each operation declares its scope, in `link`. Streams confine their own events (stream-pages.ts).
- * Source: docs/reference/spec.md PERMIT7.
+ * Source: docs/internals/spec.md PERMIT7.
  */
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import { reaches } from '../auth/link-scope.ts'

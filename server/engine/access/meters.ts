@@ -1,7 +1,7 @@
 /**
  * Meters measure the amounts that a staff act changes, for its audit event. An operation names its meter in `amounts`.
  *
- * Source: docs/reference/spec.md PERMIT9.
+ * Source: docs/internals/spec.md PERMIT9.
  */
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import type { HistoryEntry } from '../../../protocol/office/sale-staff.ts'

@@ -1,7 +1,7 @@
 /**
  * Explains why an auction cannot be read: it does not exist, or its history was removed.
  *
- * Routes report this as a problem, and sockets as an error frame. Source: docs/reference/spec.md ARCHIVE6.
+ * Routes report this as a problem, and sockets as an error frame. Source: docs/internals/spec.md ARCHIVE6.
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { type Cluster, reads } from '../../../state-cluster/engine.ts'

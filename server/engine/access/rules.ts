@@ -2,7 +2,7 @@
  * The parts of the policy that the dispatcher applies, and the engine's own.
  *
  * A guard asks whether the caller holds the operation's permission. A rule is a further condition of one operation, which depends
- * on the request or on the record. A feature supplies its own in a `Policy`. Source: docs/reference/spec.md PERMIT1.
+ * on the request or on the record. A feature supplies its own in a `Policy`. Source: docs/internals/spec.md PERMIT1.
  */
 
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'

@@ -3,7 +3,7 @@
  *
  * A page ends early, with a `next` cursor, before its entries exceed `pageBytesMax`. A client can list only
  * its own bids.
- * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md AUCTION5, LIST1, LIST2, HTTP18.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/internals/spec.md AUCTION5, LIST1, LIST2, HTTP18.
  */
 
 import { detailsOf, thumbnailOf } from '../../../protocol/auctions/lot-details.ts'

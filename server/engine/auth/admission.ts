@@ -3,7 +3,7 @@
  *
  * Requests, sockets and registrations are counted per subject, or per IP address without a token. Anonymous
  * registrations also have a global limit, and bids are counted per bidder. Operators are never limited. A
- * forwarded client address counts only if the proxy is configured as trusted. Source: docs/reference/spec.md
+ * forwarded client address counts only if the proxy is configured as trusted. Source: docs/internals/spec.md
  * RATE.
  */
 import { isIP, isIPv6 } from 'node:net'

@@ -5,7 +5,7 @@
  * before the token arrived, the caller is told when to retry. One fetch runs at a time, with size and time
  * limits. Fetches that bring nothing new are backed off, so that clients cannot make the server flood the
  * provider.
- * Source: docs/reference/spec.md AUTH4, AUTH15; RFC 7517 §5.
+ * Source: docs/internals/spec.md AUTH4, AUTH15; RFC 7517 §5.
  */
 import { readSmallFile } from '../../../lib/runtime/bounded-file.ts'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'

@@ -1,4 +1,4 @@
-/** The limits of a token that came from a clerk's sign-in link. Source: docs/reference/spec.md SIGNIN5, PERMIT7. */
+/** The limits of a token that came from a clerk's sign-in link. Source: docs/internals/spec.md SIGNIN5, PERMIT7. */
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { bookIdOfAuction, bookIdOfRecord } from '../../../state-cluster/engine.ts'
 

@@ -2,7 +2,7 @@
  * This server's copy of the merges of people's records, so that checking a token needs no read.
  *
  * A buyer's token for a merged id counts as a token of the merged person that was issued at the merge.
- * Source: docs/reference/spec.md PERSON4.
+ * Source: docs/internals/spec.md PERSON4.
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { LinkScope } from './link-scope.ts'

@@ -3,7 +3,7 @@
  *
  * The browser keeps state, nonce and verifier between the two steps, so any server can finish a sign-in. Claims come
  * from an ID token whose signature, issuer, audience, expiry and nonce were checked. Only the roles claim may come from
- * the access token instead. Source: OpenID Connect Core §3.1; RFC 7636; docs/reference/spec.md SIGNIN2.
+ * the access token instead. Source: OpenID Connect Core §3.1; RFC 7636; docs/internals/spec.md SIGNIN2.
  */
 import * as client from 'openid-client'
 import type { Logger } from '../../../lib/runtime/logger.ts'

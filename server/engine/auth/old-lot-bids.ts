@@ -4,7 +4,7 @@
  * Every replica may have to read such a lot from disk before it can refuse the bid. The charge follows the response, so
  * it changes no reply, and a flood is soon refused by the server alone.
  *
- * Source: docs/reference/spec.md RATE19.
+ * Source: docs/internals/spec.md RATE19.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Reply } from '../../../state-cluster/engine.ts'

@@ -3,7 +3,7 @@
  *
  * Two external subjects never get the same id, and no id collides with one of the deployment's own subjects.
  * Roles come only from the configured mapping.
- * Source: docs/reference/spec.md AUTH13, AUTH14; RFC 7519 §4.1.2.
+ * Source: docs/internals/spec.md AUTH13, AUTH14; RFC 7519 §4.1.2.
  */
 
 import { createHash } from 'node:crypto'

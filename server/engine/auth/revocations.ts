@@ -2,7 +2,7 @@
  * Keeps this server's list of revoked tokens in step with the replicated state.
  *
  * Revocations cause no feed event, so they are polled several times per second. While the cluster cannot be
- * read, the last list stays in force. Source: docs/reference/spec.md AUTH10, AUTH11.
+ * read, the last list stays in force. Source: docs/internals/spec.md AUTH10, AUTH11.
  */
 
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'

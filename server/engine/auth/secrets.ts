@@ -4,7 +4,7 @@
  *
  * Each file is written under a temporary name and then linked or renamed, so it is either complete or absent.
  * Only its owner can read it (0600). Two processes that start concurrently get the same key.
- * Source: docs/reference/spec.md AUTH1, AUTH8, AUTH16.
+ * Source: docs/internals/spec.md AUTH1, AUTH8, AUTH16.
  */
 import { randomBytes } from 'node:crypto'
 import { link, mkdir, open, readFile, rename, stat, unlink } from 'node:fs/promises'

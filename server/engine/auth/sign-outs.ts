@@ -2,7 +2,7 @@
  * This server's copy of the sign-outs, which end tokens whatever the clock said when they were issued.
  *
  * A token states the newest sign-out that its server knew (`seen`). So one that is dated after a sign-out which it has not seen
- * came from a clock that was ahead. Source: docs/reference/spec.md AUTH10.
+ * came from a clock that was ahead. Source: docs/internals/spec.md AUTH10.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'

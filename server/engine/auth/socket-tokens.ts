@@ -2,7 +2,7 @@
  * Verifies the uncached tokens of new sockets. When a server dies, all its bidders arrive with such tokens.
  *
  * Clients with a bid to send reconnect first, and the others spread out. So the first tokens are verified immediately,
- * and only the crowd behind them waits for the scheduler. Source: docs/reference/spec.md AUTH19.
+ * and only the crowd behind them waits for the scheduler. Source: docs/internals/spec.md AUTH19.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Scheduler, WorkQueue } from '../../../lib/runtime/scheduler.ts'

@@ -3,7 +3,7 @@
  *
  * The signing key comes from the settings, or else from a file in the data folder that is watched for
  * changes. The operator's token in that folder is kept valid for this server. Rejects with `SecretFileError`.
- * Source: docs/reference/spec.md AUTH.
+ * Source: docs/internals/spec.md AUTH.
  */
 import { join } from 'node:path'
 import { followChanges } from '../../../lib/runtime/changes.ts'

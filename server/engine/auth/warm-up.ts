@@ -4,7 +4,7 @@
  *
  * When a server dies, all its clients reconnect together to another server, which may have just started. The
  * first of them must not wait for this work. It has no effect that a client can see.
- * Source: docs/reference/spec.md FLOW12.
+ * Source: docs/internals/spec.md FLOW12.
  */
 
 import type { AuctionId, RequestId, SubjectId } from '../../../protocol/ids.ts'

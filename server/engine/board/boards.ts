@@ -10,7 +10,7 @@
  * The tick also lengthens while other work waits, so the guests who are back do not slow those who are reconnecting.
  *
  * Invariant: a tick is sent only when its board is current, so a client that gets ticks needs no other sign of life.
- * Source: docs/reference/websocket.md, "Boards"; docs/reference/spec.md BOARD.
+ * Source: docs/reference/websocket.md, "Boards"; docs/internals/spec.md BOARD.
  */
 import { clamp } from 'es-toolkit'
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'

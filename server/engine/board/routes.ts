@@ -1,4 +1,4 @@
-/** Serves a whole board in one response, for clients that have no socket. Source: docs/reference/spec.md BOARD6. */
+/** Serves a whole board in one response, for clients that have no socket. Source: docs/internals/spec.md BOARD6. */
 import type { BoardChanges } from '../../../protocol/auctions/board.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { reads } from '../../../state-cluster/engine.ts'

@@ -1,4 +1,4 @@
-/** Keeps the indexes of the sales that guests are browsing. Source: docs/reference/spec.md ROOM1. */
+/** Keeps the indexes of the sales that guests are browsing. Source: docs/internals/spec.md ROOM1. */
 import { LRUCache } from 'lru-cache'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotIdOf, lotOfId } from '../../../protocol/sales/lots.ts'

@@ -1,4 +1,4 @@
-/** Handlers that serve parts of a catalogue from its shared index. Source: docs/reference/spec.md ROOM1, ROOM2. */
+/** Handlers that serve parts of a catalogue from its shared index. Source: docs/internals/spec.md ROOM1, ROOM2. */
 import { gzipSync } from 'node:zlib'
 import { LRUCache } from 'lru-cache'
 import { cardsMax, readLotRanges } from '../../../protocol/auctions/lot-ranges.ts'

@@ -1,4 +1,4 @@
-/** The progress of each section of a sale, for the catalogue's summary. Source: docs/reference/spec.md SECTION8. */
+/** The progress of each section of a sale, for the catalogue's summary. Source: docs/internals/spec.md SECTION8. */
 import type { CardPrices, SectionSummary } from '../../../protocol/sales/browsing.ts'
 import { otherLots } from '../../../protocol/sales/sale-modes.ts'
 import type { SaleView } from '../../../state-cluster/engine.ts'

@@ -5,7 +5,7 @@
  * A successful response shows what the groups hold after the change, and lists any that differ. If some
  * groups may have missed a change, the problem response names them, and retrying the request makes them
  * equal.
- * Source: docs/reference/spec.md HOUSE4 to HOUSE6, HOUSE9.
+ * Source: docs/internals/spec.md HOUSE4 to HOUSE6, HOUSE9.
  */
 
 import { assert } from '../../../lib/runtime/assert.ts'

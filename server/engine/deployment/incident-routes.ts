@@ -1,4 +1,4 @@
-/** HTTP handlers that list, resume and close incidents. Source: docs/reference/spec.md INCIDENT6. */
+/** HTTP handlers that list, resume and close incidents. Source: docs/internals/spec.md INCIDENT6. */
 import type { GroupId } from '../../../protocol/ids.ts'
 import type { IncidentBody, IncidentsBody } from '../../../protocol/operating/incidents.ts'
 import { compact, reads } from '../../../state-cluster/engine.ts'

@@ -1,4 +1,4 @@
-/** Keeps a deployment that a restored copy has replaced from changing anything. Source: docs/reference/spec.md BACKUP11. */
+/** Keeps a deployment that a restored copy has replaced from changing anything. Source: docs/internals/spec.md BACKUP11. */
 import type { Drill } from '../../../lib/runtime/drill.ts'
 import { type Cluster, type ClusterErrorCode, type Command, replyOf } from '../../../state-cluster/engine.ts'
 

@@ -5,7 +5,7 @@
  * follow in an event `note_amounts` with the same request id.
  *
  * An event is committed before the response leaves, so a download never starts unrecorded. It holds ids, amounts and the names of
- * fields only, because the ledger must have no contact details. Source: docs/reference/spec.md PERMIT4, PERMIT9.
+ * fields only, because the ledger must have no contact details. Source: docs/internals/spec.md PERMIT4, PERMIT9.
  */
 import { hash } from 'node:crypto'
 import { snakeCase } from 'es-toolkit'

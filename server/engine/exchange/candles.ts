@@ -3,7 +3,7 @@
  *
  * The first request for a book reads its recent history, and later requests continue from there, so each
  * event is read once. Concurrent requests share one read. A minute whose start was not read is left out.
- * Source: docs/guides/exchange.md, "Market data"; docs/reference/spec.md TRADER5.
+ * Source: docs/guides/exchange.md, "Market data"; docs/internals/spec.md TRADER5.
  */
 import { addTrade, type Candle } from '../../../protocol/exchange/candles.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'

@@ -3,7 +3,7 @@
  *
  * It runs on the event loop, because the thread pool also syncs the log.
  * Invariant: only public lists are compressed, so no secret shares a compression context with text from a request.
- * Source: RFC 9110 §12.5.3; docs/reference/spec.md HTTP33.
+ * Source: RFC 9110 §12.5.3; docs/internals/spec.md HTTP33.
  */
 import { constants, gzipSync } from 'node:zlib'
 import type { OperationId } from '../../../protocol/operations/index.ts'

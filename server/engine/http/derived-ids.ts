@@ -4,7 +4,7 @@
  * The same subject, request id and content give the same auction or buyer id, and no subject can choose an id
  * that belongs to another. Two anonymous clients count as the same subject only if they send the same
  * idempotency key, and either it is random or they share an address.
- * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP3, HTTP4; RFC 9562 §5.4, §5.7.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/internals/spec.md HTTP3, HTTP4; RFC 9562 §5.4, §5.7.
  */
 import { createHash, randomUUID } from 'node:crypto'
 import {

@@ -3,7 +3,7 @@
  * the feature folders, and each feature registers its own (../feature.ts).
  *
  * Every request gets its route's or page's response, or a problem with a stable code. A body is read only up
- * to its size limit. Source: docs/reference/protocol.md, "HTTP"; RFC 9110; docs/reference/spec.md HTTP.
+ * to its size limit. Source: docs/reference/protocol.md, "HTTP"; RFC 9110; docs/internals/spec.md HTTP.
  */
 
 import { groupBy } from 'es-toolkit'

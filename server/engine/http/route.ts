@@ -3,7 +3,7 @@
  *
  * `protocol/operations` defines the paths, methods, roles, parameters and bodies. A handler gets only
  * parameters and bodies that passed their schemas. Source: docs/reference/protocol.md, "HTTP";
- * docs/reference/spec.md HTTP30.
+ * docs/internals/spec.md HTTP30.
  */
 
 import type { Span } from '../../../lib/runtime/traces.ts'

@@ -4,7 +4,7 @@
  * Starting a read costs less than finishing it. So only some reads of a client are in progress, and the others wait
  * here, where they hold no request slot and little memory.
  *
- * Source: docs/reference/spec.md LOAD10.
+ * Source: docs/internals/spec.md LOAD10.
  */
 import { FairQueue } from '../../../lib/runtime/fair-queue.ts'
 import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'

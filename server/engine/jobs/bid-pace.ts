@@ -2,7 +2,7 @@
  * Limits `NEW_BID` notifications to one per second per buyer and auction.
  *
  * The latest one is always sent. It waits out its second only while nothing else is queued for the buyer, so
- * it never delays an outbid or end-of-auction notification. Source: docs/reference/spec.md PUBLISH8.
+ * it never delays an outbid or end-of-auction notification. Source: docs/internals/spec.md PUBLISH8.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 

@@ -7,7 +7,7 @@
  * heartbeat changes no outcome. At most one proposal is in flight.
  *
  * Other servers' lots close only after a heartbeat from this one, so their deadlines are due here too.
- * Source: docs/internals/design.md, "Owners, the monitor, and fencing"; docs/reference/spec.md OWNER and
+ * Source: docs/internals/design.md, "Owners, the monitor, and fencing"; docs/internals/spec.md OWNER and
  * OUTAGE.
  */
 

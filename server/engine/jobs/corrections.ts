@@ -5,7 +5,7 @@
  * would count the sealed and absentee bids. So each server looks the bidders up when it sees a correction. A bidder who is not
  * connected finds `corrected` in its standing.
  *
- * Source: docs/reference/spec.md PROOF5.
+ * Source: docs/internals/spec.md PROOF5.
  */
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'

@@ -6,7 +6,7 @@
  * reply's latency. The estimate uses the recent heartbeat with the lowest latency.
  *
  * Durations and timers use the local clock. So does the time of day until the first heartbeat.
- * Source: docs/reference/spec.md TIME9, OWNER9.
+ * Source: docs/internals/spec.md TIME9, OWNER9.
  */
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
 

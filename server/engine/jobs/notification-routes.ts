@@ -2,7 +2,7 @@
  * Handlers for the push key and for dead letters.
  *
  * Invariant: one visit of the dead letters runs at a time, so two clicks do not deliver a letter twice.
- * Source: docs/reference/spec.md OFFICE4, PUSH1.
+ * Source: docs/internals/spec.md OFFICE4, PUSH1.
  */
 import type { MailRefusals } from '../../../lib/mail/refusal-record.ts'
 import type { MailPause } from '../../../lib/mail/send-queue.ts'

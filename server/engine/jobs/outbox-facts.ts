@@ -2,7 +2,7 @@
  * Reads the auctions and buyers that a page of outbox entries refers to.
  *
  * Each is read once and all are read concurrently, so a page costs a few round trips instead of hundreds.
- * They are read after the entries, so they are never older than the entries. Source: docs/reference/spec.md
+ * They are read after the entries, so they are never older than the entries. Source: docs/internals/spec.md
  * PUBLISH.
  */
 

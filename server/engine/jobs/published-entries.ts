@@ -6,7 +6,7 @@
  * time, while the publisher keeps reading. An entry is acknowledged only after the sink has all its messages.
  * A read that started before the acknowledgement may still return the entry, and it is then not treated as
  * new.
- * Source: docs/reference/spec.md PUBLISH2, PUBLISH6.
+ * Source: docs/internals/spec.md PUBLISH2, PUBLISH6.
  */
 
 import { Backoff } from '../../../lib/runtime/backoff.ts'

@@ -8,7 +8,7 @@
  *
  * Invariant: an entry is published only after the previous one about the same auction. If another server owns
  * that one, the entry is held back until that server has acknowledged it.
- * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md PUBLISH.
+ * Source: docs/internals/design.md, "Notifications"; docs/internals/spec.md PUBLISH.
  */
 
 import { uniqBy } from 'es-toolkit'

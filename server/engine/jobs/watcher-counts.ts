@@ -3,7 +3,7 @@
  *
  * Each server reports its most watched auctions to the cluster, and adds what the others reported to its own count.
  * Invariant: counts are advisory. If the cluster does not answer, the count is that of this server.
- * Source: docs/reference/spec.md PAGE12.
+ * Source: docs/internals/spec.md PAGE12.
  */
 
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'

@@ -2,7 +2,7 @@
  * Collects the events of one id for an audit, page by page. routes.ts adds the proofs.
  *
  * The id is looked up in every kind of stream, so the caller need not say what it identifies. A client that
- * follows `next` gets each event exactly once. Source: docs/reference/spec.md AUDIT1.
+ * follows `next` gets each event exactly once. Source: docs/internals/spec.md AUDIT1.
  */
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'

@@ -1,4 +1,4 @@
-/** Gets signed checkpoints and inclusion proofs for the routes that return them. Source: docs/reference/spec.md LEDGER13. */
+/** Gets signed checkpoints and inclusion proofs for the routes that return them. Source: docs/internals/spec.md LEDGER13. */
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'

@@ -2,7 +2,7 @@
  * HTTP handlers of the ledger: checkpoints, tiles, receipts and audits.
  *
  * Only a bid's own bidder and auditors get its secret parts. An auditor gets maximum bids and the reserve
- * only after the auction has ended. Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER7, LEDGER8,
+ * only after the auction has ended. Source: docs/guides/ledger.md; docs/internals/spec.md LEDGER7, LEDGER8,
  * AUDIT2.
  */
 

@@ -9,7 +9,7 @@
  * A bidder with few bids in flight is judged by a count that leaves out the floods of others.
  *
  * Invariant: the queue has a limited length, however slow the cluster has been.
- * Source: docs/reference/spec.md LOAD1 to LOAD3; CoDel (RFC 8289) for the difference between a burst and a standing queue.
+ * Source: docs/internals/spec.md LOAD1 to LOAD3; CoDel (RFC 8289) for the difference between a burst and a standing queue.
  */
 
 import type { BidWaits } from '../../../lib/runtime/bid-waits.ts'

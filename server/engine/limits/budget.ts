@@ -5,7 +5,7 @@
  * address, or a subject once its token is verified. Exempt holders are not counted, and a holder that holds
  * nothing uses no memory.
  *
- * Source: docs/reference/spec.md RATE13, RATE17.
+ * Source: docs/internals/spec.md RATE13, RATE17.
  */
 import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
 

@@ -7,7 +7,7 @@
  *
  * Nobody is refused while a quarter of the descriptors not used by WebSockets is free. Beyond that, the
  * clients that opened the most connections are refused, and connections are closed after their response.
- * Source: docs/reference/spec.md RATE18.
+ * Source: docs/internals/spec.md RATE18.
  */
 import { readFileSync } from 'node:fs'
 import { KeyedBuckets } from '../../../lib/runtime/token-bucket.ts'

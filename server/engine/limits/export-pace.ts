@@ -4,7 +4,7 @@
  * The baseline is the p99 of bids and orders while no export runs. Exports get a share of wall time, which is halved when the
  * p99 exceeds the baseline and grows slowly otherwise (additive increase, multiplicative decrease).
  * Invariant: a server reads one page at a time, exports always make progress, and an idle server never delays them.
- * Source: docs/reference/spec.md REPORT6.
+ * Source: docs/internals/spec.md REPORT6.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { DutyCycle } from '../../../lib/runtime/duty-cycle.ts'

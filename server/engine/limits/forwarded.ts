@@ -4,7 +4,7 @@
  * Addresses are normalized: no port, brackets, quotes or zone, and IPv4-mapped addresses become IPv4. An entry that is
  * not an address becomes `undefined` and ends the chain of trust. The proxy-addr package is not used, because it skips
  * empty entries and reads neither ports nor `Forwarded`.
- * Source: RFC 7239; RFC 5952; docs/reference/spec.md RATE5, RATE16.
+ * Source: RFC 7239; RFC 5952; docs/internals/spec.md RATE5, RATE16.
  */
 import { isIP, isIPv4, isIPv6 } from 'node:net'
 import { parseAddress } from '../../../lib/runtime/networks.ts'

@@ -9,7 +9,7 @@
  * Most of a read's cost comes after its result: filtering, encoding and sending. So a result waits for its client's
  * turn in the scheduler, and keeps its slots until then.
  *
- * Source: docs/reference/spec.md LOAD6.
+ * Source: docs/internals/spec.md LOAD6.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { FairQueue } from '../../../lib/runtime/fair-queue.ts'

@@ -1,7 +1,7 @@
 /**
  * Counts work in progress, so that a drain can wait for zero.
  *
- * Invariant: each `add` has exactly one `remove`. Source: docs/reference/spec.md FLOW10.
+ * Invariant: each `add` has exactly one `remove`. Source: docs/internals/spec.md FLOW10.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 

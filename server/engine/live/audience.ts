@@ -1,4 +1,4 @@
-/** Decides who shares a live read and how urgent it is, from its operation's declaration. Source: docs/reference/spec.md FRESH3. */
+/** Decides who shares a live read and how urgent it is, from its operation's declaration. Source: docs/internals/spec.md FRESH3. */
 import type { Liveness, Operation } from '../../../protocol/operations/operation.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import type { LaneName } from './run-queue.ts'

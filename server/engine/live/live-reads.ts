@@ -4,7 +4,7 @@
  *   read frame ─► Reader ─► LiveRead ─► dispatcher ─► ReadSender ─► socket
  *
  * Every run goes through the dispatcher, so it passes the read barrier and the permission check like any request.
- * Source: docs/reference/websocket.md, "Live reads"; docs/reference/spec.md FRESH1 to FRESH10.
+ * Source: docs/reference/websocket.md, "Live reads"; docs/internals/spec.md FRESH1 to FRESH10.
  */
 import { liveReadsPerSocketMax } from '../../../protocol/limits.ts'
 import type { ClientFrameOf, FrameId } from '../../../protocol/socket/client-frames.ts'

@@ -1,4 +1,4 @@
-/** How long a changed read waits before it joins the queue. Source: docs/internals/load.md, "Live reads"; docs/reference/spec.md FRESH4, FRESH9. */
+/** How long a changed read waits before it joins the queue. Source: docs/internals/load.md, "Live reads"; docs/internals/spec.md FRESH4, FRESH9. */
 import { clamp } from 'es-toolkit'
 import { type Key, keys } from '../../../state-cluster/engine.ts'
 import type { LiveRead } from './live-read.ts'

@@ -1,6 +1,6 @@
 /**
  * Runs unchanged live reads again, slowly and in turn, to find a change that no key announced. Such a change is a bug in
- * the keys. Its readers get the new response, late. Source: docs/reference/spec.md FRESH11.
+ * the keys. Its readers get the new response, late. Source: docs/internals/spec.md FRESH11.
  */
 import type { LiveRead } from './live-read.ts'
 import type { ReadRegistry } from './read-registry.ts'

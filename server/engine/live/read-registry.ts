@@ -6,7 +6,7 @@
  *                                                    └── a key was touched meanwhile ──┘
  *
  * A guest's reads stay here for a while after the socket has closed. A change then drops them, so an unchanged account
- * resumes without a run. Source: docs/reference/spec.md FRESH2, FRESH6, FRESH11.
+ * resumes without a run. Source: docs/internals/spec.md FRESH2, FRESH6, FRESH11.
  */
 import { clamp } from 'es-toolkit'
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'

@@ -2,7 +2,7 @@
  * Sends the responses of one socket's live reads, no faster than the client takes them.
  *
  * A long body goes in parts, so that a bid's response can pass it. A newer response replaces one that is still waiting.
- * Source: docs/reference/spec.md FRESH5.
+ * Source: docs/internals/spec.md FRESH5.
  */
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { WorkQueue } from '../../../lib/runtime/scheduler.ts'

@@ -4,7 +4,7 @@
  *   job ─► a lane for its urgency ─► a line for its client ─► a few jobs in each of the client's turns
  *
  * Lanes share the time equally, but the others get very little while an urgent one has work. None ever stops.
- * Source: docs/internals/load.md, "Live reads"; docs/reference/spec.md FRESH9, FRESH10, LOAD7.
+ * Source: docs/internals/load.md, "Live reads"; docs/internals/spec.md FRESH9, FRESH10, LOAD7.
  */
 import { mapValues } from 'es-toolkit'
 import type { Clock } from '../../../lib/runtime/clock.ts'

@@ -2,7 +2,7 @@
  * The page behind a shared link. Messengers read its Open Graph tags, and browsers go on to the lot or the sale.
  * All users' text is escaped.
  *
- * Source: The Open Graph protocol; docs/reference/spec.md PAGE1.
+ * Source: The Open Graph protocol; docs/internals/spec.md PAGE1.
  */
 import { reads } from '../../../state-cluster/engine.ts'
 import { firstGroup } from '../access/revoked.ts'

@@ -4,7 +4,7 @@
  *
  * A request path is only a key into a map of the files found at startup, so no path can escape the folder.
  * The Content Security Policy forbids everything that the pages do not need.
- * Source: RFC 9111; CSP Level 3; docs/reference/spec.md HTTP12.
+ * Source: RFC 9111; CSP Level 3; docs/internals/spec.md HTTP12.
  */
 import { createHash } from 'node:crypto'
 import { readdir, readFile } from 'node:fs/promises'

@@ -5,7 +5,7 @@
  * continues from each page's cursor gets every event once, in order within each group. A page reports any
  * events that were removed by age. Only operators and auditors can read other subjects' accounts, the `sales`
  * stream and the audit events.
- * Source: docs/reference/protocol.md, "Streams"; docs/reference/spec.md STREAM4, STREAM5.
+ * Source: docs/reference/protocol.md, "Streams"; docs/internals/spec.md STREAM4, STREAM5.
  */
 
 import { assert } from '../../../lib/runtime/assert.ts'

@@ -3,7 +3,7 @@
  *
  * Values are the responses of HTTP operations, run through the dispatcher, so a topic shows only what its listener could
  * request, and follows whatever the operation reads.
- * Source: docs/reference/spec.md ROOM3, ROOM8.
+ * Source: docs/internals/spec.md ROOM3, ROOM8.
  */
 import type { OperationId } from '../../../protocol/operations/index.ts'
 import { listRoles } from '../../../protocol/operations/operation.ts'

@@ -2,7 +2,7 @@
  * Handles the frames of topics. A topic is a live read whose response is sent as a `pushed` frame.
  *
  * A shared topic is read and encoded once, however many listen. Only the latest value counts, so a new socket needs no
- * cursor. Source: docs/reference/spec.md ROOM3, ROOM4.
+ * cursor. Source: docs/internals/spec.md ROOM3, ROOM4.
  */
 import { topicsPerSocketMax } from '../../../protocol/limits.ts'
 import type { ClientFrameOf } from '../../../protocol/socket/client-frames.ts'

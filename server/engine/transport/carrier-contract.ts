@@ -2,7 +2,7 @@
  * The HTTP contract tests, which run over the network against every implementation of `socket.ts`.
  *
  * Behaviour that only one transport has is in its own tests. WebSockets are in `socket-contract.ts`.
- * Source: docs/reference/spec.md EDGE.
+ * Source: docs/internals/spec.md EDGE.
  */
 import { connect } from 'node:net'
 import { Readable } from 'node:stream'

@@ -4,7 +4,7 @@
  * Its clients mostly do not read, and its handlers make every allowed call on any socket.
  *
  * Invariant: whatever clients send and handlers do, the process keeps running, each opened socket is closed exactly
- * once, and its handlers are not called after that. Source: docs/reference/spec.md EDGE8; RFC 6455.
+ * once, and its handlers are not called after that. Source: docs/internals/spec.md EDGE8; RFC 6455.
  */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'

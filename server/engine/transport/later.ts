@@ -3,7 +3,7 @@
  *
  * uWebSockets.js crashes the process if a socket is closed, or its subscriptions change, inside some of its
  * callbacks. Deferred work runs in order from `setImmediate`, and work that throws does not stop the rest.
- * Source: docs/reference/spec.md EDGE8.
+ * Source: docs/internals/spec.md EDGE8.
  */
 export class Later {
   readonly #fault: (error: unknown, where: string) => void

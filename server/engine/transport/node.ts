@@ -7,7 +7,7 @@
  *
  * Invariant: the process keeps running if a handler throws, rejects, responds late or responds to a client
  * that is gone. A request has at most `headerBytesMax` of headers.
- * Source: docs/reference/spec.md EDGE; RFC 9112.
+ * Source: docs/internals/spec.md EDGE; RFC 9112.
  */
 import { createServer, type IncomingMessage, type Server, ServerResponse } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'

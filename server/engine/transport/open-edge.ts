@@ -3,7 +3,7 @@
  * `ws`.
  *
  * Using the slower transport always logs a warning. A transport that was chosen explicitly never falls back.
- * Source: docs/reference/spec.md EDGE1.
+ * Source: docs/internals/spec.md EDGE1.
  */
 import { openNodeEdge } from './node.ts'
 import type { Edge, EdgeHandlers, EdgeOptions } from './socket.ts'

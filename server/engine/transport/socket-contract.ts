@@ -2,7 +2,7 @@
  * The WebSocket contract tests, which run over the network against every implementation of `socket.ts`.
  *
  * Behaviour that only one transport has is in its own tests. HTTP is in `carrier-contract.ts`.
- * Source: docs/reference/spec.md EDGE; RFC 6455.
+ * Source: docs/internals/spec.md EDGE; RFC 6455.
  */
 import { describe, expect, test } from 'vitest'
 import { frameOf, opcodes, RawClient } from '../../../tests/support/raw-client.ts'

@@ -7,7 +7,7 @@
  * - A handler may throw or reject. The transport responds in its place and keeps running.
  * - A handler's operations on sockets never run inside a native callback in which they are unsafe.
  *
- * Source: docs/reference/spec.md EDGE.
+ * Source: docs/internals/spec.md EDGE.
  */
 import type { Readable } from 'node:stream'
 import type { Clock } from '../../../lib/runtime/clock.ts'

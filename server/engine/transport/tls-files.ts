@@ -3,7 +3,7 @@
  * transport.
  *
  * `server.ts` decides when to reload them.
- * Source: docs/reference/spec.md TLS1, TLS2.
+ * Source: docs/internals/spec.md TLS1, TLS2.
  */
 import { readSmallFile } from '../../../lib/runtime/bounded-file.ts'
 import { checkCertificates } from '../../../lib/runtime/certificates.ts'

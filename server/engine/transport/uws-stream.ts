@@ -2,7 +2,7 @@
  * Sends a stream as a chunked response of uWebSockets.js, as fast as its client reads.
  *
  * The library's defaults break downloads on slow lines in two ways, which `pieceBytesMax` and `renewMs` explain.
- * Source: docs/reference/spec.md EDGE23.
+ * Source: docs/internals/spec.md EDGE23.
  */
 import { pipeline, type Readable, Writable } from 'node:stream'
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'

@@ -12,7 +12,7 @@
  * iteration as its request, because version 20.51 sometimes drops one that is opened later, taking it for an
  * HTTP connection.
  *
- * Source: docs/reference/spec.md EDGE; the documentation of uWebSockets.js.
+ * Source: docs/internals/spec.md EDGE; the documentation of uWebSockets.js.
  */
 import { STATUS_CODES } from 'node:http'
 import { createRequire } from 'node:module'

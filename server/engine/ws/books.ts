@@ -11,7 +11,7 @@
  *
  * Invariant: a socket that has read everything has the same levels as this server. A slow socket gets the
  * latest levels in place of the updates that it missed.
- * Source: docs/guides/exchange.md, "Market data"; docs/reference/spec.md TRADER4, FLOW14.
+ * Source: docs/guides/exchange.md, "Market data"; docs/internals/spec.md TRADER4, FLOW14.
  */
 import { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { BookEvent, Levels, Side } from '../../../protocol/exchange/exchange.ts'

@@ -1,7 +1,7 @@
 /**
  * Thins out the lot events of a sale's stream for followers that asked for `brief`.
  *
- * When 3,000 lots close together, 5,000 phones must not each get 3,000 events. Source: docs/reference/spec.md ROOM5.
+ * When 3,000 lots close together, 5,000 phones must not each get 3,000 events. Source: docs/internals/spec.md ROOM5.
  */
 import { TokenBucket } from '../../../lib/runtime/token-bucket.ts'
 import type { StreamEvent } from '../../../state-cluster/engine.ts'

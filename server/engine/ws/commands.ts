@@ -5,7 +5,7 @@
  * outcome by its index. bids.ts and orders.ts build the responses.
  *
  * Invariant: every command gets exactly one response, even if another command fails.
- * Source: docs/reference/websocket.md; docs/reference/spec.md LINK15.
+ * Source: docs/reference/websocket.md; docs/internals/spec.md LINK15.
  */
 
 import type { ClientFrame } from '../../../protocol/socket/client-frames.ts'

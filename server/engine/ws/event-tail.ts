@@ -4,7 +4,7 @@
  * It lets clients that reconnect from another server resume without a read.
  *
  * Invariant: the events after `base` have no gap, and neither the feed nor a read has given a newer one.
- * Source: docs/reference/spec.md FLOW12.
+ * Source: docs/internals/spec.md FLOW12.
  *
  *   base ── event ── event ── … ── newest        at most `eventsMax` events; the oldest becomes the base
  */

@@ -7,7 +7,7 @@
  *
  * Invariant: after its snapshot or resume point, a subscription gets every public event once, in order of
  * `seq`. A `resync` frame replaces the events that a slow reader misses.
- * Source: docs/reference/protocol.md, "WebSocket"; docs/reference/spec.md FLOW.
+ * Source: docs/reference/protocol.md, "WebSocket"; docs/internals/spec.md FLOW.
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'

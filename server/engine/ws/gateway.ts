@@ -5,7 +5,7 @@
  *
  * Invariant: every message is size-checked, counted and decoded before it is acted on. The server closes a
  * session only with a close code that the protocol defines.
- * Source: docs/reference/websocket.md; RFC 6455; docs/reference/spec.md RATE, FLOW, AUTH.
+ * Source: docs/reference/websocket.md; RFC 6455; docs/internals/spec.md RATE, FLOW, AUTH.
  */
 import { randomBytes } from 'node:crypto'
 import { isEqual } from 'es-toolkit'

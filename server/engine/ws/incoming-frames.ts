@@ -3,7 +3,7 @@
  * wait, and decodes it.
  *
  * Invariant: a signed-in bidder's bid never waits for the scheduler.
- * Source: docs/internals/load.md; docs/reference/spec.md RATE, FLOW.
+ * Source: docs/internals/load.md; docs/internals/spec.md RATE, FLOW.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Scheduler } from '../../../lib/runtime/scheduler.ts'

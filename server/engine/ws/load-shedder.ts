@@ -8,7 +8,7 @@
  *
  * Invariant: a rejected frame is not proposed. A client that waits for its responses is never closed, and
  * neither is a single flooding client, which its socket's rate limit already restrains.
- * Source: docs/reference/spec.md LOAD1, LOAD4.
+ * Source: docs/internals/spec.md LOAD1, LOAD4.
  */
 
 import { TokenBucket } from '../../../lib/runtime/token-bucket.ts'

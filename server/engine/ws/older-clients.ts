@@ -5,7 +5,7 @@
  * event, see a gap, and request the same event again for ever. So each edit is followed by a `resync` to its own `seq`. A client
  * that applied the edit has missed nothing and ignores that frame. An older client subscribes again and gets a snapshot.
  *
- * Source: docs/reference/spec.md EDIT9.
+ * Source: docs/internals/spec.md EDIT9.
  */
 import { type EncodedFrame, encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import type { PublicEvent } from '../../../state-cluster/engine.ts'

@@ -4,7 +4,7 @@
  * Invariant: the trader is always the token's subject, never a field of the frame. Orders of a trading
  * session that a socket opened are cancelled when the socket closes, by this server or, if it dies, by the
  * state machine.
- * Source: docs/guides/exchange.md; docs/reference/spec.md ORDER5, ORDER6.
+ * Source: docs/guides/exchange.md; docs/internals/spec.md ORDER5, ORDER6.
  */
 
 import { InvariantError } from '../../../lib/runtime/assert.ts'

@@ -4,7 +4,7 @@
  * A client resumes all its lots together, so the requests that a session makes in one task share one
  * read for each group. A lot that the shared read cannot answer is read on its own.
  *
- * Source: docs/reference/spec.md FLOW12, SESSION13.
+ * Source: docs/internals/spec.md FLOW12, SESSION13.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'

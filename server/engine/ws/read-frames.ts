@@ -2,7 +2,7 @@
  * Responds to `read` frames with the routes of the HTTP API, so that both have the same permissions and limits.
  *
  * A version is a hash of the response. It needs no record of changes, and holds on any server and after a restore.
- * Source: docs/reference/websocket.md, "Batches and reads"; docs/reference/spec.md ROOM10.
+ * Source: docs/reference/websocket.md, "Batches and reads"; docs/internals/spec.md ROOM10.
  */
 import { hash } from 'node:crypto'
 import { staleHeader } from '../../../protocol/http/consistency.ts'

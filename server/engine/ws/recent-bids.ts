@@ -1,7 +1,7 @@
 /**
  * Keeps the latest events of the lots that guests open, so that a snapshot can bring the recent bids without a read.
  *
- * Invariant: a lot's events have no gap. Source: docs/reference/spec.md BOARD5.
+ * Invariant: a lot's events have no gap. Source: docs/internals/spec.md BOARD5.
  */
 import { LRUCache } from 'lru-cache'
 import type { RecentActivity } from '../../../protocol/auctions/bid-entry.ts'

@@ -3,7 +3,7 @@
  *
  * In a busy group the feed has moved on by the time a page arrives, so without this buffer a follower would
  * never catch up. Nothing is buffered while nobody is catching up.
- * Source: docs/reference/spec.md STREAM7.
+ * Source: docs/internals/spec.md STREAM7.
  */
 import type { GroupId } from '../../../protocol/ids.ts'
 import type { FeedBatch } from '../../../state-cluster/engine.ts'

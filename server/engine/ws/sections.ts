@@ -7,7 +7,7 @@
  *
  * Invariant: sharding does not reorder a socket's frames, because its section is flushed ("released") before
  * anything else is sent to it, unless the socket is being closed.
- * Source: docs/reference/spec.md FLOW13.
+ * Source: docs/internals/spec.md FLOW13.
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
 

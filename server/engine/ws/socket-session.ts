@@ -6,7 +6,7 @@
  * Invariant: responses and private frames are sent in order, and none is dropped. They are queued here while
  * the client does not read; beyond `queuedBytesMax` the session is closed with 4413. The frames of one
  * event-loop iteration are sent in one system call.
- * Source: docs/reference/websocket.md; docs/reference/spec.md FLOW.
+ * Source: docs/reference/websocket.md; docs/internals/spec.md FLOW.
  */
 
 import type { TokenBucket } from '../../../lib/runtime/token-bucket.ts'

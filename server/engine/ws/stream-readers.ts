@@ -9,7 +9,7 @@
  *
  * Invariant: a follower gets every event after its cursor once, and each group's events in order. It becomes
  * live only when its last page plus recent-feed.ts reach the feed's current position.
- * Source: docs/reference/protocol.md, "Streams"; docs/reference/spec.md STREAM5, STREAM7, FLOW14.
+ * Source: docs/reference/protocol.md, "Streams"; docs/internals/spec.md STREAM5, STREAM7, FLOW14.
  */
 
 import type { GroupId } from '../../../protocol/ids.ts'

@@ -4,7 +4,7 @@
  * Anonymous clients decide how many sockets follow a stream, watch a book or listen to a topic, and bids must not
  * wait for that work. Auction events use sections.ts instead.
  *
- * Source: docs/reference/spec.md FLOW14.
+ * Source: docs/internals/spec.md FLOW14.
  */
 
 /** Yields the cost of each step, in frames. A clock would miss most of it, because frames are written afterwards. */

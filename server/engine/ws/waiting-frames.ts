@@ -5,7 +5,7 @@
  * to close its socket.
  *
  * Invariant: a socket's frames keep their order, and a client's sockets are served round-robin.
- * Source: docs/reference/spec.md LOAD7.
+ * Source: docs/internals/spec.md LOAD7.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { FairQueue } from '../../../lib/runtime/fair-queue.ts'

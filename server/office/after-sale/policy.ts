@@ -1,4 +1,4 @@
-/** Only its seller and operators mark an order. It does not exist for anybody else but its buyer. Source: docs/reference/spec.md AFTER11. */
+/** Only its seller and operators mark an order. It does not exist for anybody else but its buyer. Source: docs/internals/spec.md AFTER11. */
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { may } from '../../engine/access/policy.ts'
 import { refuseStaff, type Verdict } from '../../engine/access/rules.ts'

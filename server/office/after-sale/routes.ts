@@ -3,7 +3,7 @@
  *
  * These routes show orders, and let staff mark steps that have no provider and retry parked orders. An order
  * is visible to its buyer, its seller and operators. To anyone else it does not exist.
- * Source: docs/guides/after-sale.md; docs/reference/spec.md AFTER11.
+ * Source: docs/guides/after-sale.md; docs/internals/spec.md AFTER11.
  */
 
 import type {

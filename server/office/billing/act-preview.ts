@@ -1,4 +1,4 @@
-/** Turns the state's preview of an act on a person into a response, as far as the caller may see it. Source: docs/reference/spec.md GUEST12. */
+/** Turns the state's preview of an act on a person into a response, as far as the caller may see it. Source: docs/internals/spec.md GUEST12. */
 import { sumBy } from 'es-toolkit'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { amountMax } from '../../../protocol/money.ts'

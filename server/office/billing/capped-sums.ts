@@ -1,4 +1,4 @@
-/** A sum stops at the largest amount, so that one absurd price cannot make a whole list fail. Source: docs/reference/spec.md GUEST5. */
+/** A sum stops at the largest amount, so that one absurd price cannot make a whole list fail. Source: docs/internals/spec.md GUEST5. */
 import { clamp } from 'es-toolkit'
 import { amountMax } from '../../../protocol/money.ts'
 

@@ -3,7 +3,7 @@
  *
  * Operators and bookkeepers see all, and an independent seller sees their own. Invited staff share the auction house's register, but
  * see only the consignors whom they entered, and those in the sales for which somebody gave them the statements.
- * Source: docs/reference/spec.md PERMIT8.
+ * Source: docs/internals/spec.md PERMIT8.
  */
 
 import { readPages } from '../../../lib/runtime/read-pages.ts'

@@ -1,4 +1,4 @@
-/** Lists the deposits that are due back, and records their refund. Source: docs/reference/spec.md INVOICE23. */
+/** Lists the deposits that are due back, and records their refund. Source: docs/internals/spec.md INVOICE23. */
 import { groupBy } from 'es-toolkit'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { DueDeposits } from '../../../protocol/office/billing/deposits.ts'

@@ -2,7 +2,7 @@
  * Decides who is the cashier of a single item, which has no staff of its own.
  *
  * Whoever takes a guest's payments in a sale also takes them for the single items that the guest has bought from the same seller.
- * The job covers that guest's records only. Source: docs/reference/spec.md CUSTOMER11.
+ * The job covers that guest's records only. Source: docs/internals/spec.md CUSTOMER11.
  */
 
 import { memoize } from 'es-toolkit'

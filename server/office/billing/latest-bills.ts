@@ -2,7 +2,7 @@
  * Chooses a guest's latest settled bills, from books that are opened in the order of their last change.
  *
  * Work on other people's lots brings an old sale to the front of that order, so a bill is dated by the guest's own invoices
- * and payments. Source: docs/reference/spec.md PAST1.
+ * and payments. Source: docs/internals/spec.md PAST1.
  */
 import { sortBy } from 'es-toolkit'
 import type { BillBody } from '../../../protocol/office/door.ts'

@@ -1,4 +1,4 @@
-/** Sends new invoices by e-mail. Source: docs/reference/spec.md INVOICE17. */
+/** Sends new invoices by e-mail. Source: docs/internals/spec.md INVOICE17. */
 import type { ServerId, SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, payersPerIssue, type Rejected, reads } from '../../../state-cluster/index.ts'
 import { readUnlessUnsupported } from '../../engine/access/features.ts'

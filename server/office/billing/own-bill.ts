@@ -1,4 +1,4 @@
-/** Reads a guest's one total in a sale or for a single item, and decides what they do next. Source: docs/reference/spec.md GUEST6, PAY1. */
+/** Reads a guest's one total in a sale or for a single item, and decides what they do next. Source: docs/internals/spec.md GUEST6, PAY1. */
 
 import { sumBy } from 'es-toolkit'
 import { findChargeFault } from '../../../lib/stripe/amounts.ts'

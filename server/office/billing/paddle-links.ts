@@ -1,4 +1,4 @@
-/** Links people in a sale, undoes that, and joins the paddles of one person. Source: docs/reference/spec.md COUPLE1 to COUPLE7. */
+/** Links people in a sale, undoes that, and joins the paddles of one person. Source: docs/internals/spec.md COUPLE1 to COUPLE7. */
 
 import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import type { LinkBody } from '../../../protocol/office/billing/links.ts'

@@ -1,4 +1,4 @@
-/** Swaps the paddles of two guests, and previews what could move with them. Source: docs/reference/spec.md GUEST9. */
+/** Swaps the paddles of two guests, and previews what could move with them. Source: docs/internals/spec.md GUEST9. */
 
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SwapBody } from '../../../protocol/office/billing/links.ts'

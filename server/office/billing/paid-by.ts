@@ -1,4 +1,4 @@
-/** Names the people whose money is on another person's invoice, and limits what they see of it. Source: docs/reference/spec.md COUPLE8. */
+/** Names the people whose money is on another person's invoice, and limits what they see of it. Source: docs/internals/spec.md COUPLE8. */
 import { chunk, omit } from 'es-toolkit'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { FundBody, InvoiceBody } from '../../../protocol/office/billing/invoices.ts'

@@ -11,7 +11,7 @@
  *
  * Refunds work in the same way, from `beginRefund`. Every function can be called again with the same arguments. Each rejects with
  * `ClusterError` if the cluster cannot decide now, and with `CardsOffError` until an upgraded deployment has the feature on.
- * Source: docs/reference/spec.md CARD1 to CARD9.
+ * Source: docs/internals/spec.md CARD1 to CARD9.
  */
 
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'

@@ -2,7 +2,7 @@
  * HTTP handlers that list the purchases of a sale, an auction or a person.
  *
  * Until the books are ready, a sale's purchases are worked out from its lots, as earlier releases did.
- * Source: docs/reference/billing.md; docs/reference/spec.md PURCHASE7.
+ * Source: docs/reference/billing.md; docs/internals/spec.md PURCHASE7.
  */
 
 import { omit } from 'es-toolkit'

@@ -1,4 +1,4 @@
-/** Writes the part of a push message that only the office knows. Source: docs/reference/spec.md PUSH3. */
+/** Writes the part of a push message that only the office knows. Source: docs/internals/spec.md PUSH3. */
 
 import type { NotificationData, PushNote } from '../../../protocol/auctions/notifications.ts'
 import { summariseNextStep } from '../../../protocol/office/billing/next-step.ts'

@@ -2,7 +2,7 @@
  * HTTP handlers for corrections, second chances, offers and relisting.
  *
  * Only a book's staff and the person to whom an offer was made can see it.
- * Source: docs/reference/billing.md; docs/reference/spec.md RESALE1 to RESALE9.
+ * Source: docs/reference/billing.md; docs/internals/spec.md RESALE1 to RESALE9.
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'

@@ -1,7 +1,7 @@
 /**
  * Proposes corrections, offers and relistings. The HTTP routes call these functions, and so can a background job.
  *
- * Source: docs/reference/spec.md RESALE4 to RESALE8.
+ * Source: docs/internals/spec.md RESALE4 to RESALE8.
  */
 
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'

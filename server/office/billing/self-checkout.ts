@@ -1,4 +1,4 @@
-/** HTTP handlers with which guests read their own total and have it invoiced. Source: docs/reference/spec.md GUEST6, GUEST7. */
+/** HTTP handlers with which guests read their own total and have it invoiced. Source: docs/internals/spec.md GUEST6, GUEST7. */
 
 import { maxBy, sortBy, uniqBy } from 'es-toolkit'
 import type { Clock } from '../../../lib/runtime/clock.ts'

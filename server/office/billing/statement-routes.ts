@@ -1,7 +1,7 @@
 /**
  * HTTP handlers of consignors' statements: expenses, payouts, settlement and proofs.
  *
- * Source: docs/reference/billing.md, "Consignors"; docs/reference/spec.md CONSIGN4 to CONSIGN7.
+ * Source: docs/reference/billing.md, "Consignors"; docs/internals/spec.md CONSIGN4 to CONSIGN7.
  */
 
 import { randomBytes } from 'node:crypto'

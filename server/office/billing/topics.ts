@@ -1,4 +1,4 @@
-/** The topics of accounts, invoices and giving. Source: docs/reference/spec.md ROOM8. */
+/** The topics of accounts, invoices and giving. Source: docs/internals/spec.md ROOM8. */
 import { createHash } from 'node:crypto'
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
 import type { ProgressBody } from '../../../protocol/office/billing/giving.ts'

@@ -1,7 +1,7 @@
 /**
  * The one answer to "is this record in use?", and to who may then link it, readdress it or sign somebody in to it.
  *
- * Nothing in a practice sale counts for a real person. Source: docs/reference/spec.md RECORD1, RECORD2.
+ * Nothing in a practice sale counts for a real person. Source: docs/internals/spec.md RECORD1, RECORD2.
  */
 
 import { uniqBy } from 'es-toolkit'

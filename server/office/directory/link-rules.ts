@@ -1,4 +1,4 @@
-/** Who may link and unlink people, and why a link was refused. Source: docs/reference/spec.md COUPLE7, RECORD2. */
+/** Who may link and unlink people, and why a link was refused. Source: docs/internals/spec.md COUPLE7, RECORD2. */
 
 import { problems } from '../../../protocol/http/problems.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'

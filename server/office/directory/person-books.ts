@@ -1,7 +1,7 @@
 /**
  * Chooses among a person's books before any is opened. A regular has hundreds, and opening one reads a whole sale from disk.
  *
- * Source: docs/reference/spec.md PAST1, PAST2.
+ * Source: docs/internals/spec.md PAST1, PAST2.
  */
 import { readPages } from '../../../lib/runtime/read-pages.ts'
 import type { GroupId, SaleId, SubjectId } from '../../../protocol/ids.ts'

@@ -2,7 +2,7 @@
  * Resolves an id to its person. A merge rewrites no stored id, so a person's records can be under several.
  *
  * Linked people stay different people. The state machine resolves them to a `BillingParty`, within one sale.
- * Source: docs/reference/spec.md PERSON4.
+ * Source: docs/internals/spec.md PERSON4.
  */
 import { chunk } from 'es-toolkit'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'

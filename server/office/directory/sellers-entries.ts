@@ -2,7 +2,7 @@
  * An independent seller can enter any name with any address. Until the owner of that address has chosen the record, nothing
  * else may be joined to it or saved in it, because the seller would read that.
  *
- * Source: docs/reference/spec.md RECORD4.
+ * Source: docs/internals/spec.md RECORD4.
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'

@@ -1,4 +1,4 @@
-/** Decides who may get the e-mail of a practice sale. Source: docs/reference/spec.md COPY3. */
+/** Decides who may get the e-mail of a practice sale. Source: docs/internals/spec.md COPY3. */
 import type { SaleId } from '../../../protocol/ids.ts'
 import { findPracticeSale, findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'

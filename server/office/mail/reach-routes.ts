@@ -1,4 +1,4 @@
-/** Handlers that tell a bidder how to get alerts, and staff who gets none. Source: docs/reference/spec.md REACH2, REACH3. */
+/** Handlers that tell a bidder how to get alerts, and staff who gets none. Source: docs/internals/spec.md REACH2, REACH3. */
 
 import { memoize, orderBy, uniqBy } from 'es-toolkit'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'

@@ -1,7 +1,7 @@
 /**
  * Decides how a person can be reached. The bidder's prompt, the staff's lists and the reports of mailings all ask here.
  *
- * Source: docs/reference/spec.md REACH1.
+ * Source: docs/internals/spec.md REACH1.
  */
 
 import { chunk } from 'es-toolkit'

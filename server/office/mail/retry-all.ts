@@ -1,6 +1,6 @@
 /**
  * Retries every e-mail that was given up, in the background. A dead letter stays until it is sent or requeued, so a
- * restart in between loses nothing. Source: docs/reference/spec.md OFFICE4.
+ * restart in between loses nothing. Source: docs/internals/spec.md OFFICE4.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'

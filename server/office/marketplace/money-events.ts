@@ -1,7 +1,7 @@
 /**
  * Turns the events of all books into the stream that a site reads, or gets by webhook. They hold ids and amounts only.
  *
- * Source: docs/reference/spec.md SELLER3.
+ * Source: docs/internals/spec.md SELLER3.
  */
 
 import type { GroupId, SubjectId } from '../../../protocol/ids.ts'

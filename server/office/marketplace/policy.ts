@@ -1,4 +1,4 @@
-/** Keeps a marketplace's sellers away from the platform's money. Source: docs/reference/spec.md SELLER6. */
+/** Keeps a marketplace's sellers away from the platform's money. Source: docs/internals/spec.md SELLER6. */
 
 import { isEqual } from 'es-toolkit'
 import { type AuctionId, isId } from '../../../protocol/ids.ts'

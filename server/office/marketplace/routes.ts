@@ -1,4 +1,4 @@
-/** HTTP handlers of a marketplace. Source: docs/reference/spec.md SELLER1 to SELLER4. */
+/** HTTP handlers of a marketplace. Source: docs/internals/spec.md SELLER1 to SELLER4. */
 import { xor } from 'es-toolkit'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'

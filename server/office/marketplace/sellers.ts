@@ -1,4 +1,4 @@
-/** Keeps the platform fee and the independent sellers in the register of consignors. Source: docs/reference/spec.md SELLER1. */
+/** Keeps the platform fee and the independent sellers in the register of consignors. Source: docs/internals/spec.md SELLER1. */
 
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { Commission } from '../../../protocol/office/billing/consignors.ts'

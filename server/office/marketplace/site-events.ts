@@ -1,7 +1,7 @@
 /**
  * Reads the money events and lot events that a site's webhook asks for, merged in the order of their Raft group.
  *
- * Source: docs/reference/spec.md SELLER4, SELLER7.
+ * Source: docs/internals/spec.md SELLER4, SELLER7.
  */
 import { xor } from 'es-toolkit'
 import type { GroupId } from '../../../protocol/ids.ts'

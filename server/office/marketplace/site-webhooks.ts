@@ -2,7 +2,7 @@
  * Posts events to the site's webhooks, in order and at least once.
  *
  * The history is the queue, so a receiver can be down for any length of time. Every server runs this job, and takes a lease on a
- * webhook before it posts. Source: docs/reference/spec.md SELLER4.
+ * webhook before it posts. Source: docs/internals/spec.md SELLER4.
  */
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { Drill } from '../../../lib/runtime/drill.ts'

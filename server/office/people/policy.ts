@@ -2,7 +2,7 @@
  * Who may see a person's record, change it, or sign that person in.
  *
  * The address in a record is a key to the account. So a seller changes only a person whom that seller added, who has never
- * signed in with a code, and who takes part in no other seller's sale. Source: docs/reference/spec.md PERMIT7, GUEST1.
+ * signed in with a code, and who takes part in no other seller's sale. Source: docs/internals/spec.md PERMIT7, GUEST1.
  */
 
 import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'

@@ -3,7 +3,7 @@
  *
  * The folder may share a disk with the log, so it has a quota and leaves space free. Servers that share a folder each count
  * what they found at their first upload, plus their own.
- * Invariant: a file appears whole or not at all. Source: docs/reference/spec.md PICTURE3.
+ * Invariant: a file appears whole or not at all. Source: docs/internals/spec.md PICTURE3.
  */
 
 import { randomUUID } from 'node:crypto'

@@ -4,7 +4,7 @@
  *     <128 bits of SHA-256, hex>-<length in bytes>.<jpg|png|webp>
  *
  * The length lets a server budget a download before it reads the file. SVG is refused because it can carry scripts.
- * Invariant: name and media type come from the bytes, never from the uploader. Source: docs/reference/spec.md PICTURE1, PICTURE2.
+ * Invariant: name and media type come from the bytes, never from the uploader. Source: docs/internals/spec.md PICTURE1, PICTURE2.
  */
 import { createHash } from 'node:crypto'
 import { imageSideMax, pictureBytesMax, picturePixelsMax } from '../../../protocol/limits.ts'

@@ -1,7 +1,7 @@
 /**
  * Turns an upload into the file that is published: without its metadata, and small enough to store.
  *
- * Source: docs/reference/spec.md PICTURE2, PICTURE6.
+ * Source: docs/internals/spec.md PICTURE2, PICTURE6.
  */
 import pLimit from 'p-limit'
 import { removeMetadata } from '../../../lib/photos/metadata.ts'

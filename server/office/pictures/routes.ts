@@ -2,7 +2,7 @@
  * Handlers that upload, serve and delete pictures.
  *
  * Invariant: an original counts against the byte budgets of its reader before the file is read, and a browser never treats it as
- * anything but an image. Source: docs/reference/spec.md PICTURE1 to PICTURE4.
+ * anything but an image. Source: docs/internals/spec.md PICTURE1 to PICTURE4.
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'

@@ -3,7 +3,7 @@
  *
  * The bucket stays private: servers check uploads and serve downloads, so pages contact no other host. Region and credentials
  * come from the AWS SDK's own variables.
- * Invariant: every call ends within `timeoutMs`. Source: docs/reference/spec.md PICTURE4.
+ * Invariant: every call ends within `timeoutMs`. Source: docs/internals/spec.md PICTURE4.
  */
 import { createS3Client, parseS3Location, unlessMissing } from '../../../lib/runtime/s3.ts'
 import type { PictureFile, PictureStore } from './picture.ts'

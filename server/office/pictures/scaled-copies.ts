@@ -1,7 +1,7 @@
 /**
  * Scales uploaded pictures to WebP when they are first requested, and keeps the copies beside the originals.
  *
- * An original never changes, so its address and the ledger's hashes stay valid. Source: docs/reference/spec.md PICTURE5.
+ * An original never changes, so its address and the ledger's hashes stay valid. Source: docs/internals/spec.md PICTURE5.
  */
 import { LRUCache } from 'lru-cache'
 import pLimit from 'p-limit'

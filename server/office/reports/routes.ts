@@ -3,7 +3,7 @@
  *
  * An export reads one group after the other. Its cursor is `GROUP`, or `GROUP.TIMELINE.HEAD.FLOOR.POSITION.KEY`.
  * Invariant: a cursor is valid at every server, and an export sees everything that was committed before it began.
- * Source: docs/reference/spec.md REPORT5, LOG7.
+ * Source: docs/internals/spec.md REPORT5, LOG7.
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'

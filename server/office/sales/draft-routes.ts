@@ -2,7 +2,7 @@
  * The handlers that edit and publish a sale, and show the full terms of lots to the staff.
  *
  * Invariant: a reserve goes only to the seller, managers and operators, and private fields only to the staff.
- * Source: docs/reference/protocol.md, "Drafts"; docs/reference/spec.md DRAFT1 to DRAFT6.
+ * Source: docs/reference/protocol.md, "Drafts"; docs/internals/spec.md DRAFT1 to DRAFT6.
  */
 
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'

@@ -1,4 +1,4 @@
-/** The handlers for a sale's announcement and projector. Source: docs/reference/spec.md EVENING1 to EVENING3. */
+/** The handlers for a sale's announcement and projector. Source: docs/internals/spec.md EVENING1 to EVENING3. */
 
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { EveningBody } from '../../../protocol/office/evening.ts'

@@ -1,4 +1,4 @@
-/** Serves everything public that a sale's page shows first, in one response. Source: docs/reference/spec.md ROOM11. */
+/** Serves everything public that a sale's page shows first, in one response. Source: docs/internals/spec.md ROOM11. */
 import { hash } from 'node:crypto'
 import { gzipSync } from 'node:zlib'
 import { LRUCache } from 'lru-cache'

@@ -1,7 +1,7 @@
 /**
  * GET /sales/:id/history: a sale's part of the audit log, with the names that the log itself must not contain.
  *
- * Source: docs/reference/spec.md PERMIT9.
+ * Source: docs/internals/spec.md PERMIT9.
  */
 
 import { isUndefined, omitBy, uniq } from 'es-toolkit'

@@ -1,7 +1,7 @@
 /**
  * HTTP handlers for the desk's view of a lot, and for written bids. auctions/routes.ts has the commands that end a lot.
  *
- * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md LIVE8, LIVE10.
+ * Source: docs/reference/protocol.md, "Sales"; docs/internals/spec.md LIVE8, LIVE10.
  */
 
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'

@@ -1,7 +1,7 @@
 /**
  * Works out a sale's new date in its time zone, so that the state machine receives only numbers.
  *
- * Source: docs/reference/spec.md DATE1, DATE5.
+ * Source: docs/internals/spec.md DATE1, DATE5.
  */
 
 import { readPages } from '../../../lib/runtime/read-pages.ts'

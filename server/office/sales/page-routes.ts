@@ -1,7 +1,7 @@
 /**
  * Read-only handlers for the web pages: link previews, servers.
  *
- * Source: docs/reference/spec.md PAGE1, PAGE2.
+ * Source: docs/internals/spec.md PAGE1, PAGE2.
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'

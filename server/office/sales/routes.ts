@@ -3,7 +3,7 @@
  *
  * A lot is an auction, so the auction routes create it, read it and take its bids. Only the bidder sees an
  * exposure that includes hidden amounts. Staff get `staffPaddleBody`.
- * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE10.
+ * Source: docs/reference/protocol.md, "Sales"; docs/internals/spec.md SALE1 to SALE6, PADDLE1 to PADDLE10.
  */
 
 import { type HttpBodyOf, paddleStatuses } from '../../../protocol/http/http-bodies.ts'

@@ -1,4 +1,4 @@
-/** The handlers that change all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5, DATE5. */
+/** The handlers that change all lots of a sale. Source: docs/internals/spec.md WHOLE1 to WHOLE5, DATE5. */
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { SaleChangeBody } from '../../../protocol/sales/sale-answers.ts'
 import { otherLots } from '../../../protocol/sales/sale-modes.ts'

@@ -2,7 +2,7 @@
  * Finds invoices by their numbers, as people write them on a transfer.
  *
  * The books know an invoice only by its id. But a group's feed has one series after another, each in the order of its numbers, so a
- * binary search finds any of them. Source: docs/reference/spec.md SEARCH2.
+ * binary search finds any of them. Source: docs/internals/spec.md SEARCH2.
  */
 import { LRUCache } from 'lru-cache'
 import { SharedRead } from '../../../lib/runtime/shared-read.ts'

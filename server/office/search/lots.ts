@@ -2,7 +2,7 @@
  * Finds lots across sales, by number and by words.
  *
  * Words in an archived sale are read from disk, so one search reads only some of those sales, and says where to continue.
- * Source: docs/reference/spec.md SEARCH1.
+ * Source: docs/internals/spec.md SEARCH1.
  */
 import { LRUCache } from 'lru-cache'
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'

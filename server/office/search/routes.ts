@@ -1,6 +1,6 @@
 /**
  * The office's one search. It has no rule of access of its own: people come from the directory, lots from the
- * catalogues and invoices from their reader. It also lists the single items. Source: docs/reference/spec.md SEARCH1, SEARCH3.
+ * catalogues and invoices from their reader. It also lists the single items. Source: docs/internals/spec.md SEARCH1, SEARCH3.
  */
 
 import { omit, pick, uniq, uniqBy } from 'es-toolkit'

@@ -2,7 +2,7 @@
  * Finds the auctions outside any sale that a caller manages, for their list and for the office's search.
  *
  * The state nodes name the auctions, and this index keeps the seller and the words of each until it changes.
- * Source: docs/reference/spec.md SEARCH3.
+ * Source: docs/internals/spec.md SEARCH3.
  */
 import { setImmediate } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'

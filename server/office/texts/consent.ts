@@ -1,4 +1,4 @@
-/** Decides who may turn a person's texts on or off without a code. Source: docs/reference/spec.md SMS1. */
+/** Decides who may turn a person's texts on or off without a code. Source: docs/internals/spec.md SMS1. */
 import { parseMobile } from '../../../lib/texts/numbers.ts'
 import { textCauses, wantsTexts } from '../../../protocol/office/text-kinds.ts'
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'

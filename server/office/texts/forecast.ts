@@ -1,4 +1,4 @@
-/** Estimates the texts of a sale ahead of time, as if every guest agreed to them. Source: docs/reference/spec.md SMS11. */
+/** Estimates the texts of a sale ahead of time, as if every guest agreed to them. Source: docs/internals/spec.md SMS11. */
 import { maxBy, sumBy } from 'es-toolkit'
 import { findDailyLimitFor } from '../../../lib/texts/send.ts'
 import { type TextAccount, textDefaults } from '../../../lib/texts/settings.ts'

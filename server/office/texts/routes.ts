@@ -1,4 +1,4 @@
-/** Handlers for the status of text messages, and for Twilio's reports. Source: docs/reference/spec.md SMS3, SMS6. */
+/** Handlers for the status of text messages, and for Twilio's reports. Source: docs/internals/spec.md SMS3, SMS6. */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { divideDailyLimit } from '../../../lib/texts/send.ts'

@@ -4,7 +4,7 @@
  * Publishers declare every queue, so events wait for a consumer that has never run. The routing key is the event type.
  * Commands have their own exchange and queue, both called `martillo.commands`.
  * Invariant: a batch counts as carried after the broker's confirm, and a message is acknowledged after the consumer's commit.
- * A message that cannot be decoded moves to the dead-letter queue. Source: docs/guides/integrate.md; docs/reference/spec.md BUS1 to BUS5.
+ * A message that cannot be decoded moves to the dead-letter queue. Source: docs/guides/integrate.md; docs/internals/spec.md BUS1 to BUS5.
  */
 import { type AsyncMessage, type Channel, Connection, ConsumerStatus } from 'rabbitmq-client'
 import { Backoff } from '../../../lib/runtime/backoff.ts'

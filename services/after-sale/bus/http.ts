@@ -2,7 +2,7 @@
  * The direct bus between processes: batches are posted to each consumer's inbox.
  *
  * Invariant: the consumer answers 200 only after its commit. Until then the events stay in the sender's outbox.
- * Source: docs/reference/spec.md BUS1 to BUS3.
+ * Source: docs/internals/spec.md BUS1 to BUS3.
  */
 import { CallError } from '../kit/http-client.ts'
 import { RequestError } from '../kit/http-server.ts'

@@ -4,7 +4,7 @@
  * A message's key is a hash of its orders' ids, so the events of one order reach one process, in order.
  * Pulsar keeps a message only for existing subscriptions, so publishers create them all first.
  * Invariant: a batch counts as carried after the broker's receipt, and a message is acknowledged after the consumer's commit,
- * or once the dead-letter topic has stored it. Source: docs/guides/integrate.md; docs/reference/spec.md BUS1 to BUS6.
+ * or once the dead-letter topic has stored it. Source: docs/guides/integrate.md; docs/internals/spec.md BUS1 to BUS6.
  */
 import { createHash } from 'node:crypto'
 import { groupBy } from 'es-toolkit'

@@ -2,7 +2,7 @@
  * Receives a carrier's report that a parcel was delivered or failed.
  *
  * Invariant: only a report with a fresh, valid signature changes an order, and only the first outcome counts.
- * Source: Standard Webhooks; docs/guides/integrate.md; docs/reference/spec.md AFTER21.
+ * Source: Standard Webhooks; docs/guides/integrate.md; docs/internals/spec.md AFTER21.
  */
 import { Webhook } from 'standardwebhooks'
 import { z } from 'zod'

@@ -3,7 +3,7 @@
  *
  * Each system gets its own client, so one that hangs cannot use up the connections of another. Redirects are not followed.
  * Invariant: at most `callsAtOnce` calls run and `waitingMax` wait. While the breaker is open, calls fail without being sent.
- * Source: docs/reference/spec.md AFTER17.
+ * Source: docs/internals/spec.md AFTER17.
  */
 import http from 'node:http'
 import https from 'node:https'

@@ -2,7 +2,7 @@
  * A small HTTP server for POST requests from other services and from carriers.
  *
  * Invariant: connections, body size, request time and request rate per address are bounded before a handler runs.
- * Source: docs/reference/spec.md AFTER19, AFTER21.
+ * Source: docs/internals/spec.md AFTER19, AFTER21.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'

@@ -4,7 +4,7 @@
  * In a burst, a new order changes several times within a second. Large transactions therefore stage such orders, all in one row
  * of `staged`, and an order gets its own row once it settles or after `stagedMsMax`. Until then queries do not see it.
  * Invariant: every committed change is in `orders` or in `staged`. Only orders without a row are staged, so a row always wins.
- * Memory is trusted only on the connection that filled it, which holds the writer's lock. Source: docs/reference/spec.md AFTER16.
+ * Memory is trusted only on the connection that filled it, which holds the writer's lock. Source: docs/internals/spec.md AFTER16.
  */
 import type { Session } from './session.ts'
 import { clearStaged, type OrderRow, readOrders, recoverStaged, writeOrders, writeStaged } from './tables.ts'

@@ -5,7 +5,7 @@
  * provider. The holder of partition 0 also does the work that cannot be divided, such as publishing the outbox.
  * Every second, each process counts the processes in `pg_locks`, and takes or releases locks until it has its share.
  * PostgreSQL frees the locks of a process that dies. The other processes end the sessions of one that is paused.
- * Source: docs/reference/spec.md AFTER27.
+ * Source: docs/internals/spec.md AFTER27.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { Loop } from '../../../lib/runtime/loop.ts'

@@ -2,7 +2,7 @@
  * Loads and saves orders in a database that several processes write.
  *
  * Nothing is kept in memory. A transaction locks the rows of its orders, so any process can handle any event, and two processes
- * never change one order at the same time. Source: docs/reference/spec.md AFTER27.
+ * never change one order at the same time. Source: docs/internals/spec.md AFTER27.
  */
 import { isUniqueViolation } from './database.ts'
 import type { Store } from './order-store.ts'

@@ -2,7 +2,7 @@
  * Handles `CreateOrder`, the command with which another system starts an order for something that it sold.
  *
  * Nothing in a command proves that the buyer agreed, so no provider is ever asked for the money (payments/take.ts).
- * Source: docs/reference/spec.md AFTER28.
+ * Source: docs/internals/spec.md AFTER28.
  */
 import { createHash } from 'node:crypto'
 import { fromBinary } from '@bufbuild/protobuf'

@@ -9,7 +9,7 @@
  * off does this table hold the offer itself. A closed lot is still watched: if its buyer pays after all, it gets a new order.
  *
  * Invariant: a lot gets at most one offer, and is never both sold to the underbidder and listed again. Each step can be repeated
- * after a crash, and an offer's deadline is a column. Source: docs/reference/spec.md AFTER23.
+ * after a crash, and an offer's deadline is a column. Source: docs/internals/spec.md AFTER23.
  */
 import { createHash } from 'node:crypto'
 import type { Clock } from '../../../lib/runtime/clock.ts'

@@ -2,7 +2,7 @@
  * What the after-sale services read from the books (purchases, invoices and payments) and report to them.
  *
  * Only the orders process is linked to the cluster, so a separate payments process calls these functions through its port.
- * Arguments and results are plain JSON, and every call is safe to repeat. Source: docs/reference/spec.md AFTER24.
+ * Arguments and results are plain JSON, and every call is safe to repeat. Source: docs/internals/spec.md AFTER24.
  */
 import type { OrderProvider } from '../../../protocol/office/after-sale.ts'
 import type { PaymentMethod } from '../../../protocol/office/billing/invoice-terms.ts'

@@ -4,7 +4,7 @@
  * Before each round of tasks it reports what the books lack, and wakes the orders whose payer's balance has changed. Both happen
  * in the loop of the tasks, so no charge overtakes a report and no change slips past an order that is about to wait.
  * Each process wakes only the orders of its own partitions, and all of them after it has taken over a partition.
- * Source: docs/reference/spec.md AFTER24.
+ * Source: docs/internals/spec.md AFTER24.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { callsAtOnce } from '../kit/http-client.ts'

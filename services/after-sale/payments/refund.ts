@@ -2,7 +2,7 @@
  * Gives back the money of an order that will not be delivered, or whose purchase was voided.
  *
  * The provider refunds only what it took for this order. Staff refund anything else from the invoice, and the order is parked
- * until they have. Source: docs/reference/spec.md AFTER25.
+ * until they have. Source: docs/internals/spec.md AFTER25.
  */
 import type { Reply } from '../kit/party.ts'
 import type { KeptPayment, RefundOutcome } from './books.ts'

@@ -2,7 +2,7 @@
  * Reports the payments and refunds that the books do not have yet.
  *
  * These are payments of release 0.3.0, payments from while the feature was off, steps that staff marked, and everything after a
- * restore. The books count a payment once, however often it is reported. Source: docs/reference/spec.md AFTER24, AFTER26.
+ * restore. The books count a payment once, however often it is reported. Source: docs/internals/spec.md AFTER24, AFTER26.
  */
 import type { OrderProvider } from '../../../protocol/office/after-sale.ts'
 import type { Migration } from '../kit/migrations.ts'

@@ -3,7 +3,7 @@
  *
  * Without a card saved for the paddle, the buyer is the customer with that `metadata[buyer_id]`, and pays with the default card.
  * Retries and restores follow the same routines as in a server (lib/stripe/recovery.ts and restore-search.ts).
- * Source: docs/guides/integrate.md; docs/reference/spec.md AFTER20.
+ * Source: docs/guides/integrate.md; docs/internals/spec.md AFTER20.
  */
 import { type Clock, systemClock } from '../../../lib/runtime/clock.ts'
 import type { StripeAdapter } from '../../../lib/stripe/adapter.ts'

@@ -2,7 +2,7 @@
  * Decides whether an order may be charged, charges it, and reports the outcome to the books.
  *
  * A request that may have reached the provider is always followed to its end, even if the purchase was voided or paid meanwhile.
- * Source: docs/reference/spec.md AFTER24 to AFTER26.
+ * Source: docs/internals/spec.md AFTER24 to AFTER26.
  */
 import { isInDoubt, isLost, planRetry } from '../../../lib/stripe/recovery.ts'
 import type { Reply } from '../kit/party.ts'

@@ -2,7 +2,7 @@
  * Reporting: records every event in its own database, and sums them up.
  *
  * It publishes nothing, so no order waits for it. An event that it cannot decode is recorded with the reason.
- * Invariant: an event is counted once, however often and in whatever order it arrives. Source: docs/reference/spec.md AFTER22.
+ * Invariant: an event is counted once, however often and in whatever order it arrives. Source: docs/internals/spec.md AFTER22.
  */
 import type { OrderTotalsBody } from '../../../protocol/office/after-sale.ts'
 import type { Bus } from '../bus/bus.ts'

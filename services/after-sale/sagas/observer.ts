@@ -2,7 +2,7 @@
  * Shows one order's path through all services, and which service must act next.
  *
  * Invariant: it only reads the events that reporting has recorded, so it answers while the other services are down.
- * Source: docs/reference/spec.md AFTER22.
+ * Source: docs/internals/spec.md AFTER22.
  */
 import type { OrderSagaBody } from '../../../protocol/office/after-sale.ts'
 import type { Session } from '../kit/session.ts'

@@ -1,7 +1,7 @@
 /**
  * Keeps the last word about a closing time true. It compares a watched lot's close with the time that its reminder stated.
  *
- * Source: docs/reference/spec.md OUTBOX10.
+ * Source: docs/internals/spec.md OUTBOX10.
  */
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import {

@@ -1,7 +1,7 @@
 /**
  * Keeps the last word about a lot true. After a correction, it compares where a bidder stands now with what mail last told them.
  *
- * Source: docs/reference/spec.md NOTICE1 to NOTICE3.
+ * Source: docs/internals/spec.md NOTICE1 to NOTICE3.
  */
 
 import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'

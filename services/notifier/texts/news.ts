@@ -2,7 +2,7 @@
  * Decides what a text has to say now. Outbid lots and standings follow the rules of e-mail. Because texts cost money, one
  * covers all of a person's wins in a sale, and a correction goes out only if an earlier text has become untrue.
  *
- * Source: docs/reference/spec.md SMS4.
+ * Source: docs/internals/spec.md SMS4.
  */
 import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'

@@ -2,7 +2,7 @@
  * Holds alerts back until the sender can carry them, and lets the most urgent go first.
  *
  * Twilio sends in order of arrival, and a text in its queue can neither be overtaken nor corrected. So it gets only a few seconds of
- * work at a time. Codes skip this queue, and find Twilio's nearly empty. Source: docs/reference/spec.md SMS10.
+ * work at a time. Codes skip this queue, and find Twilio's nearly empty. Source: docs/internals/spec.md SMS10.
  */
 import { minBy } from 'es-toolkit'
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'

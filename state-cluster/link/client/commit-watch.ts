@@ -4,7 +4,7 @@
  * While all is well it sends nothing. After a sign of trouble it probes the leaders at every status check, until they
  * commit again.
  *
- * Source: docs/reference/spec.md WATCH14.
+ * Source: docs/internals/spec.md WATCH14.
  */
 import { flag } from '../../../lib/wire/codec.ts'
 import type { Timing } from '../../../lib/wire/timing.ts'

@@ -4,7 +4,7 @@
  * Every listener receives each batch exactly once and in index order, across reconnects and node changes. If
  * the new node no longer has the missed batches, listeners are told of the gap before the feed continues.
  *
- * Source: docs/reference/spec.md LINK8.
+ * Source: docs/internals/spec.md LINK8.
  */
 
 import { count } from '../../../lib/wire/codec.ts'

@@ -5,7 +5,7 @@
  * one. A refused request is therefore not sent straight back to the same node. While the leader is not
  * connected, a follower that offers to forward requests takes its place.
  *
- * Source: docs/reference/spec.md LINK5, LINK18.
+ * Source: docs/internals/spec.md LINK5, LINK18.
  */
 import type { GroupId } from '../../../protocol/ids.ts'
 import type { LeaderView } from '../../replica/feed.ts'

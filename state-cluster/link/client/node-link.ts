@@ -5,7 +5,7 @@
  * Every accepted request settles once, with a reply or a connection error. The owner learns of a closed
  * connection before its requests fail.
  *
- * Source: docs/reference/spec.md LINK1 to LINK4.
+ * Source: docs/internals/spec.md LINK1 to LINK4.
  */
 
 import type { BackoffLimits } from '../../../lib/runtime/backoff.ts'

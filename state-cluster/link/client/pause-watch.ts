@@ -5,7 +5,7 @@
  * original then reaches the log last, so it must not look new. A pause of `heldUpMsMin` or more is detected
  * whether a timer or a request runs first after it.
  *
- * Source: docs/reference/spec.md LINK17, REQUEST9.
+ * Source: docs/internals/spec.md LINK17, REQUEST9.
  */
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
 

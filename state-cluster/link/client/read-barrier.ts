@@ -2,7 +2,7 @@
  * Asks one group's leader for its commit index, on behalf of all concurrent readers.
  *
  * One round is in flight at a time. It may have begun before a write that a later reader must see, so that reader joins the
- * next round. Source: docs/reference/spec.md LINK9; Raft dissertation §6.4.
+ * next round. Source: docs/internals/spec.md LINK9; Raft dissertation §6.4.
  */
 import { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { Timing } from '../../../lib/wire/timing.ts'

@@ -4,7 +4,7 @@
  * Each is retried until it is answered or times out, and the number of open requests is limited. By default a
  * request is abandoned after two lost connections, in case it is what makes nodes close them.
  *
- * Source: docs/reference/spec.md LINK9, LINK10, LINK12, LINK13, MEMBER4.
+ * Source: docs/internals/spec.md LINK9, LINK10, LINK12, LINK13, MEMBER4.
  */
 import { Backoff } from '../../../lib/runtime/backoff.ts'
 import type { CancelTimer } from '../../../lib/runtime/clock.ts'

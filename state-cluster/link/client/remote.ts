@@ -6,7 +6,7 @@
  * older than an earlier response or feed batch. A feed continues across nodes without duplicates, or reports
  * a gap. Listeners are called before the promises of later replies resolve.
  *
- * Source: docs/reference/spec.md LINK1 to LINK14, LINK18; `Cluster` in cluster.ts.
+ * Source: docs/internals/spec.md LINK1 to LINK14, LINK18; `Cluster` in cluster.ts.
  */
 
 import type { BackoffLimits } from '../../../lib/runtime/backoff.ts'

@@ -7,7 +7,7 @@
  * While it is closed, at most one retry is in flight, with growing, jittered pauses after failures. It opens
  * again when the leader or term changes, or when nothing is left to retry.
  *
- * Source: docs/reference/spec.md LINK13.
+ * Source: docs/internals/spec.md LINK13.
  */
 import { Backoff } from '../../../lib/runtime/backoff.ts'
 import type { CancelTimer } from '../../../lib/runtime/clock.ts'

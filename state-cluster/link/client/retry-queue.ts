@@ -12,7 +12,7 @@
  * `overloaded` or `unsupported` only if it was certainly not proposed. The number and size of waiting
  * commands are limited.
  *
- * Source: docs/reference/spec.md LINK5 to LINK7, LINK12, LINK13, LINK15, LINK17.
+ * Source: docs/internals/spec.md LINK5 to LINK7, LINK12, LINK13, LINK15, LINK17.
  */
 
 import type { CancelTimer } from '../../../lib/runtime/clock.ts'

@@ -3,7 +3,7 @@
  *
  * Each wait resolves with whether the index was reached. The limit on requests in flight limits their number.
  *
- * Source: docs/reference/spec.md LINK9.
+ * Source: docs/internals/spec.md LINK9.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 

@@ -4,7 +4,7 @@
  * It holds every batch with an index above `floor`. Clients track their own positions, and a client below the
  * floor has missed batches and must be sent a gap.
  *
- * Source: docs/reference/spec.md LINK8.
+ * Source: docs/internals/spec.md LINK8.
  */
 
 interface Kept {

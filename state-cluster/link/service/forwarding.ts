@@ -5,7 +5,7 @@
  *
  * The client asks for this by naming the node. A request is forwarded once, so it cannot go round in circles.
  *
- * Source: docs/reference/spec.md LINK18.
+ * Source: docs/internals/spec.md LINK18.
  */
 import { bytes, message, text } from '../../../lib/wire/codec.ts'
 import { frameBytesMax } from '../../../lib/wire/frame.ts'

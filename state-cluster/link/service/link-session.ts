@@ -5,7 +5,7 @@
  * is limited: the node stops reading from a client that does not read, a feed position costs no memory, and a
  * client that falls too far behind gets a gap.
  *
- * Source: docs/reference/spec.md LINK4 to LINK10.
+ * Source: docs/internals/spec.md LINK4 to LINK10.
  */
 
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'

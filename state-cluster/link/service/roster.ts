@@ -3,7 +3,7 @@
  *
  * It is kept in memory and never logged. A restarted node has forgotten it, so readers merge the rosters of all nodes.
  *
- * Source: docs/reference/spec.md WATCH12.
+ * Source: docs/internals/spec.md WATCH12.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { GroupId } from '../../../protocol/ids.ts'

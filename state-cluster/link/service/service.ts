@@ -5,7 +5,7 @@
  * the leaders are. A request's commands are proposed once, or not at all if any batch is malformed. Every
  * request gets one response unless its connection closes. A read is never older than the index it asks for.
  *
- * Source: docs/reference/spec.md LINK1 to LINK12, LINK15, LINK18, COMPAT6 to COMPAT9.
+ * Source: docs/internals/spec.md LINK1 to LINK12, LINK15, LINK18, COMPAT6 to COMPAT9.
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'

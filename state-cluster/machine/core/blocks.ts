@@ -5,7 +5,7 @@
  * bids do.
  *
  * Invariant: numbers rise by one and are never reused; a block without live records has no row.
- * Source: docs/reference/spec.md OUTBOX1, HASH3.
+ * Source: docs/internals/spec.md OUTBOX1, HASH3.
  */
 import type { Plain } from '../../../lib/wire/codec.ts'
 import { fail } from './assert.ts'

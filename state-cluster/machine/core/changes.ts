@@ -7,7 +7,7 @@
  * Code that changes a stored object must call `touch` or `drop` in the same entry. If a dropped key is added
  * again before the next `take`, it must reuse the same object.
  *
- * Source: docs/reference/spec.md HASH1–HASH3.
+ * Source: docs/internals/spec.md HASH1–HASH3.
  */
 
 import type { Plain } from '../../../lib/wire/codec.ts'

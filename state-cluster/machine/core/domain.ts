@@ -5,7 +5,7 @@
  * ../registry.ts. A domain adds its types to the interfaces below with `declare module`.
  *
  * Invariant: a domain's codes are within its own range, and a released code keeps its meaning for ever.
- * Source: docs/internals/design.md "Domains"; docs/reference/spec.md ENTRY1.
+ * Source: docs/internals/design.md "Domains"; docs/internals/spec.md ENTRY1.
  */
 
 import { type Plain, type RecordOf, record, type Shape, type Variant } from '../../../lib/wire/codec.ts'

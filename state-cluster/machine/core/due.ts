@@ -6,7 +6,7 @@
  *
  * Invariant: an item's `dueIndex` is its place in the one heap that holds it, and −1 in none. The order in which items
  * come out depends on due times and ordinals alone.
- * Source: docs/reference/spec.md DUE1.
+ * Source: docs/internals/spec.md DUE1.
  */
 import { fail } from './assert.ts'
 

@@ -4,7 +4,7 @@
  * The tuples are stored in stream histories and sent between processes in the feed. Malformed data throws
  * `CodecError`.
  *
- * Source: docs/reference/spec.md AUCTION3, ENTRY3.
+ * Source: docs/internals/spec.md AUCTION3, ENTRY3.
  */
 
 import { type Codec, corrupt, count, type Plain, record, text } from '../../../lib/wire/codec.ts'

@@ -4,7 +4,7 @@
  * features.ts explains how features work. A test may replace this file with its own table.
  *
  * Invariant: a released number keeps its meaning for ever and is never used again.
- * Source: docs/reference/spec.md HOUSE2.
+ * Source: docs/internals/spec.md HOUSE2.
  */
 export const featureNumbers = {
   /** Formats other than the English one, with their terms, bid withdrawal, quantities and commitments. */

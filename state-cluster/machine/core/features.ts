@@ -8,7 +8,7 @@
  *
  * Invariant: a replica that meets an unknown number exits, because it cannot compute the same state as the
  * others.
- * Source: docs/reference/spec.md HOUSE2, HOUSE3; CONTRIBUTING.md.
+ * Source: docs/internals/spec.md HOUSE2, HOUSE3; CONTRIBUTING.md.
  */
 import { InvariantError } from './assert.ts'
 import { featureNumbers } from './feature-numbers.ts'

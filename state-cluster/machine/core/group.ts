@@ -3,7 +3,7 @@
  * outbox entries, and the features that are on. The settings are in engine/house.
  *
  * Invariant: the running numbers only rise, and `lastAtMs` falls by `shift_clock` alone.
- * Source: docs/reference/spec.md ENTRY2, ENTRY5, HOUSE2, OUTBOX1, REQUEST4.
+ * Source: docs/internals/spec.md ENTRY2, ENTRY5, HOUSE2, OUTBOX1, REQUEST4.
  */
 import { added, type Codec, count, integer, list, type Plain, record } from '../../../lib/wire/codec.ts'
 import { Stored } from './changes.ts'

@@ -5,7 +5,7 @@
  * Keys are neither stored nor hashed, but they travel between processes, so a released key keeps its text and is never
  * reported less often. No id has a space, so no two keys collide.
  *
- * Invariant: a hidden bid touches no key of its lot. Source: docs/reference/spec.md FRESH2, FRESH4.
+ * Invariant: a hidden bid touches no key of its lot. Source: docs/internals/spec.md FRESH2, FRESH4.
  */
 import { bookIdOfAuction } from './home-ids.ts'
 

@@ -5,7 +5,7 @@
  * Each doc comment in `Limits` becomes a row of docs/reference/limits.md.
  *
  * Invariant: all replicas of a group apply with the same limits, because results depend on them.
- * Source: docs/reference/spec.md LIMIT1–LIMIT4, ARCHIVE1, ARCHIVE2, ARCHIVE5, ARCHIVE7, REQUEST3, REQUEST4, REQUEST7, REQUEST8, OWNER3, OWNER7, OUTBOX4; docs/internals/design.md, "bounded".
+ * Source: docs/internals/spec.md LIMIT1–LIMIT4, ARCHIVE1, ARCHIVE2, ARCHIVE5, ARCHIVE7, REQUEST3, REQUEST4, REQUEST7, REQUEST8, OWNER3, OWNER7, OUTBOX4; docs/internals/design.md, "bounded".
  */
 const dayMs = 86_400_000
 

@@ -8,7 +8,7 @@
  * key must not change while it is in a set.
  *
  * Invariant: no chunk is empty, and two neighbours together hold more than half a chunk.
- * Source: docs/reference/spec.md AUCTION5, BUYER1.
+ * Source: docs/internals/spec.md AUCTION5, BUYER1.
  */
 const chunkMax = 128
 

@@ -6,7 +6,7 @@
  *
  * Invariant: equal values have equal hashes on every machine. Types and lengths are hashed too, so different
  * values never produce the same input words.
- * Source: docs/reference/spec.md HASH2; the mixing steps are those of MurmurHash3 (public domain).
+ * Source: docs/internals/spec.md HASH2; the mixing steps are those of MurmurHash3 (public domain).
  */
 import { integer, type Plain } from '../../../lib/wire/codec.ts'
 

@@ -5,7 +5,7 @@
  * fresh the result must be.
  *
  * Invariant: a read sees the state at one moment and never changes it. A released code keeps its meaning.
- * Source: docs/reference/spec.md LINK1, LINK2.
+ * Source: docs/internals/spec.md LINK1, LINK2.
  */
 
 import { type Codec, integer } from '../../../lib/wire/codec.ts'

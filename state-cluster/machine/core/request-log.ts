@@ -6,7 +6,7 @@
  *
  * Invariant: a row's value does not depend on the block's in-memory form. Numbers rise by one, a block
  * without live requests has no row, and a mostly empty block shrinks its string by the next checkpoint.
- * Source: docs/reference/spec.md REQUEST1, REQUEST4, HASH1.
+ * Source: docs/internals/spec.md REQUEST1, REQUEST4, HASH1.
  */
 import type { Plain } from '../../../lib/wire/codec.ts'
 import { fail } from './assert.ts'

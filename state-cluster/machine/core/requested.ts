@@ -3,7 +3,7 @@
  *
  * Invariant: the subject and request id come first in a command's tuple, so a leader can find them even in a
  * command that only a newer release knows.
- * Source: docs/reference/spec.md REQUEST1, REQUEST8, COMPAT8.
+ * Source: docs/internals/spec.md REQUEST1, REQUEST8, COMPAT8.
  */
 
 import { added, count, id, record, type ValueOf } from '../../../lib/wire/codec.ts'

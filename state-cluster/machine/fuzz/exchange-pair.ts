@@ -3,7 +3,7 @@
  *
  * The expected balances are computed independently from the trades. A test and `npm run tool --
  * exchange:fuzz` run it. A seed gives the same commands on every machine.
- * Source: docs/reference/spec/exchange.md "The exchange", "The order book".
+ * Source: docs/internals/spec/exchange.md "The exchange", "The order book".
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { apply, entryVersion } from '../apply.ts'

@@ -3,7 +3,7 @@
  *
  * It scans one list of all orders for each trade, and tries every price for a call auction. It shares no code
  * with the real book, and has no accounts or balances. `log` records what happened, in order.
- * Source: docs/reference/spec/exchange.md "The order book".
+ * Source: docs/internals/spec/exchange.md "The order book".
  */
 
 export interface NaiveOrder {

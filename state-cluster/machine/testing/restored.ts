@@ -1,7 +1,7 @@
 /**
  * Restores a state from rows in one call, for tests. It runs the same steps as a replica (restore.ts).
  *
- * Source: docs/reference/spec.md HASH1, SNAP4.
+ * Source: docs/internals/spec.md HASH1, SNAP4.
  */
 import type { Row } from '../core/changes.ts'
 import type { Limits } from '../core/limits.ts'

@@ -2,7 +2,7 @@
  * A group's state together with its event history, for tests without a store.
  *
  * As in a replica, an entry's events are in the history before the next entry is applied.
- * Source: docs/reference/spec.md ARCHIVE3.
+ * Source: docs/internals/spec.md ARCHIVE3.
  */
 import { type Applied, apply } from '../apply.ts'
 import type { MachineEntry } from '../commands.ts'

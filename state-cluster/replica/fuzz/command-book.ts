@@ -4,7 +4,7 @@
  * It checks that a command with a reply is applied, that one refused as not proposed is never applied on any
  * node, and that no promise settles twice.
  *
- * Source: docs/reference/spec.md STORE10.
+ * Source: docs/internals/spec.md STORE10.
  */
 import { Violation } from '../../raft/fuzz/violation.ts'
 

@@ -2,7 +2,7 @@
  * Slow bodies, unfinished messages, unread responses and large listings, all from one address.
  *
  * Expected: they use only that address's quota, probes and the operator are still served, and memory stays
- * within the limits in docs/reference/spec.md. Source: spec RATE8, RATE13, EDGE15, HTTP18.
+ * within the limits in docs/internals/spec.md. Source: spec RATE8, RATE13, EDGE15, HTTP18.
  */
 import { call, type House } from '../../support/processes.ts'
 import { frameOf, opcodes, RawClient } from '../../support/raw-client.ts'

@@ -1,6 +1,6 @@
 """The addresses of a deployment's servers: those that the caller gave, and those that a server announced.
 
-The address that was used longest ago is tried next. Source: docs/reference/spec.md CLIENT17, CLIENT46.
+The address that was used longest ago is tried next. Source: docs/internals/spec.md CLIENT17, CLIENT46.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Converts between decimal text and integer minor units, without floating point.
 
 Text with thousands separators, or with more decimals than the currency has, is rejected.
-Source: docs/reference/spec.md CLIENT15, MONEY3.
+Source: docs/internals/spec.md CLIENT15, MONEY3.
 """
 
 from __future__ import annotations

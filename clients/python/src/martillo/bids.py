@@ -1,7 +1,7 @@
 """Tracks the bids that are waiting for a response.
 
 Each bid is sent again on every new socket until it gets a response or times out. It keeps its request id, so it
-takes effect at most once. Source: docs/reference/spec.md CLIENT7 to CLIENT9.
+takes effect at most once. Source: docs/internals/spec.md CLIENT7 to CLIENT9.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Chooses the server for an HTTP client that has no session to follow.
 
 A request that fails or takes long only raises a doubt. `GET /readyz` settles it, and the client moves only to a server
-that is better off than its own. Source: docs/reference/spec.md CLIENT60.
+that is better off than its own. Source: docs/internals/spec.md CLIENT60.
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ A write keeps the same Idempotency-Key across retries, so it takes effect once, 
 whose response is lost is sent again a few times, and so is any request after status 429 or 503, honouring Retry-After.
 A bid without a response after two seconds is sent once more, beside the first attempt.
 Retries go to another server if this one has failed.
-Source: docs/reference/spec.md CLIENT14, CLIENT50, CLIENT60.
+Source: docs/internals/spec.md CLIENT14, CLIENT50, CLIENT60.
 """
 
 from __future__ import annotations

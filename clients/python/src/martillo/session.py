@@ -4,7 +4,7 @@
          close(), a token that is not valid --> closed, permanently
 
 One socket is in use, and late frames from an abandoned socket are dropped. While the server is in doubt, `spare.py`
-tries a second one. Source: docs/reference/spec.md CLIENT1 to CLIENT23, CLIENT45 to CLIENT49.
+tries a second one. Source: docs/internals/spec.md CLIENT1 to CLIENT23, CLIENT45 to CLIENT49.
 """
 
 from __future__ import annotations

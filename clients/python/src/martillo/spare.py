@@ -2,7 +2,7 @@
 
 The session keeps its own connection until the spare has proved better. A server that was only slow therefore loses no
 response and no watch, and when all servers are cut off, no client moves. After a move, the former connection stays
-here until the pending bids are answered. Source: docs/reference/spec.md CLIENT47, CLIENT48.
+here until the pending bids are answered. Source: docs/internals/spec.md CLIENT47, CLIENT48.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 The server states it in snapshots, on resuming, in responses to bids and in private events. These arrive in any order,
 so each counts by its `seq`. A public event can take a lead away, but only the server can give one. Whatever a public
-event leaves in doubt stays marked until the server has stated it. Source: docs/reference/spec.md CLIENT51.
+event leaves in doubt stays marked until the server has stated it. Source: docs/internals/spec.md CLIENT51.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Reconnect delays, and the estimate of the server's clock.
 
 The estimate is an offset from the local monotonic clock, so a jump of the wall clock does not move a
-countdown. Source: docs/reference/spec.md CLIENT3, CLIENT13, CLIENT17.
+countdown. Source: docs/internals/spec.md CLIENT3, CLIENT13, CLIENT17.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 A watcher gets a snapshot first, then events with consecutive `seq` numbers and no duplicates. After a gap, a `resync`
 or a reconnect, the session subscribes again from the last event.
-Source: docs/reference/spec.md CLIENT10 to CLIENT12, CLIENT16, CLIENT22, CLIENT23.
+Source: docs/internals/spec.md CLIENT10 to CLIENT12, CLIENT16, CLIENT22, CLIENT23.
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@
  *     every control   is held when it takes another's place, or when its label names another figure or record
  *     with a stake    is held when it moves at all, or when a control that covered it goes away
  *
- * The reader's own scrolling and typing hold nothing. Source: docs/reference/spec.md TAP1.
+ * The reader's own scrolling and typing hold nothing. Source: docs/internals/spec.md TAP1.
  */
 
 /** Longer than a reaction, and than the gap of a double tap. */

@@ -9,7 +9,7 @@
  *
  * No prototype is patched, because the embedded element runs in other people's pages.
  *
- * Source: docs/reference/spec.md TAP11.
+ * Source: docs/internals/spec.md TAP11.
  */
 import { options } from 'preact'
 import { splitAtFigures } from '../figures.ts'

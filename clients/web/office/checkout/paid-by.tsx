@@ -1,4 +1,4 @@
-/** Asks who pays a shared bill, and whose money a refund gives back. Source: docs/reference/spec.md COUPLE8. */
+/** Asks who pays a shared bill, and whose money a refund gives back. Source: docs/internals/spec.md COUPLE8. */
 import type { Signal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { CheckoutBuyerBody, InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'

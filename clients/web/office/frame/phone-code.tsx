@@ -1,4 +1,4 @@
-/** "Use this on my phone": a QR code that signs the reader's phone in to the office. Source: docs/reference/spec.md SIGNIN4. */
+/** "Use this on my phone": a QR code that signs the reader's phone in to the office. Source: docs/internals/spec.md SIGNIN4. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'

@@ -1,4 +1,4 @@
-/** Links two people, so that they share a paddle and a bill, and undoes that. Source: docs/reference/spec.md COUPLE1, COUPLE5. */
+/** Links two people, so that they share a paddle and a bill, and undoes that. Source: docs/internals/spec.md COUPLE1, COUPLE5. */
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'

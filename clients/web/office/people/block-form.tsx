@@ -1,4 +1,4 @@
-/** Blocks a person, after showing what stays. Their bids and unpaid pledges can go too. Source: docs/reference/spec.md GUEST12. */
+/** Blocks a person, after showing what stays. Their bids and unpaid pledges can go too. Source: docs/internals/spec.md GUEST12. */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'

@@ -1,4 +1,4 @@
-/** Shows and changes the organiser's own words in a sale's invitations. Source: docs/reference/spec.md GUEST11. */
+/** Shows and changes the organiser's own words in a sale's invitations. Source: docs/internals/spec.md GUEST11. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'

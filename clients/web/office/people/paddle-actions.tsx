@@ -1,4 +1,4 @@
-/** Approves, refuses and limits a paddle. Source: docs/reference/spec.md PADDLE1. */
+/** Approves, refuses and limits a paddle. Source: docs/internals/spec.md PADDLE1. */
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'

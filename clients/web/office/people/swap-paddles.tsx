@@ -1,4 +1,4 @@
-/** Swaps the paddles of two guests who were handed each other's. Source: docs/reference/spec.md GUEST9. */
+/** Swaps the paddles of two guests who were handed each other's. Source: docs/internals/spec.md GUEST9. */
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SwapBody, SwapEntry } from '../../../../protocol/office/billing/links.ts'

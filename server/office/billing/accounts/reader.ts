@@ -1,7 +1,7 @@
 /**
  * Reads what the accounts need, and writes their files, in small steps.
  *
- * Every step waits for its turn among the exports (export-pace.ts), so bids go first. Source: docs/reference/spec.md REPORT6.
+ * Every step waits for its turn among the exports (export-pace.ts), so bids go first. Source: docs/internals/spec.md REPORT6.
  */
 
 import { setImmediate } from 'node:timers/promises'

@@ -3,7 +3,7 @@
  *
  * Each purchase and extra line has a present value. An event yields the values that it changes: the old ones negated, and the
  * new ones. So an earlier period never changes. A credit first goes to a pool, and moves to its lines with `line_reduced`.
- * Source: docs/reference/spec.md TAX4, TAX7.
+ * Source: docs/internals/spec.md TAX4, TAX7.
  */
 import type { TaxedKind } from '../../../../protocol/office/billing/tax-report.ts'
 import { type ChargeClass, computeIncludedTax, computeTax } from '../../../../protocol/sales/charges.ts'

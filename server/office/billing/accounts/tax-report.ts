@@ -1,4 +1,4 @@
-/** Adds up the tax of a period, and writes it as a file. Source: docs/reference/spec.md TAX7. */
+/** Adds up the tax of a period, and writes it as a file. Source: docs/internals/spec.md TAX7. */
 import { groupBy } from 'es-toolkit'
 import { type OutputCell, writeCsvRow } from '../../../../clients/spreadsheets/tables/write.ts'
 import { packWorkbookInSteps } from '../../../../clients/spreadsheets/tables/write-workbook.ts'

@@ -1,6 +1,6 @@
 /**
  * Asks for cards again after a switch from a test key to a live one. A test key never removes a card, so using one by mistake
- * loses nothing. Source: docs/reference/spec.md CARD10.
+ * loses nothing. Source: docs/internals/spec.md CARD10.
  */
 import { iteratePages } from '../../../../lib/runtime/read-pages.ts'
 import { reads } from '../../../../state-cluster/index.ts'

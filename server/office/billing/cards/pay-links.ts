@@ -1,7 +1,7 @@
 /**
  * Handlers for the links that pay an invoice, or a winner's current total, without a sign-in.
  *
- * Mail scanners open links, so only a POST issues an invoice or starts a payment. Source: docs/reference/spec.md PAY2.
+ * Mail scanners open links, so only a POST issues an invoice or starts a payment. Source: docs/internals/spec.md PAY2.
  */
 
 import { StripeCallError } from '../../../../lib/stripe/errors.ts'

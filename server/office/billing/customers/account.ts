@@ -1,4 +1,4 @@
-/** Finds the customer whom a request names, with the part of their account that the caller may see. Source: docs/reference/spec.md CUSTOMER3. */
+/** Finds the customer whom a request names, with the part of their account that the caller may see. Source: docs/internals/spec.md CUSTOMER3. */
 
 import { omit } from 'es-toolkit'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'

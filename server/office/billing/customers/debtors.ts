@@ -1,4 +1,4 @@
-/** The list of debtors, and the warnings about debts on other records. Source: docs/reference/spec.md CUSTOMER7, CUSTOMER8. */
+/** The list of debtors, and the warnings about debts on other records. Source: docs/internals/spec.md CUSTOMER7, CUSTOMER8. */
 
 import { TimeoutError, withTimeout } from 'es-toolkit'
 import type { SubjectId } from '../../../../protocol/ids.ts'

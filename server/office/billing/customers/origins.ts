@@ -1,4 +1,4 @@
-/** Follows money across sales: from a set-off to the payments that it used, and from a payment to all that it paid. Source: docs/reference/spec.md CUSTOMER10. */
+/** Follows money across sales: from a set-off to the payments that it used, and from a payment to all that it paid. Source: docs/internals/spec.md CUSTOMER10. */
 import { sortBy, uniqBy } from 'es-toolkit'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { FundBody } from '../../../../protocol/office/billing/invoices.ts'

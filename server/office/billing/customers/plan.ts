@@ -1,4 +1,4 @@
-/** Suggests a payment or a set-off, and divides it into legs or says why it is impossible. Source: docs/reference/spec.md CUSTOMER4, CUSTOMER5. */
+/** Suggests a payment or a set-off, and divides it into legs or says why it is impossible. Source: docs/internals/spec.md CUSTOMER4, CUSTOMER5. */
 
 import { uniqBy } from 'es-toolkit'
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'

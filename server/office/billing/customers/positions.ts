@@ -2,7 +2,7 @@
  * Reads open positions from all groups, and turns them into items and balances.
  *
  * A group that cannot be read fails the whole read, so a missing part never looks like a balance of zero.
- * Source: docs/reference/spec.md CUSTOMER1, CUSTOMER3.
+ * Source: docs/internals/spec.md CUSTOMER1, CUSTOMER3.
  */
 
 import { groupBy } from 'es-toolkit'

@@ -7,7 +7,7 @@
  *                  undo the posted legs, last first ──► undo each set-off that has lost its money ──► done
  *
  * A set-off draws all its credit before it pays anything, so money that is not there never pays a debt.
- * Source: docs/reference/spec.md CUSTOMER4 to CUSTOMER6, CUSTOMER10.
+ * Source: docs/internals/spec.md CUSTOMER4 to CUSTOMER6, CUSTOMER10.
  */
 
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'

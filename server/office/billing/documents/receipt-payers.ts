@@ -1,4 +1,4 @@
-/** Says on a receipt or a letter whose money it is, if anybody but the billed person has paid. Source: docs/reference/spec.md COUPLE8. */
+/** Says on a receipt or a letter whose money it is, if anybody but the billed person has paid. Source: docs/internals/spec.md COUPLE8. */
 import type { Sheet, Total } from '../../../../lib/pdf/index.ts'
 import type { FundBody } from '../../../../protocol/office/billing/invoices.ts'
 import type { PayerInvoice } from '../../../../protocol/office/billing/payer-view.ts'

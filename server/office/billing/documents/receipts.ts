@@ -1,4 +1,4 @@
-/** Gathers everything that a payment paid for one receipt. Source: docs/reference/spec.md LETTER1. */
+/** Gathers everything that a payment paid for one receipt. Source: docs/internals/spec.md LETTER1. */
 
 import { sumBy } from 'es-toolkit'
 import { amountMax } from '../../../../protocol/money.ts'

@@ -1,4 +1,4 @@
-/** Serves the figures of a sale's overview and of the list of sales. Source: docs/reference/spec.md FIGURES1 to FIGURES3. */
+/** Serves the figures of a sale's overview and of the list of sales. Source: docs/internals/spec.md FIGURES1 to FIGURES3. */
 import { LRUCache } from 'lru-cache'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type {

@@ -2,7 +2,7 @@
  * The public prices and the bidders of one sale's lots, shared by all readers of its figures.
  *
  * A lot's history is read once. Later reads fetch only the new events of the lots that have changed.
- * Source: docs/reference/spec.md FIGURES2.
+ * Source: docs/internals/spec.md FIGURES2.
  */
 import { setImmediate } from 'node:timers/promises'
 import { readPages } from '../../../../lib/runtime/read-pages.ts'

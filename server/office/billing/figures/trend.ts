@@ -2,7 +2,7 @@
  * Draws how a sale's present total built up. Pure.
  *
  * Money that was taken back is left out from the start, so the line never falls, and ends at the total.
- * Source: docs/reference/spec.md FIGURES1.
+ * Source: docs/internals/spec.md FIGURES1.
  */
 
 import { addCapped } from '../../../../protocol/money.ts'

@@ -1,4 +1,4 @@
-/** Adds up a sale's progress, for the projector and the office alike. Source: docs/reference/spec.md GIVE6. */
+/** Adds up a sale's progress, for the projector and the office alike. Source: docs/internals/spec.md GIVE6. */
 import { sumBy } from 'es-toolkit'
 import { readPages } from '../../../../lib/runtime/read-pages.ts'
 import { addCapped } from '../../../../protocol/money.ts'

@@ -1,7 +1,7 @@
 /**
  * HTTP handlers for donations, appeals, fixed-price items and a sale's progress.
  *
- * Source: docs/reference/billing.md; docs/reference/spec.md GIVE1 to GIVE6.
+ * Source: docs/reference/billing.md; docs/internals/spec.md GIVE1 to GIVE6.
  */
 
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'

@@ -1,4 +1,4 @@
-/** The public "Donated by" of a lot. Source: docs/reference/spec.md LETTER5. */
+/** The public "Donated by" of a lot. Source: docs/internals/spec.md LETTER5. */
 import { findDonorCredit } from '../../../../protocol/auctions/anonymous-donor.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import { type Cluster, reads, type SaleView } from '../../../../state-cluster/index.ts'

@@ -1,4 +1,4 @@
-/** Shows and checks the organiser's words in a sale's invitations, which the notifier reads at delivery. Source: docs/reference/spec.md GUEST11. */
+/** Shows and checks the organiser's words in a sale's invitations, which the notifier reads at delivery. Source: docs/internals/spec.md GUEST11. */
 
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'

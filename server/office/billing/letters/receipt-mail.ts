@@ -1,4 +1,4 @@
-/** Writes the messages that bring a receipt. Source: docs/reference/spec.md LETTER1, COUPLE8. */
+/** Writes the messages that bring a receipt. Source: docs/internals/spec.md LETTER1, COUPLE8. */
 
 import { sumBy } from 'es-toolkit'
 import { isolate } from '../../../../lib/mail/layout.ts'

@@ -1,4 +1,4 @@
-/** Lists what a block in the whole deployment leaves standing. Source: docs/reference/spec.md GUEST12. */
+/** Lists what a block in the whole deployment leaves standing. Source: docs/internals/spec.md GUEST12. */
 
 import { uniqBy } from 'es-toolkit'
 import type { SubjectId } from '../../../../protocol/ids.ts'

@@ -3,7 +3,7 @@
  *
  * Every Raft group has a copy of the list, and the copies converge to that of the first group. Retrying a
  * request after an error is safe.
- * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md PADDLE5.
+ * Source: docs/reference/protocol.md, "Sales"; docs/internals/spec.md PADDLE5.
  */
 
 import { randomUUID } from 'node:crypto'

@@ -2,7 +2,7 @@
  * HTTP handlers for a buyer's additional webhooks.
  *
  * Only the buyer and operators can see or change them. A secret appears only in the response that creates it.
- * Source: docs/reference/protocol.md, "Notifications"; docs/reference/spec.md ENDPOINT1 to ENDPOINT4.
+ * Source: docs/reference/protocol.md, "Notifications"; docs/internals/spec.md ENDPOINT1 to ENDPOINT4.
  */
 
 import { type NotificationKind, signerOf } from '../../../../protocol/auctions/notifications.ts'

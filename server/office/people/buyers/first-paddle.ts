@@ -1,4 +1,4 @@
-/** Requests a paddle for a buyer who has just registered, which saves the guest a request. Source: docs/reference/spec.md ROOM11. */
+/** Requests a paddle for a buyer who has just registered, which saves the guest a request. Source: docs/internals/spec.md ROOM11. */
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { RequestId } from '../../../../protocol/ids.ts'
 import type { PaddleBody } from '../../../../protocol/sales/sale-answers.ts'

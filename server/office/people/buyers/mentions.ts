@@ -2,7 +2,7 @@
  * Removes what other guests' records say about a person who is being erased: the name in a party, a note or a placeholder
  * such as "Guest of Ann Lee", and the contact details that a placeholder borrowed.
  *
- * Source: docs/reference/spec.md RECORD5.
+ * Source: docs/internals/spec.md RECORD5.
  */
 import { escapeRegExp } from 'es-toolkit'
 import type { SaleId } from '../../../../protocol/ids.ts'

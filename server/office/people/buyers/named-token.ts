@@ -1,4 +1,4 @@
-/** Registers the user that a site names when it asks for their token. Source: docs/reference/spec.md AUTH20. */
+/** Registers the user that a site names when it asks for their token. Source: docs/internals/spec.md AUTH20. */
 
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'

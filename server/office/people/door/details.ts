@@ -1,4 +1,4 @@
-/** Plans the door's correction of a guest's details. Source: docs/reference/spec.md GUEST1. */
+/** Plans the door's correction of a guest's details. Source: docs/internals/spec.md GUEST1. */
 
 import { pick, pickBy } from 'es-toolkit'
 import type { SaleId } from '../../../../protocol/ids.ts'

@@ -1,4 +1,4 @@
-/** Remembers the details that a check-in replaces, and brings them back when it is undone. Source: docs/reference/spec.md GUEST13. */
+/** Remembers the details that a check-in replaces, and brings them back when it is undone. Source: docs/internals/spec.md GUEST13. */
 
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { PreviewItem } from '../../../../protocol/office/billing/previews.ts'

@@ -1,4 +1,4 @@
-/** HTTP handlers of check-in. Source: docs/reference/spec.md GUEST1. */
+/** HTTP handlers of check-in. Source: docs/internals/spec.md GUEST1. */
 
 import { omit } from 'es-toolkit'
 import { matchPerson } from '../../../../protocol/auctions/search.ts'

@@ -1,7 +1,7 @@
 /**
  * A substitute is a new person with an absent guest's paddle number, table and party. The absent guest's record never changes.
  *
- * Source: docs/reference/spec.md GUEST8.
+ * Source: docs/internals/spec.md GUEST8.
  */
 import { pick, pickBy } from 'es-toolkit'
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'

@@ -1,7 +1,7 @@
 /**
  * Decides, after a mailed or texted code, which of the people who have the address is signing in, or asks them.
  *
- * Source: docs/reference/spec.md PERSON1, PERSON2.
+ * Source: docs/internals/spec.md PERSON1, PERSON2.
  */
 
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'

@@ -2,7 +2,7 @@
  * Signs the proven owner of an address in to the records that they say are theirs.
  *
  * Every record is claimed before any is merged. A claim ends the tokens of an unverified record, so whoever held one gains
- * nothing through the merge. Source: docs/reference/spec.md PERSON1, PERSON2.
+ * nothing through the merge. Source: docs/internals/spec.md PERSON1, PERSON2.
  */
 
 import { orderedNameKey } from '../../../../protocol/office/same-guest.ts'

@@ -2,7 +2,7 @@
  * The link in an invitation signs the guest in, once. Mail scanners open links, so looking at an invitation changes nothing.
  *
  * People forward invitations, so a link never opens an account with a saved card or running bids.
- * Source: docs/reference/spec.md PERSON3.
+ * Source: docs/internals/spec.md PERSON3.
  */
 
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'

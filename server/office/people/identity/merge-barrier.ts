@@ -2,7 +2,7 @@
  * Finds out when no server acts under a merged id any more.
  *
  * A server learns of a merge by polling, and until then may still give the old id a paddle. Once it knows, and has finished the
- * requests that it admitted before, it records a confirmation. Source: docs/reference/spec.md PERSON5.
+ * requests that it admitted before, it records a confirmation. Source: docs/internals/spec.md PERSON5.
  */
 import { sleep } from '../../../../lib/runtime/clock.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'

@@ -4,7 +4,7 @@
  *     records ──► sales ──► done ─ ─ (once every server knows, as an intent of its own) ─ ─► late ──► sales ──► done
  *
  * The first group decides the direction, and every later step reads it from there. So concurrent merges agree.
- * Source: docs/reference/spec.md PERSON4, PERSON5.
+ * Source: docs/internals/spec.md PERSON4, PERSON5.
  */
 
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'

@@ -2,7 +2,7 @@
  * Codes by text, which either sign in or confirm the caller's own number. A code serves only the purpose for which it was requested.
  *
  * For a sign-in, known and unknown numbers take the same path until the response has been sent.
- * Source: docs/reference/spec.md SMS1, SMS2.
+ * Source: docs/internals/spec.md SMS1, SMS2.
  */
 import type { Logger } from '../../../../lib/runtime/logger.ts'
 import { KeyedBuckets } from '../../../../lib/runtime/token-bucket.ts'

@@ -4,7 +4,7 @@
  * The code that `martillo start` prints lives in the memory of one server, because it works only on that machine. For
  * links that work anywhere, see sign-in-links.ts.
  * Invariant: a code gives its token at most once; roles of a single sign-on come only from `tokenRoles`.
- * Source: docs/reference/spec.md SIGNIN1, SIGNIN2.
+ * Source: docs/internals/spec.md SIGNIN1, SIGNIN2.
  */
 
 import { randomBytes } from 'node:crypto'

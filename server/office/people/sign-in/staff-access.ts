@@ -1,7 +1,7 @@
 /**
  * HTTP handlers that end the access of a member of staff: a sign-out, a revocation of guests' links, or a removal.
  *
- * Source: docs/reference/spec.md SIGNIN6, SIGNIN8.
+ * Source: docs/internals/spec.md SIGNIN6, SIGNIN8.
  */
 import { uniq } from 'es-toolkit'
 import { readPages } from '../../../../lib/runtime/read-pages.ts'

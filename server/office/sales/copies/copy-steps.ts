@@ -1,4 +1,4 @@
-/** The steps of the intent that copies a sale: its settings, then its guests, then its lots. Source: docs/reference/spec.md COPY1, COPY2. */
+/** The steps of the intent that copies a sale: its settings, then its guests, then its lots. Source: docs/internals/spec.md COPY1, COPY2. */
 
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { letterKinds } from '../../../../protocol/office/billing/letter-terms.ts'

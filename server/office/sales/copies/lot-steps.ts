@@ -1,7 +1,7 @@
 /**
  * The steps of the intents that copy, move, return and restore lots. Each handles one page of the old sale.
  *
- * Source: docs/reference/spec.md MOVE1 to MOVE3.
+ * Source: docs/internals/spec.md MOVE1 to MOVE3.
  */
 
 import { omit } from 'es-toolkit'

@@ -1,4 +1,4 @@
-/** The handlers that copy and hide a sale, and dispose of its unsold lots. Source: docs/reference/spec/copies.md. */
+/** The handlers that copy and hide a sale, and dispose of its unsold lots. Source: docs/internals/spec/copies.md. */
 import type { Clock } from '../../../../lib/runtime/clock.ts'
 import { readPages } from '../../../../lib/runtime/read-pages.ts'
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'

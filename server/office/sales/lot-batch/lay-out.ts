@@ -1,7 +1,7 @@
 /**
  * Gives closing times to the new lots of a batch, in a sale that has no schedule of its own.
  *
- * Source: docs/reference/spec.md BATCH4.
+ * Source: docs/internals/spec.md BATCH4.
  */
 import { placeOfLot } from '../../../../protocol/sales/lots.ts'
 import type { LotClose } from '../../../../state-cluster/index.ts'

@@ -2,7 +2,7 @@
  * Checks every entry of a batch of lots, and turns it into an outcome and the command that brings it about.
  *
  * It only reads, so a dry run and a run have the same plan.
- * Source: docs/reference/spec.md BATCH1 to BATCH4.
+ * Source: docs/internals/spec.md BATCH1 to BATCH4.
  */
 
 import { checkHttpBody, type HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'

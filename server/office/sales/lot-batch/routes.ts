@@ -2,7 +2,7 @@
  * POST /sales/:id/lots/batch, which adds and updates many lots.
  *
  * Each lot is an ordinary command. They are proposed a few at a time, so bids are applied in between.
- * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md BATCH1 to BATCH4.
+ * Source: docs/reference/protocol.md, "Sales"; docs/internals/spec.md BATCH1 to BATCH4.
  */
 import type { Clock } from '../../../../lib/runtime/clock.ts'
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'

@@ -1,7 +1,7 @@
 /**
  * Keeps the closing time that bidders were told when a clock that was ahead is set back.
  *
- * Source: docs/reference/spec.md TIME8.
+ * Source: docs/internals/spec.md TIME8.
  */
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from './auction.ts'

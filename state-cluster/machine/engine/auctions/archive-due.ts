@@ -6,7 +6,7 @@
  * runs at the end of every log entry, so that no single entry has to archive a million auctions.
  * Input: the entry's timestamp. Events: auction_archived, bidders_archived, auction_catalogued.
  *
- * Source: docs/reference/spec.md ARCHIVE1, ARCHIVE2.
+ * Source: docs/internals/spec.md ARCHIVE1, ARCHIVE2.
  */
 import type { ApplyContext, Job } from '../../core/domain.ts'
 import { rowCountOf } from './archive.ts'

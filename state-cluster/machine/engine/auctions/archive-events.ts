@@ -7,7 +7,7 @@
  * These events are internal: the cluster serves reads from them, but clients never receive them. A full block
  * of the largest events must fit the history's block size. A released code never changes its meaning.
  *
- * Source: docs/reference/spec.md ARCHIVE2, ARCHIVE4.
+ * Source: docs/internals/spec.md ARCHIVE2, ARCHIVE4.
  */
 
 import {

@@ -6,7 +6,7 @@
  * timestamps, not from a replica's cache or speed, so all replicas decide alike. The algorithm is GCRA's
  * virtual scheduling (ITU-T I.371). Commands on auctions in memory are never rejected here.
  *
- * Source: docs/reference/spec.md ARCHIVE9.
+ * Source: docs/internals/spec.md ARCHIVE9.
  */
 import type { ApplyContext, Rejected, RequestedCommand } from '../../core/domain.ts'
 import { rowCountOf } from './archive.ts'

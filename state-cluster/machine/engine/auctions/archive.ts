@@ -5,7 +5,7 @@
  * was archived. An archived auction is immutable and is not in any index, heap or hash of the state. The
  * state, not the contents of the disk, decides whether its history counts as removed (retention/).
  *
- * Source: docs/reference/spec.md ARCHIVE3, ARCHIVE6.
+ * Source: docs/internals/spec.md ARCHIVE3, ARCHIVE6.
  */
 import type { AuctionId, ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'

@@ -2,7 +2,7 @@
  * Gives an archived auction its bidders. Those of a large auction are decoded on demand, because a bid or a view needs
  * only the leader, the winner and the caller.
  *
- * Source: docs/reference/spec.md ARCHIVE3.
+ * Source: docs/internals/spec.md ARCHIVE3.
  */
 import { corrupt, type Plain } from '../../../../lib/wire/codec.ts'
 import { biddersPerEvent } from './archive-events.ts'

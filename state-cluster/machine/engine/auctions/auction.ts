@@ -6,7 +6,7 @@
  * rules are in formats/ and lifecycle.ts.
  *
  * Invariant: `highBidder` and `winner` are in `bidders`, and a bidder's index there is its alias − 1.
- * Source: docs/reference/spec.md AUCTION4, HASH1.
+ * Source: docs/internals/spec.md AUCTION4, HASH1.
  */
 
 import type { Plain } from '../../../../lib/wire/codec.ts'

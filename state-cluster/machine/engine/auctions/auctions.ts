@@ -7,7 +7,7 @@
  * To keep the indexes correct, change a status only with `setStatus`, move the deadline of an open auction
  * only with `moveClose`, and add a bidder only with `addBidder`.
  *
- * Source: docs/reference/spec.md AUCTION5, ARCHIVE3.
+ * Source: docs/internals/spec.md AUCTION5, ARCHIVE3.
  */
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'

@@ -1,4 +1,4 @@
-/** What a bid may do, by where it comes from. Source: docs/reference/spec.md CLERK3, LIVE14. */
+/** What a bid may do, by where it comes from. Source: docs/internals/spec.md CLERK3, LIVE14. */
 import type { BidKind } from './commands.ts'
 import type { BidPlaced } from './events.ts'
 

@@ -4,7 +4,7 @@
  * Only version numbers are stored, and a number that is 1 is left out. So the rows and events of lots that were never edited
  * are the same as without versions.
  *
- * Source: docs/reference/spec.md PROOF1, PROOF2, PROOF4.
+ * Source: docs/internals/spec.md PROOF1, PROOF2, PROOF4.
  */
 import type { DomainState, Rejected } from '../../core/domain.ts'
 import type { Auction, Bidder } from './auction.ts'

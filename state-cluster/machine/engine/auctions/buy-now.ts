@@ -6,7 +6,7 @@
  * won and lost. Outbox entries: WON_AUCTION, END_OF_AUCTION. The format decides whether the price is still offered.
  *
  * Invariant: an accepted buy_now ends the auction, and its bidder is the winner at the fixed price.
- * Source: docs/reference/spec.md BID2, BUYNOW1–BUYNOW3.
+ * Source: docs/internals/spec.md BID2, BUYNOW1–BUYNOW3.
  */
 
 import { id } from '../../../../lib/wire/codec.ts'

@@ -4,7 +4,7 @@
  * The index is derived from the auctions and is not stored. Most bidders are in one auction, so their entry
  * is a single number. A bidder stays listed even if its bid was withdrawn or retracted.
  *
- * Source: docs/reference/spec.md LIST2.
+ * Source: docs/internals/spec.md LIST2.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { mergeAfter, OrderedSet } from '../../core/ordered-set.ts'

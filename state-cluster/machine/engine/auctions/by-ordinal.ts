@@ -4,7 +4,7 @@
  * Archiving leaves gaps, so the index is split into pages of 256 ordinals, and an empty page uses no memory.
  * The catalogue (archive-events.ts) lists the archived auctions by the same pages.
  *
- * Source: docs/reference/spec.md AUCTION5, ARCHIVE4.
+ * Source: docs/internals/spec.md AUCTION5, ARCHIVE4.
  */
 import type { Auction } from './auction.ts'
 

@@ -5,7 +5,7 @@
  * auction_closed, checked in this order. Events: auction_cancelled. Outbox entries: CANCELED_AUCTION.
  *
  * Invariant: a cancelled auction has no winner, and nobody gets won or lost.
- * Source: docs/reference/spec.md CLOSE4, CLOSE5, CLOSE7.
+ * Source: docs/internals/spec.md CLOSE4, CLOSE5, CLOSE7.
  */
 
 import { declareCommand } from '../../core/command.ts'

@@ -2,7 +2,7 @@
  * Reads the catalogue of archived auctions (archive-events.ts).
  *
  * It remembers a small summary of each page that it has read, and does not read a page again for a filter that the summary rules
- * out. No result depends on what it remembers. Source: docs/reference/spec.md ARCHIVE4.
+ * out. No result depends on what it remembers. Source: docs/internals/spec.md ARCHIVE4.
  */
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { DomainState, StreamEvent } from '../../core/domain.ts'

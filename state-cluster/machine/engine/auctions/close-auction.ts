@@ -6,7 +6,7 @@
  * auction_passed, private won and lost. Outbox entries: WON_AUCTION when it is sold, END_OF_AUCTION.
  *
  * Invariant: the result is the one that the close at the deadline would give for the same bids.
- * Source: docs/reference/spec.md CLOSE2–CLOSE4.
+ * Source: docs/internals/spec.md CLOSE2–CLOSE4.
  */
 
 import { declareCommand } from '../../core/command.ts'

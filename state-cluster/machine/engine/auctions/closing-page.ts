@@ -5,7 +5,7 @@
  * that is extended between two pages is not skipped, though it may be listed twice. A page costs O(limit), or
  * O(auctions with the tag) for a rare tag, and examines at most `lookedAtMax` auctions per group.
  *
- * Source: docs/reference/spec.md LIST1.
+ * Source: docs/internals/spec.md LIST1.
  */
 import type { DomainState } from '../../core/domain.ts'
 import { mergeAfter } from '../../core/ordered-set.ts'

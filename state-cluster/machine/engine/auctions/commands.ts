@@ -4,7 +4,7 @@
  * The server or the CLI validates shapes and ranges before it creates a command. A released code never
  * changes its meaning, and a new field is appended with `added`.
  *
- * Source: docs/reference/spec.md ENTRY1; ARCHITECTURE.md "The life of a bid".
+ * Source: docs/internals/spec.md ENTRY1; ARCHITECTURE.md "The life of a bid".
  */
 
 import {

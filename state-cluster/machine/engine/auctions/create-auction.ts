@@ -11,7 +11,7 @@
  * and nothing changes. The deployment's increment table is copied at creation, so later changes to it do not
  * affect the auction.
  *
- * Source: docs/reference/spec.md HOUSE8, AUCTION1, AUCTION2, AUCTION6, OPEN1, OWNER2, OWNER5, LIMIT1.
+ * Source: docs/internals/spec.md HOUSE8, AUCTION1, AUCTION2, AUCTION6, OPEN1, OWNER2, OWNER5, LIMIT1.
  */
 
 import { added, count, id, word } from '../../../../lib/wire/codec.ts'

@@ -3,7 +3,7 @@
  *
  * A new server row starts above this value, so no epoch is issued twice.
  *
- * Source: docs/reference/spec.md OWNER10.
+ * Source: docs/internals/spec.md OWNER10.
  */
 import { count, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../core/changes.ts'

@@ -6,7 +6,7 @@
  *
  * Invariant: public events of one auction have `seq` 1, 2, 3 … without a gap, and no reserve, maximum or bidder id
  * outside `secret`.
- * Source: docs/reference/spec.md AUCTION3, AUCTION4, ENTRY3; docs/internals/design.md "What must never happen".
+ * Source: docs/internals/spec.md AUCTION3, AUCTION4, ENTRY3; docs/internals/design.md "What must never happen".
  */
 
 import {

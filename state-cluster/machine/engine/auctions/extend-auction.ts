@@ -7,7 +7,7 @@
  * Events: auction_extended, reason operator.
  *
  * Invariant: a deadline that has passed is not moved here.
- * Source: docs/reference/spec.md CLOSE4, CLOSE6, CLOSE7, LIMIT3.
+ * Source: docs/internals/spec.md CLOSE4, CLOSE6, CLOSE7, LIMIT3.
  */
 
 import { number } from '../../../../lib/wire/codec.ts'

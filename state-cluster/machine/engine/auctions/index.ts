@@ -1,7 +1,7 @@
 /**
  * Registers the auction domain: its commands, events, streams, rejections and state.
  *
- * Source: docs/reference/spec.md AUCTION1 to AUCTION7, BID1 to BID13, CLOSE1 to CLOSE8.
+ * Source: docs/internals/spec.md AUCTION1 to AUCTION7, BID1 to BID13, CLOSE1 to CLOSE8.
  */
 
 import { type ByType, defineCommand } from '../../core/command.ts'

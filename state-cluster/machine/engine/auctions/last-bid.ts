@@ -2,7 +2,7 @@
  * Records a lot's state before each bid, so that sales/auctioneer.ts can retract the bid. The record must
  * cover everything that a bid changes.
  *
- * Source: docs/reference/spec.md CLERK4, SEALED3.
+ * Source: docs/internals/spec.md CLERK4, SEALED3.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { Auction, Bidder } from './auction.ts'

@@ -6,7 +6,7 @@
  *
  * Invariant: an auction ends once and its result is final, unless it is a lot that is reopened. It is never
  * sold at a price worse than its reserve, unless the auctioneer says so.
- * Source: docs/reference/spec.md OPEN1, SOFT1, SOFT2, PAUSE1–PAUSE3, CLOSE1–CLOSE6, RESERVE2.
+ * Source: docs/internals/spec.md OPEN1, SOFT1, SOFT2, PAUSE1–PAUSE3, CLOSE1–CLOSE6, RESERVE2.
  */
 
 import { type Amount, addCapped } from '../../../../protocol/money.ts'

@@ -3,7 +3,7 @@
  *
  * An auction is added to the state once its terms, its owner and all its bidders are loaded.
  *
- * Source: docs/reference/spec.md HASH1, HASH4, SNAP4.
+ * Source: docs/internals/spec.md HASH1, HASH4, SNAP4.
  */
 
 import { corrupt } from '../../../../lib/wire/codec.ts'

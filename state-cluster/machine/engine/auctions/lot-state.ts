@@ -4,7 +4,7 @@
  *
  * `last` holds the values that `recordBid` overwrote. sales/auctioneer.ts restores them to retract the bid.
  *
- * Source: docs/reference/spec.md CLERK2, CLERK4.
+ * Source: docs/internals/spec.md CLERK2, CLERK4.
  */
 import {
   added,

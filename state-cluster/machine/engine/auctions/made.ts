@@ -4,7 +4,7 @@
  * `auctions` only rises, so the ordinal of an archived auction is never reused. `ended` falls when a lot is
  * reopened.
  *
- * Source: docs/reference/spec.md AUCTION5, ARCHIVE4.
+ * Source: docs/internals/spec.md AUCTION5, ARCHIVE4.
  */
 import { count, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../core/changes.ts'

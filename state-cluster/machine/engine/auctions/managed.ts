@@ -5,7 +5,7 @@
  * from the token whether the sender is an operator. Each command checks the auction's status in its own
  * callback.
  *
- * Source: docs/reference/spec.md CLOSE4, CLOSE8.
+ * Source: docs/internals/spec.md CLOSE4, CLOSE8.
  */
 import type { AuctionId, RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, DomainState, Rejected } from '../../core/domain.ts'

@@ -1,7 +1,7 @@
 /**
  * Builds an auction from valid terms and adds it to the state. Creating, publishing and previewing a lot share this code.
  *
- * Source: docs/reference/spec.md AUCTION2, OPEN1, DRAFT3.
+ * Source: docs/internals/spec.md AUCTION2, OPEN1, DRAFT3.
  */
 
 import { noDeadlineMs } from '../../../../protocol/sales/sale-modes.ts'

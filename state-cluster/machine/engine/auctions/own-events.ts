@@ -4,7 +4,7 @@
  * The events come from the bidder's account stream. The list is either complete or empty, except that rank
  * events and events removed by retention are omitted.
  *
- * Source: docs/reference/spec.md AUCTION7.
+ * Source: docs/internals/spec.md AUCTION7.
  */
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { PrivateEvent, StreamEvent } from '../../core/domain.ts'

@@ -7,7 +7,7 @@
  * Auctions are listed in order of creation. A page costs O(limit × tags) for auctions in memory, plus a
  * limited number of reads for archived ones. A page that reaches the read limit ends early and has a cursor.
  *
- * Source: docs/reference/spec.md AUCTION5, ARCHIVE4, LIST2.
+ * Source: docs/internals/spec.md AUCTION5, ARCHIVE4, LIST2.
  */
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'

@@ -6,7 +6,7 @@
  * Events: auction_paused.
  *
  * Invariant: an auction whose deadline has passed cannot be paused, so a pause never postpones a due close.
- * Source: docs/reference/spec.md PAUSE1, PAUSE3, CLOSE4, CLOSE7.
+ * Source: docs/internals/spec.md PAUSE1, PAUSE3, CLOSE4, CLOSE7.
  */
 
 import { declareCommand } from '../../core/command.ts'

@@ -11,7 +11,7 @@
  * (sealed-bids.ts), except in a rank-only auction (ranks/keep-ranked.ts).
  *
  * Invariant: a bid at or after the deadline is never accepted, and one accepted bid makes one bid_placed.
- * Source: docs/reference/spec.md BID1–BID13; docs/internals/design.md "What must never happen".
+ * Source: docs/internals/spec.md BID1–BID13; docs/internals/design.md "What must never happen".
  */
 
 import type { SubjectId } from '../../../../protocol/ids.ts'

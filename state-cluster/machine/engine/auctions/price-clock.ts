@@ -7,7 +7,7 @@
  * Every new schedule is published in an event, so clients compute the same price as the state machine, with
  * protocol/auctions/price-schedule.ts.
  *
- * Source: docs/reference/spec.md DUTCH2–DUTCH5.
+ * Source: docs/internals/spec.md DUTCH2–DUTCH5.
  */
 import {
   continued,

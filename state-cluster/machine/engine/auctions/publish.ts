@@ -3,7 +3,7 @@
  *
  * Invariant: an event is public and takes the auction's next `seq`, or private and repeats the last one. A public event
  * has secret facts in its `secret` field only.
- * Source: docs/reference/spec.md ENTRY3, AUCTION3, AUCTION4, OUTBOX2.
+ * Source: docs/internals/spec.md ENTRY3, AUCTION3, AUCTION4, OUTBOX2.
  */
 
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'

@@ -3,7 +3,7 @@
  *
  * A response contains no secrets except the requesting bidder's own standing and events.
  *
- * Source: docs/reference/spec.md AUCTION5, AUCTION7, LIST1, LIST2, LINK1.
+ * Source: docs/internals/spec.md AUCTION5, AUCTION7, LIST1, LIST2, LINK1.
  */
 
 import {

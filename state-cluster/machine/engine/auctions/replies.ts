@@ -1,7 +1,7 @@
 /**
  * The replies to accepted auction commands, with stable codes. No reply reveals another bidder's maximum.
  *
- * Source: docs/reference/spec.md REQUEST1, AUCTION4.
+ * Source: docs/internals/spec.md REQUEST1, AUCTION4.
  */
 
 import {

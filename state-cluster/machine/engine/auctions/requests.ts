@@ -4,7 +4,7 @@
  * The rows of bidders and auctions remember their last accepted request, so a retry gets the original reply.
  * apply.ts calls these rules, and they never change an auction's outcome.
  *
- * Source: docs/reference/spec.md REQUEST6, REQUEST8.
+ * Source: docs/internals/spec.md REQUEST6, REQUEST8.
  */
 
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'

@@ -6,7 +6,7 @@
  * Events: auction_resumed, and those of absentee bids that an incident kept from being placed.
  *
  * Invariant: the auction has the time that was left at the pause, and any extension made meanwhile.
- * Source: docs/reference/spec.md PAUSE1–PAUSE3, CLOSE4, LIMIT3.
+ * Source: docs/internals/spec.md PAUSE1–PAUSE3, CLOSE4, LIMIT3.
  */
 
 import { declareCommand } from '../../core/command.ts'

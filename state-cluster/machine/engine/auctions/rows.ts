@@ -4,7 +4,7 @@
  * These codecs must match the classes in auction.ts, which encode the rows by hand for speed. loader.ts and
  * archive.ts assemble the rows into auctions.
  *
- * Source: docs/reference/spec.md HASH1, HASH4.
+ * Source: docs/internals/spec.md HASH1, HASH4.
  */
 
 import {

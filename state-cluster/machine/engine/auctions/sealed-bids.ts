@@ -5,7 +5,7 @@
  * nothing that other clients can read changes. The format validates bids and picks the winner.
  *
  * Invariant: until `bids_opened`, views and events are what they would be without any bid.
- * Source: docs/reference/spec.md SEALED2–SEALED5.
+ * Source: docs/internals/spec.md SEALED2–SEALED5.
  */
 import type { Amount } from '../../../../protocol/money.ts'
 import type { ApplyContext, Reply } from '../../core/domain.ts'

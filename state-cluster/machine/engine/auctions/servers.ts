@@ -5,7 +5,7 @@
  *
  * Invariant: a scheduled auction is in its owner's `openings`, an open one in `running`, a paused one in `paused`, and an
  * ended one in none.
- * Source: docs/reference/spec.md OWNER1–OWNER6, OWNER10, DUE1.
+ * Source: docs/internals/spec.md OWNER1–OWNER6, OWNER10, DUE1.
  */
 
 import {

@@ -2,7 +2,7 @@
  * Lists the auctions that belong to no sale, newest first.
  *
  * No set holds them, so a read scans a limited range of ordinals. A page that is empty can still have a `next`.
- * Source: docs/reference/spec.md SEARCH3.
+ * Source: docs/internals/spec.md SEARCH3.
  */
 import {
   type Codec,

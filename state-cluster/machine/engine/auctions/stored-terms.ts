@@ -4,7 +4,7 @@
  * The oldest terms are copied and encoded by hand, because start-up does that a million times. All others come from
  * `addedTerms` in commands.ts and need no code here.
  *
- * Source: docs/reference/spec.md HASH1, HASH4.
+ * Source: docs/internals/spec.md HASH1, HASH4.
  */
 import {
   added,

@@ -4,7 +4,7 @@
  * Servers check the request's shape first. Each format's `termsFault` adds its own checks. Terms that pass
  * must never break an invariant later.
  *
- * Source: docs/reference/spec.md AUCTION1, BUYER3.
+ * Source: docs/internals/spec.md AUCTION1, BUYER3.
  */
 import { ownTermsFault } from '../../../../protocol/auctions/formats.ts'
 import { incrementTableFault, isAmount } from '../../../../protocol/money.ts'

@@ -3,7 +3,7 @@
  *
  * Invariant: nothing that is written here depends on whether a hidden bid or maximum exists while its auction runs, because
  * the ledger's size is public.
- * Source: docs/reference/spec.md PROOF1, PROOF4, PROOF5.
+ * Source: docs/internals/spec.md PROOF1, PROOF4, PROOF5.
  */
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../core/domain.ts'

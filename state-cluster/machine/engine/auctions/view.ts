@@ -4,7 +4,7 @@
  * A public view contains no reserve amount, maximum bid or bidder id: bidders appear as aliases, and the
  * reserve as a status. `OwnSince` and `OwnPage` are private to one bidder.
  *
- * Source: docs/reference/protocol.md "Auction view"; docs/reference/spec.md AUCTION4, RESERVE3.
+ * Source: docs/reference/protocol.md "Auction view"; docs/internals/spec.md AUCTION4, RESERVE3.
  */
 
 import {

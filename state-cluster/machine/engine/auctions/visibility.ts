@@ -4,7 +4,7 @@
  * While bids are sealed, nobody learns a price, a high bidder or a standing, except for a bidder's own rank.
  * In an open format, only the maximums are hidden.
  *
- * Source: docs/reference/spec.md AUCTION4, RANK1, RESERVE3; formats/format.ts.
+ * Source: docs/internals/spec.md AUCTION4, RANK1, RESERVE3; formats/format.ts.
  */
 import type { Amount } from '../../../../protocol/money.ts'
 import type { DomainState, Rejected, RejectionCode } from '../../core/domain.ts'

@@ -6,7 +6,7 @@
  * bid_binding (others have seen the bid, or its rank) · no_bid, checked in this order. Events and outbox entries: none.
  *
  * Invariant: a bid is binding once others have seen it, or once its bidder has learned a rank from it.
- * Source: docs/reference/spec.md SEALED3, RANK2, PROOF4.
+ * Source: docs/internals/spec.md SEALED3, RANK2, PROOF4.
  */
 
 import { added, id, number } from '../../../../lib/wire/codec.ts'

@@ -4,7 +4,7 @@
  *
  * A buyer is indexed under exactly its interests. It is "idle" while it has not bid and is not marked as
  * kept, and only idle buyers may be evicted or expire.
- * Source: docs/reference/spec.md BUYER1, BUYER2, BUYER5 to BUYER14.
+ * Source: docs/internals/spec.md BUYER1, BUYER2, BUYER5 to BUYER14.
  */
 
 import {

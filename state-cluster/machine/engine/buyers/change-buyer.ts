@@ -3,7 +3,7 @@
  *
  * change_buyer replies: done · terms_invalid (also for an unknown buyer) · state_changed. keep_buyer replies: done.
  * watch_lot replies: done · terms_invalid · limit_exceeded. Events and outbox entries: none. The server decides who may ask.
- * Source: docs/reference/spec.md BUYER8, BUYER12, BUYER13.
+ * Source: docs/internals/spec.md BUYER8, BUYER12, BUYER13.
  */
 
 import { added, flag, id, mark, text } from '../../../../lib/wire/codec.ts'

@@ -2,7 +2,7 @@
  * The fields and replies that the buyer commands share.
  *
  * A released code must never change its meaning, and a new field must be `added` at the end.
- * Source: docs/reference/spec.md ENTRY1, BUYER1 to BUYER7.
+ * Source: docs/internals/spec.md ENTRY1, BUYER1 to BUYER7.
  */
 
 import { added, count, id, optional, text, type VariantOf } from '../../../../lib/wire/codec.ts'

@@ -3,7 +3,7 @@
  *
  * Servers normalise the values (protocol/values/contact.ts). The state machine checks only their lengths and compares addresses
  * exactly, so its results do not depend on a runtime's Unicode tables.
- * Source: docs/reference/spec.md BUYER8.
+ * Source: docs/internals/spec.md BUYER8.
  */
 import { added, count, mark, optional, record, text, type ValueOf, word } from '../../../../lib/wire/codec.ts'
 import {

@@ -1,7 +1,7 @@
 /**
  * Indexes of buyers by e-mail address and by watched lot. They are derived from the buyers' rows and have none of their own.
  *
- * Source: docs/reference/spec.md BUYER8, BUYER12.
+ * Source: docs/internals/spec.md BUYER8, BUYER12.
  */
 
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'

@@ -1,7 +1,7 @@
 /**
  * What a check-in changed in a person's record, so that undoing it can bring the earlier details back.
  *
- * It is kept in the buyer's record, so that an erasure removes it. Source: docs/reference/spec.md GUEST13.
+ * It is kept in the buyer's record, so that an erasure removes it. Source: docs/internals/spec.md GUEST13.
  */
 import { id, list, mark, optional, record, text, type ValueOf, word } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'

@@ -3,7 +3,7 @@
  *
  * Its secrets are numbered from 1, and after a rotation the previous one keeps signing for a while. No secret
  * is stored: each is derived from the webhook key, the buyer's id, the webhook's id and the number.
- * Source: docs/reference/spec.md ENDPOINT1 to ENDPOINT4.
+ * Source: docs/internals/spec.md ENDPOINT1 to ENDPOINT4.
  */
 import { added, count, flag, id, list, record, text, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'

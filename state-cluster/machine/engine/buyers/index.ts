@@ -2,7 +2,7 @@
  * The buyers domain: registered people, their interests and their webhooks.
  *
  * All buyers are stored in the cluster's first Raft group.
- * Source: docs/reference/spec.md BUYER1 to BUYER7.
+ * Source: docs/internals/spec.md BUYER1 to BUYER7.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { ByType } from '../../core/command.ts'

@@ -2,7 +2,7 @@
  * Records what e-mail has already told a buyer. It is replicated, so that any notifier can combine notices
  * and limit their rate.
  *
- * Source: docs/reference/spec.md OUTBOX10.
+ * Source: docs/internals/spec.md OUTBOX10.
  */
 import { added, count, id, list, optional, record, type ValueOf, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'

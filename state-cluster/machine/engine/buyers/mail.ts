@@ -3,7 +3,7 @@
  * note_mail: records what a message told a buyer.
  *
  * Replies: done; queue_mail also terms_invalid (unknown buyer). Events: none. Neither command holds an address.
- * Source: docs/reference/spec.md OUTBOX9, OUTBOX10.
+ * Source: docs/internals/spec.md OUTBOX9, OUTBOX10.
  */
 import { id, optional, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'

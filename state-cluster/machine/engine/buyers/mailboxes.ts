@@ -3,7 +3,7 @@
  *
  * The row belongs to the address and not to a buyer, so registering again or erasing an account does not reset the limits.
  * Unknown addresses get a row too, so the limits do not show which addresses are known. The key is the address's SHA-256.
- * Source: docs/reference/spec.md BUYER9, BUYER10.
+ * Source: docs/internals/spec.md BUYER9, BUYER10.
  */
 import {
   added,

@@ -1,7 +1,7 @@
 /**
  * The mobile number in a buyer's record, and what texts have told the buyer. No other row holds a number, so an erasure removes it.
  *
- * Servers parse numbers. The state machine compares only digits. Source: docs/reference/spec.md SMS1, SMS2.
+ * Servers parse numbers. The state machine compares only digits. Source: docs/internals/spec.md SMS1, SMS2.
  */
 import {
   added,

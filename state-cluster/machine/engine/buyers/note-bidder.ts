@@ -5,7 +5,7 @@
  *
  * Buyers are stored in the first group, which records its own bids without this command. A buyer who has bid
  * in any group is never evicted and never expires.
- * Source: docs/reference/spec.md BUYER5, BUYER6.
+ * Source: docs/internals/spec.md BUYER5, BUYER6.
  */
 import { id } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'

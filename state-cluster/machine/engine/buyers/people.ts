@@ -2,7 +2,7 @@
  * Reads of buyers with their contact details. They are separate from `BuyerView`, which notifications use, so that
  * details reach only the code that asks for them. The server decides who may see them.
  *
- * Source: docs/reference/spec.md BUYER8, BUYER12, BUYER14.
+ * Source: docs/internals/spec.md BUYER8, BUYER12, BUYER14.
  */
 
 import {

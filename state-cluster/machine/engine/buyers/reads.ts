@@ -1,7 +1,7 @@
 /**
  * The reads of buyers. Except for `isErased`, they go to the first group, and do not find removed buyers.
  *
- * Source: docs/reference/spec.md BUYER1, LINK1.
+ * Source: docs/internals/spec.md BUYER1, LINK1.
  */
 
 import { type Codec, count, flag, id, list, optional, record, text } from '../../../../lib/wire/codec.ts'

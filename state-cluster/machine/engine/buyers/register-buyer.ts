@@ -7,7 +7,7 @@
  *
  * A rejected registration changes nothing. Only the buyer can update its own registration. A buyer who has
  * bid is never evicted to make space.
- * Source: docs/reference/spec.md BUYER1–BUYER6, LIMIT1, LIMIT4.
+ * Source: docs/internals/spec.md BUYER1–BUYER6, LIMIT1, LIMIT4.
  */
 
 import { added, id, list, mark, optional, text } from '../../../../lib/wire/codec.ts'

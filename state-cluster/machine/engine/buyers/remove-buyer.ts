@@ -4,7 +4,7 @@
  * Replies: done, also for an unknown buyer. Events and outbox entries: none. The server decides who may ask.
  *
  * Invariant: bids stay as they are; the id of a buyer that has bid or is kept is never given to another.
- * Source: docs/reference/spec.md BUYER7, BUYER14.
+ * Source: docs/internals/spec.md BUYER7, BUYER14.
  */
 
 import { added, id, mark } from '../../../../lib/wire/codec.ts'

@@ -1,7 +1,7 @@
 /**
  * What a guest list says about a person for one sale. It is kept in the buyer's record, so that an erasure removes it.
  *
- * Source: docs/reference/spec.md BUYER8.
+ * Source: docs/internals/spec.md BUYER8.
  */
 import { id, optional, record, text, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'

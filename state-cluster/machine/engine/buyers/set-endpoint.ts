@@ -4,7 +4,7 @@
  * Replies: done · terms_invalid · limit_exceeded · state_changed, checked in this order. Events: none.
  *
  * A secret's version number only increases by one at a time, and a retry changes nothing.
- * Source: docs/reference/spec.md ENDPOINT1 to ENDPOINT4.
+ * Source: docs/internals/spec.md ENDPOINT1 to ENDPOINT4.
  */
 
 import { added, count, flag, id, list, text } from '../../../../lib/wire/codec.ts'

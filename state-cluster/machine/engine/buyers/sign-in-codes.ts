@@ -3,7 +3,7 @@
  *
  * set_sign_in_code replies: code_set · terms_invalid · limit_exceeded, whose `closesAt` is when the next code may be
  * requested. try_sign_in_code replies: code_tried, with a buyer or a member of staff only if the code was right. Events and outbox entries: none.
- * Source: docs/reference/spec.md BUYER9 to BUYER11.
+ * Source: docs/internals/spec.md BUYER9 to BUYER11.
  */
 
 import { added, count, flag, id, optional } from '../../../../lib/wire/codec.ts'

@@ -3,7 +3,7 @@
  *
  * It is derived from auctions and buyers, and has no rows of its own. A tag is present only while an auction
  * or buyer uses it. Every set is sorted, so a page costs O(limit), however many auctions have ended.
- * Source: docs/reference/spec.md AUCTION5, BUYER1, LIMIT1.
+ * Source: docs/internals/spec.md AUCTION5, BUYER1, LIMIT1.
  */
 
 import type { AuctionStatus } from '../../../../protocol/auctions/auction-statuses.ts'

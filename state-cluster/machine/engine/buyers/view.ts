@@ -1,7 +1,7 @@
 /**
  * Read-only views of buyers. A call costs O(limit × tags), however many buyers there are.
  *
- * Source: docs/reference/spec.md BUYER1.
+ * Source: docs/internals/spec.md BUYER1.
  */
 
 import { added, id, list, message, optional, text, type ValueOf } from '../../../../lib/wire/codec.ts'

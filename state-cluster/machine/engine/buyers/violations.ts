@@ -2,7 +2,7 @@
  * Checks the invariants of the buyers, for the simulator and tests. It only reads the state, and costs
  * O(buyers).
  *
- * Source: docs/reference/spec.md BUYER5, BUYER8 to BUYER14, LIMIT1.
+ * Source: docs/internals/spec.md BUYER5, BUYER8 to BUYER14, LIMIT1.
  */
 
 import type { DomainState } from '../../core/domain.ts'

@@ -1,7 +1,7 @@
 /**
  * Skips per-bid notifications that the recipient has no way to receive. Other kinds are always queued.
  *
- * Source: docs/reference/spec.md OUTBOX8.
+ * Source: docs/internals/spec.md OUTBOX8.
  */
 
 import type { SubjectId } from '../../../../protocol/ids.ts'

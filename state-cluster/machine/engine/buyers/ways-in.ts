@@ -5,7 +5,7 @@
  * - When staff correct a way through which somebody has signed in, the account's sessions end. All of them do, because a
  *   session can sign in further devices.
  *
- * Source: docs/reference/spec.md WAY1 to WAY3.
+ * Source: docs/internals/spec.md WAY1 to WAY3.
  */
 import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import type { Buyer } from './buyers.ts'

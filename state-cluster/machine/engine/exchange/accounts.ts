@@ -13,7 +13,7 @@
  *
  * Invariant: a transfer is applied once, however late its retry, because its id stays in the history. Funds
  * held by orders cannot be withdrawn.
- * Source: docs/reference/spec.md FUNDS1, FUNDS4, MARKET2.
+ * Source: docs/internals/spec.md FUNDS1, FUNDS4, MARKET2.
  */
 import type { ApplyContext, Reply, StreamEvent } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'

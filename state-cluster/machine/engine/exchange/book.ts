@@ -2,7 +2,7 @@
  * The order book of one instrument: bids, asks, waiting stop orders, and the trading phase.
  *
  * Invariant: an order that is not over is in exactly one of the four ladders.
- * Source: docs/reference/spec.md BOOK1, STOP1, BAND1.
+ * Source: docs/internals/spec.md BOOK1, STOP1, BAND1.
  */
 import { added, count, id, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../core/changes.ts'

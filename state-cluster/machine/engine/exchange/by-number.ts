@@ -5,7 +5,7 @@
  * could choose numbers that collide in a hash table and slow everybody down. The caller keeps numbers unique.
  *
  * Invariant: `entries` alternates numbers and items, and has no more holes than items.
- * Source: docs/reference/spec.md ORDER1.
+ * Source: docs/internals/spec.md ORDER1.
  */
 import { fail } from '../../core/assert.ts'
 

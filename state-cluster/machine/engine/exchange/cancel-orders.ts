@@ -9,7 +9,7 @@
  *
  * Both are safe to retry, because later orders have higher numbers.
  *
- * Source: docs/reference/spec.md ORDER4.
+ * Source: docs/internals/spec.md ORDER4.
  */
 import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'

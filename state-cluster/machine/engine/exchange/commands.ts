@@ -4,7 +4,7 @@
  * Orders have no request id. Instead, a client gives them rising numbers in each session, and each number is
  * applied once. A released code never changes its meaning, and a new field is appended with `added`.
  *
- * Source: docs/reference/spec.md ENTRY1, ORDER1.
+ * Source: docs/internals/spec.md ENTRY1, ORDER1.
  */
 
 import {

@@ -6,7 +6,7 @@
  * limit_exceeded. Events: act_done.
  *
  * Invariant: a market and its terms never change. A new book is closed.
- * Source: docs/reference/spec.md MARKET1.
+ * Source: docs/internals/spec.md MARKET1.
  */
 import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { isWithin } from '../../core/limits.ts'

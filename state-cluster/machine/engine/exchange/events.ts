@@ -7,7 +7,7 @@
  *
  * Invariant: `seq` is 1, 2, 3 … without a gap, in each book and in each account of a market. Public events
  * name no trader.
- * Source: docs/reference/spec.md TRADER1, TRADER2.
+ * Source: docs/internals/spec.md TRADER1, TRADER2.
  */
 
 import {

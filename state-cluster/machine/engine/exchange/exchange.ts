@@ -3,7 +3,7 @@
  *
  * Invariant: a resting order is in its book's queue, its account's list, `orders`, and the heap or set that
  * expires it. Any other order is in none of them.
- * Source: docs/reference/spec.md BOOK3, ORDER1, HASH1.
+ * Source: docs/internals/spec.md BOOK3, ORDER1, HASH1.
  */
 import { count, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { type Changes, Stored } from '../../core/changes.ts'

@@ -2,7 +2,7 @@
  * The domain of the exchange: orders, matched and settled in one command.
  *
  * Invariant: a market is in one group, with its books, accounts and money.
- * Source: docs/reference/spec/exchange.md "The exchange".
+ * Source: docs/internals/spec/exchange.md "The exchange".
  */
 import type { Domain } from '../../core/domain.ts'
 import { configureAccount, moveFunds } from './accounts.ts'

@@ -5,7 +5,7 @@
  * the array is split into chunks, so an insertion moves at most one chunk.
  *
  * Invariant: a level exists exactly while it has orders, and `quantity` is the sum of their unfilled lots.
- * Source: docs/reference/spec.md BOOK1, BOOK2.
+ * Source: docs/internals/spec.md BOOK1, BOOK2.
  */
 /*
  * chunks   [ 90 91 93 ] [ 94 97 98 ]      buyers: the highest price is the best, and stands last

@@ -3,7 +3,7 @@
  *
  * An order's ordinal is its time priority, so sorting by ordinal restores every queue exactly.
  *
- * Source: docs/reference/spec.md HASH1, BOOK9.
+ * Source: docs/internals/spec.md HASH1, BOOK9.
  */
 import { corrupt } from '../../../../lib/wire/codec.ts'
 import type { Row } from '../../core/changes.ts'

@@ -2,7 +2,7 @@
  * A market: assets, and the accounts of those who trade in its books.
  *
  * Invariant: for each asset, the accounts' balances add up to deposits minus withdrawals.
- * Source: docs/reference/spec.md FUNDS1.
+ * Source: docs/internals/spec.md FUNDS1.
  */
 
 import { count, id, list, type Plain, record, text } from '../../../../lib/wire/codec.ts'

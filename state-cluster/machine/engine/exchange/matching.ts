@@ -6,7 +6,7 @@
  * auctions.
  *
  * Invariant: after a command in continuous trading the book is not crossed, and nobody trades with itself.
- * Source: docs/reference/spec.md BOOK1, BOOK3 to BOOK7, STOP1, STOP2, BAND1.
+ * Source: docs/internals/spec.md BOOK1, BOOK3 to BOOK7, STOP1, STOP2, BAND1.
  */
 import type { Book } from './book.ts'
 import type { Ladder } from './ladder.ts'

@@ -5,7 +5,7 @@
  * a retry: the reply says what still rests of that order, and the account's stream has its history.
  *
  * Invariant: a number is used whether the order is accepted or refused, and never again.
- * Source: docs/reference/spec.md ORDER1, ORDER2.
+ * Source: docs/internals/spec.md ORDER1, ORDER2.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, RejectionCode, Reply } from '../../core/domain.ts'

@@ -6,7 +6,7 @@
  *
  * Invariant: among orders at one price, the lower ordinal trades first. An account's held funds are the sum
  * of its orders' holds.
- * Source: docs/reference/spec.md BOOK1, BOOK3, BOOK5, FUNDS1.
+ * Source: docs/internals/spec.md BOOK1, BOOK3, BOOK5, FUNDS1.
  */
 
 import { added, count, flag, id, list, mark, type Plain, record, word } from '../../../../lib/wire/codec.ts'

@@ -4,7 +4,7 @@
  * Each account stores its own orders, in one list per session (by-number.ts).
  *
  * Invariant: an order is listed exactly while it has a row. Call `Account.useNumber` before adding an order.
- * Source: docs/reference/spec.md ORDER1.
+ * Source: docs/internals/spec.md ORDER1.
  */
 import type { ByNumber } from './by-number.ts'
 import type { Market } from './market.ts'

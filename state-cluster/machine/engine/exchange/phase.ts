@@ -10,7 +10,7 @@
  * auction makes its trades, which may take several log entries. phases.ts performs the changes.
  *
  * Invariant: orders trade in `continuous` and `uncrossing` alone.
- * Source: docs/reference/spec.md PHASE1.
+ * Source: docs/internals/spec.md PHASE1.
  */
 export type Phase =
   | 'pre_open'

@@ -12,7 +12,7 @@
  *
  * Invariant: in continuous trading the book is not crossed. One entry expires at most `ordersEndedPerEntry`
  * orders.
- * Source: docs/reference/spec.md PHASE1 to PHASE3, UNCROSS2.
+ * Source: docs/internals/spec.md PHASE1 to PHASE3, UNCROSS2.
  */
 import type { ApplyContext, Job, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'

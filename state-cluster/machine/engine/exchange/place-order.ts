@@ -8,7 +8,7 @@
  * Events: order_accepted or order_refused; order_added, trade_made, order_filled, order_ended, phase_changed.
  *
  * Invariant: a refused order changes nothing but the last number of its session.
- * Source: docs/reference/spec.md ORDER1, ORDER2, BOOK1 to BOOK7, FUNDS2.
+ * Source: docs/internals/spec.md ORDER1, ORDER2, BOOK1 to BOOK7, FUNDS2.
  */
 import type { ApplyContext, RejectionCode, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'

@@ -2,7 +2,7 @@
  * Parts per million of integers, exact over their whole range.
  *
  * Invariant: no step leaves the safe integers, for values up to 2^53 − 1 and parts up to a million.
- * Source: docs/reference/spec.md BAND1, FUNDS3.
+ * Source: docs/internals/spec.md BAND1, FUNDS3.
  */
 
 const million = 1_000_000

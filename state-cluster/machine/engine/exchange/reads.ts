@@ -4,7 +4,7 @@
  * Each page of orders is read at a different moment and carries the book's `seq`. A reader that has the
  * events since the first page can combine them (protocol/exchange/order-book.ts).
  *
- * Source: docs/reference/spec.md TRADER2, TRADER3, LINK1.
+ * Source: docs/internals/spec.md TRADER2, TRADER3, LINK1.
  */
 
 import {

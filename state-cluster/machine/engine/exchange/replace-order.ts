@@ -8,7 +8,7 @@
  * Events: order_changed or order_refused; those of an order that comes in.
  *
  * Only a reduction at the same price keeps time priority. A rejected replacement leaves the order unchanged.
- * Source: docs/reference/spec.md ORDER3.
+ * Source: docs/internals/spec.md ORDER3.
  */
 import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'

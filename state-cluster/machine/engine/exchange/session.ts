@@ -3,7 +3,7 @@
  * connection. The commands are in sessions.ts.
  *
  * Invariant: an epoch of a session is given out once, and a session that is over has no orders and gets none.
- * Source: docs/reference/spec.md ORDER5, ORDER6.
+ * Source: docs/internals/spec.md ORDER5, ORDER6.
  */
 
 import { count, flag, type Plain, record, text } from '../../../../lib/wire/codec.ts'

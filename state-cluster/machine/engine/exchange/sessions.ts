@@ -7,7 +7,7 @@
  *
  * Invariant: a session belongs to one connection at a time. Ending an older epoch never cancels the orders of
  * a later one, and an ended session accepts no orders.
- * Source: docs/reference/spec.md ORDER5, ORDER6.
+ * Source: docs/internals/spec.md ORDER5, ORDER6.
  */
 import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'

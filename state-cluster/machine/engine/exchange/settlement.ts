@@ -6,7 +6,7 @@
  *
  * Invariant: no balance is negative, an ended order holds nothing, and trading only moves funds between
  * accounts.
- * Source: docs/reference/spec.md FUNDS1 to FUNDS3, TRADER1, TRADER2.
+ * Source: docs/internals/spec.md FUNDS1 to FUNDS3, TRADER1, TRADER2.
  */
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Book } from './book.ts'

@@ -6,7 +6,7 @@
  * two. Every tick between the best bid and ask is a candidate, not only the prices of orders.
  *
  * Invariant: afterwards the book is not crossed.
- * Source: docs/reference/spec.md UNCROSS1, UNCROSS2; the order of the rules is that of Xetra's market model.
+ * Source: docs/internals/spec.md UNCROSS1, UNCROSS2; the order of the rules is that of Xetra's market model.
  */
 import type { Book } from './book.ts'
 import type { Level } from './ladder.ts'

@@ -1,7 +1,7 @@
 /**
  * Checks the invariants of the exchange, for the simulator and tests. It is read-only and costs O(state).
  *
- * Source: docs/reference/spec.md FUNDS1, BOOK1; docs/internals/design.md "What must never happen".
+ * Source: docs/internals/spec.md FUNDS1, BOOK1; docs/internals/design.md "What must never happen".
  */
 import type { DomainState } from '../../core/domain.ts'
 import type { Book } from './book.ts'

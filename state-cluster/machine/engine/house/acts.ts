@@ -3,7 +3,7 @@
  *
  * A command publishes one each time it succeeds. Rejected commands and deduplicated retries publish none.
  *
- * Source: docs/reference/spec.md STREAM3.
+ * Source: docs/internals/spec.md STREAM3.
  */
 
 import {

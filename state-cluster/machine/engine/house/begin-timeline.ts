@@ -10,7 +10,7 @@
  * Two timelines that start from the same state share no epoch, except by a one-in-a-million chance. Repeating
  * the command has no effect.
  *
- * Source: docs/reference/spec.md TIMELINE1, TIMELINE2.
+ * Source: docs/internals/spec.md TIMELINE1, TIMELINE2.
  */
 
 import { added, id, mark } from '../../../../lib/wire/codec.ts'

@@ -3,7 +3,7 @@
  *
  * A released code never changes its meaning, and a new field is appended with `added`.
  *
- * Source: docs/reference/spec.md ENTRY1, HOUSE1 to HOUSE9, COMPAT8.
+ * Source: docs/internals/spec.md ENTRY1, HOUSE1 to HOUSE9, COMPAT8.
  */
 
 import {

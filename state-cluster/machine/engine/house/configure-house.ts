@@ -8,7 +8,7 @@
  * the others if it continued.
  *
  * Invariant: a feature that is on stays on.
- * Source: docs/reference/spec.md HOUSE1, HOUSE2, HOUSE9.
+ * Source: docs/internals/spec.md HOUSE1, HOUSE2, HOUSE9.
  */
 
 import { count, list, optional, text } from '../../../../lib/wire/codec.ts'

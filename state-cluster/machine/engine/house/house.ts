@@ -3,7 +3,7 @@
  *
  * The row exists from the first change on.
  *
- * Source: docs/reference/spec.md HOUSE1, HOUSE7, TIMELINE1.
+ * Source: docs/internals/spec.md HOUSE1, HOUSE7, TIMELINE1.
  */
 
 import {

@@ -2,7 +2,7 @@
  * The `house` domain holds deployment-wide state: settings, features, cluster time, token revocations and
  * timelines. Each group has its own copy, in one row. The first group also holds the record that members share.
  *
- * Source: docs/reference/spec.md HOUSE1 to HOUSE9, TIME8, TIMELINE1.
+ * Source: docs/internals/spec.md HOUSE1 to HOUSE9, TIME8, TIMELINE1.
  */
 
 import type { ByType } from '../../core/command.ts'

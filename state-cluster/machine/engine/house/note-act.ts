@@ -3,7 +3,7 @@
  *
  * Input: the event's fields. Replies: done. Events: act_done.
  *
- * Source: docs/reference/spec.md STREAM3.
+ * Source: docs/internals/spec.md STREAM3.
  */
 
 import { declareCommand } from '../../core/command.ts'

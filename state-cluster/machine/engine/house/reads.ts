@@ -1,7 +1,7 @@
 /**
  * Reads one group's copy of the deployment-wide state, which contains no readable secrets.
  *
- * Source: docs/reference/spec.md HOUSE1, LINK1.
+ * Source: docs/internals/spec.md HOUSE1, LINK1.
  */
 
 import { type Codec, count, record } from '../../../../lib/wire/codec.ts'

@@ -7,7 +7,7 @@
  * admission.ts decides which commands to refuse. The refusal is remembered, so that a retry does not succeed
  * later, when every replica can apply the command.
  *
- * Source: docs/reference/spec.md REQUEST7, COMPAT8.
+ * Source: docs/internals/spec.md REQUEST7, COMPAT8.
  */
 
 import { optional } from '../../../../lib/wire/codec.ts'

@@ -6,7 +6,7 @@
  *
  * This command never moves a revocation time back, or past the entry's timestamp.
  *
- * Source: docs/reference/spec.md HOUSE7.
+ * Source: docs/internals/spec.md HOUSE7.
  */
 
 import { added, count, id, optional, type ValueOf } from '../../../../lib/wire/codec.ts'

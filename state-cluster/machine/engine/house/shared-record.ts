@@ -4,7 +4,7 @@
  * Input: the version that the writer read, and the new record. Replies: done · state_changed (the version differs).
  * Events: none. The record is encrypted with a key that the log never holds, so the state machine only stores it.
  *
- * Source: docs/reference/spec.md HOUSE10.
+ * Source: docs/internals/spec.md HOUSE10.
  */
 
 import { count, message, optional, type Plain, record, text } from '../../../../lib/wire/codec.ts'

@@ -4,7 +4,7 @@
  * Input: the new cluster time. Replies: done · terms_invalid (not a valid date). Events: those of each
  * domain's adjustment (an open auction keeps its remaining time), then act_done.
  *
- * Source: docs/reference/spec.md TIME8.
+ * Source: docs/internals/spec.md TIME8.
  */
 
 import { number, optional } from '../../../../lib/wire/codec.ts'

@@ -1,7 +1,7 @@
 /**
  * The view of one group's deployment-wide state: settings, features and revoked tokens.
  *
- * Source: docs/reference/spec.md HOUSE1, HOUSE2, HOUSE7.
+ * Source: docs/internals/spec.md HOUSE1, HOUSE2, HOUSE7.
  */
 import { added, count, list, mark, message, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { DomainState } from '../../core/domain.ts'

@@ -1,7 +1,7 @@
 /**
  * Decides which commands an open incident refuses without running them, so that a bug interrupts the group only once.
  *
- * Source: docs/reference/spec.md INCIDENT3, INCIDENT8.
+ * Source: docs/internals/spec.md INCIDENT3, INCIDENT8.
  */
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, Command, DomainState, Rejected } from '../../core/domain.ts'

@@ -9,7 +9,7 @@
  *
  * The same failure on several lots of a sale has one record for each lot, and all of them have the incident's id.
  *
- * Source: docs/reference/spec.md INCIDENT3, INCIDENT4.
+ * Source: docs/internals/spec.md INCIDENT3, INCIDENT4.
  */
 import {
   added,

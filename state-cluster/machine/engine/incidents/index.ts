@@ -1,7 +1,7 @@
 /**
  * The domain of incidents: commands that threw and were set aside. replica/containment.ts decides what is set aside.
  *
- * Source: docs/reference/spec.md INCIDENT1 to INCIDENT4.
+ * Source: docs/internals/spec.md INCIDENT1 to INCIDENT4.
  */
 
 import type { ByType } from '../../core/command.ts'

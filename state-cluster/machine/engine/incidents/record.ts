@@ -1,7 +1,7 @@
 /**
  * Records incidents, and pauses their lots.
  *
- * Source: docs/reference/spec.md INCIDENT2, INCIDENT4, INCIDENT8.
+ * Source: docs/internals/spec.md INCIDENT2, INCIDENT4, INCIDENT8.
  */
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { ApplyContext, DomainState } from '../../core/domain.ts'

@@ -4,7 +4,7 @@
  * Input: the incident, and who resolves it; the server has checked the permission. Replies: done, also if there is no such
  * incident. Events: auction_resumed, those of deferred absentee bids, act_done.
  *
- * Source: docs/reference/spec.md INCIDENT4.
+ * Source: docs/internals/spec.md INCIDENT4.
  */
 
 import { flag, id, word } from '../../../../lib/wire/codec.ts'

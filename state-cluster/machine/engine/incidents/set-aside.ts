@@ -7,7 +7,7 @@
  * It runs whether or not the feature `incidents` is on, and switches that on: an older release cannot read the entry either way.
  * Parking a job does the same for `agreed_incidents`.
  *
- * Source: docs/reference/spec.md INCIDENT2, INCIDENT3.
+ * Source: docs/internals/spec.md INCIDENT2, INCIDENT3.
  */
 
 import { any, flag, id, optional, text } from '../../../../lib/wire/codec.ts'

@@ -6,7 +6,7 @@
  *   trail/ID          pointers to the audit events of an actor, a request, or an object that is not an auction
  *
  * Invariant: the public part of an auction or dossier event contains no reserve or hidden amount.
- * Source: docs/reference/spec.md LEDGER3, LEDGER4.
+ * Source: docs/internals/spec.md LEDGER3, LEDGER4.
  */
 
 import { added, count, flag, id, list, optional, text, type VariantOf } from '../../../../lib/wire/codec.ts'

@@ -2,7 +2,7 @@
  * The ledger domain, which marks where the ledger starts and writes the extra records that an audit needs.
  *
  * No auction rule or reply depends on it.
- * Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER1, LEDGER4.
+ * Source: docs/guides/ledger.md; docs/internals/spec.md LEDGER1, LEDGER4.
  */
 
 import type { ByType } from '../../core/command.ts'

@@ -3,7 +3,7 @@
  *
  * Input: a random secret seed from the leader. Replies: done. Events: none. The Merkle tree is built outside
  * the state machine.
- * Invariant: a ledger is opened once and never closed. Source: docs/reference/spec.md LEDGER1.
+ * Invariant: a ledger is opened once and never closed. Source: docs/internals/spec.md LEDGER1.
  */
 import { count, type Plain, record, text } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../core/changes.ts'

@@ -3,7 +3,7 @@
  *
  * The rule that it names is derived from public events and the bidder's own bid, so it reveals no other
  * maximum.
- * Source: docs/reference/spec.md LEDGER8.
+ * Source: docs/internals/spec.md LEDGER8.
  */
 
 import { dropRetracted } from '../../../../protocol/auctions/retractions.ts'

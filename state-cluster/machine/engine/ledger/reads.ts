@@ -2,7 +2,7 @@
  * The reads of the ledger: heads, proofs and tiles.
  *
  * A request outside the ledger's range returns `undefined`. Each read hashes a limited number of tiles.
- * Source: docs/reference/spec.md LEDGER7, LINK1.
+ * Source: docs/internals/spec.md LEDGER7, LINK1.
  */
 
 import {

@@ -2,7 +2,7 @@
  * Derives the audit records of a log entry (dossiers and trails, see events.ts) from its other events.
  *
  * Invariant: nothing is written while the ledger is not open, and nothing of a sealed bid before `bids_opened`.
- * Source: docs/reference/spec.md LEDGER4, SEALED2.
+ * Source: docs/internals/spec.md LEDGER4, SEALED2.
  */
 
 import { type AuctionId, isId } from '../../../../protocol/ids.ts'

@@ -5,7 +5,7 @@
  * outages, are taken as recorded. Prices, the leader, soft close and the result are recomputed. It needs only
  * the auction's events, its dossier and its audit events.
  *
- * Source: docs/reference/spec.md LEDGER10.
+ * Source: docs/internals/spec.md LEDGER10.
  */
 
 import type { PriceSchedule } from '../../../../protocol/auctions/price-schedule.ts'

@@ -3,7 +3,7 @@
  *
  * Only servers use these reads. A version includes the reserve, and the bidders include those with hidden bids.
  *
- * Source: docs/reference/spec.md PROOF3, PROOF5.
+ * Source: docs/internals/spec.md PROOF3, PROOF5.
  */
 
 import { count, flag, id, integer, list, message, optional, record } from '../../../../lib/wire/codec.ts'

@@ -3,7 +3,7 @@
  *
  * A leaf includes all its secrets. The server decides which of them a client receives.
  *
- * Source: docs/reference/spec.md LEDGER7.
+ * Source: docs/internals/spec.md LEDGER7.
  */
 import { count, list, message, optional, text, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { PlacedEvent } from '../../core/events.ts'

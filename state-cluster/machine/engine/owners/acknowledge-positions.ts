@@ -6,7 +6,7 @@
  * Only the listed positions are removed; entries between them stay. Unknown positions are ignored, so the
  * command is safe to repeat.
  *
- * Source: docs/reference/spec.md OWNER1, OUTBOX3, OUTBOX5, OUTBOX12.
+ * Source: docs/internals/spec.md OWNER1, OUTBOX3, OUTBOX5, OUTBOX12.
  */
 
 import { added, count, list, mark } from '../../../../lib/wire/codec.ts'

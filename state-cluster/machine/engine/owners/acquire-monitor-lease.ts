@@ -6,7 +6,7 @@
  *
  * Invariant: the token rises each time a free lease is taken, beyond all of an earlier timeline; a renewal keeps the
  * token and never shortens the lease.
- * Source: docs/reference/spec.md MONITOR1, MONITOR2.
+ * Source: docs/internals/spec.md MONITOR1, MONITOR2.
  */
 
 import { count, id } from '../../../../lib/wire/codec.ts'

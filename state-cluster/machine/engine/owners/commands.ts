@@ -3,7 +3,7 @@
  *
  * A released code never changes its meaning, and a new field is appended with `added`.
  *
- * Source: docs/reference/spec.md ENTRY1, OWNER1 to OWNER10, MONITOR1 to MONITOR3.
+ * Source: docs/internals/spec.md ENTRY1, OWNER1 to OWNER10, MONITOR1 to MONITOR3.
  */
 
 import {

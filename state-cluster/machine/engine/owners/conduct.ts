@@ -8,7 +8,7 @@
  *
  * Invariant: after an outage, nothing is opened or closed until every affected auction has been extended,
  * even if that takes several heartbeats.
- * Source: docs/reference/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3, FAIR2, FAIR10.
+ * Source: docs/internals/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3, FAIR2, FAIR10.
  */
 
 import { added, mark } from '../../../../lib/wire/codec.ts'

@@ -4,7 +4,7 @@
  *
  * Each server is listed once, with its earliest new deadline. Ownership is as of the end of the entry.
  *
- * Source: docs/reference/spec.md CONDUCT3.
+ * Source: docs/internals/spec.md CONDUCT3.
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState, StreamEvent } from '../../core/domain.ts'

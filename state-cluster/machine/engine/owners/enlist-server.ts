@@ -6,7 +6,7 @@
  * If the server still owns auctions, the time since its last heartbeat counts as an outage, however short.
  * The server's previous run counts as lost, and so does the last server if it stopped without a successor.
  *
- * Source: docs/reference/spec.md OWNER1, OWNER4, OUTAGE7, FAIR1.
+ * Source: docs/internals/spec.md OWNER1, OWNER4, OUTAGE7, FAIR1.
  */
 
 import { added, id, mark } from '../../../../lib/wire/codec.ts'

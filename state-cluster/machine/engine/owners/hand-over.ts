@@ -6,7 +6,7 @@
  *
  * Invariant: a moved auction has the next epoch, which its later events carry. Without a live server nothing moves and
  * nothing is lost.
- * Source: docs/reference/spec.md OWNER6–OWNER8, OUTAGE6, OUTAGE9, OUTBOX6.
+ * Source: docs/internals/spec.md OWNER6–OWNER8, OUTAGE6, OUTAGE9, OUTBOX6.
  */
 
 import { fail } from '../../core/assert.ts'

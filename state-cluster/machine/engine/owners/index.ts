@@ -2,7 +2,7 @@
  * The owners domain: the servers that open and close auctions on time, and the monitor that watches them.
  *
  * Invariant: each epoch and lease token is issued once, so a command from a former holder can be rejected.
- * Source: docs/reference/spec.md OWNER1 to OWNER10, MONITOR1 to MONITOR3, OUTAGE1 to OUTAGE9, FAIR1 to FAIR14.
+ * Source: docs/internals/spec.md OWNER1 to OWNER10, MONITOR1 to MONITOR3, OUTAGE1 to OUTAGE9, FAIR1 to FAIR14.
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { ByType } from '../../core/command.ts'

@@ -3,7 +3,7 @@
  * lease.
  *
  * Invariant: the token rises with every new holder, so a late command of a former holder is recognized.
- * Source: docs/reference/spec.md MONITOR1–MONITOR3; docs/internals/design.md "Owners, the monitor, and fencing".
+ * Source: docs/internals/spec.md MONITOR1–MONITOR3; docs/internals/design.md "Owners, the monitor, and fencing".
  */
 import { count, id, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../core/changes.ts'

@@ -5,7 +5,7 @@
  *
  * Invariant: an outage is measured between log timestamps, and extends each auction once, before anything is
  * opened or closed. It never reopens a closed auction.
- * Source: docs/reference/spec.md OUTAGE1–OUTAGE10, FAIR13.
+ * Source: docs/internals/spec.md OUTAGE1–OUTAGE10, FAIR13.
  */
 import { nextFallAfter } from '../../../../protocol/auctions/price-schedule.ts'
 import { fail } from '../../core/assert.ts'

@@ -1,7 +1,7 @@
 /**
  * Reads a group's servers, sorted by id, and its monitor's lease.
  *
- * Source: docs/reference/spec.md OWNER1, LINK1.
+ * Source: docs/internals/spec.md OWNER1, LINK1.
  */
 
 import { type Codec, count, record } from '../../../../lib/wire/codec.ts'

@@ -8,7 +8,7 @@
  * One command both declares the server dead and fences it. A server that has registered again is not
  * affected.
  *
- * Source: docs/reference/spec.md MONITOR3, OWNER7, OWNER8, OUTAGE6, FAIR1.
+ * Source: docs/internals/spec.md MONITOR3, OWNER7, OWNER8, OUTAGE6, FAIR1.
  */
 
 import { count, id } from '../../../../lib/wire/codec.ts'

@@ -2,7 +2,7 @@
  * The row of the group's latest recovery: the time for which lots stay open after a server has failed. It exists from the
  * first such failure on.
  *
- * Source: docs/reference/spec.md FAIR1, FAIR9 to FAIR12.
+ * Source: docs/internals/spec.md FAIR1, FAIR9 to FAIR12.
  */
 import {
   added,

@@ -5,7 +5,7 @@
  * auctions (see hand-over.ts). One command moves a batch. Without another live server the auctions stay and wait.
  *
  * Invariant: a planned stop extends no auction that moves, unless its owner had an outage that was not settled yet.
- * Source: docs/reference/spec.md OWNER6, OWNER7, FAIR4.
+ * Source: docs/internals/spec.md OWNER6, OWNER7, FAIR4.
  */
 
 import { declareCommand } from '../../core/command.ts'

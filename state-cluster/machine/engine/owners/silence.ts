@@ -10,7 +10,7 @@
  * Silence is judged before an entry's commands run, so a bid that a failure delayed finds its lot extended.
  *
  * Invariant: a lot closes only once every awaited server has been heard from since its deadline, or is late.
- * Source: docs/reference/spec.md FAIR1 to FAIR4, FAIR11.
+ * Source: docs/internals/spec.md FAIR1 to FAIR4, FAIR11.
  */
 import type { ApplyContext, Command, CommandOf, DomainState } from '../../core/domain.ts'
 import { isPastClose } from '../auctions/lifecycle.ts'

@@ -1,7 +1,7 @@
 /**
  * The view of a group's servers and its monitor's lease.
  *
- * Source: docs/reference/spec.md OWNER1, MONITOR1.
+ * Source: docs/internals/spec.md OWNER1, MONITOR1.
  */
 
 import { added, count, id, list, message, optional, type ValueOf } from '../../../../lib/wire/codec.ts'

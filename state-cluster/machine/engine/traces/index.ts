@@ -5,7 +5,7 @@
  * trace therefore spans from the client's request to the webhook. The processes record the spans. The domain
  * has no rows, and no rule or reply depends on it.
  *
- * Source: docs/reference/spec.md TRACE3; W3C Trace Context, "traceparent".
+ * Source: docs/internals/spec.md TRACE3; W3C Trace Context, "traceparent".
  */
 import { text } from '../../../../lib/wire/codec.ts'
 import { type ByType, declareCommand } from '../../core/command.ts'

@@ -1,6 +1,6 @@
 /**
  * What a staff act changed in what buyers owe, for its audit event. It follows from the events that the act wrote, so it needs no
- * knowledge of the operation. Source: docs/reference/spec.md PERMIT9.
+ * knowledge of the operation. Source: docs/internals/spec.md PERMIT9.
  */
 import { count, flag, id, list, message, number, optional, record } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'

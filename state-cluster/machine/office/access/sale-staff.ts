@@ -5,7 +5,7 @@
  * terms_invalid (the person is the seller) · limit_exceeded. Events: act_done, if anything changes.
  *
  * The state machine admits all of a sale's staff alike. The server's policy decides what each job may do.
- * Source: docs/reference/spec.md PERMIT5.
+ * Source: docs/internals/spec.md PERMIT5.
  */
 import { flag, id } from '../../../../lib/wire/codec.ts'
 import { saleJobs } from '../../../../protocol/http/permissions.ts'

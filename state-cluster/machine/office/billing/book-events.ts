@@ -1,4 +1,4 @@
-/** The read of a book's events, from which servers build the accounts export. Source: docs/reference/spec.md PURCHASE5. */
+/** The read of a book's events, from which servers build the accounts export. Source: docs/internals/spec.md PURCHASE5. */
 import { type Codec, count, integer, list, record } from '../../../../lib/wire/codec.ts'
 import { placedEvent } from '../../core/events.ts'
 import { listBookKeys } from '../../core/keys.ts'

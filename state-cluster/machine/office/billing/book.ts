@@ -4,7 +4,7 @@
  * It is the fold of its stream of events, and can be dropped from memory and read again at any time (books.ts). So change it
  * only with `write`, and keep no reference to it beyond one command or read.
  *
- * Source: docs/reference/spec.md PURCHASE1, PURCHASE5.
+ * Source: docs/internals/spec.md PURCHASE1, PURCHASE5.
  */
 import type { Plain, Variant } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'

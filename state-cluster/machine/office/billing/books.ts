@@ -3,7 +3,7 @@
  *
  * The only row is a counter for ids, with the progress of the derivation (derive.ts). No result depends on what is cached.
  *
- * Source: docs/reference/spec.md PURCHASE5, PURCHASE6.
+ * Source: docs/internals/spec.md PURCHASE5, PURCHASE6.
  */
 import { count, flag, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { type AuctionId, type SaleId, type SubjectId, timelineOf } from '../../../../protocol/ids.ts'

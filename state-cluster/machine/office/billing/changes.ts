@@ -1,4 +1,4 @@
-/** Finds whom the events of books concern, and reports their keys. Source: docs/reference/spec.md ROOM8. */
+/** Finds whom the events of books concern, and reports their keys. Source: docs/internals/spec.md ROOM8. */
 import {
   type Codec,
   count,

@@ -2,7 +2,7 @@
  * Whom the events of books concern. It decides which keys they touch, and so whose open pages are updated.
  *
  * A declaration is neither stored nor hashed, so it can be corrected without a numbered feature.
- * Source: docs/reference/spec.md ROOM8.
+ * Source: docs/internals/spec.md ROOM8.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { BookEvent } from '../../core/domain.ts'

@@ -1,7 +1,7 @@
 /**
  * Finds what a person still has to pay or to receive in a book, which is what delays their erasure.
  *
- * Source: docs/reference/spec.md PURCHASE8.
+ * Source: docs/internals/spec.md PURCHASE8.
  */
 
 import { id, list, message, type ValueOf } from '../../../../lib/wire/codec.ts'

@@ -5,7 +5,7 @@
  * It reads the `sales` stream, whose events have a `purchaseId` since the books exist. Charges come from the event, or from the
  * sale's terms if those cannot have changed. Otherwise the purchase says that they are unknown.
  *
- * Source: docs/reference/spec.md PURCHASE6.
+ * Source: docs/internals/spec.md PURCHASE6.
  */
 import { billOf, chargesOn } from '../../../../protocol/sales/charges.ts'
 import type { ApplyContext, DomainState, Job, StreamEvent } from '../../core/domain.ts'

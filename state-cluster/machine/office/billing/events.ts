@@ -6,7 +6,7 @@
  *   billingFeed       after each run of billing events, the books that they belong to
  *
  * All three are internal, and retention never removes them. Events name people by id only.
- * Source: docs/reference/spec.md PURCHASE1, PURCHASE5.
+ * Source: docs/internals/spec.md PURCHASE1, PURCHASE5.
  */
 import {
   added,

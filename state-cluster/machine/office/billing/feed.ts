@@ -1,7 +1,7 @@
 /**
  * Reads the events of all books of a group in the order in which they happened, and finds the books of a person.
  *
- * Source: docs/reference/spec.md PURCHASE5.
+ * Source: docs/internals/spec.md PURCHASE5.
  */
 
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'

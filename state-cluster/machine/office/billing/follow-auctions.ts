@@ -1,7 +1,7 @@
 /**
  * Keeps the books in step with auctions and sales: the hammer, a reopened lot and a removed sale.
  *
- * Source: docs/reference/spec.md PURCHASE1 to PURCHASE5.
+ * Source: docs/internals/spec.md PURCHASE1 to PURCHASE5.
  */
 
 import type { SubjectId } from '../../../../protocol/ids.ts'

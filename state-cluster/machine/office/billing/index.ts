@@ -1,7 +1,7 @@
 /**
  * The billing domain: the books, and the purchases in them. Its sub-domains add their own events to the same books.
  *
- * Source: docs/reference/spec.md PURCHASE1 to PURCHASE7.
+ * Source: docs/internals/spec.md PURCHASE1 to PURCHASE7.
  */
 
 import type { Domain } from '../../core/domain.ts'

@@ -1,7 +1,7 @@
 /**
  * A book's record of the lots that have left its sale, and of those that came from other sales.
  *
- * Source: docs/reference/spec.md MOVE1 to MOVE3.
+ * Source: docs/internals/spec.md MOVE1 to MOVE3.
  */
 import { count, id, mark, optional, text, type VariantOf } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'

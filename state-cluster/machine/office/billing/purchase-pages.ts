@@ -1,7 +1,7 @@
 /**
  * Pages of purchases: those of a sale in catalogue order, and those of a person in all the books of a group.
  *
- * Source: docs/reference/spec.md PURCHASE7.
+ * Source: docs/internals/spec.md PURCHASE7.
  */
 
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'

@@ -4,7 +4,7 @@
  * Neither refuses. A command checks admission and the lot's free units first. Both keep the paddle's `won` in step, and tell
  * the `sales` stream unless the sale is for practice.
  *
- * Source: docs/reference/spec.md PURCHASE1 to PURCHASE4.
+ * Source: docs/internals/spec.md PURCHASE1 to PURCHASE4.
  */
 
 import { readFairValue, readLegacyFairValue } from '../../../../protocol/auctions/lot-value.ts'

@@ -1,7 +1,7 @@
 /**
  * The reads of books and purchases.
  *
- * Source: docs/reference/spec.md PURCHASE5, PURCHASE7.
+ * Source: docs/internals/spec.md PURCHASE5, PURCHASE7.
  */
 import {
   added,

@@ -2,7 +2,7 @@
  * note_sent: records which invoices and statements went out by e-mail, so that each goes out again when it stops being true.
  *
  * Replies: done · sale_not_found. Events: document_sent. tell-changes.ts compares these records with the books.
- * Source: docs/reference/spec.md INVOICE17.
+ * Source: docs/internals/spec.md INVOICE17.
  */
 
 import { id, list, optional } from '../../../../lib/wire/codec.ts'

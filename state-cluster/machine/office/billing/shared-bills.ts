@@ -1,7 +1,7 @@
 /**
  * Who shares a bill. The book records it, so that both people still find the bill once the sale is removed.
  *
- * Source: docs/reference/spec.md COUPLE4.
+ * Source: docs/internals/spec.md COUPLE4.
  */
 import { id, type VariantOf } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'

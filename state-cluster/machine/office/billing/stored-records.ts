@@ -1,7 +1,7 @@
 /**
  * Loads the records that live only in the history, as commands and reads would, so that damage is found early.
  *
- * Source: docs/reference/spec.md LEDGER11.
+ * Source: docs/internals/spec.md LEDGER11.
  */
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'

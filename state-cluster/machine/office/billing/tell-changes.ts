@@ -3,7 +3,7 @@
  * queues one message for each difference, whichever command caused it.
  *
  * Only the accounts that the entry changed are compared, so switching the feature on tells nobody about old sales.
- * Events: document_sent. Outbox entries: INVOICE, STATEMENT. Source: docs/reference/spec.md INVOICE17.
+ * Events: document_sent. Outbox entries: INVOICE, STATEMENT. Source: docs/internals/spec.md INVOICE17.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, BookEvent } from '../../core/domain.ts'

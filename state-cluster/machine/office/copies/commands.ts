@@ -2,7 +2,7 @@
  * The fields and replies that the commands which copy sales and move lots share.
  *
  * Most are steps of an intent, which the server authorised when it recorded the intent. They can all be repeated.
- * Source: docs/reference/spec/copies.md.
+ * Source: docs/internals/spec/copies.md.
  */
 
 import { added, count, flag, id, list, mark, optional, record } from '../../../../lib/wire/codec.ts'

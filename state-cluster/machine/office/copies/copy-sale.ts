@@ -2,7 +2,7 @@
  * begin_copy creates the draft with the settings of another sale, and copy_paddles adds that sale's guests.
  *
  * Replies: done · terms_invalid · sale_exists · sale_not_found · limit_exceeded. Events: sale_copied, those of giving, and an
- * audit event. Source: docs/reference/spec.md COPY1, COPY2.
+ * audit event. Source: docs/internals/spec.md COPY1, COPY2.
  */
 
 import { id, list, record } from '../../../../lib/wire/codec.ts'

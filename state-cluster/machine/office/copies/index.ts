@@ -1,7 +1,7 @@
 /**
  * The domain of copies: copied and hidden sales, lots that move between sales, and second ones of a lot.
  *
- * Source: docs/reference/spec/copies.md.
+ * Source: docs/internals/spec/copies.md.
  */
 
 import type { ByType } from '../../core/command.ts'

@@ -8,7 +8,7 @@
  * moves.ts, those of a new lot, and an audit event.
  *
  * Invariant: at most one of the two sales can sell a moved lot, however often and however late a step is repeated.
- * Source: docs/reference/spec.md MOVE1 to MOVE3.
+ * Source: docs/internals/spec.md MOVE1 to MOVE3.
  */
 
 import { count, id, optional } from '../../../../lib/wire/codec.ts'

@@ -2,7 +2,7 @@
  * copy_guests gives a practice sale its own copies of people's records. discard_guests deletes them again.
  *
  * Replies: done · terms_invalid (an id is not a practice guest's) · limit_exceeded. Events and outbox entries: none.
- * Source: docs/reference/spec.md COPY5.
+ * Source: docs/internals/spec.md COPY5.
  */
 import { id, list, optional, record } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'

@@ -2,7 +2,7 @@
  * hide_sale takes an ended sale out of the public lists, or puts it back. end_practice withdraws the unfinished lots of a
  * practice sale, some at a time, so that the sale can be removed.
  *
- * Replies: sale or sale_progress · sale_not_found · sale_not_over. Source: docs/reference/spec.md COPY3, COPY4.
+ * Replies: sale or sale_progress · sale_not_found · sale_not_over. Source: docs/internals/spec.md COPY3, COPY4.
  */
 
 import { flag } from '../../../../lib/wire/codec.ts'

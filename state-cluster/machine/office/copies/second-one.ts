@@ -1,7 +1,7 @@
 /**
  * offer_second: a donor has doubled a sold lot, and staff offer or sell the second one. The first purchase stands.
  *
- * Replies and events: those of offer_lot. Source: docs/reference/spec.md SECOND1.
+ * Replies and events: those of offer_lot. Source: docs/internals/spec.md SECOND1.
  */
 
 import { count, mark, optional, text } from '../../../../lib/wire/codec.ts'

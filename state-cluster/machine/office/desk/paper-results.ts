@@ -6,7 +6,7 @@
  * those of named-buyer.ts · reserve_not_met · bid_too_low · state_changed (paid for, or relisted).
  *
  * Invariant: the decision reads no maximum or absentee bid.
- * Source: docs/reference/spec.md LIVE9.
+ * Source: docs/internals/spec.md LIVE9.
  */
 
 import { added, count, mark, number, optional } from '../../../../lib/wire/codec.ts'

@@ -2,7 +2,7 @@
  * The desk's reads. The server must check that its client is staff before it returns any of these.
  *
  * Invariant: no result depends on a maximum that a bidder left online.
- * Source: docs/reference/spec.md LIVE8, LIVE10.
+ * Source: docs/internals/spec.md LIVE8, LIVE10.
  */
 
 import {

@@ -3,7 +3,7 @@
  *
  * Replies: sale · sale_not_found · not_the_seller · state_changed (a draft) · terms_invalid, checked in this order.
  * Events: act_done; for announce_sale also announced, and those of its mail.
- * Source: docs/reference/spec.md EVENING1 to EVENING3.
+ * Source: docs/internals/spec.md EVENING1 to EVENING3.
  */
 
 import { count, flag, id, text } from '../../../../lib/wire/codec.ts'

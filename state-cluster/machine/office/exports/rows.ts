@@ -3,7 +3,7 @@
  *
  * Invariant: a row depends only on its event and on terms that never change, except for a consignor who is linked after the
  * hammer. No row holds a maximum bid or a reserve.
- * Source: protocol/operating/export-tables.ts; docs/reference/spec.md REPORT5.
+ * Source: protocol/operating/export-tables.ts; docs/internals/spec.md REPORT5.
  */
 
 import type { TableName, TableRecord } from '../../../../protocol/operating/export-tables.ts'

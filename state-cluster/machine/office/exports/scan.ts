@@ -4,7 +4,7 @@
  * Rows come in the order of the disk: by stream key, then by position. They leave as JSON text, so a server forwards them
  * without decoding them.
  * Invariant: the rows after a cursor are the same on every replica and for every page size, and one page does a bounded amount
- * of work. Source: docs/reference/spec.md REPORT5.
+ * of work. Source: docs/internals/spec.md REPORT5.
  */
 
 import {

@@ -4,7 +4,7 @@
  *
  * prove_address replies: address_proved. claim_record replies: done · state_changed (the record no longer has the address, or
  * the invitation is used up). Events and outbox entries: none.
- * Source: docs/reference/spec.md PERSON1 to PERSON3.
+ * Source: docs/internals/spec.md PERSON1 to PERSON3.
  */
 
 import { count, flag, id, mark, optional, type RecordOf, text } from '../../../../lib/wire/codec.ts'

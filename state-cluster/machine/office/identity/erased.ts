@@ -3,7 +3,7 @@
  *
  * Every group stores the list, because each decides the bids on its own lots. Anybody can register and erase in a loop, so the
  * list is a ring that overwrites its oldest entry.
- * Source: docs/reference/spec.md PERSON6.
+ * Source: docs/internals/spec.md PERSON6.
  */
 import { count, flag, id, type Plain, record, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'

@@ -1,7 +1,7 @@
 /**
  * The identity domain: which record belongs to the owner of an address, which records are one person, and who has left.
  *
- * Source: docs/reference/spec.md PERSON1 to PERSON7.
+ * Source: docs/internals/spec.md PERSON1 to PERSON7.
  */
 
 import { flag, id } from '../../../../lib/wire/codec.ts'

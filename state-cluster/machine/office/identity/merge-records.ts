@@ -5,7 +5,7 @@
  * limit_exceeded. Events and outbox entries: none. The server joins the two in each sale afterwards.
  *
  * Invariant: following merges always ends at a record that remains. A merged record holds no detail except a confirmed address.
- * Source: docs/reference/spec.md PERSON4, PERSON5.
+ * Source: docs/internals/spec.md PERSON4, PERSON5.
  */
 
 import { flag, id } from '../../../../lib/wire/codec.ts'

@@ -3,7 +3,7 @@
  *
  * save_intent records step 0 of a new intent, or the next step of an open one. Replies: done · state_changed (that step is
  * already recorded, or does not come next) · limit_exceeded. No events.
- * Source: docs/reference/spec.md INTENT1.
+ * Source: docs/internals/spec.md INTENT1.
  */
 
 import { type ByType, declareCommand } from '../../core/command.ts'

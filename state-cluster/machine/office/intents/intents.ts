@@ -4,7 +4,7 @@
  *   step 0 ──► step 1 ──► … ──► done ──► forgotten
  *
  * The state machine does not read an intent's state. It only makes sure that each step has one successor.
- * Source: docs/reference/spec.md INTENT1.
+ * Source: docs/internals/spec.md INTENT1.
  */
 import { added, count, flag, id, type Plain, record, text, type ValueOf } from '../../../../lib/wire/codec.ts'
 import { type Changes, Stored } from '../../core/changes.ts'

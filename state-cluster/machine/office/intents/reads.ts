@@ -1,4 +1,4 @@
-/** The reads of intents. Source: docs/reference/spec.md INTENT1. */
+/** The reads of intents. Source: docs/internals/spec.md INTENT1. */
 import { added, count, id, list, message, optional, record } from '../../../../lib/wire/codec.ts'
 import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'

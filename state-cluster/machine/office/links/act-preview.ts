@@ -1,7 +1,7 @@
 /**
  * The one preview of acts on a person: everything that the person has in a sale, and where the act takes each item.
  *
- * Each act's rule asks the same functions as its command. Source: docs/reference/spec.md GUEST12.
+ * Each act's rule asks the same functions as its command. Source: docs/internals/spec.md GUEST12.
  */
 import {
   id,

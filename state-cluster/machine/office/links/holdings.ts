@@ -2,7 +2,7 @@
  * Lists what a person has in a sale: public bids on open lots, charges, money and a saved card.
  *
  * Written and sealed bids are left out, and a bid has an amount only while it is the lot's public price.
- * Source: docs/reference/spec.md GUEST12.
+ * Source: docs/internals/spec.md GUEST12.
  */
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../core/domain.ts'

@@ -2,7 +2,7 @@
  * The domain that makes several ids one bidder within a sale: a couple, or two records of one person.
  *
  * Each id keeps its paddle row. The main paddle holds the party's number, status and limit, and is billed for everything.
- * It also swaps two guests' paddles. Source: docs/reference/spec.md COUPLE1 to COUPLE6, GUEST9.
+ * It also swaps two guests' paddles. Source: docs/internals/spec.md COUPLE1 to COUPLE6, GUEST9.
  */
 
 import type { ByType } from '../../core/command.ts'

@@ -5,7 +5,7 @@
  * related_account · over_limit · limit_exceeded. Events: bill_shared, those of regroup-bids.ts and
  * move-charges.ts, and an audit event. Repeating either command moves the purchases that are left, and changes nothing else.
  *
- * Source: docs/reference/spec.md COUPLE1 to COUPLE6.
+ * Source: docs/internals/spec.md COUPLE1 to COUPLE6.
  */
 
 import { id, mark, optional, text } from '../../../../lib/wire/codec.ts'

@@ -1,7 +1,7 @@
 /**
  * Moves purchases, pledges and extra lines from one person's bill to another's. Invoiced ones are credited, and wait for a new invoice.
  *
- * Source: docs/reference/spec.md COUPLE4 to COUPLE6.
+ * Source: docs/internals/spec.md COUPLE4 to COUPLE6.
  */
 
 import type { SubjectId } from '../../../../protocol/ids.ts'

@@ -1,4 +1,4 @@
-/** Tells the people on a paddle that somebody has joined or left it, or that it was swapped. Source: docs/reference/spec.md RECORD3, GUEST9. */
+/** Tells the people on a paddle that somebody has joined or left it, or that it was swapped. Source: docs/internals/spec.md RECORD3, GUEST9. */
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Paddle } from '../../engine/auctions/sales/sales.ts'
 import { queueMailEntry } from '../../engine/buyers/mail.ts'

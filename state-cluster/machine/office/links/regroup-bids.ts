@@ -2,7 +2,7 @@
  * Makes the bids on a lot agree with the links: a party's bids count for one member, and a person who has left it gets theirs back.
  *
  * No public bid is removed. A `bid_retracted` event lists the bids that changed hands, so the offline audit gets the same price.
- * Source: docs/reference/spec.md COUPLE3, COUPLE5.
+ * Source: docs/internals/spec.md COUPLE3, COUPLE5.
  */
 import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../core/domain.ts'

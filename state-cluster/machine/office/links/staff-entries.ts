@@ -2,7 +2,7 @@
  * Finds what staff have entered under a paddle's number, and so may belong to whoever held the printed paddle.
  *
  * What a guest did on their own phone is never among it, nor is a written bid, which is left by name.
- * Source: docs/reference/spec.md GUEST9.
+ * Source: docs/internals/spec.md GUEST9.
  */
 import type { Amount } from '../../../../protocol/money.ts'
 import type { DomainState } from '../../core/domain.ts'

@@ -5,7 +5,7 @@
  * the refusals of a buyer · over_limit. Events: those of a corrected purchase, a replaced pledge and a retracted and a placed bid, and
  * an audit event for each paddle. Outbox entries: PADDLE_SWAPPED, and those of the corrections.
  *
- * Invariant: a refusal changes nothing, and the same swap again is the way back. Source: docs/reference/spec.md GUEST9.
+ * Invariant: a refusal changes nothing, and the same swap again is the way back. Source: docs/internals/spec.md GUEST9.
  */
 import { count, list, text } from '../../../../lib/wire/codec.ts'
 import { addCapped } from '../../../../protocol/money.ts'

@@ -3,7 +3,7 @@
  *
  * save_site_webhook replies done · state_changed (another server was faster) · limit_exceeded.
  * record_lot_events sets which kinds this group collects in lot-feed.ts, and replies done. Neither has events.
- * Source: docs/reference/spec.md SELLER4, SELLER7.
+ * Source: docs/internals/spec.md SELLER4, SELLER7.
  */
 import {
   added,

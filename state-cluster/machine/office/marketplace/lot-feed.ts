@@ -2,7 +2,7 @@
  * Collects what happens to all lots of a group in one stream, from which the site's webhooks are served.
  *
  * A group records only the kinds that a webhook has asked for, because `outbid` adds an event to most bids.
- * Events, at the end of any log entry: lot_reported. Source: docs/reference/spec.md SELLER7.
+ * Events, at the end of any log entry: lot_reported. Source: docs/internals/spec.md SELLER7.
  */
 import { count, id, optional, text, type VariantOf, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'

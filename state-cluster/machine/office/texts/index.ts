@@ -1,4 +1,4 @@
-/** The domain of text messages. It lives in the first group, beside the people. Source: docs/reference/spec.md SMS1 to SMS11. */
+/** The domain of text messages. It lives in the first group, beside the people. Source: docs/internals/spec.md SMS1 to SMS11. */
 import type { ByType } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
 import { numberCommands } from './numbers.ts'

@@ -2,7 +2,7 @@
  * The commands about mobile numbers: consent, STOP, codes, and signing in.
  *
  * Replies: done · state_changed; set_text_code replies as set_sign_in_code does. Events and outbox entries: none. The server
- * decides who may ask. Source: docs/reference/spec.md SMS1 to SMS3.
+ * decides who may ask. Source: docs/internals/spec.md SMS1 to SMS3.
  */
 import { added, flag, id, mark, optional, text, word } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'

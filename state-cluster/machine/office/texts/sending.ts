@@ -2,7 +2,7 @@
  * The commands around each text: reserve_text counts it before it leaves, note_text records how it fared, and note_texted what it said.
  *
  * Replies: done; reserve_text also state_changed, with the cause in `field`. Events: none. Outbox entries: those of sent-texts.ts.
- * Source: docs/reference/spec.md SMS3, SMS5, SMS6.
+ * Source: docs/internals/spec.md SMS3, SMS5, SMS6.
  */
 import { added, count, flag, id, optional, record } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'

@@ -4,7 +4,7 @@
  *   accepted ──► delivered
  *       └──────► failed: its news is untold again ── the cause can pass ──► an outbox entry for another copy
  *
- * The copy is written from the state at that time, so it says only what is still true. Source: docs/reference/spec.md SMS9.
+ * The copy is written from the state at that time, so it says only what is still true. Source: docs/internals/spec.md SMS9.
  */
 import type { RecordOf } from '../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'

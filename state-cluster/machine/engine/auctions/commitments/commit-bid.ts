@@ -6,7 +6,7 @@
  * A new commitment replaces the bidder's previous one.
  *
  * Invariant: the state has no amount until the bidder reveals it.
- * Source: docs/reference/spec.md COMMIT1.
+ * Source: docs/internals/spec.md COMMIT1.
  */
 
 import { id, text } from '../../../../../lib/wire/codec.ts'

@@ -1,7 +1,7 @@
 /**
  * The events of commit-reveal bidding, with stable codes. No event contains a bid amount.
  *
- * Source: docs/reference/spec.md COMMIT3, COMMIT6, COMMIT10.
+ * Source: docs/internals/spec.md COMMIT3, COMMIT6, COMMIT10.
  */
 
 import { count, id, text, type VariantOf, variant } from '../../../../../lib/wire/codec.ts'

@@ -5,7 +5,7 @@
  * house can know them early. The domain has no rows: a commitment is stored in the bidder's row, and the
  * phase in the auction's.
  *
- * Source: docs/reference/spec.md COMMIT1 to COMMIT10.
+ * Source: docs/internals/spec.md COMMIT1 to COMMIT10.
  */
 
 import type { ByType } from '../../../core/command.ts'

@@ -1,7 +1,7 @@
 /**
  * Lists the bidders who still have to reveal a bid. Only servers use this read, and it returns no amounts.
  *
- * Source: docs/reference/spec.md COMMIT10.
+ * Source: docs/internals/spec.md COMMIT10.
  */
 
 import { count, id, list, message, record } from '../../../../../lib/wire/codec.ts'

@@ -6,7 +6,7 @@
  * bid_too_low, checked in this order. Events and outbox entries: none.
  *
  * Invariant: an amount counts only if it matches what the bidder committed to before the close.
- * Source: docs/reference/spec.md COMMIT4.
+ * Source: docs/internals/spec.md COMMIT4.
  */
 
 import { id, number, text } from '../../../../../lib/wire/codec.ts'

@@ -5,7 +5,7 @@
  * The auction stays `open` with a new deadline, so pauses, extensions and outages work as in any auction. A
  * commitment that is not revealed does not count in the result.
  *
- * Source: docs/reference/spec.md COMMIT3, COMMIT5, COMMIT6, COMMIT10.
+ * Source: docs/internals/spec.md COMMIT3, COMMIT5, COMMIT6, COMMIT10.
  */
 import type { ApplyContext } from '../../../core/domain.ts'
 import type { Auction, Bidder } from '../auction.ts'

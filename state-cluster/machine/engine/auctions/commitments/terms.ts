@@ -3,7 +3,7 @@
  *
  * Only formats with one sealed bid per bidder can have these terms, and lots of a sale cannot.
  *
- * Source: docs/reference/spec.md COMMIT1, COMMIT7.
+ * Source: docs/internals/spec.md COMMIT1, COMMIT7.
  */
 import type { OwnTermsOf } from '../../../../../protocol/auctions/formats.ts'
 import type { Amount } from '../../../../../protocol/money.ts'

@@ -2,7 +2,7 @@
  * Gives the leading floor bid of a timed lot to another bidder: it is retracted, and taken again at the same amount.
  *
  * Invariant: nothing here depends on a hidden amount, because a floor bid leads only above every maximum.
- * Source: docs/reference/spec.md GUEST9.
+ * Source: docs/internals/spec.md GUEST9.
  */
 import type { RequestId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'

@@ -1,7 +1,7 @@
 /**
  * The domain that corrects bids. Its one row holds unfinished removals from whole sales.
  *
- * Source: docs/reference/spec.md UNDO1 to UNDO6, LIVE14.
+ * Source: docs/internals/spec.md UNDO1 to UNDO6, LIVE14.
  */
 
 import type { ByType } from '../../../core/command.ts'

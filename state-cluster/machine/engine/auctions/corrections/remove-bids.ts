@@ -5,7 +5,7 @@
  * Events: bid_retracted; private leading and outbid; an audit event. Outbox entries: BIDS_REMOVED.
  *
  * Invariant: no reply depends on a sealed or absentee bid.
- * Source: docs/reference/spec.md UNDO2 to UNDO4.
+ * Source: docs/internals/spec.md UNDO2 to UNDO4.
  */
 
 import { id } from '../../../../../lib/wire/codec.ts'

@@ -5,7 +5,7 @@
  * entries: those of remove_bids for each lot, and an audit event. The command does the first step, and each later log
  * entry does another.
  *
- * Source: docs/reference/spec.md UNDO5.
+ * Source: docs/internals/spec.md UNDO5.
  */
 import {
   count,

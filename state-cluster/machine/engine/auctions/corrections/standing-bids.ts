@@ -2,7 +2,7 @@
  * Reads the bids that still count from an auction's events, and works out who leads with only some of them.
  *
  * Undoing bids, removing a person's bids, the second chance and the offline audit all use these functions.
- * Source: docs/reference/spec.md UNDO1, RESALE4.
+ * Source: docs/internals/spec.md UNDO1, RESALE4.
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'

@@ -2,7 +2,7 @@
  * Strikes bids out of a running auction, which then stands as the other bids leave it.
  *
  * Rows hold only each bidder's latest bid, so the earlier ones are read from the auction's history.
- * Source: docs/reference/spec.md UNDO1, CLERK4, CLERK6.
+ * Source: docs/internals/spec.md UNDO1, CLERK4, CLERK6.
  */
 
 import { correctedEventsMax } from '../../../../../protocol/auctions/retractions.ts'

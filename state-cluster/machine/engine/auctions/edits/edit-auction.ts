@@ -6,7 +6,7 @@
  * order. Events: auction_edited; for a lot, lot_edited; the events of an opening if the edit opens the auction; act_done.
  * A patch that changes nothing has no version and no event.
  *
- * Source: docs/reference/spec.md EDIT1 to EDIT7.
+ * Source: docs/internals/spec.md EDIT1 to EDIT7.
  */
 
 import { added, count, flag, id, mark, optional, text } from '../../../../../lib/wire/codec.ts'

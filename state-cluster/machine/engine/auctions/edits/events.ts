@@ -1,7 +1,7 @@
 /**
  * The events of an edit: one for the auction's watchers, and one for the followers of its sale.
  *
- * Source: docs/reference/spec.md EDIT2.
+ * Source: docs/internals/spec.md EDIT2.
  */
 import { count, list, optional, record, text, type VariantOf } from '../../../../../lib/wire/codec.ts'
 import { auctionEvent } from '../events.ts'

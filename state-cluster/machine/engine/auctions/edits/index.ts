@@ -1,7 +1,7 @@
 /**
  * The domain of edits to auctions. It has no rows: an auction's version is stored with its terms.
  *
- * Source: docs/reference/spec.md EDIT1 to EDIT7.
+ * Source: docs/internals/spec.md EDIT1 to EDIT7.
  */
 
 import type { ByType } from '../../../core/command.ts'

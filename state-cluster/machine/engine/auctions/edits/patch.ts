@@ -3,7 +3,7 @@
  *
  * The type and the codec follow from `termsShape`, so a new term can be edited without a change here.
  *
- * Source: docs/reference/spec.md EDIT1.
+ * Source: docs/internals/spec.md EDIT1.
  */
 import type { Codec, RecordOf } from '../../../../../lib/wire/codec.ts'
 import { completeTerms } from '../../../../../protocol/auctions/formats.ts'

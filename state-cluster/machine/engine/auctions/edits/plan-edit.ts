@@ -2,7 +2,7 @@
  * Decides whether an edit is allowed and what it will change, without changing anything.
  *
  * Invariant: the decision reads no maximum, absentee bid or sealed bid, so it is the same with and without them.
- * Source: docs/reference/spec.md EDIT1, EDIT3 to EDIT7.
+ * Source: docs/internals/spec.md EDIT1, EDIT3 to EDIT7.
  */
 
 import { completeTerms } from '../../../../../protocol/auctions/formats.ts'

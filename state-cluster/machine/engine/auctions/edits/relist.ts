@@ -4,7 +4,7 @@
  * The new lot is the next version of the same auction, so the id keeps one history without a gap: the withdrawn lot's bids,
  * its cancellation, and then the new lot. It starts with no bid, extension or correction.
  *
- * Source: docs/reference/spec.md EDIT8.
+ * Source: docs/internals/spec.md EDIT8.
  */
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { ApplyContext } from '../../../core/domain.ts'

@@ -1,7 +1,7 @@
 /**
  * The record of an auction's edits, stored with its terms. An auction that was never edited has none.
  *
- * Source: docs/reference/spec.md EDIT2.
+ * Source: docs/internals/spec.md EDIT2.
  */
 import {
   added,

@@ -4,7 +4,7 @@
  * A test runs them on each format in the registry, and a case throws if the format breaks its rule. A case
  * may use only `apply`, with terms that any format accepts, and must not expect format-specific behaviour.
  *
- * Source: the rules of docs/reference/spec.md that the titles name.
+ * Source: the rules of docs/internals/spec.md that the titles name.
  */
 import type { OwnTerms } from '../../../../../protocol/auctions/formats.ts'
 import { isPublic } from '../../../core/streams.ts'

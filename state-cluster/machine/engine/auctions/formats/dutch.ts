@@ -6,7 +6,7 @@
  * outage.
  *
  * Invariant: a bidder never pays more than the amount of its bid, nor more than the price at that moment.
- * Source: docs/reference/spec.md DUTCH1–DUTCH6.
+ * Source: docs/internals/spec.md DUTCH1–DUTCH6.
  */
 import type { OwnTermsOf } from '../../../../../protocol/auctions/formats.ts'
 import { type PriceSchedule, priceAt, stepsToFloor } from '../../../../../protocol/auctions/price-schedule.ts'

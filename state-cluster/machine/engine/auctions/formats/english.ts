@@ -4,7 +4,7 @@
  * The bidding rules are in proxy-bidding.ts. The buy-now price is offered until the first bid or, if there is
  * a reserve, until the reserve is met.
  *
- * Source: docs/reference/spec.md BID3–BID10, BUYNOW2; docs/reference/protocol.md "English auction rules".
+ * Source: docs/internals/spec.md BID3–BID10, BUYNOW2; docs/reference/protocol.md "English auction rules".
  */
 import { buyNowFault } from '../../../../../protocol/auctions/formats.ts'
 import type { Format } from './format.ts'

@@ -5,7 +5,7 @@
  * filled. The terms choose the pricing rule, the tie-break, and what happens if demand falls short of supply.
  *
  * Invariant: no more than the supply is sold, nobody pays more than it bid, and no bid below the reserve counts.
- * Source: docs/reference/spec.md UNITS1–UNITS6; Regulation (EU) 1031/2010 article 7; UK SI 2021/484 regulations 6 and 7.
+ * Source: docs/internals/spec.md UNITS1–UNITS6; Regulation (EU) 1031/2010 article 7; UK SI 2021/484 regulations 6 and 7.
  */
 import type { OwnTermsOf } from '../../../../../protocol/auctions/formats.ts'
 import { type Amount, amountMax } from '../../../../../protocol/money.ts'

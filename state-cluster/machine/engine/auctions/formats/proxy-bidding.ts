@@ -6,7 +6,7 @@
  *
  * Invariant: the price never passes the high bidder's limit; an accepted bid of another bidder moves the price on, unless it is
  * an absentee bid that ties with the price; at equal limits the earlier one leads.
- * Source: docs/reference/spec.md BID3–BID10, BID14, RESERVE1–RESERVE3, REVERSE1–REVERSE3.
+ * Source: docs/internals/spec.md BID3–BID10, BID14, RESERVE1–RESERVE3, REVERSE1–REVERSE3.
  */
 import { type Amount, rungAtOrAbove, rungAtOrBelow, stepDown, stepUp } from '../../../../../protocol/money.ts'
 import type { ReserveStatus } from '../events.ts'

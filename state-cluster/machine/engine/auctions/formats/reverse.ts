@@ -6,7 +6,7 @@
  * bidder sees only its own rank. That variant has no proxy bidding, which would reveal what others have bid.
  *
  * Invariant: an auction is never sold above its reserve.
- * Source: docs/reference/spec.md REVERSE1–REVERSE4, RANK1–RANK6.
+ * Source: docs/internals/spec.md REVERSE1–REVERSE4, RANK1–RANK6.
  */
 import type { OwnTermsOf } from '../../../../../protocol/auctions/formats.ts'
 import { stepDown } from '../../../../../protocol/money.ts'

@@ -6,7 +6,7 @@
  * with `vickrey` the second-highest bid.
  *
  * Invariant: the winner pays no more than its bid and no less than the reserve.
- * Source: docs/reference/spec.md SEALED1–SEALED7, VICKREY1; W. Vickrey, "Counterspeculation, Auctions, and Competitive Sealed Tenders",
+ * Source: docs/internals/spec.md SEALED1–SEALED7, VICKREY1; W. Vickrey, "Counterspeculation, Auctions, and Competitive Sealed Tenders",
  * Journal of Finance 16 (1961).
  */
 import type { OwnTermsOf } from '../../../../../protocol/auctions/formats.ts'

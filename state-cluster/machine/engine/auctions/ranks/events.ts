@@ -3,7 +3,7 @@
  *
  * An event sent to a bidder contains no amount and names no other bidder.
  *
- * Source: docs/reference/spec.md RANK3, RANK4.
+ * Source: docs/internals/spec.md RANK3, RANK4.
  */
 import { count, type VariantOf } from '../../../../../lib/wire/codec.ts'
 import { accountEvent, alias } from '../events.ts'

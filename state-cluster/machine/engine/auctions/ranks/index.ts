@@ -3,7 +3,7 @@
  *
  * The domain has no rows. Ranks are computed from the bids in the bidders' rows.
  *
- * Source: docs/reference/spec.md RANK1 to RANK6.
+ * Source: docs/internals/spec.md RANK1 to RANK6.
  */
 import type { Domain } from '../../../core/domain.ts'
 import { offerMade, ranked } from './events.ts'

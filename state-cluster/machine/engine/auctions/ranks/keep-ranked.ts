@@ -4,7 +4,7 @@
  * The bid is stored as a sealed bid. Each bidder whose rank changes gets a private event, and only the seller
  * is told the amount.
  *
- * Source: docs/reference/spec.md RANK3–RANK5.
+ * Source: docs/internals/spec.md RANK3–RANK5.
  */
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'

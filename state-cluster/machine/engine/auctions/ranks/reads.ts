@@ -3,7 +3,7 @@
  *
  * Only the seller and operators can read it, unless the terms make it public after the close.
  *
- * Source: docs/reference/spec.md RANK4, RANK6.
+ * Source: docs/internals/spec.md RANK4, RANK6.
  */
 
 import {

@@ -5,7 +5,7 @@
  *   ended        auction_ended: one per auction in order of ending, which is the queue for removal
  *   archive/ID   auction_removed: a tombstone that keeps the auction's id taken
  *
- * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE6.
+ * Source: docs/internals/spec.md ARCHIVE5, ARCHIVE6.
  */
 
 import { count, id, type Variant, type VariantOf, variant } from '../../../../../lib/wire/codec.ts'

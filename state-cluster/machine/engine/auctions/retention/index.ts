@@ -3,7 +3,7 @@
  *
  * The `sales` stream and audit events are never removed.
  *
- * Source: docs/reference/spec.md ARCHIVE5 to ARCHIVE8.
+ * Source: docs/internals/spec.md ARCHIVE5 to ARCHIVE8.
  */
 import type { Domain } from '../../../core/domain.ts'
 import { auctionEnded, auctionRemoved, historyRemoved } from './events.ts'

@@ -3,7 +3,7 @@
  *
  * Responses depend only on the state, not on whether this replica has deleted the data from disk yet.
  *
- * Source: docs/reference/spec.md ARCHIVE6, LINK1.
+ * Source: docs/internals/spec.md ARCHIVE6, LINK1.
  */
 
 import { count, id, optional, record } from '../../../../../lib/wire/codec.ts'

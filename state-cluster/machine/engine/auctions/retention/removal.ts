@@ -4,7 +4,7 @@
  * The list is computed from the auction's archive stream, which is deleted last, so an interrupted removal
  * can be repeated.
  *
- * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE6.
+ * Source: docs/internals/spec.md ARCHIVE5, ARCHIVE6.
  */
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import type { PlacedEvent, StreamId } from '../../../core/events.ts'

@@ -9,7 +9,7 @@
  * An auction is not removed while it is in memory. Unpublished notifications delay its removal by up to
  * `historyHeldMsMax`.
  *
- * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE7.
+ * Source: docs/internals/spec.md ARCHIVE5, ARCHIVE7.
  */
 import type { ApplyContext, DomainState, Job } from '../../../core/domain.ts'
 import type { Mark } from './retention.ts'

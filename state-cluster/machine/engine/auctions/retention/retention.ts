@@ -5,7 +5,7 @@
  *
  * Invariant: every event up to a mark's position happened at or before the mark's time. Marks only move
  * forward, and removed history never comes back.
- * Source: docs/reference/spec.md ARCHIVE5.
+ * Source: docs/internals/spec.md ARCHIVE5.
  */
 import { count, list, type Plain, record, type ValueOf } from '../../../../../lib/wire/codec.ts'
 import { Stored } from '../../../core/changes.ts'

@@ -5,7 +5,7 @@
  * everybody else, and counts towards the bidder's limit. opening-bids.ts turns them all into bids when the
  * lot opens.
  *
- * Source: docs/reference/spec.md ABSENT1, ABSENT2.
+ * Source: docs/internals/spec.md ABSENT1, ABSENT2.
  */
 import type { RequestId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'

@@ -8,7 +8,7 @@
  * depended on a hidden amount would let them find that amount by trial.
  *
  * Invariant: a bidder's own bid never takes its exposure above its limit, and sums stay safe integers.
- * Source: docs/reference/spec.md PADDLE1, PADDLE3 to PADDLE8, PADDLE10, CHARGE2, CHARGE4.
+ * Source: docs/internals/spec.md PADDLE1, PADDLE3 to PADDLE8, PADDLE10, CHARGE2, CHARGE4.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

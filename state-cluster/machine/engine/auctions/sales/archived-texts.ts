@@ -1,6 +1,6 @@
 /**
  * Reads the texts of an archived sale's lots, for a search. That costs a fraction of their views, which need their bidders and the
- * sale's book. Source: docs/reference/spec.md SEARCH1.
+ * sale's book. Source: docs/internals/spec.md SEARCH1.
  */
 import {
   flag,

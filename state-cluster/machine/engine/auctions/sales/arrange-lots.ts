@@ -9,7 +9,7 @@
  * a new soft close.
  *
  * Invariant: a lot with a public bid never closes earlier, and no step depends on a hidden bid.
- * Source: docs/reference/spec.md SCHEDULE3 to SCHEDULE5.
+ * Source: docs/internals/spec.md SCHEDULE3 to SCHEDULE5.
  */
 import { lotIdOf, numberAtPlace } from '../../../../../protocol/sales/lots.ts'
 import type { ApplyContext } from '../../../core/domain.ts'

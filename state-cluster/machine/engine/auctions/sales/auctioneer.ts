@@ -8,7 +8,7 @@
  *
  * Invariant: a retraction restores the lot to its state before the last bid, but keeps any soft-close
  * extension.
- * Source: docs/reference/spec.md CLERK1 to CLERK10.
+ * Source: docs/internals/spec.md CLERK1 to CLERK10.
  */
 
 import { added, mark, number, text, word } from '../../../../../lib/wire/codec.ts'

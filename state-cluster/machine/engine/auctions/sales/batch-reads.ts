@@ -2,7 +2,7 @@
  * The reads with which a server checks a batch of lots before it changes anything.
  *
  * The server must check that its client is staff. No result depends on a hidden bid.
- * Source: docs/reference/spec.md BATCH1 to BATCH3.
+ * Source: docs/internals/spec.md BATCH1 to BATCH3.
  */
 import {
   count,

@@ -7,7 +7,7 @@
  * Every group stores the whole list, because each decides the bids on its own lots (admission.ts). Existing
  * bids stand, and the bidder's paddles work as before once the block is lifted.
  *
- * Source: docs/reference/spec.md PADDLE5.
+ * Source: docs/internals/spec.md PADDLE5.
  */
 
 import { flag, id } from '../../../../../lib/wire/codec.ts'

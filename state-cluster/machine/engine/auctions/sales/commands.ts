@@ -3,7 +3,7 @@
  *
  * A released code never changes its meaning, and a new field is appended with `added`.
  *
- * Source: docs/reference/spec.md ENTRY1, SALE1 to SALE6, PADDLE1 to PADDLE9, CLERK1 to CLERK10.
+ * Source: docs/internals/spec.md ENTRY1, SALE1 to SALE6, PADDLE1 to PADDLE9, CLERK1 to CLERK10.
  */
 
 import {

@@ -4,7 +4,7 @@
  * Input: seller, sale id, terms. Replies: sale · terms_invalid · sale_exists · limit_exceeded, checked in this order.
  * Events: none.
  *
- * Source: docs/reference/spec.md SALE1, CHARGE3.
+ * Source: docs/internals/spec.md SALE1, CHARGE3.
  */
 
 import { added, id, mark } from '../../../../../lib/wire/codec.ts'

@@ -1,4 +1,4 @@
-/** What a sale stores of the announcements to its room. Source: docs/reference/spec.md EVENING1 to EVENING3. */
+/** What a sale stores of the announcements to its room. Source: docs/internals/spec.md EVENING1 to EVENING3. */
 
 import { count, mark, optional, record, text, type ValueOf, word } from '../../../../../lib/wire/codec.ts'
 

@@ -4,7 +4,7 @@
  *
  * Public events identify a bidder only by its alias in the lot.
  *
- * Source: docs/reference/spec.md SALE5, PADDLE7, CLERK2 to CLERK5.
+ * Source: docs/internals/spec.md SALE5, PADDLE7, CLERK2 to CLERK5.
  */
 
 import {

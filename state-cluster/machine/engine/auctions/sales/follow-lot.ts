@@ -4,7 +4,7 @@
  * lifecycle.ts calls this module, which publishes `lot_changed` and adds the hammer price to the winner's
  * total.
  *
- * Source: docs/reference/spec.md SALE5, PADDLE3.
+ * Source: docs/internals/spec.md SALE5, PADDLE3.
  */
 
 import { addCapped } from '../../../../../protocol/money.ts'

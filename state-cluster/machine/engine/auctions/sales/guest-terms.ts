@@ -1,4 +1,4 @@
-/** The terms of a sale that limit one guest, or guide their checkout. Source: docs/reference/spec.md GUEST2, GUEST3. */
+/** The terms of a sale that limit one guest, or guide their checkout. Source: docs/internals/spec.md GUEST2, GUEST3. */
 import { added, count, flag, integer, record, text } from '../../../../../lib/wire/codec.ts'
 import { cardFeeBasisPointsMax, selfPaddlesFromMax } from '../../../../../protocol/sales/guest-terms.ts'
 import type { FeatureName } from '../../../core/features.ts'

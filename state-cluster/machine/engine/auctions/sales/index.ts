@@ -2,7 +2,7 @@
  * The domain of sales: lots in order, with paddles, limits, charges and an auctioneer.
  *
  * Invariant: the lots of a sale are auctions of the same group.
- * Source: docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE9, CLERK1 to CLERK10, CHARGE1 to CHARGE3.
+ * Source: docs/internals/spec.md SALE1 to SALE6, PADDLE1 to PADDLE9, CLERK1 to CLERK10, CHARGE1 to CHARGE3.
  */
 
 import type { ByType } from '../../../core/command.ts'

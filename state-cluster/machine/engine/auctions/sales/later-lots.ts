@@ -5,7 +5,7 @@
  * every bid. The next lot closes at least one step after the extended one. lifecycle.ts applies the
  * deadlines. In a larger sale than `movedLotsMax`, arrange-lots.ts moves the rest.
  *
- * Source: docs/reference/spec.md SALE13.
+ * Source: docs/internals/spec.md SALE13.
  */
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { ApplyContext } from '../../../core/domain.ts'

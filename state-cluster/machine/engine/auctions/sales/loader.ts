@@ -3,7 +3,7 @@
  *
  * A paddle or lot is added once its sale is loaded. Exposure on open lots is computed last.
  *
- * Source: docs/reference/spec.md HASH1, HASH4.
+ * Source: docs/internals/spec.md HASH1, HASH4.
  */
 
 import { corrupt } from '../../../../../lib/wire/codec.ts'

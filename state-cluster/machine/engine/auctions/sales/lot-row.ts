@@ -1,7 +1,7 @@
 /**
  * The row that makes a lot part of a sale. Until the lot is published, this row holds its terms and no auction exists.
  *
- * Source: docs/reference/spec.md SALE2, DRAFT1.
+ * Source: docs/internals/spec.md SALE2, DRAFT1.
  */
 import { added, count, mark, type Plain, record, type ValueOf } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'

@@ -3,7 +3,7 @@
  *
  * A lot has the same seller and currency as its sale, and a format with rising prices.
  *
- * Source: docs/reference/spec.md SALE2, SALE3.
+ * Source: docs/internals/spec.md SALE2, SALE3.
  */
 
 import { findClass } from '../../../../../protocol/sales/charges.ts'

@@ -6,7 +6,7 @@
  * Without the feature `first_run_fixes` they are ordinary bids, placed in the order in which they were left.
  *
  * Invariant: every absentee bidder is told whether it leads.
- * Source: docs/reference/spec.md ABSENT3.
+ * Source: docs/internals/spec.md ABSENT3.
  */
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { ApplyContext } from '../../../core/domain.ts'

@@ -7,7 +7,7 @@
  * Events: an audit event for admit_bidder.
  *
  * Invariant: a bidder has one paddle in a sale, and no two paddles of a sale have the same number.
- * Source: docs/reference/spec.md PADDLE1, PADDLE2, PADDLE5.
+ * Source: docs/internals/spec.md PADDLE1, PADDLE2, PADDLE5.
  */
 
 import { added, count, flag, id, mark, number, optional } from '../../../../../lib/wire/codec.ts'

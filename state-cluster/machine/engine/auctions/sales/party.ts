@@ -1,7 +1,7 @@
 /**
  * A party is the people who share a paddle in a sale (links/index.ts). On each lot, it bids under the id of one of them.
  *
- * Source: docs/reference/spec.md COUPLE2.
+ * Source: docs/internals/spec.md COUPLE2.
  */
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { DomainState } from '../../../core/domain.ts'

@@ -1,7 +1,7 @@
 /**
  * The reads of sales. A sale is stored in the same group as its lots.
  *
- * Source: docs/reference/spec.md SALE4, LINK1.
+ * Source: docs/internals/spec.md SALE4, LINK1.
  */
 
 import {

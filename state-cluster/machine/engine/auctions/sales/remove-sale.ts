@@ -4,7 +4,7 @@
  * Input: sale, and its seller or an operator. Replies: sale · sale_not_found · not_the_seller ·
  * sale_not_over, checked in this order. Events: an audit event. Published lots remain as ordinary auctions.
  *
- * Source: docs/reference/spec.md SALE6.
+ * Source: docs/internals/spec.md SALE6.
  */
 
 import { flag, id } from '../../../../../lib/wire/codec.ts'

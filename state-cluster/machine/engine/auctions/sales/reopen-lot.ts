@@ -10,7 +10,7 @@
  *
  * Invariant: everybody who was told of the end is told that it is void, and the hammer price is no longer
  * owed.
- * Source: docs/reference/spec.md CLERK7 to CLERK9.
+ * Source: docs/internals/spec.md CLERK7 to CLERK9.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

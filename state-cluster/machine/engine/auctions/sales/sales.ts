@@ -6,7 +6,7 @@
  *
  * Invariant: a paddle's `place` is its index in `paddles` + 1. Its `claims` cover the unfinished lots on
  * which it has bid; they are derived from the auctions and are not stored.
- * Source: docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE8.
+ * Source: docs/internals/spec.md SALE1 to SALE6, PADDLE1 to PADDLE8.
  */
 
 import {

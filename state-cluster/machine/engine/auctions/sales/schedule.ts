@@ -5,7 +5,7 @@
  * each later one `closesEveryMs` after the one before it. This file gives one lot its place, and notes when later lots have
  * to make room. arrange-lots.ts moves them. Each section has a schedule of its own.
  *
- * Source: docs/reference/spec.md SCHEDULE1 to SCHEDULE6.
+ * Source: docs/internals/spec.md SCHEDULE1 to SCHEDULE6.
  */
 import { lotIdOf, lotOfId, numberAtPlace, placeOfLot } from '../../../../../protocol/sales/lots.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'

@@ -4,7 +4,7 @@
  * Only a paddle's bidder may see its `exposure` and `openLots`; the staff may see the other fields too. The
  * servers enforce this.
  *
- * Source: docs/reference/protocol.md "Sales"; docs/reference/spec.md SALE4, PADDLE4.
+ * Source: docs/reference/protocol.md "Sales"; docs/internals/spec.md SALE4, PADDLE4.
  */
 
 import {

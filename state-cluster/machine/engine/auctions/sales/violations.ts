@@ -4,7 +4,7 @@
  * Spending limits are not checked here, because a limit may be lowered below what a bidder owes. Instead,
  * fuzz.test.ts and the simulator check every increase in exposure.
  *
- * Source: docs/reference/spec.md PADDLE3; docs/internals/design.md "What must never happen".
+ * Source: docs/internals/spec.md PADDLE3; docs/internals/design.md "What must never happen".
  */
 import { addCapped } from '../../../../../protocol/money.ts'
 import type { DomainState } from '../../../core/domain.ts'

@@ -6,7 +6,7 @@
  * | begin_charge | charge_decided | attempt_recorded, document_sent |
  * | record_attempt | done | attempt_recorded, document_sent |
  *
- * Source: docs/reference/spec.md CARD1 to CARD3, CARD8.
+ * Source: docs/internals/spec.md CARD1 to CARD3, CARD8.
  */
 
 import { added, count, flag, mark, optional, word } from '../../../../../lib/wire/codec.ts'

@@ -2,7 +2,7 @@
  * Works out what is still owed for a purchase, what is parked, and which money nobody needs.
  *
  * Money follows its payer and its lot, not its purchase. So a payment for a purchase that was voided covers the same buyer's next
- * purchase of that lot. Source: docs/reference/spec.md CARD4, CARD5, CARD8.
+ * purchase of that lot. Source: docs/internals/spec.md CARD4, CARD5, CARD8.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

@@ -2,7 +2,7 @@
  * begin_refund and record_return: refunds and disputes of provider payments.
  *
  * Both reply return_decided. Events: return_recorded, and payment_recorded if the payment is on an invoice.
- * Source: docs/reference/spec.md CARD6.
+ * Source: docs/internals/spec.md CARD6.
  */
 
 import { added, count, optional, text, word } from '../../../../../lib/wire/codec.ts'

@@ -1,7 +1,7 @@
 /**
  * The cards domain: saved cards, attempts to charge, and the payments, refunds and disputes that providers report.
  *
- * Source: docs/reference/spec.md CARD1 to CARD10.
+ * Source: docs/internals/spec.md CARD1 to CARD10.
  */
 
 import type { ByType } from '../../../core/command.ts'

@@ -2,7 +2,7 @@
  * record_provider_payment: records money that a provider has taken, and puts it on its invoice if there is one.
  *
  * Reply: provider_payment_kept. It is never refused. Events: provider_payment_recorded, attempt_recorded, payment_recorded.
- * Source: docs/reference/spec.md CARD4, CARD5, CARD8.
+ * Source: docs/internals/spec.md CARD4, CARD5, CARD8.
  */
 
 import { added, flag, optional, text } from '../../../../../lib/wire/codec.ts'

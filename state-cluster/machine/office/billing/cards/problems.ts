@@ -3,7 +3,7 @@
  * its cause ends.
  *
  * Replies: done · sale_not_found · state_changed (there is no such problem) · terms_invalid (the action does not fit) ·
- * invoice_not_found. Events: problem_resolved, and those of the action. Source: docs/reference/spec.md CARD7, CARD8.
+ * invoice_not_found. Events: problem_resolved, and those of the action. Source: docs/internals/spec.md CARD7, CARD8.
  */
 
 import { optional } from '../../../../../lib/wire/codec.ts'

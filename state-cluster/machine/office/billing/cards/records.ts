@@ -2,7 +2,7 @@
  * A book's attempts, provider payments, refunds and disputes, folded from its events.
  *
  * A provider payment is held until it is put on one invoice, whole. While it is held it is a prepayment for its lots, or unmatched.
- * Source: docs/reference/spec.md CARD1 to CARD9.
+ * Source: docs/internals/spec.md CARD1 to CARD9.
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'

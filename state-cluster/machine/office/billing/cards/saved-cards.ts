@@ -2,7 +2,7 @@
  * save_card: keeps or forgets the card of a paddle, and approves a paddle that waited only for a card.
  *
  * Reply: done, also if the paddle is gone. No events, so no card reaches the history or the ledger.
- * Source: docs/reference/spec.md CARD9, CARD10.
+ * Source: docs/internals/spec.md CARD9, CARD10.
  */
 
 import { added, mark, optional } from '../../../../../lib/wire/codec.ts'

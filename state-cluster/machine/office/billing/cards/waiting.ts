@@ -3,7 +3,7 @@
  *
  * A refund that was not begun here opens a debt, which waits until staff decide or a credit explains it. A credit note that only
  * corrects lines explains nothing, so the debt goes on waiting on the invoice that continues them.
- * Source: docs/reference/spec.md CARD13.
+ * Source: docs/internals/spec.md CARD13.
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped } from '../../../../../protocol/money.ts'

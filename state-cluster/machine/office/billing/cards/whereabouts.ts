@@ -1,4 +1,4 @@
-/** Finds where a provider's money is now, and whose money an invoice holds. Source: docs/reference/spec.md INVOICE18, CARD6. */
+/** Finds where a provider's money is now, and whose money an invoice holds. Source: docs/internals/spec.md INVOICE18, CARD6. */
 import { type Amount, addCapped } from '../../../../../protocol/money.ts'
 import type { Book } from '../book.ts'
 import { fundsOf, listFunds, type Origin } from '../invoices/funds.ts'

@@ -1,7 +1,7 @@
 /**
  * Each consignor's account in a book: their live purchases, expenses, payouts and latest settlement, and the events for these.
  *
- * Source: docs/reference/spec.md CONSIGN3 to CONSIGN6.
+ * Source: docs/internals/spec.md CONSIGN3 to CONSIGN6.
  */
 import {
   added,

@@ -1,7 +1,7 @@
 /**
  * Finds the consignor of a purchase from its lot's private field, and computes the commission.
  *
- * Source: docs/reference/spec.md CONSIGN2, CONSIGN3.
+ * Source: docs/internals/spec.md CONSIGN2, CONSIGN3.
  */
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'

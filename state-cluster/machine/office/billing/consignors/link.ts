@@ -5,7 +5,7 @@
  * consignor's current terms. Replies: done · consignors_partly_linked (send it again) · sale_not_found. Events:
  * commission_terms_applied, commission_set.
  *
- * Source: docs/reference/spec.md CONSIGN2, CONSIGN3.
+ * Source: docs/internals/spec.md CONSIGN2, CONSIGN3.
  */
 
 import { optional } from '../../../../../lib/wire/codec.ts'

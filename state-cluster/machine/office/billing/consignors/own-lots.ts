@@ -1,7 +1,7 @@
 /**
  * Finds the consignors whom a lot names, and keeps them from buying it.
  *
- * Source: docs/reference/spec.md CONSIGN2, PERMIT10.
+ * Source: docs/internals/spec.md CONSIGN2, PERMIT10.
  */
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { DomainState } from '../../../core/domain.ts'

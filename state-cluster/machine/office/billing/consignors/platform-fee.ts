@@ -2,7 +2,7 @@
  * Treats an independent seller as the consignor of everything that they sell, with the platform fee as the commission.
  *
  * The fee is the register's entry `platformId`, so it reaches every group as a consignor's terms do.
- * Source: docs/reference/spec.md SELLER1, SELLER2.
+ * Source: docs/internals/spec.md SELLER1, SELLER2.
  */
 
 import type { AuctionId } from '../../../../../protocol/ids.ts'

@@ -1,7 +1,7 @@
 /**
  * Reads of the register and of statements. The server decides who may see the results, none of which is public.
  *
- * Source: docs/reference/spec.md CONSIGN1 to CONSIGN7.
+ * Source: docs/internals/spec.md CONSIGN1 to CONSIGN7.
  */
 
 import {

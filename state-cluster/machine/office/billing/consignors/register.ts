@@ -4,7 +4,7 @@
  * The first group has the original. Servers copy it to the other groups, so that a hammer needs only its own group. Names
  * are in rows, never in events, and are removed when the person is erased.
  *
- * Source: docs/reference/spec.md CONSIGN1, CONSIGN2.
+ * Source: docs/internals/spec.md CONSIGN1, CONSIGN2.
  */
 import {
   added,

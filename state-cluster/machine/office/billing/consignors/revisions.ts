@@ -1,7 +1,7 @@
 /**
  * Works out what has changed in a statement since the consignor last got a different one.
  *
- * Source: docs/reference/spec.md TAX6.
+ * Source: docs/internals/spec.md TAX6.
  */
 import {
   count,

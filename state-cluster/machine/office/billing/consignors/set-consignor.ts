@@ -3,7 +3,7 @@
  *
  * Replies: done · terms_invalid · state_changed · limit_exceeded · consignor_exists, checked in this order. Events: none.
  *
- * Source: docs/reference/spec.md CONSIGN1.
+ * Source: docs/internals/spec.md CONSIGN1.
  */
 
 import { mark, optional } from '../../../../../lib/wire/codec.ts'

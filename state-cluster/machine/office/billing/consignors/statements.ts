@@ -10,7 +10,7 @@
  * | write_off_statement | done · balance_changed · state_changed (nothing is owed, or nothing is written off) | statement_written_off |
  * | settle_statement | done · terms_invalid | statement_numbered, once; statement_settled, unless the statement is the recorded one |
  *
- * Source: docs/reference/spec.md CONSIGN4 to CONSIGN6.
+ * Source: docs/internals/spec.md CONSIGN4 to CONSIGN6.
  */
 
 import { added, count, flag, id, mark, number, optional, text } from '../../../../../lib/wire/codec.ts'

@@ -1,4 +1,4 @@
-/** The clearing account, through which set-offs pass from one book to another. Source: docs/reference/spec.md BACKUP12. */
+/** The clearing account, through which set-offs pass from one book to another. Source: docs/internals/spec.md BACKUP12. */
 import {
   type Codec,
   count,

@@ -1,7 +1,7 @@
 /**
  * Keeps the index of open balances in step with the books, and fills it from their history when the feature is switched on.
  *
- * Source: docs/reference/spec.md CUSTOMER2.
+ * Source: docs/internals/spec.md CUSTOMER2.
  */
 import type { SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, BookEvent, DomainState, Job } from '../../../core/domain.ts'

@@ -1,7 +1,7 @@
 /**
  * A customer's history in one book. The amounts of its entries add up to their position (position.ts).
  *
- * Source: docs/reference/spec.md CUSTOMER1.
+ * Source: docs/internals/spec.md CUSTOMER1.
  */
 import {
   added,

@@ -1,7 +1,7 @@
 /**
  * The domain of customers' accounts: the indexes of open balances and of offers, and the legs of transfers between books.
  *
- * Source: docs/reference/spec.md CUSTOMER1 to CUSTOMER6.
+ * Source: docs/internals/spec.md CUSTOMER1 to CUSTOMER6.
  */
 
 import type { ByType } from '../../../core/command.ts'

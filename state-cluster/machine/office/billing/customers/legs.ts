@@ -2,7 +2,7 @@
  * The legs of transfers: their commands, their events, and what a book remembers of them.
  *
  * A transfer is one payment or one set-off that spans several invoices or statements. Each leg changes one side of one
- * customer's position in one book. Source: docs/reference/spec.md CUSTOMER4 to CUSTOMER6.
+ * customer's position in one book. Source: docs/internals/spec.md CUSTOMER4 to CUSTOMER6.
  */
 import { added, count, flag, id, mark, type VariantOf, word } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'

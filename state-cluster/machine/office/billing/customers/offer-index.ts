@@ -1,7 +1,7 @@
 /**
  * The index of the books in which each person was offered a lot. Offers are rare, and every buyer's pages ask for them.
  *
- * Source: docs/reference/spec.md PAST2.
+ * Source: docs/internals/spec.md PAST2.
  */
 import { count, id, type Plain, record, type ValueOf } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'

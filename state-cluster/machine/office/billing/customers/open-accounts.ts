@@ -2,7 +2,7 @@
  * The index of open balances: which people may owe, or be owed, something in which books.
  *
  * It holds no amounts, because the books own those. A settled sale has no rows here, so reading a balance never loads its book.
- * Source: docs/reference/spec.md CUSTOMER1, CUSTOMER2.
+ * Source: docs/internals/spec.md CUSTOMER1, CUSTOMER2.
  */
 import {
   added,

@@ -1,4 +1,4 @@
-/** The reads that tell a server which of a person's books are worth opening. They open none. Source: docs/reference/spec.md PAST1, PAST2. */
+/** The reads that tell a server which of a person's books are worth opening. They open none. Source: docs/internals/spec.md PAST1, PAST2. */
 import {
   type Codec,
   count,

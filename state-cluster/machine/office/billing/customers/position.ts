@@ -1,7 +1,7 @@
 /**
  * A customer's position in one book: what they owe as a buyer, and what they are owed as a consignor.
  *
- * Source: docs/reference/spec.md CUSTOMER1.
+ * Source: docs/internals/spec.md CUSTOMER1.
  */
 
 import { added, count, id, list, message, number, text, type ValueOf } from '../../../../../lib/wire/codec.ts'

@@ -6,7 +6,7 @@
  * | post_leg | done · sale_not_found · balance_changed | leg_decided, payment_recorded, payout_recorded |
  * | undo_leg | done · sale_not_found · limit_exceeded | leg_decided, payment_undone, payout_undone, payment_recorded |
  *
- * Source: docs/reference/spec.md CUSTOMER4 to CUSTOMER6.
+ * Source: docs/internals/spec.md CUSTOMER4 to CUSTOMER6.
  */
 
 import { added, id, integer, mark, optional, text, word } from '../../../../../lib/wire/codec.ts'

@@ -1,4 +1,4 @@
-/** The reads of customers' accounts. Source: docs/reference/spec.md CUSTOMER1, CUSTOMER2. */
+/** The reads of customers' accounts. Source: docs/internals/spec.md CUSTOMER1, CUSTOMER2. */
 import {
   type Codec,
   count,

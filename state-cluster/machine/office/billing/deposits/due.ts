@@ -1,4 +1,4 @@
-/** Finds the deposits that are due back. Source: docs/reference/spec.md INVOICE23. */
+/** Finds the deposits that are due back. Source: docs/internals/spec.md INVOICE23. */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { DomainState } from '../../../core/domain.ts'

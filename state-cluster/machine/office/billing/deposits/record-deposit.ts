@@ -9,7 +9,7 @@
  * Events: deposit_recorded, and an audit event. admission.ts derives the bidder's limit from the deposit.
  *
  * Invariant: a reference counts once in a sale, and a deposit is never negative. No money moves here.
- * Source: docs/reference/spec.md PADDLE7, PADDLE8.
+ * Source: docs/internals/spec.md PADDLE7, PADDLE8.
  */
 
 import { flag, id, number, text } from '../../../../../lib/wire/codec.ts'

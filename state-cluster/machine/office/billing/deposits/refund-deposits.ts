@@ -2,7 +2,7 @@
  * refund_deposits: staff have paid back all that is due of one bidder's deposit, or of everybody's. The sale may have been removed.
  *
  * Replies: done · sale_not_found · balance_changed (another sum is due) · limit_exceeded.
- * Events: deposit_recorded, and deposit_kept after a removal. Source: docs/reference/spec.md INVOICE23.
+ * Events: deposit_recorded, and deposit_kept after a removal. Source: docs/internals/spec.md INVOICE23.
  */
 import { id, optional } from '../../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../../protocol/ids.ts'

@@ -2,7 +2,7 @@
  * A sale's appeals, fixed-price items and pledges, folded from its book.
  *
  * A pledge is an extra line of the kind `donation` or `item`, so a donation that a cashier adds at checkout is one too. It
- * counts until its line is removed or a credit note cancels it. Source: docs/reference/spec.md GIVE1 to GIVE5.
+ * counts until its line is removed or a credit note cancels it. Source: docs/internals/spec.md GIVE1 to GIVE5.
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'

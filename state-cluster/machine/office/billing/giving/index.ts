@@ -1,7 +1,7 @@
 /**
  * The giving domain: donations, fund-a-need appeals and fixed-price items, as events in a sale's book.
  *
- * Source: docs/reference/spec.md GIVE1 to GIVE6.
+ * Source: docs/internals/spec.md GIVE1 to GIVE6.
  */
 
 import type { ByType } from '../../../core/command.ts'

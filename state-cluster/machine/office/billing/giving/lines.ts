@@ -1,7 +1,7 @@
 /**
  * Writes and cancels the lines of pledges, and keeps them in step with merged paddles, tax exemptions and deleted drafts.
  *
- * Source: docs/reference/spec.md GIVE4, GIVE5.
+ * Source: docs/internals/spec.md GIVE4, GIVE5.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

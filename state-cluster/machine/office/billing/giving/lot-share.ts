@@ -1,4 +1,4 @@
-/** What one lot adds to a sale's total. It uses only what the lot's public view shows. Source: docs/reference/spec.md GIVE6. */
+/** What one lot adds to a sale's total. It uses only what the lot's public view shows. Source: docs/internals/spec.md GIVE6. */
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped } from '../../../../../protocol/money.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'

@@ -3,7 +3,7 @@
  *
  * Replies: done · giving_record · sale_not_found · terms_invalid (`id`: no such appeal or item) · limit_exceeded ·
  * state_changed (`stock`: more is sold already; `pledges`: it cannot be removed). Events: those of events.ts.
- * Source: docs/reference/spec.md GIVE1.
+ * Source: docs/internals/spec.md GIVE1.
  */
 
 import { optional } from '../../../../../lib/wire/codec.ts'

@@ -6,7 +6,7 @@
  * | donate, order_item | state_changed (`draft`) · not_the_seller · not_admitted · bidder_blocked · terms_invalid (`id`) · state_changed (`closed`, `price`, `stock`) · amount_invalid · limit_exceeded | invoice_line_added, or pledge_held |
  * | cancel_pledge | terms_invalid (`id`) · not_the_seller · state_changed (`invoiced`) | pledge_declined, invoice_line_removed, or credit_note_issued and payment_recorded |
  *
- * Source: docs/reference/spec.md GIVE2 to GIVE4.
+ * Source: docs/internals/spec.md GIVE2 to GIVE4.
  */
 
 import { count, integer, optional } from '../../../../../lib/wire/codec.ts'

@@ -1,7 +1,7 @@
 /**
  * The reads of a sale's appeals and items, of its pledges, and of its lots' part in its progress.
  *
- * Source: docs/reference/spec.md GIVE6.
+ * Source: docs/internals/spec.md GIVE6.
  */
 
 import {

@@ -2,7 +2,7 @@
  * The reads from which a server draws a sale's total over time, and counts its bidders.
  *
  * Invariant: the shares of all lots and pledges add up to the total of `lotProgress` and `giving`. No result contains a
- * sealed bid, a maximum or a reserve. Source: docs/reference/spec.md FIGURES1, FIGURES2.
+ * sealed bid, a maximum or a reserve. Source: docs/internals/spec.md FIGURES1, FIGURES2.
  */
 import {
   count,

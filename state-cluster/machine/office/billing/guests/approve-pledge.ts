@@ -2,7 +2,7 @@
  * approve_pledge: puts a pledge that waits for staff on its giver's bill. A repeat changes nothing.
  *
  * Replies: giving_record · sale_not_found · terms_invalid (`id`) · state_changed (`declined`, `removed`, `stock`) · bidder_blocked ·
- * not_admitted · amount_invalid · limit_exceeded. Event: invoice_line_added. Source: docs/reference/spec.md GUEST4.
+ * not_admitted · amount_invalid · limit_exceeded. Event: invoice_line_added. Source: docs/internals/spec.md GUEST4.
  */
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import { refuseBlocked } from '../../../engine/auctions/sales/admission.ts'

@@ -3,7 +3,7 @@
  *
  * Replies: done · sale_not_found · not_admitted (no paddle, or a refused one) · state_changed (`arrived`, `substituted`) · bidder_blocked ·
  * terms_invalid · paddle_taken. Events: arrival_recorded, and act_done if the paddle changes.
- * Source: docs/reference/spec.md GUEST1.
+ * Source: docs/internals/spec.md GUEST1.
  */
 
 import { added, count, flag, id, optional, type VariantOf } from '../../../../../lib/wire/codec.ts'

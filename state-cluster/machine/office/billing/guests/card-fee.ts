@@ -3,7 +3,7 @@
  *
  * It replaces any such donation that is still unpaid, so an abandoned payment never leaves two. The amount 0 only removes it.
  * Replies: done · sale_not_found · not_admitted · state_changed (`paid`: nothing is owed) · amount_invalid · limit_exceeded.
- * Events: those of cancel_pledge and donate. Source: docs/reference/spec.md GUEST7.
+ * Events: those of cancel_pledge and donate. Source: docs/internals/spec.md GUEST7.
  */
 import { count } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'

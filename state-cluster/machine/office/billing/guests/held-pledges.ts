@@ -4,7 +4,7 @@
  *   waiting ── approve_pledge ──► an ordinary pledge with the same id
  *      └────── cancel_pledge ───► declined
  *
- * Source: docs/reference/spec.md GUEST4.
+ * Source: docs/internals/spec.md GUEST4.
  */
 import { count, id, optional, text, type VariantOf, word } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'

@@ -1,7 +1,7 @@
 /**
  * The guests domain: arrivals, pledges that wait for staff, and covered card fees, as events in a sale's book.
  *
- * Source: docs/reference/spec.md GUEST1 to GUEST7.
+ * Source: docs/internals/spec.md GUEST1 to GUEST7.
  */
 
 import type { ByType } from '../../../core/command.ts'

@@ -2,7 +2,7 @@
  * A substitute takes an absent guest's seat with a paddle of their own. Only the two numbers change places, so bids, bills,
  * cards and limits stay with their people.
  *
- * Source: docs/reference/spec.md GUEST8.
+ * Source: docs/internals/spec.md GUEST8.
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { DomainState, Rejected } from '../../../core/domain.ts'

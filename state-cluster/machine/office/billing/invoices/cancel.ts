@@ -1,7 +1,7 @@
 /**
  * Takes lines off their invoices for a correction, with one credit note for each invoice.
  *
- * Source: docs/reference/spec.md INVOICE6, INVOICE19.
+ * Source: docs/internals/spec.md INVOICE6, INVOICE19.
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../../core/domain.ts'

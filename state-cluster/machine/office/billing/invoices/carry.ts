@@ -1,7 +1,7 @@
 /**
  * Carries what a payer has been granted or has paid over to the purchases that replace theirs.
  *
- * Source: docs/reference/spec.md INVOICE10, RESALE8.
+ * Source: docs/internals/spec.md INVOICE10, RESALE8.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

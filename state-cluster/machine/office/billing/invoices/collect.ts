@@ -3,7 +3,7 @@
  *
  * Replies: done · sale_not_found · invoice_not_found · terms_invalid (not a lot of this invoice) · state_changed (the
  * purchase is void, or the lot is lost) · limit_exceeded. Events: collection_recorded. Staff may hand over an unpaid lot.
- * Source: docs/reference/spec.md INVOICE8.
+ * Source: docs/internals/spec.md INVOICE8.
  */
 
 import { flag } from '../../../../../lib/wire/codec.ts'

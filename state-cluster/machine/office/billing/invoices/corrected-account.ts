@@ -1,4 +1,4 @@
-/** What the e-mail about a credit note must know of the rest of the account. Source: docs/reference/spec.md INVOICE17. */
+/** What the e-mail about a credit note must know of the rest of the account. Source: docs/internals/spec.md INVOICE17. */
 
 import { sumPositions } from '../../../../../protocol/office/billing/position-terms.ts'
 import type { DomainState } from '../../../core/domain.ts'

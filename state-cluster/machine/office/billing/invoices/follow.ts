@@ -1,7 +1,7 @@
 /**
  * Keeps invoices in step with purchases, deposits and the removal of a sale.
  *
- * Source: docs/reference/spec.md INVOICE6, INVOICE7.
+ * Source: docs/internals/spec.md INVOICE6, INVOICE7.
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'

@@ -2,7 +2,7 @@
  * Divides an invoice's write-off among its lines, so that money which will never come is neither counted as raised nor thanked for.
  *
  * A payer who paid a part is taken to have paid for goods first, so the write-off falls on donations, and then on the last lines.
- * Source: docs/reference/spec.md GIVE7.
+ * Source: docs/internals/spec.md GIVE7.
  */
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { Book } from '../book.ts'

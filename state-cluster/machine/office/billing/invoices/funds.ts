@@ -4,7 +4,7 @@
  * It is folded from events that every release wrote, so older books are traced too. Money that moves as credit takes its origin
  * with it, the latest payment first.
  *
- * Invariant: the funds of an invoice add up to what it holds. Source: docs/reference/spec.md INVOICE18.
+ * Invariant: the funds of an invoice add up to what it holds. Source: docs/internals/spec.md INVOICE18.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

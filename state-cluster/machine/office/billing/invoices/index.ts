@@ -1,7 +1,7 @@
 /**
  * The invoices domain: invoices, payments, credit notes and collection, as events in the books.
  *
- * Source: docs/reference/spec.md INVOICE1 to INVOICE17.
+ * Source: docs/internals/spec.md INVOICE1 to INVOICE17.
  */
 
 import type { ByType } from '../../../core/command.ts'

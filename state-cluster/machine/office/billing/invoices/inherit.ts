@@ -1,7 +1,7 @@
 /**
  * What a replacement keeps of the record that it replaces. carry.ts does the same for discounts and credits.
  *
- * Source: docs/reference/spec.md INVOICE19.
+ * Source: docs/internals/spec.md INVOICE19.
  */
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../../core/domain.ts'

@@ -3,7 +3,7 @@
  *
  * Invariant: a purchase is on at most one invoice that still counts it, and 0 <= credited <= total. Refunds exceed
  * payments only through a provider, an undone payment, or a refund that staff recorded as too large.
- * Source: docs/reference/spec.md INVOICE1 to INVOICE9.
+ * Source: docs/internals/spec.md INVOICE1 to INVOICE9.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

@@ -8,7 +8,7 @@
  * | remove_invoice_line | done · sale_not_found · state_changed (it is invoiced) | invoice_line_removed |
  *
  * The server decides who may issue. A repeat finds nothing to invoice, so it needs no request id.
- * Source: docs/reference/spec.md INVOICE1 to INVOICE3, INVOICE9.
+ * Source: docs/internals/spec.md INVOICE1 to INVOICE3, INVOICE9.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
  * Whose money is on an invoice. That is fixed when it is paid, so no later link, unlink or correction changes it.
  *
- * Source: docs/reference/spec.md COUPLE8.
+ * Source: docs/internals/spec.md COUPLE8.
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Book } from '../book.ts'

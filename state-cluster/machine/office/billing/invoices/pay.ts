@@ -7,7 +7,7 @@
  * | issue_credit_note | invoice_record · sale_not_found · invoice_not_found · terms_invalid · balance_changed · state_changed (a line is credited already) · over_balance · limit_exceeded | credit_note_issued, line_reduced, purchase_voided, sale_undone, payment_recorded |
  * | write_off_invoice | done · sale_not_found · invoice_not_found · terms_invalid (it is owed to a supplier) · balance_changed · state_changed (nothing is owed, or nothing is written off) · limit_exceeded | invoice_written_off |
  *
- * Source: docs/reference/spec.md INVOICE4 to INVOICE6, INVOICE20, INVOICE21.
+ * Source: docs/internals/spec.md INVOICE4 to INVOICE6, INVOICE20, INVOICE21.
  */
 
 import { added, count, flag, id, mark, optional, text } from '../../../../../lib/wire/codec.ts'

@@ -3,7 +3,7 @@
  *
  * Every document, list, button and card charge takes its amount from here. The position looks ahead to the next invoice, and uses
  * money in the same order as issue.ts: prepayments, then credit, then the deposit. So issuing an invoice changes no position.
- * Source: docs/reference/spec.md INVOICE22.
+ * Source: docs/internals/spec.md INVOICE22.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

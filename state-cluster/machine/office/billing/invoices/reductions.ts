@@ -1,7 +1,7 @@
 /**
  * Assigns each credit and discount to the lines that it reduces, so that no line gives back more than it cost.
  *
- * Source: docs/reference/spec.md INVOICE14, INVOICE15.
+ * Source: docs/internals/spec.md INVOICE14, INVOICE15.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

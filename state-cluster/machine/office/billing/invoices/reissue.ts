@@ -4,7 +4,7 @@
  * The purchases stay as they are. Payments, credits, discounts and collection marks follow them.
  * Replies: invoice_record · sale_not_found · invoice_not_found · state_changed (nothing is left of it) · limit_exceeded.
  * Events: credit_note_issued, invoice_line_added, invoice_issued, line_reduced, collection_recorded, payment_recorded.
- * Source: docs/reference/spec.md INVOICE16.
+ * Source: docs/internals/spec.md INVOICE16.
  */
 
 import { integer, optional, text } from '../../../../../lib/wire/codec.ts'

@@ -2,7 +2,7 @@
  * Writes payments and credit notes, and puts a payer's deposit and credit towards their open invoices.
  *
  * Nothing here refuses. The commands check first, and the hooks of purchases and deposits call it directly.
- * Source: docs/reference/spec.md INVOICE6, INVOICE7.
+ * Source: docs/internals/spec.md INVOICE6, INVOICE7.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

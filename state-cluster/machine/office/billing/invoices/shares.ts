@@ -1,7 +1,7 @@
 /**
  * The arithmetic of credits and discounts: how an amount divides among a line's price, premium, fee and tax.
  *
- * Source: docs/reference/spec.md INVOICE14.
+ * Source: docs/internals/spec.md INVOICE14.
  */
 import { type LinePart, lineParts } from '../../../../../protocol/office/billing/invoice-terms.ts'
 import { computeTax } from '../../../../../protocol/sales/charges.ts'

@@ -4,7 +4,7 @@
  * A tender is one cheque, transfer or sum of cash. It has a payment on each invoice that it covers.
  * Replies: invoice_record · sale_not_found · invoice_not_found · reference_used · balance_changed · over_balance ·
  * limit_exceeded. Events: payment_recorded, collection_recorded.
- * Source: docs/reference/spec.md INVOICE4, INVOICE5, INVOICE11.
+ * Source: docs/internals/spec.md INVOICE4, INVOICE5, INVOICE11.
  */
 
 import { added, flag, id, optional, text } from '../../../../../lib/wire/codec.ts'

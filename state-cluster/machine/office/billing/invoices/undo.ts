@@ -4,7 +4,7 @@
  * Replies: done · sale_not_found · invoice_not_found · terms_invalid (`paymentId`, `provider`, `transfer`, `kind`, `to`) · state_changed
  * (it is undone already) · over_balance · limit_exceeded. Events: payment_undone, collection_recorded, payment_recorded,
  * invoice_written_off.
- * Source: docs/reference/spec.md INVOICE12, INVOICE13.
+ * Source: docs/internals/spec.md INVOICE12, INVOICE13.
  */
 
 import { flag, id, mark, optional, text } from '../../../../../lib/wire/codec.ts'

@@ -1,7 +1,7 @@
 /**
  * Writes off what is owed on an invoice. No tax, purchase or collection mark changes.
  *
- * Source: docs/reference/spec.md INVOICE20.
+ * Source: docs/internals/spec.md INVOICE20.
  */
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { ApplyContext } from '../../../core/domain.ts'

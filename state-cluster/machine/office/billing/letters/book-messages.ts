@@ -1,4 +1,4 @@
-/** The read of the messages that a book has queued for one person. Source: docs/reference/spec.md LETTER1 to LETTER3, INVOICE17. */
+/** The read of the messages that a book has queued for one person. Source: docs/internals/spec.md LETTER1 to LETTER3, INVOICE17. */
 import {
   count,
   id,

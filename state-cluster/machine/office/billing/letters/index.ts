@@ -1,4 +1,4 @@
-/** The letters domain: receipts, reminders and thanks, as events in a sale's book. Source: docs/reference/spec.md LETTER1 to LETTER4. */
+/** The letters domain: receipts, reminders and thanks, as events in a sale's book. Source: docs/internals/spec.md LETTER1 to LETTER4. */
 
 import type { ByType } from '../../../core/command.ts'
 import type { Domain } from '../../../core/domain.ts'

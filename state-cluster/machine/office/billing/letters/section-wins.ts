@@ -1,7 +1,7 @@
 /**
  * Queues one message for each winner when the last lot of a section has ended.
  *
- * Events, at the end of any log entry: wins_announced. Source: docs/reference/spec.md LETTER4.
+ * Events, at the end of any log entry: wins_announced. Source: docs/internals/spec.md LETTER4.
  */
 
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'

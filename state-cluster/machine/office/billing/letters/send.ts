@@ -6,7 +6,7 @@
  * | set_letter | done · sale_not_found | letter_set |
  * | send_letters | letters_counted · sale_not_found | letters_queued |
  *
- * Source: docs/reference/spec.md LETTER1 to LETTER3.
+ * Source: docs/internals/spec.md LETTER1 to LETTER3.
  */
 
 import { flag, id } from '../../../../../lib/wire/codec.ts'

@@ -1,7 +1,7 @@
 /**
  * Remembers a sale's earlier charges, so that no buyer pays a higher premium or fee than applied when they bid.
  *
- * Source: docs/reference/spec.md RATES1.
+ * Source: docs/internals/spec.md RATES1.
  */
 import { count, type VariantOf } from '../../../../../lib/wire/codec.ts'
 import type { Amount } from '../../../../../protocol/money.ts'

@@ -1,4 +1,4 @@
-/** Carries an edit of a sale over to its waiting paddles, expenses and purchases. Source: docs/reference/spec.md RATES1 to RATES3. */
+/** Carries an edit of a sale over to its waiting paddles, expenses and purchases. Source: docs/internals/spec.md RATES1 to RATES3. */
 import type { ApplyContext } from '../../../core/domain.ts'
 import type { Sale } from '../../../engine/auctions/sales/sales.ts'
 import { isCorrectable } from '../../../engine/auctions/sales/whole-sale/follow-edit.ts'

@@ -3,7 +3,7 @@
  *
  * A purchase is replaced as in any other correction. A buyer who had an invoice gets a new one, to which their payments move.
  *
- * Source: docs/reference/spec.md RATES2.
+ * Source: docs/internals/spec.md RATES2.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

@@ -5,7 +5,7 @@
  * refusal reveals no hidden maximum on another lot.
  *
  * Invariant: a lot's live purchases and relisted units never exceed its units, apart from second ones.
- * Source: docs/reference/spec.md RESALE2, RESALE3, RESALE9.
+ * Source: docs/internals/spec.md RESALE2, RESALE3, RESALE9.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

@@ -1,7 +1,7 @@
 /**
  * The fields and replies that the commands on a lot that has ended share.
  *
- * Source: docs/reference/spec.md RESALE1 to RESALE9.
+ * Source: docs/internals/spec.md RESALE1 to RESALE9.
  */
 import { count, id, list, optional, text, type VariantOf } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'

@@ -4,7 +4,7 @@
  * Replies: purchases_changed · sale_not_found · state_changed (the purchase is void) · terms_invalid.
  * Events: those of a void and a purchase; an audit event.
  *
- * Source: docs/reference/spec.md RESALE1.
+ * Source: docs/internals/spec.md RESALE1.
  */
 
 import { count, optional } from '../../../../../lib/wire/codec.ts'

@@ -5,7 +5,7 @@
  * admission.ts · amount_invalid. Events: those of a void and a purchase; `won` and `lost` for the buyers; an audit event.
  * Outbox entries: WON_AUCTION for a new buyer.
  *
- * Source: docs/reference/spec.md RESALE1, RESALE8.
+ * Source: docs/internals/spec.md RESALE1, RESALE8.
  */
 
 import { added, count, flag, id, optional, record, text } from '../../../../../lib/wire/codec.ts'

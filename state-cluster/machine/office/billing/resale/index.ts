@@ -1,7 +1,7 @@
 /**
  * The domain that changes who buys a lot after it has ended: corrections, second chances, offers and relisting.
  *
- * Source: docs/reference/spec.md RESALE1 to RESALE9.
+ * Source: docs/internals/spec.md RESALE1 to RESALE9.
  */
 
 import type { ByType } from '../../../core/command.ts'

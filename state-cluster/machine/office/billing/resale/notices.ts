@@ -1,4 +1,4 @@
-/** Queues the notices about a lot whose result has changed. Source: docs/reference/spec.md UNDO6. */
+/** Queues the notices about a lot whose result has changed. Source: docs/internals/spec.md UNDO6. */
 import { flag, id, type VariantOf } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, OutboxKind } from '../../../core/domain.ts'

@@ -8,7 +8,7 @@
  * Replies: offer · auction_not_found · state_changed · terms_invalid · quantity_invalid · the refusals of admission.ts ·
  * amount_invalid · limit_exceeded. Events: offer_sent, offer_ended, and those of a purchase. Outbox entries: OFFER, WON_AUCTION.
  *
- * Source: docs/reference/spec.md RESALE5.
+ * Source: docs/internals/spec.md RESALE5.
  */
 
 import { count, flag, id, mark, optional } from '../../../../../lib/wire/codec.ts'

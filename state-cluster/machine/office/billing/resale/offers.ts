@@ -1,7 +1,7 @@
 /**
  * What a book records about offers, relisted lots and tax exemptions: the events, and the state that is folded from them.
  *
- * Source: docs/reference/spec.md RESALE3 to RESALE8.
+ * Source: docs/internals/spec.md RESALE3 to RESALE8.
  */
 import {
   added,

@@ -4,7 +4,7 @@
  * The auction's rows and public events stay the record of the bidding, which the ledger's audit replays. Views, standings and
  * the buyer's own events follow the purchases.
  *
- * Source: docs/reference/spec.md RESALE7.
+ * Source: docs/internals/spec.md RESALE7.
  */
 
 import type { Holding } from '../../../../../protocol/auctions/lot-outcome.ts'

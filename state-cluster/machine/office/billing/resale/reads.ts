@@ -1,7 +1,7 @@
 /**
  * The reads of offers, and of who would have won a lot without its buyer.
  *
- * Source: docs/reference/spec.md RESALE4, RESALE5.
+ * Source: docs/internals/spec.md RESALE4, RESALE5.
  */
 import {
   count,

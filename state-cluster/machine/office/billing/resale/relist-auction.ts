@@ -6,7 +6,7 @@
  * Replies: auction · auction_not_found · state_changed · sale_not_found (the sale was removed) · terms_invalid · auction_exists ·
  * limit_exceeded. Events: those of a void and of a new auction, lot_relisted, an audit event.
  *
- * Source: docs/reference/spec.md RESALE6.
+ * Source: docs/internals/spec.md RESALE6.
  */
 
 import { count, id, mark, optional, text } from '../../../../../lib/wire/codec.ts'

@@ -2,7 +2,7 @@
  * Replays an ended auction with only some of its bidders, to find who would have won and at what price.
  *
  * The format's own rules decide, so increments, the reserve, ties and the pricing rule apply as they did in the auction.
- * Source: docs/reference/spec.md RESALE4.
+ * Source: docs/internals/spec.md RESALE4.
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'

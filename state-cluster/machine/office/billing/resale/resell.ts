@@ -1,7 +1,7 @@
 /**
  * The steps that corrections, offers and relisting share once their checks have passed.
  *
- * Source: docs/reference/spec.md RESALE3, RESALE5, RESALE7.
+ * Source: docs/internals/spec.md RESALE3, RESALE5, RESALE7.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

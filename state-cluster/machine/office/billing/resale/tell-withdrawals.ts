@@ -1,7 +1,7 @@
 /**
  * Tells the recipients of offers that ended before their time, whichever command caused that.
  *
- * Events: offer_ended. Outbox entries: OFFER. Source: docs/reference/spec.md RESALE5.
+ * Events: offer_ended. Outbox entries: OFFER. Source: docs/internals/spec.md RESALE5.
  */
 import type { ApplyContext, BookEvent } from '../../../core/domain.ts'
 import { queueMailEntry } from '../../../engine/buyers/mail.ts'

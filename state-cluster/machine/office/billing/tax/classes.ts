@@ -1,7 +1,7 @@
 /**
  * Applies a lot's charge class to a purchase, and keeps a class for as long as a lot uses it.
  *
- * Source: docs/reference/spec.md TAX1 to TAX3.
+ * Source: docs/internals/spec.md TAX1 to TAX3.
  */
 
 import type { AuctionId } from '../../../../../protocol/ids.ts'

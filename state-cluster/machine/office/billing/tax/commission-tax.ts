@@ -1,7 +1,7 @@
 /**
  * Adds tax to a consignor's commission.
  *
- * Source: docs/reference/spec.md TAX5.
+ * Source: docs/internals/spec.md TAX5.
  */
 
 import type { Amount } from '../../../../../protocol/money.ts'

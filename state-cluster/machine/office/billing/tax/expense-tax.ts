@@ -1,7 +1,7 @@
 /**
  * Adds tax to a consignor's expenses, and keeps it at the sale's rate.
  *
- * Source: docs/reference/spec.md TAX5.
+ * Source: docs/internals/spec.md TAX5.
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'

@@ -4,7 +4,7 @@
  * set_buyer_premium sets a buyer's own premium on one lot, before or after the purchase.
  * Replies: purchases_changed · sale_not_found · not_admitted · auction_not_found. Events: buyer_premium_set, and those of a correction.
  *
- * Source: docs/reference/spec.md TAX1 to TAX8.
+ * Source: docs/internals/spec.md TAX1 to TAX8.
  */
 import { optional, text } from '../../../../../lib/wire/codec.ts'
 import type { ByType } from '../../../core/command.ts'

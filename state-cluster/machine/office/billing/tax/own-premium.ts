@@ -1,7 +1,7 @@
 /**
  * A flat premium that one buyer pays on one lot instead of the sale's, as after a bid through an outside platform.
  *
- * Source: docs/reference/spec.md TAX8.
+ * Source: docs/internals/spec.md TAX8.
  */
 import { id, integer, optional, type VariantOf } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'

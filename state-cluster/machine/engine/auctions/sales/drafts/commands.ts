@@ -1,7 +1,7 @@
 /**
  * The fields that the commands on drafts share, and the event of an edit.
  *
- * Source: docs/reference/spec.md DRAFT1 to DRAFT6.
+ * Source: docs/internals/spec.md DRAFT1 to DRAFT6.
  */
 import { count, flag, id, list, optional, text, type VariantOf } from '../../../../../../lib/wire/codec.ts'
 import type { SaleId, ServerId } from '../../../../../../protocol/ids.ts'

@@ -5,7 +5,7 @@
  * state_changed · terms_invalid · auction_exists · limit_exceeded. Events: an audit event that names only the sale.
  *
  * Invariant: a draft is not an auction, so no list, search, stream or export can show it.
- * Source: docs/reference/spec.md DRAFT1, DRAFT2.
+ * Source: docs/internals/spec.md DRAFT1, DRAFT2.
  */
 
 import { text } from '../../../../../../lib/wire/codec.ts'

@@ -7,7 +7,7 @@
  * reason_required. Events: act_done; unless the sale is a draft, sale_edited and the edits of the lots that are affected.
  *
  * Invariant: the decision reads no maximum, absentee bid or sealed bid, so it is the same with and without them.
- * Source: docs/reference/spec.md DRAFT4, DRAFT5, DATE1 to DATE4.
+ * Source: docs/internals/spec.md DRAFT4, DRAFT5, DATE1 to DATE4.
  */
 
 import { added, type Codec } from '../../../../../../lib/wire/codec.ts'

@@ -1,7 +1,7 @@
 /**
  * The domain that prepares and corrects a sale: drafts, publishing, edits of the sale, and the private fields of lots.
  *
- * Source: docs/reference/spec.md DRAFT1 to DRAFT6.
+ * Source: docs/internals/spec.md DRAFT1 to DRAFT6.
  */
 
 import type { AuctionId } from '../../../../../../protocol/ids.ts'

@@ -4,7 +4,7 @@
  * They have rows of their own, which no event copies, so they never reach the history or the ledger. A row therefore stays
  * in the state when its auction is archived, and is deleted when the auction's history is removed.
  *
- * Source: docs/reference/spec.md DRAFT6.
+ * Source: docs/internals/spec.md DRAFT6.
  */
 import { added, count, type Plain, record, type ValueOf } from '../../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../../protocol/ids.ts'

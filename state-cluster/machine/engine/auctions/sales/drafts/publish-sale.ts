@@ -5,7 +5,7 @@
  * Replies: sale · sale_not_found · not_the_seller · state_changed · terms_invalid (a closing time has passed) ·
  * limit_exceeded, checked in this order. Events: act_done; those of creating each lot; sale_edited after the last lot.
  *
- * Source: docs/reference/spec.md DRAFT3.
+ * Source: docs/internals/spec.md DRAFT3.
  */
 
 import { id } from '../../../../../../lib/wire/codec.ts'

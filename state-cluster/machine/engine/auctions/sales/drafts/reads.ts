@@ -2,7 +2,7 @@
  * Reads for the staff: previews of drafts, and the full terms of lots with their private fields.
  *
  * The server must check that its client is staff before it returns any of these.
- * Source: docs/reference/spec.md DRAFT1, DRAFT6.
+ * Source: docs/internals/spec.md DRAFT1, DRAFT6.
  */
 
 import {

@@ -6,7 +6,7 @@
  * leads, and several lines are booked). Events and outbox entries: those of a bid, and an audit event.
  *
  * Invariant: no reply depends on a maximum that the bidder left online.
- * Source: docs/reference/spec.md LIVE14.
+ * Source: docs/internals/spec.md LIVE14.
  */
 
 import { count, flag, number, optional } from '../../../../../../lib/wire/codec.ts'

@@ -1,4 +1,4 @@
-/** Fits an edit of a lot to the mode of its sale. Source: docs/reference/spec.md LIVE1. */
+/** Fits an edit of a lot to the mode of its sale. Source: docs/internals/spec.md LIVE1. */
 
 import type { TermsPatch } from '../../edits/patch.ts'
 

@@ -4,7 +4,7 @@
  * Replies: auction · those of `manageLot` · auction_closed or auction_not_open · bid_binding (not an English lot), then each
  * command's own rejections. Events and outbox entries: those of a close, and audit events.
  *
- * Source: docs/reference/spec.md LIVE5 to LIVE7.
+ * Source: docs/internals/spec.md LIVE5 to LIVE7.
  */
 
 import { count, mark, optional } from '../../../../../../lib/wire/codec.ts'

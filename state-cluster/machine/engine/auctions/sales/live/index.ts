@@ -1,7 +1,7 @@
 /**
  * The domain of the desk: the hammer and written bids. It has no rows, because lots and bidders hold its state.
  *
- * Source: docs/reference/spec.md LIVE5 to LIVE10.
+ * Source: docs/internals/spec.md LIVE5 to LIVE10.
  */
 
 import type { ByType } from '../../../../core/command.ts'

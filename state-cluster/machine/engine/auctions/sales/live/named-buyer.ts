@@ -2,7 +2,7 @@
  * Sells a lot to a paddle that the staff name, at the hammer or from paper, and undoes that when the lot is reopened.
  *
  * Invariant: a named buyer passes the checks of a floor bid, at public prices, and has not bid in person.
- * Source: docs/reference/spec.md LIVE5, LIVE6, LIVE9.
+ * Source: docs/internals/spec.md LIVE5, LIVE6, LIVE9.
  */
 import type { SubjectId } from '../../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../../protocol/money.ts'

@@ -1,7 +1,7 @@
 /**
  * Gives bidders their public names in a silent or live sale, and finds the row of a paddle on a lot.
  *
- * Source: docs/reference/spec.md LIVE3.
+ * Source: docs/internals/spec.md LIVE3.
  */
 import type { SubjectId } from '../../../../../../protocol/ids.ts'
 import type { DomainState } from '../../../../core/domain.ts'

@@ -2,7 +2,7 @@
  * The terms that a sale's mode and increments give its lots.
  *
  * A live lot has an opening time and a deadline that never come. No timer, restart or outage can then open or close it.
- * Source: docs/reference/spec.md LIVE1, LIVE2.
+ * Source: docs/internals/spec.md LIVE1, LIVE2.
  */
 import { type IncrementTable, incrementTableFault } from '../../../../../../protocol/money.ts'
 import { incrementsForMode, uncalledAtMs } from '../../../../../../protocol/sales/sale-modes.ts'

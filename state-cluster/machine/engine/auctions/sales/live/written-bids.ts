@@ -6,7 +6,7 @@
  * opening-bids.ts and execute-written-bid.ts place the bids. On an open lot, a written bid is placed immediately.
  *
  * Invariant: no reply depends on a maximum that a bidder left online, and no command changes one.
- * Source: docs/reference/spec.md LIVE8.
+ * Source: docs/internals/spec.md LIVE8.
  */
 
 import { count, mark, number, optional } from '../../../../../../lib/wire/codec.ts'

@@ -2,7 +2,7 @@
  * Checks and follows changes to the sections of a published sale. Only a section's own lots and bids restrict it.
  *
  * A rejection's `field` is `sections.ID`, followed by the section's field unless the section was removed.
- * Source: docs/reference/spec.md SECTION3, SECTION5.
+ * Source: docs/internals/spec.md SECTION3, SECTION5.
  */
 import type { DomainState, Rejected } from '../../../../core/domain.ts'
 import type { Auction } from '../../auction.ts'

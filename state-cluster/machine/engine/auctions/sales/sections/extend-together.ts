@@ -1,4 +1,4 @@
-/** Finds the lots that a late bid extends in a section that closes as one. Source: docs/reference/spec.md SECTION7. */
+/** Finds the lots that a late bid extends in a section that closes as one. Source: docs/internals/spec.md SECTION7. */
 import type { ApplyContext } from '../../../../core/domain.ts'
 import type { Auction } from '../../auction.ts'
 import { followsSchedule } from '../schedule.ts'

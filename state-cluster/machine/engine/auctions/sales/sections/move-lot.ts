@@ -1,4 +1,4 @@
-/** The terms that a published lot takes from its new section. Source: docs/reference/spec.md SECTION4. */
+/** The terms that a published lot takes from its new section. Source: docs/internals/spec.md SECTION4. */
 import { defaultIncrements, flattenTable } from '../../../../../../protocol/money.ts'
 import { uncalledAtMs } from '../../../../../../protocol/sales/sale-modes.ts'
 import { type AuctionTerms, bySchedule } from '../../commands.ts'

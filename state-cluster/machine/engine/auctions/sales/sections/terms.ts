@@ -2,7 +2,7 @@
  * The sections of a sale. To its lots, a section looks like a sale with its own mode and times, so the rules of schedules and
  * of live lots apply unchanged. Lots without a section follow the sale itself.
  *
- * Source: docs/reference/spec.md SECTION1, SECTION2, SECTION6.
+ * Source: docs/internals/spec.md SECTION1, SECTION2, SECTION6.
  */
 import { sectionIdPattern, sectionsMax } from '../../../../../../protocol/sales/sale-modes.ts'
 import type { DomainState } from '../../../../core/domain.ts'

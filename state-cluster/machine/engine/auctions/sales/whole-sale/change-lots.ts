@@ -1,7 +1,7 @@
 /**
  * Applies a sale's task to its lots. Each lot gets the events of the same change made to it alone, so its audit replays.
  *
- * Source: docs/reference/spec.md WHOLE2 to WHOLE5.
+ * Source: docs/internals/spec.md WHOLE2 to WHOLE5.
  */
 
 import { lotOfId } from '../../../../../../protocol/sales/lots.ts'

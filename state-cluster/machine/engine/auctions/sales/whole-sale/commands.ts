@@ -1,4 +1,4 @@
-/** The reply of the commands that change all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5. */
+/** The reply of the commands that change all lots of a sale. Source: docs/internals/spec.md WHOLE1 to WHOLE5. */
 import type { VariantOf } from '../../../../../../lib/wire/codec.ts'
 import { accepted, type CommandOf } from '../../../../core/domain.ts'
 import { progressShape } from './task.ts'

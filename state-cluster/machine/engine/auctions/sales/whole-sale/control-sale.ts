@@ -4,7 +4,7 @@
  * Replies: sale_progress · sale_not_found · not_the_seller · state_changed (`field` says why) · not_paused · terms_invalid ·
  * limit_exceeded, checked in this order. Events: act_done; those of each lot's change; sale_edited after the last lot.
  *
- * Source: docs/reference/spec.md WHOLE1 to WHOLE5.
+ * Source: docs/internals/spec.md WHOLE1 to WHOLE5.
  */
 
 import { added, count, flag, id, mark, optional, text, word } from '../../../../../../lib/wire/codec.ts'

@@ -1,7 +1,7 @@
 /**
  * Carries an edit of a published sale over to its lots, waiting paddles and purchases.
  *
- * Source: docs/reference/spec.md SCHEDULE4, DATE3, RATES1 to RATES3.
+ * Source: docs/internals/spec.md SCHEDULE4, DATE3, RATES1 to RATES3.
  */
 
 import type { ApplyContext, DomainState } from '../../../../core/domain.ts'

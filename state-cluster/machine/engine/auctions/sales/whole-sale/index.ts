@@ -1,7 +1,7 @@
 /**
  * The domain of changes to a whole sale: its closing times, and the rates of its purchases.
  *
- * Source: docs/reference/spec.md WHOLE1 to WHOLE5, RATES1 to RATES3.
+ * Source: docs/internals/spec.md WHOLE1 to WHOLE5, RATES1 to RATES3.
  */
 
 import type { ByType } from '../../../../core/command.ts'

@@ -2,7 +2,7 @@
  * Decides whether a close that bidders rely on may come earlier, and keeps the former closes that this needs.
  *
  * Invariant: the decision reads no hidden bid.
- * Source: docs/reference/spec.md DATE4.
+ * Source: docs/internals/spec.md DATE4.
  */
 import type { ApplyContext, Rejected } from '../../../../core/domain.ts'
 import type { Auction } from '../../auction.ts'

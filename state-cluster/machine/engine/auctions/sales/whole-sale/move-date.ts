@@ -4,7 +4,7 @@
  * The server turns "the same time of day, four weeks later" into a table of shifts. The table is in the log, so no replica
  * needs time-zone data.
  *
- * Source: docs/reference/spec.md DATE1 to DATE3.
+ * Source: docs/internals/spec.md DATE1 to DATE3.
  */
 import type { ApplyContext, Rejected, Reply } from '../../../../core/domain.ts'
 import { isWithin } from '../../../../core/limits.ts'

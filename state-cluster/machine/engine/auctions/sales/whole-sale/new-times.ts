@@ -1,4 +1,4 @@
-/** Records that a published sale's times have moved, and tells its guests. Source: docs/reference/spec.md NOTICE4, DATE4. */
+/** Records that a published sale's times have moved, and tells its guests. Source: docs/internals/spec.md NOTICE4, DATE4. */
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../../../core/domain.ts'
 import type { Sale } from '../sales.ts'

@@ -2,7 +2,7 @@
  * Runs a sale's task in bounded steps. The command that starts it takes the first step. `continue_sale_task` and the owners'
  * heartbeats take the others, so a task finishes even if its server dies.
  *
- * Source: docs/reference/spec.md WHOLE1.
+ * Source: docs/internals/spec.md WHOLE1.
  */
 
 import { id } from '../../../../../../lib/wire/codec.ts'
