@@ -90,4 +90,6 @@ export const featureNumbers = {
   served_closes: 39,
   /** A corrected address or number ends its sign-ins, a second way in needs confirming, and failed texts are sent again. */
   right_phone: 40,
+  /** Lots extend alone or in groups, a lot can sell "times the money", a leader can lower a maximum, and winners get one summary. */
+  timed_sales: 41,
 } as const satisfies Readonly<Record<string, number>>
