@@ -14,7 +14,7 @@ const differsEachRun = ['sessionId', 'serverTime', 'opensAt', 'closesAt', 't1', 
 const readFrame = (text: string): unknown =>
   JSON.parse(text, (name, value) => (differsEachRun.includes(name) ? typeof value : value))
 
-test('the recorded exchange replays, frame for frame', async () => {
+async function openAuction() {
   const house = await TestHouse.open()
   onTestFinished(() => house.close())
   const { url } = house.server
@@ -24,6 +24,25 @@ test('the recorded exchange replays, frame for frame', async () => {
   const ben = await post('/buyers', { name: 'Ben' })
   const terms = JSON.parse(/-d '(\{"title".*)'/.exec(page)?.[1] ?? '')
   const { id: auctionId } = await post('/auctions', terms, house.operatorToken)
+  return { house, url, post, ada, ben, auctionId }
+}
+
+test('the frames of the first section place a bid', async () => {
+  const { ada, auctionId, url } = await openAuction()
+  const socket = new WebSocket(`${url.replace('http', 'ws')}/ws`, ['martillo.v1.json', `bearer.${ada.token}`])
+  onTestFinished(() => socket.terminate())
+  const received: string[] = []
+  socket.on('message', (data) => received.push(JSON.parse(String(data)).type))
+  await expect.poll(() => received).toContain('hello')
+
+  const section = page.slice(0, page.indexOf('## Connect'))
+  for (const [frame] of section.matchAll(/\{"type".*\}/g)) socket.send(frame.replace('AUCTION', auctionId))
+
+  await expect.poll(() => received).toEqual(expect.arrayContaining(['subscribed', 'bid_accepted', 'time']))
+})
+
+test('the recorded exchange replays, frame for frame', async () => {
+  const { ada, auctionId, ben, house, post, url } = await openAuction()
   const steps = [...page.matchAll(/```text\n([^`]*)\n```/g)]
     .flatMap(([, block = '']) => block.split('\n'))
     .map((line) =>
