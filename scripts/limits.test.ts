@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest'
 import * as contract from '../protocol/limits.ts'
 import { limits } from '../state-cluster/machine/index.ts'
-import { findLimits, writeLimitsPage } from './documents/limits-page.ts'
+import { findLimits, writeConstantsPage, writeLimitsPage } from './documents/limits-page.ts'
 
-test('LIMIT5 the page has every limit of the state machine and the contract, with its value and a description', () => {
-  const page = writeLimitsPage()
+test('LIMIT5 the two pages have every limit of the state machine and the contract, with its value and a description', () => {
+  const page = writeLimitsPage() + writeConstantsPage()
   for (const [name, value] of [...Object.entries(limits), ...Object.entries(contract)])
     expect(page).toMatch(new RegExp(`^\\| \`${name}\` \\| ${value.toLocaleString('en')} \\| \\S.+ \\|$`, 'm'))
   for (const name of [
@@ -19,6 +19,12 @@ test('LIMIT5 the page has every limit of the state machine and the contract, wit
     'clOrdIdLengthMax',
   ])
     expect(page).toContain(`| \`${name}\` |`)
+})
+
+test("LIMIT5 the users' page has no internal constant, and only the stricter of two limits", () => {
+  const page = writeLimitsPage()
+  expect(page).not.toMatch(/readSlotsMax|conductBatchMax/)
+  expect(page.match(/`titleLengthMax` \| \d+/g)).toEqual([`\`titleLengthMax\` | ${contract.titleLengthMax}`])
 })
 
 test('LIMIT5 a constant is described by the first paragraph of its own doc comment', () => {

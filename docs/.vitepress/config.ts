@@ -11,8 +11,8 @@ const sections = {
   guides: 'Guides',
   operating: 'Operating',
   reference: 'Reference',
-  'internals/spec': 'Specification',
   internals: 'Internals',
+  'internals/spec': 'Specification',
 }
 const pagesIn = (section: string): string[] =>
   readdirSync(new URL(section, folder))

@@ -1,12 +1,13 @@
 /**
- * Generates docs/reference/limits.md from the limits in the code and the first paragraph of each doc comment.
- *
- * The page lists the state machine's `Limits`, everything in protocol/limits.ts, and every top-level constant named
+ * Generates docs/reference/limits.md for users, and docs/internals/constants.md with the rest, from the limits in
+ * the code and the first paragraph of each doc comment.
+ * Together they list the state machine's `Limits`, everything in protocol/limits.ts, and every top-level constant named
  * `…Max` in the terms of sales and billing, the server, the notifier and the FIX gateway whose value is a number or a product of numbers.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { partition } from 'es-toolkit'
 import * as contract from '../../protocol/limits.ts'
 import {
   addressFactor,
@@ -80,7 +81,7 @@ function formatLimits(rows: readonly Limit[]): string {
   return formatTable(['limit', 'value', 'description'], cells)
 }
 
-function formatWebhookLimits(): string {
+function formatWebhookRates(): string {
   const standings = {
     unknown: 'has not answered a challenge',
     answered: 'has answered a challenge',
@@ -91,14 +92,99 @@ function formatWebhookLimits(): string {
     formatNumber(burstBytes),
     formatNumber(bytesPerSecond),
   ])
-  const slots = { slotsQuick, slotsSlow, waitingFactor, addressFactor, slowShares }
-  return `${formatTable(['a host that', 'burst, bytes', 'bytes per second'], rates)}
+  return formatTable(['a host that', 'burst, bytes', 'bytes per second'], rates)
+}
 
-${formatLimits([
-  ...describeLimits(readSource('services/notifier/destination-limits.ts'), slots),
-  ...describeLimits(readSource('services/notifier/gate.ts'), { slowAfterMs }),
-  ...findLimitsInFolder('services/notifier'),
-])}`
+/** Returns the limits that have these names, and then the others. Throws if a name is unknown. */
+function pickLimits(all: readonly Limit[], names: readonly string[]): [Limit[], Limit[]] {
+  const unknown = names.find((name) => !all.some((limit) => limit.name === name))
+  if (unknown !== undefined) throw new Error(`limits-page.ts names ${unknown}, which is not a limit`)
+  return partition(all, ({ name }) => names.includes(name))
+}
+
+/** These pace or bound the state machine's own work. Its other limits concern users. */
+const internalStateLimits = [
+  'workPerEntryMax',
+  'endedAuctionsMax',
+  'archivedRowsPerEntry',
+  'archivedRowsPerPage',
+  'archiveRowsPerMs',
+  'archiveBurstMs',
+  'archiveBidBurstMs',
+  'displacedPerCommandMax',
+  'tagsReserved',
+  'buyersReserved',
+  'publishedLotsPerStep',
+  'codeAddressesMax',
+  'cachedBookEventsMax',
+  'opensAtMsMax',
+  'closesAtMsMax',
+  'historyStepMs',
+  'conductBatchMax',
+  'conductEventsMax',
+  'moveOutboxMax',
+  'outageNearMs',
+  'outageNearThresholdMs',
+  'leaseMsMin',
+  'leaseMsMax',
+  'requestsMax',
+  'refusalsPerSubjectMax',
+  'refusalsMax',
+  'requestTransitMs',
+  'requestOwnTransitMs',
+  'ordersEndedPerEntry',
+  'tokenLifeMsMax',
+]
+
+/** Most constants of these processes are internal. A user has to plan for the ones named here. */
+const userLimits = {
+  server: [
+    'subjectLengthMax',
+    'downloadsMax',
+    'ownProofCallsMax',
+    'liveBytesPerClientMax',
+    'pdfsPerCallerMax',
+    'printedLettersMax',
+    'signInCodeMsMax',
+  ],
+  notifier: ['slotsQuick', 'slotsSlow', 'bodyBytesMax', 'challengeAnswerBytesMax', 'responseBytesMax'],
+  fix: [
+    'logonMsMax',
+    'heartbeatSecondsMax',
+    'symbolsMax',
+    'messageBytesMax',
+    'clOrdIdLengthMax',
+    'requestsMax',
+    'unreadBytesMax',
+    'sentMax',
+    'clockSkewMsMax',
+  ],
+}
+
+type LimitsByPart = Readonly<Record<'state' | keyof typeof userLimits, readonly Limit[]>>
+
+function divideLimits(): { forUsers: LimitsByPart; internal: LimitsByPart } {
+  // The protocol's limit of the same name is checked first, so no client meets the state machine's.
+  const shadowed = Object.keys(limits).filter((name) => name in contract)
+  const [internalState, state] = pickLimits(
+    describeLimits(readSource('state-cluster/machine/core/limits.ts'), { ...limits }),
+    [...internalStateLimits, ...shadowed],
+  )
+
+  const slots = { slotsQuick, slotsSlow, waitingFactor, addressFactor, slowShares }
+  const notifierLimits = [
+    ...describeLimits(readSource('services/notifier/destination-limits.ts'), slots),
+    ...describeLimits(readSource('services/notifier/gate.ts'), { slowAfterMs }),
+    ...findLimitsInFolder('services/notifier'),
+  ]
+  const [notifier, internalNotifier] = pickLimits(notifierLimits, userLimits.notifier)
+  const [server, internalServer] = pickLimits(findLimitsInFolder('server'), userLimits.server)
+  const [fix, internalFix] = pickLimits(findLimitsInFolder('clients/fix'), userLimits.fix)
+
+  return {
+    forUsers: { state, server, notifier, fix },
+    internal: { state: internalState, server: internalServer, notifier: internalNotifier, fix: internalFix },
+  }
 }
 
 const salesSources = [
@@ -111,13 +197,14 @@ const salesSources = [
 ]
 
 export function writeLimitsPage(): string {
+  const { forUsers } = divideLimits()
   return `# Limits
 
 ${generatedNote}
 
 These limits are fixed. Rate limits, numbers of sockets and other limits that you can change are [settings](settings.md#limits-and-timeouts).
 Durations are in milliseconds unless the name says otherwise, sizes are in bytes, and lengths are in UTF-16 units. A code or status in
-brackets is the response to a request that exceeds the limit.
+brackets is the response to a request that exceeds the limit. The sizes of queues and caches are [internal constants](../internals/constants.md).
 
 * A limit counts for each IP address or token subject before it counts for everyone, so one client cannot use up a shared limit.
 * One network (an IPv4 /24 or IPv6 /48) gets at most half of a shared limit.
@@ -132,14 +219,9 @@ These are checked first. Unless a row says otherwise, a request that exceeds one
 
 ${formatLimits(describeLimits(readSource('protocol/limits.ts'), { ...contract }))}
 
-## State of a group
+## Auctions, people and markets
 
-These are the same on every node, because results depend on them.
-
-${formatLimits(describeLimits(readSource('state-cluster/machine/core/limits.ts'), { ...limits }))}
-
-A state node also lets at most 256 reads of archived auctions wait, each for 2 s behind the others. Further reads of the archive get \`overloaded\`, and
-reads of live auctions continue (LOAD8).
+${formatLimits(forUsers.state)}
 
 ## Sales, guests and billing
 
@@ -158,18 +240,51 @@ ${formatLimits([...salesSources.flatMap((path) => findLimits(readSource(path))),
 
 JSON that is nested more than ${contract.depthMax} levels deep is refused too.
 
-## Inside a server
+## Other requests
 
-${formatLimits(findLimitsInFolder('server'))}
+${formatLimits(forUsers.server)}
 
 ## Webhooks
 
-A buyer chooses the webhook's address, so a host's rate limit depends on how it has responded (NOTE19 to NOTE21).
+A buyer chooses the webhook's address, so a host's rate limit depends on how it has responded.
 
-${formatWebhookLimits()}
+${formatWebhookRates()}
+
+${formatLimits(forUsers.notifier)}
 
 ## Traders by FIX
 
-${formatLimits(findLimitsInFolder('clients/fix'))}
+${formatLimits(forUsers.fix)}
+`
+}
+
+export function writeConstantsPage(): string {
+  const { internal } = divideLimits()
+  return `# Internal constants
+
+${generatedNote}
+
+These constants bound queues, caches and the work of one step. The [limits that users meet](../reference/limits.md) have their own page, which also gives the units.
+
+## State machine
+
+These are the same on every node, because results depend on them. If the protocol has a limit of the same name, that one is checked first.
+
+${formatLimits(internal.state)}
+
+A state node also lets at most 256 reads of archived auctions wait, each for 2 s behind the others. Further reads of the archive get \`overloaded\`, and
+reads of live auctions continue (LOAD8).
+
+## Server
+
+${formatLimits(internal.server)}
+
+## Notifier
+
+${formatLimits(internal.notifier)}
+
+## FIX gateway
+
+${formatLimits(internal.fix)}
 `
 }
