@@ -1,4 +1,4 @@
-/** Ada, the buyer of `martillo cluster --demo` who has a webhook. She bids once on each auction, and is soon outbid. */
+/** Ada, the buyer of `martillo cluster --demo` who has a webhook. Ada bids once on each auction, and is soon outbid. */
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:http'

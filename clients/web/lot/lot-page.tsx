@@ -73,7 +73,7 @@ function Lot({
   const controls = useModule(isStaff, () => import('./seller-controls.tsx'))
   const purchase = useModule(hasResult && identity !== undefined, () => import('./lot-purchase.tsx'))
 
-  // A winner's way to pay comes before her paddle.
+  // A winner's way to pay comes before the paddle.
   const paddle = join.start === undefined && <NextStep auction={auction} visit={visit} />
   const side = (
     <>

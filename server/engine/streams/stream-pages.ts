@@ -193,7 +193,7 @@ export async function readPage(
 }
 
 /**
- * Like `readPage`, for a stream that has no wanted event before `startMs`. Every guest's page requests this of her
+ * Like `readPage`, for a stream that has no wanted event before `startMs`. Every guest's page requests this of their
  * account, which is usually short enough to need no search.
  */
 export async function readFirstPage(

@@ -64,7 +64,7 @@ export const executeWrittenBidCommand = declareStaffCommand('execute_written_bid
       const lines = auction.bidders.filter(({ onLot }) => onLot?.written?.kind === 'telephone')
       if (command.holdsBid === undefined && lines.length > 1) return refuse('paddle_needed')
       if (command.holdsBid === false) return bid(maximum, 'max')
-      // The bidder first takes over her own telephone bid, so that the cover bid does not outbid it.
+      // The bidder first takes over their own telephone bid, so that the cover bid does not outbid it.
       return (
         refuseBeyondLimit(state, auction, bidderId, maximum, true) ??
         bid(price, 'exact') ??
