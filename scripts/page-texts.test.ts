@@ -5,11 +5,13 @@ import { spanish, tables } from '../clients/web/base/all-spanish.ts'
 import { factsOfFormat } from '../protocol/auctions/formats.ts'
 import { historyLines } from '../protocol/operations/history-lines.ts'
 import { pageTexts, textsOf } from './page-texts.ts'
+import { lotFields } from '../clients/spreadsheets/catalogue/fields.ts'
 
 const said = pageTexts(fileURLToPath(new URL('../clients/web', import.meta.url)))
-/** Texts of the protocol that the page shows. */
+/** Texts that the page shows, and that are defined outside it. */
 const shown = [
   ...historyLines.values(),
+  ...Object.values(lotFields).flatMap(({ editor, label }) => (editor ? [label, editor.hint] : label)),
   ...['english', 'reverse', 'sealed', 'vickrey'].map((name) => factsOfFormat(name).words),
   ...['cluster-picture', 'member-problems'].flatMap((name) => [
     ...textsOf(readFileSync(new URL(`../protocol/operating/${name}.ts`, import.meta.url), 'utf8'), 'ts'),

@@ -2,12 +2,11 @@
 import {
   type Field,
   fields,
-  headingKey,
-  matchHeading,
   privateFields,
   repeatableFields,
   secretFields,
 } from '../spreadsheets/catalogue/fields.ts'
+import { headingKey, matchHeading } from '../spreadsheets/catalogue/headings.ts'
 import type { MappedColumn, Mapping, Target } from '../spreadsheets/catalogue/mapping.ts'
 import type { PrivateValue } from '../spreadsheets/catalogue/private-data.ts'
 import type { Column } from '../spreadsheets/tables/table.ts'

@@ -1,5 +1,5 @@
 /** Reads the file of `martillo people import`, with the user's choices of columns and corrections. */
-import { headingKey } from '../spreadsheets/catalogue/fields.ts'
+import { headingKey } from '../spreadsheets/catalogue/headings.ts'
 import { applyFixes } from '../spreadsheets/tables/fixes.ts'
 import { type GuestColumn, guestFields, mapGuestColumns } from '../spreadsheets/tables/guest-columns.ts'
 import { type GuestRow, readGuests, readGuestTable } from '../spreadsheets/tables/guest-list.ts'

@@ -1,7 +1,7 @@
 /** Keeps an anonymous donor private, whichever columns an import shows or leaves out. Source: docs/internals/spec.md LETTER5. */
 import { asksForAnonymity } from '../../../protocol/auctions/anonymous-donor.ts'
 import { cellAt, type Row } from '../tables/table.ts'
-import { matchHeading } from './fields.ts'
+import { matchHeading } from './headings.ts'
 import { isPublished, type MappedColumn, type Mapping, withoutPrefix } from './mapping.ts'
 
 /** The sale's "Donated by" reads only private fields, so it would miss a mark in such a column. */

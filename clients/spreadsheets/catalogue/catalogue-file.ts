@@ -3,7 +3,8 @@ import { lotsPerSaleMax } from '../../../protocol/limits.ts'
 import { decodeTable } from '../tables/decode.ts'
 import { type FileOptions, readTable } from '../tables/read-table.ts'
 import { type Column, columnLetter, type Table, TableError, tableBytesMax } from '../tables/table.ts'
-import { matchHeading, optionalFields } from './fields.ts'
+import { optionalFields } from './fields.ts'
+import { matchHeading } from './headings.ts'
 import type { JsonLots } from './json-lots.ts'
 
 export interface CatalogueFile extends Table {

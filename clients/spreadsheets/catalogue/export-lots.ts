@@ -6,7 +6,17 @@ import type { PurchaseBody } from '../../../protocol/sales/sale-answers.ts'
 import { amountText } from '../../core/amounts.ts'
 import type { OutputCell, OutputSheet } from '../tables/table.ts'
 import { splitPictures } from './cell-values.ts'
-import { headingKey, matchHeading, optionalFields, privateFields } from './fields.ts'
+import {
+  optionalFields,
+  privateFields,
+  type Field,
+  listStoredIn,
+  lotFields,
+  readStored,
+  type StoredField,
+  storedFields,
+} from './fields.ts'
+import { headingKey, matchHeading } from './headings.ts'
 import { detailNames, findFlatStep, readItem, type SaleLot, toText } from './lots.ts'
 import { resultColumns, withoutPrefix } from './mapping.ts'
 import { toSaleLot } from './sale-lots.ts'
@@ -27,6 +37,46 @@ export function indexWinners(purchases: readonly PurchaseBody[]): Map<string, Pu
 
 const formatCell = (amount: Amount | null | undefined, currency: string): OutputCell =>
   amount === null || amount === undefined ? undefined : { decimal: amountText(amount, currency) }
+
+function formatStored({ type }: StoredField, value: unknown, currency: string): OutputCell {
+  if (value === undefined) return undefined
+  if (typeof value === 'number') return type === 'amount' ? formatCell(value, currency) : value
+  return Array.isArray(value) ? value.map(toText).join('\n') : toText(value)
+}
+
+const nameColumn = (field: Field): string => lotFields[field].exportHeading ?? field
+
+/** Programs may read these columns by position, so other terms come after them. */
+const firstColumns: readonly Field[] = [
+  'lot',
+  'title',
+  'opening',
+  'buynow',
+  'chargeclass',
+  'fee',
+  'tags',
+  'section',
+]
+const constantColumns: readonly Field[] = ['lot', 'title', 'opening', 'buynow', 'tags']
+
+/** The constant columns, and one for each other public term that a lot has. */
+function listTermColumns(lots: readonly SaleLot[]): Field[] {
+  const used = listStoredIn('terms')
+    .filter((field) => lots.some((lot) => readStored(lot, field) !== undefined))
+    .map(({ field }) => field)
+  return [...new Set([...firstColumns, ...used])].filter(
+    (field) => constantColumns.includes(field) || used.includes(field),
+  )
+}
+
+function formatTerm(field: Field, lot: SaleLot, currency: string): OutputCell {
+  if (field === 'lot') return /^\d+$/.test(lot.lot) ? Number(lot.lot) : lot.lot
+  if (field === 'title') return lot.title
+  if (field === 'tags') return lot.tags?.join(';')
+
+  const stored = storedFields.find((one) => one.field === field)
+  return stored && formatStored(stored, readStored(lot, stored), currency)
+}
 
 /** A fact gets a prefix if its name would be read as a field of the lot. */
 function nameFact(name: string, currency: string, hasOptionalFields: boolean): string {
@@ -52,7 +102,7 @@ function formatImages(images: readonly LotImage[]): string {
 }
 
 function listItemCells({ currency, item }: AuctionView, name: (fact: string) => string): NamedCell[] {
-  const { description, estimate, images, provenance } = detailsOf(item)
+  const { description, estimate, images } = detailsOf(item)
   return Object.entries(readItem(item)).flatMap(([member, value]): NamedCell[] => {
     if (member === 'description' && typeof description === 'object')
       return Object.entries(description).map(([language, text]) => [`description:${language}`, text])
@@ -61,7 +111,8 @@ function listItemCells({ currency, item }: AuctionView, name: (fact: string) => 
         ['low', formatCell(estimate.low, currency)],
         ['high', formatCell(estimate.high, currency)],
       ]
-    if (member === 'provenance' && provenance !== undefined) return [[member, provenance.join('\n')]]
+    const field = listStoredIn('item').find((one) => one.name === member)
+    if (field !== undefined) return [[nameColumn(field.field), formatStored(field, value, currency)]]
     if (member === 'images' && images !== undefined) return [[member, formatImages(images)]]
     return [[detailNames.includes(member) ? member : name(member), toText(value)]]
   })
@@ -117,27 +168,19 @@ function findResult(
 export function layOutLots(views: readonly AuctionView[], { terms, winners }: StaffData = {}): OutputSheet {
   const lots = views.map(toSaleLot)
   const currency = views[0]?.currency ?? 'USD'
-  const hasClasses = lots.some(({ chargeClass }) => chargeClass !== undefined)
-  const hasSections = lots.some(({ section }) => section !== undefined)
+  const columns = listTermColumns(lots)
+  const hasOptionalFields = columns.some((field) => optionalFields.includes(field))
   const factNames = new Map<string, string>()
   const name = (fact: string): string =>
     factNames.get(fact) ??
-    (factNames.set(fact, nameFact(fact, currency, hasClasses || hasSections)).get(fact) as string)
+    (factNames.set(fact, nameFact(fact, currency, hasOptionalFields)).get(fact) as string)
   const items = alignCells(views.map((view) => listItemCells(view, name)))
   const secrets = alignCells(lots.map((lot) => listStaffCells(terms?.get(lot.lot) ?? lot, currency)))
-  const hasFees = lots.some(({ lotFee }) => lotFee !== undefined)
   const rows = lots.map((lot, at): OutputCell[] => {
     const buyer = winners?.get(lot.lot)
     const { hammerPrice, status, winner } = findResult(views[at] as AuctionView, buyer, winners !== undefined)
     return [
-      /^\d+$/.test(lot.lot) ? Number(lot.lot) : lot.lot,
-      lot.title,
-      formatCell(lot.openingBid, currency),
-      formatCell(lot.buyNow, currency),
-      ...(hasClasses ? [lot.chargeClass] : []),
-      ...(hasFees ? [formatCell(lot.lotFee, currency)] : []),
-      lot.tags?.join(';'),
-      ...(hasSections ? [lot.section] : []),
+      ...columns.map((field) => formatTerm(field, lot, currency)),
       ...(items.rows[at] ?? []),
       status,
       formatCell(hammerPrice, currency),
@@ -147,20 +190,10 @@ export function layOutLots(views: readonly AuctionView[], { terms, winners }: St
       buyer?.name,
     ]
   })
-  const first = [
-    'lot',
-    'title',
-    'opening',
-    'buynow',
-    ...(hasClasses ? ['charge class'] : []),
-    ...(hasFees ? ['fee'] : []),
-    'tags',
-  ]
   return {
     name: 'Catalogue',
     headings: [
-      ...first,
-      ...(hasSections ? ['section'] : []),
+      ...columns.map(nameColumn),
       ...items.headings,
       ...resultColumns.slice(0, 3),
       ...secrets.headings,

@@ -3,13 +3,14 @@ import type { AuctionStatus } from '../../../protocol/auctions/auction-statuses.
 import type { LotImage } from '../../../protocol/auctions/lot-details.ts'
 import type { Amount, IncrementTable } from '../../../protocol/money.ts'
 import type { Column } from '../tables/table.ts'
+import { listStoredIn, type StoredValues } from './fields.ts'
 
 export type Fields = Readonly<Record<string, unknown>>
 /** Texts by name. An empty text stands for an empty cell. */
 export type Texts = Readonly<Record<string, string>>
 
 /** One row of a file. A member is absent if the file has no column for it, and `null` or empty if its cell is empty. */
-export interface FileLot {
+export interface FileLot extends StoredValues<'terms' | 'item', null> {
   /** The row in the spreadsheet, or the position in a JSON list. */
   readonly row: number
   readonly lot: string
@@ -24,18 +25,13 @@ export interface FileLot {
   readonly openingBid?: Amount
   /** The opening bid that follows from the estimate or the value. It applies only to a new lot. */
   readonly suggestedOpening?: Amount
-  readonly reserve?: Amount | null
-  readonly buyNow?: Amount | null
   /** One step for all prices. */
   readonly increment?: Amount | null
-  readonly lotFee?: Amount | null
-  readonly section?: string | null
   /** As the file spells it. */
   readonly chargeClass?: string
   readonly estimate?: string | { readonly low: Amount; readonly high: Amount } | null
   readonly tags?: readonly string[]
   readonly related?: readonly string[]
-  readonly provenance?: readonly string[]
   /** By language. The key of a column that names no language is empty. */
   readonly descriptions?: Texts
   /** Each `url` is an address or a file name. */
@@ -50,17 +46,12 @@ export interface FileLot {
 }
 
 /** A lot as `POST /sales/:id/lots` takes it. */
-export interface LotTerms {
+export interface LotTerms extends StoredValues<'terms'> {
   readonly lot: string
   readonly title: string
   readonly openingBid: Amount
   readonly tags?: readonly string[]
-  readonly reserve?: Amount
-  readonly buyNow?: Amount
   readonly increments?: IncrementTable
-  readonly chargeClass?: string
-  readonly lotFee?: Amount
-  readonly section?: string
   readonly related?: readonly string[]
   readonly opensAt?: number
   readonly durationMs?: number
@@ -96,4 +87,9 @@ export const readItem = (item: unknown): Fields =>
   isObject(item) ? item : typeof item === 'string' ? { description: item } : {}
 
 /** The members of `item` that have a meaning of their own. All others are facts. */
-export const detailNames: readonly string[] = ['description', 'estimate', 'images', 'provenance']
+export const detailNames: readonly string[] = [
+  'description',
+  'estimate',
+  'images',
+  ...listStoredIn('item').map(({ name }) => name),
+]

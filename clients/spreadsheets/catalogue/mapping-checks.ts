@@ -1,7 +1,7 @@
 /** Finds the errors in a mapping as a whole: missing fields, fields that two columns fill, and columns that need a decision. */
 import { cellAt, quote } from '../tables/table.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
-import { type Field, repeatableFields } from './fields.ts'
+import { type Field, repeatableFields, listStoredIn } from './fields.ts'
 import { detailNames } from './lots.ts'
 import { type MappedColumn, type Mapping, withoutPrefix } from './mapping.ts'
 import { cellProblem, type Problem } from './problems.ts'
@@ -43,7 +43,7 @@ function findSlot({ heading, language, letter, target }: MappedColumn): string {
   const name = withoutPrefix(heading).toLowerCase() || letter
   if (target === 'public') return detailNames.includes(name) || name === 'value' ? name : `public:${name}`
   if (target === 'private')
-    return ['consignor', 'donor', 'cost', 'location', 'notes'].includes(name) ? name : `private:${name}`
+    return listStoredIn('private').some((one) => one.name === name) ? name : `private:${name}`
   return target === 'description' && language ? `${target}:${language.toLowerCase()}` : target
 }
 

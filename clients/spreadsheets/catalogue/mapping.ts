@@ -9,16 +9,8 @@ import { type Column, cellAt, pickSamples, showDate } from '../tables/table.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
 import { AmountReader, type DecimalMark, meansWithdrawn, readLotNumber } from './cell-values.ts'
 import { clockTime } from './closing-times.ts'
-import {
-  amountFields,
-  type Field,
-  headingKey,
-  matchHeading,
-  privateFields,
-  repeatableFields,
-  secretFields,
-  vagueRank,
-} from './fields.ts'
+import { amountFields, type Field, privateFields, repeatableFields, secretFields } from './fields.ts'
+import { headingKey, matchHeading, vagueRank } from './headings.ts'
 import { detailNames, readItem, type SaleLot, toText } from './lots.ts'
 import {
   isPersonHeading,

@@ -2,7 +2,7 @@
 import type { LotImage } from '../../../protocol/auctions/lot-details.ts'
 import type { AmountReader } from './cell-values.ts'
 import { splitList } from './cell-values.ts'
-import { headingKey } from './fields.ts'
+import { headingKey } from './headings.ts'
 import {
   detailNames,
   type Fields,
@@ -16,6 +16,7 @@ import {
   type Texts,
 } from './lots.ts'
 import { splitTags } from './read-lots.ts'
+import { listStoredIn, readStored } from './fields.ts'
 
 export interface Difference {
   /** A field of the lot (`title`, `openingBid`, `reserve`), a member of its item (`item.description`), or `private.NAME`. */
@@ -95,6 +96,18 @@ function mergeDescription(stored: unknown, cells: Texts): unknown {
   return Object.fromEntries([...merged].map(([name, text]) => [name || language, text]))
 }
 
+/** The values of a row that differ from the stored ones. `null` removes a value. */
+function listChanges(place: 'terms' | 'item', stored: object, lot: FileLot): [string, unknown][] {
+  return listStoredIn(place).flatMap((field): [string, unknown][] => {
+    const value = readStored(lot, field)
+    const old = readStored(stored, field)
+    // A stored entry may have several lines, which a cell cannot tell from several entries.
+    const asCell =
+      field.type === 'lines' ? splitList(Array.isArray(old) ? old.join('\n') : '', /[\r\n]/) : old
+    return value === undefined || isSame(asCell, value) ? [] : [[field.name, value === '' ? null : value]]
+  })
+}
+
 function mergeItem(
   stored: unknown,
   lot: FileLot,
@@ -117,15 +130,14 @@ function mergeItem(
     )
       item.delete(name)
   }
-  const { descriptions, estimate, provenance } = lot
+  const { descriptions, estimate } = lot
   if (descriptions !== undefined) set('description', mergeDescription(old['description'], descriptions))
   const oldEstimate =
     typeof old['estimate'] === 'string'
       ? (amounts.readRange(old['estimate']) ?? old['estimate'].trim())
       : undefined
   if (estimate !== undefined && !isSame(oldEstimate, estimate)) set('estimate', estimate)
-  const oldOwners = Array.isArray(old['provenance']) ? splitList(old['provenance'].join('\n'), /[\r\n]/) : []
-  if (provenance !== undefined && !isSame(oldOwners, provenance)) set('provenance', provenance)
+  for (const [name, value] of listChanges('item', old, lot)) set(name, value)
   if (images.length > 0) set('images', images)
   const merged = Object.fromEntries(item)
   return isSame(merged, old) ? stored : item.size === 0 ? undefined : merged
@@ -148,18 +160,15 @@ export function mergeLot(
   const texts = mergeNamed(old.private ?? {}, lot.private, (name) => name)
   const changes = {
     ...lot.terms,
+    ...Object.fromEntries(listChanges('terms', old, lot)),
     lot: lot.lot,
     title: isSameText(old.title, lot.title ?? '') ? undefined : lot.title,
     openingBid: lot.openingBid ?? old.openingBid ?? lot.suggestedOpening,
-    ...(lot.reserve !== undefined && { reserve: lot.reserve }),
-    ...(lot.buyNow !== undefined && !keepsBuyNow && { buyNow: lot.buyNow }),
+    ...(keepsBuyNow && { buyNow: undefined }),
     ...(typeof lot.increment === 'number' && { increments: [{ from: 0, step: lot.increment }] }),
     ...(lot.increment === null && findFlatStep(old.increments) !== undefined && { increments: null }),
     // A lot opens a moment after its duration was worked out.
     ...(Math.abs((lot.closesAt ?? 0) - (findOwnClose(old) ?? 0)) >= 30_000 && { closesAt: lot.closesAt }),
-    ...(lot.chargeClass !== undefined && { chargeClass: lot.chargeClass || null }),
-    section: lot.section,
-    ...(lot.lotFee !== undefined && { lotFee: lot.lotFee }),
     ...(lot.tags &&
       !isSame([...new Set(splitTags(old.tags?.join(';') ?? ''))], lot.tags) && { tags: lot.tags }),
     ...(lot.related &&

@@ -6,7 +6,6 @@ import { isId } from '../../../protocol/ids.ts'
 import {
   imagesMax,
   privateHeadingLengthMax,
-  provenanceMax,
   relatedMax,
   tagLengthMax,
   tagsPerAuctionMax,
@@ -31,7 +30,8 @@ import {
   splitPictures,
 } from './cell-values.ts'
 import { readClosingTime } from './closing-times.ts'
-import { amountFields, type Field, matchHeading, privateFields } from './fields.ts'
+import { amountFields, type Field, privateFields, type StoredField, storedFields } from './fields.ts'
+import { matchHeading } from './headings.ts'
 import { type FileLot, isObject, toText } from './lots.ts'
 import { type MappedColumn, type Mapping, withoutPrefix } from './mapping.ts'
 import { checkMapping } from './mapping-checks.ts'
@@ -300,12 +300,6 @@ class RowReader {
         draft[column.target === 'buynow' ? 'buyNow' : 'increment'] = amount || null
         return
       }
-      case 'chargeclass':
-        draft.chargeClass = text
-        return
-      case 'fee':
-        draft.lotFee = this.#readAmount(column) ?? null
-        return
       default:
         this.#readDetail(column, draft, name, text)
     }
@@ -353,9 +347,6 @@ class RowReader {
       case 'tags':
         draft.tags = this.#readTags(column, draft.tags ?? [])
         return
-      case 'provenance':
-        draft.provenance = this.#limit(column, splitList(text, /\n/), provenanceMax)
-        return
       case 'related':
         draft.related = this.#limit(column, splitList(text, /[\s;|,]/), relatedMax)
         if (!draft.related.every(isId)) this.#fail('account_invalid', column, 'is not a list of account ids')
@@ -367,7 +358,30 @@ class RowReader {
         draft.private[name] = text
         return
       default:
-        if (privateFields.includes(target as Field)) draft.private[target] = text
+        this.#readStored(column, draft, text)
+    }
+  }
+
+  #readStored(column: MappedColumn, draft: Draft, text: string): void {
+    const field = storedFields.find((one) => one.field === column.target)
+    if (field === undefined) return
+
+    const values = field.place === 'private' ? draft.private : draft
+    Object.assign(values, { [field.name]: this.#readTyped(column, field, text) })
+  }
+
+  #readTyped(
+    column: MappedColumn,
+    { max = Number.POSITIVE_INFINITY, type }: StoredField,
+    text: string,
+  ): unknown {
+    switch (type) {
+      case 'amount':
+        return this.#readAmount(column) ?? null
+      case 'lines':
+        return this.#limit(column, splitList(text, /\n/), max)
+      case 'text':
+        return text
     }
   }
 

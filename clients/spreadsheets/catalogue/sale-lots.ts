@@ -6,6 +6,7 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { ProblemError } from '../../core/errors.ts'
 import type { HouseHttp } from '../../core/http/http.ts'
 import type { SaleLot } from './lots.ts'
+import { listStoredIn, readStored } from './fields.ts'
 
 /** Whether the server is too old for a catalogue request, or has the `catalogue` feature off. */
 export const isUnsupported = (error: unknown): boolean =>
@@ -30,31 +31,24 @@ export const readLotViews = (http: HouseHttp, saleId: SaleId): Promise<AuctionVi
   readPages((query) => http.lots(saleId, query))
 
 /** What the public view shows of a lot's terms. */
-export const toSaleLot = ({
-  bidCount,
-  buyNow,
-  chargeClass,
-  id,
-  item,
-  lotFee,
-  openingBid,
-  section,
-  status,
-  tags,
-  title,
-}: AuctionView): SaleLot => ({
-  lot: lotOfId(id)?.number ?? id,
-  title,
-  tags,
-  openingBid,
-  ...(typeof buyNow === 'number' && { buyNow }),
-  ...(chargeClass !== undefined && { chargeClass }),
-  ...(section !== undefined && { section }),
-  ...(lotFee !== undefined && { lotFee }),
-  ...(item !== null && { item }),
-  status,
-  hasBids: bidCount > 0,
-})
+export function toSaleLot(view: AuctionView): SaleLot {
+  const { bidCount, id, item, openingBid, status, tags, title } = view
+  const terms = listStoredIn('terms')
+    .filter(({ isSecret }) => !isSecret)
+    .map((field) => [field.name, readStored(view, field)])
+    .filter(([, value]) => value !== undefined && value !== null)
+
+  return {
+    lot: lotOfId(id)?.number ?? id,
+    title,
+    tags,
+    openingBid,
+    ...Object.fromEntries(terms),
+    ...(item !== null && { item }),
+    status,
+    hasBids: bidCount > 0,
+  }
+}
 
 /** The lots in catalogue order, for staff. A server that cannot list reserves and private fields gives the public terms. */
 export async function readSaleLots(http: HouseHttp, saleId: SaleId): Promise<SaleLot[]> {

@@ -6,7 +6,7 @@ import type { SaleId } from '../../../../protocol/ids.ts'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
 import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
 import { isCharity, isSaleroom } from '../../base/organisation.ts'
-import { t } from '../../base/text.ts'
+import { t, translated } from '../../base/text.ts'
 import { type Bound, TextField } from '../../base/ui/form.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
@@ -17,6 +17,8 @@ import { Section } from './form-parts.tsx'
 import { formatLot, type LotText, type LotValues, lotLabels } from './lot-values.ts'
 import { bindPair, PairList } from './pair-list.tsx'
 import { PictureList } from './picture-list.tsx'
+import { type StoredField, storedFields } from '../../../spreadsheets/catalogue/fields.ts'
+import { isFeatureOn } from '../../base/features.ts'
 
 interface LotFieldsProps {
   readonly terms: StaffTermsBody
@@ -41,6 +43,47 @@ const bindText =
     <TextField label={lotLabels[name]} name={name} value={bind(name)} {...options} />
   )
 
+type EditedLot = Pick<LotFieldsProps, 'edits' | 'terms'>
+
+/** A value that was typed before the first bid arrived stays editable, so that it can be put back. */
+function lockAfterBid({ edits, terms }: EditedLot, name: LotText): Options {
+  if (!terms.hasBids) return {}
+  const hint = t`Locked, because there are bids.`
+  return { hint, whyDisabled: edits.bind(name).value === formatLot(terms)[name] && hint }
+}
+
+const typeOptions: Readonly<Record<StoredField['type'], Options>> = {
+  amount: { inputMode: 'decimal' },
+  lines: { rows: 2 },
+  text: {},
+}
+
+/** The fields that the table of a lot's fields puts into a group of the form. */
+function GroupFields({
+  group,
+  ...lot
+}: EditedLot & Pick<NonNullable<StoredField['editor']>, 'group'>): JSX.Element {
+  const text = bindText(lot.edits)
+  const offered = storedFields.filter(
+    ({ feature }) => feature === undefined || (lot.terms.lot !== undefined && isFeatureOn(feature)),
+  )
+
+  return (
+    <>
+      {offered.map(
+        ({ editor, name, place, type }) =>
+          editor?.group === group &&
+          text(name, {
+            optional: true,
+            hint: translated(editor.hint),
+            ...typeOptions[type],
+            ...(place === 'terms' && lockAfterBid(lot, name)),
+          }),
+      )}
+    </>
+  )
+}
+
 export function PublicFields({
   terms,
   edits,
@@ -53,11 +96,7 @@ export function PublicFields({
   const text = bindText(edits)
   const descriptions = edits.bind('descriptions')
   const amount = { inputMode: 'decimal', optional: true } as const
-  // A value that was typed before the first bid arrived stays editable, so that it can be put back.
-  const lock = (name: LotText): Options => {
-    const hint = terms.hasBids ? t`Locked, because there are bids.` : undefined
-    return { hint, whyDisabled: edits.bind(name).value === formatLot(terms)[name] && hint }
-  }
+  const lock = (name: LotText): Options => lockAfterBid({ edits, terms }, name)
   const number = {
     hint: t`Use a letter, as in 12A, to put a lot between two others.`,
     whyDisabled: !canRenumber && t`Locked, because the lot is published.`,
@@ -77,7 +116,7 @@ export function PublicFields({
     <>
       {!isSaleroom() && estimates}
       {terms.format === 'english' && text('buyNow', { ...amount, ...lock('buyNow') })}
-      <PublicFacts edits={edits} />
+      <PublicFacts terms={terms} edits={edits} />
     </>
   )
   return (
@@ -104,6 +143,7 @@ export function PublicFields({
               optional: true,
               hint: t`For a charity sale. The receipt shows any price above it as a gift.`,
             })}
+          <GroupFields group="amounts" terms={terms} edits={edits} />
         </div>
         {isSaleroom() && estimates}
       </Section>
@@ -123,7 +163,7 @@ export function PublicFields({
   )
 }
 
-function PublicFacts({ edits }: Pick<LotFieldsProps, 'edits'>): JSX.Element {
+function PublicFacts({ edits, terms }: EditedLot): JSX.Element {
   const text = bindText(edits)
   return (
     <Section title={t`Public facts`} hint={t`Everyone sees these on the lot’s page.`}>
@@ -132,7 +172,7 @@ function PublicFacts({ edits }: Pick<LotFieldsProps, 'edits'>): JSX.Element {
           optional: true,
           hint: t`Separated by commas. Buyers who follow one of them are notified.`,
         })}
-        {text('provenance', { optional: true, rows: 2, hint: t`One former owner on each line.` })}
+        <GroupFields group="facts" terms={terms} edits={edits} />
       </div>
       <PairList
         name="facts"

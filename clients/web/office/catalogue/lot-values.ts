@@ -5,31 +5,25 @@ import { itemLengthMax, tagLengthMax, tagsPerAuctionMax } from '../../../../prot
 import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
 import { isLotNumber, nextLotNumber } from '../../../../protocol/sales/lots.ts'
 import { amountText } from '../../../core/amounts.ts'
-import { t } from '../../base/text.ts'
+import { t, translated } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
 import { tagsOf } from '../../base/words.ts'
 import { findChanges } from '../../staff/edits.ts'
 import { formatAmountField, readAmountField } from '../../staff/typed-values.ts'
+import {
+  listStoredIn,
+  lotFields,
+  readStored,
+  type StoredField,
+  type StoredName,
+  storedFields,
+} from '../../../spreadsheets/catalogue/fields.ts'
+import { detailNames } from '../../../spreadsheets/catalogue/lots.ts'
 
 export type Pair = readonly [name: string, text: string]
 
-export const privateNames = ['consignor', 'donor', 'cost', 'location', 'notes'] as const
-type PrivateName = (typeof privateNames)[number]
-export type LotText =
-  | PrivateName
-  | 'lot'
-  | 'title'
-  | 'tags'
-  | 'section'
-  | 'openingBid'
-  | 'reserve'
-  | 'buyNow'
-  | 'low'
-  | 'high'
-  | 'estimateWords'
-  | 'value'
-  | 'provenance'
-  | 'chargeClass'
+const privateNames = listStoredIn('private').map(({ name }) => name)
+export type LotText = StoredName | 'lot' | 'title' | 'tags' | 'low' | 'high' | 'estimateWords' | 'value'
 
 export interface LotValues extends Readonly<Record<LotText, string>> {
   /** By language. A description without a language has the name `''`. */
@@ -39,34 +33,27 @@ export interface LotValues extends Readonly<Record<LotText, string>> {
   readonly otherPrivate: readonly Pair[]
 }
 
+const mapStored = (toText: (field: StoredField) => string): Record<StoredName, string> =>
+  Object.fromEntries(storedFields.map((field) => [field.name, toText(field)])) as Record<StoredName, string>
+
 export const lotLabels: Readonly<Record<keyof LotValues, string>> = {
-  lot: t`Lot number`,
-  title: t`Title`,
-  descriptions: t`Description`,
-  images: t`Pictures`,
-  tags: t`Tags`,
-  section: t`Section`,
-  openingBid: t`Opening bid`,
-  reserve: t`Reserve`,
-  buyNow: t`Buy now`,
-  low: t`Low estimate`,
-  high: t`High estimate`,
-  estimateWords: t`Estimate`,
+  ...mapStored(({ label }) => translated(label)),
+  lot: translated(lotFields.lot.label),
+  title: translated(lotFields.title.label),
+  descriptions: translated(lotFields.description.label),
+  images: translated(lotFields.images.label),
+  tags: translated(lotFields.tags.label),
+  low: translated(lotFields.low.label),
+  high: translated(lotFields.high.label),
+  estimateWords: translated(lotFields.estimate.label),
   value: t`Fair market value`,
-  provenance: t`Provenance`,
   facts: t`Public facts`,
-  chargeClass: t`Charge class`,
-  consignor: t`Consignor`,
-  donor: t`Donor`,
-  cost: t`Cost`,
-  location: t`Storage location`,
-  notes: t`Notes`,
   otherPrivate: t`Other private fields`,
 }
 
 type Fields = Record<string, unknown>
-const detailNames: readonly string[] = ['description', 'images', 'provenance', 'estimate', 'value']
-const isPrivateName = (name: string): name is PrivateName => privateNames.some((one) => one === name)
+const ownFieldNames: readonly string[] = [...detailNames, 'value']
+const isPrivateName = (name: string): boolean => privateNames.some((one) => one === name)
 
 function readItem(item: unknown): Fields {
   if (typeof item === 'string') return item.trim() === '' ? {} : { description: item }
@@ -75,36 +62,52 @@ function readItem(item: unknown): Fields {
 
 /** Other members of an item, such as an integrator's nested data, have no field and are kept as they are. */
 const isFact = ([name, value]: readonly [string, unknown]): boolean =>
-  !detailNames.includes(name) && typeof value !== 'object'
+  !ownFieldNames.includes(name) && typeof value !== 'object'
+
+function formatTyped({ type }: StoredField, value: unknown, currency: string): string {
+  if (type === 'amount') return formatAmountField(value as number | undefined, currency)
+  return Array.isArray(value) ? value.join('\n') : String(value ?? '')
+}
+
+/** Returns `null` for an empty field. */
+function readTyped({ name, type }: StoredField, text: string, currency: string): unknown {
+  if (text.trim() === '') return null
+
+  switch (type) {
+    case 'amount':
+      return readAmountField(name, text, currency)
+    case 'lines':
+      return text
+        .split('\n')
+        .map((line) => line.trim())
+        .filter(Boolean)
+    case 'text':
+      return text.trim()
+  }
+}
 
 export function formatLot(terms: StaffTermsBody): LotValues {
-  const { description = '', estimate, images = [], provenance = [] } = detailsOf(terms.item)
+  const details = detailsOf(terms.item)
+  const { description = '', estimate, images = [] } = details
   const amount = (value: number | undefined): string => formatAmountField(value, terms.currency)
   const range = typeof estimate === 'object' ? estimate : undefined
   const hidden = terms.private ?? {}
+  const places = { terms, item: details, private: hidden }
+
   return {
+    ...mapStored((field) => formatTyped(field, readStored(places[field.place], field), terms.currency)),
     lot: terms.lot ?? '',
     title: terms.title,
-    chargeClass: terms.chargeClass ?? '',
     descriptions: typeof description === 'string' ? [['', description]] : Object.entries(description),
     images,
-    section: terms.section ?? '',
     tags: terms.tags.join(', '),
-    openingBid: amount(terms.openingBid),
-    reserve: amount(terms.reserve),
-    buyNow: amount(terms.buyNow),
     low: amount(range?.low),
     high: amount(range?.high),
     estimateWords: typeof estimate === 'string' ? estimate : '',
     value: formatValue(readItem(terms.item)['value']),
-    provenance: provenance.join('\n'),
     facts: Object.entries(readItem(terms.item))
       .filter(isFact)
       .map(([name, value]) => [name, String(value)]),
-    ...(Object.fromEntries(privateNames.map((name) => [name, hidden[name] ?? ''])) as Record<
-      PrivateName,
-      string
-    >),
     otherPrivate: Object.entries(hidden).filter(([name]) => !isPrivateName(name)),
   }
 }
@@ -139,15 +142,13 @@ export function readLotChanges(terms: StaffTermsBody, changes: Partial<LotValues
   if (has('lot')) patch['lot'] = readLotNumber(values.lot)
   if (values.title.trim() === '') throw new FieldError('title', t`Enter a title.`)
   if (has('title')) patch['title'] = values.title.trim()
-  if (has('section')) patch['section'] = values.section || null
-  if (has('chargeClass')) patch['chargeClass'] = values.chargeClass || null
   if (has('tags')) patch['tags'] = readTags(values.tags)
-  if (has('openingBid', 'reserve', 'buyNow')) {
-    const amounts = readAmounts(terms, values, changes)
-    for (const name of ['openingBid', 'reserve', 'buyNow'] as const)
-      if (has(name)) patch[name] = amounts[name]
-  }
-  if (has('descriptions', 'images', 'low', 'high', 'estimateWords', 'value', 'provenance', 'facts'))
+  if (has('openingBid', 'reserve', 'buyNow')) checkAmounts(terms, values, changes)
+  for (const field of listStoredIn('terms'))
+    if (has(field.name)) patch[field.name] = readTyped(field, values[field.name], terms.currency)
+
+  const details = listStoredIn('item').map(({ name }) => name)
+  if (has('descriptions', 'images', 'low', 'high', 'estimateWords', 'value', 'facts', ...details))
     patch['item'] = buildItem(terms, values, has)
   if (has(...privateNames, 'otherPrivate')) {
     const named = privateNames.map((name) => [name, values[name].trim()]).filter(([, text]) => text !== '')
@@ -165,7 +166,7 @@ function readTags(text: string): readonly string[] {
   return tags
 }
 
-function readAmounts(terms: StaffTermsBody, values: LotValues, changes: Partial<LotValues>) {
+function checkAmounts(terms: StaffTermsBody, values: LotValues, changes: Partial<LotValues>): void {
   const read = (name: LotText): number | null => readAmountField(name, values[name], terms.currency)
   const openingBid = read('openingBid')
   const reserve = read('reserve')
@@ -186,7 +187,6 @@ function readAmounts(terms: StaffTermsBody, values: LotValues, changes: Partial<
         t`The buy-now price cannot be lower than the opening bid or the reserve.`,
       )
   }
-  return { openingBid, reserve, buyNow }
 }
 
 function buildItem(
@@ -203,16 +203,13 @@ function buildItem(
   if (has('facts')) {
     const stored = new Map(Object.entries(item))
     const kept = [...stored].filter((member) => !isFact(member))
-    const facts = readPairs('facts', values.facts, [...detailNames, ...kept.map(([name]) => name)])
+    const facts = readPairs('facts', values.facts, [...ownFieldNames, ...kept.map(([name]) => name)])
     // A number or a boolean that was not edited keeps its type.
     const typed = facts.map(([name, text]) => [
       name,
       stored.has(name) && String(stored.get(name)) === text ? stored.get(name) : text,
     ])
     item = Object.fromEntries([...kept, ...typed])
-  }
-  const setList = (name: string, list: readonly unknown[]): void => {
-    item[name] = list.length === 0 ? undefined : list
   }
   if (has('descriptions')) {
     const texts = values.descriptions
@@ -221,15 +218,9 @@ function buildItem(
     item['description'] =
       texts.length === 0 || texts[0]?.[0] === '' ? texts[0]?.[1] : Object.fromEntries(texts)
   }
-  if (has('images')) setList('images', values.images)
-  if (has('provenance'))
-    setList(
-      'provenance',
-      values.provenance
-        .split('\n')
-        .map((line) => line.trim())
-        .filter(Boolean),
-    )
+  if (has('images')) item['images'] = values.images.length === 0 ? undefined : values.images
+  for (const field of listStoredIn('item'))
+    if (has(field.name)) item[field.name] = readTyped(field, values[field.name], terms.currency) ?? undefined
   if (has('low', 'high', 'estimateWords')) item['estimate'] = readEstimate(values, terms.currency)
   if (has('value')) item['value'] = readValue(values.value, terms.currency)
   const json = JSON.stringify(item)

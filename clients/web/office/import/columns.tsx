@@ -5,6 +5,7 @@ import {
   type Field as LotField,
   privateFields,
   secretFields,
+  lotFields,
 } from '../../../spreadsheets/catalogue/fields.ts'
 import {
   isPublished,
@@ -18,6 +19,7 @@ import { t } from '../../base/text.ts'
 import { Field } from '../../base/ui/form.tsx'
 import { ColumnList } from './column-list.tsx'
 import { describePrivateValue, fieldNames, nameDescription } from './words.ts'
+import { isFeatureOn } from '../../base/features.ts'
 
 export type ColumnChoice = Required<Pick<MappedColumn, 'target' | 'language' | 'isAlsoPublic'>>
 
@@ -84,8 +86,12 @@ export function Columns({ columns, onChoose, showsDonors, onShowDonors }: Column
 }
 
 function listOptions({ language, target }: MappedColumn): JSX.Element {
-  const isOffered = (field: LotField): boolean =>
-    field === target || !isSaleroom() || (field !== 'donor' && field !== 'contact')
+  function isOffered(field: LotField): boolean {
+    const { feature } = lotFields[field]
+    if (field === target) return true
+    if (feature !== undefined) return isFeatureOn(feature)
+    return !isSaleroom() || (field !== 'donor' && field !== 'contact')
+  }
   const option = (field: LotField): JSX.Element => (
     <option key={field} value={field}>
       {fieldNames[field]}
@@ -97,7 +103,7 @@ function listOptions({ language, target }: MappedColumn): JSX.Element {
       <option value="private">{t`Other detail`}</option>
       <option value="skip">{t`Do not import`}</option>
       <optgroup label={t`Bidders see`}>
-        {fields.filter((field) => !secretFields.includes(field)).map(option)}
+        {fields.filter((field) => !secretFields.includes(field) && isOffered(field)).map(option)}
         {[...new Set(['en', 'es', language || 'en'])].map((tag) => (
           <option key={tag} value={`description:${tag}`}>
             {nameDescription(tag)}

@@ -5,14 +5,15 @@ import type { JSX } from 'preact'
 import { findDonorCredit } from '../../../../protocol/auctions/anonymous-donor.ts'
 import { detailsOf } from '../../../../protocol/auctions/lot-details.ts'
 import type { PlannedLot } from '../../../spreadsheets/catalogue/compare-lots.ts'
-import { findFlatStep, readItem } from '../../../spreadsheets/catalogue/lots.ts'
+import { findFlatStep, readItem, type LotTerms } from '../../../spreadsheets/catalogue/lots.ts'
 import { pendingUrl } from '../../../spreadsheets/catalogue/photos.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { Terms } from '../../base/ui/terms.tsx'
 import { Description } from '../../lot/description.tsx'
 import { LocalPhoto, type NamedPhoto } from './photos.tsx'
-import { namePrivateField } from './words.ts'
+import { namePrivateField, fieldNames, formatValue } from './words.ts'
+import { listStoredIn, readStored } from '../../../spreadsheets/catalogue/fields.ts'
 
 interface LotPreviewProps {
   readonly lots: readonly PlannedLot<NamedPhoto>[]
@@ -60,11 +61,8 @@ export function LotPreview({ lots, currency, showsDonors }: LotPreviewProps): JS
           )}
           <FilledTerms
             rows={[
-              [t`Opening bid`, amount(lot.openingBid)],
-              [t`Buy now`, amount(lot.buyNow)],
+              ...listPublicTerms(lot, currency),
               [t`Bid increment`, amount(findFlatStep(lot.increments))],
-              [t`Fee`, amount(lot.lotFee)],
-              [t`Charge class`, lot.chargeClass],
               [t`Tags`, lot.tags?.join(', ')],
             ]}
           />
@@ -86,6 +84,13 @@ export function LotPreview({ lots, currency, showsDonors }: LotPreviewProps): JS
       </div>
     </section>
   )
+}
+
+function listPublicTerms(lot: LotTerms, currency: string): (readonly [name: string, text: string])[] {
+  // A lot has only the id of its section, which bidders do not see.
+  return listStoredIn('terms')
+    .filter((term) => !term.isSecret && term.field !== 'section' && readStored(lot, term) !== undefined)
+    .map((term) => [fieldNames[term.field], formatValue(term.name, readStored(lot, term), { currency })])
 }
 
 function FilledTerms({

@@ -1,7 +1,13 @@
 /** Puts the catalogue reader's fields, problems and differences into the page's language. */
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import type { PlannedLot } from '../../../spreadsheets/catalogue/compare-lots.ts'
-import { type Field, privateFields } from '../../../spreadsheets/catalogue/fields.ts'
+import {
+  type Field,
+  privateFields,
+  fields,
+  findTermField,
+  lotFields,
+} from '../../../spreadsheets/catalogue/fields.ts'
 import { findFlatStep, isObject, type LotTerms, toText } from '../../../spreadsheets/catalogue/lots.ts'
 import type { MappedColumn } from '../../../spreadsheets/catalogue/mapping.ts'
 import type { Difference } from '../../../spreadsheets/catalogue/merge.ts'
@@ -9,38 +15,13 @@ import { pendingUrl } from '../../../spreadsheets/catalogue/photos.ts'
 import type { Problem } from '../../../spreadsheets/catalogue/problems.ts'
 import { TableError } from '../../../spreadsheets/tables/table.ts'
 import { money } from '../../base/money-text.ts'
-import { language, t } from '../../base/text.ts'
+import { language, t, translated } from '../../base/text.ts'
 import { momentInWords } from '../../base/words.ts'
 import { formatFinding, tableSummaries } from '../findings.tsx'
 
-export const fieldNames: Readonly<Record<Field, string>> = {
-  lot: t`Lot number`,
-  title: t`Title`,
-  opening: t`Opening bid`,
-  reserve: t`Reserve`,
-  buynow: t`Buy now`,
-  increment: t`Bid increment`,
-  closes: t`Closing time`,
-  status: t`Status`,
-  contact: t`Donor contact`,
-  fee: t`Fee`,
-  section: t`Section`,
-  chargeclass: t`Charge class`,
-  low: t`Low estimate`,
-  high: t`High estimate`,
-  estimate: t`Estimate`,
-  value: t`Value`,
-  description: t`Description`,
-  images: t`Pictures`,
-  provenance: t`Provenance`,
-  tags: t`Tags`,
-  related: t`Accounts that may not bid`,
-  consignor: t`Consignor`,
-  donor: t`Donor`,
-  cost: t`Cost`,
-  location: t`Storage location`,
-  notes: t`Notes`,
-}
+export const fieldNames = Object.fromEntries(
+  fields.map((field) => [field, translated(lotFields[field].label)]),
+) as Readonly<Record<Field, string>>
 
 export const namePrivateField = (name: string): string =>
   privateFields.includes(name as Field) ? fieldNames[name as Field] : name
@@ -137,19 +118,17 @@ export function describeRefusal({ code, detail = '', stored }: PlannedLot): stri
   return t`The request failed: ${detail}.`
 }
 
-const amountTerms: Readonly<Record<string, Field>> = {
-  openingBid: 'opening',
-  reserve: 'reserve',
-  buyNow: 'buynow',
-  increments: 'increment',
-  lotFee: 'fee',
-  chargeClass: 'chargeclass',
-}
+/** The terms that a cell fills in another form. */
+const convertedTerms: Readonly<Record<string, Field>> = { increments: 'increment', closesAt: 'closes' }
 
-function formatValue(field: string, value: unknown, { currency, timeZone }: SaleBody): string {
+export function formatValue(
+  field: string,
+  value: unknown,
+  { currency, timeZone }: Pick<SaleBody, 'currency' | 'timeZone'>,
+): string {
   if (value === undefined || (Array.isArray(value) && value.length === 0)) return t`none`
   if (field === 'closesAt') return momentInWords(Number(value), timeZone)
-  if (typeof value === 'number' && field in amountTerms) return money(value, currency)
+  if (typeof value === 'number' && findTermField(field)?.type === 'amount') return money(value, currency)
   const step = field === 'increments' ? findFlatStep(value as LotTerms['increments']) : undefined
   if (step !== undefined) return money(step, currency)
   if (Array.isArray(value))
@@ -173,7 +152,7 @@ function shorten(before: string, after: string): readonly string[] {
 
 export function describeDifference({ after, before, field }: Difference, sale: SaleBody): string {
   if (field === 'status') return t`Withdraw the lot`
-  const key = amountTerms[field] ?? field.replace(/^closesAt$/, 'closes').replace(/^(item|private)\./, '')
+  const key = findTermField(field)?.field ?? convertedTerms[field] ?? field.replace(/^(item|private)\./, '')
   const name = Object.hasOwn(fieldNames, key) ? fieldNames[key as Field] : key
   const [from, to] = shorten(formatValue(field, before, sale), formatValue(field, after, sale))
   const fresh =
