@@ -97,6 +97,10 @@ export const timestampMsMax = 253_402_300_799_999
 export const softCloseMsMax = dayMs
 /** The shortest interval between the closes of a sale's lots. */
 export const closesEveryMsMin = 1_000
+/** Lots in one closing group. */
+export const closingGroupLotsMax = 50
+/** Characters in the name of a closing group. */
+export const closingGroupLengthMax = 40
 /** The largest limit on the number of soft-close extensions. */
 export const softCloseLimitMax = 10_000
 /** The longest lifetime of a token that Martillo issues. */

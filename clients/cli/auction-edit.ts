@@ -16,6 +16,7 @@ import { readAmount, readAuctionId, readInteger } from './values.ts'
 interface EditOptions extends TargetOptions, TermOptions {
   readonly description?: string
   readonly lotFee?: string
+  readonly closingGroup?: string
   readonly lot?: string
   readonly remove?: readonly string[]
   readonly ifVersion?: string
@@ -34,6 +35,7 @@ const removable = new Map<string, keyof Changes>([
   ['bids-on-ladder', 'bidsOnLadder'],
   ['opens-at', 'opensAt'],
   ['lot-fee', 'lotFee'],
+  ['closing-group', 'closingGroup'],
   ['tags', 'tags'],
   ['item', 'item'],
 ])
@@ -48,6 +50,7 @@ export function registerEditVerb(auction: Command, io: Io): void {
     .option('--description <text>', 'description; the other item details are kept')
   withTargetOptions(
     withTermOptions(edit)
+      .option('--closing-group <name>', 'the lots of a sale that share this name close together')
       .option('--lot-fee <amount>', "fee that the lot's buyer pays instead of the sale's fee per lot")
       .option('--lot <number>', 'new number of a lot in a draft sale')
       .option('--remove <term>', `remove a term (${removableText}); repeatable`, collect)
@@ -77,6 +80,7 @@ function readChanges(options: EditOptions, before: AuctionView): Changes {
   const { currency = before.currency, description, ifVersion, lot, lotFee, reason, remove = [] } = options
   const changes: Changes = {
     ...readTerms(options, currency),
+    ...(options.closingGroup !== undefined && { closingGroup: options.closingGroup }),
     ...(lotFee !== undefined && { lotFee: readAmount(lotFee, currency) }),
     ...(lot !== undefined && { lot }),
   }

@@ -36,6 +36,7 @@ const removals = new Map<string, Changes>([
   ['opens-at', { opensAt: null }],
   ['closes-at', { closesAt: null }],
   ['closes-every', { closesEveryMs: null }],
+  ['extends-alone', { extendsAlone: null }],
   ['soft-close', { softClose: null }],
   ['mode', { mode: null }],
   ['increments', { increments: null }],

@@ -34,6 +34,7 @@ export interface SaleOptions extends TimeOptions {
   readonly approval?: true
   readonly requiresCard?: true
   readonly closesEvery?: string
+  readonly extendsAlone?: true
   readonly auctioneer?: readonly string[]
   readonly deposit?: string
 }
@@ -67,8 +68,9 @@ export function withSaleOptions(command: Command): Command {
       .option('--requires-card', 'require a saved card before a bidder can bid')
       .option(
         '--closes-every <duration>',
-        'minimum time between lot closings; a soft close of one lot postpones all later lots',
+        'minimum time between lot closings; without --extends-alone, a soft close postpones all later lots',
       )
+      .option('--extends-alone', 'a late bid extends only its own lot and the closing group of that lot')
       .option('--auctioneer <subject>', 'user who may run the lots as auctioneer; repeatable', collect),
   )
 }
@@ -95,6 +97,7 @@ export function readSaleTerms(options: SaleOptions, currency: string, charges = 
     ...(approval && { needsApproval: true }),
     ...(options.requiresCard && { requiresCard: true }),
     ...(closesEvery !== undefined && { closesEveryMs: readDuration(closesEvery) }),
+    ...(options.extendsAlone && { extendsAlone: true }),
     ...(auctioneer !== undefined && { auctioneers: auctioneer as SubjectId[] }),
   }
 }

@@ -67,7 +67,7 @@ export function readSaleTime(text: string, zone: string, nowMs: number): number 
   return time.atMs
 }
 
-type SaleSchedule = SaleTimes & Pick<SaleBody, 'closesEveryMs' | 'sections'>
+type SaleSchedule = SaleTimes & Pick<SaleBody, 'closesEveryMs' | 'extendsAlone' | 'sections'>
 type LotTimes = Pick<AuctionView, 'closesAt' | 'draft' | 'live' | 'section' | 'status'>
 
 /**
@@ -104,7 +104,9 @@ export function scheduleFacts(
     opens: opensAt === undefined ? undefined : timeText(opensAt),
     closes: laterMs === undefined ? announced : `${timeText(laterMs)} for the next lot`,
     announced: laterMs === undefined ? undefined : announced,
-    'soft close': softClose && `a bid in the last ${durationText(softClose.windowMs)} extends the lot`,
+    'soft close':
+      softClose &&
+      `a bid in the last ${durationText(softClose.windowMs)} extends ${sale.extendsAlone ? 'only its lot and closing group' : 'the lot'}`,
   }
   return Object.entries(facts).flatMap(([name, text]) => (text === undefined ? [] : [[name, text] as const]))
 }

@@ -132,6 +132,7 @@ export function auctionText(view: AuctionView, nowMs: number): string {
     ['bids', String(view.bidCount)],
     ['opening bid', money(view.openingBid)],
     ['reserve', reserveWords[view.reserve]],
+    ...(view.closingGroup === undefined ? [] : [['closing group', view.closingGroup] as const]),
     ...(view.lotFee === undefined ? [] : [['fee', money(view.lotFee)] as const]),
     ...(view.buyNow === null ? [] : [['buy now', money(view.buyNow)] as const]),
     ['opens', momentText(view.opensAt)],

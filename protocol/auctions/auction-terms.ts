@@ -73,6 +73,9 @@ export const lotTerms = {
   chargeClass: className
     .exactOptional()
     .describe("One of the sale's charge classes, which replaces the sale's tax"),
+  closingGroup: line(limits.closingGroupLengthMax)
+    .exactOptional()
+    .describe('The lots of a sale that share this name close together, and a late bid extends them all'),
   related: z
     .array(subjectId, { error: 'must be an array of subjects' })
     .max(limits.relatedMax, { error: `must have at most ${limits.relatedMax} subjects` })

@@ -149,6 +149,10 @@ export const auctionView = z.strictObject({
     .string()
     .exactOptional()
     .describe("The name of the lot's class among the sale's `charges.classes`"),
+  closingGroup: z
+    .string()
+    .exactOptional()
+    .describe('The lot closes together with the lots of its sale that share this name'),
   lotFee: amount
     .exactOptional()
     .describe("The lot's own fee, which its buyer pays instead of the sale's fee per lot"),

@@ -341,6 +341,10 @@ export const httpQueries = {
   }),
   lotIndex: z.object({
     section: chosenSection,
+    closingGroup: z
+      .string()
+      .exactOptional()
+      .describe('Only the lots of this closing group that are not withdrawn'),
     q: z
       .string()
       .max(searchLengthMax, { error: `has at most ${searchLengthMax} characters` })

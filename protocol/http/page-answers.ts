@@ -30,6 +30,7 @@ export const pageFeatures = [
   'moved_dates',
   'one_position',
   'right_phone',
+  'timed_sales',
 ] as const
 export type PageFeature = (typeof pageFeatures)[number]
 

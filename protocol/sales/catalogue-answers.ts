@@ -38,6 +38,7 @@ export const staffTermsBody = z.strictObject({
   item: z.json().exactOptional(),
   section: z.string().exactOptional(),
   chargeClass: z.string().exactOptional(),
+  closingGroup: z.string().exactOptional(),
   lotFee: amount.exactOptional(),
   related: z.array(subjectId).exactOptional(),
   private: z.record(z.string(), z.string()).exactOptional(),

@@ -91,7 +91,13 @@ export const saleBody = z.strictObject({
   closesEveryMs: count
     .exactOptional()
     .describe(
-      'When a soft close extends a lot, later lots move too, so that the next lot closes this long after it',
+      'The time between the closes of two lots. Without `extendsAlone`, a soft close moves the later lots too',
+    ),
+  extendsAlone: z
+    .boolean()
+    .exactOptional()
+    .describe(
+      "A late bid extends only its own lot and that lot's `closingGroup`. It is fixed after the first bid",
     ),
   deposit: z
     .strictObject({ least: amount, multiple: count })

@@ -1,10 +1,12 @@
 /**
  * The three kinds of sale. Whatever depends on the kind reads it from these tables, which have no schemas, so that web
- * pages can import them. The kinds' names are in clients/web/auction/sale-words.ts, where they are translated.
+ * pages can import them. The kinds' names are in the pages, where they are translated.
  *
  * Source: docs/internals/spec.md KIND1, KIND2.
  */
+
 import type { HttpRequestOf } from '../http/http-bodies.ts'
+import type { PageFeature } from '../http/page-answers.ts'
 import type { SaleMode } from './sale-modes.ts'
 
 export type SaleKind = SaleMode | 'timed'
@@ -22,7 +24,7 @@ interface SaleTraits {
   readonly hasVenue: boolean
 }
 
-export const saleKinds: Readonly<Record<SaleKind, SaleTraits>> = {
+const saleKinds: Readonly<Record<SaleKind, SaleTraits>> = {
   timed: { closing: 'in_turn', filters: ['coming', 'unbid'], hasVenue: false },
   silent: { closing: 'together', filters: ['unbid'], hasVenue: true },
   live: { closing: 'by_hammer', filters: ['coming'], hasVenue: true },
@@ -31,22 +33,55 @@ export const saleKinds: Readonly<Record<SaleKind, SaleTraits>> = {
 export const findTraits = (sale: { readonly mode?: SaleMode | undefined }): SaleTraits =>
   saleKinds[findSaleKind(sale)]
 
-export type SaleDefaults = Omit<HttpRequestOf<'createSale'>, 'title'>
+type SaleDefaults = Omit<HttpRequestOf<'createSale'>, 'title'>
 
+/** Lower numbers stay free for printed paddles. */
+const selfPaddlesFrom = 1_000
 const softClose = { windowMs: 120_000, extensionMs: 120_000 }
 
 /** The terms that the office and the demo give a new sale. The API applies none of them by itself. */
-export const saleDefaults: Readonly<Record<SaleKind, SaleDefaults>> = {
+const saleDefaults: Readonly<Record<SaleKind, SaleDefaults>> = {
   timed: {
     closesEveryMs: 30_000,
+    extendsAlone: true,
+    selfPaddlesFrom,
     softClose,
   },
   silent: {
     mode: 'silent',
+    refusesImplausibleBids: true,
+    selfPaddlesFrom,
     softClose,
   },
   live: {
     mode: 'live',
+    refusesImplausibleBids: true,
+    selfPaddlesFrom,
     needsApproval: true,
   },
+}
+
+/** The defaults that a deployment refuses until its upgrade is finished. */
+const neededFeatures: Readonly<Record<string, PageFeature>> = {
+  softClose: 'catalogue',
+  mode: 'sale_day',
+  refusesImplausibleBids: 'one_account',
+  selfPaddlesFrom: 'one_account',
+  extendsAlone: 'timed_sales',
+  allowsLowerMaximum: 'timed_sales',
+}
+
+interface Organiser {
+  readonly isAuctionHouse: boolean
+  readonly hasFeature: (name: PageFeature) => boolean
+}
+
+export function findSaleDefaults(kind: SaleKind, { hasFeature, isAuctionHouse }: Organiser): SaleDefaults {
+  const terms = Object.entries(saleDefaults[kind]).filter(([name]) => {
+    // An auction house opens low on purpose, so a hundred times the opening bid is no slip of the finger.
+    if (name === 'refusesImplausibleBids' && isAuctionHouse) return false
+    const feature = neededFeatures[name]
+    return feature === undefined || hasFeature(feature)
+  })
+  return Object.fromEntries(terms)
 }

@@ -143,7 +143,10 @@ const optionalTerms = {
       'Bidders who have deposited at least `least` may owe `multiple` times their deposit, up to `limit`',
     ),
   closesEveryMs: integer(closesEveryMsMin, softCloseMsMax, 'milliseconds').describe(
-    'The time between the closes of two lots. When a soft close extends a lot, later lots move too',
+    'The time between the closes of two lots. Without `extendsAlone`, a soft close moves the later lots too',
+  ),
+  extendsAlone: yesOrNo.describe(
+    "A late bid extends only its own lot and that lot's `closingGroup`. It is fixed after the first bid",
   ),
   timeZone: z
     .string({ error: timeZoneError })

@@ -1,4 +1,5 @@
 /** Drafts, edits, the schedule and bidding in one random stream. `MARTILLO_FUZZ_SEEDS=FIRST-LAST` runs other seeds. */
+
 import { expect, it } from 'vitest'
 import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { decodeEntry, type EntryTuple } from './commands.ts'
@@ -6,6 +7,7 @@ import type { Command, StreamEvent } from './core/domain.ts'
 import { limits } from './core/limits.ts'
 import { followsSchedule } from './engine/auctions/sales/schedule.ts'
 import { termsOfSection } from './engine/auctions/sales/sections/terms.ts'
+import { findTurn } from './engine/auctions/sales/turns.ts'
 import { termsFault } from './engine/auctions/terms.ts'
 import { replayAuction } from './engine/ledger/replay.ts'
 import { stateHash } from './state.ts'
@@ -14,7 +16,7 @@ import { Sale } from './testing/sale.ts'
 import { TestGroup } from './testing/test-group.ts'
 import { violationsOf } from './violations.ts'
 
-const [first = 1, last = first] = (process.env['MARTILLO_FUZZ_SEEDS'] ?? '1-6').split('-').map(Number)
+const [first = 1, last = first] = (process.env['MARTILLO_FUZZ_SEEDS'] ?? '1-9').split('-').map(Number)
 
 /** Publishing and moving lots take several entries, and ended lots are archived early. */
 const low = {
@@ -39,13 +41,25 @@ function findMisplaced({ atMs, state }: Sale) {
       .flatMap((id) => state.auctions.inMemory(id) ?? [])
       .filter((lot) => followsSchedule(lot) && !lot.hasEnded && lot.closesAtMs > atMs)
     return lots
-      .filter(({ closesAtMs, terms: { section } }, at) => {
+      .filter((one, at) => {
+        const { section } = one.terms
         const { closesEveryMs = -Infinity } = termsOfSection(sale.terms, section)
         const previous = lots.slice(0, at).findLast((lot) => lot.terms.section === section)
-        return closesAtMs < (previous?.closesAtMs ?? 0) + closesEveryMs
+        return findTurn(one) < (previous ? findTurn(previous) : 0) + closesEveryMs
       })
       .map(({ id }) => id)
   })
+}
+
+/** The closing groups whose running lots have different closes. */
+function findSplitGroups({ atMs, state }: Sale) {
+  return state.sales
+    .after(undefined, state.sales.size)
+    .filter((sale) => !sale.isBusy && sale.stage === undefined && sale.arrangement?.work === undefined)
+    .flatMap(({ id }) => state.auctions.byClosingGroup.listGroups(id))
+    .map((lots) => lots.filter((lot) => lot.status === 'open' && !lot.terms.isLive && lot.closesAtMs > atMs))
+    .filter((lots) => new Set(lots.map((lot) => lot.closesAtMs)).size > 1)
+    .map((lots) => lots.map(({ id }) => id))
 }
 
 function findInvalidTerms({ state }: Sale) {
@@ -88,6 +102,7 @@ function play(seed: number, seen: Set<string>) {
   const stream = new CatalogueStream(seed, scene)
   stream.hasSections = seed % 3 === 0
   stream.movesDates = seed > 4
+  stream.hasGroups = seed > 6
   const events: StreamEvent[] = []
   for (let at = 0; at < 400; at++) {
     const applied = stream.step()
@@ -99,6 +114,7 @@ function play(seed: number, seen: Set<string>) {
     if (at % 5 === 0)
       expect([...violationsOf(scene.state), ...findInvalidTerms(scene)], `entry ${at}`).toEqual([])
     expect(findMisplaced(scene), `misplaced, entry ${at}`).toEqual([])
+    expect(findSplitGroups(scene), `split groups, entry ${at}`).toEqual([])
     if ((at + seed) % 23 === 0) {
       expect(stateHash(restarted.state), `hash, entry ${at}`).toBe(stateHash(scene.state))
       restarted.restart()
@@ -120,7 +136,7 @@ function play(seed: number, seen: Set<string>) {
   }
 }
 
-it('ENTRY3, HASH1, SCHEDULE5, PROOF1: no mix of catalogue commands and bids breaks a rule', () => {
+it('ENTRY3, HASH1, SCHEDULE5, TURN3, PROOF1: no mix of catalogue commands and bids breaks a rule', () => {
   const seen = new Set<string>()
   const failures = []
   for (let seed = first; seed <= last; seed++)

@@ -43,6 +43,7 @@ export const fieldHints: Readonly<Record<string, (values: Values) => Json>> = {
     { id: 'stage', title: 'Stage', mode: 'live' },
   ]),
   section: oneOf(undefined, undefined, undefined, 'wine', 'stage'),
+  closingGroup: oneOf(undefined, 'Gates', 'Ñandú & "Sons" <b>'),
   format: leaveOut,
   formatTerms: leaveOut,
   recipientId: (values) => (values.random.chance(0.2) ? values.recall('buyer') : undefined),

@@ -265,6 +265,12 @@ export class Auditor {
       isOfExchange(command) ? (replies[at] as Reply) : this.#answer(command, replies[at]),
     )
     this.recovery.endEntry(this.#events.map(({ type }) => type))
+    for (const { auctionId, closesAt, reason, type } of [...this.#events])
+      if (closesAt !== undefined)
+        this.#alignGroup(
+          this.lots.get(String(auctionId)),
+          type === 'auction_extended' ? String(reason) : 'operator',
+        )
     commands.forEach((command, at) => {
       this.#checks.hold(isSame(replies[at], expected[at]), 'the auditor agrees', () => {
         const facts = `entry ${index}, ${JSON.stringify(command)}`
@@ -684,6 +690,7 @@ export class Auditor {
     this.lots.set(auctionId, lot)
     this.#created(command, auctionId)
     this.sales.ofLot(lot)?.lots.push(lot)
+    if (lot.status === 'scheduled') this.#alignGroup(lot, 'operator')
     owner.lots.add(lot)
     if (lot.status === 'open') this.#opened(lot)
     this.#notify(owner, lot)
@@ -1064,6 +1071,8 @@ export class Auditor {
     if (closesAt <= lot.closesAt) return
     lot.softExtensions += 1
     this.#extend(lot, closesAt, 'soft_close')
+    this.#alignGroup(lot, 'soft_close')
+    if (lot.terms.closingGroup !== undefined || this.sales.ofLot(lot)?.terms.extendsAlone) return
     const everyMs = this.sales.ofLot(lot)?.terms.closesEveryMs
     if (everyMs === undefined || lot.status === 'paused') return
     const closeOf = ({ closesAt, pausedAt = this.#atMs }: ModelLot): number =>
@@ -1074,6 +1083,18 @@ export class Auditor {
     let movedMs = 0
     while (later[0] !== undefined && closeOf(later[0]) + movedMs < closesAt + everyMs) movedMs += everyMs
     if (movedMs > 0) for (const one of later) this.#extend(one, one.closesAt + movedMs, 'soft_close')
+  }
+
+  /** The running lots of a closing group all get the latest close among them. */
+  #alignGroup(lot: ModelLot | undefined, reason: string): void {
+    if (lot?.terms.closingGroup === undefined) return
+    const running = ((this.sales.ofLot(lot)?.lots ?? []) as ModelLot[])
+      .filter(({ terms }) => terms.closingGroup === lot.terms.closingGroup)
+      .filter(
+        ({ closesAt, status }) => status === 'scheduled' || (status === 'open' && closesAt > this.#atMs),
+      )
+    const latest = Math.max(...running.map(({ closesAt }) => closesAt))
+    for (const one of running) if (one.closesAt < latest) this.#extend(one, latest, reason)
   }
 
   // ── Managing ─────────────────────────────────────────────────────────────────────────────────────────

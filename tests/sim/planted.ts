@@ -835,6 +835,17 @@ export const plants: readonly Plant[] = [
     }),
   },
   {
+    name: 'group-closes-apart',
+    description: 'the lots of a closing group each keep their own close',
+    needs: [],
+    tune: withSales,
+    machine: withCommands((_state, command) => {
+      if (command.type !== 'create_auction') return command
+      const { closingGroup: _, ...terms } = command.terms
+      return { ...command, terms }
+    }),
+  },
+  {
     name: 'absentee-bids-out-of-order',
     description: 'of equal absentee bids, the one that was left last takes the lead',
     needs: [],

@@ -265,6 +265,7 @@ export class Workload {
       auctioneers: [auctioneer],
       ...(this.#sales.length % 2 === 0 && { closesEveryMs }),
       // Uses no random number, so that existing seeds keep their runs.
+      ...(this.#extendsAlone() && { extendsAlone: true }),
       ...(this.#sales.length % 2 === 1 && { deposit: { least: 500, multiple: 6 } }),
     }
     this.#submit(
@@ -274,7 +275,7 @@ export class Workload {
         if (!reply?.ok) return
         this.#sales.push(saleId)
         for (let bidder = 0; bidder < bidders; bidder++) if (random.chance(0.8)) this.#enter(saleId, bidder)
-        if ('closesEveryMs' in terms) this.#fillSale(saleId, subject)
+        if ('closesEveryMs' in terms) this.#fillSale(saleId, subject, 'extendsAlone' in terms)
       },
     )
     this.#block(bidderId(this.#sales.length % bidders), true)
@@ -284,8 +285,14 @@ export class Workload {
     this.#submit(subject, { type: 'remove_sale', ...by, saleId: former })
   }
 
+  /** Every other staggered sale. The number of bidders varies which comes first, and uses no random number. */
+  #extendsAlone(): boolean {
+    const { bidders, isUpgraded } = this.#context.options
+    return !isUpgraded && (this.#sales.length + 2 * bidders) % 4 === 2
+  }
+
   /** Lots that open together and close one after the other, each with soft close. */
-  #fillSale(saleId: SaleId, subject: SubjectId): void {
+  #fillSale(saleId: SaleId, subject: SubjectId, hasGroup: boolean): void {
     const opensAtMs = beginningMs + Math.round(this.#context.world.elapsedMs) + 6_000
     for (let lot = 1; lot <= 5; lot++) {
       this.#auctions += 1
@@ -300,6 +307,7 @@ export class Workload {
         opensAtMs,
         increments: [{ from: 0, step: 10 }],
         softClose: { windowMs: closesEveryMs, extensionMs: closesEveryMs },
+        ...(hasGroup && [1, 2, 4].includes(lot) && { closingGroup: 'pair and spare' }),
       }
       const serverId = this.#server().id
       const requestId = this.#requestId()

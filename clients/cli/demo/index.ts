@@ -11,6 +11,7 @@ import type { Command } from 'commander'
 import { Random } from '../../../lib/runtime/random.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import type { SaleKind } from '../../../protocol/sales/sale-kinds.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { usageFailure } from '../failure.ts'
 import { type Io, printJson, printLine } from '../io.ts'
@@ -19,7 +20,7 @@ import { readDuration, readInteger } from '../values.ts'
 import { callLots } from './auctioneer.ts'
 import { bidInSale, type Demo } from './bidders.ts'
 import { openMarket, trade } from './market.ts'
-import { openSale, type SaleKind, saleKinds } from './sales.ts'
+import { openSale, saleKinds } from './sales.ts'
 import { things } from './things.ts'
 
 interface DemoOptions extends TargetOptions {
@@ -84,7 +85,7 @@ export async function playDemo(options: TargetOptions & Partial<DemoOptions>, io
     },
   }
   async function open(kind: SaleKind): Promise<SaleBody> {
-    const sale = await openSale(demo, kind, { hasKinds, lotCount })
+    const sale = await openSale(demo, kind, { features, lotCount })
     const url = `${target.url}/#/sale/${sale.id}`
     if (target.isJson) printJson(io, { event: 'sale', saleId: sale.id, kind, lots: sale.lots, url })
     else printLine(io, `${hints[kind]}\n  ${url}`)

@@ -1,6 +1,8 @@
 /** Creates the demo's three kinds of sale. */
+
 import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import { findSaleDefaults, type SaleKind } from '../../../protocol/sales/sale-kinds.ts'
 import { incrementsForMode } from '../../../protocol/sales/sale-modes.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { saveAppeal, saveItem, setGiving } from '../../core/billing/giving.ts'
@@ -10,15 +12,15 @@ import { prizes } from './prizes.ts'
 import { type Thing, things } from './things.ts'
 
 /** Only `timed` works without the feature `sale_day`. */
-export const saleKinds = ['timed', 'silent', 'live'] as const
-export type SaleKind = (typeof saleKinds)[number]
+export const saleKinds: readonly SaleKind[] = ['timed', 'silent', 'live']
 
 interface Plan {
   readonly lotCount: number
-  /** Whether the feature `sale_day` is on. */
-  readonly hasKinds: boolean
+  readonly features: readonly string[]
 }
 
+/** The first timed lot closes after this many intervals. */
+const firstTurn = 6
 const liveLotCount = 10
 const softCloseMsMax = 15_000
 const charges = {
@@ -40,7 +42,6 @@ const terms: Readonly<Record<SaleKind, HttpRequestOf<'createSale'>>> = {
   silent: {
     title: 'Harbour lights gala',
     place: 'The Boathouse',
-    mode: 'silent',
     description:
       'A silent auction for the sailing school. Try it: bid on a prize, make a donation, and open “My bids”.',
     conditions: 'This is a demo. Nobody pays, and nothing is delivered.',
@@ -48,7 +49,6 @@ const terms: Readonly<Record<SaleKind, HttpRequestOf<'createSale'>>> = {
   live: {
     title: 'Fine clocks, ceramics and instruments',
     place: 'Lima, Great Room',
-    mode: 'live',
     description:
       'A simulated auctioneer calls one lot at a time. Try it: leave a bid on a later lot, or bid against the room.',
     charges,
@@ -62,12 +62,18 @@ function listLots(kind: SaleKind, lotCount: number): readonly Thing[] {
   return (kind === 'silent' ? prizes : things.slice(0, liveLotCount)).slice(0, lotCount)
 }
 
-/** At the default pace, the first timed lot is open for three minutes. Silent lots close with their sale, after ten. */
-function scheduleOf(kind: SaleKind, at: number, everyMs: number) {
-  if (kind === 'live') return {}
+/**
+ * The demo has the office's defaults, at its own pace. By default, the first timed lot is open for three minutes, and silent
+ * lots close after ten.
+ */
+function setPace(kind: SaleKind, everyMs: number) {
+  // Nobody is there to approve a visitor.
+  if (kind === 'live') return { needsApproval: false }
+
   const softCloseMs = Math.min(softCloseMsMax, everyMs)
   return {
-    ...(kind === 'timed' && { durationMs: (6 + at) * everyMs }),
+    closesAt: Date.now() + (kind === 'timed' ? firstTurn : 20) * everyMs,
+    ...(kind === 'timed' && { closesEveryMs: everyMs }),
     softClose: { windowMs: softCloseMs, extensionMs: softCloseMs },
   }
 }
@@ -83,16 +89,24 @@ async function findUnfinished(seller: HouseHttp): Promise<SaleBody | undefined> 
 export async function openSale(
   { as, everyMs }: Demo,
   kind: SaleKind,
-  { hasKinds, lotCount }: Plan,
+  { features, lotCount }: Plan,
 ): Promise<SaleBody> {
   const seller = await as(sellerId, ['seller'])
   const unfinished = kind === 'live' ? await findUnfinished(seller) : undefined
   if (unfinished !== undefined) return unfinished
+
+  const hasFeature = (name: string): boolean => features.includes(name)
+  const hasKinds = hasFeature('sale_day')
   const { description: _, increments: __, ...plain } = terms[kind]
   const { id } = await seller.createSale({
-    ...(hasKinds ? { ...terms[kind], coverPicture: imageOf(`cover-${kind}`, 820) } : plain),
-    ...(kind === 'timed' && { closesEveryMs: everyMs }),
-    ...(kind === 'silent' && { closesAt: Date.now() + 20 * everyMs }),
+    ...(hasKinds
+      ? {
+          ...findSaleDefaults(kind, { hasFeature, isAuctionHouse: kind !== 'silent' }),
+          ...terms[kind],
+          ...setPace(kind, everyMs),
+          coverPicture: imageOf(`cover-${kind}`, 820),
+        }
+      : { ...plain, closesEveryMs: everyMs }),
     currency: 'EUR',
   })
   for (const [at, { description, high, low, picture, title }] of listLots(kind, lotCount).entries())
@@ -101,7 +115,7 @@ export async function openSale(
       title,
       tags: ['demo'],
       openingBid: roundOpening(low / (kind === 'live' ? 2 : 4)) * cents,
-      ...scheduleOf(kind, at, everyMs),
+      ...(!hasKinds && { durationMs: (firstTurn + at) * everyMs }),
       item: {
         description,
         estimate: { low: low * cents, high: high * cents },

@@ -14,6 +14,7 @@ import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { quote } from '../tables/table.ts'
 import { AmountReader } from './cell-values.ts'
 import { matchClasses } from './charge-classes.ts'
+import { matchGroups } from './closing-groups.ts'
 import { type FileLot, type LotTerms, readItem, type SaleLot } from './lots.ts'
 import { missingColumn } from './mapping-checks.ts'
 import { type Difference, listDifferences, mergeLot } from './merge.ts'
@@ -88,7 +89,8 @@ export async function compareLots<File extends Photo>(
 ): Promise<Comparison<File>> {
   const classed = matchClasses(fileLots, charges)
   const identified = identifyLots(classed.lots, existing)
-  const numbered = identified.lots.filter(({ isWithdrawn }) => !isWithdrawn)
+  const grouped = matchGroups(identified.lots, existing)
+  const numbered = grouped.lots.filter(({ isWithdrawn }) => !isWithdrawn)
   const storedLots = new Map(existing.map((lot) => [lot.lot, lot]))
   const files = new Map(photos.map((photo) => [photo.name, photo]))
   const names = [...files.keys()]
@@ -104,7 +106,7 @@ export async function compareLots<File extends Photo>(
   const findSource = (name: string): string | undefined =>
     sourcesByName.get(files.has(name) ? name : (findName(name) ?? ''))
   const amounts = new AmountReader(currency)
-  const errors = [...identified.questions, ...classed.errors]
+  const errors = [...identified.questions, ...classed.errors, ...grouped.errors]
   const { notices, withdrawals } = planWithdrawals(identified.lots, storedLots)
 
   function apply(lot: FileLot, stored: SaleLot | undefined): { terms: LotTerms; missing: string[] } {

@@ -129,6 +129,15 @@ const table = {
     headings: ['fee', 'lotfee|(tarifa|cargo)(del|por)lote'],
     stored: { place: 'terms', name: 'lotFee', type: 'amount' },
   },
+  closeswith: {
+    label: 'Closes with',
+    headings: [
+      '(closes?|closing|extends?|linked|grouped)(together)?with(lots?)?|(softclose|close|closing|extension)group|linked(lots?|to)|cierra(junto)?con|grupodecierre',
+    ],
+    exportHeading: 'closes with',
+    stored: { place: 'terms', name: 'closingGroup', type: 'text' },
+    feature: 'timed_sales',
+  },
   chargeclass: {
     label: 'Charge class',
     headings: [

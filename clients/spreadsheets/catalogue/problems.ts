@@ -36,6 +36,9 @@ type ErrorCode =
   | 'lot_rejected'
   // `detail` lists the sale's charge classes.
   | 'class_unknown'
+  // The column "Closes with".
+  | 'group_lot_unknown'
+  | 'group_too_large'
   // Questions, which the user settles with one of the problem's `answers`.
   | 'lot_ambiguous'
   | 'lot_other_item'

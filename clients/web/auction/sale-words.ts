@@ -1,13 +1,19 @@
 /** The words that describe a sale as a whole: its kind, its schedule and its terms. Pure. */
+
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import type { SectionBody } from '../../../protocol/sales/sections.ts'
 import { t } from '../base/text.ts'
 import { momentInWords } from '../base/words.ts'
 
-/** Whether all lots are open together. A sale without a mode counts if it has one closing time. */
-export const isSilent = ({ closesAt, mode }: SaleBody): boolean =>
-  mode === 'silent' || (mode === undefined && closesAt !== undefined)
+/** Whether the sale itself says when its lots close, so that it needs no auctioneer. */
+export const closesByClock = (sale: SaleBody): boolean =>
+  findTraits(sale).closing === 'together' || sale.closesAt !== undefined
+
+/** Whether no lot is the next to close. A timed sale counts if it has no time between its lots. */
+export const isSilent = (sale: SaleBody): boolean =>
+  findTraits(sale).closing === 'together' || (closesByClock(sale) && sale.closesEveryMs === undefined)
 
 export const findSection = (
   sale: SaleBody | null | undefined,

@@ -33,6 +33,14 @@ const harmless = {
     'POST /house/setup/texts termsUrl',
     'POST /sales/{id}/arrivals texts',
   ],
+  'pages offer closing rules and groups only with the feature `timed_sales`': [
+    'GET /sales/{id}/index ?closingGroup',
+    'PATCH /auctions/{id} closingGroup',
+    'PATCH /sales/{id} extendsAlone',
+    'POST /sales extendsAlone',
+    'POST /sales/{id}/lots closingGroup',
+    'POST /sales/{id}/lots/batch lots.closingGroup',
+  ],
   'pages read the whole list from a server that names no features': [
     'GET /sales ?current',
     'GET /sales ?newest',

@@ -327,6 +327,11 @@ export const spanish: Readonly<Record<string, string>> = {
   'Lot controls': 'Controles del lote',
   'Lot number': 'Número de lote',
   Lots: 'Lotes',
+  'Closes together with': 'Cierra junto con',
+  'A late bid on any of these lots extends them all.':
+    'Una puja tardía en cualquiera de estos lotes los prolonga todos.',
+  'Lots close {0} apart; a late bid extends only its lot and any that close with it':
+    'Los lotes cierran cada {0}; una puja tardía prolonga solo su lote y los que cierran con él',
   'Lots close {0} apart; a late bid on one lot also delays the lots after it':
     'Los lotes cierran cada {0}; una puja de último momento en un lote retrasa también los siguientes',
   'Lots do not have this field.': 'Los lotes no tienen este campo.',

@@ -28,6 +28,7 @@ const fieldWords: Readonly<Record<string, string>> = {
   buyNow: t`Buy-now price`,
   opensAt: t`Opening or closing time`,
   durationMs: t`Opening or closing time`,
+  closingGroup: t`Opening or closing time`,
 }
 
 export function CorrectionList({

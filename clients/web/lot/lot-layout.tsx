@@ -11,6 +11,7 @@ import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { Later } from '../base/ui/later.tsx'
 import { Terms } from '../base/ui/terms.tsx'
+import { useModule } from '../base/ui/use-module.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { Description } from './description.tsx'
 import { DonatedBy } from './donated-by.tsx'
@@ -34,10 +35,11 @@ interface LotLayoutProps {
 }
 
 export function LotLayout({ auction, sale, side, notes, children }: LotLayoutProps): JSX.Element {
-  const { currency, item, tags, title } = auction
+  const { closingGroup, currency, item, tags, title } = auction
   useTitle(title)
   const number = lotOfId(auction.id)?.number
   const estimate = estimateOf(auction)
+  const group = useModule(closingGroup !== undefined && !auction.live, () => import('./closing-group.tsx'))
   // These do not change with a bid, and bids can come ten times per second.
   const pictures = useMemo(() => <Pictures item={item} />, [item])
   const description = useMemo(
@@ -58,6 +60,9 @@ export function LotLayout({ auction, sale, side, notes, children }: LotLayoutPro
       </div>
       <div class="lot-details">
         <Later>
+          {group && sale && closingGroup && (
+            <group.ClosingGroup saleId={sale.id} number={number} closingGroup={closingGroup} />
+          )}
           {notes}
           {sale?.showsDonors && <DonatedBy id={auction.id} />}
           {description}

@@ -53,7 +53,7 @@ function SettingsForm({
   const paymentDays = useSignal(String(settings.paymentDays ?? ''))
   const isRequired = (field: ContactField): boolean => settings.requiredContact?.includes(field) === true
   const required = [
-    ['email', t`E-mail`, useSignal(isRequired('email'))],
+    ['email', t`E-mail`, site.requiresEmail],
     ['phone', t`Phone`, useSignal(isRequired('phone'))],
     ['postalAddress', t`Postal address`, useSignal(isRequired('postalAddress'))],
   ] as const

@@ -38,6 +38,20 @@ export const spanish: Readonly<Record<string, string>> = {
   'This cannot change once the sale has lots.': 'Esto no se puede cambiar cuando el remate ya tiene lotes.',
   'A change applies only to lots that have no bids yet.':
     'Un cambio solo afecta a los lotes que aún no tienen pujas.',
+  'A late bid extends only its own lot': 'Una puja tardía prolonga solo su lote',
+  'Otherwise it delays all later lots too. To keep a few lots open together, fill in their “Closes with”.':
+    'Si no, retrasa también todos los lotes siguientes. Para que varios lotes sigan abiertos juntos, rellene su «Cierra con».',
+  'The place and the hours. Winners see this with their lots and on their invoices.':
+    'El lugar y el horario. Los ganadores lo ven con sus lotes y en sus facturas.',
+  'Bidders must give an e-mail address to register':
+    'Los postores deben dar un correo electrónico para registrarse',
+  'Closes with': 'Cierra con',
+  '“Closes with” takes lots of this sale, as in 12 or 12-14, or a short name that starts with a letter.':
+    '«Cierra con» admite lotes de esta subasta, como 12 o 12-14, o un nombre corto que empiece por una letra.',
+  'At most {0} lots can close together.': 'Pueden cerrar juntos {0} lotes como máximo.',
+  'Other lots, as in 12-14, or a name that they share. They close with the last of them, and a late bid extends them all.':
+    'Otros lotes, como 12-14, o un nombre que compartan. Cierran con el último de ellos, y una puja tardía los prolonga todos.',
+  'It now closes together with lot {0}.': 'Ahora cierra junto con el lote {0}.',
   'Timed auction': 'Subasta por tiempo',
   'Use the standard increments': 'Usar los incrementos habituales',
   'Use up to {0} rows.': 'Usa hasta {0} filas.',

@@ -6,10 +6,10 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/ho
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import { shareMarks } from '../account/own-marks.ts'
 import { LotCard, WatchedCard } from '../auction/lot-card.tsx'
 import { markCard, type OwnMarks } from '../auction/own-mark.ts'
-import { isSilent } from '../auction/sale-words.ts'
 import { typedAmount } from '../base/money-text.ts'
 import { routeOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -43,7 +43,7 @@ interface ToolsProps {
 function Tools({ sale, choices, choose }: ToolsProps): JSX.Element {
   const { identity } = useApp()
   const startsOpen = useRef(choices.sort + choices.tag + choices.max !== '').current
-  const hidden = [isSilent(sale) ? 'coming' : 'unbid', !identity?.roles.includes('bidder') && 'own']
+  const offered = ['', ...findTraits(sale).filters, 'over', identity?.roles.includes('bidder') && 'own']
   const bind = (name: keyof Choices) => ({
     get value(): string {
       return choices[name]
@@ -57,7 +57,7 @@ function Tools({ sale, choices, choose }: ToolsProps): JSX.Element {
     <search class="lot-tools">
       <fieldset class="segments" aria-label={t`Filter lots`}>
         {[...parts]
-          .filter(([show]) => show === choices.show || !hidden.includes(show))
+          .filter(([show]) => show === choices.show || offered.includes(show))
           .map(([show, { label }]) => (
             <button
               key={show}

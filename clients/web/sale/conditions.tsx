@@ -18,6 +18,7 @@ function listTerms({
   closesEveryMs,
   currency,
   deposit,
+  extendsAlone,
   limit,
 }: SaleBody): readonly (readonly string[])[] {
   return [
@@ -29,7 +30,9 @@ function listTerms({
     ],
     closesEveryMs !== undefined && [
       t`Closing`,
-      t`Lots close ${spanInWords(closesEveryMs)} apart; a late bid on one lot also delays the lots after it`,
+      extendsAlone
+        ? t`Lots close ${spanInWords(closesEveryMs)} apart; a late bid extends only its lot and any that close with it`
+        : t`Lots close ${spanInWords(closesEveryMs)} apart; a late bid on one lot also delays the lots after it`,
     ],
   ].filter((row) => row !== false)
 }

@@ -17,7 +17,7 @@ import type { Announced } from '../auction/announcements.tsx'
 import type { LotState } from '../auction/lot-model.ts'
 import type { OwnMark, OwnMarks } from '../auction/own-mark.ts'
 import type { SaleEvent, SaleVisit } from '../auction/sale-visit.ts'
-import { hasLiveLots, isSilent } from '../auction/sale-words.ts'
+import { closesByClock, hasLiveLots, isSilent } from '../auction/sale-words.ts'
 import { maySell } from '../base/identity.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -179,7 +179,7 @@ function LaterGiving({ visit }: { readonly visit: SaleVisit }): JSX.Element | nu
 function StaffLinks({ sale }: { readonly sale: SaleBody }): JSX.Element | null {
   const { identity } = useApp()
   if (!maySell(identity) || sale.auctioneers === undefined) return null
-  return isSilent(sale) || !sale.permissions?.includes('lots.call') ? (
+  return closesByClock(sale) || !sale.permissions?.includes('lots.call') ? (
     <a class="button button-tall" href={hashOf({ page: 'manage', id: sale.id })}>{t`Manage this sale`}</a>
   ) : (
     <a class="button button-tall" href={hashOf({ page: 'desk', id: sale.id })}>{t`Run this sale`}</a>

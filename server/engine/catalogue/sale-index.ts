@@ -42,6 +42,8 @@ interface Entry {
 const hashText = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16)
 const isEnded = ({ status }: Prices): boolean =>
   status === 'sold' || status === 'passed' || status === 'cancelled'
+const isInGroup = ({ closingGroup, live, status }: Prices, name: string): boolean =>
+  closingGroup === name && status !== 'cancelled' && !live
 const priceOf = ({ prices }: Entry): number => prices.price ?? prices.openingBid
 
 const parts = {
@@ -136,8 +138,9 @@ export class SaleIndex {
   }
 
   /** Returns the matching lots as ranges. */
-  search({ max, q, section, show, sort, tag }: HttpQueryOf<'lotIndex'>): string {
-    if ((max ?? q ?? section ?? show ?? sort ?? tag) === undefined) return this.#describeTexts().ranges
+  search({ closingGroup, max, q, section, show, sort, tag }: HttpQueryOf<'lotIndex'>): string {
+    if ((closingGroup ?? max ?? q ?? section ?? show ?? sort ?? tag) === undefined)
+      return this.#describeTexts().ranges
     const hasWords = matchWords(q ?? '')
     const found = [...this.#entries.values()]
       .filter(
@@ -146,6 +149,7 @@ export class SaleIndex {
       )
       .filter(({ text }) => tag === undefined || text.tags.some((one) => one.toLowerCase().startsWith(tag)))
       .filter(({ prices }) => section === undefined || findSectionId(this.#sale, prices) === section)
+      .filter(({ prices }) => closingGroup === undefined || isInGroup(prices, closingGroup))
       .filter(({ words }) => hasWords(words))
     if (sort !== undefined) found.sort(orders[sort])
     return writeLotRanges(found.map(({ number }) => number))

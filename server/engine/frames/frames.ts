@@ -350,6 +350,7 @@ export function wireView(view: AuctionView, you?: Standing, ranking?: Ranking): 
     ...(view.revealing === undefined ? {} : { revealing: view.revealing }),
     extensions: view.extensions,
     ...(view.chargeClass === undefined ? {} : { chargeClass: view.chargeClass }),
+    ...(view.closingGroup === undefined ? {} : { closingGroup: view.closingGroup }),
     ...(view.lotFee === undefined ? {} : { lotFee: view.lotFee }),
     ...(view.section !== undefined && { section: view.section }),
     ...(view.live && { live: true }),

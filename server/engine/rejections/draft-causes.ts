@@ -1,5 +1,7 @@
 /** Explains rejected commands on drafts and sales. The state machine checks the sender first, so only staff get these texts. */
+
 import type { SaleId } from '../../../protocol/ids.ts'
+import { closingGroupLotsMax } from '../../../protocol/limits.ts'
 import {
   type Cluster,
   limits,
@@ -19,6 +21,7 @@ type Reader = Pick<Cluster, 'read'>
 export const beingPublished = 'the sale is being published: try again in a moment'
 export const privateFull =
   'there is no capacity for more private fields: clear those of finished lots, or remove old history (historyForMs)'
+export const closingGroupFull = `a closingGroup can have at most ${closingGroupLotsMax} lots: split it, or use a section that extends together`
 const staffOnly = 'only the seller of the sale, its auctioneers and operators may do this'
 const refusedEarlier = 'this request was refused earlier: retry with a new Idempotency-Key'
 const noCapacity = `the lots do not fit: there can be ${limits.auctionsMax} auctions and ${limits.distinctTagsMax} different tags`
@@ -116,7 +119,8 @@ export const publishSaleCauses = {
       ? "the sale's closing time has already passed: set a later closesAt, then publish"
       : `the closing time of lot ${field} has already passed, or is before its opening: change its opensAt or durationMs, then publish`
   },
-  limit_exceeded: noCapacity,
+  limit_exceeded: (_request: OfSale, _cluster: Reader, { field }: Rejected): string =>
+    field === 'closingGroup' ? closingGroupFull : noCapacity,
 }
 
 export const publishLotsCauses = {

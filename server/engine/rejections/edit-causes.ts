@@ -16,7 +16,7 @@ import {
   termsFault,
   unknownSectionFault,
 } from '../../../state-cluster/engine.ts'
-import { beingPublished, privateFull } from './draft-causes.ts'
+import { beingPublished, closingGroupFull, privateFull } from './draft-causes.ts'
 
 interface Edit {
   readonly auctionId: AuctionId
@@ -69,6 +69,7 @@ export const editCauses = {
   reason_required: 'reason is required after a bid: bidders see it beside the correction',
   limit_exceeded(_edit: Edit, _cluster: Reader, { field }: Rejected): string {
     if (field === 'private') return privateFull
+    if (field === 'closingGroup') return closingGroupFull
     if (field === 'reserve')
       return `reserve has been lowered ${limits.reserveCutsMax} times since bidding began: now it can only be removed, or set to the current price or less`
     return field === 'tags'

@@ -20,6 +20,7 @@ import {
   reads,
 } from '../../../state-cluster/engine.ts'
 import {
+  closingGroupFull,
   controlSaleCauses,
   deleteLotCauses,
   editSaleCauses,
@@ -172,6 +173,7 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
     },
     limit_exceeded: ({ auctionId }, _cluster, { field }) => {
       if (field === 'private') return privateFull
+      if (field === 'closingGroup') return closingGroupFull
       const general = `there are ${limits.auctionsMax} auctions, or ${tagsFull}`
       return lotOfId(auctionId) === undefined
         ? general

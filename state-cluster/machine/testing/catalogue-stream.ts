@@ -28,6 +28,8 @@ export class CatalogueStream {
   hasSections = false
   /** Set it before the first step. */
   movesDates = false
+  /** Set it before the first step. */
+  hasGroups = false
   private readonly random: Random
   private readonly scene: Scene
   private readonly begunMs = new Map<SaleId, number>()
@@ -150,6 +152,7 @@ export class CatalogueStream {
       ...(random.chance(0.5) && { softClose: this.drawSoftClose() }),
       ...(random.chance(0.3) && { limit: 5_000 }),
       ...this.drawSections(),
+      ...(this.hasGroups && random.chance(0.7) && { extendsAlone: true }),
     }
     for (const bidderId of bidders.slice(1))
       this.queued.push({ type: 'admit_bidder', saleId, bidderId, status: 'approved' })
@@ -221,6 +224,7 @@ export class CatalogueStream {
       durationMs: hasOwnTimes ? 500 + random.below(30_000) : bySchedule,
       ...this.drawFormat(),
       ...this.drawSection('wine'),
+      ...(this.hasGroups && random.chance(0.5) && { closingGroup: random.pick(['gates', 'tyres']) }),
       ...(random.chance(0.3) && { opensAtMs: this.soon(15_000) }),
       ...(random.chance(0.4) && { reserve: 100 + random.below(3_000) }),
       ...(random.chance(0.1) && { buyNow: 4_000 }),
@@ -240,6 +244,7 @@ export class CatalogueStream {
   private drawLotPatch(): Fields {
     const { random } = this
     if (this.hasSections && random.chance(0.5)) return this.drawSection(null)
+    if (this.hasGroups && random.chance(0.4)) return { closingGroup: random.pick(['gates', 'tyres', null]) }
     const drawOne = (): Fields => {
       const amount = 1 + random.below(3_000)
       return random.pick([

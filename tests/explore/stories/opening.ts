@@ -75,13 +75,18 @@ export async function setScene(stage: Stage): Promise<void> {
   for (const [sale, bidders] of Object.entries(guestsBySale)) {
     const owner = sale === 'market' ? 'sol' : 'olga'
     const isLive = sale === 'spring'
-    const { id } = await must(owner, '/sales', { title: sale, charges, ...(isLive && liveTerms) })
+    const { id } = await must(owner, '/sales', {
+      title: sale,
+      charges,
+      ...(isLive ? liveTerms : { extendsAlone: true }),
+    })
     cast.addSale(sale, id)
     const lots = range(1, 6).map((lot) => ({
       lot: String(lot),
       title: lot === 5 ? 'Painting' : 'Clock',
       openingBid: 10_000,
       durationMs: isLive ? undefined : 86_400_000,
+      closingGroup: !isLive && lot <= 2 ? 'Clocks' : undefined,
       item: { fairValue: 3_000 },
       reserve: lot === 5 ? plantedReserve : undefined,
       private: owner === 'olga' ? { consignor: codes[sale] } : undefined,

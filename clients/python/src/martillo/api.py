@@ -767,9 +767,9 @@ class Api:
         """Everything public that a sale's page shows first: the site, the sale, its index and its first lots."""
         return cast(models.ShowFirstScreenResponse, await self._house.request("GET", path_of("sales", id, "first-screen"), result="json"))
 
-    async def search_lots(self, id: str, *, section: str | Literal['~'] | None = None, q: str | None = None, tag: str | None = None, max: int | None = None, show: Literal['coming', 'unbid', 'over'] | None = None, sort: Literal['closing', 'lowest', 'highest'] | None = None) -> models.SearchLotsResponse:
+    async def search_lots(self, id: str, *, section: str | Literal['~'] | None = None, closing_group: str | None = None, q: str | None = None, tag: str | None = None, max: int | None = None, show: Literal['coming', 'unbid', 'over'] | None = None, sort: Literal['closing', 'lowest', 'highest'] | None = None) -> models.SearchLotsResponse:
         """Searches, filters and sorts all lots of a sale, and returns their numbers with the sale's totals."""
-        return cast(models.SearchLotsResponse, await self._house.request("GET", path_of("sales", id, "index"), result="json", query={"section": section, "q": q, "tag": tag, "max": max, "show": show, "sort": sort}))
+        return cast(models.SearchLotsResponse, await self._house.request("GET", path_of("sales", id, "index"), result="json", query={"section": section, "closingGroup": closing_group, "q": q, "tag": tag, "max": max, "show": show, "sort": sort}))
 
     async def list_lot_texts(self, id: str, *, lots: str | None = None, version: str | None = None) -> models.ListLotTextsResponse:
         """The titles and first pictures of up to 24 lots; with the current version, caches may keep them."""

@@ -1,4 +1,5 @@
 /** Adds a lot to a sale, and edits a lot or a standalone auction. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
@@ -7,6 +8,7 @@ import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { CatalogueEntry, StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { findTraits } from '../../../../protocol/sales/sale-kinds.ts'
 import type { App } from '../../base/app.ts'
 import { InputError } from '../../base/errors.ts'
 import { isFeatureOn } from '../../base/features.ts'
@@ -23,6 +25,7 @@ import { isConflict, isEmpty, useCreateOnce, useEdits } from '../../staff/edits.
 import { Link, PageHead } from '../../staff/parts.tsx'
 import { formatTimeField, formatZone, readTimeField, suggestClosing } from '../../staff/typed-values.ts'
 import { ClassChoice, LoadedClassChoice } from './class-fields.tsx'
+import { ClosesWithField, planGroup } from './closes-with.tsx'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
 import { hasEnded, PrivateFields, PublicFields, SectionField } from './lot-fields.tsx'
 import {
@@ -152,8 +155,10 @@ function EditForm({
     }
     let saved = view
     if (!isEmpty(patch)) {
+      const group = await planGroup(app.http, lotOfId(id), changes.closingGroup)
       const request = {
         ...patch,
+        ...group.terms,
         version: current.version,
         ...readReason(reason.value, needsReason(current, patch)),
       }
@@ -161,6 +166,7 @@ function EditForm({
         if (isConflict(error)) await refresh()
         throw error
       })
+      await group.joinOthers()
       app.say(t`Saved.`, 'good')
     }
     edits.clear()
@@ -189,6 +195,9 @@ function EditForm({
         />
       )}
       {!isOver && <SectionField saleId={lotOfId(view.id)?.saleId} terms={terms} edits={edits} />}
+      {!isOver && !view.live && terms.lot !== undefined && terms.format === 'english' && (
+        <ClosesWithField value={edits.bind('closingGroup')} />
+      )}
       {!isOver && <LoadedClassChoice saleId={lotOfId(id)?.saleId} value={edits.bind('chargeClass')} />}
       {!isOver && !view.draft && !view.live && terms.durationMs !== undefined && (
         <ClosingField
@@ -238,14 +247,17 @@ export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps):
       throw new FieldError('lot', t`The sale already has a lot ${lot}. Choose another number.`)
     const fields = Object.entries(readLotChanges(blank, values)).filter(([, value]) => value !== null)
     const nowMs = app.session.serverNowMs()
+    const group = await planGroup(app.http, { saleId: sale.id, number: lot }, values.closingGroup)
     const body = {
       ...Object.fromEntries(fields),
+      ...group.terms,
       ...(needsLotTimes(sale) &&
         !values.section && {
           durationMs: readDuration(values.closesAt, zone, Math.max(nowMs, sale.opensAt ?? 0), nowMs),
         }),
     } as HttpRequestOf<'createLot'>
     await createOnce(body, (key) => app.http.createLot(sale.id, body, key))
+    await group.joinOthers()
     app.say(t`Lot ${lot} was added.`, 'good')
     edits.clear()
     onSaved()
@@ -267,6 +279,7 @@ export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps):
         folded={!isSaleroom() && privateFields}
       >
         <SectionField saleId={sale.id} terms={blank} edits={edits} />
+        {findTraits(sale).closing === 'in_turn' && <ClosesWithField value={edits.bind('closingGroup')} />}
         <ClassChoice charges={sale.charges} value={edits.bind('chargeClass')} />
         {needsLotTimes(sale) && !edits.values.section && (
           <ClosingField value={edits.bind('closesAt')} zone={zone} />

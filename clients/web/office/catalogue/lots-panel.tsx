@@ -136,6 +136,7 @@ function LotList({
         [t`Lot`, ({ terms }) => terms.lot, 'lead'],
         [t`Title`, (lot) => <LotTitle {...lot} />, 'title'],
         [t`Section`, ({ view }) => findSection(sale, view.section)?.title],
+        [t`Closes with`, ({ view }) => view.closingGroup],
         !sale.draft && [
           t`Status`,
           ({ view: { status } }) => (

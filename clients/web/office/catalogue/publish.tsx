@@ -3,6 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { detailsOf } from '../../../../protocol/auctions/lot-details.ts'
+import { findSaleKind } from '../../../../protocol/sales/sale-kinds.ts'
 import { isEnded } from '../../../core/index.ts'
 import { chargesInWords } from '../../auction/bill-words.ts'
 import { InputError } from '../../base/errors.ts'
@@ -41,7 +42,7 @@ export function Schedule({ catalogue: { sale, lots }, zone }: ScheduleProps): JS
           [t`Last lot closes`, format(new Set(closes).size > 1 ? Math.max(...closes) : undefined)],
         ]
   const facts = [
-    [t`Kind of sale`, kindNames[sale.mode ?? 'timed']],
+    [t`Kind of sale`, kindNames[findSaleKind(sale)]],
     [t`Lots`, String(listed.length)],
     ...times,
     [t`Time zone`, formatZone(zone)],

@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useId } from 'preact/hooks'
 import { defaultIncrements } from '../../../../protocol/money.ts'
+import type { SaleKind } from '../../../../protocol/sales/sale-kinds.ts'
 import { incrementsForMode } from '../../../../protocol/sales/sale-modes.ts'
 import { messageOf } from '../../base/errors.ts'
 import { shortMoney } from '../../base/money-text.ts'
@@ -15,7 +16,7 @@ import { Section } from './form-parts.tsx'
 import { formatIncrements } from './increments.ts'
 import type { Pair } from './lot-values.ts'
 import { PairList } from './pair-list.tsx'
-import { kindNames, type SaleKind, type SaleValues, saleLabels } from './sale-values.ts'
+import { kindNames, type SaleValues, saleLabels } from './sale-values.ts'
 
 const kindHints: readonly (readonly [SaleKind, string])[] = [
   ['silent', t`For a gala or fundraiser. Guests bid from their phones, and all lots close together.`],

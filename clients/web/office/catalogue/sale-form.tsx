@@ -5,14 +5,15 @@ import type { JSX } from 'preact'
 import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
 import { noCharges } from '../../../../protocol/sales/charges.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { findSaleDefaults, type SaleKind } from '../../../../protocol/sales/sale-kinds.ts'
 import { InputError } from '../../base/errors.ts'
 import { isFeatureOn } from '../../base/features.ts'
-import { isCharity, organisation } from '../../base/organisation.ts'
+import { isCharity, isSaleroom, organisation } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { type Bound, Checkbox, Form } from '../../base/ui/form.tsx'
-import { findChanges, isConflict, isEmpty, useCreateOnce, useEdits } from '../../staff/edits.ts'
+import { type Edits, findChanges, isConflict, isEmpty, useCreateOnce, useEdits } from '../../staff/edits.ts'
 import { isRefusal } from '../../staff/lot-entry.tsx'
 import { More } from '../../staff/parts.tsx'
 import { suggestClosing } from '../../staff/typed-values.ts'
@@ -30,7 +31,6 @@ import {
 import {
   formatSale,
   readSaleChanges,
-  type SaleKind,
   type SaleTerms,
   type SaleText,
   type SaleValues,
@@ -38,28 +38,38 @@ import {
 } from './sale-values.ts'
 import { refuseEarlierClose } from './whole-sale.ts'
 
-const newSale: SaleTerms = {
+/** A new sale's fields follow these terms until they are edited. */
+const describeNewSale = (kind: SaleKind): SaleTerms => ({
   title: '',
   draft: true,
   currency: 'USD',
   charges: { ...noCharges, premium: [] },
   needsApproval: false,
-  closesEveryMs: 30_000,
-  softClose: { windowMs: 120_000, extensionMs: 120_000 },
-}
+  ...(findSaleDefaults(kind, {
+    isAuctionHouse: isSaleroom(),
+    hasFeature: isFeatureOn,
+  }) as Partial<SaleTerms>),
+})
 
-/** A new sale's fields follow these until they are edited. */
-const kindDefaults: Readonly<Record<SaleKind, Partial<SaleValues>>> = {
-  silent: { every: '0' },
-  live: { needsApproval: true },
-  timed: {},
+/** Choosing another kind also changes the terms in which the defaults of the two kinds differ. */
+function bindKind(edits: Edits<SaleValues>, zone: string): Bound<SaleKind> {
+  const formatDefaults = (kind: SaleKind): SaleValues => formatSale(describeNewSale(kind), zone)
+  return {
+    get value() {
+      return edits.values.kind
+    },
+    set value(kind) {
+      const changes = findChanges(formatDefaults(edits.values.kind), formatDefaults(kind))
+      for (const [name, value] of Object.entries(changes)) edits.bind(name as keyof SaleValues).value = value
+    },
+  }
 }
 
 /** A sale has these only with the feature `catalogue`. */
 const catalogueFields = ['kind', 'description', 'conditions', 'opensAt', 'closesAt', 'timeZone', 'softClose']
 
 /** Bidders are told why a sale changed, unless only these fields did. */
-const fieldsWithoutReason = ['coverPicture', 'videoUrl']
+const fieldsWithoutReason = ['coverPicture', 'videoUrl', 'collection']
 
 const rateFields = ['premium', 'tiers', 'fee', 'tax', 'taxOn', 'classes', 'commissionTax', 'taxesFee']
 
@@ -68,15 +78,13 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
   const createOnce = useCreateOnce()
   const hasCatalogue = isFeatureOn('catalogue')
   const hasKinds = isFeatureOn('sale_day')
-  const hasGuestTerms = isFeatureOn('one_account')
-  const chosenKind = useSignal<SaleKind>('silent')
+  const chosenKind = useSignal<SaleKind>(isSaleroom() ? 'timed' : 'silent')
   const kind = hasKinds ? chosenKind.value : 'timed'
+  const newSale = describeNewSale(kind)
   const upload: Upload = useSignal(undefined)
   const usual = useUsualRates(zone)
   const edits = useEdits<SaleValues>({
     ...formatSale(newSale, zone),
-    ...kindDefaults[kind],
-    kind,
     currency: organisation.value?.currency ?? newSale.currency,
     closesAt: suggestClosing(app.session.serverNowMs(), zone),
     ...usual.values,
@@ -91,7 +99,7 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
     const body = {
       ...Object.fromEntries(fields.filter(([, value]) => value !== null)),
       ...(hasCatalogue && { draft: true }),
-      ...(hasGuestTerms && { selfPaddlesFrom: 1_000, refusesImplausibleBids: true }),
+      selfPaddlesFrom: newSale.selfPaddlesFrom,
     } as HttpRequestOf<'createSale'>
     const { id } = await createOnce(body, (key) => app.http.createSale(body, key))
     edits.clear()
@@ -185,7 +193,7 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
   }
   return (
     <Form submit={t`Save`} onSubmit={save}>
-      {hasKinds && <KindChoice kind={edits.bind('kind')} isLocked={sale.lots > 0} />}
+      {hasKinds && <KindChoice kind={bindKind(edits, zone)} isLocked={sale.lots > 0} />}
       <SaleFields sale={sale} upload={upload} edits={edits} hasBids={hasBids} />
       {isNewDay && (
         <Checkbox label={t`Move the opening, sections and lots with the new date`} checked={movesAll} />

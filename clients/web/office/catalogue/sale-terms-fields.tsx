@@ -7,6 +7,7 @@ import {
   saleDescriptionLengthMax,
   titleLengthMax,
 } from '../../../../protocol/limits.ts'
+import { collectionLengthMax } from '../../../../protocol/sales/guest-terms.ts'
 import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import type { WhyDisabled } from '../../base/ui/button.tsx'
@@ -127,6 +128,15 @@ export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX
             hint={t`For example, when to pay and how to collect.`}
           />
         </>
+      )}
+      {isFeatureOn('whole_gala') && (
+        <TextField
+          {...field('collection')}
+          maxLength={collectionLengthMax}
+          rows={2}
+          optional
+          hint={t`The place and the hours. Winners see this with their lots and on their invoices.`}
+        />
       )}
       {hasKinds && <CoverField cover={edits.bind('coverPicture')} upload={upload} />}
       {(kind === 'live' || videoUrl !== '' || sale.videoUrl !== undefined) && (
@@ -270,6 +280,16 @@ function ScheduleFields(props: FieldProps): JSX.Element {
           />
         )}
       </div>
+      {isFeatureOn('timed_sales') && Number(edits.values.every) > 0 && (
+        <>
+          <Checkbox
+            label={saleLabels.extendsAlone}
+            checked={edits.bind('extendsAlone')}
+            whyDisabled={lockOnBids(props)}
+          />
+          <p class="hint">{t`Otherwise it delays all later lots too. To keep a few lots open together, fill in their “Closes with”.`}</p>
+        </>
+      )}
     </>
   )
 }

@@ -3,7 +3,7 @@
 import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
 import { formatPercent } from '../../../../protocol/sales/charges.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
-import type { SaleMode } from '../../../../protocol/sales/sale-modes.ts'
+import { findSaleKind, type SaleKind } from '../../../../protocol/sales/sale-kinds.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
 import {
@@ -17,9 +17,6 @@ import { formatBands, readBands } from './bands.tsx'
 import { type ClassValues, formatClass, readClasses } from './class-values.ts'
 import { formatIncrements, readIncrements } from './increments.ts'
 import type { Pair } from './lot-values.ts'
-
-/** A timed sale is one without a `mode`. */
-export type SaleKind = SaleMode | 'timed'
 
 export const kindNames: Readonly<Record<SaleKind, string>> = {
   silent: t`Silent auction`,
@@ -36,11 +33,14 @@ export const saleLabels = {
   place: t`Venue`,
   description: t`Description`,
   conditions: t`Conditions of sale`,
+  collection: t`Where to collect`,
   opensAt: t`Bidding opens`,
   closesAt: t`First lot closes`,
   timeZone: t`Time zone`,
   every: t`Seconds between lots`,
   softClose: t`Soft close (seconds)`,
+  extendsAlone: t`A late bid extends only its own lot`,
+  refusesImplausibleBids: t`Also refuse implausible bids`,
   currency: t`Currency`,
   premium: t`Buyer’s premium (%)`,
   tiers: t`Tiers`,
@@ -61,6 +61,8 @@ interface OtherValues {
   readonly kind: SaleKind
   readonly coverPicture: NonNullable<SaleBody['coverPicture']> | null
   readonly increments: readonly Pair[]
+  readonly extendsAlone: boolean
+  readonly refusesImplausibleBids: boolean
   readonly taxesFee: boolean
   readonly needsApproval: boolean
   readonly consignorsMayBid: boolean
@@ -81,7 +83,7 @@ export function formatSale(sale: SaleTerms, defaultZone: string): SaleValues {
   const { charges, currency, timeZone = defaultZone } = sale
   const { rate, tiers } = formatBands(charges.premium, currency)
   return {
-    kind: sale.mode ?? 'timed',
+    kind: findSaleKind(sale),
     coverPicture: sale.coverPicture ?? null,
     videoUrl: sale.videoUrl ?? '',
     increments: formatIncrements(sale.increments ?? [], currency),
@@ -89,11 +91,14 @@ export function formatSale(sale: SaleTerms, defaultZone: string): SaleValues {
     place: sale.place ?? '',
     description: sale.description ?? '',
     conditions: sale.conditions ?? '',
+    collection: sale.collection ?? '',
     opensAt: formatTimeField(sale.opensAt, timeZone),
     closesAt: formatTimeField(sale.closesAt, timeZone),
     timeZone,
     every: String((sale.closesEveryMs ?? 0) / 1_000),
     softClose: String((sale.softClose?.windowMs ?? 0) / 1_000),
+    extendsAlone: sale.extendsAlone === true,
+    refusesImplausibleBids: sale.refusesImplausibleBids === true,
     currency,
     premium: rate,
     tiers,
@@ -123,12 +128,14 @@ export function readSaleChanges(
   const patch: SaleChanges = {}
   if (values.title.trim() === '') throw new FieldError('title', t`Enter a title.`)
   if (has('title')) patch.title = values.title.trim()
-  for (const name of ['place', 'description', 'conditions'] as const)
+  for (const name of ['place', 'description', 'conditions', 'collection'] as const)
     if (has(name)) patch[name] = values[name].trim() || null
   if (has('kind')) patch.mode = values.kind === 'timed' ? null : values.kind
   if (has('coverPicture')) patch.coverPicture = values.coverPicture
   if (has('videoUrl')) patch.videoUrl = readVideoUrl(values.videoUrl)
   Object.assign(patch, values.kind === 'live' ? readStart(values, has) : readSchedule(values, has, nowMs))
+  for (const name of ['extendsAlone', 'refusesImplausibleBids'] as const)
+    if (has(name)) patch[name] = values[name] || null
   if (has('currency')) patch.currency = values.currency
   if (
     has('premium', 'tiers', 'tax', 'taxOn', 'fee', 'classes', 'commissionTax', 'taxesFee') ||

@@ -20,6 +20,7 @@ import { Permitted, useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { changePaddle, type PaddleStatus } from '../paddle-changes.ts'
 import { BlockForm } from '../people/block-form.tsx'
+import { hasCheckIn } from './has-check-in.ts'
 import './door.css'
 import { useLive } from '../../base/ui/use-live.ts'
 import { useOpenDialog } from '../../staff/dialog-host.tsx'
@@ -43,7 +44,7 @@ export function DoorSummary({
       {([sale, door]) => (
         <>
           <WaitingList sale={sale} door={door} />
-          {!hidesArrivals && (
+          {!hidesArrivals && hasCheckIn(sale) && (
             <Panel title={t`Arrivals`}>
               <div class="door-bar">
                 <p>{describeArrivals(door)}</p>

@@ -1,4 +1,5 @@
 /** The heading and menu around a sale's pages, grouped by stage. They also work after the sale has been removed. */
+
 import type { ComponentChildren, JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
@@ -8,6 +9,7 @@ import { t } from '../../base/text.ts'
 import { useLive } from '../../base/ui/use-live.ts'
 import { PageHead } from '../../staff/parts.tsx'
 import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
+import { hasCheckIn } from '../door/has-check-in.ts'
 import { OfficeBar, type TabGroup } from './office-bar.tsx'
 import { type Tab, TabLinks, Views } from './tabs.tsx'
 
@@ -76,7 +78,7 @@ export function SaleFrame(props: SaleFrameProps): JSX.Element {
       >
         {actions}
       </PageHead>
-      <SaleMenu saleId={saleId} current={current} back={back} isDraft={shown?.draft === true} />
+      <SaleMenu saleId={saleId} current={current} back={back} sale={shown} />
       {children}
     </>
   )
@@ -86,14 +88,15 @@ function SaleMenu({
   saleId,
   current,
   back = { page: 'office' },
-  isDraft,
-}: Pick<SaleFrameProps, 'saleId' | 'current' | 'back'> & { readonly isDraft: boolean }): JSX.Element {
+  sale,
+}: Pick<SaleFrameProps, 'saleId' | 'current' | 'back'> & {
+  readonly sale: SaleBody | undefined
+}): JSX.Element {
   const may = useMay()
+  const unused = [isSaleroom() && 'giving', !hasCheckIn(sale) && 'door']
   const listTabs = (names: readonly SalePageName[]): Tab[] =>
     names
-      .filter(
-        (name) => may(permissionOfSection(name)) && (name !== 'giving' || name === current || !isSaleroom()),
-      )
+      .filter((name) => may(permissionOfSection(name)) && (name === current || !unused.includes(name)))
       .map((name) => ({
         label: salePageNames[name],
         to: routeToSalePage(saleId, name),
@@ -103,7 +106,7 @@ function SaleMenu({
   const isInMoney = moneyViews.includes(current)
   const moneyTab = money.slice(0, 1).map(({ to }) => ({ label: t`Money`, to, isCurrent: isInMoney }))
   // A draft has only its first stage, in which its appeals are prepared too.
-  const groups: readonly TabGroup[] = isDraft
+  const groups: readonly TabGroup[] = sale?.draft
     ? [['', listTabs(['overview', ...pagesOfStage.prepare, 'giving'])]]
     : [
         ['', listTabs(['overview'])],

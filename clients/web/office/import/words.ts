@@ -1,12 +1,13 @@
 /** Puts the catalogue reader's fields, problems and differences into the page's language. */
+
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import type { PlannedLot } from '../../../spreadsheets/catalogue/compare-lots.ts'
 import {
   type Field,
-  privateFields,
   fields,
   findTermField,
   lotFields,
+  privateFields,
 } from '../../../spreadsheets/catalogue/fields.ts'
 import { findFlatStep, isObject, type LotTerms, toText } from '../../../spreadsheets/catalogue/lots.ts'
 import type { MappedColumn } from '../../../spreadsheets/catalogue/mapping.ts'
@@ -17,6 +18,7 @@ import { TableError } from '../../../spreadsheets/tables/table.ts'
 import { money } from '../../base/money-text.ts'
 import { language, t, translated } from '../../base/text.ts'
 import { momentInWords } from '../../base/words.ts'
+import { groupFaultWords } from '../catalogue/closes-with.tsx'
 import { formatFinding, tableSummaries } from '../findings.tsx'
 
 export const fieldNames = Object.fromEntries(
@@ -74,6 +76,7 @@ const summaries: Readonly<Record<Code, string | ((detail: string, field: string)
   picture_missing: t`This file is not among the chosen pictures.`,
   lot_too_large: (limit) => t`The lot’s texts are longer than ${limit} characters in all.`,
   lot_rejected: (detail) => t`The request failed: ${detail}.`,
+  ...groupFaultWords,
   class_unknown: (names) =>
     names === ''
       ? t`The sale has no charge classes. Add them to the sale first, or leave this column out.`

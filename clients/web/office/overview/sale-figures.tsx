@@ -1,4 +1,5 @@
 /** A sale's live figures and its chart. Each figure leads to its list, and the server computes every amount. */
+
 import type { ComponentChildren, JSX } from 'preact'
 import type { SaleFiguresBody } from '../../../../protocol/office/billing/figures.ts'
 import type { ProgressBody } from '../../../../protocol/office/billing/giving.ts'
@@ -14,6 +15,7 @@ import { Money } from '../../base/ui/money.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { useModule } from '../../base/ui/use-module.ts'
 import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
+import { hasCheckIn } from '../door/has-check-in.ts'
 import type { Stage } from '../frame/sale-frame.tsx'
 import { nameTotal } from './total-words.ts'
 
@@ -132,7 +134,7 @@ function FigureList(props: FigureListProps): JSX.Element {
           {t`${lotCounts.sold} of ${lots}`}
         </Figure>
       )}
-      {door !== undefined && (
+      {door !== undefined && hasCheckIn(sale) && (
         <Figure sale={sale} label={t`Guests arrived`} section="guests" show="arrived">
           {t`${door.arrived} of ${door.expected}`}
         </Figure>

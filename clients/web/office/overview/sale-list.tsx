@@ -1,4 +1,5 @@
 /** The office's list of sales, each with its date, stage and total. */
+
 import { useSignal } from '@preact/signals'
 import { chunk } from 'es-toolkit'
 import type { JSX } from 'preact'
@@ -6,6 +7,7 @@ import type { SaleProgress } from '../../../../protocol/office/billing/figures.t
 import { progressSalesMax } from '../../../../protocol/office/billing/giving-terms.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
+import { closesByClock } from '../../auction/sale-words.ts'
 import { organisation } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -68,12 +70,13 @@ function linkCount(sale: SaleBody, section: 'catalogue' | 'guests', count: numbe
   )
 }
 
-function offerToRun({ id, draft, mode, permissions, title }: SaleBody): JSX.Element | false {
+function offerToRun(sale: SaleBody): JSX.Element | false {
+  const { id, draft, permissions, title } = sale
   if (draft || !permissions?.includes('lots.call')) return false
-  const href = hashOf(mode === 'silent' ? { page: 'manage', id, section: 'evening' } : { page: 'desk', id })
+  const href = hashOf(closesByClock(sale) ? { page: 'manage', id, section: 'evening' } : { page: 'desk', id })
   const link = (
     <a class="button button-small" href={href}>
-      {mode === 'silent' ? t`Run the sale` : t`Desk`}
+      {closesByClock(sale) ? t`Run the sale` : t`Desk`}
     </a>
   )
   return <Menu about={title} beside={link} />

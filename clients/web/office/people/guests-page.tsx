@@ -23,6 +23,7 @@ import { useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
+import { hasCheckIn } from '../door/has-check-in.ts'
 import { GuestSettingsButton } from '../door/settings.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { LinkButton } from '../links/link-dialog.tsx'
@@ -117,6 +118,7 @@ function Guests({ sale, show = '' }: GuestsProps): JSX.Element {
 
   const seesBids = !sale.draft && (may('money.read') || may('desk.read'))
   const options = [...filters]
+    .filter(([name]) => hasCheckIn(sale) || !['arrived', 'awaited'].includes(name))
     .filter(([, { needsBidders }]) => seesBids || !needsBidders)
     .map(([name, { label }]) => [name, label] as const)
   const search = useSignal(readWantedText())

@@ -1,4 +1,5 @@
 /** The acts on a person. The one that their state calls for is the page's main action. */
+
 import type { ComponentChildren, JSX } from 'preact'
 import { buildPath } from '../../../core/api/call.ts'
 import { apiOf } from '../../../core/api/index.ts'
@@ -15,6 +16,7 @@ import { SignInLink, useIsOperator } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { RemovalForm } from '../../staff/remove-bids.tsx'
 import { GuestDialog } from '../door/guest-dialog.tsx'
+import { hasCheckIn } from '../door/has-check-in.ts'
 import { StaffBidForm } from '../door/staff-bid.tsx'
 import { UnlinkDialog } from '../links/link-dialog.tsx'
 import { confirmLocalLinks } from '../mail-sending.tsx'
@@ -85,7 +87,7 @@ function listEveningActs({ dialogs, may, profile: { attendance, name, record } }
       (bill.position.toAsk > 0
         ? act(t`Take payment`, 'due', openDesk(bill.bidderId))
         : act(t`Open the bill`, 'rare', openDesk(bill.bidderId))),
-    mayCheckIn && isAwaited && isApproved && act(t`Check in`, 'due', openDoor),
+    mayCheckIn && hasCheckIn(sale) && isAwaited && isApproved && act(t`Check in`, 'due', openDoor),
     mayCheckIn && !isAwaited && act(t`Change the check-in`, 'rare', openDoor),
     isApproved &&
       !sale.draft &&

@@ -1,10 +1,11 @@
 /** The two short pages that lead to a new sale: the organisation, which is asked once, and the sale itself. */
+
 import type { ComponentChildren, JSX } from 'preact'
 import type { HouseSettings } from '../../../../protocol/http/http-answers.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { Form } from '../../base/ui/form.tsx'
+import { Checkbox, Form } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { More } from '../../staff/parts.tsx'
@@ -41,9 +42,17 @@ function OrganisationForm({ settings }: { readonly settings: HouseSettings }): J
   const app = useApp()
   const site = useSite(settings)
   const next = hashOf({ page: 'office', section: 'new-sale' })
+  const asksForEmail = site.kind.value === 'saleroom' && settings.requiredContact === undefined
+  async function save(): Promise<void> {
+    await site.save(asksForEmail && site.requiresEmail.value ? { requiredContact: ['email'] } : {})
+    app.go(next)
+  }
   return (
-    <Form submit={t`Save and continue`} onSubmit={() => site.save().then(() => app.go(next))} isLong>
+    <Form submit={t`Save and continue`} onSubmit={save} isLong>
       <SiteFields site={site} />
+      {asksForEmail && (
+        <Checkbox label={t`Bidders must give an e-mail address to register`} checked={site.requiresEmail} />
+      )}
       <More>
         <LookFields site={site} />
       </More>

@@ -1,4 +1,5 @@
 /** The fields that make the site the organisation's own. The Organisation page and the welcome page share them. */
+
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { HouseSettings } from '../../../../protocol/http/http-answers.ts'
@@ -10,7 +11,7 @@ import { organisation } from '../../base/organisation.ts'
 import { pictureAddress } from '../../base/picture-address.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { Field, TextField } from '../../base/ui/form.tsx'
+import { type Bound, Field, TextField } from '../../base/ui/form.tsx'
 import { listCurrencies, listTimeZones, SelectField } from '../../staff/parts.tsx'
 import { uploadLogo } from './logo-upload.ts'
 import './site.css'
@@ -26,6 +27,8 @@ interface Site {
   readonly currency: Signal<string>
   readonly kind: Signal<NonNullable<HouseSettings['organisationKind']> | ''>
   readonly paperSize: Signal<NonNullable<HouseSettings['paperSize']> | ''>
+  /** A new auction house requires it until staff say otherwise, because it must be able to reach its winners. */
+  readonly requiresEmail: Bound<boolean>
   /** The latest upload of a logo. Saving waits for it. */
   readonly upload: Signal<Promise<void> | undefined>
   readonly isZoneSet: boolean
@@ -36,6 +39,8 @@ interface Site {
 export function useSite(settings: HouseSettings): Site {
   const { http } = useApp()
   const hasLook = isFeatureOn('sale_day')
+  const isNew = settings.organisationName === undefined && settings.requiredContact === undefined
+  const emailChoice = useSignal(settings.requiredContact?.includes('email'))
   const site: Site = {
     name: useSignal(settings.organisationName ?? ''),
     zone: useSignal(settings.timeZone ?? zoneName()),
@@ -44,6 +49,14 @@ export function useSite(settings: HouseSettings): Site {
     currency: useSignal(settings.currency ?? organisation.value?.currency ?? 'USD'),
     kind: useSignal(settings.organisationKind ?? ''),
     paperSize: useSignal(settings.paperSize ?? ''),
+    requiresEmail: {
+      get value() {
+        return emailChoice.value ?? (isNew && site.kind.value === 'saleroom')
+      },
+      set value(isRequired) {
+        emailChoice.value = isRequired
+      },
+    },
     upload: useSignal(undefined),
     isZoneSet: settings.timeZone !== undefined,
     async save(others = {}) {

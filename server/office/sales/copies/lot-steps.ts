@@ -186,6 +186,8 @@ export async function carrySomeLots<Work extends Carrying>(
   )
   const outcomes = chosen.map(async ({ id, lot, private: fields, terms, way }, at): Promise<Outcome> => {
     if (refusals[at] !== undefined) return { lot, refusal: refusals[at] }
+    // Only a whole catalogue keeps its groups. A single lot could meet strangers under the same name.
+    const carried = work.lots === 'all' ? terms : omit(terms, ['closingGroup'])
     const reply = await proposeStep(cluster, to, {
       type: 'receive_lot',
       saleId: to,
@@ -195,7 +197,7 @@ export async function carrySomeLots<Work extends Carrying>(
       serverId,
       private: fields,
       terms: copyLotTerms(
-        isPractice(to) ? omit(terms, ['reserve', 'hidesReserve']) : terms,
+        isPractice(to) ? omit(carried, ['reserve', 'hidesReserve']) : carried,
         source.terms,
         (target ?? source).terms,
         changes,

@@ -183,6 +183,8 @@ export class Auction extends Stored implements DueItem {
   recoveredMs: number | undefined = undefined
   /** The time that slow or busy servers have added. Only set beside `recoveredMs`. Needs the feature `served_closes`. */
   waitedMs: number | undefined = undefined
+  /** How long after its turn a lot closes (sales/turns.ts). Needs the feature `timed_sales`. */
+  overtimeMs: number | undefined = undefined
   bidCount = 0
   /** The high bid; absent before the first. */
   price: Amount | undefined = undefined
@@ -273,7 +275,7 @@ export class Auction extends Stored implements DueItem {
   }
 
   rowValue(): readonly Plain[] {
-    const { allocations, clock, isRevealing, lot, recoveredMs, waitedMs } = this
+    const { allocations, clock, isRevealing, lot, overtimeMs, recoveredMs, waitedMs } = this
     const value: Plain[] = [
       this.owner.id,
       this.epoch,
@@ -295,10 +297,11 @@ export class Auction extends Stored implements DueItem {
       this.endedAtMs,
       this.endedPosition,
     ]
-    if (recoveredMs !== undefined) {
+    if (recoveredMs !== undefined || overtimeMs !== undefined) {
       value.push(clock === undefined ? null : schedule.encode(clock.schedule), clock?.nextMs ?? null)
       value.push(allocations?.map((one) => allocation.encode(one)) ?? null)
-      value.push(lot === undefined ? null : lotState.encode(lot), isRevealing || null, recoveredMs)
+      value.push(lot === undefined ? null : lotState.encode(lot), isRevealing || null, recoveredMs ?? null)
+      if (overtimeMs !== undefined) return [...value, waitedMs ?? null, overtimeMs]
       return waitedMs === undefined ? value : [...value, waitedMs]
     }
     // Only sealed auctions that are not lots have a reveal phase, so the four fields before it are null.

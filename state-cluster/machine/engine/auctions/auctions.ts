@@ -9,6 +9,7 @@
  *
  * Source: docs/internals/spec.md AUCTION5, ARCHIVE3.
  */
+
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { Changes } from '../../core/changes.ts'
@@ -22,6 +23,7 @@ import { addOrdinal, type OrdinalsByStatus, type Tags } from '../buyers/tags.ts'
 import { Archive, rowCountOf } from './archive.ts'
 import { type Auction, type Bidder, isFinal } from './auction.ts'
 import { ByBidder } from './by-bidder.ts'
+import { ByClosingGroup } from './by-closing-group.ts'
 import { ByOrdinal, pageOf } from './by-ordinal.ts'
 import { ArchiveCatalogue } from './catalogue.ts'
 import type { AuctionStatus } from './events.ts'
@@ -42,6 +44,7 @@ export class Auctions {
   readonly closing = new OrderedSet<Closing>(closesBefore)
   /** Auctions that have not ended, by bidder. */
   readonly byBidder = new ByBidder()
+  readonly byClosingGroup = new ByClosingGroup()
   /** Ended auctions, by end time. */
   readonly ended = new DueHeap<Auction>()
   readonly made = new Made()
@@ -49,6 +52,8 @@ export class Auctions {
   private readonly tags: Tags
   /** Auctions that the current log entry has ended, in order. */
   readonly justEnded: Auction[] = []
+  /** Lots that the current log entry has extended, with the closes that they had before it (sales/keep-order.ts). */
+  readonly justExtended = new Map<Auction, number>()
   /** Archived at the end of the latest entry. The ledger records that entry afterwards, and may need them. */
   readonly justArchived = new Map<AuctionId, Auction>()
   /** Archived lots that were withdrawn. If one returns before its deletion is saved, `Changes` needs the same objects. */
@@ -156,10 +161,13 @@ export class Auctions {
   }
 
   /** Changes the terms in place, so that they remain the same row. */
-  replaceTerms({ ordinal, status, terms }: Auction, next: Terms): void {
+  replaceTerms(auction: Auction, next: Terms): void {
+    const { ordinal, status, terms } = auction
     for (const tag of terms.tags) this.tags.removeAuction(tag, status, ordinal)
     for (const tag of next.tags) this.tags.addAuction(tag, status, ordinal)
+    this.byClosingGroup.remove(auction)
     this.changes.touch(terms.refill(next))
+    this.byClosingGroup.add(auction)
   }
 
   moveClose(auction: Auction, closesAtMs: number): void {
@@ -212,6 +220,7 @@ export class Auctions {
     this.byId.delete(id)
     this.countLot(id, -1)
     this.byOrdinal.remove(auction)
+    this.byClosingGroup.remove(auction)
     this.byStatus[status]?.delete(ordinal)
     for (const tag of terms.tags) this.tags.removeAuction(tag, status, ordinal)
     this.changes.drop(terms)
@@ -266,6 +275,7 @@ export class Auctions {
     if (!this.byId.has(auction.id)) this.countLot(auction.id, 1)
     this.byId.set(auction.id, auction)
     this.byOrdinal.add(auction)
+    this.byClosingGroup.add(auction)
     addOrdinal(this.byStatus, status, ordinal)
     for (const tag of auction.terms.tags) this.tags.addAuction(tag, status, ordinal)
     if (status === 'open') this.closing.add(auction)

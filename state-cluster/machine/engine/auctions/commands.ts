@@ -99,6 +99,8 @@ export const addedTerms = {
   section: added(text()),
   /** The name of one of the sale's charge classes. */
   chargeClass: added(text()),
+  /** The lots of a sale that share this name close together (sales/closing-groups.ts). */
+  closingGroup: added(text()),
 }
 
 /** The seller's terms of an auction; amounts in minor units of `currency`. */

@@ -28,6 +28,7 @@ import { isWithdrawnLot } from './edits/plan-edit.ts'
 import { formatOf } from './formats/registry.ts'
 import { addAuction, hasCapacity } from './new-auction.ts'
 import { createAuctionRequest } from './requests.ts'
+import { refuseFullGroup } from './sales/closing-groups.ts'
 import { addDraftLot, findDraftSale } from './sales/drafts/draft-lots.ts'
 import { hasPrivate, refusePrivate } from './sales/drafts/private-fields.ts'
 import { tellSale } from './sales/follow-lot.ts'
@@ -51,15 +52,18 @@ export const createAuctionCommand = declareCommand('create_auction', 64, {
   staffRole: added(word({ operator: 1, seller: 2 })),
 }).as({
   feature: (command) =>
-    command.terms.chargeClass !== undefined
-      ? 'customer_accounts'
-      : command.terms.section !== undefined
-        ? 'whole_gala'
-        : hasLotPrefix(lotOfId(command.auctionId)?.number)
-          ? 'working_lists'
-          : command.terms.isLive || (command.private ?? command.closesAtMs ?? command.staffRole) === undefined
-            ? featureOfTerms(command.terms)
-            : 'catalogue',
+    command.terms.closingGroup !== undefined
+      ? 'timed_sales'
+      : command.terms.chargeClass !== undefined
+        ? 'customer_accounts'
+        : command.terms.section !== undefined
+          ? 'whole_gala'
+          : hasLotPrefix(lotOfId(command.auctionId)?.number)
+            ? 'working_lists'
+            : command.terms.isLive ||
+                (command.private ?? command.closesAtMs ?? command.staffRole) === undefined
+              ? featureOfTerms(command.terms)
+              : 'catalogue',
   // An unknown format may come from a newer release.
   isComputable: ({ terms }) => formatOf(terms.format) !== undefined,
   request: createAuctionRequest,
@@ -84,7 +88,9 @@ export function createAuction(context: ApplyContext, command: CreateAuction): Re
   if (auctions.endOfRemoved(auctionId) !== undefined) return refuse('auction_exists')
   if (!hasCapacity(state, 1, terms.tags)) return refuse('limit_exceeded')
   const refusal =
-    refuseLot(state, command, known !== undefined) ?? refusePrivate(state, auctionId, command.private)
+    refuseLot(state, command, known !== undefined) ??
+    refuseFullGroup(state, auctionId, terms) ??
+    refusePrivate(state, auctionId, command.private)
   if (refusal !== undefined) return refusal
   const owner = servers.ownerFor(command.serverId, atMs)
   if (owner === undefined) return refuse('limit_exceeded')

@@ -24,6 +24,7 @@ import { followLot } from './sales/follow-lot.ts'
 import { isNextInSchedule, laterLots } from './sales/later-lots.ts'
 import { followsSchedule, keepPlace, makeRoom } from './sales/schedule.ts'
 import { listExtendedTogether } from './sales/sections/extend-together.ts'
+import { extendsAlone, findTurn, setTurn } from './sales/turns.ts'
 import { openBids } from './sealed-bids.ts'
 import { isBeyond } from './visibility.ts'
 
@@ -62,6 +63,9 @@ export function extend(
   clocked: Pick<AuctionExtended, 'schedule'> = {},
 ): void {
   if (closesAtMs <= auction.closesAtMs) fail('an extension moves the deadline forward', { id: auction.id })
+  const { justExtended } = context.state.auctions
+  if (auction.lot !== undefined && !justExtended.has(auction)) justExtended.set(auction, auction.closesAtMs)
+
   auction.extensions++
   if (reason === 'outage' && context.state.group.has('fair_closes')) auction.recoveredMs ??= 0
   context.state.auctions.moveClose(auction, closesAtMs)
@@ -209,18 +213,55 @@ export function softClose(context: ApplyContext, auction: Auction, isNews: boole
   if (terms.limit !== undefined && auction.softExtensions >= terms.limit) return
   const closesAtMs = addCapped(atMs, terms.extensionMs)
   if (closesAtMs <= auction.closesAtMs || closesAtMs > context.state.limits.closesAtMsMax) return
+
+  const turnMs = findTurn(auction)
   auction.softExtensions++
   extend(context, auction, closesAtMs, 'soft_close')
-  if (auction.lot === undefined) return
-  if (auction.status === 'paused') {
+  if (auction.lot !== undefined) extendOtherLots(context, auction, turnMs)
+}
+
+/** Applies the closing rule of a sale to the extension of one lot, whose turn was `turnMs`. */
+function extendOtherLots(context: ApplyContext, auction: Auction, turnMs: number): void {
+  const isPaused = auction.status === 'paused'
+  const together = isPaused ? undefined : listExtendedTogether(context, auction)
+  if (together === undefined && extendsAlone(context.state, auction)) {
+    setTurn(context.state, auction, turnMs)
+    alignGroup(context, auction, 'soft_close')
+    return
+  }
+  if (isPaused) {
     makeRoom(context, auction)
     return
   }
-  const later = listExtendedTogether(context, auction) ?? laterLots(context, auction)
+
+  const later = together ?? laterLots(context, auction)
   for (const [lot, laterMs] of later) extend(context, lot, laterMs, 'soft_close')
   const last = later.findLast(([lot]) => followsSchedule(lot))
   if (last !== undefined) makeRoom(context, last[0])
   if (followsSchedule(auction) && !isNextInSchedule(context, auction)) makeRoom(context, auction)
+}
+
+/** Gives the running lots of this lot's closing group the latest close among them (TURN3). */
+export function alignGroup(
+  context: ApplyContext,
+  { id, terms }: Auction,
+  reason: AuctionExtended['reason'],
+): void {
+  if (terms.closingGroup === undefined) return
+  const lots = context.state.auctions.byClosingGroup.listUnder(id, terms.closingGroup)
+
+  // A paused lot's clock stands still. It returns to its group when it resumes.
+  const running = lots.filter(
+    (lot) => !lot.hasEnded && lot.status !== 'paused' && !lot.terms.isLive && !isPastClose(lot, context.atMs),
+  )
+  const closesAtMs = Math.max(...running.map((lot) => lot.closesAtMs))
+
+  for (const lot of running) {
+    if (lot.closesAtMs === closesAtMs) continue
+    const turnMs = findTurn(lot)
+    extend(context, lot, closesAtMs, reason)
+    setTurn(context.state, lot, turnMs)
+  }
 }
 
 /** Gives bidders time to respond when a correction has changed the price or the high bidder near the close (SOFT4). */

@@ -12,6 +12,7 @@ import { resolveIncrements } from './edits/plan-edit.ts'
 import { relist } from './edits/relist.ts'
 import { open } from './lifecycle.ts'
 import { notify } from './publish.ts'
+import { followChange } from './sales/closing-groups.ts'
 import { addLot } from './sales/lots.ts'
 import { findClose, makeRoom, saleOfLotId, withSaleDefaults } from './sales/schedule.ts'
 import { Terms } from './stored-terms.ts'
@@ -57,6 +58,8 @@ export function addAuction(
   makeRoom(context, auction)
   audit()
   if (fresh.status === 'open') open(context, auction)
+  // A lot that opens later has no event for the end of the entry to find.
+  else followChange(context, auction, 'operator')
   notify(context, 'NEW_AUCTION', auction)
   return auction
 }

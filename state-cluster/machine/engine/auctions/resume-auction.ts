@@ -16,6 +16,7 @@ import { resume } from './lifecycle.ts'
 import { manage } from './managed.ts'
 import { managingRequest } from './requests.ts'
 import { placeAbsenteeBids } from './sales/opening-bids.ts'
+import { extendsAlone, findTurn, setTurn } from './sales/turns.ts'
 
 /** Starts the clock again, with the time that was left at the pause. */
 export const resumeAuctionCommand = declareCommand('resume_auction', 70, { ...managed, ...conditions }).as({
@@ -27,7 +28,10 @@ export const resumeAuctionCommand = declareCommand('resume_auction', 70, { ...ma
       if (pausedAtMs === undefined) return refuseByTime('not_paused', auction)
       const closesAtMs = auction.closesAtMs + (context.atMs - pausedAtMs)
       if (closesAtMs > context.state.limits.closesAtMsMax) return refuse('limit_exceeded')
+
+      const turnMs = findTurn(auction)
       resume(context, auction)
+      if (extendsAlone(context.state, auction)) setTurn(context.state, auction, turnMs)
       if (context.state.incidents.defersBidsOf(auction.id, pausedAtMs)) placeAbsenteeBids(context, auction)
       return undefined
     })

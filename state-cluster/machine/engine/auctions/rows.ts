@@ -58,6 +58,7 @@ export const auctionRow = record('auction', {
   isRevealing: added(mark),
   recoveredMs: added(count),
   waitedMs: added(count),
+  overtimeMs: added(count),
 })
 
 /** key: auction id/alias */
@@ -99,6 +100,7 @@ export function auctionOf(terms: Terms, owner: Owner, row: ValueOf<typeof auctio
   auction.softExtensions = row.softExtensions
   auction.recoveredMs = row.recoveredMs
   auction.waitedMs = row.waitedMs
+  auction.overtimeMs = row.overtimeMs
   auction.bidCount = row.bidCount
   auction.price = row.price
   auction.hammerPrice = row.hammerPrice

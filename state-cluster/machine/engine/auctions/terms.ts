@@ -50,6 +50,8 @@ export function termsFault(terms: AuctionTerms, within: Limits = limits): string
     return 'reserveVisibility must be left out if there is no reserve, or if there is a buyNow, which would reveal the reserve'
   if (terms.isLive && terms.format !== 'english')
     return 'format must stay english in a lot that the auctioneer calls'
+  if (terms.closingGroup !== undefined && terms.format !== 'english')
+    return 'closingGroup must be left out, unless the format is english'
   const { fee, related = [] } = terms.lotTerms ?? {}
   if (related.length > within.relatedMax) return `related must be at most ${within.relatedMax} accounts`
   if (fee !== undefined && !isAmount(fee)) return 'lotFee must be an integer from 0 to 2^53-1 (minor units)'

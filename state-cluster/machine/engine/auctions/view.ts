@@ -83,6 +83,7 @@ export const viewShape = {
   /** The prices of all its purchases, if it has several or sold several units. Only for the sale's total. */
   hammerTotal: added(count),
   extendedByOutage: added(mark),
+  closingGroup: added(text()),
 }
 export const auctionViewCodec = message('auction', viewShape)
 export type AuctionView = ValueOf<typeof auctionViewCodec>

@@ -65,6 +65,7 @@ function viewOfBidding(state: DomainState, auction: Auction): AuctionView {
     ...(terms.section !== undefined && { section: terms.section }),
     ...(terms.isLive && { live: true }),
     ...(terms.chargeClass !== undefined && { chargeClass: terms.chargeClass }),
+    ...(terms.closingGroup !== undefined && { closingGroup: terms.closingGroup }),
     ...(auction.lot?.named?.onPaper && { onPaper: true }),
     ...(revision && { version: revision.version, corrections: revision.corrections }),
     ...(revision?.relistedSeq !== undefined && { relistedSeq: revision.relistedSeq }),

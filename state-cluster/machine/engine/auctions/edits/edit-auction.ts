@@ -31,6 +31,7 @@ import { editPrivate, refusePrivate } from '../sales/drafts/private-fields.ts'
 import { tellSale } from '../sales/follow-lot.ts'
 import { placeAbsenteeBids } from '../sales/opening-bids.ts'
 import { makeRoom } from '../sales/schedule.ts'
+import { findTurn, setTurn } from '../sales/turns.ts'
 import { Terms } from '../stored-terms.ts'
 import { keepFirstVersion, recordEdit } from '../versions.ts'
 import { viewOf } from '../views.ts'
@@ -55,15 +56,17 @@ export const editAuctionCommand = declareCommand('edit_auction', 224, {
   makesRoom: added(mark),
 }).as({
   feature: ({ lot, patch }) =>
-    patch.chargeClass !== undefined
-      ? 'customer_accounts'
-      : patch.section !== undefined
-        ? 'whole_gala'
-        : hasLotPrefix(lot)
-          ? 'working_lists'
-          : patch.isLive === undefined
-            ? 'catalogue'
-            : 'sale_day',
+    patch.closingGroup !== undefined
+      ? 'timed_sales'
+      : patch.chargeClass !== undefined
+        ? 'customer_accounts'
+        : patch.section !== undefined
+          ? 'whole_gala'
+          : hasLotPrefix(lot)
+            ? 'working_lists'
+            : patch.isLive === undefined
+              ? 'catalogue'
+              : 'sale_day',
   // An unknown format may come from a newer release.
   isComputable: ({ patch: { format } }) => format === undefined || formatOf(format) !== undefined,
   request: {
@@ -143,8 +146,14 @@ export function applyEdit(
     auction,
     Terms.of(state.interned, auction.id, plan.terms, { ordinal, sellerId, revision }),
   )
+
+  const turnMs = findTurn(auction)
   retime(context, auction, plan)
-  if (plan.terms.durationMs !== oldDurationMs || plan.terms.section !== oldSection) makeRoom(context, auction)
+  if (plan.terms.durationMs !== oldDurationMs || plan.terms.section !== oldSection) {
+    setTurn(state, auction, auction.closesAtMs)
+    makeRoom(context, auction)
+  } else if (plan.fields.includes('closingGroup')) setTurn(state, auction, turnMs)
+
   reprice(auction, plan)
   publishEdit(context, auction, fields, correction)
   const sale = state.sales.ofLot(auction)

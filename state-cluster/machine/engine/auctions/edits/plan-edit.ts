@@ -17,11 +17,12 @@ import { type AuctionTerms, bySchedule } from '../commands.ts'
 import { revealForMsOf } from '../commitments/terms.ts'
 import { formatOf } from '../formats/registry.ts'
 import { isPastClose } from '../lifecycle.ts'
+import { refuseFullGroup } from '../sales/closing-groups.ts'
 import type { SaleTerms } from '../sales/commands.ts'
 import { fitPatch } from '../sales/live/fit-patch.ts'
 import { incrementsOfSale, isCalled } from '../sales/live/terms.ts'
 import { lotFault } from '../sales/lots.ts'
-import { findClose, followsSchedule, placeFault } from '../sales/schedule.ts'
+import { findClose, findCloseOnLeaving, followsSchedule, placeFault } from '../sales/schedule.ts'
 import { completeMove } from '../sales/sections/move-lot.ts'
 import { termsOfSection, unknownSectionFault } from '../sales/sections/terms.ts'
 import { termsFault } from '../terms.ts'
@@ -54,7 +55,7 @@ export interface EditPlan {
 }
 
 /** The fields that may be corrected after a bid, beside the reserve. */
-const descriptive: readonly string[] = ['title', 'item', 'tags', 'chargeClass']
+const descriptive: readonly string[] = ['title', 'item', 'tags', 'chargeClass', 'closingGroup']
 
 const refuseField = (code: RejectionCode, field: string): Rejected => ({ ok: false, code, field })
 
@@ -122,6 +123,11 @@ export function planEdit(
     return refuseField('terms_invalid', patched.lotTerms.fee === undefined ? 'related' : 'lotFee')
   if (sale === undefined && typeof patch.chargeClass === 'string')
     return refuseField('terms_invalid', 'chargeClass')
+  if (sale === undefined && typeof patch.closingGroup === 'string')
+    return refuseField('terms_invalid', 'closingGroup')
+  const full = refuseFullGroup(state, auction.id, patched)
+  if (full !== undefined) return full
+
   const terms = { ...patched, opensAtMs }
   const fields = changedFields(before, terms)
   if (closesAtMs !== undefined && closesAtMs < auction.closesAtMs) fields.push('durationMs')
@@ -200,10 +206,12 @@ function findCloseAfterMove(state: DomainState, lot: Auction, terms: AuctionTerm
 function planClose(state: DomainState, auction: Auction, plan: EditPlan, atMs: number): number {
   const { fields, opensAtMs, terms } = plan
   if (terms.isLive) return auction.terms.isLive ? auction.closesAtMs : noDeadlineMs
-  if (terms.durationMs === bySchedule)
-    return followsSchedule(auction) && plan.closesAtMs > opensAtMs && !fields.includes('section')
-      ? plan.closesAtMs
-      : findClose(state, auction.id, terms, Math.max(opensAtMs, atMs))
+  if (terms.durationMs === bySchedule) {
+    const fromMs = Math.max(opensAtMs, atMs)
+    const keepsPlace = followsSchedule(auction) && plan.closesAtMs > opensAtMs && !fields.includes('section')
+    if (!keepsPlace) return findClose(state, auction.id, terms, fromMs)
+    return fields.includes('closingGroup') ? findCloseOnLeaving(auction, fromMs) : plan.closesAtMs
+  }
   if (fields.includes('opensAt') || auction.terms.durationMs === bySchedule)
     return opensAtMs + terms.durationMs
   // A new duration keeps the extensions and pauses so far.

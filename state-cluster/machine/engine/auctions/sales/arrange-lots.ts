@@ -11,6 +11,7 @@
  * Invariant: a lot with a public bid never closes earlier, and no step depends on a hidden bid.
  * Source: docs/internals/spec.md SCHEDULE3 to SCHEDULE5.
  */
+
 import { lotIdOf, numberAtPlace } from '../../../../../protocol/sales/lots.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import { mergeAfter } from '../../../core/ordered-set.ts'
@@ -21,9 +22,11 @@ import type { TermsPatch } from '../edits/patch.ts'
 import { isLocked, planEdit } from '../edits/plan-edit.ts'
 import { extend, isPastClose } from '../lifecycle.ts'
 import type { Arrangement, Work } from './arrangement.ts'
+import { alignSaleGroups } from './closing-groups.ts'
 import type { Sale } from './sales.ts'
 import { closeAfter, findSlotBefore, followsSchedule, quietMs, slotOf } from './schedule.ts'
 import { noSection, termsOfSection } from './sections/terms.ts'
+import { findTurn, setTurn } from './turns.ts'
 
 /** Rescheduling is never postponed if a lot may close this soon. The largest sale takes ten heartbeats, one per second. */
 const urgentMs = 15_000
@@ -46,6 +49,7 @@ export function arrangeLots(context: ApplyContext): void {
       allowance: Math.max(0, allowance - places.length),
       ...(sale.lots.firstAfter(after) !== undefined && { work: { ...work, after, previousMs } }),
     })
+    alignSaleGroups(context, sale)
     left -= places.length
     if (left === 0) return
   }
@@ -78,6 +82,7 @@ function moveLot(context: ApplyContext, sale: Sale, work: Work, lot: Auction, wa
   const mayAdvance = work.mayAdvance ?? work.advancing?.includes(lot.terms.section ?? noSection)
   const advances = mayAdvance === true && !isLocked(lot) && atMs < wantedMs && wantedMs < lot.closesAtMs
   const closesAtMs = advances ? wantedMs : Math.max(wantedMs, lot.closesAtMs)
+  const oldTurnMs = findTurn(lot)
   const patch = buildPatch(sale, work, lot)
   if (advances || Object.keys(patch).length > 0) {
     const plan = planEdit(state, lot, { patch, closesAtMs }, atMs)
@@ -88,6 +93,10 @@ function moveLot(context: ApplyContext, sale: Sale, work: Work, lot: Auction, wa
     }
   }
   if (closesAtMs > lot.closesAtMs) extend(context, lot, closesAtMs, 'operator')
+
+  // A later turn uses up the lot's overtime before it moves its close.
+  const hasAdvanced = advances && lot.closesAtMs === wantedMs
+  setTurn(state, lot, hasAdvanced ? wantedMs : Math.max(wantedMs, oldTurnMs))
 }
 
 /** The terms that the lot takes from its sale and that have changed there. A soft close of the lot's own is kept. */

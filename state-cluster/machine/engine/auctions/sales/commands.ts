@@ -83,9 +83,7 @@ export const saleTermsShape = {
   limit: optional(number),
   /** The subjects who may manage the lots, in addition to the seller and operators. */
   auctioneers: list(id<SubjectId>()),
-  /**
-   * If set, a soft close also delays the later lots, so that the next one closes at least this much later.
-   */
+  /** The time between two lots. Without `extendsAlone`, a soft close delays the later lots to keep it. */
   closesEveryMs: added(number),
   deposit: added(depositTerms),
   description: added(text()),
@@ -115,6 +113,8 @@ export const saleTermsShape = {
   sections: added(list(section)),
   /** Makes the donors' names public. No rule depends on it. */
   showsDonors: added(flag),
+  /** A late bid extends only its own lot and that lot's closing group (turns.ts). */
+  extendsAlone: added(flag),
 }
 export const saleTerms = record('terms of a sale', saleTermsShape)
 export type SaleTerms = ValueOf<typeof saleTerms>

@@ -5,11 +5,13 @@
  * Source: docs/internals/spec.md SALE1 to SALE6, PADDLE1 to PADDLE9, CLERK1 to CLERK10, CHARGE1 to CHARGE3.
  */
 
+import { keepOrderAfterFailure } from './keep-order.ts'
 import type { ByType } from '../../../core/command.ts'
 import type { Domain } from '../../../core/domain.ts'
 import { arrangeLots } from './arrange-lots.ts'
 import { auctioneerCommands } from './auctioneer.ts'
 import { blockBidderCommand } from './block-bidder.ts'
+import { alignChangedGroups } from './closing-groups.ts'
 import { paddleGiven, saleChanged } from './commands.ts'
 import { createSaleCommand } from './create-sale.ts'
 import { depositEvents, lotEvents, paddleEvents, saleEvents, undoneEvents } from './events.ts'
@@ -97,6 +99,8 @@ export const sales: Domain = {
   loader: (state) => new SaleLoader(state),
   endEntry(context) {
     arrangeLots(context)
+    alignChangedGroups(context)
+    keepOrderAfterFailure(context)
     pauseOpenedLots(context)
   },
   violations: violationsOfSales,

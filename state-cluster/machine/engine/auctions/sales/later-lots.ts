@@ -34,7 +34,8 @@ export function laterLots(
       return lot === undefined || lot.hasEnded || lot.terms.isLive || closeOf(lot) <= atMs ? [] : [lot]
     })
   const next = laterOf(nearLots)[0] ?? laterOf(state.limits.movedLotsMax)[0]
-  const lackMs = next === undefined ? 0 : auction.closesAtMs + stepMs - closeOf(next)
+  const lackMs =
+    next === undefined ? 0 : auction.closesAtMs + stepMs - (closeOf(next) - (next.overtimeMs ?? 0))
   if (lackMs <= 0) return []
   const byMs = Math.ceil(lackMs / stepMs) * stepMs
   return laterOf(state.limits.movedLotsMax)

@@ -53,7 +53,9 @@ export function refuseLot(
 ): Rejected | undefined {
   const lot = lotOfId(auctionId)
   if (lot === undefined)
-    return (terms.lotTerms ?? terms.chargeClass) === undefined ? undefined : refuse('terms_invalid')
+    return (terms.lotTerms ?? terms.chargeClass ?? terms.closingGroup) === undefined
+      ? undefined
+      : refuse('terms_invalid')
   const sale = sales.get(lot.saleId)
   // Until the feature `sales` is on, an ordinary auction may have an id that looks like a lot id.
   if (sale === undefined) return group.has('sales') ? refuse('sale_not_found') : undefined

@@ -30,6 +30,7 @@ import { findRestoredLead, restoreBidding } from './live/named-buyer.ts'
 import { placeAbsenteeBids } from './opening-bids.ts'
 import type { Sale } from './sales.ts'
 import { closeAfterRestart, makeRoom } from './schedule.ts'
+import { extendsAlone, findTurn, setTurn } from './turns.ts'
 
 /** Undoes the end of a lot. */
 export const reopenLotCommand = declareCommand('reopen_lot', 121, { ...managed, ...conditions }).as({
@@ -96,7 +97,9 @@ function takeBackEnd(
   auction.winner = undefined
   // The lot may have been withdrawn before it opened.
   if (state.group.has('corrections')) auction.opensAtMs = Math.min(auction.opensAtMs, atMs)
+  const turnMs = findTurn(auction)
   auction.closesAtMs = closesAtMs ?? closeAfterRestart(context, auction)
+  if (extendsAlone(state, auction)) setTurn(state, auction, turnMs)
   makeRoom(context, auction)
   auction.lot = { ...lot, retractions: (lot?.retractions ?? 0) + 1 }
   state.auctions.reopen(auction)

@@ -7,6 +7,7 @@
  *
  * Source: docs/internals/spec.md SCHEDULE1 to SCHEDULE6.
  */
+
 import { lotIdOf, lotOfId, numberAtPlace, placeOfLot } from '../../../../../protocol/sales/lots.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import { isWithin, type Limits } from '../../../core/limits.ts'
@@ -24,6 +25,7 @@ import {
   termsOfSection,
   unknownSectionFault,
 } from './sections/terms.ts'
+import { findTurn, setTurn } from './turns.ts'
 
 /** The least time for bids on a lot whose place in the schedule has passed. */
 const graceMs = 60_000
@@ -97,7 +99,7 @@ export function closeAfter({ closesAtMs = 0, closesEveryMs }: SaleTerms, previou
 /** The time that later lots must keep their distance from; 0 if the lot has no place in the schedule. */
 export function slotOf(lot: Auction | undefined): number {
   if (lot === undefined || !followsSchedule(lot) || lot.status === 'cancelled') return 0
-  return lot.hasEnded ? Math.min(lot.closesAtMs, lot.endedAtMs) : lot.closesAtMs
+  return lot.hasEnded ? Math.min(findTurn(lot), lot.endedAtMs) : findTurn(lot)
 }
 
 const placeOf = (id: string): string => placeOfLot(lotOfId(id)?.number ?? '')
@@ -166,6 +168,11 @@ export function keepPlace(
   return Math.max(lot.closesAtMs, atMs + Math.min(leftMs, sale === undefined ? graceMs : graceOf(sale)))
 }
 
+/** When a lot without bids closes after it has left its closing group: at its own turn, if that leaves time for bids. */
+export function findCloseOnLeaving(lot: Auction, atMs: number): number {
+  return findTurn(lot) >= atMs + graceMs ? findTurn(lot) : lot.closesAtMs
+}
+
 /** When an auction closes that starts over: after its whole duration, or at its place in the schedule. */
 export function closeAfterRestart(context: ApplyContext, auction: Auction): number {
   if (auction.terms.isLive) return auction.closesAtMs
@@ -184,6 +191,7 @@ export function leaveSchedule({ state }: ApplyContext, lot: Auction): void {
     lot,
     Terms.of(state.interned, lot.id, terms, { ordinal, sellerId, ...(revision && { revision }) }),
   )
+  setTurn(state, lot, lot.closesAtMs)
 }
 
 /** Notes that this lot has a new close, so that the lots of the schedule from here on must be checked. */
@@ -194,9 +202,9 @@ export function makeRoom(context: ApplyContext, lot: Auction): void {
   const place = placeOf(lot.id)
   const previousMs = findSlotBefore(context.state, sale, place, lot.terms.section)
   const isLast = sale.lots.firstAfter(place) === undefined
-  if (isLast && previousMs !== undefined && lot.closesAtMs >= closeAfter(terms, previousMs)) return
+  if (isLast && previousMs !== undefined && findTurn(lot) >= closeAfter(terms, previousMs)) return
   const after = previousMs === undefined ? '' : (sale.lots.lastBefore(place) ?? '')
-  noteChange(context, sale, { after, previousMs: previousMs ?? 0, dueMs: lot.closesAtMs })
+  noteChange(context, sale, { after, previousMs: previousMs ?? 0, dueMs: findTurn(lot) })
 }
 
 /** Whether the change of this field, by its name in the protocol, can only make the lots of a schedule close later. */

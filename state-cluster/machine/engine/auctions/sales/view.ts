@@ -30,6 +30,7 @@ import { evening } from './evening.ts'
 import { type Disclosure, disclosureOf } from './joining.ts'
 import type { Sales } from './sale-store.ts'
 import { acceptance, type Paddle, type Sale, saleStage } from './sales.ts'
+import { findTurn } from './turns.ts'
 
 export const saleViewCodec = message('sale', {
   id: id<SaleId>(),
@@ -68,7 +69,7 @@ function findMovedClose({ auctions }: DomainState, sale: Sale): number | undefin
   for (const lotId of iterateFirstLots(sale)) {
     const lot = auctions.inMemory(lotId)
     if (lot === undefined || lot.status === 'cancelled' || lot.closesAtMs < closesAtMs) continue
-    if (lot.recoveredMs !== undefined) return lot.closesAtMs
+    if (lot.recoveredMs !== undefined) return findTurn(lot)
     // Where all lots close together, one that was sold early says nothing about the others.
     if (!lot.hasEnded || closesEveryMs !== undefined) return undefined
   }

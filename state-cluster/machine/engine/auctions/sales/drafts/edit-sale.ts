@@ -96,6 +96,7 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
   move: added(dateMove),
 }).as({
   feature: ({ move, patch }) => {
+    if (patch.extendsAlone !== undefined) return 'timed_sales'
     if (move !== undefined) return 'moved_dates'
     if (patch.charges?.taxesFee !== undefined) return 'traced_money'
     if (hasTaxRules(patch.charges)) return 'customer_accounts'

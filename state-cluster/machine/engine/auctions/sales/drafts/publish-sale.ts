@@ -20,6 +20,7 @@ import { type AuctionTerms, bySchedule } from '../../commands.ts'
 import { addAuction, hasCapacity } from '../../new-auction.ts'
 import { termsFault } from '../../terms.ts'
 import { recordConditions } from '../../versions.ts'
+import { alignSaleGroups, refuseLargeGroups } from '../closing-groups.ts'
 import { isCalled } from '../live/terms.ts'
 import type { Draft } from '../lot-row.ts'
 import { publishSaleAct } from '../sale-acts.ts'
@@ -99,7 +100,8 @@ function refusePublication(context: ApplyContext, sale: Sale): Rejected | undefi
   if (mistimed !== undefined)
     return { ok: false, code: 'terms_invalid', field: lotOfId(mistimed)?.number ?? '' }
   const tags = new Set(drafts.flatMap(([, terms]) => terms.tags))
-  return hasCapacity(state, drafts.length, [...tags]) ? undefined : refuse('limit_exceeded')
+  if (!hasCapacity(state, drafts.length, [...tags])) return refuse('limit_exceeded')
+  return refuseLargeGroups(drafts.map(([, terms]) => terms))
 }
 
 /** Publishes the next lots of a sale that is being published. */
@@ -156,6 +158,7 @@ function publishStep(context: ApplyContext, sale: Sale, serverId: ServerId): boo
   }
   if (drafts.size > 0) return true
   sales.setStage(sale, undefined)
+  alignSaleGroups(context, sale)
   context.publish({ type: 'sale_edited', saleId, atMs, version, conditionsVersion, fields: ['draft'] })
   return true
 }

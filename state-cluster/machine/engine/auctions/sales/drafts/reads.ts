@@ -72,24 +72,36 @@ function buildPreview(state: DomainState, auctionId: AuctionId) {
   return { auction, terms, version: draft.version }
 }
 
-/** Returns a function that previews lots of this sale. Call it in catalogue order: it walks the schedule only once. */
-function startPreviews(sale: Sale): (state: DomainState, auctionId: AuctionId) => AuctionView | undefined {
-  const ids = sale.firstDrafts(sale.drafts.size)
-  let next = 0
+/** When each lot of a draft's schedule would close: at its turn, or at the last turn of its closing group. */
+function planCloses({ sales }: DomainState, sale: Sale): Map<AuctionId, number> {
   const slots = new Map<string | undefined, number>()
+  const groups = new Map<string | undefined, number>()
+  const lots = sale.firstDrafts(sale.drafts.size).flatMap((id) => {
+    const terms = sales.draftOf(id)?.terms
+    if (terms?.durationMs !== bySchedule) return []
+
+    const { closingGroup } = terms
+    const section = findSection(sale.terms, terms.section)?.id
+    const turnMs = closeAfter(termsOfSection(sale.terms, section), slots.get(section) ?? 0)
+    slots.set(section, turnMs)
+    if (closingGroup !== undefined) groups.set(closingGroup, Math.max(turnMs, groups.get(closingGroup) ?? 0))
+    return [{ id, closingGroup, turnMs }]
+  })
+  return new Map(lots.map(({ closingGroup, id, turnMs }) => [id, groups.get(closingGroup) ?? turnMs]))
+}
+
+/** Returns a function that previews lots of this sale. It walks the schedule only once. */
+function startPreviews(sale: Sale): (state: DomainState, auctionId: AuctionId) => AuctionView | undefined {
+  let closes: Map<AuctionId, number> | undefined
   return (state, auctionId) => {
     const preview = buildPreview(state, auctionId)
     if (preview === undefined) return undefined
+
     const { auction, version } = preview
-    for (let id: AuctionId | undefined; id !== auctionId && next < ids.length; next++) {
-      id = ids[next] as AuctionId
-      const terms = state.sales.draftOf(id)?.terms
-      const section = findSection(sale.terms, terms?.section)?.id
-      if (terms?.durationMs === bySchedule)
-        slots.set(section, closeAfter(termsOfSection(sale.terms, section), slots.get(section) ?? 0))
+    if (followsSchedule(auction) && sale.stage === 'draft') {
+      closes ??= planCloses(state, sale)
+      auction.closesAtMs = closes.get(auctionId) || auction.closesAtMs
     }
-    const slotMs = slots.get(auction.terms.section) ?? 0
-    if (followsSchedule(auction) && slotMs > 0 && sale.stage === 'draft') auction.closesAtMs = slotMs
     return { ...viewOf(state, auction), version }
   }
 }

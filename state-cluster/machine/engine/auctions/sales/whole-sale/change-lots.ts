@@ -20,6 +20,7 @@ import type { Sale } from '../sales.ts'
 import { followsSchedule, makeRoom } from '../schedule.ts'
 import { postponeSections } from '../sections/edit-sections.ts'
 import { findSection, noSection } from '../sections/terms.ts'
+import { findTurn, setTurn } from '../turns.ts'
 import { moveLotDate } from './move-date.ts'
 import { tellOfNewTimes } from './new-times.ts'
 import type { SaleTask } from './task.ts'
@@ -74,13 +75,23 @@ const changes: Readonly<Record<Action, Change>> = {
 
   reopen(context, lot, { sender, sinceMs, spanMs, startedMs }) {
     const closesAtMs = Math.max(lot.closesAtMs, startedMs + spanMs)
+    const turnMs = Math.max(findTurn(lot), startedMs + spanMs)
     if (!lot.hasEnded) {
-      if (postponeLot(context, lot, closesAtMs)?.ok) makeRoom(context, lot)
+      const isMoved = postponeLot(context, lot, closesAtMs)?.ok || lot.overtimeMs !== undefined
+      setTurn(context.state, lot, turnMs)
+      if (isMoved) makeRoom(context, lot)
       return undefined
     }
     if (lot.status === 'cancelled' || lot.terms.isLive || lot.endedAtMs < sinceMs) return undefined
     if (context.state.office.isSoldOutright(context.state, lot)) return refuse('bid_binding')
-    return reopenLot(context, { type: 'reopen_lot', ...sender, auctionId: lot.id }, closesAtMs)
+
+    const reply = reopenLot(context, { type: 'reopen_lot', ...sender, auctionId: lot.id }, closesAtMs)
+    if (reply.ok && lot.overtimeMs !== undefined) {
+      // The lots of a reopened sale close one after another again.
+      setTurn(context.state, lot, turnMs)
+      makeRoom(context, lot)
+    }
+    return reply
   },
 }
 

@@ -10,6 +10,7 @@ import type { SaleId } from '../../../../../../protocol/ids.ts'
 import { declareCommand } from '../../../../core/command.ts'
 import type { ApplyContext, DomainState, Job, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
+import { alignSaleGroups } from '../closing-groups.ts'
 import type { Sale } from '../sales.ts'
 import { changeSomeLots } from './change-lots.ts'
 import type { SaleTask } from './task.ts'
@@ -67,6 +68,7 @@ function takeStep(context: ApplyContext, sale: Sale): Reply {
   if (sale.task?.isDone === false) {
     const step = sale.task.action === 'reprice' ? context.state.office.repriceSome : changeSomeLots
     context.state.sales.setTask(sale, step(context, sale, sale.task))
+    alignSaleGroups(context, sale)
   }
   const { changed, skipped, skippedCount } = sale.task ?? noProgress
   return { ok: true, type: 'sale_progress', isDone: !sale.isBusy, changed, skippedCount, skipped }
