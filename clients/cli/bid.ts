@@ -1,5 +1,5 @@
 /**
- * `martillo bid`, `buy-now`, `withdraw-bid` and `reveal-bid`. Each sends one request, and retries it after a
+ * `martillo bid`, `buy-now`, `withdraw-bid`, `lower-maximum` and `reveal-bid`. Each sends one request, and retries it after a
  * lost connection. The exit code is 0 if the server accepted it, 1 if it refused it, and 3 if the outcome is
  * unknown.
  */
@@ -11,6 +11,7 @@ import { factsOfFormat, isShortOfAskingBid, showsRanks } from '../../protocol/au
 import type { AuctionId } from '../../protocol/ids.ts'
 import { rejections } from '../../protocol/rejection-codes.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
+import { callRoute } from '../core/api/call.ts'
 import {
   amountText,
   type BidOutcome,
@@ -229,6 +230,21 @@ function registerOtherVerbs(program: Command, io: Io): void {
 
   withBidder(
     program
+      .command('lower-maximum')
+      .description('lower your maximum on a lot that you lead, once, if the sale allows it')
+      .argument('<id>', 'id of the lot')
+      .argument('<amount>', 'the new maximum: at least the current price'),
+  )
+    .addHelpText('after', '\nExample:\n  $ martillo lower-maximum ID 250')
+    .action(async (id: string, amount: string, options: BidderOptions) => {
+      await asBidder(options, io, readAuctionId(id), ({ currency }) => {
+        const body = { amount: readAmount(amount, currency) }
+        return ({ http }) => callRoute(http, 'POST /auctions/:id/lower-maximum', { id, body })
+      })
+    })
+
+  withBidder(
+    program
       .command('withdraw-bid')
       .description(
         'withdraw a sealed or absentee bid or, after a correction of the lot, the unused part of your maximum',
@@ -246,6 +262,9 @@ function registerOtherVerbs(program: Command, io: Io): void {
     })
 }
 
+/** A response over HTTP has no frame id. */
+type Outcome = BidOutcome | Omit<Extract<BidOutcome, { type: 'bid_accepted' }>, 'replyTo'>
+
 /**
  * Opens a session as the bidder that the options select, sends one bid, and prints the outcome. `prepare`
  * runs first, so it can reject bad input before a bidder is registered or connected.
@@ -254,7 +273,7 @@ async function asBidder(
   options: BidderOptions,
   io: Io,
   auctionId: AuctionView['id'],
-  prepare: (view: AuctionView) => (bidder: Bidder) => Promise<BidOutcome>,
+  prepare: (view: AuctionView) => (bidder: Bidder) => Promise<Outcome>,
 ): Promise<void> {
   const target = new Target(options, io)
   const view = await target.http(undefined, { isUrgent: true }).auction(auctionId)
@@ -285,7 +304,7 @@ async function openAsBidder(target: Target, name: string | undefined): Promise<B
   return { session, http: target.http(token, { session }) }
 }
 
-function printOutcome(target: Target, view: AuctionView, outcome: BidOutcome, io: Io): void {
+function printOutcome(target: Target, view: AuctionView, outcome: Outcome, io: Io): void {
   if (target.isJson) printJson(io, outcome)
   const money = (amount: number): string => formatAmount(amount, view.currency)
   if (outcome.type === 'bid_accepted') {

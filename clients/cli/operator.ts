@@ -37,6 +37,7 @@ interface ConfigureOptions extends TargetOptions {
   readonly address?: string
   readonly taxId?: string
   readonly contactEmail?: string
+  readonly publicContact?: string
   readonly paymentInstructions?: string
   readonly organisationKind?: string
   readonly paperSize?: string
@@ -136,6 +137,7 @@ function registerConfigure(verb: Command, io: Io): void {
       .option('--address <text>', 'postal address on invoices; "" removes it')
       .option('--tax-id <text>', 'tax or charity number on invoices; "" removes it')
       .option('--contact-email <address>', 'e-mail address on invoices; "" removes it')
+      .option('--public-contact <text>', 'contact details on every public page; "" removes them')
       .option('--payment-instructions <text>', 'how to pay an invoice, e.g. bank details; "" removes it')
       .option(
         '--require-contact <fields>',
@@ -187,7 +189,7 @@ async function configure(target: Target, options: ConfigureOptions, io: Io): Pro
     ...(organisation === undefined ? {} : { organisationName: organisation }),
     ...(timeZone === undefined ? {} : { timeZone }),
     ...Object.fromEntries(
-      [...issuerFields, ...siteFields, ...stationeryFields].flatMap((field) =>
+      [...issuerFields, ...siteFields, ...stationeryFields, 'publicContact' as const].flatMap((field) =>
         field in options ? [[field, options[field]]] : [],
       ),
     ),
@@ -260,6 +262,7 @@ function settingFacts(settings: HouseSettings) {
     ['address', settings.address],
     ['tax id', settings.taxId],
     ['contact e-mail', settings.contactEmail],
+    ['public contact', settings.publicContact],
     ['how to pay', settings.paymentInstructions],
     ...[...siteFields, ...stationeryFields].map((field) => [field, settings[field]] as const),
   ] as const

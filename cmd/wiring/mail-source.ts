@@ -1,6 +1,7 @@
 /** Lets the notifier's e-mail channel read people, lots and sales from the replicated state. */
 import { iteratePages } from '../../lib/runtime/read-pages.ts'
-import type { GroupId } from '../../protocol/ids.ts'
+import type { AuctionId, GroupId } from '../../protocol/ids.ts'
+import { lotOfId } from '../../protocol/sales/lots.ts'
 import type { PicturePlaces } from '../../server/index.ts'
 import type { MailSource } from '../../services/notifier/index.ts'
 import { type Cluster, featureNameOf, reads } from '../../state-cluster/index.ts'
@@ -56,6 +57,12 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
       for (const auctionId of (await cluster.read(reads.watchList, { buyerId })) ?? [])
         lots.push(await cluster.read(reads.auction, { auctionId }))
       return lots.filter((lot) => lot !== undefined)
+    },
+    async isSummarised({ about, atMs, recipient: buyerId }) {
+      const auctionId = about as AuctionId
+      const bookId = lotOfId(auctionId)?.saleId
+      if (bookId === undefined || !(await isOn('timed_sales'))) return false
+      return await cluster.read(reads.isWinSummarised, { bookId, auctionId, buyerId, atMs })
     },
     // A separate notifier loads the server's code only when it first needs it.
     writeBillingMail: async (notice, parts) =>

@@ -44,6 +44,10 @@ export const standing = z.strictObject({
   rankAt: instantMs
     .exactOptional()
     .describe('When the rank was computed. A later rank replaces an earlier one'),
+  hasLowered: z
+    .literal(true)
+    .exactOptional()
+    .describe('The bidder has lowered a maximum on this lot, and cannot again. Not in the response to a bid'),
   corrected: z
     .strictObject({
       version: count

@@ -252,6 +252,8 @@ export const httpBodies = {
   buyNow: z.object(seenVersions),
   /** POST /auctions/:id/withdraw-bid */
   withdrawBid: z.object({ amount: amount.exactOptional() }),
+  /** POST /auctions/:id/lower-maximum */
+  lowerMaximum: z.object({ amount: amount.describe('The new maximum: at least the current price') }),
   /** POST /auctions/:id/commit-bid */
   commitBid: z.object({ commitment, ...seenVersions }),
   /** POST /auctions/:id/reveal-bid */

@@ -50,6 +50,7 @@ export const signInMethods = z.strictObject({
     name: z.string().exactOptional(),
     timeZone: z.string(),
     kind: z.enum(['charity', 'saleroom']).exactOptional(),
+    contact: z.string().exactOptional().describe('The contact details that the organisation publishes'),
     logo: z.string().exactOptional().describe('Address of the logo'),
     colour: z.string().exactOptional().describe('As `#rrggbb`'),
     currency: z.string().exactOptional().describe('Default currency of new sales'),

@@ -2,6 +2,8 @@
 import { z } from 'zod'
 import { lineOf, notificationId, type OutboxPosition } from '../auctions/notifications.ts'
 import type { SubjectId } from '../ids.ts'
+import { lotOfId } from '../sales/lots.ts'
+import { saleBreakMs } from '../sales/sale-kinds.ts'
 import { email, language } from '../values/contact-fields.ts'
 import { instantMs, saleId, subjectId } from '../values/fields.ts'
 import { isAlwaysSent, type MailKind, mailKinds } from './mail-kinds.ts'
@@ -126,6 +128,18 @@ export function hasCloseMoved(
   const movedMs = lot.closesAt - told.closesAt
   const softCloseMs = (lot.extensions - told.extensions) * (lot.softClose?.extensionMs ?? 0)
   return movedMs <= -closingToleranceMs || movedMs - softCloseMs >= closingToleranceMs
+}
+
+/** Whether a reminder has covered the day of a timed sale on which this lot closes. */
+export function wasRemindedOfSale(
+  told: readonly { readonly auctionId: string; readonly closesAt: number }[],
+  lot: { readonly id: string; readonly closesAt: number },
+): boolean {
+  const saleId = lotOfId(lot.id)?.saleId
+  return told.some(
+    ({ auctionId, closesAt }) =>
+      lotOfId(auctionId)?.saleId === saleId && Math.abs(lot.closesAt - closesAt) < saleBreakMs,
+  )
 }
 
 /** Lots that a buyer's mail history holds, for each kind of notice. It is enough for a full watch list. */

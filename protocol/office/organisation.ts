@@ -46,6 +46,9 @@ export const organisationChanges = {
     .exactOptional()
     .describe('Tax or charity number on invoices. An empty string removes it'),
   contactEmail: contactSchemas.email.describe('E-mail address on invoices. An empty string removes it'),
+  publicContact: linesOrNone(500)
+    .exactOptional()
+    .describe('Contact details that every public page shows. An empty string removes them'),
   paymentInstructions: linesOrNone(1_000)
     .exactOptional()
     .describe('How to pay an invoice, such as bank details. An empty string removes it'),
@@ -100,6 +103,7 @@ export const organisationSettings = {
   address: z.string().exactOptional().describe('Postal address on invoices'),
   taxId: z.string().exactOptional().describe('Tax or charity number on invoices'),
   contactEmail: z.string().exactOptional().describe('E-mail address on invoices'),
+  publicContact: z.string().exactOptional().describe('Contact details on public pages'),
   paymentInstructions: z.string().exactOptional().describe('How to pay an invoice'),
   organisationKind: z.enum(['charity', 'saleroom']).exactOptional(),
   paperSize: z

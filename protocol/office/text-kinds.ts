@@ -9,6 +9,7 @@ const textedKinds: ReadonlySet<MailKind> = new Set<MailKind>([
   'SECTION_WON',
   'WIN_UNDONE',
   'WIN_REPRICED',
+  'COLLECTION_CHANGED',
   'BIDS_REMOVED',
   'LOT_WITHDRAWN',
   'LOT_REOPENED',

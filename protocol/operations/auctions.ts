@@ -320,6 +320,17 @@ export const auctionOperations = {
     audit: 'none',
     skipsBarrier: true,
   },
+  lowerMaximum: {
+    ...bid(
+      '/auctions/:id/lower-maximum',
+      'lowerMaximum',
+      "Lowers the leader's maximum, once for each lot, if the sale allows it. A bid raises it again",
+    ),
+    resource: 'none',
+    permission: 'bids.place',
+    link: 'path.id',
+    audit: byCommand({ lower_maximum: 'Lowered their maximum' }, plain),
+  },
   commitBid: {
     ...bid('/auctions/:id/commit-bid', 'commitBid', 'Commits to a sealed bid'),
     resource: 'none',

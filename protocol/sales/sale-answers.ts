@@ -62,6 +62,7 @@ export const saleBody = z.strictObject({
   collection: guestTerms.collection.exactOptional(),
   cardFee: guestTerms.cardFee.exactOptional(),
   showsDonors: z.boolean().exactOptional().describe('GET /auctions/ID/donor names the donors of lots'),
+  allowsLowerMaximum: z.boolean().exactOptional().describe('A leader may lower their maximum once'),
   consignorsMayBid: z.boolean().exactOptional().describe('Consignors may bid on their own lots'),
   timeZone: z.string().exactOptional(),
   opensAt: instantMs.exactOptional(),

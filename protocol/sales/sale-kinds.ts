@@ -22,13 +22,18 @@ interface SaleTraits {
   readonly filters: readonly ('coming' | 'unbid')[]
   /** Bidders come to a venue, where staff check them in. */
   readonly hasVenue: boolean
+  /** A bidder gets one reminder for the sale, and a winner one summary, instead of messages about single lots. */
+  readonly gathersNews: boolean
 }
 
 const saleKinds: Readonly<Record<SaleKind, SaleTraits>> = {
-  timed: { closing: 'in_turn', filters: ['coming', 'unbid'], hasVenue: false },
-  silent: { closing: 'together', filters: ['unbid'], hasVenue: true },
-  live: { closing: 'by_hammer', filters: ['coming'], hasVenue: true },
+  timed: { closing: 'in_turn', filters: ['coming', 'unbid'], hasVenue: false, gathersNews: true },
+  silent: { closing: 'together', filters: ['unbid'], hasVenue: true, gathersNews: false },
+  live: { closing: 'by_hammer', filters: ['coming'], hasVenue: true, gathersNews: false },
 }
+
+/** Closes that are further apart than this belong to different days of a sale, and each day has its own messages. */
+export const saleBreakMs = 6 * 3_600_000
 
 export const findTraits = (sale: { readonly mode?: SaleMode | undefined }): SaleTraits =>
   saleKinds[findSaleKind(sale)]
@@ -42,6 +47,7 @@ const softClose = { windowMs: 120_000, extensionMs: 120_000 }
 /** The terms that the office and the demo give a new sale. The API applies none of them by itself. */
 const saleDefaults: Readonly<Record<SaleKind, SaleDefaults>> = {
   timed: {
+    allowsLowerMaximum: true,
     closesEveryMs: 30_000,
     extendsAlone: true,
     selfPaddlesFrom,

@@ -157,6 +157,9 @@ const optionalTerms = {
   closesAt: timestampMs.describe('When the first lot closes. The others follow in catalogue order'),
   softClose: softClose.describe('The soft close of the lots that name none of their own'),
   requiresCard: yesOrNo.describe('A paddle waits until its bidder has saved a card, or the staff approve it'),
+  allowsLowerMaximum: yesOrNo.describe(
+    'The leader of a lot may lower their maximum once, before its soft close',
+  ),
   consignorsMayBid: yesOrNo.describe(
     'Consignors may bid on their own lots. Bidders are told so. It is fixed after the first bid',
   ),

@@ -336,7 +336,7 @@ const operatorEvents = {
       act: z.string(),
       object: z.string().exactOptional(),
       actor: subjectId.exactOptional(),
-      role: z.enum(['operator', 'seller', 'house', 'auditor', 'bookkeeper']),
+      role: z.enum(['operator', 'seller', 'house', 'auditor', 'bookkeeper', 'bidder']),
       ...actDetails,
       requestId: requestId.exactOptional(),
       reason: z.string().exactOptional(),

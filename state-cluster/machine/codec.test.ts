@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { Packr, Unpackr } from 'msgpackr'
 import { describe, expect, it } from 'vitest'
 import { CodecError } from '../../lib/wire/codec.ts'
-import type { RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
+import type { AuctionId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { apply } from './apply.ts'
 import { decodeCommand, decodeEntry, encodeCommand, encodeEntry, type MachineEntry } from './commands.ts'
 import { InvariantError } from './core/assert.ts'
@@ -98,6 +98,13 @@ function entries(count = 1_500, seed = 1) {
       ...givingCommands(),
       ...guestCommands,
       ...letterCommands,
+      {
+        type: 'lower_maximum',
+        subject: request.subject,
+        requestId: request.requestId,
+        auctionId: 'a1' as AuctionId,
+        amount: 250,
+      },
       ...premiumCommands,
       ...linkCommands,
       ...[...recordOwnRecords(), ...recordPaddleSwap()].flatMap((entry) => decodeEntry(entry).commands),
@@ -337,6 +344,7 @@ describe('entries', () => {
       resume_auction: 70,
       extend_auction: 71,
       withdraw_bid: 72,
+      lower_maximum: 404,
       create_sale: 112,
       edit_auction: 224,
       edit_sale: 192,
@@ -561,6 +569,7 @@ describe('events and replies', () => {
       'sale_made',
       'sale_undone',
       'terms_recorded',
+      'wins_gathered',
       'won',
     ]
     const seen = new Set<string>()

@@ -25,6 +25,7 @@ import { playStaffJobs } from './testing/access.ts'
 import { playCards, playTracedMoney } from './testing/cards.ts'
 import { CatalogueStream } from './testing/catalogue-stream.ts'
 import { recordChargeClasses } from './testing/charge-classes.ts'
+import { playClosingNight } from './testing/closing-night.ts'
 import { consignor, consignorCommands } from './testing/consignors.ts'
 import { playCopies } from './testing/copies.ts'
 import { playTransfers } from './testing/customers.ts'
@@ -758,6 +759,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-catalogue': catalogue,
   'v1-resale': recordResale,
   'v1-charge-classes': recordChargeClasses,
+  'v1-closing-night': () => withFeatures(41, playClosingNight),
   'v1-held-wins': recordHeldWins,
   'v1-own-records': recordOwnRecords,
   'v1-paddle-swap': recordPaddleSwap,

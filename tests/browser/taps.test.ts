@@ -190,6 +190,88 @@ describe.runIf(here)('a tap', () => {
   })
 })
 
+describe.runIf(here)('closing night', () => {
+  async function openSale(lotCount: number, item: object = {}) {
+    const api = apiOf(operator)
+    const ada = await register('Ada')
+    const { id } = await api.createSale({ body: { title: 'Farm sale', allowsLowerMaximum: true } })
+    const lots: AuctionId[] = []
+    for (let lot = 1; lot <= lotCount; lot++) {
+      const body = {
+        lot: `${lot}`,
+        title: `Field gate ${lot}`,
+        openingBid: lot * 1_000,
+        durationMs: hourMs + lot * 20_000,
+        item,
+      }
+      lots.push((await operator.send<{ id: AuctionId }>('POST', `/sales/${id}/lots`, body)).id)
+    }
+    for (const bidder of [ada.http, rival]) await bidder.send('POST', `/sales/${id}/paddle`, {})
+    return { ada, id, lots, page: await openPhone(ada.token) }
+  }
+
+  test('TAP2 My bids lists starred lots among the bids, and follows an extension without misleading a tap', async () => {
+    const { ada, id, lots, page } = await openSale(8)
+    for (const lot of lots.filter((_, at) => at % 2 === 1)) await raise(ada.http, lot)
+    await raise(rival, lots[1] as AuctionId)
+    await page.goto(`${house.url}/#/sale/${id}`)
+    for (const lot of [1, 3, 5, 7]) await findButton(page, `Watch Lot ${lot} · Field gate ${lot}`).tap()
+    await keepScreenshot(page, 'night-stars')
+
+    await page.evaluate(`location.hash = '#/bids'`)
+    const readOrder = () =>
+      page.evaluate(`[...document.querySelectorAll('.my-bids > li')]
+        .sort((a, b) => a.offsetTop - b.offsetTop).map((row) => row.dataset.row.at(-1)).join('')`)
+    await expect.poll(readOrder).toBe('12345678')
+    await expect.poll(() => page.locator('.my-bids .notice-action').count()).toBe(5)
+    await keepScreenshot(page, 'night-list')
+
+    const finger = await aimAt(page, '.my-bids .notice-action', {})
+    await operator.extend(lots[0] as AuctionId, { byMs: 50_000 })
+    await expect.poll(readOrder).toBe('23145678')
+    for (const bid of (await finger.tap()).bids) expect(bid).toEqual(finger.seen)
+
+    await findButton(page, 'Bid $30.00, Lot 3 · Field gate 3').tap()
+    const third = page.locator(`[data-row="${lots[2]}"]`)
+    await waitForText(third, 'You are in the lead')
+    await operator.manage(lots[2] as AuctionId, 'close')
+    await waitForText(third, 'You won')
+  })
+
+  test('LOWER3 a bidder lowers a maximum on a lot with 24 pictures, and staff see that', async () => {
+    const images = Array.from({ length: 24 }, (_, at) => ({
+      url: `/pictures/demo/clock-${(at % 4) + 1}.svg`,
+    }))
+    const { ada, id, lots, page } = await openSale(1, { images })
+    await operator.configureHouse({
+      publicContact: 'Redbarn <Yard>\n555 0100',
+      contactEmail: 'books@example.org',
+    })
+    await ada.http.placeBid({ auctionId: lots[0] as AuctionId, amount: 250_000, kind: 'max' })
+    await page.goto(`${house.url}/#/auction/${lots[0]}`)
+    await findButton(page, 'Lower my maximum').waitFor()
+    expect((await page.locator('h1').boundingBox())?.y).toBeLessThan(560)
+    await waitForText(page.locator('.footer'), 'Redbarn <Yard>')
+    expect(await page.content()).not.toContain('books@')
+    await keepScreenshot(page, 'night-lot')
+
+    await findButton(page, 'Lower my maximum').tap()
+    await page.getByLabel('New maximum').fill('5')
+    await findButton(page, 'Lower it').tap()
+    await waitForText(page, 'Enter at least $10.00, and less than $2,500.00.')
+    await keepScreenshot(page, 'night-lower')
+    await page.getByLabel('New maximum').fill('250')
+    await findButton(page, 'Lower it').tap()
+    await waitForText(page, 'cannot lower it again')
+    await page.evaluate(`location.hash = '#/bids'`)
+    await waitForText(page, 'Your bid: $250.00')
+
+    const { entries } = await apiOf(operator).listSaleHistory({ id, query: {} })
+    expect(entries.at(-1)).toMatchObject({ line: 'Lowered their maximum', actorName: 'Ada', lot: '1' })
+    expect(entries.at(-1)).not.toHaveProperty('amounts')
+  })
+})
+
 describe.runIf(here)('a page that lacks code', () => {
   test('TAP4 says so, and works without a reload once its scripts and styles arrive', async () => {
     const ada = await register('Ada')

@@ -71,7 +71,7 @@ export class ArchiveRule {
   isBusyFor(type: string, lot: EndedLot | undefined, atMs: number): boolean {
     const isInMemory = lot !== undefined && (lot.endedAt === undefined || this.#kept.has(lot))
     if (isInMemory || !this.isPaced) return false
-    const isBid = /^(?:(?:place|withdraw|commit|reveal)_bid|buy_now)$/.test(type)
+    const isBid = /^(?:(?:place|withdraw|commit|reveal)_bid|buy_now|lower_maximum)$/.test(type)
     const burstMs = isBid && this.limitsBids ? simLimits.archiveBidBurstMs : simLimits.archiveBurstMs
     if (this.#usedUntilMs - atMs > burstMs) {
       this.busyCount += 1

@@ -24,6 +24,7 @@ import { type Checks, isSame } from './checks.ts'
 import { bind, cutMaximum, editLot, isReleased, summariseEdit } from './edit-rule.ts'
 import { ExchangeRule, isOfExchange } from './exchange-rule.ts'
 import type { FallingPrice } from './falling-price.ts'
+import { lowerMaximum } from './lowering-rule.ts'
 import {
   alias,
   areLawful,
@@ -284,6 +285,9 @@ export class Auditor {
       ),
     )
     this.#purchases.see(index, events)
+    const summaries = this.#purchases.countSummaries(index, events)
+    const sender = summaries > 0 && this.#leastLoaded()
+    if (sender) this.#notify(sender, undefined, summaries)
     this.#seeRemoval(index, events, firstPosition)
     const { archiveAfterMs } = this.#settings
     this.archive.see({ index, atMs, archiveAfterMs }, events.filter(isOfArchive))
@@ -467,6 +471,8 @@ export class Auditor {
         return this.#buyNow(command)
       case 'withdraw_bid':
         return this.#withdraw(command)
+      case 'lower_maximum':
+        return this.#lower(command)
       case 'commit_bid':
       case 'reveal_bid':
         return this.#hiddenBid(command)
@@ -990,6 +996,15 @@ export class Auditor {
     own.reachedAt = 0
     lot.hidden?.of.delete(subject)
     return this.#sealedReply(lot, { status: 'none' })
+  }
+
+  #lower(command: Extract<Command, { type: 'lower_maximum' }>): Reply {
+    const { auctionId: object, requestId: request, subject, type: act } = command
+    const lot = this.#lotOf(object)
+    if (lot === undefined) return this.#refusalOfMissing(object)
+    const reply = this.#shut(lot, subject) ?? lowerMaximum(lot, this.sales.ofLot(lot), command, this.#atMs)
+    if (reply.ok) this.#act({ act, object, role: 'bidder', request, actor: subject, person: subject })
+    return reply
   }
 
   #buyNow(command: Extract<Command, { type: 'buy_now' }>): Reply {
@@ -1793,6 +1808,7 @@ export class Auditor {
 
   #emit(lot: ModelLot, event: Record<string, unknown>): void {
     lot.seq += 1
+    if (event['type'] === 'auction_extended') lot.wasExtended = true
     this.#events.push({ ...event, auctionId: lot.id, seq: lot.seq, atMs: this.#atMs })
   }
 
@@ -1837,6 +1853,7 @@ function placeOf(command: RequestedCommand): string | undefined {
   switch (command.type) {
     case 'place_bid':
     case 'buy_now':
+    case 'lower_maximum':
     case 'withdraw_bid':
     case 'commit_bid':
     case 'reveal_bid':

@@ -101,8 +101,7 @@ export function isReleased(lot: ModelLot, subject: string, atMs: number): boolea
 }
 
 /** Cuts the leader's maximum to the price, also in what a retraction would restore. It keeps winning a tie. */
-export function cutMaximum(lot: ModelLot, subject: string): void {
-  const max = lot.price as number
+export function cutMaximum(lot: ModelLot, subject: string, max = lot.price as number): void {
   const sign = lot.terms.format === 'reverse' ? -1 : 1
   for (const bid of lot.log ?? [])
     if (bid.by === subject && bid.max > max) Object.assign(bid, { max, isCut: true })

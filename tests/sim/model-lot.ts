@@ -48,6 +48,9 @@ export interface ModelLot extends TwinLot {
   pausedAt: number | undefined
   seq: number
   softExtensions: number
+  wasExtended?: true
+  /** The bidders who have lowered a maximum. */
+  lowerers?: readonly string[]
   winner: string | undefined
   hammerPrice: number | undefined
   /** Set for a Dutch auction once it opens. */

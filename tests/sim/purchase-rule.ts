@@ -21,6 +21,8 @@ export function withoutPurchase(event: StreamEvent): StreamEvent {
 export class PurchaseRule {
   readonly #checks: Checks
   readonly #unbooked: Deal[] = []
+  /** By purchase, the buyers of the wins that stand and are in no summary yet. */
+  readonly #unannounced = new Map<string, string>()
 
   constructor(checks: Checks) {
     this.#checks = checks
@@ -44,6 +46,25 @@ export class PurchaseRule {
         this.#hold(index, facts, [old?.auctionId, old?.winnerId, old?.hammerPrice])
       }
     this.#hold(index, booked, told)
+  }
+
+  /** The summaries that an entry must queue: one for each buyer. None may name a void win, or a win twice (SUMMARY1). */
+  countSummaries(index: number, events: readonly StreamEvent[]): number {
+    let count = 0
+    for (const event of events) {
+      if (event.type === 'purchase_recorded') this.#unannounced.set(event.id, event.bidderId)
+      if (event.type === 'purchase_voided') this.#unannounced.delete(event.purchaseId)
+      if (event.type !== 'wins_announced') continue
+      const buyers = new Set(event.purchaseIds.map((id) => this.#unannounced.get(id)))
+      this.#checks.hold(
+        !buyers.has(undefined),
+        'the auditor agrees',
+        () => `entry ${index} announced a void or known win among ${event.purchaseIds}`,
+      )
+      for (const id of event.purchaseIds) this.#unannounced.delete(id)
+      count += buyers.size
+    }
+    return count
   }
 
   #hold(index: number, booked: unknown, told: unknown): void {

@@ -23,7 +23,7 @@ interface Auditing {
 
 type Heartbeat = Extract<Command, { type: 'conduct' }>
 
-const bids = ['place_bid', 'buy_now', 'withdraw_bid', 'commit_bid', 'reveal_bid']
+const bids = ['place_bid', 'buy_now', 'withdraw_bid', 'lower_maximum', 'commit_bid', 'reveal_bid']
 
 interface Awaited {
   readonly heardMs: number

@@ -81,7 +81,7 @@ function plusStep({ terms }: Pick<TwinLot, 'terms'>, amount: number): number {
 }
 
 /** With `bidsOnLadder`, rounds an amount down to a rung. Rungs are counted from the start of their band. */
-function lower({ bidsOnLadder, increments }: AuctionTerms, amount: number): number {
+export function lower({ bidsOnLadder, increments }: AuctionTerms, amount: number): number {
   const band = increments.findLast(({ from }) => from <= amount)
   if (bidsOnLadder !== true || band === undefined || band.stepBasisPoints !== undefined) return amount
   const steps = (BigInt(amount) - BigInt(band.from)) / BigInt(band.step)

@@ -183,7 +183,8 @@ export class Workload {
     for (const { command, reply, number, group } of this.accepted) {
       if (!reply?.ok || reply.type !== 'bid' || !('auctionId' in command)) continue
       // Sealed bids and withdrawals produce no event. The auditor checks the winner.
-      if (reply.you.status === 'none' || command.type === 'withdraw_bid') continue
+      if (reply.you.status === 'none' || command.type === 'withdraw_bid' || command.type === 'lower_maximum')
+        continue
       const events = group.ledger.events.get(command.auctionId) ?? []
       const own = events.filter(
         (event) => event.type === 'bid_placed' && event.secret.requestId === command.requestId,
@@ -262,6 +263,7 @@ export class Workload {
       charges: { ...charges, feePerLot: 0 },
       needsApproval: random.chance(0.3),
       limit: saleLimit,
+      ...(!this.#context.options.isUpgraded && { allowsLowerMaximum: true }),
       auctioneers: [auctioneer],
       ...(this.#sales.length % 2 === 0 && { closesEveryMs }),
       // Uses no random number, so that existing seeds keep their runs.
@@ -598,6 +600,31 @@ export class Workload {
     )
   }
 
+  /** The leader lowers their maximum. By the time that it arrives, they may no longer lead. */
+  #lowerMaximum(lot: ModelLot, drawn: number): boolean {
+    const { price = 0 } = lot
+    const best = lot.twin.highBid(lot)
+    if (best === undefined || best.max <= price || drawn < 0) return false
+    const subject = best.bidder as SubjectId
+    if (!this.#mayRequest(subject)) return false
+
+    const amount = price + (drawn % (best.max - price + 1))
+    this.#submit(
+      subject,
+      {
+        type: 'lower_maximum',
+        subject,
+        requestId: this.#requestId(),
+        auctionId: lot.id as AuctionId,
+        amount,
+      },
+      (reply) => {
+        if (reply?.ok) this.#context.counts.add('maximums.lowered')
+      },
+    )
+    return true
+  }
+
   #bid(lot = this.#lot()): void {
     const random = this.#random
     if (lot === undefined) return
@@ -619,6 +646,7 @@ export class Workload {
     // Absentee bids often repeat an amount, the bidder's own or a rival's, so that ties are tested.
     const isRepeat = lot.left.size > 0 && random.chance(0.3)
     const amount = isRepeat ? random.pick([...lot.left.values()]) : this.#amount(lot)
+    if (lot.isLot && amount % 5 === 0 && this.#lowerMaximum(lot, amount)) return
     const quantity = lot.units === undefined ? {} : { quantity: random.below(20) }
     this.#submit(subject, { type: 'place_bid', subject, requestId, auctionId, amount, kind, ...quantity })
   }
@@ -921,7 +949,7 @@ export class Workload {
 }
 
 function isBid({ type }: Command): boolean {
-  return ['place_bid', 'buy_now', 'withdraw_bid', 'commit_bid', 'reveal_bid'].includes(type)
+  return ['place_bid', 'buy_now', 'withdraw_bid', 'lower_maximum', 'commit_bid', 'reveal_bid'].includes(type)
 }
 
 function isUnknown(reply: Reply): boolean {

@@ -31,6 +31,7 @@ export const routes: Readonly<Record<string, Route>> = {
   placeBid: ['POST', '/bids', 'json'],
   buyNow: ['POST', '/auctions/:id/buy-now', 'json'],
   withdrawBid: ['POST', '/auctions/:id/withdraw-bid', 'json'],
+  lowerMaximum: ['POST', '/auctions/:id/lower-maximum', 'json'],
   commitBid: ['POST', '/auctions/:id/commit-bid', 'json'],
   revealBid: ['POST', '/auctions/:id/reveal-bid', 'json'],
   createSale: ['POST', '/sales', 'json'],

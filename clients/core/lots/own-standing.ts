@@ -79,7 +79,8 @@ export class OwnStanding {
     const isSecret = you.status === 'none'
     this.needsRead ||= isSecret || known?.corrected !== undefined
     const bids = isSecret && hasStake(you) && known?.bids
-    this.onRead({ ...you, ...(bids && { bids }), ...pickRank(known, you) }, seq, view)
+    const lowered = known?.hasLowered && { hasLowered: known.hasLowered }
+    this.onRead({ ...you, ...(bids && { bids }), ...lowered, ...pickRank(known, you) }, seq, view)
   }
 
   onPrivate(event: PrivateEventFrame, view: AuctionView | undefined): void {

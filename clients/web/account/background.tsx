@@ -3,14 +3,13 @@
 import { useSignal } from '@preact/signals'
 import { type JSX, render } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { mergeWatchList, readWatchList } from '../auction/account-watch-list.ts'
+import { mergeWatchList, shareWatchList } from '../auction/account-watch-list.ts'
 import { shareRunningBids } from '../auction/running-bids.ts'
 import type { App } from '../base/app.ts'
 import type { IdentityStore } from '../base/identity.ts'
 import { type Route, routeOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { AppContext, useApp } from '../base/ui/app-context.ts'
-import { useLive } from '../base/ui/use-live.ts'
 import { useModule } from '../base/ui/use-module.ts'
 import { useShared } from '../base/ui/use-shared.ts'
 import { BidNotices } from '../notices/bid-notices.ts'
@@ -86,7 +85,7 @@ function SpokenNews({ tracker }: { readonly tracker: BidNotices }): JSX.Element 
   const app = useApp()
   const notices = tracker.notices.value
   const running = useShared(() => shareRunningBids(app)).auctions.value
-  const watched = useLive((http) => readWatchList(http, app), [], { waitsForSocket: true }).data ?? []
+  const watched = useShared(() => shareWatchList(app)).ids.value
   const hasFollowed = useRef(false)
   hasFollowed.current ||= notices.length + running.size + watched.length > 0
   const code = useModule(hasFollowed.current, () => import('../notices/announcer.tsx'))

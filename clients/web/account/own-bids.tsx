@@ -1,5 +1,5 @@
 /**
- * Lists the reader's bids with their pictures: running auctions first, in order of closing, then the results of the others.
+ * Lists the lots that the reader has bid on or watches: running ones first, in order of closing, then the results.
  *
  * Source: docs/reference/protocol.md, "Streams"; docs/internals/spec.md LIST2.
  */
@@ -12,18 +12,18 @@ import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { addCapped } from '../../../protocol/money.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { PurchasesBody } from '../../../protocol/sales/sale-answers.ts'
-import type { HouseHttp } from '../../core/index.ts'
-import { byRelevance } from '../auction/auction-card.ts'
+import { type HouseHttp, isEnded } from '../../core/index.ts'
+import { headline } from '../auction/auction-card.ts'
 import { LotTime } from '../auction/lot-card.tsx'
 import {
   markInWords,
+  markOf,
   markOutcome,
   markView,
   type OwnMark,
   type OwnResult,
   outdateMark,
 } from '../auction/own-mark.ts'
-import { readRunningBids, shareRunningBids } from '../auction/running-bids.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
@@ -36,12 +36,12 @@ import { Loaded } from '../base/ui/load.tsx'
 import { Money } from '../base/ui/money.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useLive } from '../base/ui/use-live.ts'
-import { useShared } from '../base/ui/use-shared.ts'
 import { useSteadyRows } from '../base/ui/use-steady-rows.ts'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { isSecret } from '../base/words.ts'
 import { BidAgain } from '../notices/bid-again.tsx'
 import { readLatestResults } from './own-results.ts'
+import { useFollowedLots } from './use-followed-lots.ts'
 import './account.css'
 
 const linesStep = 20
@@ -55,18 +55,20 @@ interface LineProps {
   readonly price: number | null
   readonly note?: string | false
   readonly time?: JSX.Element
+  /** The reader has no bid on the lot. */
+  readonly isOnlyWatched?: boolean
   readonly children?: ComponentChildren
 }
 
-function Line({ id, auction, mark, price, note, time, children }: LineProps): JSX.Element {
+function Line({ id, auction, mark, price, note, time, isOnlyWatched, children }: LineProps): JSX.Element {
   const number = lotOfId(id)?.number
   return (
-    <li data-row={id}>
+    <li data-row={id} data-sorted={auction?.status === 'open' || undefined}>
       <a class="my-bid" href={hashOf({ page: 'auction', id })}>
         <Picture item={auction?.item} />
         <span class="my-bid-what">
           <span class="my-bid-mark" data-own={mark.status}>
-            {markInWords(mark)}
+            {isOnlyWatched ? t`Watching` : markInWords(mark)}
           </span>
           <span class="my-bid-title">
             {number !== undefined && `${t`Lot ${number}`} · `}
@@ -85,6 +87,15 @@ function Line({ id, auction, mark, price, note, time, children }: LineProps): JS
     </li>
   )
 }
+
+const isOnlyWatched = (lot: AuctionView): boolean => markOf(lot).status === 'none'
+
+/** A sealed bid needs an amount, and a bid on a falling price buys the lot, so both are left to the lot's page. */
+const takesTap = (lot: AuctionView): boolean =>
+  lot.status === 'open' && !isSecret(lot) && lot.schedule === undefined
+
+const invitesBid = (lot: AuctionView): boolean =>
+  takesTap(lot) && (lot.you?.status === 'outbid' || isOnlyWatched(lot))
 
 function RunningLine({
   own,
@@ -106,14 +117,13 @@ function RunningLine({
       id={own.id}
       auction={auction}
       mark={mark}
-      price={auction.price}
+      price={isOnlyWatched(auction) ? headline(auction, false).amount : auction.price}
+      isOnlyWatched={isOnlyWatched(auction)}
       note={note}
       time={isOutdated ? <span>{t`Out of date`}</span> : <LotTime lot={auction} />}
     >
-      {auction.status === 'open' && !isSecret(auction) && (
-        <div class="my-bid-action">
-          {mark.status === 'outbid' && !isStale && <BidAgain auction={auction} />}
-        </div>
+      {takesTap(auction) && (
+        <div class="my-bid-action">{invitesBid(auction) && !isStale && <BidAgain auction={auction} />}</div>
       )}
     </Line>
   )
@@ -133,23 +143,21 @@ function ResultLine({ result }: { readonly result: OwnResult }): JSX.Element | n
   return <Line id={auctionId} auction={auction} mark={mark} price={price} />
 }
 
-/** The running auctions in order of closing, and the results of the others, newest first. */
+/** The running lots in order of closing, the reader's results with the newest first, and the watched lots that have ended. */
 function useOwnBids(buyerId: string, count: number) {
-  const app = useApp()
-  const auctions = useShared(() => shareRunningBids(app)).auctions.value
-  const { data, error, isLive } = useLive(
-    (http) => Promise.all([readRunningBids(http), readLatestResults(http, buyerId, count)]),
-    [buyerId, count],
-  )
-  const mayBeStale = useIsStale(isLive || data === undefined)
-  if (data === undefined) return { error }
+  const {
+    data: past,
+    error,
+    isLive,
+  } = useLive((http) => readLatestResults(http, buyerId, count), [buyerId, count])
+  const followed = useFollowedLots(past ?? [])
+  const mayBeStale = useIsStale(isLive || past === undefined)
+  if (past === undefined || followed === undefined) return { error }
 
-  // A lot that has just closed keeps its line until its result has arrived.
-  const [listed, past] = data
-  const byId = new Map([...listed.map((one) => [one.id, one] as const), ...auctions])
-  const running = [...byId.values()].sort(byRelevance)
-  const results = past.filter(({ auctionId }) => !byId.has(auctionId)).reverse()
-  return { data: { running, results, mayBeStale } }
+  const ended = followed.filter((lot) => isEnded(lot) && isOnlyWatched(lot))
+  const running = followed.filter((lot) => !ended.includes(lot))
+  const results = past.filter(({ auctionId }) => followed.every(({ id }) => id !== auctionId)).reverse()
+  return { data: { running, results, ended, mayBeStale } }
 }
 
 /** Ignores the moment for which a read is not live after each write. */
@@ -172,14 +180,15 @@ export function OwnBids({
 }): JSX.Element {
   const count = useSignal(linesStep)
   const { data, error } = useOwnBids(buyerId, showsCosts ? Number.POSITIVE_INFINITY : count.value)
-  const { mayBeStale = false, results = [], running = [] } = data ?? {}
-  // Rows stay in place from the first bid button until the last lot has closed.
+  const { ended = [], mayBeStale = false, results = [], running = [] } = data ?? {}
+  // Rows stay in place from the first bid button until the last lot has closed, unless the order of closing changes.
   const isDefending = useRef(false)
-  isDefending.current = running.some(({ you }) => isDefending.current || you?.status === 'outbid')
+  isDefending.current = running.some((lot) => isDefending.current || invitesBid(lot))
   const list = useSteadyRows<HTMLOListElement>(isDefending.current)
   const lines = [
     ...running.map((own) => <RunningLine key={own.id} own={own} mayBeStale={mayBeStale} />),
     ...results.map((result) => <ResultLine key={result.auctionId} result={result} />),
+    ...ended.map((lot) => <RunningLine key={lot.id} own={lot} mayBeStale={mayBeStale} />),
   ]
   const won = results.filter(({ auctionId, status }) => status === 'won' && lotOfId(auctionId))
   return (

@@ -74,4 +74,5 @@ export const spanish: Readonly<Record<string, string>> = {
   '{0} is not confirmed yet, so it gets no alerts.': '{0} aún no está confirmado, así que no recibe avisos.',
   'Includes any charges and tax, but not donations or fixed-price items. Payments are not deducted.':
     'Incluye los cargos e impuestos que haya, pero no donaciones ni artículos a precio fijo. No se descuentan los pagos.',
+  Watching: 'Lo sigues',
 }

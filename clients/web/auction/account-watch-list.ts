@@ -1,5 +1,6 @@
 /** The watch list of a signed-in bidder, which the server keeps. Lots that this browser watched before are moved into it. */
 
+import { computed, signal } from '@preact/signals'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { ProblemError } from '../../core/index.ts'
@@ -54,15 +55,62 @@ export async function readWatchList(http: HouseHttp, app: App): Promise<readonly
   }
 }
 
-/** Keeps the list live from one lot's page to the next. */
-export const shareWatchList = (app: App): Share<unknown> =>
-  share(app.session, 'watching', () => ({
-    leave: followLive(
+/** One live read serves every star of a session. */
+class WatchList {
+  readonly leave: () => void
+  readonly #app: App
+  readonly #listed = signal<readonly AuctionId[] | undefined>(undefined)
+  /** The taps that have no response yet. */
+  readonly #tapped = signal<readonly Tap[]>([])
+  #changing = Promise.resolve()
+
+  /** The newest first. */
+  readonly ids = computed(() => this.#tapped.value.reduce(applyTap, this.#listed.value ?? watchedIds()))
+
+  constructor(app: App) {
+    this.#app = app
+    this.leave = followLive(
       app,
       (http) => readWatchList(http, app),
-      () => undefined,
-    ),
-  }))
+      (ids) => {
+        this.#listed.value = ids
+      },
+    )
+  }
+
+  get isLoaded(): boolean {
+    return this.#listed.value !== undefined
+  }
+
+  /** Shows the change immediately. Changes are sent one after another, so that the last tap wins. */
+  toggle(id: AuctionId): void {
+    const tap = { id, isWatched: !this.ids.value.includes(id) }
+    this.#tapped.value = [...this.#tapped.value, tap]
+    this.#changing = this.#changing.then(async () => {
+      try {
+        await changeWatchList(this.#app, id, tap.isWatched)
+        this.#listed.value = applyTap(this.#listed.value ?? watchedIds(), tap)
+      } catch (error) {
+        this.#app.say(sentenceFor(error), 'bad')
+      }
+      this.#tapped.value = this.#tapped.value.slice(1)
+    })
+  }
+}
+
+interface Tap {
+  readonly id: AuctionId
+  readonly isWatched: boolean
+}
+
+function applyTap(ids: readonly AuctionId[], { id, isWatched }: Tap): readonly AuctionId[] {
+  const others = ids.filter((other) => other !== id)
+  return isWatched ? [id, ...others] : others
+}
+
+/** Keeps the list live from one page to the next. */
+export const shareWatchList = (app: App): Share<WatchList> =>
+  share(app.session, 'watching', () => new WatchList(app))
 
 export async function changeWatchList(app: App, auctionId: AuctionId, isWatched: boolean): Promise<void> {
   const id = accountOf(app)

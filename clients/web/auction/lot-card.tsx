@@ -8,13 +8,16 @@ import { isEnded } from '../../core/index.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { useLotApp } from '../base/ui/app-context.ts'
+import { useApp, useLotApp } from '../base/ui/app-context.ts'
 import { Countdown } from '../base/ui/countdown.tsx'
+import { Icon } from '../base/ui/icon.tsx'
 import { Money } from '../base/ui/money.tsx'
 import { Picture } from '../base/ui/picture.tsx'
+import { useShared } from '../base/ui/use-shared.ts'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { VirtualList } from '../base/ui/virtual-list.tsx'
-import { bidsInWords } from '../base/words.ts'
+import { bidsInWords, nameLot } from '../base/words.ts'
+import { shareWatchList } from './account-watch-list.ts'
 import { byRelevance, headline, statusInWords } from './auction-card.ts'
 import { markCard, markInWords, type OwnMark, outdateMark } from './own-mark.ts'
 import { openPageBoard } from './page-board.ts'
@@ -102,7 +105,31 @@ export function WatchedCard({ lot, learned, mark }: WatchedCardProps): JSX.Eleme
   useLayoutEffect(() => {
     if (auction.seq > lot.seq) learned?.(auction)
   }, [auction])
-  return <LotCard lot={hasStayed ? auction : lot} isStale={isStale} mark={mark} />
+  return (
+    <>
+      <LotCard lot={hasStayed ? auction : lot} isStale={isStale} mark={mark} />
+      <Star lot={auction} />
+    </>
+  )
+}
+
+/** Lies over a card's corner, outside its link. A lot that has ended can only leave the watch list. */
+function Star({ lot }: { readonly lot: AuctionView }): JSX.Element | null {
+  const app = useApp()
+  const list = useShared(() => shareWatchList(app))
+  const isWatched = list.ids.value.includes(lot.id)
+  if (isEnded(lot) && !isWatched) return null
+  return (
+    <button
+      type="button"
+      class="lot-card-star"
+      aria-label={t`Watch ${nameLot(lot)}`}
+      aria-pressed={isWatched}
+      onClick={() => list.toggle(lot.id)}
+    >
+      <Icon name="star" />
+    </button>
+  )
 }
 
 interface LotGridProps {

@@ -16,13 +16,15 @@ import { followLive } from '../base/follow-live.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { type Share, share } from '../base/shared.ts'
 
-export async function readRunningBids(http: HouseHttp): Promise<readonly AuctionView[]> {
+async function readRunningBids(http: HouseHttp): Promise<readonly AuctionView[]> {
   const pages = await allPages<string, AuctionsBody>((query) => http.ownBids(query))
   return pages.flatMap(({ auctions }) => auctions.filter(({ id }) => isShownHere(id)))
 }
 
 export class RunningBids {
   readonly auctions = signal<ReadonlyMap<AuctionId, AuctionView>>(new Map())
+  /** False until the first list has arrived. */
+  readonly isListed = signal(false)
   /** Set while listeners hear that a lot has left the list because it was sold. */
   isSelling = false
   readonly #app: LotApp
@@ -80,6 +82,7 @@ export class RunningBids {
         return [one.id, known !== undefined && known.seq > one.seq ? known : one]
       }),
     )
+    this.isListed.value = true
   }
 
   #set(auction: AuctionView): void {

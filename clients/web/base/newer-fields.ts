@@ -11,6 +11,8 @@ const newerFields: readonly (readonly [path: RegExp, field: string, feature: Pag
   [/\/close$/, 'withdraw', 'one_position'],
   [/\/payments$/, 'paidBy', 'one_position'],
   [/\/card-checkout$/, 'amount', 'one_position'],
+  [/\/house$/, 'publicContact', 'timed_sales'],
+  [/\/sales/, 'allowsLowerMaximum', 'timed_sales'],
 ]
 
 export function refuseNewerFields(path: string, body: unknown): void {

@@ -8,4 +8,5 @@ export const spanish: Readonly<Record<string, string>> = {
   'Nothing is open for bidding right now.': 'Ahora mismo no hay nada abierto a pujas.',
   'Open for bidding': 'Pujas abiertas',
   'Search earlier lots': 'Buscar en lotes anteriores',
+  'Watch {0}': 'Seguir {0}',
 }

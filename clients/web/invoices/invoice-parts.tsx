@@ -1,6 +1,7 @@
 /** The parts of an invoice that buyers and staff both see. */
 
 import type { ComponentChildren, JSX } from 'preact'
+import { awaitsCollection } from '../../../protocol/office/billing/invoice-terms.ts'
 import type {
   FundBody,
   InvoiceBody,
@@ -250,11 +251,7 @@ interface CollectionProps {
 
 /** Says where to collect, while there is something to collect. */
 export function Collection({ text, lines }: CollectionProps): JSX.Element | null {
-  const isDue = lines.some(
-    ({ collectedAt, credited, kind, lost }) =>
-      (kind === 'lot' || kind === 'item') && !credited && !collectedAt && !lost,
-  )
-  return text && isDue ? (
+  return text && lines.some(awaitsCollection) ? (
     <p class="invoice-text">
       <strong>{t`Where to collect`}</strong>
       <br />

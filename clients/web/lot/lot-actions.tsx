@@ -4,20 +4,16 @@
  * The shared address is the one with a link preview. Source: docs/internals/spec.md PAGE1, PAGE12.
  */
 
-import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useLayoutEffect, useRef } from 'preact/hooks'
+import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { isEnded } from '../../core/index.ts'
-import { changeWatchList, readWatchList, shareWatchList } from '../auction/account-watch-list.ts'
-import { watchedIds } from '../auction/watch-list.ts'
-import { sentenceFor } from '../base/app.ts'
+import { shareWatchList } from '../auction/account-watch-list.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { CopyLink } from '../base/ui/copy-link.tsx'
 import { Icon } from '../base/ui/icon.tsx'
-import { useLive } from '../base/ui/use-live.ts'
 import { useShared } from '../base/ui/use-shared.ts'
 import type { LotFeed } from './lot-feed.ts'
 import { followWatchers } from './watcher-count.ts'
@@ -40,31 +36,14 @@ export function LotActions({
 
 function WatchButton({ id }: { readonly id: AuctionId }): JSX.Element {
   const app = useApp()
-  const isWatched = useSignal(watchedIds().includes(id))
-  // Changes are sent one after another, so that the last tap wins.
-  const changing = useRef<Promise<void> | undefined>(undefined)
-  useShared(() => shareWatchList(app))
-  const listed = useLive((http) => readWatchList(http, app), [], { waitsForSocket: true }).data
-  useLayoutEffect(() => {
-    if (listed !== undefined && changing.current === undefined) isWatched.value = listed.includes(id)
-  }, [listed])
-
-  function toggle(): void {
-    const next = !isWatched.value
-    isWatched.value = next
-    const change = Promise.resolve(changing.current)
-      .then(() => changeWatchList(app, id, next))
-      .catch((error: unknown) => {
-        isWatched.value = !next
-        app.say(sentenceFor(error), 'bad')
-      })
-      .finally(() => {
-        if (changing.current === change) changing.current = undefined
-      })
-    changing.current = change
-  }
+  const list = useShared(() => shareWatchList(app))
   return (
-    <button type="button" class="button button-quiet" aria-pressed={isWatched.value} onClick={toggle}>
+    <button
+      type="button"
+      class="button button-quiet"
+      aria-pressed={list.ids.value.includes(id)}
+      onClick={() => list.toggle(id)}
+    >
       <Icon name="star" />
       {t`Watch`}
     </button>

@@ -13,6 +13,7 @@ import { Later } from '../base/ui/later.tsx'
 import { Terms } from '../base/ui/terms.tsx'
 import { useModule } from '../base/ui/use-module.ts'
 import { useTitle } from '../base/ui/use-title.ts'
+import { momentInWords } from '../base/words.ts'
 import { Description } from './description.tsx'
 import { DonatedBy } from './donated-by.tsx'
 import { estimateOf } from './lot-description.ts'
@@ -40,6 +41,7 @@ export function LotLayout({ auction, sale, side, notes, children }: LotLayoutPro
   const number = lotOfId(auction.id)?.number
   const estimate = estimateOf(auction)
   const group = useModule(closingGroup !== undefined && !auction.live, () => import('./closing-group.tsx'))
+  const hasDeadline = !auction.live && (auction.status === 'open' || auction.status === 'scheduled')
   // These do not change with a bid, and bids can come ten times per second.
   const pictures = useMemo(() => <Pictures item={item} />, [item])
   const description = useMemo(
@@ -55,6 +57,9 @@ export function LotLayout({ auction, sale, side, notes, children }: LotLayoutPro
           {number !== undefined && <p class="lot-number">{t`Lot ${number}`}</p>}
           <h1 dir="auto">{title}</h1>
           {estimate !== undefined && <p class="lot-estimate">{t`Estimate ${estimate}`}</p>}
+          {hasDeadline && (
+            <p class="lot-estimate">{t`Closes ${momentInWords(auction.closesAt, sale?.timeZone)}`}</p>
+          )}
         </div>
         <Later>{side}</Later>
       </div>

@@ -68,6 +68,11 @@ function Lot({
   const isStaff = identity?.roles.includes('operator') === true || identity?.id === auction.sellerId
   const isCorrected = Boolean(auction.corrections?.length) || conditionsVersion > 1
   const hasResult = auction.status === 'sold' || auction.status === 'passed'
+  const hasMaximum = you.status === 'winning' && you.maxBid !== auction.price
+  const lowering = useModule(
+    hasMaximum && sale?.allowsLowerMaximum === true,
+    () => import('./lower-maximum.tsx'),
+  )
   const corrections = useModule(isCorrected, () => import('./corrections.tsx'))
   const lists = useModule(auction.formatTerms !== undefined, () => import('./bid-lists.tsx'))
   const controls = useModule(isStaff, () => import('./seller-controls.tsx'))
@@ -89,6 +94,7 @@ function Lot({
         {you.status !== 'won' && paddle}
       </BidPanel>
       {join.dialog}
+      {lowering && <lowering.LowerMaximum auction={auction} you={you} />}
       {you.status !== 'none' && !isEnded(auction) && <ReachPrompt place={auction.id} />}
       {purchase && identity && (
         <purchase.LotPurchase

@@ -2,6 +2,20 @@
 export const spanish: Readonly<Record<string, string>> = {
   'Any sealed or absentee bid placed before this change no longer counts.':
     'Las pujas en sobre cerrado o por anticipado hechas antes de este cambio ya no cuentan.',
+  'Lower my maximum': 'Bajar mi máximo',
+  'Lower it': 'Bajarlo',
+  'New maximum': 'Nuevo máximo',
+  'You have lowered your maximum on this lot, and cannot lower it again.':
+    'Ya has bajado tu máximo en este lote y no puedes volver a bajarlo.',
+  'This lot is about to close, so your maximum can no longer be lowered.':
+    'Este lote está a punto de cerrar, así que ya no puedes bajar tu máximo.',
+  'Enter at least {0}, and less than {1}.': 'Escribe al menos {0} y menos de {1}.',
+  'Your maximum is now {0}.': 'Tu máximo es ahora {0}.',
+  'Your maximum is {0}. Your current bid of {1} stands.':
+    'Tu máximo es {0}. Tu puja actual de {1} se mantiene.',
+  'You can do this once for each lot. Staff will see that you did, but not the amounts.':
+    'Puedes hacerlo una vez por lote. El personal verá que lo has hecho, pero no los importes.',
+  'Closes {0}': 'Cierra: {0}',
   'Bidding terms': 'Reglas de la puja',
   'Buy-now price': 'Precio de compra inmediata',
   'Conditions of sale': 'Condiciones de venta',

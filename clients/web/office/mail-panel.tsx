@@ -46,6 +46,7 @@ const kindWords: Readonly<Record<string, string>> = {
   SALE_RESCHEDULED: t`Correction notice`,
   PADDLE_SHARED: t`Shared paddle`,
   PADDLE_UNSHARED: t`Shared paddle`,
+  COLLECTION_CHANGED: t`Correction notice`,
   PADDLE_SWAPPED: t`Correction notice`,
   SIGN_IN_CODE: t`Sign-in code`,
   WON_AUCTION: t`Winner’s notice`,

@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { HouseSettings } from '../../../protocol/http/http-answers.ts'
 import type { ContactField } from '../../../protocol/office/organisation.ts'
+import { isFeatureOn } from '../base/features.ts'
 import { isCharity } from '../base/organisation.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -48,6 +49,7 @@ function SettingsForm({
   const address = useSignal(settings.address ?? '')
   const taxId = useSignal(settings.taxId ?? '')
   const contactEmail = useSignal(settings.contactEmail ?? '')
+  const publicContact = useSignal(settings.publicContact ?? '')
   const paymentInstructions = useSignal(settings.paymentInstructions ?? '')
   const receiptWording = useSignal(settings.receiptWording ?? '')
   const paymentDays = useSignal(String(settings.paymentDays ?? ''))
@@ -66,6 +68,7 @@ function SettingsForm({
       address: address.value,
       taxId: taxId.value.trim(),
       contactEmail: contactEmail.value,
+      publicContact: publicContact.value,
       paymentInstructions: paymentInstructions.value,
       receiptWording: receiptWording.value,
       requiredContact: required.filter(([, , checked]) => checked.value).map(([field]) => field),
@@ -77,6 +80,17 @@ function SettingsForm({
     <Form submit={t`Save`} onSubmit={save} isLong>
       <SiteFields site={site} />
       <LookFields site={site} />
+      {isFeatureOn('timed_sales') && (
+        <TextField
+          label={t`Public contact details`}
+          name="publicContact"
+          value={publicContact}
+          rows={3}
+          maxLength={500}
+          hint={t`Everybody sees these at the foot of each page. Give each detail its own line.`}
+          optional
+        />
+      )}
       <div class="field-pair">
         <TextField label={t`Address on invoices`} name="address" value={address} rows={4} />
         <TextField

@@ -20,4 +20,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Guests scan this code, or open the address below.':
     'Los invitados escanean este código o abren la dirección de abajo.',
   'QR code for the sale': 'Código QR del remate',
+  'Public contact details': 'Datos de contacto públicos',
+  'Everybody sees these at the foot of each page. Give each detail its own line.':
+    'Todo el mundo los ve al pie de cada página. Escribe cada dato en una línea.',
 }

@@ -82,6 +82,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Took a bid in the room': 'Aceptó una puja en sala',
   'Set the asking bid': 'Fijó la puja solicitada',
   'Took back a bid': 'Anuló una puja',
+  'Lowered their maximum': 'Bajó su máximo',
+  'Bidders may lower a mistaken maximum': 'Se puede bajar un máximo puesto por error',
   'Removed bids': 'Eliminó pujas',
   'Entered a written bid': 'Anotó una puja por escrito',
   'Placed a written bid': 'Ejecutó una puja por escrito',

@@ -1,4 +1,4 @@
-/** The footer, with the choice of language and colour theme. */
+/** The footer, with the organisation's contact details and the choice of language and colour theme. */
 
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -41,6 +41,7 @@ export function Footer(): JSX.Element {
     <div class="footer-inner">
       <p>
         <bdi>{organisation.value?.name}</bdi>
+        <bdi class="footer-contact">{organisation.value?.contact}</bdi>
       </p>
       <div>
         <button

@@ -52,3 +52,14 @@ export const invoiceLinesMax = 5000
 export const waitingLinesMax = 50
 /** Payments, refunds, credit notes and collections that staff can record on one invoice. */
 export const invoiceRecordsMax = 20_000
+
+interface CollectedLine {
+  readonly kind: string
+  readonly collectedAt?: number
+  readonly credited?: unknown
+  readonly lost?: unknown
+}
+
+/** Whether a line of a bill is something that its buyer has yet to collect. */
+export const awaitsCollection = ({ collectedAt, credited, kind, lost }: CollectedLine): boolean =>
+  (kind === 'lot' || kind === 'item') && !credited && !collectedAt && !lost

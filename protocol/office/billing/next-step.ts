@@ -22,6 +22,8 @@ export interface NextStep {
   readonly hasSavedCard?: true
   /** A charge was declined or needs the payer's confirmation, so the payer has to act. */
   readonly hasFailedCharge?: true
+  /** Only for messages, while something waits to be collected. `place` is the sale's own words on where and when. */
+  readonly toCollect?: { readonly place: string | undefined }
 }
 
 const english = {
@@ -29,6 +31,7 @@ const english = {
   tapToPay: 'Tap to pay.',
   total: 'The Pay link shows your current total, with anything else that is on your bill.',
   savedCard: 'If you do nothing, the organisers can charge the card that you saved.',
+  whereToCollect: 'Where to collect',
   howToPay: 'How to pay',
   desk: 'Pay at the checkout desk, or ask the organisers how to pay.',
   ask: 'Ask the seller how to pay.',
@@ -42,6 +45,7 @@ const spanish: typeof english = {
   tapToPay: 'Toca para pagar.',
   total: 'El enlace Pagar muestra tu total actual, con todo lo que haya en tu cuenta.',
   savedCard: 'Si no haces nada, la organización puede cobrarlo en la tarjeta que guardaste.',
+  whereToCollect: 'Dónde recoger',
   howToPay: 'Cómo pagar',
   desk: 'Paga en caja o pregunta a la organización cómo pagar.',
   ask: 'Pregunta al vendedor cómo pagar.',
@@ -70,6 +74,16 @@ export function summariseNextStep(
   return step.hasDesk ? words.desk : words.ask
 }
 
+/** The block of an e-mail that says where and when to collect, if that is known. */
+export function writeCollection(
+  place: string | undefined,
+  language: keyof typeof nextStepWords,
+): { heading: string; lines: string[] }[] {
+  return place === undefined
+    ? []
+    : [{ heading: nextStepWords[language].whereToCollect, lines: place.split('\n') }]
+}
+
 /** The blocks that end a winner's e-mail. They state no total, because the next win would make it untrue. */
 export function writeNextStep(
   step: NextStep | undefined,
@@ -77,12 +91,22 @@ export function writeNextStep(
   { baseUrl, payUrl }: { readonly baseUrl: string; readonly payUrl?: string },
 ): (string | { button: string; url: string } | { heading: string; lines: string[] })[] {
   const words = nextStepWords[language]
+  const collection = writeCollection(step?.toCollect?.place, language)
   if (step?.type === 'pay_by_card' && payUrl !== undefined)
-    return [{ button: words.pay, url: payUrl }, words.total, ...(step.hasSavedCard ? [words.savedCard] : [])]
+    return [
+      { button: words.pay, url: payUrl },
+      words.total,
+      ...(step.hasSavedCard ? [words.savedCard] : []),
+      ...collection,
+    ]
 
   const advice =
     step?.type === 'pay_directly' && step.instructions !== undefined
       ? { heading: words.howToPay, lines: step.instructions.split('\n') }
       : summariseNextStep(step, language)
-  return [...(advice === '' ? [] : [advice]), { button: words.openBill, url: `${baseUrl}/#/bids` }]
+  return [
+    ...(advice === '' ? [] : [advice]),
+    ...collection,
+    { button: words.openBill, url: `${baseUrl}/#/bids` },
+  ]
 }

@@ -8,7 +8,7 @@ import { ClusterError, reads } from '../../../state-cluster/engine.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
 import { chargeForOldLot } from '../auth/old-lot-bids.ts'
-import { type BidRequest, buildBidCommand } from '../frames/bid-commands.ts'
+import { type BidRequest, buildBidCommand, type LoweringRequest } from '../frames/bid-commands.ts'
 import { isSealedBid, wireStanding } from '../frames/frames.ts'
 import { jsonAnswer, rejectionAnswer } from '../http/answers.ts'
 import { identityOf, proposeCounted, refusalNow, requestOf } from '../http/call-parts.ts'
@@ -33,7 +33,7 @@ export function bidHandlers(context: BidContext) {
   /** For the routes that name their auction in the path. */
   const bidOnPath = (
     call: Call,
-    complete: (base: Pick<BidRequest, 'auctionId' | 'requestId' | 'ageMs'>) => BidRequest,
+    complete: (base: Pick<BidRequest, 'auctionId' | 'requestId' | 'ageMs'>) => BidRequest | LoweringRequest,
   ): Outcome =>
     withAuction(call, (auctionId) => bid(context, call, complete({ ...requestOf(call), auctionId })))
 
@@ -42,13 +42,18 @@ export function bidHandlers(context: BidContext) {
     placeBid: (call, body) => bid(context, call, { ...body, ...requestOf(call), type: 'place_bid' }),
     buyNow: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'buy_now' })),
     withdrawBid: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'withdraw_bid' })),
+    lowerMaximum: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'lower_maximum' })),
     commitBid: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'commit_bid' })),
     revealBid: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'reveal_bid' })),
   } satisfies Partial<Handlers>
 }
 
 /** Proposes a bid of any kind, and turns the state machine's reply into the response. */
-async function bid(context: BidContext, call: Call, request: BidRequest): Promise<HttpAnswer> {
+async function bid(
+  context: BidContext,
+  call: Call,
+  request: BidRequest | LoweringRequest,
+): Promise<HttpAnswer> {
   const { arrivals, clock, cluster, metrics } = context
   const { auctionId } = request
 
@@ -71,7 +76,7 @@ async function bid(context: BidContext, call: Call, request: BidRequest): Promis
   chargeForOldLot(context, identity, reply)
 
   // Sealed bids are not counted, because the metrics would reveal how many there are.
-  if (!isSealedBid(reply)) {
+  if (!isSealedBid(reply) && request.type !== 'lower_maximum') {
     metrics.bids.add(1, { outcome: reply.ok ? 'accepted' : reply.code })
     metrics.bidSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)
   }

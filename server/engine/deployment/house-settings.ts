@@ -51,7 +51,7 @@ const attemptsMax = 8
 const namesMax = 20
 
 /** An empty string removes one of these settings. */
-const textFields = [...issuerFields, ...siteFields, 'receiptWording'] as const
+const textFields = [...issuerFields, ...siteFields, 'receiptWording', 'publicContact'] as const
 
 const organisationNotEnabled =
   'these settings need a feature that is not enabled yet: first run `martillo house configure --upgrade` on its own'

@@ -11,6 +11,12 @@ export type BidType = 'place_bid' | 'buy_now' | 'withdraw_bid' | 'commit_bid' | 
 /** A bid frame without its frame id. HTTP routes assemble the same shape from the path, headers and body. */
 export type BidRequest = { [Type in BidType]: Omit<ClientFrameOf<Type>, 'id'> }[BidType]
 
+/** Lowering a maximum has a route, but no frame. */
+export type LoweringRequest = Pick<
+  ClientFrameOf<'place_bid'>,
+  'ageMs' | 'amount' | 'auctionId' | 'requestId'
+> & { readonly type: 'lower_maximum' }
+
 /** A group without versions would refuse a bid that names them, although version 1 is all that it has. */
 function readSeen(
   {
@@ -28,7 +34,7 @@ function readSeen(
 
 /** `subject` comes from the token. Fields are copied by name, so nothing else that a client sends reaches the log. */
 export function buildBidCommand(
-  bid: BidRequest,
+  bid: BidRequest | LoweringRequest,
   subject: SubjectId,
   arrivals: Pick<Arrivals, 'hasSaleDay' | 'hasVersions' | 'of'>,
 ): Command {
@@ -60,6 +66,8 @@ export function buildBidCommand(
       const { amount, type } = bid
       return { type, subject, requestId, ...age, auctionId, ...(amount !== undefined && { amount }) }
     }
+    case 'lower_maximum':
+      return { type: bid.type, subject, requestId, ...age, auctionId, amount: bid.amount }
     case 'commit_bid':
       return {
         type: bid.type,

@@ -300,6 +300,7 @@ export function streamEventBody(event: StreamEvent): StreamEventBody {
     case 'terms_recorded':
     case 'conditions_recorded':
     case 'maximum_withdrawn':
+    case 'maximum_lowered':
     case 'bid_unsealed':
     case 'act_filed':
     case 'act_indexed':
@@ -396,6 +397,7 @@ function wireCorrection({
 export function wireStanding({
   commitment,
   corrected,
+  hasLowered,
   maxBid,
   offers,
   rank,
@@ -411,6 +413,7 @@ export function wireStanding({
       : { bids: offers.map(({ price, quantity }) => ({ amount: price, quantity })) }),
     ...(rank === undefined || rankAtMs === undefined ? {} : { rank, rankAt: rankAtMs }),
     ...(corrected === undefined ? {} : { corrected }),
+    ...(hasLowered && { hasLowered }),
   }
 }
 

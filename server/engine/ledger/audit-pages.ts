@@ -81,7 +81,7 @@ async function keepsVersions(reader: Reader, groupId: GroupId): Promise<boolean>
 
 export function bidderOf(event: StreamEvent): SubjectId | undefined {
   if (event.type === 'bid_placed') return event.secret.bidderId
-  return event.type === 'bid_unsealed' ? event.bidderId : undefined
+  return event.type === 'bid_unsealed' || event.type === 'maximum_lowered' ? event.bidderId : undefined
 }
 
 function relatedBy(id: string, event: StreamEvent): Related {

@@ -197,6 +197,17 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
   place_bid: ofBids,
   buy_now: ofBids,
   commit_bid: ofBids,
+  lower_maximum: {
+    not_admitted: whyNotAdmitted,
+    bid_binding(_command, _cluster, { field }) {
+      if (field === 'hasLowered') return 'you have already lowered your maximum on this lot'
+      if (field === 'softClose') return 'the lot is about to close, so your maximum is final'
+      return 'a maximum can be lowered only on an English lot with a closing time, in a sale that has allowsLowerMaximum'
+    },
+    no_bid: 'only the leader can lower a maximum',
+    bid_too_low: 'the new maximum must be at least the current price',
+    bid_too_high: 'the new maximum must be below your present one',
+  },
   withdraw_bid: {
     not_admitted: whyNotAdmitted,
     bid_binding:

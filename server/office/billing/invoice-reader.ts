@@ -7,7 +7,7 @@
 import { omit } from 'es-toolkit'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import type { InvoiceStatus } from '../../../protocol/office/billing/invoice-terms.ts'
+import { awaitsCollection, type InvoiceStatus } from '../../../protocol/office/billing/invoice-terms.ts'
 import type { InvoiceBody, IssuerBody, RecipientBody } from '../../../protocol/office/billing/invoices.ts'
 import { type PayerInvoice, toPayerView } from '../../../protocol/office/billing/payer-view.ts'
 import {
@@ -275,6 +275,15 @@ export async function readRecipients(
     for (const person of await readPeople(cluster, ids.slice(from, from + peoplePerRead), withRetained))
       found.set(person.id, pickDetails(person))
   return found
+}
+
+/** Where and when to collect, while the invoice has something to collect. */
+export async function readCollection(
+  cluster: Cluster,
+  { lines, saleId }: Pick<InvoiceBody, 'lines' | 'saleId'>,
+): Promise<string | undefined> {
+  if (saleId === undefined || !lines.some(awaitsCollection)) return undefined
+  return (await cluster.read(reads.sale, { saleId }))?.terms.collection
 }
 
 export async function readIssuer(cluster: Cluster): Promise<IssuerBody & { readonly timeZone: string }> {

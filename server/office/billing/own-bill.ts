@@ -3,6 +3,7 @@
 import { sumBy } from 'es-toolkit'
 import { findChargeFault } from '../../../lib/stripe/amounts.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
+import { awaitsCollection } from '../../../protocol/office/billing/invoice-terms.ts'
 import type { IssuerBody } from '../../../protocol/office/billing/invoices.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
 import { toPayerView } from '../../../protocol/office/billing/payer-view.ts'
@@ -174,5 +175,8 @@ export async function readNextStep(
   const book = about === undefined ? undefined : await findBilledBook(cluster, about)
   const found =
     book && (await readBill({ cluster, book, guestId: recipient, takesCards: payUrl !== undefined }))
-  return found?.bill.next
+  if (found?.bill.next === undefined) return undefined
+
+  const { collection: place, lines, next } = found.bill
+  return lines.some(awaitsCollection) ? { ...next, toCollect: { place } } : next
 }

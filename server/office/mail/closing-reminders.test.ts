@@ -17,7 +17,6 @@ test('OUTBOX10: a watcher is told of a close that keeps moving only when the wai
     extensions: 4,
   }
   const results = new Map<unknown, unknown>([
-    [reads.watchedLots, [lot.id]],
     [reads.closing, { auctions: [lot] }],
     [reads.auction, lot],
     [reads.watchersToRemind, []],

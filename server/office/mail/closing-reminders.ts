@@ -1,15 +1,22 @@
 /**
- * Queues a reminder for people who watch a lot that closes soon, and another if its closing time then moves. Each server
- * looks after the lots that it owns.
+ * Queues a reminder for people who watch a lot that closes soon, or have bid on it in a timed sale, and another if its
+ * closing time then moves. Each server looks after the lots that it owns.
  *
  * A reminder may be queued again after a restart; the notifier drops it, because the buyer's mail history has the lot.
  */
 
-import { chunk, uniqBy } from 'es-toolkit'
+import { chunk, uniq, uniqBy } from 'es-toolkit'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId, GroupId, ServerId, SubjectId } from '../../../protocol/ids.ts'
-import { closingNoticeMs, hasCloseMoved } from '../../../protocol/office/mail.ts'
+import {
+  closingNoticeMs,
+  closingToleranceMs,
+  hasCloseMoved,
+  type ToldClose,
+  wasRemindedOfSale,
+} from '../../../protocol/office/mail.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findPracticeSale } from '../../../protocol/sales/practice.ts'
 import { type Cluster, ClusterError, reads } from '../../../state-cluster/index.ts'
 import { readUnlessUnsupported } from '../../engine/access/features.ts'
@@ -17,6 +24,7 @@ import { readUnlessUnsupported } from '../../engine/access/features.ts'
 const checkEveryMs = 5_000
 const lotsPerRead = 200
 const watchesPerRead = 10_000
+const peoplePerRead = 1_000
 const proposalsAtOnce = 100
 
 interface ReminderContext {
@@ -39,6 +47,9 @@ interface ClosingLot {
   readonly id: AuctionId
   readonly closesAt: number
 }
+
+/** A lot that is no longer about to close has no time. */
+type CheckedLot = Pick<ClosingLot, 'id'> & Partial<ClosingLot>
 
 /** What one check leaves for the next. */
 interface Round {
@@ -66,16 +77,15 @@ export async function remindWatchers(context: ReminderContext, stop: AbortSignal
 
 async function queueReminders(context: ReminderContext, before: Round): Promise<Round> {
   const { cluster, serverId } = context
-  // Without this check, a deployment in which nobody watches anything would page through its lots.
-  if ((await cluster.read(reads.watchedLots, { limit: 1 })).length === 0) return emptyRound
-
   const lots = await listClosingLots(context)
   const lotIds = new Set(lots.map(({ id }) => id))
   // These have ended, or were postponed.
   const departed = [...before.lotIds].filter((id) => !lotIds.has(id)).map((id) => ({ id }))
+  const steady = [...(await omitWaitingLots(context, lots)), ...departed]
   const watches = [
     ...(await listUnreminded(context, lots)),
-    ...(await listMisinformed(context, [...(await omitWaitingLots(context, lots)), ...departed])),
+    ...(await listMisinformed(context, steady)),
+    ...(await listBiddersToTell(context, steady)),
   ]
 
   const nameWatch = ({ auctionId, buyerId, closesAt }: Watch): string => `${buyerId} ${auctionId} ${closesAt}`
@@ -120,27 +130,75 @@ async function omitWaitingLots(
 }
 
 /** The watches of open lots whose reminder stated a time that is no longer true. */
-async function listMisinformed(
-  { cluster }: ReminderContext,
-  all: readonly (ClosingLot | Pick<ClosingLot, 'id'>)[],
-): Promise<Watch[]> {
+async function listMisinformed({ cluster }: ReminderContext, all: readonly CheckedLot[]): Promise<Watch[]> {
   const watches: Watch[] = []
   for (const lots of chunk(all, lotsPerRead)) {
     const reminded = await readUnlessUnsupported(
       cluster.read(reads.remindedWatchers, { lots, limit: watchesPerRead }),
     )
-    for (const auctionId of new Set(reminded.map((told) => told.auctionId))) {
-      const lot = await cluster.read(reads.auction, { auctionId })
-      if (lot?.status !== 'open') continue
-      watches.push(...reminded.filter((told) => told.auctionId === auctionId && hasCloseMoved(told, lot)))
-    }
+    watches.push(...(await pickMoved(cluster, reminded)))
   }
   return watches
+}
+
+async function pickMoved(cluster: Cluster, reminded: readonly (Watch & ToldClose)[]): Promise<Watch[]> {
+  const watches: Watch[] = []
+  for (const auctionId of new Set(reminded.map((told) => told.auctionId))) {
+    const lot = await cluster.read(reads.auction, { auctionId })
+    if (lot?.status !== 'open') continue
+    watches.push(...reminded.filter((told) => told.auctionId === auctionId && hasCloseMoved(told, lot)))
+  }
+  return watches
+}
+
+/** The bidders of timed sales who have had no reminder yet, or were told a time that is no longer true. */
+async function listBiddersToTell(
+  { cluster, nowMs }: ReminderContext,
+  lots: readonly CheckedLot[],
+): Promise<Watch[]> {
+  const times = new Map(lots.map(({ closesAt, id }) => [id, closesAt]))
+  const unreminded: Watch[] = []
+  const doubtful: (Watch & ToldClose)[] = []
+  for await (const { auctionId, buyerId, closes } of listBidders(cluster, [...times.keys()])) {
+    const closesAt = times.get(auctionId) ?? Number.POSITIVE_INFINITY
+    const told = closes.find((one) => one.auctionId === auctionId)
+    if (told !== undefined && Math.abs(told.closesAt - closesAt) >= closingToleranceMs)
+      doubtful.push({ ...told, buyerId })
+    else if (closesAt <= nowMs() + closingNoticeMs && !wasRemindedOfSale(closes, { id: auctionId, closesAt }))
+      unreminded.push({ auctionId, buyerId })
+  }
+  return [...unreminded, ...(await pickMoved(cluster, doubtful))]
+}
+
+/** Each bidder of these lots who gets reminders, with the times in that sale that they have been told. */
+async function* listBidders(cluster: Cluster, lotIds: readonly AuctionId[]) {
+  for (const saleId of uniq(lotIds.flatMap((id) => lotOfId(id)?.saleId ?? []))) {
+    const bids: Watch[] = []
+    const inSale = lotIds.filter((id) => lotOfId(id)?.saleId === saleId)
+    for (const auctionIds of chunk(inSale, lotsPerRead))
+      bids.push(
+        ...(await readUnlessUnsupported(cluster.read(reads.closingBidders, { bookId: saleId, auctionIds }))),
+      )
+
+    const told = new Map<SubjectId, readonly (ToldClose & Pick<Watch, 'auctionId'>)[]>()
+    for (const buyerIds of chunk(uniq(bids.map(({ buyerId }) => buyerId)), peoplePerRead))
+      for (const one of await readUnlessUnsupported(cluster.read(reads.toldCloses, { saleId, buyerIds })))
+        told.set(one.buyerId, one.closes)
+
+    for (const bid of bids) {
+      const closes = told.get(bid.buyerId)
+      if (closes !== undefined) yield { ...bid, closes }
+    }
+  }
 }
 
 /** A reminder also lists the lots that will need one soon, so this looks twice as far ahead. */
 async function listClosingLots({ cluster, nowMs, serverId }: ReminderContext): Promise<ClosingLot[]> {
   const untilMs = nowMs() + 2 * closingNoticeMs
+  // Most of the time nothing is about to close, and one lot shows that.
+  const [next] = (await cluster.read(reads.closing, { limit: 1 })).auctions
+  if (next === undefined || next.closesAt > untilMs) return []
+
   const lots: ClosingLot[] = []
   const pages = iteratePages((after?: string) =>
     cluster.read(reads.closing, { limit: lotsPerRead, ...(after && { after }) }),

@@ -1,6 +1,7 @@
 /** A winner's way to pay, and who can be reached: a server, three Raft groups, the notifier, SMTP and Stripe in one process. */
 import { createECDH, randomBytes } from 'node:crypto'
 import { join } from 'node:path'
+import { extractText } from 'unpdf'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { buyersIn } from '../../../cmd/wiring/buyer-source.ts'
 import { systemClock as clock } from '../../../lib/runtime/clock.ts'
@@ -101,6 +102,7 @@ async function addGuest(saleId: string | undefined, details: object = {}) {
     send('POST /bids', { auctionId, amount, kind: 'exact' }, token)
   return {
     id,
+    email,
     token,
     bid,
     async win(auctionId: string, amount: number): Promise<void> {
@@ -216,7 +218,7 @@ test.each([
   const ann = await addGuest(sale)
   await ann.win(`${sale}:1`, 21_000)
   const readStep = () => readNextStep(house.cluster, { about: `${sale}:1`, recipient: ann.id })
-  expect(await readStep()).toEqual(step)
+  expect(await readStep()).toEqual({ ...step, toCollect: {} })
   await send(`POST /sales/${sale}/invoices`, {})
   expect((await readStep())?.type).toBe('pay_directly')
 })
@@ -259,3 +261,121 @@ test('REACH3 the list reveals no sealed bid', async () => {
   await send('POST /bids', { auctionId: `${sale}:1`, amount: 5_000 }, token)
   expect(await send(`GET /sales/${sale}/unreached`)).toEqual({ total: 0, unreached: [] })
 })
+
+const yard = 'Saturday, 9 to 2\nRedbarn <yard>'
+
+async function openTimedSale(lotCount: number, terms: object = {}) {
+  const schedule = { closesAt: Math.round(clock.nowMs()) + 3_600_000, closesEveryMs: 30_000 }
+  const { id } = await send('POST /sales', {
+    title: 'Farm',
+    currency: 'USD',
+    collection: yard,
+    ...schedule,
+    ...terms,
+  })
+  const lots = Array.from({ length: lotCount }, (_, at) => ({
+    lot: `${at + 1}`,
+    title: 'Gate',
+    openingBid: 1_000,
+  }))
+  await send(`POST /sales/${id}/lots/batch`, { lots })
+  return id as string
+}
+
+/** A person's messages leave in order, so an invitation shows that the earlier ones have been dealt with. */
+async function listSubjects({ email, id }: { readonly email: string; readonly id: string }, pattern: RegExp) {
+  await send(`POST /buyers/${id}/invitation`, {})
+  await smtp.next(email, /invited/)
+  return smtp.messages
+    .filter(({ subject, to }) => to === email && pattern.test(subject))
+    .map(({ subject }) => subject)
+}
+
+test('SUMMARY1: a winner gets one summary, with the corrections made meanwhile, and a later win has its own message', async () => {
+  const sale = await openTimedSale(5)
+  const ann = await addGuest(sale)
+  const bob = await addGuest(sale)
+  await ann.subscribe()
+  for (const lot of [1, 2, 3]) await ann.win(`${sale}:${lot}`, 1_000 * lot)
+  await send(`POST /auctions/${sale}:3/reopen`, { reason: 'A dispute' })
+  await bob.win(`${sale}:3`, 9_000)
+  await ann.win(`${sale}:4`, 4_000)
+  expect(await ann.readPush('WON_AUCTION')).toBeDefined()
+
+  // A lot that is put off holds nobody's summary up.
+  await send(`POST /auctions/${sale}:5/pause`, {})
+  const { text } = await ann.readWin()
+  expect(text.match(/^Lot .*/gm)).toEqual([
+    'Lot 1: Gate: $10.00',
+    'Lot 2: Gate: $20.00',
+    'Lot 4: Gate: $40.00',
+  ])
+  expect(text).toContain(yard)
+  expect((await bob.readWin()).text).toContain('Lot 3: Gate: $90.00')
+
+  await send(`POST /auctions/${sale}:5/resume`, {})
+  await ann.win(`${sale}:5`, 5_000)
+  expect((await ann.readWin()).text).toContain(yard)
+  expect(await listSubjects(ann, /You won/)).toEqual([
+    'You won 3 lots at Farm',
+    expect.stringContaining('Gate'),
+  ])
+})
+
+test('SUMMARY1: both of a couple get the whole summary when staff close the sale days early', async () => {
+  const sale = await openTimedSale(300, { closesAt: Math.round(clock.nowMs()) + 3 * 86_400_000 })
+  const ann = await addGuest(sale)
+  const bob = await addGuest(sale)
+  await send(`POST /sales/${sale}/links`, { bidderId: bob.id, withId: ann.id })
+  await ann.bid(`${sale}:1`, 1_000)
+  await bob.bid(`${sale}:300`, 2_000)
+  await send(`POST /sales/${sale}/close`, {})
+  for (const guest of [ann, bob]) expect((await guest.readWin()).text).toContain('Total: $30.00')
+})
+
+test('SUMMARY2: the invoice says where to collect, and winners are told of a change', async () => {
+  const sale = await openTimedSale(1)
+  const ann = await addGuest(sale)
+  await ann.win(`${sale}:1`, 1_000)
+  const { invoices } = await send(`POST /sales/${sale}/invoices`, {})
+  const invoice = await smtp.next(ann.email, /Invoice/)
+  expect(invoice.text).toContain(yard)
+  expect(invoice.html).toContain('Redbarn &#60;yard&#62;')
+
+  await send(`PATCH /sales/${sale}`, { collection: 'Sunday, at the mill' })
+  expect((await smtp.next(ann.email, /Collecting/)).text).toContain('Sunday, at the mill')
+  const pdf = await fetch(`${house.url}/invoices/${invoices[0].id}/pdf`, {
+    headers: { authorization: `Bearer ${ann.token}` },
+  })
+  const { text } = await extractText(await pdf.arrayBuffer(), { mergePages: true })
+  expect(text).toContain('Sunday, at the mill')
+})
+
+test('SUMMARY3: a bidder gets one reminder for a timed sale, and hears of a new time', async () => {
+  const sale = await openTimedSale(0)
+  const ann = await addGuest(sale)
+  const bob = await addGuest(sale)
+  for (const [at, minutes] of [8, 9, 60, 90].entries())
+    await send(`POST /sales/${sale}/lots`, {
+      lot: `${at + 1}`,
+      title: 'Gate',
+      openingBid: 1_000,
+      durationMs: minutes * 60_000,
+    })
+  await send(`PUT /buyers/${ann.id}/watching/${sale}:4`, {}, ann.token)
+  await ann.bid(`${sale}:3`, 1_000)
+  await ann.bid(`${sale}:1`, 1_000)
+  const { subject, text } = await smtp.next(ann.email, /Closing soon/)
+  expect(subject).toBe('Closing soon: the first of your 3 lots')
+  expect(text).toMatch(/#\/bids.*Lot 1.*Closes: .*Lot 3.*Closes later.*Lot 4/s)
+
+  // Bob's reminder shows that the server has looked at this lot.
+  await ann.bid(`${sale}:2`, 1_000)
+  await bob.bid(`${sale}:2`, 2_000)
+  await smtp.next(bob.email, /Closing soon/)
+  await send(`POST /auctions/${sale}:1/extend`, { byMs: 3_600_000 })
+  await smtp.next(ann.email, /New closing time/)
+  expect(
+    smtp.messages.filter((one) => one.to === ann.email && /Closing soon/.test(one.subject)),
+  ).toHaveLength(1)
+}, 60_000)

@@ -101,6 +101,7 @@ export function saleBody(sale: SaleView, reader?: Principal): SaleBody {
 type SaleChanges = Omit<HttpBodyOf<'editSale'>, 'reason' | 'version'>
 
 export function buildSalePatch({
+  allowsLowerMaximum,
   charges,
   consignorsMayBid,
   closesAt,
@@ -114,6 +115,7 @@ export function buildSalePatch({
   return {
     ...same,
     ...(sections !== undefined && { sections: sections?.length ? sections.map(buildSection) : null }),
+    ...(allowsLowerMaximum !== undefined && { allowsLowerMaximum: allowsLowerMaximum || null }),
     ...(consignorsMayBid !== undefined && { consignorsMayBid: consignorsMayBid || null }),
     ...(extendsAlone !== undefined && { extendsAlone: extendsAlone || null }),
     ...(requiresCard !== undefined && { requiresCard: requiresCard || null }),

@@ -186,6 +186,26 @@ it('SMS4 outbid texts are combined, and leave out a lot that she leads again', a
   ])
 })
 
+it('SUMMARY2 one text has the wins of a timed sale and where to collect them, and another corrects the place', async () => {
+  const sale = await site.createSale(['Gate', 'Plough'], {
+    mode: undefined,
+    collection: 'Saturday,\nthe yard',
+  })
+  const ana = await site.checkIn(sale)
+  for (const lot of [`${sale}:1`, `${sale}:2`]) {
+    await site.bid(lot, [ana])
+    await site.operate(`/auctions/${lot}/close`, {})
+    await site.drain()
+  }
+  await site.operate(`/sales/${sale}`, { collection: 'Sunday.' }, 'PATCH')
+  expect(await site.listTexts(ana)).toEqual([
+    expect.stringContaining(
+      'You won lot 1 (Gate) for $10.00 and lot 2 (Plough) for $10.00. Collect: Saturday, the yard. ',
+    ),
+    'The arrangements for collection have changed. Collect: Sunday. /#/bids',
+  ])
+})
+
 it('SMS4 wins are combined, and each text that becomes untrue is corrected', async () => {
   const { ana, lot, rival, sale } = await openContest(['Quilt', 'Wine', 'Spa'])
   for (const number of [1, 2, 3]) await site.bid(`${sale}:${number}`, [ana])

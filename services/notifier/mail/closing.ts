@@ -1,24 +1,35 @@
 /**
- * Keeps the last word about a closing time true. It compares a watched lot's close with the time that its reminder stated.
+ * Keeps the last word about a closing time true. It compares a lot's close with the time that its reminder stated.
  *
- * Source: docs/internals/spec.md OUTBOX10.
+ * Source: docs/internals/spec.md OUTBOX10, SUMMARY3.
  */
-import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import { memoize } from 'es-toolkit'
+import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import {
   closingNoticeMs,
   hasCloseMoved,
   lotsRememberedByMail,
   type MailNotice,
+  wasRemindedOfSale,
 } from '../../../protocol/office/mail.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findPracticeSale } from '../../../protocol/sales/practice.ts'
+import { findTraits, saleBreakMs } from '../../../protocol/sales/sale-kinds.ts'
 import type { Lot, MailHistory, MailSource } from './source.ts'
 import { takesBids } from './standing.ts'
 
 export interface ClosingNews {
   readonly kind: 'CLOSING_SOON' | 'CLOSE_MOVED'
   readonly lots: readonly Lot[]
+  /** Some of the lots are in a timed sale, where bidders are reminded too. */
+  readonly isGathered?: boolean
+  /** The reader's other lots in such a sale. Nothing follows their times yet, so the message states none. */
+  readonly later?: readonly Lot[]
 }
+
+type FollowedLot = Lot & { readonly isGathered: boolean }
+
+const findSaleId = ({ id }: Lot): SaleId | undefined => lotOfId(id)?.saleId
 
 /** A message lists either real lots or those of one practice sale. */
 export const belongsIn = ({ about }: MailNotice, lotId: AuctionId): boolean =>
@@ -45,6 +56,22 @@ function rememberCloses(
   }
 }
 
+/** The lots that a person watches, and those of timed sales on which they have a public bid. */
+async function listFollowedLots(source: MailSource, personId: SubjectId): Promise<FollowedLot[]> {
+  const gathersNews = memoize(async (saleId: SaleId | undefined) => {
+    const sale = saleId && (await source.readSale(saleId, personId))
+    return sale !== undefined && findTraits(sale).gathersNews
+  })
+
+  const lots = new Map<AuctionId, FollowedLot>()
+  for (const lot of await source.listWatchedLots(personId))
+    lots.set(lot.id, { ...lot, isGathered: await gathersNews(findSaleId(lot)) })
+  for await (const { auction, you } of source.listOwnBids(personId))
+    if (you.status !== 'none' && (await gathersNews(findSaleId(auction))))
+      lots.set(auction.id, { ...auction, isGathered: true })
+  return [...lots.values()]
+}
+
 /** Includes lots that will need a reminder soon, so that a sale with staggered closes sends few messages. */
 export async function findClosingNews(
   source: MailSource,
@@ -52,17 +79,28 @@ export async function findClosingNews(
   nowMs: number,
 ): Promise<{ readonly news: ClosingNews; remember(): MailHistory } | undefined> {
   const { history } = await source.readHistory(notice.recipient)
-  const watched = (await source.listWatchedLots(notice.recipient)).filter(
+  const followed = (await listFollowedLots(source, notice.recipient)).filter(
     (lot) => lot.status === 'open' && takesBids(lot) && belongsIn(notice, lot.id),
   )
 
   const isSoon = (lot: Lot): boolean => lot.closesAt <= nowMs + 2 * closingNoticeMs
-  const needsReminder = (lot: Lot): boolean => isSoon(lot) && !history.closing?.includes(lot.id)
-  const lots = sortByClose(watched.filter((lot) => needsReminder(lot) || wasToldOtherTime(history, lot)))
+  const wasReminded = (lot: FollowedLot): boolean =>
+    history.closing?.includes(lot.id) || (lot.isGathered && wasRemindedOfSale(history.closes ?? [], lot))
+  const due = followed.filter((lot) => isSoon(lot) && !wasReminded(lot))
+  const lots = followed.filter((lot) => due.includes(lot) || wasToldOtherTime(history, lot))
   if (lots.length === 0) return undefined
 
+  const dueSales = new Set(due.filter(({ isGathered }) => isGathered).map(findSaleId))
+  const later = followed.filter(
+    (lot) => dueSales.has(findSaleId(lot)) && !lots.includes(lot) && lot.closesAt < nowMs + saleBreakMs,
+  )
   return {
-    news: { kind: lots.every(isSoon) ? 'CLOSING_SOON' : 'CLOSE_MOVED', lots },
+    news: {
+      kind: lots.every(isSoon) ? 'CLOSING_SOON' : 'CLOSE_MOVED',
+      lots: sortByClose(lots),
+      later: sortByClose(later),
+      isGathered: lots.some(({ isGathered }) => isGathered),
+    },
     remember: () => rememberCloses(history, lots, lots.filter(isSoon)),
   }
 }
@@ -76,7 +114,7 @@ export async function forgetMovedCloses(
   const { history } = await source.readHistory(recipient)
   if (history.closes === undefined) return undefined
 
-  const moved = (await source.listWatchedLots(recipient)).filter(
+  const moved = (await listFollowedLots(source, recipient)).filter(
     (lot) => lotOfId(lot.id)?.saleId === saleId && wasToldOtherTime(history, lot),
   )
   return moved.length === 0 ? undefined : rememberCloses(history, moved, [])

@@ -35,6 +35,7 @@ export type News =
     }
   | StandingNews
   | { readonly kind: 'PADDLE_SHARED'; readonly sale: Sale; readonly partners: readonly string[] }
+  | { readonly kind: 'COLLECTION_CHANGED'; readonly sale: Sale; readonly place: string | undefined }
   | { readonly kind: 'LOT_CORRECTED'; readonly own: OwnBid }
   | { readonly kind: 'CONDITIONS_CORRECTED' | 'SALE_RESCHEDULED' | 'PADDLE_SWAPPED'; readonly sale: Sale }
 
@@ -64,8 +65,9 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
     // Until the feature `one_answer` is on, only the notice has the price of one of several buyers.
     const price = won?.total ?? notice.price ?? 0
     const units = won && (lot.allocations !== undefined || won.quantity > 1) && { quantity: won.quantity }
-    // One message covers all of a section's lots, when the last of them has ended.
-    if (kind === 'WON_AUCTION' && lot.section !== undefined) return undefined
+    // One message covers all lots of a section or a timed sale, when the last of them has ended.
+    if (kind === 'WON_AUCTION' && (lot.section !== undefined || (await source.isSummarised(notice))))
+      return undefined
     const hasCharges = await addsCharges(source, lot, price, notice)
     return { news: { kind, lot, price, ...units, hasCharges, next: await source.readNextStep(notice) } }
   }
@@ -75,10 +77,19 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
     const isLatest = (own?.auction.corrections?.at(-1)?.atMs ?? 0) <= notice.atMs
     return own?.you.corrected?.version !== undefined && isLatest ? { news: { kind, own } } : undefined
   }
+  return await findSaleNews(source, notice)
+}
+
+async function findSaleNews(source: MailSource, notice: MailNotice): Promise<Finding> {
+  const { kind, about, recipient } = notice
   const sale = about === undefined ? undefined : await source.readSale(about as SaleId, recipient)
   if (kind === 'INVITATION') {
     const details = sale && (await source.readInvitation?.(sale.id, recipient))
     return about !== undefined && !sale ? undefined : { news: { kind, sale, ...details } }
+  }
+  if (kind === 'COLLECTION_CHANGED') {
+    const toCollect = (await source.readNextStep(notice))?.toCollect
+    return sale && toCollect && { news: { kind, sale, place: toCollect.place } }
   }
   if (kind === 'PADDLE_SWAPPED') return sale && { news: { kind, sale } }
   if (sale !== undefined && isLinkMail(kind)) {

@@ -142,6 +142,8 @@ export interface MailSource {
   /** The lots that are not over and on which the buyer has bid. */
   listOwnBids(buyerId: SubjectId): AsyncIterable<OwnBid>
   listWatchedLots(buyerId: SubjectId): Promise<readonly Lot[]>
+  /** Whether the sale's summary takes the place of this notice of a win. */
+  isSummarised(notice: MailNotice): Promise<boolean>
   /** What the recipient of a notice about a win does next. `undefined` if they have no bill. */
   readNextStep(notice: Pick<MailNotice, 'about' | 'payUrl' | 'recipient'>): Promise<NextStep | undefined>
   /** Writes the message for one of `billingMailKinds`. `undefined`: there is nothing to send any more. */

@@ -9,11 +9,12 @@ import {
   nameMail,
 } from '../../../lib/mail/layout.ts'
 import { fillWording, hasGreeting, splitParagraphs } from '../../../protocol/office/billing/letter-terms.ts'
-import { writeNextStep } from '../../../protocol/office/billing/next-step.ts'
+import { writeCollection, writeNextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { MailNotice } from '../../../protocol/office/mail.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { listCloses } from '../../../protocol/sales/sale-modes.ts'
 import { formatMoney, formatTime } from '../../../protocol/values/local-formats.ts'
+import type { ClosingNews } from './closing.ts'
 import type { News } from './news.ts'
 import type { Lot, Organisation, Reader, Sale } from './source.ts'
 
@@ -58,6 +59,9 @@ const english = {
   bidAgain: 'Bid again',
   closingOne: (lot: string) => `Closing soon: ${lot}`,
   closingMany: (count: number) => `Closing soon: ${count} lots that you are watching`,
+  closingOwn: (count: number) => `Closing soon: the first of your ${count} lots`,
+  movedOwn: (count: number) => `New closing time: ${count} of your lots`,
+  closesLater: 'Closes later in the sale.',
   closing: 'There is little time left to bid.',
   movedOne: (lot: string) => `New closing time: ${lot}`,
   movedMany: (count: number) => `New closing time: ${count} lots that you are watching`,
@@ -97,6 +101,10 @@ const english = {
   rescheduled: (sale: string) => `New times for ${sale}`,
   readRescheduled:
     'The organisers have changed the times of this sale. Any bids that you have placed still count.',
+  collection: (sale: string) => `Collecting your lots from ${sale}`,
+  readCollection:
+    'The organisers have changed the arrangements for collection. Please disregard any earlier ones.',
+  askCollection: 'Ask them where and when to collect.',
   shared: (sale: string) => `You share a paddle in ${sale}`,
   readShared: (names: string) =>
     `You share your paddle and your bill with ${names}. Each of you sees the other’s bids, and can add to the bill.`,
@@ -150,6 +158,9 @@ const spanish: typeof english = {
   bidAgain: 'Volver a pujar',
   closingOne: (lot) => `Cierra pronto: ${lot}`,
   closingMany: (count) => `Cierran pronto ${count} lotes que sigues`,
+  closingOwn: (count) => `Cierra pronto el primero de tus ${count} lotes`,
+  movedOwn: (count) => `Nueva hora de cierre de ${count} de tus lotes`,
+  closesLater: 'Cierra más adelante en la venta.',
   closing: 'Queda poco tiempo para pujar.',
   movedOne: (lot) => `Nueva hora de cierre: ${lot}`,
   movedMany: (count) => `Nueva hora de cierre de ${count} lotes que sigues`,
@@ -188,6 +199,9 @@ const spanish: typeof english = {
   rescheduled: (sale) => `Nuevo horario de ${sale}`,
   readRescheduled:
     'La organización ha cambiado el horario de esta venta. Las pujas que hayas hecho siguen contando.',
+  collection: (sale) => `Recogida de tus lotes de ${sale}`,
+  readCollection: 'La organización ha cambiado las indicaciones para la recogida. Ignora las anteriores.',
+  askCollection: 'Pregúntale dónde y cuándo recoger.',
   shared: (sale) => `Compartes paleta en ${sale}`,
   readShared: (names) =>
     `Compartes tu paleta y tu cuenta con ${names}. Cada persona ve las pujas de las demás y puede añadir cargos a la cuenta.`,
@@ -288,6 +302,13 @@ function writeAboutSale(
   const button = { button: words.openSale, url: `${baseUrl}/#/sale/${encodeURIComponent(sale.id)}${query}` }
   if (kind === 'CONDITIONS_CORRECTED')
     return { subject: words.conditionsChanged(isolate(sale.title)), blocks: [words.readConditions, button] }
+  if (news.kind === 'COLLECTION_CHANGED') {
+    const place = news.place === undefined ? [words.askCollection] : writeCollection(news.place, language)
+    return {
+      subject: words.collection(isolate(sale.title)),
+      blocks: [words.readCollection, ...place, button],
+    }
+  }
   const paddle = sale.paddle === undefined ? [] : [words.paddle(sale.paddle)]
   if (kind === 'PADDLE_SWAPPED')
     return {
@@ -402,20 +423,29 @@ function writeAboutLots(
     if (kind === 'REPLACED') return about(lot, words.replaced, [words.readReplaced, listLot(lot)])
     return about(lot, words.withdrawn, [words.readWithdrawn, listLot(lot, [])])
   }
-  const { lots } = news
-  const entries = lots.slice(0, lotsListed).map((lot) => listLot(lot))
+  const { later = [], isGathered }: Omit<ClosingNews, 'kind'> = news
+  const lots = [...news.lots, ...later]
+  const entries = lots
+    .slice(0, lotsListed)
+    .map((lot) => (later.includes(lot) ? listLot(lot, [words.closesLater]) : listLot(lot)))
   const { one, many, lead, button } = {
     OUTBID: { one: words.outbidOne, many: words.outbidMany, lead: words.outbid, button: words.bidAgain },
     CLOSING_SOON: {
       one: words.closingOne,
-      many: words.closingMany,
+      many: isGathered ? words.closingOwn : words.closingMany,
       lead: words.closing,
       button: words.openLot,
     },
-    CLOSE_MOVED: { one: words.movedOne, many: words.movedMany, lead: words.moved, button: words.openLot },
+    CLOSE_MOVED: {
+      one: words.movedOne,
+      many: isGathered ? words.movedOwn : words.movedMany,
+      lead: words.moved,
+      button: words.openLot,
+    },
   }[news.kind]
   const [first] = lots
   if (first !== undefined && lots.length === 1) return about(first, one, [lead, ...entries], button)
   const rest = lots.length > lotsListed ? [words.more(lots.length - lotsListed)] : []
-  return { subject: many(lots.length), blocks: [lead, ...entries, ...rest] }
+  const toList = isGathered ? [{ button: words.openBids, url: `${notice.baseUrl}/#/bids` }] : []
+  return { subject: many(lots.length), blocks: [lead, ...toList, ...entries, ...rest] }
 }

@@ -5,11 +5,12 @@
  * Source: docs/internals/spec.md SMS4.
  */
 import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
-import type { AuctionId } from '../../../protocol/ids.ts'
+import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
 import { lotsRememberedByMail, type MailNotice } from '../../../protocol/office/mail.ts'
 import { isLinkMail } from '../../../protocol/office/mail-kinds.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import { findNews, outbidPaceMs } from '../mail/news.ts'
 import type { Lot, MailHistory, MailSource, OwnBid, Sale, ToldStanding } from '../mail/source.ts'
 import { addTold, isStillTrue, takesBids } from '../mail/standing.ts'
@@ -30,7 +31,13 @@ export type TextNews =
   | { readonly kind: 'invitation'; readonly sale: Sale | undefined }
   | { readonly kind: 'bill'; readonly next: NextStep }
   | { readonly kind: 'outbid'; readonly lots: readonly Lot[] }
-  | { readonly kind: 'result'; readonly corrections: readonly Correction[]; readonly wins: readonly Win[] }
+  | {
+      readonly kind: 'result'
+      readonly corrections: readonly Correction[]
+      readonly wins: readonly Win[]
+      /** Without `wins`, this corrects the place that an earlier text gave. */
+      readonly toCollect?: NextStep['toCollect']
+    }
 
 /** `history` is the one to record after sending. `undefined`: there is nothing to send. */
 type TextFinding =
@@ -59,6 +66,11 @@ export async function findTextNews(
     const isDue = next?.type === 'pay_by_card' || next?.type === 'pay_directly'
     return isDue ? { news: { kind: 'bill', next }, history } : undefined
   }
+  if (notice.kind === 'COLLECTION_CHANGED') {
+    const wasTold = history.wins.some(({ auctionId }) => findBookId(auctionId) === notice.about)
+    const toCollect = wasTold ? await findCollection(sources, notice) : undefined
+    return toCollect && { news: { kind: 'result', corrections: [], wins: [], toCollect }, history }
+  }
   if (notice.kind !== 'OUTBID' && notice.kind !== 'INVITATION')
     return await findResults(sources, notice, history, nowMs)
 
@@ -86,6 +98,13 @@ export function summariseText(
     resends,
     lots: lots.map(({ id }) => id),
   }
+}
+
+/** Guests at a venue collect there, so their texts stay short. */
+async function findCollection({ mail }: Sources, notice: MailNotice): Promise<NextStep['toCollect']> {
+  const sale = await mail.readSale(findBookId(notice.about ?? '') as SaleId, notice.recipient)
+  if (sale === undefined || findTraits(sale).hasVenue) return undefined
+  return (await mail.readNextStep(notice))?.toCollect
 }
 
 function findWin({ auction: lot, you }: OwnBid): Win | undefined {
@@ -166,7 +185,11 @@ async function findResults(
   if (corrections.length === 0 && Math.abs(nowMs - sentAtMs) < outbidPaceMs)
     return { waitMs: Math.min(outbidPaceMs, sentAtMs + outbidPaceMs - nowMs) }
 
-  return { news: { kind: 'result', corrections, wins }, history: remember(history, corrections, wins, nowMs) }
+  const toCollect = wins.length > 0 ? await findCollection(sources, notice) : undefined
+  return {
+    news: { kind: 'result', corrections, wins, toCollect },
+    history: remember(history, corrections, wins, nowMs),
+  }
 }
 
 function remember(

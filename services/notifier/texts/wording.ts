@@ -4,10 +4,12 @@ import type { MailNotice } from '../../../protocol/office/mail.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { formatMoney } from '../../../protocol/values/local-formats.ts'
 import type { Lot } from '../mail/source.ts'
-import type { Correction, TextNews, Win } from './news.ts'
+import type { TextNews, Win } from './news.ts'
 
 const lotsListed = 5
 const titleLength = 32
+/** Longer directions are left to the page. */
+const placeLength = 120
 
 const english = {
   lot: (number: string, title: string) => `lot ${number} (${title})`,
@@ -22,6 +24,9 @@ const english = {
   priced: (lot: string, price: string) => `${lot} for ${price}`,
   units: (count: number, lot: string) => `${count} units of ${lot}`,
   won: (lots: string) => `You won ${lots}.`,
+  collect: (place: string) => `Collect: ${place}`,
+  seeCollection: 'My bids says where and when to collect.',
+  collectionChanged: 'The arrangements for collection have changed.',
   repriced: (lots: string) => `Correction: you won ${lots}.`,
   undone: (lots: string) => `Correction: you are not the buyer of ${lots}.`,
   reopened: (lots: string) => `Correction: bidding is open again, and nobody has won ${lots}.`,
@@ -42,6 +47,9 @@ const spanish: typeof english = {
   priced: (lot, price) => `${lot} por ${price}`,
   units: (count, lot) => `${count} unidades en ${lot}`,
   won: (lots) => `Has ganado ${lots}.`,
+  collect: (place) => `Recogida: ${place}`,
+  seeCollection: 'Mis pujas indica el lugar y la hora de recogida.',
+  collectionChanged: 'Han cambiado las indicaciones para la recogida.',
   repriced: (lots) => `Rectificamos: has ganado ${lots}.`,
   undone: (lots) => `Rectificamos: no se te ha adjudicado ${lots}.`,
   reopened: (lots) => `Rectificamos: se puede volver a pujar, y nadie ha ganado ${lots}.`,
@@ -65,8 +73,10 @@ export interface TextSetting {
   readonly isFirst: boolean
 }
 
+const toOneLine = (text: string): string => text.replace(/[\s\p{Cc}\p{Bidi_Control}]+/gu, ' ').trim()
+
 function shorten(title: string): string {
-  const characters = [...title.replace(/[\s\p{Cc}\p{Bidi_Control}]+/gu, ' ').trim()]
+  const characters = [...toOneLine(title)]
   if (characters.length <= titleLength) return characters.join('')
   return `${characters
     .slice(0, titleLength - 3)
@@ -98,8 +108,7 @@ function linkToLots([first, ...others]: readonly { readonly lot: Lot }[], baseUr
 }
 
 function writeResult(
-  corrections: readonly Correction[],
-  wins: readonly Win[],
+  { corrections, toCollect, wins }: Extract<TextNews, { readonly kind: 'result' }>,
   setting: TextSetting,
 ): string[] {
   const { language, next, notice } = setting
@@ -109,6 +118,13 @@ function writeResult(
     return words[kind](listLots(items, language))
   })
   if (wins.length > 0) sentences.push(words.won(listLots(wins, language)))
+  else if (toCollect !== undefined) sentences.push(words.collectionChanged)
+
+  const place = toOneLine(toCollect?.place ?? '')
+  if (place !== '')
+    sentences.push(
+      place.length > placeLength ? words.seeCollection : words.collect(place.replace(/[^.!?]$/u, '$&.')),
+    )
 
   if (next === undefined) return [...sentences, linkToLots([...corrections, ...wins], notice.baseUrl)]
   return [...sentences, ...writeStep(next, setting)]
@@ -123,7 +139,7 @@ function writeStep(next: NextStep, { language, notice }: TextSetting): string[] 
 function writeSentences(news: TextNews, setting: TextSetting): string[] {
   const { language, notice } = setting
   const words = wordsByLanguage[language]
-  if (news.kind === 'result') return writeResult(news.corrections, news.wins, setting)
+  if (news.kind === 'result') return writeResult(news, setting)
   if (news.kind === 'bill')
     return [news.next.hasFailedCharge ? words.failedCharge : words.bill, ...writeStep(news.next, setting)]
   if (news.kind === 'outbid') {

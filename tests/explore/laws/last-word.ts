@@ -50,11 +50,46 @@ function* readLotClaims({ subject, text }: ReceivedMail, then: View): Generator<
         wins.some(({ quantity }) => numbers?.includes(String(quantity)))
       return isTold ? undefined : `they won ${wins[0].quantity} units`
     })
-  if (lot !== undefined && /^Closes: /m.test(text))
-    yield claim(`close of ${lotId}`, 'a lot stays open until the time that was told', (view) => {
-      const now = view.findLot(lotId)
-      return now?.status === 'open' && now.closesAt < lot.closesAt ? `${lotId} now closes earlier` : undefined
-    })
+}
+
+/** A reminder lists several lots, and states the times of some. */
+function* readCloseClaims({ text }: ReceivedMail, then: View): Generator<Claim> {
+  for (const entry of text.split('\n\n').filter((block) => /^Closes: /m.test(block))) {
+    const lot = then.findLot(decodeURIComponent(/#\/auction\/(\S+)/.exec(entry)?.[1] ?? ''))
+    if (lot === undefined) continue
+    yield {
+      topic: `close of ${lot.id}`,
+      rule: 'a lot stays open until the time that was told',
+      about: 'news',
+      refute(view) {
+        const now = view.findLot(lot.id)
+        return now?.status === 'open' && now.closesAt < lot.closesAt
+          ? `${lot.id} now closes earlier`
+          : undefined
+      },
+    }
+  }
+}
+
+/** Each line of a winner's summary is the last word about its lot. */
+function* readSummaryClaims({ text }: ReceivedMail, then: View): Generator<Claim> {
+  if (!/At .*, you won:/s.test(text)) return
+  const saleId = decodeURIComponent(/#\/sale\/(\S+)/.exec(text)?.[1] ?? '')
+  if (then.findSale(saleId) === undefined) return
+  for (const [, number, price] of text.matchAll(/^Lot (\S+): .*: (\S+)$/gm)) {
+    const lotId = `${saleId}:${number}`
+    yield {
+      topic: lotId,
+      rule: "a summary lists its reader's wins, at their prices",
+      about: 'news',
+      refute(view, ids) {
+        const prices = view.listWins(lotId, ids).map((win) => win.price)
+        return prices.includes(parseDollars(price))
+          ? undefined
+          : `their purchase of ${lotId} is ${prices[0] ?? 'gone'}`
+      },
+    }
+  }
 }
 
 /** A write-off is the house's own affair, so a payer is still told of the debt. */
@@ -177,6 +212,8 @@ export class LastWords {
           if (word.about === 'news' && word.mail.to === mail.to) words.delete(key)
       for (const claim of [
         ...readLotClaims(mail, after),
+        ...readCloseClaims(mail, after),
+        ...readSummaryClaims(mail, after),
         ...readBillClaims(mail, after),
         ...readStatementClaims(mail, after),
       ]) {

@@ -1,9 +1,12 @@
 /** The ways in which a guest wins a lot, or does not. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '../../support/until.ts'
 import type { Json } from '../steps.ts'
 import { sendFrame } from './cast.ts'
 import type { Move } from './moves.ts'
 import type { Play, Stage } from './stage.ts'
+
+const reminderCheckMs = 5_500
 
 async function bid(stage: Stage, { guest }: Move, lot: Json, raise = 0): Promise<boolean> {
   const device = stage.cast.listDevices(guest).at(-1)
@@ -58,6 +61,38 @@ export const biddingPlays = {
     else await bid(stage, { ...move, guest: move.other }, lot, 9_000)
     if (values.random.chance(0.7)) await endLot(stage, lot)
     else await stage.act('olga', 'cancelAuction', `/auctions/${lot.id}/cancel`, { reason: 'Damaged' })
+  },
+
+  /** The guest lowers a mistaken maximum. A rival may then bid between the two amounts. */
+  async lowerMistake(stage, move, view) {
+    const values = stage.drawValues(move, view)
+    const lot = values.findOpenLot()
+    if (!(await bid(stage, move, lot, 90_000))) return
+    await stage.act(move.guest, 'lowerMaximum', `/auctions/${lot.id}/lower-maximum`, {
+      amount: lot.askingBid + 9_000,
+    })
+    if (values.random.chance(0.6)) await bid(stage, { ...move, guest: move.other }, lot, 20_000)
+  },
+
+  /** The guest bids on two lots that are about to close, waits for the reminder, and wins both in one summary. */
+  async winOnClosingNight(stage, move, view) {
+    const saleId = stage.cast.findId(move.sale)
+    if (move.sale === 'spring' || !view.findPaddle(saleId, stage.cast.findId(move.guest))) return
+    const lots: Json[] = []
+    for (const first of [700_000, 800_000]) {
+      const terms = {
+        lot: String(first + (move.seed % 1_000)),
+        title: 'Gate',
+        openingBid: 10_000,
+        durationMs: 540_000,
+      }
+      const lot = await stage.act('olga', 'createLot', `/sales/${saleId}/lots`, terms)
+      if (lot !== undefined) lots.push(lot)
+      await bid(stage, move, lot)
+    }
+    // Not every guest is due a reminder, so this only gives the server's next check its chance.
+    if (move.seed % 4 === 0) await sleep(reminderCheckMs)
+    for (const lot of lots) await endLot(stage, lot)
   },
 
   async missReserve(stage, move, view) {

@@ -18,6 +18,8 @@ export const deeds = {
   winByTimer: 'bidding',
   winAfterErasure: 'buyers',
   loseLot: 'bidding',
+  lowerMistake: 'bidding',
+  winOnClosingNight: 'bidding',
   missReserve: 'bidding',
   bidForUnits: 'bidding',
   sellToPaddle: 'bidding',

@@ -78,7 +78,7 @@ export async function setScene(stage: Stage): Promise<void> {
     const { id } = await must(owner, '/sales', {
       title: sale,
       charges,
-      ...(isLive ? liveTerms : { extendsAlone: true }),
+      ...(isLive ? liveTerms : { allowsLowerMaximum: true, extendsAlone: true }),
     })
     cast.addSale(sale, id)
     const lots = range(1, 6).map((lot) => ({

@@ -326,7 +326,7 @@ function isAnswerOf({ reply: decided, replies }: Place, reply: Answer): boolean 
  * maximum gets the same kind of reply as a bid, but has no public event.
  */
 function isOpenBid({ type }: Line, reply: Answer): boolean {
-  if (type === 'withdraw_bid') return false
+  if (type === 'withdraw_bid' || type === 'lower_maximum') return false
   return reply.ok && reply['type'] === 'bid' && (reply['you'] as Line)['status'] !== 'none'
 }
 

@@ -123,6 +123,10 @@ class Api:
         """Withdraws a sealed or absentee bid or, after a correction, the unexecuted part of a maximum."""
         return cast(models.BidPlaced, await self._house.request("POST", path_of("auctions", id, "withdraw-bid"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
+    async def lower_maximum(self, id: str, body: models.LowerMaximumRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.BidPlaced:
+        """Lowers the leader's maximum, once for each lot, if the sale allows it. A bid raises it again."""
+        return cast(models.BidPlaced, await self._house.request("POST", path_of("auctions", id, "lower-maximum"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
     async def commit_bid(self, id: str, body: models.CommitBidRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.BidPlaced:
         """Commits to a sealed bid."""
         return cast(models.BidPlaced, await self._house.request("POST", path_of("auctions", id, "commit-bid"), result="json", body=body or {}, key=idempotency_key, headers=headers))

@@ -69,6 +69,7 @@ _AuctionView_you = TypedDict("_AuctionView_you", {
     "commitment": "NotRequired[str]",
     "rank": "NotRequired[int]",
     "rankAt": "NotRequired[int]",
+    "hasLowered": "NotRequired[Literal[True]]",
     "corrected": "NotRequired[_AuctionView_you_corrected]",
 })
 
@@ -346,6 +347,10 @@ WithdrawBidRequest = TypedDict("WithdrawBidRequest", {
     "amount": "NotRequired[int]",
 })
 
+LowerMaximumRequest = TypedDict("LowerMaximumRequest", {
+    "amount": "int",
+})
+
 CommitBidRequest = TypedDict("CommitBidRequest", {
     "commitment": "str",
     "version": "NotRequired[int]",
@@ -451,6 +456,7 @@ CreateSaleRequest = TypedDict("CreateSaleRequest", {
     "closesAt": "NotRequired[int]",
     "softClose": "NotRequired[_AuctionView_softClose]",
     "requiresCard": "NotRequired[bool]",
+    "allowsLowerMaximum": "NotRequired[bool]",
     "consignorsMayBid": "NotRequired[bool]",
     "mode": "NotRequired[Literal['silent', 'live']]",
     "increments": "NotRequired[list[_AuctionView_increments]]",
@@ -511,6 +517,7 @@ SaleBody = TypedDict("SaleBody", {
     "collection": "NotRequired[str]",
     "cardFee": "NotRequired[_CreateSaleRequest_cardFee]",
     "showsDonors": "NotRequired[bool]",
+    "allowsLowerMaximum": "NotRequired[bool]",
     "consignorsMayBid": "NotRequired[bool]",
     "timeZone": "NotRequired[str]",
     "opensAt": "NotRequired[int]",
@@ -560,6 +567,7 @@ EditSaleRequest = TypedDict("EditSaleRequest", {
     "closesAt": "NotRequired[int | None]",
     "softClose": "NotRequired[_AuctionView_softClose | None]",
     "requiresCard": "NotRequired[bool | None]",
+    "allowsLowerMaximum": "NotRequired[bool | None]",
     "consignorsMayBid": "NotRequired[bool | None]",
     "mode": "NotRequired[Literal['silent', 'live'] | None]",
     "increments": "NotRequired[list[_AuctionView_increments] | None]",
@@ -690,6 +698,7 @@ CopySaleResponse = TypedDict("CopySaleResponse", {
     "collection": "NotRequired[str]",
     "cardFee": "NotRequired[_CreateSaleRequest_cardFee]",
     "showsDonors": "NotRequired[bool]",
+    "allowsLowerMaximum": "NotRequired[bool]",
     "consignorsMayBid": "NotRequired[bool]",
     "timeZone": "NotRequired[str]",
     "opensAt": "NotRequired[int]",
@@ -3210,6 +3219,7 @@ _SignInMethods_organisation = TypedDict("_SignInMethods_organisation", {
     "name": "NotRequired[str]",
     "timeZone": "str",
     "kind": "NotRequired[Literal['charity', 'saleroom']]",
+    "contact": "NotRequired[str]",
     "logo": "NotRequired[str]",
     "colour": "NotRequired[str]",
     "currency": "NotRequired[str]",
@@ -3866,6 +3876,7 @@ _BuyerExportBody_bids = TypedDict("_BuyerExportBody_bids", {
     "commitment": "NotRequired[str]",
     "rank": "NotRequired[int]",
     "rankAt": "NotRequired[int]",
+    "hasLowered": "NotRequired[Literal[True]]",
     "corrected": "NotRequired[_AuctionView_you_corrected]",
     "auctionId": "str",
     "title": "str",
@@ -4782,6 +4793,7 @@ _HouseBody_settings = TypedDict("_HouseBody_settings", {
     "address": "NotRequired[str]",
     "taxId": "NotRequired[str]",
     "contactEmail": "NotRequired[str]",
+    "publicContact": "NotRequired[str]",
     "paymentInstructions": "NotRequired[str]",
     "organisationKind": "NotRequired[Literal['charity', 'saleroom']]",
     "paperSize": "NotRequired[Literal['a4', 'letter']]",
@@ -4819,6 +4831,7 @@ ConfigureHouseRequest = TypedDict("ConfigureHouseRequest", {
     "address": "NotRequired[str | None]",
     "taxId": "NotRequired[Literal[''] | str]",
     "contactEmail": "NotRequired[str | None]",
+    "publicContact": "NotRequired[str | None]",
     "paymentInstructions": "NotRequired[str | None]",
     "organisationKind": "NotRequired[Literal['', 'charity', 'saleroom']]",
     "paperSize": "NotRequired[Literal['', 'a4', 'letter']]",
@@ -5231,7 +5244,7 @@ _StreamEvent31 = TypedDict("_StreamEvent31", {
     "act": "str",
     "object": "NotRequired[str]",
     "actor": "NotRequired[str]",
-    "role": "Literal['operator', 'seller', 'house', 'auditor', 'bookkeeper']",
+    "role": "Literal['operator', 'seller', 'house', 'auditor', 'bookkeeper', 'bidder']",
     "home": "NotRequired[str]",
     "person": "NotRequired[str]",
     "fields": "NotRequired[list[str]]",

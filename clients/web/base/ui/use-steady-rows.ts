@@ -1,9 +1,15 @@
 /**
  * Keeps the rows of a list where they are while the reader may be aiming at one: no row changes its place or gets
  * shorter, and new rows go to the end. The list is sorted again when the reader comes back to the page.
+ *
+ * It is also sorted again if the rows that have `data-sorted` are out of order, once the reader's hand has rested. The tap
+ * guard then holds the buttons that have moved.
  */
 import type { RefObject } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
+
+const restMs = 2_000
+const handEvents = ['pointerdown', 'pointermove', 'keydown', 'scroll']
 
 interface Place {
   readonly order: number
@@ -23,6 +29,13 @@ function arrange(list: HTMLElement, places: Map<unknown, Place>): void {
   }
 }
 
+function isSorted(list: HTMLElement): boolean {
+  const orders = [...list.querySelectorAll<HTMLElement>('[data-sorted]')].map((row) =>
+    Number(row.style.order),
+  )
+  return orders.every((order, at) => order >= (orders[at - 1] ?? 0))
+}
+
 /** Returns the ref for a grid whose children each have a `data-row` that identifies them. */
 export function useSteadyRows<List extends HTMLElement>(isInUse: boolean): RefObject<List | null> {
   const ref = useRef<List>(null)
@@ -39,12 +52,30 @@ export function useSteadyRows<List extends HTMLElement>(isInUse: boolean): RefOb
       arrange(list, places)
     }
 
+    let timer: number | undefined
+    const sortAfterRest = (): void => {
+      window.clearTimeout(timer)
+      timer = window.setTimeout(() => {
+        timer = undefined
+        if (!isSorted(list)) restart()
+      }, restMs)
+    }
+
     restart()
-    const changes = new MutationObserver(() => arrange(list, places))
+    const changes = new MutationObserver(() => {
+      arrange(list, places)
+      if (timer === undefined && !isSorted(list)) sortAfterRest()
+    })
+    const postpone = (): void => {
+      if (timer !== undefined) sortAfterRest()
+    }
+    for (const type of handEvents) document.addEventListener(type, postpone)
     changes.observe(list, { childList: true, subtree: true })
     document.addEventListener('visibilitychange', restart)
     return () => {
       changes.disconnect()
+      window.clearTimeout(timer)
+      for (const type of handEvents) document.removeEventListener(type, postpone)
       document.removeEventListener('visibilitychange', restart)
       release()
     }

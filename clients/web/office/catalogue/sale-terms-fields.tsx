@@ -228,6 +228,9 @@ function AdmissionFields(props: FieldProps): JSX.Element {
       }
     >
       <Checkbox label={saleLabels.needsApproval} checked={edits.bind('needsApproval')} whyDisabled={lock} />
+      {edits.values.kind !== 'live' && isFeatureOn('timed_sales') && (
+        <Checkbox label={saleLabels.allowsLowerMaximum} checked={edits.bind('allowsLowerMaximum')} />
+      )}
       {(hasCards || sale.requiresCard) && (
         <>
           <Checkbox label={saleLabels.requiresCard} checked={edits.bind('requiresCard')} whyDisabled={lock} />

@@ -52,6 +52,7 @@ export const saleLabels = {
   classes: t`Charge classes`,
   limit: t`Limit per bidder`,
   needsApproval: t`Approve each bidder`,
+  allowsLowerMaximum: t`Bidders may lower a mistaken maximum`,
   consignorsMayBid: t`Consignors may bid on their own lots`,
   requiresCard: t`Require a saved card`,
 } as const
@@ -65,6 +66,7 @@ interface OtherValues {
   readonly refusesImplausibleBids: boolean
   readonly taxesFee: boolean
   readonly needsApproval: boolean
+  readonly allowsLowerMaximum: boolean
   readonly consignorsMayBid: boolean
   readonly requiresCard: boolean
   readonly tiers: readonly Pair[]
@@ -110,6 +112,7 @@ export function formatSale(sale: SaleTerms, defaultZone: string): SaleValues {
     fee: formatAmountField(charges.feePerLot || undefined, currency),
     limit: formatAmountField(sale.limit, currency),
     needsApproval: sale.needsApproval,
+    allowsLowerMaximum: sale.allowsLowerMaximum === true,
     consignorsMayBid: sale.consignorsMayBid === true,
     requiresCard: sale.requiresCard === true,
   }
@@ -157,6 +160,7 @@ export function readSaleChanges(
       SaleChanges['increments']
     > | null
   if (has('needsApproval')) patch.needsApproval = values.needsApproval
+  if (has('allowsLowerMaximum')) patch.allowsLowerMaximum = values.allowsLowerMaximum || null
   if (has('consignorsMayBid')) patch.consignorsMayBid = values.consignorsMayBid || null
   if (has('requiresCard')) patch.requiresCard = values.requiresCard || null
   return patch

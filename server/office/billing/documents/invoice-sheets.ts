@@ -7,6 +7,7 @@ import type {
   InvoiceLineBody,
   PaymentBody,
 } from '../../../../protocol/office/billing/invoices.ts'
+import { nextStepWords } from '../../../../protocol/office/billing/next-step.ts'
 import type { PayerInvoice } from '../../../../protocol/office/billing/payer-view.ts'
 import { computeTax, type PremiumBand } from '../../../../protocol/sales/charges.ts'
 import { placeOfLot } from '../../../../protocol/sales/lots.ts'
@@ -23,6 +24,7 @@ export function composeInvoice(
   paper: Stationery,
   invoice: PayerInvoice,
   premium: readonly PremiumBand[] = [],
+  collection?: string,
 ): Sheet {
   const { words } = paper
   const { balance, creditNotes, lines, number, paid, payments, payUrl, total } = invoice
@@ -56,6 +58,9 @@ export function composeInvoice(
       { totals: hasHistory ? [...totals, ...listHistory(paper, invoice)] : totals },
       ...(invoice.position.toAsk > 0 ? [explainPayment(paper, invoice)] : []),
       ...(payUrl === undefined ? [] : [{ heading: words.payByCard, text: words.scanToPay, url: payUrl }]),
+      ...(collection === undefined
+        ? []
+        : [{ heading: nextStepWords[paper.language].whereToCollect, text: collection }]),
       { text: notes.filter(Boolean).join(' ') },
     ],
   }

@@ -4,13 +4,14 @@ import { isolate, type MailBlock, type MailDraft } from '../../../../lib/mail/la
 import type { Mail, MailAttachment } from '../../../../lib/mail/mailer.ts'
 import type { Clock } from '../../../../lib/runtime/clock.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
+import { writeCollection } from '../../../../protocol/office/billing/next-step.ts'
 import type { PayerInvoice } from '../../../../protocol/office/billing/payer-view.ts'
 import type { MailNotice } from '../../../../protocol/office/mail.ts'
 import { createAmountFormat, formatTime } from '../../../../protocol/values/local-formats.ts'
 import { bookIdOfRecord, type Cluster, reads } from '../../../../state-cluster/index.ts'
 import { theServer } from '../../../engine/access/policy.ts'
 import { Prover } from '../../../engine/ledger/prover.ts'
-import { findPayerInvoice, readIssuer } from '../invoice-reader.ts'
+import { findPayerInvoice, readCollection, readIssuer } from '../invoice-reader.ts'
 import { buildStatementProof } from '../statement-proof.ts'
 import { readStatement } from '../statements.ts'
 import { describeLine, describeUndone, isSimulated, listMoney, sortLines } from './invoice-sheets.ts'
@@ -138,6 +139,7 @@ async function writeInvoice(
     ...(isAsked && !isWaiting ? [{ heading: words.howToPay, lines: instructions }] : []),
     ...(balance === 0 && !isContinued ? [words.nothingDue] : []),
     ...(await readOtherRefunds(cluster, invoice, words, money)),
+    ...writeCollection(await readCollection(cluster, invoice), language),
     { button: words.mail.openInvoice, url: `${baseUrl}/#/invoice/${encodeURIComponent(invoice.id)}` },
     ...(issuer?.email === undefined ? [] : [words.mail.questions(issuer.email)]),
   ]

@@ -23,7 +23,7 @@ import { readHistory, withCustomer } from '../customers/account.ts'
 import { readPurchases } from '../find-book.ts'
 import { composePaper, locateSale } from '../giving/papers.ts'
 import { describePledges, readPledges } from '../giving/pledges.ts'
-import { readInvoices, readIssuer } from '../invoice-reader.ts'
+import { readCollection, readInvoices, readIssuer } from '../invoice-reader.ts'
 import { composeLetters } from '../letters/routes.ts'
 import { noteSent } from '../note-sent.ts'
 import { describeAll } from '../purchase-routes.ts'
@@ -82,11 +82,12 @@ export function documentHandlers(context: DocumentContext) {
     limited((call: PrintCall, { invoice }: Resources['invoice']) => use(call, toPayerView(invoice)))
 
   return {
-    getInvoicePdf: limited((call: PrintCall, { book, invoice }: Resources['invoice']) =>
-      respond(context, call, invoice, (paper) =>
-        composeInvoice(paper, toPayerView(invoice), book.charges?.premium),
-      ),
-    ),
+    getInvoicePdf: limited(async (call: PrintCall, { book, invoice }: Resources['invoice']) => {
+      const collection = await readCollection(call.cluster, invoice)
+      return await respond(context, call, invoice, (paper) =>
+        composeInvoice(paper, toPayerView(invoice), book.charges?.premium, collection),
+      )
+    }),
     getReceiptPdf: limited(async (call: Call<HttpQueryOf<'invoiceReceipt'>>, found: Resources['invoice']) => {
       const { invoice } = found
       if (invoice.payments.length === 0)

@@ -35,14 +35,18 @@ export async function writeBillingMail(parts: MailParts, notice: MailNotice): Pr
   const { tender, wins, wording } = cause
   const paper = new Stationery(await readIssuer(cluster), book.currency, language, clock.nowMs())
   if (notice.kind === 'RECEIPT') return tender && writeReceipt(parts, paper, notice, tender)
+  const saleUrl = `${baseUrl}/#/sale/${encodeURIComponent(bookId)}`
   if (notice.kind === 'SECTION_WON') {
-    const ending = writeNextStep(await readNextStep(cluster, notice), language, notice)
-    return wins && writeWins(paper, ending, book.title, wins.title, wins.purchases)
+    const ending = [
+      ...writeNextStep(await readNextStep(cluster, notice), language, notice),
+      ...(wins?.isSale ? [{ title: letterWords[language].openSale, url: saleUrl, details: [] }] : []),
+    ]
+    return wins && writeWins(paper, ending, book.title, wins.isSale ? undefined : wins.title, wins.purchases)
   }
   if (notice.kind === 'ANNOUNCEMENT') {
     const button = {
       button: letterWords[language].openSale,
-      url: `${baseUrl}/#/sale/${encodeURIComponent(bookId)}`,
+      url: saleUrl,
     }
     const heading = isolate(book.title)
     return (
@@ -73,17 +77,20 @@ function writeWins(
   { currency, language, words }: Stationery,
   ending: Letter['blocks'],
   sale: string,
-  section: string,
+  section: string | undefined,
   purchases: readonly PurchaseView[],
 ): Letter | undefined {
   const [first] = purchases
   if (first === undefined) return undefined
-  const { charges, congratulations, lotNumber, wonMany, wonOne } = letterWords[language]
+  const { charges, congratulations, lotNumber, wonInSale, wonMany, wonOne } = letterWords[language]
   const row = (label: string, value: number) => ({ label, amount: formatMoney(value, currency, language) })
   const add = (field: 'price' | 'total'): number =>
     purchases.reduce((sum, one) => addCapped(sum, one[field]), 0)
   const amounts = [
-    ...purchases.map(({ lot, price, title }) => row(`${words.lot} ${lot}: ${isolate(title)}`, price)),
+    ...purchases.map(({ lot, price, quantity, title }) => {
+      const units = quantity > 1 ? ` (${words.units(quantity)})` : ''
+      return row(`${words.lot} ${lot}: ${isolate(title)}${units}`, price)
+    }),
     ...(add('total') > add('price') ? [row(charges, add('total') - add('price'))] : []),
     { ...row(words.total, add('total')), isStrong: true },
   ]
@@ -91,6 +98,10 @@ function writeWins(
     ...(purchases.length === 1
       ? nameMail(wonOne, first.title, first.lot && lotNumber(first.lot))
       : { subject: wonMany(purchases.length, isolate(sale)) }),
-    blocks: [congratulations(isolate(section)), { amounts }, ...ending],
+    blocks: [
+      section === undefined ? wonInSale(isolate(sale)) : congratulations(isolate(section)),
+      { amounts },
+      ...ending,
+    ],
   }
 }

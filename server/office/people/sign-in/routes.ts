@@ -68,6 +68,7 @@ export function signInHandlers(context: SignInContext) {
         organisation: {
           ...(name !== undefined && { name }),
           timeZone,
+          ...(settings.publicContact && { contact: settings.publicContact }),
           ...(settings.organisationKind && { kind: settings.organisationKind }),
           ...(settings.logo && { logo: settings.logo }),
           ...(settings.colour && { colour: settings.colour }),

@@ -19,6 +19,7 @@ export const bidTypes: ReadonlySet<string> = new Set([
   'place_bid',
   'buy_now',
   'withdraw_bid',
+  'lower_maximum',
   'commit_bid',
   'reveal_bid',
 ] as const)

@@ -30,7 +30,7 @@ import {
   unnamedCodes,
 } from './events.ts'
 import type { Format, Offer } from './formats/format.ts'
-import { type LotBidder, type LotState, lotBidder, lotState } from './lot-state.ts'
+import { type LotBidder, type LotState, type Lowering, lotBidder, lotState, lowering } from './lot-state.ts'
 import type { Terms } from './stored-terms.ts'
 
 /** Row kinds. The classes below encode their rows by hand for speed, and rows.ts decodes them. */
@@ -69,6 +69,7 @@ export class Bidder extends Stored {
   /** The auction's `seq` at each withdrawal of an unexecuted maximum. The ledger gets them when the auction ends. */
   withdrawals: readonly number[] | undefined = undefined
   onLot: LotBidder | undefined = undefined
+  lowered: Lowering | undefined = undefined
   /** The key of the last accepted request, and the fields needed to repeat its reply (requests.ts). */
   requestA = 0
   requestB = 0
@@ -109,14 +110,21 @@ export class Bidder extends Stored {
       this.repliedAskingBid,
       bidderStatusCodes[this.repliedStatus],
     ]
-    const { binding, commitment, offers, onLot, order, withdrawals } = this
-    if (binding !== undefined || withdrawals !== undefined || onLot !== undefined) {
+    const { binding, commitment, lowered, offers, onLot, order, withdrawals } = this
+    if (binding !== undefined || withdrawals !== undefined || onLot !== undefined || lowered !== undefined) {
       value.push(
         order,
         offers.length === 0 ? null : offers.map((one) => offer.encode(one)),
         commitment ?? null,
       )
       value.push(binding === undefined ? null : bindingCodec.encode(binding))
+      if (lowered !== undefined)
+        return [
+          ...value,
+          withdrawals ?? null,
+          onLot ? lotBidder.encode(onLot) : null,
+          lowering.encode(lowered),
+        ]
       if (onLot !== undefined) return [...value, withdrawals ?? null, lotBidder.encode(onLot)]
       return withdrawals === undefined ? value : [...value, withdrawals]
     }

@@ -68,6 +68,8 @@ export const standing = record('standing', {
   corrected: added(corrected),
   /** A winner's units and their price in all, unless that is one unit at the hammer price. Replies to a bid omit it. */
   held: added(record('held', { quantity: count, total: count })),
+  /** The bidder has used their one chance to lower a maximum. Replies to a bid omit it. */
+  hasLowered: added(mark),
 })
 export type Standing = ValueOf<typeof standing>
 

@@ -43,6 +43,10 @@ export const lotBidder = record('bidder on a lot', {
 })
 export type LotBidder = ValueOf<typeof lotBidder>
 
+/** After the public event `afterSeq`, a leader lowered their maximum to `amount`. Needs the feature `timed_sales`. */
+export const lowering = record('lowered maximum', { afterSeq: count, amount: count })
+export type Lowering = ValueOf<typeof lowering>
+
 /** The state from before a buyer was named at the hammer or on paper. Reopening the lot restores it. */
 const namedBuyer = record('named buyer', {
   /** The buyer's own bid on the lot. */

@@ -84,6 +84,7 @@ export const placeBidRequest: RequestRules<PlaceBid> = {
     if (bidder.auction.format.isSealed) return false
     // The auctioneer can retract a bid on a lot, and a retry must not bring it back.
     if (wasTakenBack(bidder.auction) || bidder.withdrawals !== undefined) return false
+    if (bidder.lowered !== undefined) return false
     return isBeyond(bidder.auction, command.amount, bidder.maxBid)
   },
 }

@@ -25,7 +25,7 @@ import { Auction, Bidder, type Owner } from './auction.ts'
 import { binding } from './bid-versions.ts'
 import { allocation, auctionStatus, bidderStatus, offer, schedule } from './events.ts'
 import type { Interned } from './interned.ts'
-import { lotBidder, lotState } from './lot-state.ts'
+import { lotBidder, lotState, lowering } from './lot-state.ts'
 import { Terms, termsRow } from './stored-terms.ts'
 
 /** key: auction id */
@@ -77,6 +77,7 @@ const bidderRow = record('bidder', {
   binding: added(binding),
   withdrawals: added(list(count)),
   onLot: added(lotBidder),
+  lowered: added(lowering),
 })
 
 /** These four functions each read a single field of an encoded row. */
@@ -136,6 +137,7 @@ export function bidderOf(
   bidder.binding = read.binding
   bidder.withdrawals = read.withdrawals
   bidder.onLot = read.onLot
+  bidder.lowered = read.lowered
   return bidder
 }
 

@@ -13,6 +13,7 @@ import { findCorrected } from './binding.ts'
 import type { ReserveStatus, Standing } from './events.ts'
 import { hasBid } from './last-bid.ts'
 import { clockTimeOf } from './price-clock.ts'
+import { hasPartyLowered } from './sales/party.ts'
 
 export interface VisibleBids {
   /** Absent before the first bid, and while bids are sealed. */
@@ -72,6 +73,7 @@ export function standingAt(state: DomainState, bidder: Bidder): Standing {
   const standing = {
     ...state.office.correctStanding(state, auction, bidder.id, withUnits(state, bidder)),
     ...(corrected && { corrected }),
+    ...(hasPartyLowered(state, auction, bidder.id) && { hasLowered: true as const }),
   }
   const rank = auction.status === 'cancelled' ? undefined : rankOf(auction, bidder)
   if (rank === undefined) return standing

@@ -57,17 +57,27 @@ export const withdrawBidCommand = declareCommand('withdraw_bid', 72, {
   },
 })
 
-/** Cuts the leader's maximum to the price. Nothing that others can see changes. */
-function withdrawMaximum({ atMs, state }: ApplyContext, bidder: Bidder): Reply {
-  const { auction } = bidder
-  const { lot, seq } = auction
-  const price = auction.price as Amount
-  bidder.maxBid = price
+function withdrawMaximum(context: ApplyContext, bidder: Bidder): Reply {
+  const { price, seq } = bidder.auction
   bidder.withdrawals = [...(bidder.withdrawals ?? []), seq]
+  return cutMaximum(context, bidder, price as Amount)
+}
+
+/** Cuts the leader's maximum to `maxBid`, which must cover the price. Nothing that others can see changes. */
+export function cutMaximum({ atMs, state }: ApplyContext, bidder: Bidder, maxBid: Amount): Reply {
+  const { auction } = bidder
+  const { lot } = auction
+  const price = auction.price as Amount
+  bidder.maxBid = maxBid
   state.changes.touch(bidder)
-  // Retracting the bidder's last bid must not bring back an earlier maximum beyond this price.
-  if (lot?.last?.alias === bidder.alias && lot.last.maxSeq > 0 && isBeyond(auction, lot.last.maxBid, price)) {
-    auction.lot = { ...lot, last: { ...lot.last, maxBid: price } }
+
+  // Retracting the bidder's last bid must not bring back an earlier maximum beyond this one.
+  if (
+    lot?.last?.alias === bidder.alias &&
+    lot.last.maxSeq > 0 &&
+    isBeyond(auction, lot.last.maxBid, maxBid)
+  ) {
+    auction.lot = { ...lot, last: { ...lot.last, maxBid } }
     state.changes.touchQuietly(auction)
   }
   noteClaims(state, auction, bidder)

@@ -36,7 +36,7 @@ export const actFields = {
   object: optional(text(128)),
   /** Absent if the cluster itself acted. */
   actor: optional(id<SubjectId>()),
-  role: word({ operator: 1, seller: 2, house: 3, auditor: 4, bookkeeper: 5 }),
+  role: word({ operator: 1, seller: 2, house: 3, auditor: 4, bookkeeper: 5, bidder: 6 }),
   /** The id of its request. */
   request: optional(id<RequestId>()),
   reason: optional(text(reasonLengthMax)),

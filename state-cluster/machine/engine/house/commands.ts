@@ -79,6 +79,8 @@ export const houseSettings = record('settings', {
   paymentDays: added(count),
   /** No lot closes for this long after a server with clients has failed. 0 keeps deadlines hard. Default: 30000. */
   recoveryMs: added(number),
+  /** Contact details for every public page. */
+  publicContact: added(text(500)),
 })
 export type HouseSettings = ValueOf<typeof houseSettings>
 

@@ -64,6 +64,7 @@ export const configureHouseCommand = declareCommand('configure_house', 16, {
   by: optional(sender),
 }).as({
   feature: ({ settings }) => {
+    if (settings.publicContact !== undefined) return 'timed_sales'
     if (settings.recoveryMs !== undefined) return 'fair_closes'
     if (settings.paymentDays !== undefined) return 'customer_accounts'
     if ((settings.organisationKind ?? settings.paperSize ?? settings.receiptWording) !== undefined)

@@ -1,7 +1,7 @@
 /**
  * The extra events that an audit needs, and the split of any event into public and secret parts.
  *
- *   dossier/AUCTION   each version of its terms, its opened sealed bids, its withdrawn maxima, and pointers to its audit events; removed with it
+ *   dossier/AUCTION   each version of its terms, its opened sealed bids, its withdrawn and lowered maxima, and pointers to its audit events; removed with it
  *   conditions/SALE   each version of a published sale's conditions and charges
  *   trail/ID          pointers to the audit events of an actor, a request, or an object that is not an auction
  *
@@ -58,6 +58,14 @@ const bidUnsealed = ofAuction('bid_unsealed', 177, {
 /** After the public event `afterSeq`, the leader cut its maximum to the price. */
 const maximumWithdrawn = ofAuction('maximum_withdrawn', 180, { bidder: alias, afterSeq: count })
 
+/** After the public event `afterSeq`, the leader lowered their maximum. Needs the feature `timed_sales`. */
+const maximumLowered = ofAuction('maximum_lowered', 182, {
+  bidder: alias,
+  afterSeq: count,
+  bidderId: id<SubjectId>(),
+  amount: count,
+})
+
 const conditionsRecorded = eventOf<{ readonly saleId: SaleId }>()('conditions_recorded', 181, {
   version: count,
   currency: text(),
@@ -70,7 +78,7 @@ const conditionsRecorded = eventOf<{ readonly saleId: SaleId }>()('conditions_re
 const actFiled = ofAuction('act_filed', 178, { actAt: count })
 const actIndexed = eventOf<{ readonly trailId: string }>()('act_indexed', 179, { actAt: count })
 
-export const dossierEvents = [termsRecorded, bidUnsealed, actFiled, maximumWithdrawn]
+export const dossierEvents = [termsRecorded, bidUnsealed, actFiled, maximumWithdrawn, maximumLowered]
 export const conditionsEvents = [conditionsRecorded]
 export const trailEvents = [actIndexed]
 
@@ -91,6 +99,7 @@ declare module '../../core/domain.ts' {
     readonly terms_recorded: TermsRecorded
     readonly bid_unsealed: BidUnsealed
     readonly maximum_withdrawn: VariantOf<typeof maximumWithdrawn>
+    readonly maximum_lowered: VariantOf<typeof maximumLowered>
     readonly conditions_recorded: VariantOf<typeof conditionsRecorded>
     readonly act_filed: VariantOf<typeof actFiled>
     readonly act_indexed: VariantOf<typeof actIndexed>
@@ -116,6 +125,10 @@ export function splitSecrets(event: StreamEvent): Split {
     case 'bid_unsealed': {
       const { amount, bidderId, offers, ...open } = event
       return { open, party: { bidderId }, amount: { amount, offers } }
+    }
+    case 'maximum_lowered': {
+      const { amount, bidderId, ...open } = event
+      return { open, party: { bidderId }, amount: { amount } }
     }
     case 'terms_recorded': {
       const { reserve, sellerId, ...open } = event

@@ -13,7 +13,7 @@ import type { SubjectId } from '../../../../protocol/ids.ts'
 import { noDeadlineMs } from '../../../../protocol/sales/sale-modes.ts'
 import type { PublicEvent, StreamEvent } from '../../core/domain.ts'
 import { isPublic } from '../../core/streams.ts'
-import { listStandingBids, resolveBids } from '../auctions/corrections/standing-bids.ts'
+import { listStandingBids, type MaximumCut, resolveBids } from '../auctions/corrections/standing-bids.ts'
 import { type AuctionStatus, aliasNumberOf, type BidPlaced } from '../auctions/events.ts'
 import type { AuctionFacts, BidDecision, BidderFacts, Format, Hammer } from '../auctions/formats/format.ts'
 import { formatOf } from '../auctions/formats/registry.ts'
@@ -41,10 +41,15 @@ export function replayAuction(terms: TermsRecorded, events: readonly StreamEvent
   const withdrawals = new Map(
     events.flatMap((one) => (one.type === 'maximum_withdrawn' ? [[one.afterSeq, one.bidder] as const] : [])),
   )
+  const lowerings = new Map(
+    events.flatMap((one) => (one.type === 'maximum_lowered' ? [[one.afterSeq, one] as const] : [])),
+  )
   for (const [at, event] of shown.entries()) {
     const fault =
       event.seq === at + 1
-        ? (replay.step(event, shown[at + 1]) ?? replay.withdraw(withdrawals.get(event.seq), event.seq))
+        ? (replay.step(event, shown[at + 1]) ??
+          replay.lower(lowerings.get(event.seq)) ??
+          replay.withdraw(withdrawals.get(event.seq), event.seq))
         : 'the event is missing (AUCTION3)'
     if (fault !== undefined) return { ok: false, seq: at + 1, fault }
   }
@@ -105,7 +110,7 @@ class Replay implements AuctionFacts {
   private readonly byId = new Map<SubjectId, Bidder>()
   /** The time and request id of each floor bid. */
   private readonly floorRequests = new Set<string>()
-  private readonly withdrawals = new Map<number, SubjectId>()
+  private readonly cuts = new Map<number, MaximumCut>()
   private closesAt = 0
   private softExtensions = 0
   /** When the auction opened, or reopened; cleared by the first bid that is not an absentee bid. */
@@ -180,14 +185,31 @@ class Replay implements AuctionFacts {
 
   /** The leader with this alias cut its maximum to the price, after the event just replayed. */
   withdraw(alias: string | undefined, afterSeq: number): Fault {
-    const { highBidder, price, undo } = this
+    const { highBidder, price } = this
     if (alias === undefined) return undefined
     if (highBidder?.alias !== alias || price === undefined)
       return `${alias} withdrew a maximum without leading (PROOF4)`
-    highBidder.maxBid = price
-    this.withdrawals.set(afterSeq, highBidder.id)
-    if (undo?.bidder === highBidder && undo.maxBid > 0 && this.beats(undo.maxBid, price)) undo.maxBid = price
+    this.cutMaximum(highBidder, price, afterSeq)
     return undefined
+  }
+
+  /** The leader lowered their maximum, after the event just replayed. */
+  lower(event: Extract<StreamEvent, { readonly type: 'maximum_lowered' }> | undefined): Fault {
+    if (event === undefined) return undefined
+    const { afterSeq, amount, bidder, bidderId } = event
+    const { highBidder, price = 0 } = this
+    if (highBidder?.id !== bidderId) return `${bidder} lowered a maximum without leading (LOWER1)`
+    if (amount < price || amount >= highBidder.maxBid)
+      return `${bidder} lowered a maximum to an amount that the rules refuse (LOWER1)`
+    this.cutMaximum(highBidder, amount, afterSeq)
+    return undefined
+  }
+
+  private cutMaximum(leader: Bidder, amount: number, afterSeq: number): void {
+    const { undo } = this
+    leader.maxBid = amount
+    this.cuts.set(afterSeq, { bidderId: leader.id, amount })
+    if (undo?.bidder === leader && undo.maxBid > 0 && this.beats(undo.maxBid, amount)) undo.maxBid = amount
   }
 
   private beats(amount: number, other: number): boolean {
@@ -335,7 +357,7 @@ class Replay implements AuctionFacts {
   /** Works the auction out again from the bids that remain after a removal, or after a further retraction. */
   private strike(event: EventOf<'bid_retracted'>): Fault {
     const rules = { format: this.format, terms: { ...this.terms, isLive: this.closesAt === noDeadlineMs } }
-    const bids = listStandingBids(rules, this.events.filter(isPublic).slice(0, event.seq), this.withdrawals)
+    const bids = listStandingBids(rules, this.events.filter(isPublic).slice(0, event.seq), this.cuts)
     this.bidCount -= event.seqs?.length ?? 1
     if (bids.length !== this.bidCount) return 'there is no such bid to take back (CLERK4)'
     const { highBidder, price, standings } = resolveBids(rules, bids)

@@ -14,6 +14,7 @@ import { indexOffers } from './customers/offer-index.ts'
 import { deriveSome } from './derive.ts'
 import * as events from './events.ts'
 import { purchaseEvents } from './events.ts'
+import { summariseSaleWins } from './letters/sale-wins.ts'
 import { announceSectionWins } from './letters/section-wins.ts'
 import { mailReceipts } from './letters/send.ts'
 import { resendCorrected } from './resend-corrected.ts'
@@ -53,6 +54,7 @@ export const billing: Domain = {
   endEntry(context) {
     const { state } = context
     announceSectionWins(context)
+    summariseSaleWins(context)
     if (state.books.written.length > 0) {
       trimWriteOffs(context)
       watchPayers(state, state.books.written)

@@ -6,9 +6,8 @@ import { keys, listShareKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { numberCodec, textHistoryCodec } from '../../engine/buyers/mobile.ts'
 import { findKeyNumber } from '../../engine/buyers/ways-in.ts'
-import { isLive } from '../billing/book.ts'
 import { bookId, ofBook } from '../billing/ids.ts'
-import { isWinHeld } from '../billing/resale/notices.ts'
+import { isAnnounced } from '../billing/letters/sale-wins.ts'
 import { listSharedPurchases, resolveParty } from '../billing/shared-bills.ts'
 import { emptyHistory } from './sent-texts.ts'
 import { dayMs, failureCodec } from './text-log.ts'
@@ -94,7 +93,7 @@ const textLog = readOfGroup({
   },
 })
 
-/** The lots on a person's bill, except wins that staff have yet to announce. */
+/** The lots on a person's bill, except wins that wait for staff or for the sale's summary. */
 const announcedWins = readOfGroup({
   code: 803,
   args: record('announced wins', { bookId, buyerId }),
@@ -105,7 +104,7 @@ const announcedWins = readOfGroup({
     const book = state.books.get(args.bookId)
     if (book === undefined) return []
     return listSharedPurchases(book, resolveParty(book, args.buyerId))
-      .filter((purchase) => isLive(purchase) && !isWinHeld(book, purchase))
+      .filter((purchase) => isAnnounced(book, purchase))
       .map(({ auctionId }) => auctionId)
   },
 })

@@ -1,12 +1,13 @@
 /**
  * The domain that corrects bids. Its one row holds unfinished removals from whole sales.
  *
- * Source: docs/internals/spec.md UNDO1 to UNDO6, LIVE14.
+ * Source: docs/internals/spec.md UNDO1 to UNDO6, LIVE14, LOWER1 to LOWER3.
  */
 
 import type { ByType } from '../../../core/command.ts'
 import type { Domain } from '../../../core/domain.ts'
 import { executeWrittenBidCommand } from '../sales/live/execute-written-bid.ts'
+import { lowerMaximumCommand } from './lower-maximum.ts'
 import { removeBidCommands } from './remove-bids.ts'
 import { continueRemovals, Removals, removalsKind, removeSaleBidsCommand } from './remove-sale-bids.ts'
 
@@ -25,7 +26,12 @@ declare module '../../../core/domain.ts' {
 
 const always = { isReplaceable: false, isDroppable: false }
 
-const commands = [...removeBidCommands, removeSaleBidsCommand, executeWrittenBidCommand] as const
+const commands = [
+  ...removeBidCommands,
+  removeSaleBidsCommand,
+  executeWrittenBidCommand,
+  lowerMaximumCommand,
+] as const
 
 export const bidCorrections: Domain = {
   name: 'bid corrections',

@@ -79,11 +79,17 @@ export function moveBids(bids: StandingBid[], { movedSeqs = [], movedTo }: BidMo
   })
 }
 
-/** `withdrawals` names who cut their maximum to the price, by the `seq` after which they did. */
+/** A leader withdrew or lowered a maximum. Without `amount`, it was cut to the price. */
+export interface MaximumCut {
+  readonly bidderId: SubjectId
+  readonly amount?: Amount
+}
+
+/** `cuts` are by the `seq` that they followed. */
 export function listStandingBids(
   rules: Rules,
   events: Iterable<StreamEvent>,
-  withdrawals: ReadonlyMap<number, SubjectId>,
+  cuts: ReadonlyMap<number, MaximumCut>,
 ): StandingBid[] {
   let bids: StandingBid[] = []
   let asked = rules.terms.openingBid
@@ -109,11 +115,11 @@ export function listStandingBids(
     const shown = event.type === 'auction_edited' ? event.auction : event
     if ('askingBid' in shown) asked = shown.askingBid ?? asked
     if ('price' in shown) price = shown.price
-    const cutBy = 'seq' in event ? withdrawals.get(event.seq) : undefined
-    if (cutBy !== undefined)
+    const cut = 'seq' in event ? cuts.get(event.seq) : undefined
+    if (cut !== undefined)
       bids = bids.map((bid) =>
-        bid.bidderId === cutBy
-          ? { ...bid, amount: weakerOf(rules.format, bid.amount, price ?? bid.amount) }
+        bid.bidderId === cut.bidderId
+          ? { ...bid, amount: weakerOf(rules.format, bid.amount, cut.amount ?? price ?? bid.amount) }
           : bid,
       )
   }

@@ -6,7 +6,6 @@
  */
 
 import { correctedEventsMax } from '../../../../../protocol/auctions/retractions.ts'
-import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, DomainState, Rejected } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { type Auction, aliasOf, type Bidder, isUnnamed } from '../auction.ts'
@@ -17,13 +16,21 @@ import { askingBidAt, offeredBuyNow, visibleReserve } from '../visibility.ts'
 import {
   type BidMove,
   listStandingBids,
+  type MaximumCut,
   type Resolved,
   resolveBids,
   type StandingBid,
 } from './standing-bids.ts'
 
-export const listWithdrawals = ({ bidders }: Auction): Map<number, SubjectId> =>
-  new Map(bidders.flatMap(({ id, withdrawals = [] }) => withdrawals.map((seq) => [seq, id] as const)))
+export function listMaximumCuts({ bidders }: Auction): Map<number, MaximumCut> {
+  const cuts = new Map<number, MaximumCut>()
+  for (const { id: bidderId, lowered, withdrawals = [] } of bidders) {
+    if (lowered !== undefined) cuts.set(lowered.afterSeq, { bidderId, amount: lowered.amount })
+    // A withdrawal after the same event goes further, so it replaces the lowering.
+    for (const seq of withdrawals) cuts.set(seq, { bidderId })
+  }
+  return cuts
+}
 
 /** Refuses with `limit_exceeded` if the history is too long to read in one entry, or lacks some of the bids. */
 export function readBids(context: ApplyContext, auction: Auction): StandingBid[] | Rejected {
@@ -41,7 +48,7 @@ export function readBids(context: ApplyContext, auction: Auction): StandingBid[]
       !('winnerId' in event || 'bookId' in event)
     )
       events.push(event)
-  const bids = listStandingBids(auction, events, listWithdrawals(auction))
+  const bids = listStandingBids(auction, events, listMaximumCuts(auction))
   return bids.length === auction.bidCount ? bids : refuse('limit_exceeded')
 }
 

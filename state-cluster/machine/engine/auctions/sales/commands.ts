@@ -115,6 +115,8 @@ export const saleTermsShape = {
   showsDonors: added(flag),
   /** A late bid extends only its own lot and that lot's closing group (turns.ts). */
   extendsAlone: added(flag),
+  /** A leader may lower a maximum (corrections/lower-maximum.ts). */
+  allowsLowerMaximum: added(flag),
 }
 export const saleTerms = record('terms of a sale', saleTermsShape)
 export type SaleTerms = ValueOf<typeof saleTerms>

@@ -46,6 +46,9 @@ export function findBiddingId(state: DomainState, auction: Auction, id: SubjectI
 export const findOwnRow = (state: DomainState, auction: Auction, id: SubjectId): Bidder | undefined =>
   auction.bidderOf(findBiddingId(state, auction, id))
 
+export const hasPartyLowered = (state: DomainState, auction: Auction, id: SubjectId): boolean =>
+  listPartyIds(state, auction, id).some((one) => auction.bidderOf(one)?.lowered !== undefined)
+
 /** The row with the party's written bid, which need not be the row with its maximum. */
 export const findWrittenRow = (state: DomainState, auction: Auction, id: SubjectId): Bidder | undefined =>
   listPartyIds(state, auction, id)

@@ -29,5 +29,6 @@ export const letters: Domain = {
     DONOR_THANKS: kept(643),
     ANNOUNCEMENT: kept(644),
     SECTION_WON: kept(645),
+    COLLECTION_CHANGED: { ...kept(646), isReplaceable: true },
   },
 }

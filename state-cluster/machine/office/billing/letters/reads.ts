@@ -17,6 +17,7 @@ import {
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import { compact } from '../../../core/compact.ts'
+import type { BookEvent } from '../../../core/domain.ts'
 import { listBookKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { type Book, isLive } from '../book.ts'
@@ -30,10 +31,12 @@ import { fundsOf } from '../invoices/funds.ts'
 import { type Account, invoicesOf, type Line } from '../invoices/invoice.ts'
 import { viewPaidBy } from '../invoices/paid-by.ts'
 import { findNextPosition, findPosition } from '../invoices/position.ts'
+import { resolveParty } from '../shared-bills.ts'
 import { holderIn, purchaseView, purchaseViewCodec } from '../view.ts'
 import { bookMessages } from './book-messages.ts'
 import { findEarlierAmount, findLetter, wordedKind, wording } from './records.ts'
 import { listReceiptHolders } from './send.ts'
+import { timedReads } from './timed-reads.ts'
 
 const accountsPerPage = 200
 
@@ -114,6 +117,26 @@ const supporters = readOfGroup({
   },
 })
 
+/** The summary of a sale lists the wins of everybody on the recipient's paddle. */
+function viewWins(
+  book: Book,
+  { isSale, purchaseIds, title }: Extract<BookEvent, { readonly type: 'wins_announced' }>,
+  recipient: SubjectId,
+) {
+  const buyerIds = isSale ? resolveParty(book, recipient).memberIds : [recipient]
+  // A purchase may have been corrected since, which gives it a new id.
+  const lots = new Set(
+    purchaseIds
+      .flatMap((one) => book.purchase(one) ?? [])
+      .filter(({ bidderId }) => buyerIds.includes(bidderId))
+      .map(({ auctionId }) => auctionId),
+  )
+  const won = buyerIds
+    .flatMap((one) => book.purchasesOf(one))
+    .filter((one) => isLive(one) && lots.has(one.auctionId))
+  return { title, purchases: won.map((one) => purchaseView(book, one)), ...(isSale && { isSale }) }
+}
+
 /** What is still true of the event that caused a message. */
 const letterCause = readOfGroup({
   code: 642,
@@ -135,7 +158,9 @@ const letterCause = readOfGroup({
           method: added(settlementMethod),
         }),
       ),
-      wins: optional(message('wins', { title: text(), purchases: list(purchaseViewCodec) })),
+      wins: optional(
+        message('wins', { title: text(), purchases: list(purchaseViewCodec), isSale: added(mark) }),
+      ),
       /** What the recipient's previous letter of this kind stated. */
       earlierAmount: added(count),
     }),
@@ -149,16 +174,7 @@ const letterCause = readOfGroup({
     if (event.type === 'announcement_queued') return { wording: event.wording }
     if (event.type === 'letters_queued')
       return compact({ wording: event.wording, earlierAmount: findEarlierAmount(book, event, recipient) })
-    if (event.type === 'wins_announced') {
-      // A purchase may have been corrected since, which gives it a new id.
-      const lots = new Set(
-        event.purchaseIds
-          .map((one) => book.purchase(one))
-          .flatMap((one) => (one?.bidderId === recipient ? [one.auctionId] : [])),
-      )
-      const won = book.purchasesOf(recipient).filter((one) => isLive(one) && lots.has(one.auctionId))
-      return { wins: { title: event.title, purchases: won.map((one) => purchaseView(book, one)) } }
-    }
+    if (event.type === 'wins_announced') return { wins: viewWins(book, event, recipient) }
     if (event.type !== 'payment_recorded' || !listReceiptHolders(book, event).includes(recipient))
       return undefined
     const { byId, tenders } = invoicesOf(book)
@@ -191,4 +207,4 @@ const letterCause = readOfGroup({
   },
 })
 
-export const letterReads = { bookMessages, letter, letterCause, supporters }
+export const letterReads = { bookMessages, letter, letterCause, supporters, ...timedReads }

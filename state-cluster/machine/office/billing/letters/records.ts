@@ -4,6 +4,7 @@ import {
   count,
   id,
   list,
+  mark,
   optional,
   record,
   text,
@@ -55,9 +56,22 @@ export const announcementQueued = bookEvent('announcement_queued', 642, { by, wo
 export const winsAnnounced = bookEvent('wins_announced', 643, {
   title: text(),
   purchaseIds: list(recordId),
+  /** The summary of a timed sale, and not of a section. Needs the feature `timed_sales`. */
+  isSale: added(mark),
 }).concerns(onlyStaff)
 
-export const letterEvents = [letterSet, lettersQueued, announcementQueued, winsAnnounced] as const
+/** These wins wait for the summary of their sale. Needs the feature `timed_sales`. */
+export const winsGathered = bookEvent('wins_gathered', 644, { purchaseIds: list(recordId) }).concerns(
+  onlyStaff,
+)
+
+export const letterEvents = [
+  letterSet,
+  lettersQueued,
+  announcementQueued,
+  winsAnnounced,
+  winsGathered,
+] as const
 
 declare module '../../../core/domain.ts' {
   interface ReplyTypes {
@@ -71,6 +85,7 @@ declare module '../../../core/domain.ts' {
     readonly DONOR_THANKS: true
     readonly ANNOUNCEMENT: true
     readonly SECTION_WON: true
+    readonly COLLECTION_CHANGED: true
   }
 }
 

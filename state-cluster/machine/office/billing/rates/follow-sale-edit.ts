@@ -5,6 +5,7 @@ import { isCorrectable } from '../../../engine/auctions/sales/whole-sale/follow-
 import type { SaleEdit } from '../../../engine/office.ts'
 import { headerOfSale } from '../book.ts'
 import { approveIfReady } from '../cards/saved-cards.ts'
+import { tellCollectionChange } from '../letters/sale-wins.ts'
 import { retaxExpenses } from '../tax/expense-tax.ts'
 import { ratesCorrected } from './agreed-rates.ts'
 
@@ -17,6 +18,7 @@ export function followSaleEdit(context: ApplyContext, sale: Sale, { before, by, 
     if (book) retaxExpenses(context, book, by, Number.POSITIVE_INFINITY)
     return false
   }
+  if (fields.includes('collection')) tellCollectionChange(context, sale)
   if (fields.includes('requiresCard') || fields.includes('needsApproval'))
     for (const paddle of sale.paddles) approveIfReady(state, paddle)
   if (!fields.includes('charges') || !isCorrectable(state, 'charges')) return false

@@ -14,7 +14,7 @@ import {
   resolveBids,
   type StandingBid,
 } from '../../../engine/auctions/corrections/standing-bids.ts'
-import { listWithdrawals } from '../../../engine/auctions/corrections/strike-bids.ts'
+import { listMaximumCuts } from '../../../engine/auctions/corrections/strike-bids.ts'
 import type { AuctionFacts, BidderFacts, Hammer } from '../../../engine/auctions/formats/format.ts'
 
 /** Events read for one replay. A bidder whose last bid is older than these counts with its maximum alone. */
@@ -46,7 +46,7 @@ export function readStandingBids(source: Pick<ReadSource, 'events'>, auction: Au
   const bids = listStandingBids(
     auction,
     source.events(auction.id, from, auction.seq + 1),
-    listWithdrawals(auction),
+    listMaximumCuts(auction),
   )
   // The recorded results may depend on bids that were not read, or on a reserve that has been lowered since.
   return [...earlier, ...bids.map((bid) => ({ ...bid, result: undefined }))]

@@ -63,6 +63,7 @@ const descriptive: readonly string[] = [
   'conditions',
   'timeZone',
   'increments',
+  'allowsLowerMaximum',
   // Sections have their own rules.
   'sections',
   ...harmless,
@@ -96,7 +97,7 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
   move: added(dateMove),
 }).as({
   feature: ({ move, patch }) => {
-    if (patch.extendsAlone !== undefined) return 'timed_sales'
+    if (patch.extendsAlone !== undefined || patch.allowsLowerMaximum !== undefined) return 'timed_sales'
     if (move !== undefined) return 'moved_dates'
     if (patch.charges?.taxesFee !== undefined) return 'traced_money'
     if (hasTaxRules(patch.charges)) return 'customer_accounts'

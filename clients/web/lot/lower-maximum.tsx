@@ -1,0 +1,95 @@
+/** The leader's way to correct a maximum that was too high. Source: docs/internals/spec.md LOWER1. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
+import { findLoweringEnd } from '../../../protocol/auctions/lowering.ts'
+import type { Amount } from '../../../protocol/money.ts'
+import { callRoute } from '../../core/api/call.ts'
+import { money, plainAmount, typedAmount } from '../base/money-text.ts'
+import { t } from '../base/text.ts'
+import { useApp } from '../base/ui/app-context.ts'
+import { useTick } from '../base/ui/countdown.tsx'
+import { Dialog } from '../base/ui/dialog.tsx'
+import { FieldError, Form, TextField } from '../base/ui/form.tsx'
+
+interface LoweringProps {
+  readonly auction: AuctionView
+  readonly you: Standing
+}
+
+export function LowerMaximum({ auction, you }: LoweringProps): JSX.Element | null {
+  const isOpen = useSignal(false)
+  const endMs = findLoweringEnd(auction)
+  const { isLate } = useTick(
+    (nowMs) => ({ isLate: nowMs >= endMs, nextChangeMs: 1_000 }),
+    (now) => now.isLate,
+    [endMs],
+  )
+  if (auction.format !== 'english' || auction.live || auction.status !== 'open') return null
+  if (you.hasLowered)
+    return <p class="hint">{t`You have lowered your maximum on this lot, and cannot lower it again.`}</p>
+  if (isLate)
+    return (
+      <p
+        class="hint"
+        role="status"
+      >{t`This lot is about to close, so your maximum can no longer be lowered.`}</p>
+    )
+
+  const show = (isShown: boolean) => (): void => {
+    isOpen.value = isShown
+  }
+  return (
+    <>
+      <button type="button" class="button" onClick={show(true)}>{t`Lower my maximum`}</button>
+      {isOpen.value && <LoweringDialog auction={auction} you={you} onClose={show(false)} />}
+    </>
+  )
+}
+
+function LoweringDialog({
+  auction,
+  you,
+  onClose,
+}: LoweringProps & { readonly onClose: () => void }): JSX.Element {
+  const { http, say } = useApp()
+  const { currency, id } = auction
+  const price = auction.price ?? 0
+  const { maxBid = price } = you
+  const typed = useSignal('')
+  const describe = (amount: Amount): string => money(amount, currency)
+
+  async function lower(): Promise<void> {
+    const read = typedAmount(typed.value, currency)
+    if (!read.ok)
+      throw new FieldError(
+        'maximum',
+        read.doubt ?? t`Type an amount such as ${plainAmount(price, currency)}.`,
+      )
+    const { amount } = read
+    if (amount < price || amount >= maxBid)
+      throw new FieldError(
+        'maximum',
+        t`Enter at least ${money(price, currency)}, and less than ${money(maxBid, currency)}.`,
+      )
+
+    const reply = await callRoute(http, 'POST /auctions/:id/lower-maximum', { id, body: { amount } })
+    say(t`Your maximum is now ${describe(reply.you.maxBid ?? amount)}.`, 'good')
+    onClose()
+  }
+
+  return (
+    <Dialog title={t`Lower my maximum`} onClose={onClose}>
+      <p>{t`Your maximum is ${describe(maxBid)}. Your current bid of ${describe(price)} stands.`}</p>
+      <Form submit={t`Lower it`} onSubmit={lower}>
+        <TextField
+          label={t`New maximum`}
+          name="maximum"
+          value={typed}
+          inputMode="decimal"
+          hint={t`You can do this once for each lot. Staff will see that you did, but not the amounts.`}
+        />
+      </Form>
+    </Dialog>
+  )
+}
