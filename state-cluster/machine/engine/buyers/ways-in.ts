@@ -8,7 +8,7 @@
  * Source: docs/internals/spec.md WAY1 to WAY3.
  */
 import type { ApplyContext, DomainState } from '../../core/domain.ts'
-import type { Buyer } from './buyers.ts'
+import type { Buyer } from './buyer.ts'
 import type { ContactChange } from './contact.ts'
 import { hasSameDigits, spellsNumber } from './mobile.ts'
 import type { SignIns, Way } from './sign-ins.ts'

@@ -10,7 +10,7 @@ import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
-import type { Buyer } from '../../engine/buyers/buyers.ts'
+import type { Buyer } from '../../engine/buyers/buyer.ts'
 import { saleId } from './commands.ts'
 
 const done: Reply = { ok: true, type: 'done' }

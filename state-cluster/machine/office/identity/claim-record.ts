@@ -12,7 +12,7 @@ import type { SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
-import type { Buyer } from '../../engine/buyers/buyers.ts'
+import type { Buyer } from '../../engine/buyers/buyer.ts'
 import { checkCode } from '../../engine/buyers/sign-in-codes.ts'
 import { noteSignIn } from '../../engine/buyers/ways-in.ts'
 

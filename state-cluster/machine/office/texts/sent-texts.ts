@@ -11,7 +11,7 @@ import type { AuctionId } from '../../../../protocol/ids.ts'
 import { lotsRememberedByMail } from '../../../../protocol/office/mail.ts'
 import { isPassingCause, resendDelaysMs, type TextCause } from '../../../../protocol/office/text-kinds.ts'
 import type { ApplyContext } from '../../core/domain.ts'
-import type { Buyer } from '../../engine/buyers/buyers.ts'
+import type { Buyer } from '../../engine/buyers/buyer.ts'
 import type { SentText, sentTextFields, TextHistory } from '../../engine/buyers/mobile.ts'
 
 declare module '../../core/domain.ts' {
