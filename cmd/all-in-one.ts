@@ -268,7 +268,13 @@ async function startNotifications(
     stop: (started) => started.stop(),
   })
 
-  const byHand = { config: config.notifier, dataFolder, clock, sendMail: notifier.sendMail }
+  const byHand = {
+    config: config.notifier,
+    dataFolder,
+    clock,
+    buyers: parts.buyers,
+    sendMail: notifier.sendMail,
+  }
   const notifications = {
     pushKey: notifier.pushKey,
     drill: parts.drill,

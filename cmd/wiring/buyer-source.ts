@@ -1,4 +1,4 @@
-/** Lets the notifier look up buyers in the replicated state, and remove their expired push subscriptions. */
+/** Lets the notifier look up buyers in the replicated state, and maintain their push subscriptions. */
 
 import { randomBytes } from 'node:crypto'
 import {
@@ -14,7 +14,13 @@ import { tcpDial } from '../../lib/wire/tcp.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { PicturePlaces } from '../../server/index.ts'
 import type { BuyerSource } from '../../services/notifier/index.ts'
-import { type Cluster, connectCluster, notifierPrincipal, reads } from '../../state-cluster/index.ts'
+import {
+  type Cluster,
+  connectCluster,
+  featureNameOf,
+  notifierPrincipal,
+  reads,
+} from '../../state-cluster/index.ts'
 import { followClusterKeys } from './cluster-keys.ts'
 import { createMailSource } from './mail-source.ts'
 import { createTextSource } from './text-source.ts'
@@ -30,6 +36,12 @@ export function buyersIn(cluster: Cluster, places: PicturePlaces = {}): BuyerSou
     texts: createTextSource(cluster),
     find: (buyerId) => cluster.read(reads.buyer, { buyerId }),
     refresh: async () => await cluster.readBarrier?.(cluster.groups[0] as GroupId),
+    async notePush(buyerId, endpointId, word) {
+      const groupId = cluster.groups[0] as GroupId
+      const { features } = await cluster.read(reads.house, { groupId })
+      if (features.map(featureNameOf).includes('right_phone'))
+        await cluster.propose(groupId, { type: 'note_push', buyerId, endpointId, word })
+    },
     async removeEndpoint(buyerId, endpointId) {
       const reply = await cluster.propose(cluster.groups[0] as GroupId, {
         type: 'remove_endpoint',

@@ -10,6 +10,7 @@ import { z } from 'zod'
 import type { GroupId, SubjectId } from '../ids.ts'
 import { amount, count, list, subjectId } from '../values/fields.ts'
 import { auctionView } from './auction-view.ts'
+import type { LotWord } from './last-word.ts'
 
 /** Every kind, with its meaning for the recipient. */
 export const notificationKinds = {
@@ -64,8 +65,10 @@ export interface PushNote {
   readonly text?: string
   /** The page that a tap opens. Default: the lot. */
   readonly path?: string
-  /** The message says that its reader leads, and replaces one that said otherwise. */
-  readonly isLead?: true
+  /** What the message says about its lot. It is sent only while that is true. */
+  readonly says?: LotWord
+  /** The message is sent only to a browser whose last one about the lot has become untrue. */
+  readonly onlyCorrects?: true
 }
 
 const envelope = {
@@ -208,12 +211,15 @@ export interface NotificationFacts extends OutboxPosition {
   readonly publicUrl?: string
   /** The trace context of the request that caused the notification. */
   readonly traceparent?: string
+  /** Tells apart the messages of one entry to one webhook. */
+  readonly part?: string
   readonly data: NotificationData
 }
 
 export function notificationMessage(facts: NotificationFacts): NotificationMessage {
   const { atMs, data, endpoint, groupId, line, publicUrl, signers, traceparent } = facts
-  const id = notificationId(facts, line ?? data.recipient)
+  const name = line ?? data.recipient
+  const id = notificationId(facts, facts.part === undefined ? name : `${name}/${facts.part}`)
   return {
     id,
     recipient: data.recipient,

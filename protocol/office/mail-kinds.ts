@@ -43,6 +43,19 @@ export type MailKind = (typeof mailKinds)[number]
 export const isLinkMail = (kind: MailKind): boolean =>
   kind === 'PADDLE_SHARED' || kind === 'PADDLE_UNSHARED' || kind === 'PADDLE_SWAPPED'
 
+const correctingKinds: readonly MailKind[] = [
+  'WIN_UNDONE',
+  'WIN_REPRICED',
+  'BIDS_REMOVED',
+  'LOT_WITHDRAWN',
+  'LOT_REOPENED',
+  'STANDING_CHANGED',
+]
+
+/** Whether the cause of this notice can make an earlier message about a lot untrue, on any channel. */
+export const mayNeedCorrection = (kind: MailKind): boolean =>
+  correctingKinds.includes(kind) || isLinkMail(kind)
+
 /** Unsubscribing does not stop records of money, requests to pay, or news of who shares a bill. */
 export const isAlwaysSent = (kind: MailKind): boolean =>
   kind === 'INVOICE' || kind === 'STATEMENT' || kind === 'RECEIPT' || kind === 'REMINDER' || isLinkMail(kind)

@@ -1,25 +1,16 @@
 /** Who gets text messages, and why one can fail. The state machine and the pages import this file, so it has no schemas. */
-import type { MailKind } from './mail-kinds.ts'
+import { type MailKind, mayNeedCorrection } from './mail-kinds.ts'
 
-/** The notices that can lead to a text: an invitation, being outbid, a win, and whatever can make one of those untrue. */
+/** The news that is worth a text. So is whatever makes an earlier text untrue. */
 const textedKinds: ReadonlySet<MailKind> = new Set<MailKind>([
   'INVITATION',
   'OUTBID',
   'WON_AUCTION',
   'SECTION_WON',
-  'WIN_UNDONE',
-  'WIN_REPRICED',
   'COLLECTION_CHANGED',
-  'BIDS_REMOVED',
-  'LOT_WITHDRAWN',
-  'LOT_REOPENED',
-  'STANDING_CHANGED',
-  'PADDLE_SHARED',
-  'PADDLE_UNSHARED',
-  'PADDLE_SWAPPED',
 ])
 
-export const isTextedKind = (kind: MailKind): boolean => textedKinds.has(kind)
+export const isTextedKind = (kind: MailKind): boolean => textedKinds.has(kind) || mayNeedCorrection(kind)
 
 /** A `new_code` goes to a number that anybody could have typed. A `result` is a win or a correction. */
 export type TextKind = 'new_code' | 'code' | 'invitation' | 'outbid' | 'result' | 'bill'

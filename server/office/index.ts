@@ -15,7 +15,7 @@ import type { ChangePerson } from './billing/consignor-routes.ts'
 import { defineTransfers } from './billing/customers/transfer.ts'
 import { readLook } from './billing/documents/look.ts'
 import { billing } from './billing/feature.ts'
-import { writePushNote } from './billing/push-note.ts'
+import { listPushCorrections, writePushNote } from './billing/push-note.ts'
 import { peopleHandlers } from './directory/routes.ts'
 import { Intents } from './intents.ts'
 import { mail } from './mail/feature.ts'
@@ -150,7 +150,8 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
     jobs: [context.intents, ...jobs, ownMailer],
     mail: {
       ...createOutboxMail(context),
-      writePushNote: (...note) => writePushNote(directCluster, mailLinks, ...note),
+      writePushNote: (data) => writePushNote(directCluster, mailLinks, data),
+      listPushCorrections: (...cause) => listPushCorrections(mailLinks, ...cause),
     },
     sessionRecords: {
       readMerges: (skip) => directCluster.read(reads.merges, { skip }),

@@ -15,6 +15,7 @@ import type { NotifierConfig } from './config.ts'
 import { type DeadLetterBox, fileBox, queueBox } from './dead-letter-box.ts'
 import { deadLettersIn, hasQueue } from './homes.ts'
 import { withPush } from './push.ts'
+import type { BuyerSource } from './recipients.ts'
 import { existingWebhookKey, type WebhookKey, webhookSecretOf } from './secret.ts'
 import { type PostResult, webhookPoster } from './webhook.ts'
 
@@ -27,6 +28,8 @@ export interface ByHandParts {
   readonly clock: Clock
   /** Retries an e-mail or a text from the dead-letter file. Only a running server can, because the address is in its state. */
   readonly sendMail?: (body: string, endpoint: string) => Promise<PostResult>
+  /** With it, a push message is retried only while it is true. */
+  readonly buyers?: (() => BuyerSource | undefined) | undefined
   /** Gives the other members the line that settles a dead letter. Without it, they fetch the line later. */
   readonly shareSettled?: (line: string) => Promise<void>
 }
@@ -66,7 +69,7 @@ export async function openByHand(parts: ByHandParts): Promise<ByHand> {
     socketsMax: 1,
     addresses: new HostAddresses(clock),
   })
-  const poster = withPush(plain, config, houseKey, nowMs)
+  const poster = withPush(plain, config, houseKey, nowMs, parts.buyers)
   const never = new AbortController().signal
   const queue = hasQueue(config)
     ? await (await import('./over-queue.ts')).openConfiguredQueue(config)

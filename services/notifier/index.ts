@@ -231,7 +231,7 @@ function openGate({ buyers, clock, config }: NotifierParts, key: WebhookKey) {
         config,
         () => key,
         () => clock.nowMs(),
-        () => buyers?.()?.mail,
+        buyers,
       ),
       clock,
     ),

@@ -3,7 +3,6 @@ import { expect, it } from 'vitest'
 import { loadConfig } from '../../lib/runtime/config.ts'
 import { pushAddressOf } from '../../protocol/auctions/web-push.ts'
 import { notifierConfig } from './config.ts'
-import type { MailSource } from './mail/source.ts'
 import { pushKeyOf, withPush } from './push.ts'
 import type { Post } from './webhook.ts'
 
@@ -91,36 +90,4 @@ it('PUSH3 a site with HTTPS needs no setting, and its key depends only on the we
   )
   expect(pushKeyOf(notifier, key, { publicUrl: 'http://auction.example' })).toBeUndefined()
   expect(await sentTo('https://web.push.apple.com/a', {}, keys, { push: { site } })).toHaveLength(1)
-})
-
-it('PUSH4 a message goes out only while it is true, and replaces an earlier one about its lot', async () => {
-  const { notifier } = loadConfig({ notifier: notifierConfig }, { env: pushOn })
-  async function push(kind: string, status: string) {
-    let sent: Post | undefined
-    const post = (one: Post) => {
-      sent = one
-      return Promise.resolve({ ok: true, status: 201 } as const)
-    }
-    const auction = { id: 'clock', status: 'open' }
-    const source = { refresh: async () => undefined, readOwnBid: async () => ({ auction, you: { status } }) }
-    const poster = withPush(
-      { post, close: () => undefined },
-      notifier,
-      () => randomBytes(32),
-      Date.now,
-      () => source as unknown as MailSource,
-    )
-    const endpoint = pushAddressOf({ endpoint: 'https://web.push.apple.com/a', keys })
-    const body = JSON.stringify({ data: { kind, auction, recipient: 'ann' } })
-    await poster.post({ endpoint, id: '1', body, secrets: [] }, new AbortController().signal)
-    return sent?.encrypted?.headers
-  }
-
-  const outbid = await push('OUTBID', 'outbid')
-  expect(outbid).toMatchObject({ TTL: 600, Topic: expect.any(String) })
-  expect(await push('WON_AUCTION', 'won')).toMatchObject({ TTL: 86_400, Topic: outbid?.['Topic'] })
-  expect([await push('OUTBID', 'winning'), await push('WON_AUCTION', 'outbid')]).toEqual([
-    undefined,
-    undefined,
-  ])
 })

@@ -7,11 +7,10 @@
  */
 import { createECDH, createHash, createHmac } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
-import type { NotificationData, PushNote } from '../../protocol/auctions/notifications.ts'
 import { type Subscription, subscriptionOf } from '../../protocol/auctions/web-push.ts'
 import type { NotifierConfig } from './config.ts'
-import type { MailSource } from './mail/source.ts'
-import { isStillTrue } from './mail/standing.ts'
+import { type PushData, sendIfNews } from './push-news.ts'
+import type { BuyerSource } from './recipients.ts'
 import type { WebhookKey } from './secret.ts'
 import type { Post, PostResult, WebhookPoster } from './webhook.ts'
 
@@ -70,35 +69,13 @@ function markExpired(result: PostResult): PostResult {
   return { ...result, failure: 'gone', detail: `the push subscription has expired (${result.status})` }
 }
 
-type Pushed = Partial<NotificationData & { readonly push: PushNote }>
-
 /** Another program may have put the message on the queue. */
-function readData({ body }: Post): Pushed {
+function readData({ body }: Post): PushData {
   try {
-    return (JSON.parse(body) as { readonly data?: Pushed }).data ?? {}
+    return (JSON.parse(body) as { readonly data?: PushData }).data ?? {}
   } catch {
     return {}
   }
-}
-
-function findClaim({ kind, push }: Pushed): keyof typeof isStillTrue | undefined {
-  if (push?.isLead) return 'leading'
-  if (kind === 'OUTBID') return 'outbid'
-  return kind === 'WON_AUCTION' ? 'won' : undefined
-}
-
-/** A message that cannot be checked is sent. */
-async function isOutdated(source: MailSource | undefined, data: Pushed): Promise<boolean> {
-  const { auction, recipient } = data
-  const claim = findClaim(data)
-  if (source === undefined || claim === undefined || auction === undefined || recipient === undefined)
-    return false
-
-  const own = await source
-    .refresh()
-    .then(() => source.readOwnBid(auction.id, recipient))
-    .catch(() => undefined)
-  return own !== undefined && !isStillTrue[claim](own)
 }
 
 /** A message replaces one with the same topic that still waits at the service. The secret hides the lot from the service. */
@@ -111,7 +88,7 @@ export function withPush(
   config: NotifierConfig,
   keyOf: () => WebhookKey,
   nowMs: () => number,
-  findSource: () => MailSource | undefined = () => undefined,
+  findBuyers: () => BuyerSource | undefined = () => undefined,
 ): WebhookPoster {
   const tokens = new LRUCache<string, { readonly header: string; readonly signedMs: number }>({
     max: cachedTokens,
@@ -137,7 +114,7 @@ export function withPush(
   async function encrypted(
     post: Post,
     subscription: Subscription,
-    data: Pushed,
+    data: PushData,
     contact: string,
   ): Promise<Post> {
     const { generateRequestDetails } = await import('web-push')
@@ -153,7 +130,7 @@ export function withPush(
     })
     const { body, headers } = generateRequestDetails(subscription, message, {
       headers: { Authorization: await authorize(new URL(subscription.endpoint).origin, contact) },
-      TTL: kind === 'OUTBID' || push?.isLead ? ttlSeconds.standing : ttlSeconds.other,
+      TTL: kind === 'OUTBID' || push?.says?.told === 'leading' ? ttlSeconds.standing : ttlSeconds.other,
       ...(auction && { topic: deriveTopic(subscription, auction.id) }),
       urgency: 'high',
     })
@@ -172,12 +149,18 @@ export function withPush(
         return refused(
           'push notifications are not enabled for this host: check MARTILLO_PUSH_CONTACT and MARTILLO_PUSH_HOSTS',
         )
-      if (await isOutdated(findSource(), data))
-        return { ok: false, failure: 'obsolete', detail: 'the notice is no longer true' }
-      return await encrypted(post, subscription, data, contact).then(
-        async (ready) => markExpired(await poster.post(ready, stop)),
-        () => refused('the keys of the push subscription are not valid'),
-      )
+
+      const send = () =>
+        encrypted(post, subscription, data, contact).then(
+          async (ready) => markExpired(await poster.post(ready, stop)),
+          () => refused('the keys of the push subscription are not valid'),
+        )
+      return await sendIfNews(findBuyers(), post.endpoint, data, send).catch((error: unknown) => ({
+        ok: false,
+        failure: 'deferred',
+        detail: `the notice could not be checked with the state nodes: ${String(error)}`,
+        retryAfterMs: 5_000,
+      }))
     },
     close: () => poster.close(),
   }

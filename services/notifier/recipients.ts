@@ -5,15 +5,22 @@
  * removed in between, so delivery and erasure look the webhook up again.
  */
 
+import type { LotWord } from '../../protocol/auctions/last-word.ts'
 import { lineOf } from '../../protocol/auctions/notifications.ts'
-import type { SubjectId } from '../../protocol/ids.ts'
+import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { donorSigner, isPersonalEndpoint } from '../../protocol/office/mail.ts'
 import type { MailSource } from './mail/source.ts'
 import type { TextSource } from './texts/source.ts'
 
+type PushedWord = LotWord & { readonly auctionId: AuctionId }
+
 interface Webhooks {
   readonly endpoint?: string
-  readonly endpoints?: readonly { readonly id: string; readonly url: string }[]
+  readonly endpoints?: readonly {
+    readonly id: string
+    readonly url: string
+    readonly pushed?: readonly PushedWord[]
+  }[]
 }
 
 /** Where buyers are stored. `find` and `refresh` reject if the state cannot be read. */
@@ -23,6 +30,8 @@ export interface BuyerSource {
   refresh(): Promise<void>
   /** Removes an additional webhook. Rejects if that fails. */
   removeEndpoint?(id: SubjectId, endpointId: string): Promise<void>
+  /** Records what a push subscription was told. Rejects if that fails. */
+  notePush?(id: SubjectId, endpointId: string, word: PushedWord): Promise<void>
   /** Absent: e-mail cannot be sent. */
   readonly mail?: MailSource
   readonly texts?: TextSource

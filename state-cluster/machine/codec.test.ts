@@ -327,6 +327,7 @@ describe('entries', () => {
       try_sign_in_code: 40,
       watch_lot: 41,
       finish_erasure: 42,
+      note_push: 43,
       queue_mail: 46,
       note_mail: 47,
       enlist_server: 48,

@@ -143,6 +143,7 @@ const unsimulated = [
   'note_text',
   'note_texted',
   'note_reply',
+  'note_push',
   'edit_sale',
   'announce_sale',
   'end_announcement',

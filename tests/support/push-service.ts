@@ -1,7 +1,7 @@
 /** A push service on loopback, which also decrypts each message as the browser would. */
 import { createECDH, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { createServer } from 'node:http'
+import { createServer, type IncomingHttpHeaders } from 'node:http'
 import { createRequire } from 'node:module'
 import type { AddressInfo } from 'node:net'
 import { buffer } from 'node:stream/consumers'
@@ -11,12 +11,19 @@ interface ShownPush {
   readonly buyerId: string
   readonly auctionId: string
   readonly kind: string
+  readonly heading?: string
+  readonly text?: string
+  readonly headers: IncomingHttpHeaders
 }
 
 export interface PushService {
   readonly env: Record<string, string>
   /** As in a browser, a message replaces the previous one about its lot. */
   readonly shown: ReadonlyMap<string, ShownPush>
+  /** Every message that was accepted, the oldest first. */
+  readonly received: readonly ShownPush[]
+  /** The number of messages that were refused, for each buyer whose messages get 503. */
+  readonly outages: Map<string, number>
   addressFor(buyerId: string): string
   close(): void
 }
@@ -26,12 +33,22 @@ export async function startPushService(): Promise<PushService> {
   const privateKey = createECDH('prime256v1')
   const keys = { p256dh: privateKey.generateKeys('base64url'), auth: randomBytes(16).toString('base64url') }
   const shown = new Map<string, ShownPush>()
+  const received: ShownPush[] = []
+  const outages = new Map<string, number>()
 
   const server = createServer(async (request, response) => {
     const buyerId = request.url?.slice(1) ?? ''
+    const refused = outages.get(buyerId)
+    if (refused !== undefined) {
+      outages.set(buyerId, refused + 1)
+      response.writeHead(503).end()
+      return
+    }
+
     const plain = decrypt(await buffer(request), { version: 'aes128gcm', privateKey, authSecret: keys.auth })
-    const { auctionId, kind } = JSON.parse(String(plain))
-    shown.set(`${buyerId} ${auctionId}`, { buyerId, auctionId, kind })
+    const message = { ...JSON.parse(String(plain)), buyerId, headers: request.headers }
+    shown.set(`${buyerId} ${message.auctionId}`, message)
+    received.push(message)
     response.writeHead(201).end()
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -40,6 +57,8 @@ export async function startPushService(): Promise<PushService> {
   return {
     env: { MARTILLO_PUSH_CONTACT: 'mailto:office@example.org', MARTILLO_PUSH_HOSTS: host },
     shown,
+    received,
+    outages,
     addressFor: (buyerId) => pushAddressOf({ endpoint: `http://${host}/${buyerId}`, keys }),
     close: () => server.close().closeAllConnections(),
   }

@@ -63,12 +63,26 @@ export interface NotificationSink {
 
 type Message = NotificationMessage | MailMessage
 
+/** A push message that replaces the one which a buyer's browsers show about a lot. */
+export interface PushCorrection {
+  readonly buyer: BuyerView
+  readonly auction: WireView
+  readonly kind: NotificationKind
+  readonly push: PushNote
+}
+
 /** Turns outbox entries into e-mail notices. The office supplies it. */
 export interface OutboxMail {
   /** Whether an entry of this kind can lead to e-mail. */
   covers(kind: OutboxEntry['kind']): boolean
   /** Rejects with `ClusterError`. */
-  writePushNote?(data: NotificationData, isLead: boolean): Promise<PushNote>
+  writePushNote?(data: NotificationData): Promise<PushNote>
+  /** Rejects with `ClusterError`. */
+  listPushCorrections?(
+    context: OutboxContext,
+    entry: OutboxEntry,
+    facts: OutboxFacts,
+  ): AsyncIterable<PushCorrection>
   /** Starts to read the recipients of a page of entries, so that they are read concurrently. */
   prefetch(entries: readonly OutboxEntry[], facts: OutboxFacts): void
   /** Yields one message for each recipient who gets e-mail. Rejects with `ClusterError`. */
@@ -174,16 +188,16 @@ interface Target {
 }
 
 /**
- * Returns the webhooks that receive this kind of notification. After a secret is rotated, the old and the new
- * one both sign for a while.
+ * Returns the webhooks that receive this kind of notification, or any kind. After a secret is rotated, the old
+ * and the new one both sign for a while.
  */
 function targetsOf(
   { endpoint, endpoints = [], id }: Recipient,
-  kind: NotificationKind,
+  kind: NotificationKind | undefined,
   nowMs: number,
 ): Target[] {
   const wanted = endpoints.filter(
-    ({ isPaused, kinds }) => !isPaused && (kinds.length === 0 || kinds.includes(kind)),
+    ({ isPaused, kinds }) => !isPaused && (kind === undefined || kinds.length === 0 || kinds.includes(kind)),
   )
   return [
     endpoint === undefined ? {} : { endpoint },
@@ -318,12 +332,10 @@ export class Publisher {
         try {
           const { kind } = entry
           if (this.#context.mail?.covers(kind)) await this.#handMail({ entry, timeline, publication }, facts)
-          if (kind === 'WIN_UNDONE' || kind === 'WIN_REPRICED')
-            await this.#correctPushedWin({ entry, timeline, publication }, facts)
-          if (kind === 'STANDING_CHANGED')
-            await this.#correctPushedOutbid({ entry, timeline, publication }, facts)
           if (isNotificationKind(kind))
             await this.#expand({ entry: { ...entry, kind }, timeline, publication }, facts)
+          if (this.#context.mail?.covers(kind))
+            await this.#handPushCorrections({ entry, timeline, publication }, facts)
         } catch (error) {
           entries.drop(position)
           throw error
@@ -430,38 +442,17 @@ export class Publisher {
         this.#enqueue(message.line, message, entry, publication)
   }
 
-  /** A browser shows one notification for each lot, so this replaces the one about the win. */
-  async #correctPushedWin(published: Published<OutboxEntry['kind']>, facts: OutboxFacts): Promise<void> {
-    const { clock, cluster } = this.#context
-    const { auctionId, kind: cause, recipient: bidderId } = published.entry
-    if (auctionId === undefined || bidderId === undefined || isPractice(auctionId)) return
+  /** These follow the entry's own notifications, which may leave nothing to correct. */
+  async #handPushCorrections(published: Published<OutboxEntry['kind']>, facts: OutboxFacts): Promise<void> {
+    const { clock, mail } = this.#context
+    const corrections = mail?.listPushCorrections?.(this.#context, published.entry, facts) ?? []
 
-    const [auction, buyer] = await Promise.all([facts.auction(auctionId), facts.buyer(bidderId)])
-    const targets = buyer ? targetsOf(buyer, 'WON_AUCTION', clock.nowMs()).filter(isPush) : []
-    if (auction === undefined || buyer === undefined || targets.length === 0) return
-
-    // A later correction has an entry of its own.
-    const hasWon = (await cluster.read(reads.standing, { auctionId, bidderId })).status === 'won'
-    if (hasWon !== (cause === 'WIN_REPRICED')) return
-
-    const undone = auction.status === 'open' ? 'REOPENED_AUCTION' : 'END_OF_AUCTION'
-    const entry = { ...published.entry, kind: hasWon ? 'WON_AUCTION' : undone } as const
-    for (const target of targets) await this.#handTo(target, buyer.id, { ...published, entry }, { auction })
-  }
-
-  /** A correction can give the lead back to somebody whose browser still shows that they are outbid. */
-  async #correctPushedOutbid(published: Published<OutboxEntry['kind']>, facts: OutboxFacts): Promise<void> {
-    const { clock, cluster } = this.#context
-    const { auctionId } = published.entry
-    const auction = auctionId && !isPractice(auctionId) && (await facts.auction(auctionId))
-    if (!auction) return
-
-    const lead = { ...published, entry: { ...published.entry, kind: 'NEW_BID' } } as const
-    for await (const buyer of this.#biddersBut(new Set(), auctionId, facts))
-      for (const target of targetsOf(buyer, 'OUTBID', clock.nowMs()).filter(isPush)) {
-        const { status } = await cluster.read(reads.standing, { auctionId, bidderId: buyer.id })
-        if (status === 'winning') await this.#handTo(target, buyer.id, lead, { auction }, true)
-      }
+    for await (const { auction, buyer, kind, push } of corrections) {
+      const entry = { ...published.entry, auctionId: auction.id, kind }
+      const targets = targetsOf(buyer, push.onlyCorrects ? undefined : 'WON_AUCTION', clock.nowMs())
+      for (const target of targets.filter(isPush))
+        await this.#handTo(target, buyer.id, { ...published, entry }, { auction }, push)
+    }
   }
 
   async #hand(published: Published<NotificationKind>, recipient: Recipient, facts: Facts): Promise<void> {
@@ -476,7 +467,7 @@ export class Publisher {
     recipient: SubjectId,
     { entry, publication, timeline }: Published<NotificationKind>,
     facts: Facts,
-    isLead = false,
+    correction?: PushNote,
   ): Promise<void> {
     const data: NotificationData = {
       kind: entry.kind,
@@ -485,7 +476,7 @@ export class Publisher {
       ...(entry.seq === undefined ? {} : { seq: entry.seq }),
       ...(entry.price === undefined ? {} : { price: entry.price }),
     }
-    const push = isPush(target) ? await this.#context.mail?.writePushNote?.(data, isLead) : undefined
+    const push = correction ?? (isPush(target) ? await this.#context.mail?.writePushNote?.(data) : undefined)
 
     const name = target.line ?? recipient
     if (!(await this.#hasRoomFor(name, entry.kind)) || this.#isStopped) return
@@ -496,6 +487,7 @@ export class Publisher {
       position: entry.position,
       atMs: entry.atMs,
       ...target,
+      ...(correction && facts.auction && { part: facts.auction.id }),
       ...(publicUrl === undefined ? {} : { publicUrl }),
       ...(entry.trace === undefined ? {} : { traceparent: entry.trace }),
       data: { ...data, ...(push && { push }) },

@@ -1,38 +1,172 @@
-/** Writes the part of a push message that only the office knows. Source: docs/internals/spec.md PUSH3. */
+/**
+ * Writes the part of a push message that only the office knows, and the messages that may have to replace earlier ones. The
+ * notifier decides which of them a browser gets.
+ *
+ * Source: docs/internals/spec.md PUSH3, PUSH4.
+ */
 
-import type { NotificationData, PushNote } from '../../../protocol/auctions/notifications.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { findStanding, type LotWord, takesBids } from '../../../protocol/auctions/last-word.ts'
+import type {
+  NotificationData,
+  NotificationKind,
+  PushNote,
+} from '../../../protocol/auctions/notifications.ts'
+import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'
+import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { summariseNextStep } from '../../../protocol/office/billing/next-step.ts'
+import { isLinkMail, type MailKind, mayNeedCorrection } from '../../../protocol/office/mail-kinds.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { isPractice } from '../../../protocol/sales/practice.ts'
 import { formatMoney } from '../../../protocol/values/local-formats.ts'
-import type { Cluster } from '../../../state-cluster/index.ts'
+import { type BuyerView, type Cluster, type OutboxEntry, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
+import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
+import type { PushCorrection } from '../../engine/jobs/publisher.ts'
 import { readPeople } from '../directory/contacts.ts'
 import type { MailLinks } from '../mail/mail-links.ts'
+import { findMailKind, listRecipients } from '../mail/outbox-mail.ts'
 import { readNextStep } from './own-bill.ts'
 
-const leads = { en: 'You are in the lead', es: 'Vas ganando' }
-const notWon = { en: 'You are not the buyer of this lot', es: 'No se te ha adjudicado este lote' }
+interface Wording {
+  readonly kind: NotificationKind
+  /** Default: the browser's own heading for the kind. */
+  readonly heading?: { readonly en: string; readonly es: string }
+}
+
+const wordings: Readonly<Record<LotWord['told'], Wording>> = {
+  won: { kind: 'WON_AUCTION' },
+  outbid: { kind: 'OUTBID' },
+  reopened: { kind: 'REOPENED_AUCTION' },
+  withdrawn: { kind: 'CANCELED_AUCTION' },
+  leading: { kind: 'NEW_BID', heading: { en: 'You are in the lead', es: 'Vas ganando' } },
+  none: { kind: 'OUTBID', heading: { en: 'You are not in the lead', es: 'No vas ganando' } },
+  lost: {
+    kind: 'END_OF_AUCTION',
+    heading: { en: 'You are not the buyer of this lot', es: 'No se te ha adjudicado este lote' },
+  },
+}
+
+/** The words that an ordinary notification says. The others are only ever corrections. */
+const notifiedWords = ['won', 'outbid', 'reopened', 'withdrawn', 'lost'] as const
+
+async function readStanding(cluster: Cluster, auction: AuctionView, bidderId: SubjectId): Promise<LotWord> {
+  return findStanding({
+    auction,
+    you: await cluster.read(reads.standing, { auctionId: auction.id, bidderId }),
+  })
+}
+
+async function writeNote(
+  cluster: Cluster,
+  links: MailLinks,
+  auction: AuctionView,
+  recipient: SubjectId,
+  says: LotWord,
+): Promise<PushNote> {
+  const site = links.baseUrl
+  const { heading } = wordings[says.told]
+  if (heading === undefined && says.told !== 'won') return { site, says }
+
+  const [person] = await readPeople(cluster, [recipient])
+  const language = person?.language ?? 'en'
+  if (heading !== undefined) return { site, says, heading: heading[language] }
+
+  const payUrl = links.buildBillUrl(auction.id, recipient)
+  const next = await readNextStep(cluster, { about: auction.id, recipient, ...(payUrl && { payUrl }) })
+  const amount = says.price === undefined ? '' : formatMoney(says.price, auction.currency, language)
+  return {
+    site,
+    says,
+    text: [amount, summariseNextStep(next, language)].filter(Boolean).join(' · '),
+    ...(payUrl && next?.type === 'pay_by_card' && { path: payUrl.slice(site.length) }),
+  }
+}
 
 /** Rejects with `ClusterError`. */
 export async function writePushNote(
   cluster: Cluster,
   links: MailLinks,
-  { auction, kind, price, recipient }: NotificationData,
-  isLead: boolean,
+  data: NotificationData,
 ): Promise<PushNote> {
-  const site = links.baseUrl
-  if (auction === undefined || (!isLead && kind !== 'WON_AUCTION' && kind !== 'END_OF_AUCTION'))
-    return { site }
+  const { auction, kind, recipient } = data
+  const told = notifiedWords.find((word) => wordings[word].kind === kind)
+  if (auction === undefined || told === undefined) return { site: links.baseUrl }
+  if (told !== 'won') return await writeNote(cluster, links, auction, recipient, { told })
 
-  const [person] = await readPeople(cluster, [recipient])
-  const language = person?.language ?? 'en'
-  if (isLead) return { site, heading: leads[language], isLead }
-  if (kind === 'END_OF_AUCTION') return { site, heading: notWon[language] }
+  // Until the feature `one_answer` is on, only the notification has the price of one of several buyers.
+  const { price = data.price } = await readStanding(cluster, auction, recipient)
+  return await writeNote(cluster, links, auction, recipient, { told, ...(price !== undefined && { price }) })
+}
 
-  const payUrl = links.buildBillUrl(auction.id, recipient)
-  const next = await readNextStep(cluster, { about: auction.id, recipient, ...(payUrl && { payUrl }) })
-  const amount = price === undefined ? '' : formatMoney(price, auction.currency, language)
-  return {
-    site,
-    text: [amount, summariseNextStep(next, language)].filter(Boolean).join(' · '),
-    ...(payUrl && next?.type === 'pay_by_card' && { path: payUrl.slice(site.length) }),
+/** The people whom mail and texts would consider, each once, if they have a push subscription. */
+async function* listSubscribers(
+  context: OutboxContext,
+  entry: OutboxEntry,
+  facts: OutboxFacts,
+): AsyncGenerator<BuyerView> {
+  const seen = new Set<SubjectId>()
+  for await (const recipient of listRecipients(context, entry)) {
+    const buyer = await facts.buyer(recipient)
+    if (buyer === undefined || seen.has(buyer.id)) continue
+    seen.add(buyer.id)
+
+    const { endpoint = '', endpoints = [] } = buyer
+    if ([endpoint, ...endpoints.map(({ url }) => url)].some(subscriptionOf)) yield buyer
   }
+}
+
+function listPushedLots({ endpoints = [] }: BuyerView, saleId: string): Set<AuctionId> {
+  const ids = endpoints.flatMap(({ pushed = [] }) => pushed.map(({ auctionId }) => auctionId))
+  return new Set(ids.filter((id) => lotOfId(id)?.saleId === saleId))
+}
+
+/** A browser may show a win from before its history began, so a changed win is always pushed. */
+const changesWin = (cause: MailKind): boolean => cause === 'WIN_UNDONE' || cause === 'WIN_REPRICED'
+
+/** Returns `undefined` for a win that staff have yet to announce. */
+async function chooseWord(
+  cluster: Cluster,
+  cause: MailKind,
+  auction: AuctionView,
+  buyerId: SubjectId,
+): Promise<LotWord | undefined> {
+  if (cause === 'WIN_UNDONE' && takesBids(auction)) return { told: 'reopened' }
+  const now = await readStanding(cluster, auction, buyerId)
+  if (now.told !== 'won' || changesWin(cause)) return now
+
+  const bookId = lotOfId(auction.id)?.saleId ?? auction.id
+  const announced = await cluster.read(reads.announcedWins, { bookId, buyerId })
+  return announced.includes(auction.id) ? now : undefined
+}
+
+/** Says where each subscriber stands after an entry that can make an earlier message untrue. Rejects with `ClusterError`. */
+export async function* listPushCorrections(
+  links: MailLinks,
+  context: OutboxContext,
+  entry: OutboxEntry,
+  facts: OutboxFacts,
+): AsyncGenerator<PushCorrection> {
+  const { cluster } = context
+  const about = entry.auctionId
+  const cause = findMailKind(entry.kind)
+  if (cause === undefined || !mayNeedCorrection(cause) || about === undefined || isPractice(about)) return
+  const onlyCorrects = !changesWin(cause)
+  if (onlyCorrects && !(await isFeatureOn(cluster, 'right_phone'))) return
+
+  for await (const buyer of listSubscribers(context, entry, facts))
+    for (const auctionId of isLinkMail(cause) ? listPushedLots(buyer, about) : [about]) {
+      const auction = await facts.auction(auctionId)
+      const says = auction && (await chooseWord(cluster, cause, auction, buyer.id))
+      if (auction === undefined || says === undefined) continue
+
+      const note = await writeNote(cluster, links, auction, buyer.id, says)
+      yield {
+        buyer,
+        auction,
+        kind: wordings[says.told].kind,
+        push: { ...note, ...(onlyCorrects && { onlyCorrects }) },
+      }
+    }
 }

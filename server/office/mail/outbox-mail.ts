@@ -47,7 +47,7 @@ const resentTexts: Partial<Record<OutboxEntry['kind'], MailKind>> = {
   RESEND_BILL: 'INVOICE',
 }
 
-const findMailKind = (kind: OutboxEntry['kind']): MailKind | undefined =>
+export const findMailKind = (kind: OutboxEntry['kind']): MailKind | undefined =>
   standingMail[kind] ?? (isMailKind(kind) ? kind : undefined)
 
 /** Nothing is published for a channel that is not set up, which can change while the server runs. */
@@ -260,7 +260,7 @@ async function hasHeard({ cluster }: OutboxContext, person: PersonView): Promise
 }
 
 /** An entry about a whole lot or sale names no recipient. */
-async function* listRecipients(context: OutboxContext, entry: OutboxEntry): AsyncGenerator<SubjectId> {
+export async function* listRecipients(context: OutboxContext, entry: OutboxEntry): AsyncGenerator<SubjectId> {
   const { auctionId, kind, recipient } = entry
   const isSale = kind === 'CONDITIONS_CORRECTED'
   if (recipient !== undefined) yield recipient

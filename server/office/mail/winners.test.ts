@@ -177,18 +177,6 @@ test('PAY2, PUSH3 once the purchase is cancelled, the link asks for nothing and 
   expect(await ann.readPush('END_OF_AUCTION')).toMatchObject({ heading: 'You are not the buyer of this lot' })
 })
 
-test('PUSH4 a browser is told when a removed bid gives the lead back', async () => {
-  const sale = await openSale()
-  const ann = await addGuest(sale)
-  const ben = await addGuest(sale)
-  await ann.bid(`${sale}:1`, 2_000)
-  await ben.bid(`${sale}:1`, 5_000)
-  await ann.subscribe()
-  await send(`POST /auctions/${sale}:1/remove-bids`, { bidderId: ben.id, reason: 'A slip' })
-  const push = expect.objectContaining({ heading: 'You are in the lead' })
-  await expect.poll(() => pushed).toContainEqual(expect.objectContaining({ recipient: ann.id, push }))
-})
-
 test('PAY1, PUSH3 mail, push and the pages lead the winner of a single item to pay, also after a merge', async () => {
   const item = await house.createAuction({ currency: 'USD', durationMs: 3_600_000 })
   const ann = await addGuest(undefined)
@@ -197,6 +185,7 @@ test('PAY1, PUSH3 mail, push and the pages lead the winner of a single item to p
   const { link } = await ann.readWin()
   expect(await ann.readPush('WON_AUCTION')).toEqual({
     site: publicUrl,
+    says: { told: 'won', price: 30_000 },
     text: '$300.00 · Tap to pay.',
     path: link,
   })

@@ -4,6 +4,7 @@
  * Source: docs/internals/spec.md OUTBOX10, SUMMARY3.
  */
 import { memoize } from 'es-toolkit'
+import { takesBids } from '../../../protocol/auctions/last-word.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import {
   closingNoticeMs,
@@ -16,7 +17,6 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findPracticeSale } from '../../../protocol/sales/practice.ts'
 import { findTraits, saleBreakMs } from '../../../protocol/sales/sale-kinds.ts'
 import type { Lot, MailHistory, MailSource } from './source.ts'
-import { takesBids } from './standing.ts'
 
 export interface ClosingNews {
   readonly kind: 'CLOSING_SOON' | 'CLOSE_MOVED'

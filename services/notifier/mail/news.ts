@@ -3,6 +3,7 @@
  * true is dropped, and one message covers all of a person's outbid or closing lots.
  */
 
+import { findStanding, isStillTrue } from '../../../protocol/auctions/last-word.ts'
 import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
@@ -13,7 +14,7 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { belongsIn, type ClosingNews, findClosingNews, forgetMovedCloses, sortByClose } from './closing.ts'
 import type { InvitationDetails, Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
-import { addTold, findStandingNews, isStandingNotice, isStillTrue, type StandingNews } from './standing.ts'
+import { addTold, findStandingNews, isStandingNotice, type StandingNews } from './standing.ts'
 
 export const outbidPaceMs = 60_000
 /** Allowance for the difference between the clocks of two Raft groups. */
@@ -58,7 +59,7 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
   }
   if (kind === 'WON_AUCTION' || kind === 'WIN_REPRICED') {
     const own = await source.readOwnBid(about as AuctionId, recipient)
-    if (own === undefined || !isStillTrue.won(own)) return undefined
+    if (own === undefined || findStanding(own).told !== 'won') return undefined
     const { auction: lot, you } = own
     const outcome = findOutcome(lot, you)
     const won = outcome?.type === 'won' ? outcome : undefined
@@ -129,7 +130,7 @@ async function findOutbid(source: MailSource, notice: MailNotice, nowMs: number)
       : { waitMs: Math.min(outbidPaceMs, last.sentAtMs + outbidPaceMs - nowMs) }
   const beaten: OwnBid[] = []
   for await (const own of source.listOwnBids(notice.recipient)) {
-    if (isStillTrue.outbid(own) && belongsIn(notice, own.auction.id)) beaten.push(own)
+    if (isStillTrue({ told: 'outbid' }, own) && belongsIn(notice, own.auction.id)) beaten.push(own)
     if (beaten.length === lotsRememberedByMail) break
   }
   // Being outbid on a lot is news again only after the reader has bid again.

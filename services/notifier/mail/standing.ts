@@ -4,7 +4,12 @@
  * Source: docs/internals/spec.md NOTICE1 to NOTICE3.
  */
 
-import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
+import {
+  findStanding,
+  type LotStanding,
+  needsCorrection,
+  takesBids,
+} from '../../../protocol/auctions/last-word.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotsRememberedByMail, type MailNotice } from '../../../protocol/office/mail.ts'
 import type { Lot, MailHistory, MailSource, OwnBid, ToldStanding } from './source.ts'
@@ -20,30 +25,15 @@ const kinds = ['STANDING_CHANGED', 'LOT_WITHDRAWN', 'LOT_REOPENED', 'WIN_UNDONE'
 
 export const isStandingNotice = ({ kind }: MailNotice): boolean => kinds.includes(kind)
 
-export const takesBids = (lot: Lot): boolean =>
-  (lot.status === 'open' || lot.status === 'paused') && lot.revealing === undefined
-
-/** What a message can say of its reader. Mail, texts and push check it here, just before they send. */
-export const isStillTrue = {
-  outbid: ({ auction, you }: OwnBid): boolean => you.status === 'outbid' && takesBids(auction),
-  leading: ({ you }: OwnBid): boolean => you.status === 'winning',
-  won: ({ you }: OwnBid): boolean => you.status === 'won',
-}
-
 /** The history's standings, with these in place of earlier ones for the same lots. */
 export function addTold({ standings = [] }: MailHistory, added: readonly ToldStanding[]): ToldStanding[] {
   const others = standings.filter((one) => added.every(({ auctionId }) => auctionId !== one.auctionId))
   return [...others, ...added].slice(-lotsRememberedByMail)
 }
 
-function findStanding({ auction, you }: OwnBid, { seq = 0 }: MailNotice): Told | 'won' {
-  const outcome = findOutcome(auction, you)
-  if (outcome?.type === 'withdrawn' || (auction.relistedSeq ?? 0) > seq) return 'withdrawn'
-  if (you.status === 'winning') return 'leading'
-  if (you.status === 'won' || you.status === 'outbid') return you.status
-  // A reader whose bids were all removed has no outcome of a sold lot, but has not won it either.
-  return outcome !== undefined || auction.status === 'sold' ? 'lost' : 'none'
-}
+/** A notice from before a relisting is about the lot that was withdrawn. */
+const findNoticedStanding = (own: OwnBid, { seq = 0 }: MailNotice): LotStanding =>
+  (own.auction.relistedSeq ?? 0) > seq ? 'withdrawn' : findStanding(own).told
 
 /** Releases that recorded no standings still listed the lots of the latest outbid message. */
 function findTold({ outbid, standings }: MailHistory, id: AuctionId): ToldStanding | undefined {
@@ -57,10 +47,11 @@ function findTold({ outbid, standings }: MailHistory, id: AuctionId): ToldStandi
 /** `outbid` stands for the usual outbid message. */
 function chooseNews(
   { kind, seq = 0 }: MailNotice,
-  lot: Lot,
+  own: OwnBid,
   now: Told,
   last: ToldStanding | undefined,
 ): StandingNews | 'outbid' | undefined {
+  const lot = own.auction
   const isOpen = takesBids(lot)
   const isCovered = last?.told === now && last.seq > 0 && last.seq >= seq
   if (kind === 'WIN_UNDONE' && (!isOpen || now === 'withdrawn')) return { kind, lot, takesBids: false }
@@ -73,12 +64,10 @@ function chooseNews(
     return { kind: 'REOPENED', lot, isLeading: now === 'leading' }
   if (kind === 'BIDS_REMOVED' && now !== 'leading') return { kind, lot, takesBids: isOpen }
   if (last === undefined || last.told === now) return undefined
-  if (now === 'leading') return { kind: 'LEADING', lot }
-  // "Outbid" and "removed" stay true when the lot ends, and when the reader has bid again and been beaten.
-  const claimedLead = last.told === 'leading' || last.told === 'withdrawn'
-  if (now === 'lost') return claimedLead ? { kind: 'LOST', lot } : undefined
-  if (now === 'outbid') return claimedLead ? 'outbid' : undefined
-  return isOpen ? { kind: 'BIDS_REMOVED', lot, takesBids: true } : undefined
+  if (now === 'none') return isOpen ? { kind: 'BIDS_REMOVED', lot, takesBids: true } : undefined
+
+  if (!needsCorrection(last, own)) return undefined
+  return now === 'outbid' ? now : { kind: now === 'leading' ? 'LEADING' : 'LOST', lot }
 }
 
 export async function findStandingNews(
@@ -87,11 +76,11 @@ export async function findStandingNews(
 ): Promise<{ readonly news: StandingNews; remember(): MailHistory } | 'outbid' | undefined> {
   const auctionId = notice.about as AuctionId
   const own = await source.readOwnBid(auctionId, notice.recipient)
-  const now = own && findStanding(own, notice)
+  const now = own && findNoticedStanding(own, notice)
   // A win has its own message.
   if (own === undefined || now === undefined || now === 'won') return undefined
   const { history } = await source.readHistory(notice.recipient)
-  const news = chooseNews(notice, own.auction, now, findTold(history, auctionId))
+  const news = chooseNews(notice, own, now, findTold(history, auctionId))
   if (news === undefined || news === 'outbid') return news
   // Removing a hidden bid is no event of the lot, so the next removal must not look like this one.
   const seq = notice.kind === 'BIDS_REMOVED' && now === 'none' ? 0 : own.auction.seq

@@ -4,6 +4,7 @@
  *
  * Source: docs/internals/spec.md SMS4.
  */
+import { isStillTrue, needsCorrection, takesBids } from '../../../protocol/auctions/last-word.ts'
 import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
@@ -13,7 +14,7 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import { findNews, outbidPaceMs } from '../mail/news.ts'
 import type { Lot, MailHistory, MailSource, OwnBid, Sale, ToldStanding } from '../mail/source.ts'
-import { addTold, isStillTrue, takesBids } from '../mail/standing.ts'
+import { addTold } from '../mail/standing.ts'
 import type { AcceptedText, PhoneState, TextHistory, TextSource } from './source.ts'
 
 export interface Win {
@@ -121,18 +122,23 @@ function findCorrection(
   const { auction: lot, you } = own
   const win = findWin(own)
   const toldWin = wins.find(({ auctionId }) => auctionId === lot.id)
-  if (win !== undefined)
-    return toldWin && toldWin.price !== win.price ? { kind: 'repriced', ...win } : undefined
-  if (toldWin !== undefined) return { kind: takesBids(lot) ? 'reopened' : 'undone', lot }
+  if (toldWin !== undefined) {
+    if (!needsCorrection({ told: 'won', price: toldWin.price }, own)) return undefined
+    return win ? { kind: 'repriced', ...win } : { kind: takesBids(lot) ? 'reopened' : 'undone', lot }
+  }
 
-  const told = bidding.standings?.find(({ auctionId }) => auctionId === lot.id)?.told
-  if (kind === 'LOT_REOPENED' && told === 'outbid' && isStillTrue.outbid(own))
+  // A new win has a sentence of its own.
+  const last = bidding.standings?.find(({ auctionId }) => auctionId === lot.id)
+  if (last === undefined || you.status === 'won') return undefined
+  if (kind === 'LOT_REOPENED' && last.told === 'outbid' && isStillTrue(last, own))
     return { kind: 'reopened', lot }
-  if (!isStillTrue.leading(own)) return told === 'leading' ? { kind: 'not_leading', lot } : undefined
+  if (!needsCorrection(last, own)) return undefined
+  if (last.told === 'leading') return { kind: 'not_leading', lot }
+
   // A person who has bid again since needs no text about it.
   const beaten = bidding.outbid?.lots.find(({ auctionId }) => auctionId === lot.id)
   const hasRaised = beaten !== undefined && (you.maxBid ?? 0) > beaten.bid
-  return told === 'outbid' && !hasRaised ? { kind: 'leading', lot } : undefined
+  return hasRaised ? undefined : { kind: 'leading', lot }
 }
 
 /** A notice about a lot is checked against that lot, and one about a sale against all that texts have said of the sale. */

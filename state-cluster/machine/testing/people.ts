@@ -140,6 +140,7 @@ export class PeopleStream {
       { type: 'note_texted', buyerId, history, sent },
       { type: 'note_text', number, textId, isLate: true, ...(random.chance(0.7) && { cause: 'expired' }) },
       { type: 'note_reply', number, text: 'Wrong number' },
+      { type: 'note_push', buyerId, endpointId: 'phone', word: { auctionId, told: 'won', price: 100 } },
     ])
   }
 

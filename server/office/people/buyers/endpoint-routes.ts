@@ -103,7 +103,7 @@ async function rotate(
 ): Promise<HttpAnswer> {
   const known = endpoints.find(({ id }) => id === idOf(call))
   if (known === undefined) return problemAnswer('not_found', { detail: 'there is no such webhook' })
-  const { formerUntilMs: _, id: endpointId, ...terms } = known
+  const { formerUntilMs: _, pushed: _pushed, id: endpointId, ...terms } = known
   const next = { ...terms, secret: known.secret + 1 }
   const refused = await decide(context, {
     type: 'set_endpoint',

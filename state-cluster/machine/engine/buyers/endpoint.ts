@@ -5,8 +5,28 @@
  * is stored: each is derived from the webhook key, the buyer's id, the webhook's id and the number.
  * Source: docs/internals/spec.md ENDPOINT1 to ENDPOINT4.
  */
-import { added, count, flag, id, list, record, text, type ValueOf } from '../../../../lib/wire/codec.ts'
-import type { SubjectId } from '../../../../protocol/ids.ts'
+import {
+  added,
+  count,
+  flag,
+  id,
+  list,
+  optional,
+  record,
+  text,
+  type ValueOf,
+  word,
+} from '../../../../lib/wire/codec.ts'
+import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+
+/** A push subscription remembers its latest message about this many lots. */
+export const pushedLotsMax = 200
+
+export const pushedWordCodec = record('pushed word', {
+  auctionId: id<AuctionId>(),
+  told: word({ leading: 1, outbid: 2, none: 3, lost: 4, withdrawn: 5, won: 6, reopened: 7 }),
+  price: optional(count),
+})
 
 export const endpointCodec = record('endpoint', {
   id: text(),
@@ -19,5 +39,7 @@ export const endpointCodec = record('endpoint', {
   formerUntilMs: count,
   /** A session from this clerk's link added the push subscription, which ends with that session. */
   linkIssuer: added(id<SubjectId>()),
+  /** What the browser of a push subscription shows about each lot, the latest last. */
+  pushed: added(list(pushedWordCodec, pushedLotsMax)),
 })
 export type Endpoint = ValueOf<typeof endpointCodec>

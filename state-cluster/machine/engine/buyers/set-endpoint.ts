@@ -1,5 +1,5 @@
 /**
- * set_endpoint and remove_endpoint: manage a buyer's additional webhooks.
+ * set_endpoint and remove_endpoint: manage a buyer's additional webhooks. note_push: records what a browser was told.
  *
  * Replies: done · terms_invalid · limit_exceeded · state_changed, checked in this order. Events: none.
  *
@@ -12,7 +12,7 @@ import type { SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import { refuse } from '../../core/refuse.ts'
 import { ownToken } from './commands.ts'
-import type { Endpoint } from './endpoint.ts'
+import { type Endpoint, pushedLotsMax, pushedWordCodec } from './endpoint.ts'
 
 const idShape = /^[A-Za-z0-9_-]{1,32}$/
 const kindsMax = 32
@@ -61,6 +61,7 @@ const setEndpointCommand = declareCommand('set_endpoint', 35, {
       secret,
       formerUntilMs,
       ...(linkIssuer && { linkIssuer }),
+      ...(known?.url === url && known.pushed && { pushed: known.pushed }),
     }
     const others = all.filter((one) => one !== known)
     state.buyers.setEndpoints(
@@ -90,4 +91,26 @@ const removeEndpointCommand = declareCommand('remove_endpoint', 36, {
   },
 })
 
-export const setEndpointCommands = [setEndpointCommand, removeEndpointCommand] as const
+/** Replaces what a push subscription was last told about one lot. Idempotent. */
+const notePushCommand = declareCommand('note_push', 43, {
+  buyerId: id<SubjectId>(),
+  endpointId: text(),
+  word: pushedWordCodec,
+}).as({
+  feature: 'right_phone',
+  mayRepeat: true,
+  run({ state: { buyers } }, { buyerId, endpointId, word }) {
+    const buyer = buyers.getPresent(buyerId)
+    if (buyer?.endpoints === undefined) return { ok: true, type: 'done' }
+
+    const endpoints = buyer.endpoints.map((endpoint) => {
+      if (endpoint.id !== endpointId) return endpoint
+      const others = (endpoint.pushed ?? []).filter(({ auctionId }) => auctionId !== word.auctionId)
+      return { ...endpoint, pushed: [...others, word].slice(-pushedLotsMax) }
+    })
+    buyers.setEndpoints(buyer, endpoints)
+    return { ok: true, type: 'done' }
+  },
+})
+
+export const setEndpointCommands = [setEndpointCommand, removeEndpointCommand, notePushCommand] as const

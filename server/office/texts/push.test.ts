@@ -1,0 +1,97 @@
+/** Push beside texts: both ask one rule, and each remembers what it said. */
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { until } from '../../../tests/support/processes.ts'
+import { startPushService } from '../../../tests/support/push-service.ts'
+import { type Guest, TextingSite } from './testing/texting-site.ts'
+
+const site = new TextingSite()
+const service = await startPushService()
+const open = (): Promise<void> =>
+  site.open(3, {
+    pushContact: service.env['MARTILLO_PUSH_CONTACT'],
+    pushHosts: service.env['MARTILLO_PUSH_HOSTS'],
+    webhookPrivateAddresses: 'allow',
+    // Retries then wait until the test lets a minute pass.
+    webhookBackoffBaseMs: 10_000,
+    webhookBackoffMaxMs: 30_000,
+  })
+
+beforeAll(open)
+afterAll(async () => {
+  await site.close()
+  service.close()
+})
+
+async function openLot() {
+  const saleId = await site.createSale()
+  const lotId = `${saleId}:1`
+  const ann = await site.checkIn(saleId)
+  const ben = await site.list(saleId, 'Ben')
+  const kinds = ['OUTBID', 'WON_AUCTION', 'REOPENED_AUCTION', 'CANCELED_AUCTION']
+  await site.must(ann.token, `/buyers/${ann.id}/endpoints/phone`, { url: service.addressFor(ann.id), kinds })
+
+  const removeBids = ({ id }: Guest) =>
+    site.operate(`/auctions/${lotId}/remove-bids`, { bidderId: id, reason: 'A slip' })
+  return { ann, ben, lotId, removeBids }
+}
+
+async function listPushed({ id }: Guest) {
+  await site.drain()
+  return service.received.filter(({ buyerId }) => buyerId === id)
+}
+
+const listHeadings = async (guest: Guest): Promise<string[]> =>
+  (await listPushed(guest)).map(({ heading, kind }) => heading ?? kind)
+
+/** Runs `act` while the push service is down, until it has refused a message. */
+async function failPush({ id }: Guest, act: () => Promise<unknown>): Promise<void> {
+  service.outages.set(id, 0)
+  await act()
+  await until('a message is refused', () => service.outages.get(id) !== 0)
+}
+
+it('PUSH4 a browser and a phone get the same corrections, also after a restart and a failed attempt', async () => {
+  const { ann, ben, lotId, removeBids } = await openLot()
+  await site.bid(lotId, [ann, ben])
+  await site.drain()
+  await site.stop()
+  await open()
+
+  await failPush(ann, () => removeBids(ben))
+  service.outages.clear()
+  await site.drain()
+  await removeBids(ann)
+  expect(await listHeadings(ann)).toEqual(['OUTBID', 'You are in the lead', 'You are not in the lead'])
+  expect(await site.listTexts(ann)).toEqual(
+    ['outbid', 'lead again', 'no longer lead'].map((words) => expect.stringContaining(words)),
+  )
+})
+
+it('PUSH4 a leader who was told nothing else gets no correction, and hears of the win once', async () => {
+  const { ann, ben, lotId, removeBids } = await openLot()
+  await site.bid(lotId, [ben, ann])
+  await removeBids(ben)
+  await site.drain()
+  await site.operate(`/auctions/${lotId}/close`, {})
+  expect(await listHeadings(ann)).toEqual(['WON_AUCTION'])
+})
+
+it('PUSH4 "outbid" is not retried once the bidder leads again', async () => {
+  const { ann, ben, lotId } = await openLot()
+  await failPush(ann, () => site.bid(lotId, [ann, ben]))
+  await site.bid(lotId, [ann], 50)
+  service.outages.clear()
+  expect(await listHeadings(ann)).toEqual([])
+})
+
+it('PUSH4 "outbid" waits ten minutes at the push service, where a win replaces it', async () => {
+  const { ann, ben, lotId } = await openLot()
+  await site.bid(lotId, [ann, ben])
+  await site.drain()
+  await site.bid(lotId, [ann], 50)
+  await site.operate(`/auctions/${lotId}/close`, {})
+
+  const [outbid, win] = await listPushed(ann)
+  expect(outbid?.headers).toMatchObject({ ttl: '600', topic: expect.any(String) })
+  expect(win?.headers).toMatchObject({ ttl: '86400', topic: outbid?.headers['topic'] })
+})

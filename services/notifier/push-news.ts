@@ -1,0 +1,57 @@
+/**
+ * Holds a push message against the state and against its browser's history, at each attempt.
+ *
+ * Source: docs/internals/spec.md PUSH4.
+ */
+import { isStillTrue, needsCorrection } from '../../protocol/auctions/last-word.ts'
+import type { NotificationData, PushNote } from '../../protocol/auctions/notifications.ts'
+import type { BuyerSource } from './recipients.ts'
+import type { PostResult } from './webhook.ts'
+
+export type PushData = Partial<NotificationData & { readonly push: PushNote }>
+
+const obsolete: PostResult = {
+  ok: false,
+  failure: 'obsolete',
+  detail: 'the notice is no longer true, or has nothing to correct',
+}
+
+/** Calls `send` if the message is news to the subscription at `address`. Rejects if the state cannot be reached. */
+export async function sendIfNews(
+  buyers: BuyerSource | undefined,
+  address: string,
+  { auction, push, recipient }: PushData,
+  send: () => Promise<PostResult>,
+): Promise<PostResult> {
+  const { onlyCorrects, says } = push ?? {}
+  if (buyers?.mail === undefined || says === undefined || auction === undefined || recipient === undefined)
+    return onlyCorrects ? obsolete : await send()
+
+  await buyers.mail.refresh()
+  const [own, buyer] = await Promise.all([
+    buyers.mail.readOwnBid(auction.id, recipient),
+    buyers.find(recipient),
+  ])
+  if (own === undefined || !isStillTrue(says, own)) return obsolete
+
+  // A subscription that came with the buyer's registration has no history.
+  const subscription = buyer?.endpoints?.find(({ url }) => url === address)
+  if (subscription === undefined)
+    return buyer?.endpoint === address && !onlyCorrects ? await send() : obsolete
+
+  const last = subscription.pushed?.find(({ auctionId }) => auctionId === auction.id)
+  const remember = () => buyers.notePush?.(recipient, subscription.id, { ...says, auctionId: auction.id })
+  const corrects = last !== undefined && needsCorrection(last, own)
+
+  // A correction counts only once it is accepted, so that a failed one stays due.
+  if (corrects) {
+    const result = await send()
+    if (result.ok) await remember()
+    return result
+  }
+  if (onlyCorrects) return obsolete
+
+  // Other news counts before it leaves, because it may arrive even if the response is lost.
+  if (last?.told !== says.told) await remember()
+  return await send()
+}
