@@ -9,7 +9,7 @@ import type { Report } from './stories/story.ts'
 import { Tally } from './tally.ts'
 
 /** One for each theme. */
-const stories = 12
+const stories = 13
 const pages = 5
 
 test('stories of every theme break no law, with pages open', { timeout: 1_800_000 }, async () => {

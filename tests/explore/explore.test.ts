@@ -110,7 +110,11 @@ const eveningOnPhones = writeStory([
   { name: 'voidPurchase' },
   { name: 'regainLead' },
   { name: 'mistypeNumber' },
+  { name: 'tryWrongNumber' },
   { name: 'mistypeNumber', guest: 'dee' },
+  { name: 'tryWrongNumber', guest: 'dee' },
+  { name: 'correctNumber', guest: 'dee' },
+  { name: 'signInByText', guest: 'dee' },
 ])
 
 test('push and mistyped numbers break no law', { timeout: 900_000 }, async () => {

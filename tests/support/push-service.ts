@@ -7,8 +7,8 @@ import type { AddressInfo } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { pushAddressOf } from '../../protocol/auctions/web-push.ts'
 
-interface ShownPush {
-  readonly buyerId: string
+export interface ShownPush {
+  readonly browser: string
   readonly auctionId: string
   readonly kind: string
   readonly heading?: string
@@ -22,9 +22,9 @@ export interface PushService {
   readonly shown: ReadonlyMap<string, ShownPush>
   /** Every message that was accepted, the oldest first. */
   readonly received: readonly ShownPush[]
-  /** The number of messages that were refused, for each buyer whose messages get 503. */
+  /** The number of messages that were refused, for each browser whose messages get 503. */
   readonly outages: Map<string, number>
-  addressFor(buyerId: string): string
+  addressFor(browser: string): string
   close(): void
 }
 
@@ -37,17 +37,17 @@ export async function startPushService(): Promise<PushService> {
   const outages = new Map<string, number>()
 
   const server = createServer(async (request, response) => {
-    const buyerId = request.url?.slice(1) ?? ''
-    const refused = outages.get(buyerId)
+    const browser = request.url?.slice(1) ?? ''
+    const refused = outages.get(browser)
     if (refused !== undefined) {
-      outages.set(buyerId, refused + 1)
+      outages.set(browser, refused + 1)
       response.writeHead(503).end()
       return
     }
 
     const plain = decrypt(await buffer(request), { version: 'aes128gcm', privateKey, authSecret: keys.auth })
-    const message = { ...JSON.parse(String(plain)), buyerId, headers: request.headers }
-    shown.set(`${buyerId} ${message.auctionId}`, message)
+    const message = { ...JSON.parse(String(plain)), browser, headers: request.headers }
+    shown.set(`${browser} ${message.auctionId}`, message)
     received.push(message)
     response.writeHead(201).end()
   })
@@ -59,7 +59,7 @@ export async function startPushService(): Promise<PushService> {
     shown,
     received,
     outages,
-    addressFor: (buyerId) => pushAddressOf({ endpoint: `http://${host}/${buyerId}`, keys }),
+    addressFor: (browser) => pushAddressOf({ endpoint: `http://${host}/${browser}`, keys }),
     close: () => server.close().closeAllConnections(),
   }
 }

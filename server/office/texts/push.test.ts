@@ -6,15 +6,15 @@ import { type Guest, TextingSite } from './testing/texting-site.ts'
 
 const site = new TextingSite()
 const service = await startPushService()
-const open = (): Promise<void> =>
-  site.open(3, {
-    pushContact: service.env['MARTILLO_PUSH_CONTACT'],
-    pushHosts: service.env['MARTILLO_PUSH_HOSTS'],
-    webhookPrivateAddresses: 'allow',
-    // Retries then wait until the test lets a minute pass.
-    webhookBackoffBaseMs: 10_000,
-    webhookBackoffMaxMs: 30_000,
-  })
+const pushSettings = {
+  pushContact: service.env['MARTILLO_PUSH_CONTACT'],
+  pushHosts: service.env['MARTILLO_PUSH_HOSTS'],
+  webhookPrivateAddresses: 'allow',
+  // Retries then wait until the test lets a minute pass.
+  webhookBackoffBaseMs: 10_000,
+  webhookBackoffMaxMs: 30_000,
+}
+const open = (): Promise<void> => site.open(3, {}, {}, pushSettings)
 
 beforeAll(open)
 afterAll(async () => {
@@ -37,7 +37,7 @@ async function openLot() {
 
 async function listPushed({ id }: Guest) {
   await site.drain()
-  return service.received.filter(({ buyerId }) => buyerId === id)
+  return service.received.filter(({ browser }) => browser === id)
 }
 
 const listHeadings = async (guest: Guest): Promise<string[]> =>

@@ -13,7 +13,8 @@ import {
 } from '../stories/cast.ts'
 import type { Act } from '../stories/stage.ts'
 import type { View } from '../stories/view.ts'
-import { type Breach, isLive, listNew, type Scene } from './episode.ts'
+import { type Breach, type Episode, isLive, listNew, type Scene } from './episode.ts'
+import { readSubscriptions } from './push.ts'
 
 /** The pairs of guests who are merged or share a paddle in a real sale, in both orders. */
 function listJoined({ cast }: Scene, view: View): [Guest, Guest, string][] {
@@ -205,17 +206,47 @@ export function forgetEndedKeys(scene: Scene): void {
   cast.keys = cast.keys.filter((key) => !ended.includes(key))
 }
 
-const listStrangers = ({ acts }: Scene): Act['body'][] =>
+/** Somebody who has signed in through a mistyped number. `url` is their push subscription. */
+interface Stranger {
+  readonly device: Key
+  readonly phone: string
+  readonly url: string
+}
+
+const listStrangers = ({ acts }: Episode): Stranger[] =>
   acts.filter(({ name }) => name === 'strangerSignsIn').map(({ body }) => body)
 
-export function* wrongNumberStaysOut(scene: Scene): Generator<Breach> {
-  for (const { holder, id } of listStrangers(scene))
-    if (scene.before.people[id]?.emailStatus === 'verified')
-      yield ['a mistyped number opens no account whose owner has signed in', `a stranger is ${holder}`]
+/** The strangers whose number staff have just taken off its record, by whichever operation. */
+function listCorrected({ acts, after, before, past }: Scene): Stranger[] {
+  if (acts.some(({ actor }) => actor === undefined || isGuest(actor))) return []
+  return past.flatMap(listStrangers).filter(({ device, phone }) => {
+    const [earlier, now] = [before, after].map((view) => view.people[view.resolve(device.subject)])
+    return earlier?.textNumber === phone && now?.name !== undefined && now.textNumber !== phone
+  })
+}
+
+export async function* wrongNumberStaysOut(scene: Scene): AsyncGenerator<Breach> {
+  const { acts, before, cast, past, texts } = scene
+  const proven = past.flatMap(listStrangers).map(({ phone }) => phone)
+  for (const { device, phone } of listStrangers(scene))
+    if (before.people[device.subject]?.emailStatus === 'verified' && !proven.includes(phone))
+      yield ['a mistyped number opens no account whose owner has signed in', `a stranger is ${device.holder}`]
+
+  const actor = acts[0]?.actor
+  if (actor === undefined || isOperator(actor)) return
+  for (const { phone } of listCorrected(scene))
+    if (!(await holdsMoneyRight(scene, actor, cast.findId('gala'))) || !texts.some(({ to }) => to === phone))
+      yield [
+        'only staff with the right to money replace a proven number, and it is told',
+        `${actor} replaced ${phone}`,
+      ]
 }
 
 export async function* correctionEndsAccess(scene: Scene): AsyncGenerator<Breach> {
-  for (const { holder, id, token } of listStrangers(scene))
-    if (await letsIn(scene, { kind: 'device', secret: token, subject: id, holder }))
-      yield ['correcting a number ends its sign-ins', `a stranger is still ${holder}`]
+  for (const { device, url } of listCorrected(scene)) {
+    if (await letsIn(scene, device))
+      yield ['correcting a number ends its sign-ins', `a stranger is still ${device.holder}`]
+    if ((await readSubscriptions(scene, device.subject)).includes(url))
+      yield ['correcting a number ends its push', `a stranger still gets the news of ${device.holder}`]
+  }
 }

@@ -29,6 +29,12 @@ export const deeds = {
   rehearse: 'copies',
   signInByMail: 'sign-in',
   useKey: 'sign-in',
+  signInByText: 'phones',
+  mistypeNumber: 'phones',
+  tryWrongNumber: 'phones',
+  correctNumber: 'phones',
+  turnOnPush: 'phones',
+  regainLead: 'bid-corrections',
   refundAtStripe: 'stripe',
   failRefund: 'stripe',
   openDispute: 'stripe',
@@ -45,8 +51,8 @@ export const deeds = {
   remind: 'documents',
   thank: 'documents',
 } as const
-/** An opened invitation signs its reader in, so `openMailedLinks` is never drawn, and only ends a story. Only written stories use the phone's deeds. */
-export type Deed = keyof typeof deeds | 'openMailedLinks' | 'mistypeNumber' | 'turnOnPush' | 'regainLead'
+/** An opened invitation signs its reader in, so `openMailedLinks` is never drawn, and only ends a story. */
+export type Deed = keyof typeof deeds | 'openMailedLinks'
 
 export interface Fault {
   readonly kind: 'exception' | 'kill' | 'backup'

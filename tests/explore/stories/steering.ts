@@ -11,6 +11,7 @@ import type { Json } from '../steps.ts'
 import { type Cast, type Guest, guests, type Name } from './cast.ts'
 import { type Fault, featureByMove, isCorrection, type Move, registry } from './moves.ts'
 import { guestsBySale } from './opening.ts'
+import { isMistyped } from './texting.ts'
 import type { View } from './view.ts'
 
 const findFeature = (name: string): string => featureByMove.get(name) ?? ''
@@ -80,11 +81,12 @@ const themes = {
   gala: ['door', 'door', 'links', 'giving', 'paddles', 'invoices'],
   consignors: ['consignors', 'consignors', 'customers', 'resale', 'invoices'],
   offers: ['offers', 'offers', 'resale', 'invoices', 'bidding', 'buyers'],
+  phones: ['phones', 'phones', 'phones', 'sign-in', 'door', 'merges', 'links', 'bid-corrections', 'bidding'],
 } as const
 type Theme = keyof typeof themes
 
 /** These need paddles, a guest list or a catalogue. Every other theme is sometimes played on the single item. */
-const themesOfSales: readonly Theme[] = ['couples', 'access', 'practice', 'gala', 'consignors']
+const themesOfSales: readonly Theme[] = ['couples', 'access', 'practice', 'gala', 'consignors', 'phones']
 
 export class Steering {
   readonly #random: Random
@@ -108,7 +110,7 @@ export class Steering {
     this.#coverage = coverage
     this.#theme = names[number % names.length] as Theme
     this.#colleague = random.pick(['omar', 'vera', 'vera', 'carl'])
-    const isListed = ['access', 'practice'].includes(this.#theme) && random.chance(0.5)
+    const isListed = ['access', 'practice', 'phones'].includes(this.#theme) && random.chance(0.5)
     this.#guest = isListed ? 'dee' : random.pick(['ann', 'ann', 'bob'])
     this.#other = random.pick(this.#guest === 'ann' ? ['ann2', 'bob', 'cy'] : ['ann'])
     const mayBeLive = !isListed && this.#theme !== 'accounts'
@@ -135,6 +137,8 @@ export class Steering {
       [this.#guest, 'spring', theme === 'accounts' ? 1 : 0.1],
       [this.#guest, 'single', theme === 'accounts' || theme === 'couples' ? 0.4 : 0.1],
     ] as const
+    for (const guest of [this.#guest, this.#other])
+      if (random.chance(0.7)) yield { ...this.#drawMove('turnOnPush'), guest }
     for (const [guest, sale, chance] of buyers) {
       if (!random.chance(chance) || guestsBySale[sale]?.includes(guest) === false) continue
       const move = (name: string, fixed: Json = {}): Move => ({
@@ -163,6 +167,7 @@ export class Steering {
     }
     // An invoice that is issued from now on would get another due date.
     yield { ...this.#drawMove('configureHouse'), staff: 'olga', fixed: { paymentDays: 10 } }
+    if (theme === 'phones') yield this.#drawMove('mistypeNumber')
     if (theme === 'consignors') yield { ...this.#drawMove('sendStatement'), staff: 'olga', sale: this.#sale }
     if (theme === 'practice') yield { ...this.#drawMove('rehearse'), staff: 'olga', sale: this.#sale }
   }
@@ -189,7 +194,10 @@ export class Steering {
     const isOwed = totals?.outstanding > 0
     const hasArrived = this.#hasArrived
     const isInCredit = invoices.some(({ balance }) => balance < 0)
+    const hasWrongNumber = isMistyped(view.people[view.resolve(this.#cast.findId(this.#guest))])
     const chores = {
+      tryWrongNumber: hasWrongNumber,
+      correctNumber: hasWrongNumber,
       issueInvoices: totals?.uninvoiced > 0,
       recordRefund: isInCredit && this.#theme !== 'accounts',
       setOff: isInCredit && view.invoices.some(({ balance }) => balance > 0),
@@ -253,7 +261,9 @@ export class Steering {
     const names = this.#cast.sales.map((id) => this.#cast.findName(id) ?? '')
     const weighCopy = (one: string): number =>
       one.startsWith('practice') ? 50 : one.startsWith('relisted') ? 20 : 1
-    const sale = pickWeighted(random, names, (one) => weights[one] ?? weighCopy(one))
+    const drawn = pickWeighted(random, names, (one) => weights[one] ?? weighCopy(one))
+    // A phone belongs to the real person, so its moves are no part of a practice sale.
+    const sale = findFeature(name) === 'phones' ? this.#sale : drawn
     const helper = sale === 'market' ? 'sol' : this.#colleague
     const isDelegated = random.chance(
       sale === 'market' || ['access', 'practice'].includes(this.#theme) ? 0.5 : 0.2,

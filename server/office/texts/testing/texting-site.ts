@@ -44,7 +44,12 @@ export class TextingSite {
     },
   }
 
-  async open(groupCount: number, shared: object = {}, ofServer: object = {}): Promise<void> {
+  async open(
+    groupCount: number,
+    shared: object = {},
+    ofServer: object = {},
+    ofNotifier: object = {},
+  ): Promise<void> {
     this.twilio ??= await LocalTwilio.start()
     const onFatal = (error: Error): never => {
       throw error
@@ -66,7 +71,7 @@ export class TextingSite {
     }
     const destination = { write: (line: string) => this.logLines.push(line) }
     this.#notifier = await startNotifier({
-      ...loadConfig({ config: notifierConfig }, { env: {}, overrides }),
+      ...loadConfig({ config: notifierConfig }, { env: {}, overrides: { ...overrides, ...ofNotifier } }),
       dataFolder: join(this.#folder, 'notifier'),
       clock: this.#clock,
       drill: this.drill,
