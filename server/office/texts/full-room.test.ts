@@ -3,15 +3,19 @@ import { range } from 'es-toolkit'
 import { expect, it } from 'vitest'
 import { Random } from '../../../lib/runtime/random.ts'
 import type { OutgoingText } from '../../../lib/texts/twilio.ts'
+import { standard } from '../../../state-cluster/machine/testing/room.ts'
 import { terms } from '../../../state-cluster/machine/testing/sale.ts'
 import { SimulatedGala, stepMs } from './testing/simulated-gala.ts'
 
 const minuteMs = 60_000
 const closeMs = 30 * minuteMs
+/** As long as a real id, because links count towards a text's segments. */
+const saleId = 'hillschoolspringgala'
 const guests = range(400).map((at) => ({ id: `guest-${at}`, number: `+1202555${1_000 + at}` }))
 
 interface Lot {
   readonly id: string
+  readonly title: string
   price: number
   leader?: string
   isClosed?: true
@@ -20,7 +24,11 @@ interface Lot {
 class Evening {
   readonly random = new Random(Number(process.env['TEST_SEED'] ?? 1))
   readonly gala = new SimulatedGala(this.random, (text) => this.#check(text))
-  readonly lots: Lot[] = range(150).map((at) => ({ id: `item-${at}`, price: 5_000 }))
+  readonly lots: Lot[] = range(150).map((at) => ({
+    id: `${saleId}:${at + 1}`,
+    title: `Weekend basket ${at + 1}`,
+    price: 5_000,
+  }))
   readonly outbid: { readonly to: string; readonly lot: Lot; readonly atMs: number }[] = []
   readonly untrue: string[] = []
   closedAtMs = 0
@@ -28,15 +36,17 @@ class Evening {
   async open(): Promise<void> {
     const { gala } = this
     await gala.start()
-    for (const { id } of this.lots)
+    await gala.ask('create_sale', { saleId, terms: { ...standard, title: 'Spring gala' } })
+    for (const { id, title } of this.lots)
       await gala.ask('create_auction', {
         auctionId: id,
-        terms: { ...terms, title: id, durationMs: 2 * closeMs },
+        terms: { ...terms, title, durationMs: 2 * closeMs },
       })
     for (const { id: buyerId, number } of guests) {
       await gala.ask('register_buyer', { buyerId, name: buyerId, interests: [], byStaff: true })
       await gala.ask('allow_texts', { buyerId, number, status: 'vouched' })
-      await gala.ask('queue_mail', { buyerId, kind: 'INVITATION' })
+      await gala.ask('admit_bidder', { saleId, bidderId: buyerId, status: 'approved', operator: true })
+      await gala.ask('queue_mail', { buyerId, kind: 'INVITATION', about: saleId })
     }
   }
 
@@ -60,7 +70,7 @@ class Evening {
       .filter(
         (text) => text.to === to && text.postedAtMs >= sinceMs && text.arrivedAtMs <= sinceMs + withinMs,
       )
-      .some(({ body }) => body.includes(words) && body.includes(`"${lot.id}"`))
+      .some(({ body }) => body.includes(words) && body.includes(`(${lot.title})`))
   }
 
   async #bid(): Promise<void> {
@@ -81,7 +91,7 @@ class Evening {
   }
 
   #check({ body, to }: OutgoingText): void {
-    for (const { isClosed, leader } of this.lots.filter(({ id }) => body.includes(`"${id}"`))) {
+    for (const { isClosed, leader } of this.lots.filter(({ title }) => body.includes(`(${title})`))) {
       const isTrue = body.includes('You won') ? isClosed && leader === to : !isClosed && leader !== to
       if (!isTrue) this.untrue.push(`${to}: ${body}`)
     }
