@@ -47,6 +47,10 @@ export const personAddedBody = personBody
 const listedPerson = personBody.extend({
   arrivedAt: count.exactOptional().describe('When the person was checked in at the requested sale'),
   isReplaced: z.literal(true).exactOptional().describe('A substitute has taken their seat in that sale'),
+  textObstacle: z
+    .enum(['number', 'country'])
+    .exactOptional()
+    .describe('Why their phone cannot get texts: it is no mobile number, or its country is not allowed'),
 })
 export type ListedPerson = z.infer<typeof listedPerson>
 

@@ -57,7 +57,12 @@ export type TextState = (typeof textStates)[number]
 
 interface MobileOwner {
   readonly mobile?:
-    | { readonly consent?: object; readonly stop?: string; readonly failure?: string }
+    | {
+        readonly status?: string
+        readonly consent?: object
+        readonly stop?: string
+        readonly failure?: string
+      }
     | undefined
 }
 
@@ -77,10 +82,18 @@ export const wantsTexts = (person: MobileOwner | undefined): boolean =>
 /** Whether a text can be expected to arrive. */
 export const mayReceiveTexts = (person: MobileOwner | undefined): boolean => findTextState(person) === 'on'
 
-/** Of two records that are merged, the one whose number stays: the first that gets texts, or else the first with a number. */
-export const chooseMobileOwner = <Person extends MobileOwner>(
+/**
+ * Of two records that are merged, the one whose number stays. A proven number comes first, with the feature `right_phone`. Then
+ * comes one that gets texts.
+ */
+export function chooseMobileOwner<Person extends MobileOwner>(
   people: readonly Person[],
-): Person | undefined => people.find(wantsTexts) ?? people.find(({ mobile }) => mobile !== undefined)
+  prefersProven: boolean,
+): Person | undefined {
+  const proven = people.filter(({ mobile }) => prefersProven && mobile?.status === 'verified')
+  const candidates = proven.length > 0 ? proven : people
+  return candidates.find(wantsTexts) ?? candidates.find(({ mobile }) => mobile !== undefined)
+}
 
 /** Tells the two kinds of address apart to which codes and invitations go. */
 export const isPhoneAddress = (address: string): boolean => !address.includes('@')

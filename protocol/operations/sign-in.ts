@@ -20,7 +20,7 @@ export const signInOperations = {
     summary: 'Mails a sign-in code if the address belongs to a buyer',
     resource: 'none',
     permission: 'public',
-    link: 'none',
+    link: 'account',
     audit: 'none',
     body: 'startEmailSignIn',
     status: 200,

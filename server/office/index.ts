@@ -120,6 +120,7 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
       nowMs: engine.readAuctionTime,
       fault: faults.report,
     })
+  const texts = new Texts({ ...engine, mailLinks })
   let noteMailer = (): void => undefined
   const context: OfficeContext = {
     ...options,
@@ -131,8 +132,8 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
       noteMailer = resolve
     }),
     mailLinks,
-    texts: new Texts({ ...engine, mailLinks }),
-    emailSignIn: new EmailSignIn({ ...engine, mailer }),
+    texts,
+    emailSignIn: new EmailSignIn({ ...engine, mailer, texts }),
     intents,
     changePerson: (call, body) => profileHandlers(context).changeBuyer(call, body),
   }

@@ -38,6 +38,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'Start the Twilio number with + and its country code, such as +1.':
     'Empieza el número de Twilio con + y el prefijo del país, como +1.',
   'Write each country with two letters, such as US.': 'Escribe cada país con dos letras, como US.',
+  'Numbers that get no text: {0}': 'Teléfonos que no reciben SMS: {0}',
+  '{0} is in a country that you do not text.': '{0} es de un país al que no se envían SMS.',
+  '{0} is not a mobile number.': '{0} no es un número de móvil.',
   'Also text the guests with a phone number ({0}). They have agreed to texts.':
     'Enviar también un SMS a quienes tienen teléfono ({0}). Han aceptado recibirlos.',
   'Has {0} agreed to texts about their bids?': '¿Ha aceptado {0} recibir SMS sobre sus pujas?',

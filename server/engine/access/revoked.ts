@@ -68,12 +68,15 @@ export async function readTokensValidAfter(cluster: Cluster, buyerId: SubjectId)
   return isKept ? await cluster.read(reads.tokensValidAfter, { buyerId }) : 0
 }
 
-/** Refuses a token that the first verification of its buyer's address has ended. */
+/** Refuses a token that a first verification, or a correction of its buyer's address or number, has ended. */
 export async function refuseEndedSession(
   cluster: Cluster,
   identity: Identity,
 ): Promise<HttpAnswer | undefined> {
-  return isEndedSession(identity, await readTokensValidAfter(cluster, identity.subject))
+  const { subject: buyerId, way } = identity
+  const person = way && (await cluster.read(reads.person, { buyerId }))
+  const ended = person ?? { tokensValidAfterMs: await readTokensValidAfter(cluster, buyerId) }
+  return isEndedSession(identity, ended)
     ? problemAnswer('token_invalid', { detail: endedSessionMessage })
     : undefined
 }

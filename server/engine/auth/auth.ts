@@ -30,7 +30,7 @@ import type { Logger } from '../../../lib/runtime/logger.ts'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
 import { tokenLengthMax } from '../../../protocol/limits.ts'
 import { type Role, roles } from '../../../protocol/socket/server-frames.ts'
-import { limits, type RevokedTokens } from '../../../state-cluster/engine.ts'
+import { limits, type PersonView, type RevokedTokens } from '../../../state-cluster/engine.ts'
 import { KeySource, type LoadKeys, type Published } from './key-source.ts'
 import type { LinkScope } from './link-scope.ts'
 import { Merges } from './merges.ts'
@@ -59,7 +59,12 @@ export interface SessionLimits {
   readonly sponsor?: Sponsor | undefined
   /** A volunteer has jobs in other people's sales, and creates none. */
   readonly jobsOnly?: true | undefined
+  /** A buyer signed in through their address or their number, with a code or an invitation. */
+  readonly way?: 'email' | 'phone' | undefined
 }
+
+/** The fields of a buyer's record that say which of its sessions have ended. */
+type EndedSessions = Pick<PersonView, 'tokensValidAfterMs'> & { readonly spared?: PersonView['spared'] }
 
 /**
  * Revocation cut-offs in epoch ms, for everyone and per subject. Tokens issued up to a cut-off are invalid.
@@ -168,8 +173,8 @@ export class Tokens {
   #authorityFailed: () => void = () => undefined
   #revokedAllMs = 0
   #revoked: ReadonlyMap<SubjectId, number> = new Map()
-  /** A copy of `tokensValidAfterMs` in the buyers' records. */
-  readonly #ended = new Map<SubjectId, number>()
+  /** Copied from the buyers' records. */
+  readonly #ended = new Map<SubjectId, EndedSessions>()
   /** A copy of the access domain's `cutoffs`. */
   readonly #linkCutoffs = new Map<SubjectId, number>()
 
@@ -272,11 +277,11 @@ export class Tokens {
     this.#revoked = new Map(subjects)
   }
 
-  /** Refuses this buyer's sessions that were issued until `untilMs`. Returns whether that is a change. */
-  endBuyerTokens(buyerId: SubjectId, untilMs: number): boolean {
-    const isNew = this.#ended.get(buyerId) !== untilMs
-    this.#ended.set(buyerId, untilMs)
-    return isNew
+  /** Refuses this buyer's ended sessions. Returns whether that is a change. */
+  endBuyerTokens(buyerId: SubjectId, ended: EndedSessions): boolean {
+    const known = this.#ended.get(buyerId)
+    this.#ended.set(buyerId, ended)
+    return known?.tokensValidAfterMs !== ended.tokensValidAfterMs || known.spared?.way !== ended.spared?.way
   }
 
   /** Refuses the sessions from clerks' links that began before `cutoffMs`, for this guest or by this clerk. */
@@ -312,7 +317,7 @@ export class Tokens {
     const { subject, issuedAtMs, expiresAtMs } = identity
     const untilMs = Math.min(expiresAtMs, this.#keyOf.get(identity)?.untilMs ?? expiresAtMs)
     if (clock.nowMs() >= untilMs + toleranceSeconds * 1000) return 'the token has expired'
-    if (isEndedSession(identity, this.#ended.get(subject) ?? 0)) return endedSessionMessage
+    if (isEndedSession(identity, this.#ended.get(subject))) return endedSessionMessage
     if (identity.link && this.#isLinkOver(subject, identity.link))
       return 'the sign-in link was replaced or revoked'
     const revokedMs = Math.max(this.#revokedAllMs, this.#revoked.get(subject) ?? 0)
@@ -326,7 +331,7 @@ export class Tokens {
     granted: readonly Role[],
     ttlSeconds: number,
     issuedAtMs = this.#options.clock.nowMs(),
-    { jobsOnly, link, sponsor }: SessionLimits = {},
+    { jobsOnly, link, sponsor, way }: SessionLimits = {},
   ): Promise<IssuedToken> {
     const nowSeconds = Math.floor(this.#options.clock.nowMs() / 1000)
     const expiresAtSeconds = nowSeconds + ttlSeconds
@@ -335,6 +340,7 @@ export class Tokens {
       link,
       sponsor,
       jobsOnly,
+      way,
       seen: this.signOuts.seen,
     })
       .setIssuer(houseIssuer)
@@ -559,7 +565,11 @@ export const isRenewable = ({ isOwn, subject }: Identity): boolean => isOwn && !
 export const endedSessionMessage =
   "the token ended when the account's e-mail address or phone number was verified or corrected: sign in with a code"
 
-export function isEndedSession(identity: Identity, validAfterMs: number): boolean {
+export function isEndedSession(identity: Identity, ended: EndedSessions | undefined): boolean {
+  if (ended === undefined) return false
+  const { spared, tokensValidAfterMs } = ended
+  const validAfterMs =
+    spared !== undefined && spared.way === identity.way ? spared.afterMs : tokensValidAfterMs
   return validAfterMs > 0 && identity.issuedAtMs <= validAfterMs && isBuyerSession(identity)
 }
 
@@ -673,7 +683,7 @@ function ownIdentity(payload: JWTPayload): Identity | undefined {
   if (!isId(sub)) return undefined
   const claimed: unknown = payload['roles']
   const granted = Array.isArray(claimed) ? roles.filter((role) => claimed.includes(role)) : []
-  const { jobsOnly, link, seen, sponsor } = payload as Partial<Identity>
+  const { jobsOnly, link, seen, sponsor, way } = payload as Partial<Identity>
   return {
     ...datesOf(payload),
     subject: sub as SubjectId,
@@ -682,6 +692,7 @@ function ownIdentity(payload: JWTPayload): Identity | undefined {
     ...(link?.saleId && { link }),
     ...(sponsor?.id && { sponsor }),
     ...(jobsOnly && { jobsOnly }),
+    ...(way && { way }),
     ...(typeof seen === 'number' && { seen }),
   }
 }

@@ -40,8 +40,11 @@ export class EndedTokens {
       this.#cluster.read(reads.endedTokens, { fromMs, ...(after !== undefined && { after }) }),
     )
     for await (const page of pages) {
-      for (const [buyerId, untilMs] of page.ended)
-        hasChanged = this.#tokens.endBuyerTokens(buyerId, untilMs) || hasChanged
+      const spared = new Map(page.spared)
+      for (const [buyerId, tokensValidAfterMs] of page.ended) {
+        const ended = { tokensValidAfterMs, spared: spared.get(buyerId) }
+        hasChanged = this.#tokens.endBuyerTokens(buyerId, ended) || hasChanged
+      }
       asOfMs = Math.min(asOfMs, page.asOfMs)
       mergeCount = page.mergeCount ?? 0
     }

@@ -184,6 +184,48 @@ export async function mayHandOver(cluster: Cluster, staff: Identity, person: Per
   )
 }
 
+const hasStandingBid = ({ maxBid = 0, status }: Standing): boolean => status !== 'none' || maxBid > 0
+
+/**
+ * Whether staff may take a listed guest's record from whoever has signed in to it. They need the right to its money in every sale.
+ * A saved card and bids that still run are for operators alone.
+ */
+export async function mayTakeBack(
+  cluster: Cluster,
+  staff: Identity,
+  { addedBy, id }: PersonView,
+): Promise<boolean> {
+  const isInvited = (await cluster.read(reads.invitedStaff, {})).some((one) => one.id === staff.subject)
+  if (!isInvited || addedBy === undefined || (await isUsedElsewhere(cluster, staff.subject, id))) return false
+
+  const person = await resolvePerson(cluster, id)
+  if ((await cluster.read(reads.consignors, { ids: person.ids })).length > 0) return false
+
+  for await (const { auction, you } of readOwnBids(cluster, id))
+    if (belongsTo(id, auction.id) && hasStandingBid(you)) return false
+
+  for (const { bidderId, paddle, sale } of await readHeldPaddles(cluster, person)) {
+    if (!belongsTo(id, sale.id)) continue
+    // A paddle still lists a lot from which staff have removed its bids.
+    const openLots: AuctionId[] = []
+    for (const auctionId of paddle.openLots)
+      if (hasStandingBid(await cluster.read(reads.standing, { auctionId, bidderId })))
+        openLots.push(auctionId)
+
+    const payerIds = [...new Set([...person.ids, ...(paddle.partnerIds ?? [])])].slice(0, payersPerRead)
+    if (
+      !may(staff, 'payments.record', sale) ||
+      (await hasSecretsIn(cluster, sale.id, payerIds, { ...paddle, openLots }))
+    )
+      return false
+  }
+  for (const bookId of await readBookIdsOf(cluster, person)) {
+    const { book } = await cluster.read(reads.billingBook, { bookId })
+    if (belongsTo(id, bookId) && !may(staff, 'payments.record', book)) return false
+  }
+  return true
+}
+
 /** Stands for a seller who is not the caller, in questions to the policy. */
 export const describeSeller = (subject: SubjectId): Identity => ({
   subject,

@@ -53,7 +53,11 @@ export function peopleHandlers(context: PeopleContext, refuseEdit: RefuseEdit) {
           after === undefined || (directory.sale === undefined ? isId(after) : /^\d{1,15}$/.test(after))
         if (!isCursor) return invalid('after must be the `next` of a page')
         const { entries, next } = await searchPeople(directory, q, after, limit)
-        const people = await addArrivals(directory, await directory.describe(entries))
+        const listed = await addArrivals(directory, await directory.describe(entries))
+        const account = await context.texts.readAccount()
+        const people = account
+          ? await Promise.all(listed.map((one) => addTextObstacle(account, one)))
+          : listed
         return jsonAnswer(200, { people, ...(next !== undefined && { next }) } satisfies PeopleBody)
       }),
     addPerson: (call, body, sale) =>
@@ -88,6 +92,12 @@ async function addTextNumber(
   const written = normalisePhone(phone)
   if (account === undefined || !written.ok) return result
   return { ...result, textNumber: (await parseMobile(written.value, account.countries)).number ?? null }
+}
+
+async function addTextObstacle({ countries }: TextAccount, person: ListedPerson): Promise<ListedPerson> {
+  const written = person.textNumber ?? person.phone
+  const cause = written && (await parseMobile(written, countries)).cause
+  return cause ? { ...person, textObstacle: cause } : person
 }
 
 async function addArrivals({ cluster, sale }: Directory, people: PersonBody[]): Promise<ListedPerson[]> {

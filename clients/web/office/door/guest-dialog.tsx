@@ -10,7 +10,7 @@ import { foldWords, isStandIn, sharesWord } from '../../../../protocol/office/sa
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
-import { takesCards } from '../../base/organisation.ts'
+import { sendsTexts, takesCards } from '../../base/organisation.ts'
 import { hashOf, houseUrlOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -150,7 +150,7 @@ export function Substitution({
 
 const refusals: Readonly<Record<string, string>> = {
   state_changed: t`Another volunteer has just checked this guest in. Nothing was changed.`,
-  role_missing: t`This account or its shared paddle is in use, so only the guest or an operator can change these details.`,
+  role_missing: t`This account or its shared paddle is in use, so only the guest or an operator can change these details. If a stranger has signed in, the sale’s manager can remove their bids, and then correct the address or number here.`,
   bidder_blocked: t`This person may not bid. Ask the manager of the sale.`,
   not_admitted: t`This person may not bid. Ask the manager of the sale.`,
 }
@@ -281,9 +281,15 @@ function DetailsForm({
   )
 }
 
+function findSignInAddress({ closedWays = [], email, textNumber }: DoorGuestBody): string | undefined {
+  if (!sendsTexts.value || (email !== undefined && !closedWays.includes('email'))) return email
+  return closedWays.includes('phone') ? undefined : textNumber
+}
+
 /** Only an operator gets a sign-in link for an account that is in use. */
 function WayIn({ sale, guest }: GuestProps): JSX.Element {
-  const { email, id, name, sharedPaddle } = guest
+  const { id, name, sharedPaddle } = guest
+  const address = findSignInAddress(guest)
   const { http } = useApp()
   const load = useSnapshot(() =>
     apiOf(http)
@@ -305,9 +311,9 @@ function WayIn({ sale, guest }: GuestProps): JSX.Element {
               {sharedPaddle
                 ? t`This guest shares a paddle with ${nameSharers(guest)}, and at least one of them has bid or used their account.`
                 : t`This guest already uses their account.`}{' '}
-              {email === undefined
+              {address === undefined
                 ? t`Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on the guest’s page.`
-                : t`This code opens the sale, where they sign in with ${email}.`}
+                : t`This code opens the sale, where they sign in with ${address}.`}
             </p>
             <QrCode text={url} label={sale.title} />
             <LocalLinkWarning url={url} />

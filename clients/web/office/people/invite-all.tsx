@@ -21,12 +21,15 @@ import { Unreached, UnreachedList } from '../unreached.tsx'
 import { InvitationWords } from './invitation-words.tsx'
 import { getsTexts } from './text-consent.tsx'
 
-export const canInvite = (person: PersonBody, hasMail: boolean): boolean =>
-  !person.blocked && ((hasMail && person.email !== undefined) || (sendsTexts.value && getsTexts(person)))
+const isTextable = ({ textFailure, textObstacle }: ListedPerson): boolean =>
+  sendsTexts.value && textObstacle === undefined && textFailure !== 'number'
+
+export const canInvite = (person: ListedPerson, hasMail: boolean): boolean =>
+  !person.blocked && ((hasMail && person.email !== undefined) || (isTextable(person) && getsTexts(person)))
 
 /** Whether a text could invite the person, once staff say that they have agreed. */
-export const lacksConsent = ({ blocked, phone, texts }: PersonBody): boolean =>
-  sendsTexts.value && !blocked && phone !== undefined && texts === undefined
+export const lacksConsent = (person: ListedPerson): boolean =>
+  isTextable(person) && !person.blocked && person.phone !== undefined && person.texts === undefined
 
 export async function loadPeople(
   http: HouseHttp,
@@ -49,6 +52,27 @@ export function listUninvited(people: readonly ListedPerson[], hasMail: boolean)
     .filter((one) => one.paddleStatus === 'approved' && !one.isReplaced)
     .filter(({ arrivedAt, invitedAt }) => arrivedAt === undefined && invitedAt === undefined)
     .filter(({ emailStatus }) => emailStatus === 'vouched' || (emailStatus !== 'unverified' && !hasBegun))
+}
+
+function UntextableNumbers({ people }: { readonly people: readonly ListedPerson[] }): JSX.Element | false {
+  const untextable = people.filter(({ textObstacle }) => textObstacle !== undefined)
+  return (
+    untextable.length > 0 && (
+      <details>
+        <summary>{t`Numbers that get no text: ${untextable.length}`}</summary>
+        <ul>
+          {untextable.map(({ id, name, phone = '', textNumber = phone, textObstacle }) => (
+            <li key={id}>
+              <Name name={name} />:{' '}
+              {textObstacle === 'country'
+                ? t`${textNumber} is in a country that you do not text.`
+                : t`${textNumber} is not a mobile number.`}
+            </li>
+          ))}
+        </ul>
+      </details>
+    )
+  )
 }
 
 interface InviteAllProps {
@@ -122,6 +146,7 @@ export function InviteAllDialog({
           checked={haveAgreed}
         />
       )}
+      {!sale?.practice && <UntextableNumbers people={everyone.data ?? []} />}
       {sale?.practice && <p>{t`In a practice sale, only staff get e-mail.`}</p>}
       {sale !== undefined && handled.value === 0 && <InvitationWords sale={sale} />}
       {guests.length > 0 && !isDone && (

@@ -6,7 +6,7 @@ import type { ContactField } from '../../../../protocol/office/organisation.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
 import { isPeopleOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
-import { type Identity, isBuyerSession } from '../../../engine/auth/auth.ts'
+import { type Identity, isBuyerSession, isEndedSession } from '../../../engine/auth/auth.ts'
 import { invalid } from '../../../engine/http/call-parts.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { describeTexts } from '../../directory/text-details.ts'
@@ -59,5 +59,9 @@ export function guardByToken(
   if (person === undefined || identity?.subject !== person.id || !isBuyerSession(identity)) return {}
   const mayHaveEnded =
     (person.email ?? person.mobile ?? person.isPhoneListed) !== undefined || person.tokensValidAfterMs > 0
-  return mayHaveEnded ? { tokenIssuedAtMs: identity.issuedAtMs } : {}
+  if (!mayHaveEnded) return {}
+
+  // A session that a correction has spared counts as issued just after it, so the next one still refuses the command.
+  const sparedAtMs = person.spared && !isEndedSession(identity, person) ? person.tokensValidAfterMs + 1 : 0
+  return { tokenIssuedAtMs: Math.max(identity.issuedAtMs, sparedAtMs) }
 }

@@ -81,13 +81,15 @@ async function setEndpoint(
   const endpoint = { id: idOf(call), url, kinds, isPaused, secret: known?.secret ?? 1 }
   const { id: endpointId, ...terms } = endpoint
   const linkIssuer = call.identity?.link?.issuer ?? known?.linkIssuer
+  const way = known?.url === url ? known.way : call.identity?.way
+  const origin = { ...(linkIssuer && { linkIssuer }), ...(way && { way }) }
   const refused = await decide(context, {
     type: 'set_endpoint',
     buyerId,
     endpointId,
     ...terms,
     formerForMs: 0,
-    ...(linkIssuer && (await isFeatureOn(call.cluster, 'right_phone')) && { linkIssuer }),
+    ...((await isFeatureOn(call.cluster, 'right_phone')) && origin),
     ...(await guard(call, buyerId)),
   })
   if (refused !== undefined) return refused

@@ -67,7 +67,7 @@ async function changeBuyer(
   const buyerId = idOf(call)
   const person = isId(buyerId) ? await call.cluster.read(reads.person, { buyerId }) : undefined
   if (person === undefined) return noSuchBuyer()
-  if (access === 'self' && isEndedSession(identity, person.tokensValidAfterMs)) return revokedAnswer()
+  if (access === 'self' && isEndedSession(identity, person)) return revokedAnswer()
   const { texts: wanted, vouch = false, ...given } = changes
   const fields = dropUnchanged(given, person)
   const isEditBySeller = access === 'seller' && Object.keys(fields).length > 0

@@ -138,7 +138,7 @@ async function registerBuyer(
   // Verifying the address invalidates the idempotency key and all earlier tokens.
   const endedMs = person?.tokensValidAfterMs ?? 0
   if ((endedMs > 0 && !isOwn) || buyer?.id !== buyerId) return keyRefused(keyUsed)
-  if (identity !== undefined && isEndedSession(identity, endedMs)) return revokedAnswer()
+  if (identity !== undefined && isEndedSession(identity, person)) return revokedAnswer()
   if (isOwn) await noteErased(cluster, buyerId, false)
   // Two milliseconds, because a token's time may be read back one lower.
   const issuedAtMs = Math.max(startedMs, endedMs + 2)

@@ -10,18 +10,28 @@ import { invalid } from '../../../engine/http/call-parts.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { listNewPhone } from '../../directory/account-use.ts'
+import type { Texts } from '../../texts/texts.ts'
 import { refuseCorrection } from '../policy.ts'
+import { isRecovery } from './recovery.ts'
 
 const fields = ['name', 'email', 'phone'] as const
 type Details = Partial<Record<(typeof fields)[number] | 'table', string>>
 
-/** Returns the command, a refusal, or `undefined` if nothing differs. */
+export interface Correction {
+  /** Absent if nothing differs. */
+  readonly command?: Extract<Command, { readonly type: 'change_buyer' }>
+  /** The command takes the record from whoever has signed in to it. */
+  readonly recovers?: true
+}
+
+/** Returns the correction, or its refusal. */
 export async function planCorrection(
   call: Call,
+  texts: Texts,
   saleId: SaleId,
   person: PersonView,
   given: Details,
-): Promise<Extract<Command, { readonly type: 'change_buyer' }> | HttpAnswer | undefined> {
+): Promise<Correction | HttpAnswer> {
   const checked = checkGuest({ ...pickBy(given, Boolean), name: given.name ?? person.name })
   if (!checked.ok) return invalid(`${checked.field} ${checked.fault}`)
   const wanted = { email: '', phone: '', ...checked.guest }
@@ -32,7 +42,8 @@ export async function planCorrection(
     return invalid(
       'this guest has a real account, which a practice sale does not change: check them in as listed',
     )
-  if (changed.length === 0) return seating && { type: 'change_buyer', buyerId: person.id, ...seating }
+  if (changed.length === 0)
+    return seating ? { command: { type: 'change_buyer', buyerId: person.id, ...seating } } : {}
   const changes: Details = pick(wanted, changed)
   const command = {
     type: 'change_buyer',
@@ -44,12 +55,13 @@ export async function planCorrection(
     ...(changes.email && { vouchFor: changes.email }),
     ...(await listNewPhone(call.cluster, person, changes.phone)),
   } as const
-  if (may(call.identity, 'people.manage')) return command
+  if (may(call.identity, 'people.manage')) return { command }
+  if (await isRecovery(call, texts, person, changes)) return { command, recovers: true }
+
   const { addedBy } = person
   return (
     (await refuseCorrection(call, person, changes)) ?? {
-      ...command,
-      ...(addedBy && { onlyIfAddedBy: addedBy }),
+      command: { ...command, ...(addedBy && { onlyIfAddedBy: addedBy }) },
     }
   )
 }

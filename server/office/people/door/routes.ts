@@ -27,8 +27,9 @@ import { type Query, readQuery } from '../../directory/search.ts'
 import { noPracticeTexts, planConsent, saveConsent } from '../../texts/consent.ts'
 import type { Texts } from '../../texts/texts.ts'
 import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
-import { planCorrection } from './details.ts'
+import { type Correction, planCorrection } from './details.ts'
 import { describeRestored, planRestoration, withEarlierDetails } from './earlier-details.ts'
+import { tellOldNumber } from './recovery.ts'
 import { checkInSubstitute, removeUnusedSubstitute } from './substitutes.ts'
 
 type Context = PeopleContext & {
@@ -209,9 +210,10 @@ async function checkIn(
   if (texts !== undefined && !belongsTo(person.id, sale.id)) return invalid(noPracticeTexts)
   if (substitute) return await seatSubstitute(context, call, sale, person, body)
 
-  const correction = await planCorrection(call, sale.id, person, details)
-  if (correction !== undefined && 'headers' in correction) return correction
-  const consent = await planConsent(context.texts, call, person, { texts, phone: correction?.phone })
+  const correction = await planCorrection(call, context.texts, sale.id, person, details)
+  if ('headers' in correction) return correction
+  const { command, recovers } = correction
+  const consent = await planConsent(context.texts, call, person, { texts, phone: command?.phone, recovers })
   if (consent.refusal !== undefined) return consent.refusal
 
   const reply = await sendToBook(call, sale, 'check_in', {
@@ -222,18 +224,35 @@ async function checkIn(
     ...(number !== undefined && { number }),
   })
   if (!reply.ok) return explain(reply)
-  const corrected =
-    correction &&
-    (await propose(
-      cluster,
-      firstGroup(cluster),
-      await withEarlierDetails(cluster, sale.id, person, correction),
-    ))
-  if (corrected?.ok === false) return rejectionAnswer(corrected)
+
+  const refusal =
+    (await saveCorrection(context, call, sale, person, correction)) ?? (await saveConsent(call, consent))
+  if (refusal !== undefined) return refusal
+  return await showGuest(call, sale, guestId)
+}
+
+/** Resolves with the refusal, if there is one. */
+async function saveCorrection(
+  context: Context,
+  call: Call,
+  sale: SaleView,
+  person: PersonView,
+  { command, recovers }: Correction,
+): Promise<HttpAnswer | undefined> {
+  const { cluster } = call
+  if (command === undefined) return undefined
+
+  // Undoing the check-in must not let a stranger back in.
+  const change = recovers ? command : await withEarlierDetails(cluster, sale.id, person, command)
+  const reply = await propose(cluster, firstGroup(cluster), change)
+  if (!reply.ok) return rejectionAnswer(reply)
+  if (person.tokensValidAfterMs > 0) await context.revoked()
+
   // A placeholder often has the address of its host, whose own account has not changed.
-  if (correction?.email !== undefined && person.email !== undefined && !isStandIn(person.name))
-    context.emailSignIn.tellOldAddress(call, { id: person.id, email: person.email })
-  return (await saveConsent(call, consent)) ?? (await showGuest(call, sale, guestId))
+  if (command.email !== undefined && person.email !== undefined && (recovers || !isStandIn(person.name)))
+    context.emailSignIn.tellOldAddress(call, { ...person, email: person.email })
+  if (recovers) await tellOldNumber(call, context.texts, person)
+  return undefined
 }
 
 /** A number that gets no texts does not undo the check-in. The response shows whether texts are on. */

@@ -20,10 +20,10 @@ import { hasActivity, readJoinedSales } from '../../directory/account-use.ts'
 import { readPeople } from '../../directory/contacts.ts'
 import { resolvePerson } from '../../directory/resolved-person.ts'
 import { findSellersEntries } from '../../directory/sellers-entries.ts'
+import { isClosedTo } from '../sign-in/closed-address.ts'
 import {
   type ClaimContext,
   claimAccount,
-  isClosedTo,
   isConfirmed,
   isSameName,
   type Proof,

@@ -15,6 +15,7 @@ import { newRequestId } from '../../../engine/http/derived-ids.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import type { Texts } from '../../texts/texts.ts'
+import { isClosedTo } from '../sign-in/closed-address.ts'
 import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
 import { planMerge } from './merge-plan.ts'
 import type { Merger, MergerContext } from './merger.ts'
@@ -45,19 +46,6 @@ export const isSameName = (one: PersonView, other: PersonView): boolean =>
 
 export const staleProofAnswer = (): HttpAnswer =>
   problemAnswer('token_invalid', { detail: 'this no longer signs you in: request a new code' })
-
-/** Whether an e-mail address needs the record's own token. Closed numbers lead to no record at all. */
-export function isClosedTo(
-  { texts }: ClaimContext,
-  { identity }: Call,
-  person: PersonView,
-  address: string,
-): boolean {
-  if (identity?.subject === person.id || address !== person.email) return false
-  // Once the site has turned texts off, a proven number is no way in, and must not lock its owner out.
-  if (!texts.isOn && person.mobile?.status === 'verified') return false
-  return person.closedWays?.includes('email') === true
-}
 
 /** `kept` keeps its details and paddle numbers, and `others` are merged with it. */
 export async function claimAccount(
@@ -101,5 +89,11 @@ export async function claimAccount(
   }
   const person = await cluster.read(reads.person, { buyerId })
   if (person === undefined) return staleProofAnswer()
-  return emailSignIn.issueSession(call, person.id, nowMs, person.tokensValidAfterMs)
+  return emailSignIn.issueSession(
+    call,
+    person.id,
+    nowMs,
+    person.tokensValidAfterMs,
+    owners ? 'phone' : 'email',
+  )
 }

@@ -20,8 +20,9 @@ import { readCardsOf } from '../../billing/provider-payments.ts'
 import { hasActivity, readRunningBids } from '../../directory/account-use.ts'
 import { resolvePerson } from '../../directory/resolved-person.ts'
 import { findSellersEntries } from '../../directory/sellers-entries.ts'
+import { isClosedTo } from '../sign-in/closed-address.ts'
 import type { ChoiceContext } from './account-choice.ts'
-import { claimAccount, isClosedTo, isConfirmed, isSameName, staleProofAnswer } from './claims.ts'
+import { claimAccount, isConfirmed, isSameName, staleProofAnswer } from './claims.ts'
 
 const invitationLifeMs = 60 * 24 * 3_600_000
 /** How long the device that accepted an invitation can do so again. */

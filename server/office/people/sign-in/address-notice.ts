@@ -1,4 +1,4 @@
-/** The messages to an address whose account was changed. They name nobody, because that address may have been a typing error. */
+/** The messages to an address about its account. They name nobody, because that address may have been a typing error. */
 import { layOutMail, type MailLanguage } from '../../../../lib/mail/layout.ts'
 import type { Mail } from '../../../../lib/mail/mailer.ts'
 
@@ -51,7 +51,24 @@ const merged = {
   },
 }
 
-const texts = { replaced, restored, merged }
+const closed = {
+  en: {
+    subject: 'How to sign in',
+    blocks: [
+      'This address is not confirmed for signing in, so we have sent no code. Sign in by text, and then confirm the address on your account page.',
+      'If you have never signed in by text, ask the organiser to check your phone number.',
+    ],
+  },
+  es: {
+    subject: 'Cómo iniciar sesión',
+    blocks: [
+      'Esta dirección no está confirmada para iniciar sesión, así que no hemos enviado ningún código. Entra por SMS y confírmala después en la página de tu cuenta.',
+      'Si nunca has entrado por SMS, pide a la organización que compruebe tu teléfono.',
+    ],
+  },
+}
+
+const texts = { replaced, restored, merged, closed }
 export type AddressChange = keyof typeof texts
 
 export function composeAddressNotice(

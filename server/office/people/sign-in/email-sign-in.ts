@@ -16,7 +16,7 @@ import { type Cluster, limits, type PersonView, type Reply, reads } from '../../
 import { endSessions } from '../../../engine/access/end-sessions.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'
 import { dateAfter, firstGroup, isRevoked, readRevoked } from '../../../engine/access/revoked.ts'
-import { bearerToken, isBuyerSession, type Tokens } from '../../../engine/auth/auth.ts'
+import { bearerToken, type Identity, isBuyerSession, type Tokens } from '../../../engine/auth/auth.ts'
 import { type CodeFailure, CodeMail } from '../../../engine/auth/code-mail.ts'
 import { isOutside } from '../../../engine/auth/outside.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
@@ -24,6 +24,7 @@ import { newRequestId } from '../../../engine/http/derived-ids.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { type AddressChange, composeAddressNotice } from './address-notice.ts'
+import { isClosedTo } from './closed-address.ts'
 import { type CodeLimitContext, CodeLimits, codeDigits, createCode, wrongCodeAnswer } from './code-limits.ts'
 import { staffSessionSeconds } from './sign-in-links.ts'
 import { grantFor } from './staff-routes.ts'
@@ -32,6 +33,7 @@ interface EmailSignInContext extends CodeLimitContext {
   readonly cluster: Cluster
   readonly logger: Logger
   readonly mailer: Mailer | undefined
+  readonly texts: { readonly isOn: boolean }
   readonly tokens: Tokens
   /** Applies the latest revocations to this server. */
   readonly revoked: () => Promise<void>
@@ -65,7 +67,7 @@ export class EmailSignIn {
     const limited = this.limits.limitRequest(call, email)
     if (limited !== undefined) return limited
     if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
-    const reply = await this.#issueCode(email)
+    const reply = await this.#issueCode(call, email)
     if (reply.ok) return jsonAnswer(200, { digits: codeDigits } satisfies EmailSignInStartedBody)
     if (reply.closesAt === undefined)
       return problemAnswer('field_invalid', { detail: 'email is not a valid address' })
@@ -78,7 +80,7 @@ export class EmailSignIn {
     const email = after?.emailStatus === 'unverified' && !findRehearsalOf(after.id) ? after.email : undefined
     if (this.#mail === undefined || email === undefined || email === before?.email) return
     if (this.limits.allowConfirmation(call))
-      this.#issueCode(email).catch((error: Error) =>
+      this.#issueCode(call, email).catch((error: Error) =>
         logger.warn('sign_in_code_not_sent', { reason: error.message }),
       )
   }
@@ -208,6 +210,7 @@ export class EmailSignIn {
     id: SubjectId,
     startedMs: number,
     validAfterMs: number,
+    way?: Identity['way'],
   ): Promise<SignedInAccount | HttpAnswer> {
     // Two milliseconds, because a token's time is stored as fractional seconds and may be read back one lower.
     const issuedAtMs = Math.max(startedMs, validAfterMs + 2)
@@ -223,10 +226,12 @@ export class EmailSignIn {
     // A practice guest comes here through an invitation.
     const saleId = findRehearsalOf(id)
     const link = saleId && { saleId, issuer: id, sinceMs: issuedAtMs }
-    return respond((await tokens.issue(id, ['bidder'], config.tokenTtlSeconds, issuedAtMs, { link })).token)
+    return respond(
+      (await tokens.issue(id, ['bidder'], config.tokenTtlSeconds, issuedAtMs, { link, way })).token,
+    )
   }
 
-  async #issueCode(email: string): Promise<Reply> {
+  async #issueCode(call: Call, email: string): Promise<Reply> {
     const { cluster, logger } = this.#context
     const code = createCode()
     const codeHash = this.#hashCode(email, code)
@@ -242,21 +247,36 @@ export class EmailSignIn {
     // After the response, so that its timing does not show whether the address is known.
     if (recipient !== undefined)
       setImmediate(() =>
-        this.#mailCode(recipient, email, code, isSet && reply.staffId !== undefined).catch((error: Error) =>
-          logger.warn('sign_in_code_not_sent', { reason: error.message }),
+        this.#mailCode(call, recipient, email, code, isSet && reply.staffId !== undefined).catch(
+          (error: Error) => logger.warn('sign_in_code_not_sent', { reason: error.message }),
         ),
       )
     return reply
   }
 
-  async #mailCode(recipient: SubjectId, to: string, code: string, isStaff: boolean): Promise<void> {
-    const { cluster } = this.#context
-    const [person, { settings }] = await Promise.all([
+  /** An address whose code would be refused is told how to sign in instead. */
+  async #mailCode(
+    call: Call,
+    recipient: SubjectId,
+    to: string,
+    code: string,
+    isStaff: boolean,
+  ): Promise<void> {
+    const { cluster, mailer } = this.#context
+    const [person, holders, { settings }] = await Promise.all([
       cluster.read(reads.person, { buyerId: recipient }),
+      cluster.read(reads.peopleByEmail, { email: to }),
       cluster.read(reads.house, { groupId: firstGroup(cluster) }),
     ])
     if (person === undefined && !isStaff) return
     const language = person?.language ?? 'en'
+
+    if (!isStaff && holders.length > 0 && holders.every((one) => isClosedTo(this.#context, call, one, to))) {
+      await mailer?.sendInTurn('code', async () =>
+        composeAddressNotice('closed', to, language, settings.organisationName),
+      )
+      return
+    }
     await this.#mail?.send({
       recipient,
       to,

@@ -30,7 +30,7 @@ import {
   textHistoryCodec,
 } from './mobile.ts'
 import { type Seat, storedSeatCodec } from './seats.ts'
-import { type SignIns, signInsCodec } from './sign-ins.ts'
+import { type SignIns, type SparedSessions, signInsCodec, sparedSessionsCodec } from './sign-ins.ts'
 
 export const buyerKind = 32
 
@@ -67,6 +67,7 @@ const row = record('buyer', {
   textedMs: added(list(count)),
   signIns: added(signInsCodec),
   sentTexts: added(list(sentTextCodec)),
+  spared: added(sparedSessionsCodec),
 })
 
 export class Buyer extends Stored {
@@ -93,6 +94,8 @@ export class Buyer extends Stored {
   isKept: true | undefined = undefined
   /** Tokens issued at or before this time are invalid. */
   tokensValidAfterMs: number | undefined = undefined
+  /** The exception to `tokensValidAfterMs`. */
+  spared: SparedSessions | undefined = undefined
   /** Watched lots, the oldest entry first. Never empty. */
   watching: readonly AuctionId[] | undefined = undefined
   /** The staff member who added this person. */

@@ -21,12 +21,17 @@ import type { Invitation } from './mail-history.ts'
 import type { Mailboxes } from './mailboxes.ts'
 import { hasSameDigits, type Mobile, NumberIndex, spellsNumber } from './mobile.ts'
 import { changeSeat, type Seat } from './seats.ts'
+import type { Way } from './sign-ins.ts'
 import type { Tags } from './tags.ts'
 
 /** A record remembers its invitations to this many sales. */
 const invitationsMax = 20
 
 type Facts = Pick<Buyer, 'name' | 'interests' | 'endpoint'>
+
+function forgetFirstWay(buyer: Buyer, released: Way): void {
+  if (buyer.signIns?.firstWay === released) buyer.signIns = { used: buyer.signIns.used }
+}
 
 export class Buyers {
   readonly ids = new OrderedSet<SubjectId>()
@@ -219,6 +224,8 @@ export class Buyers {
 
   /** Also keeps the buyer, because the ended tokens would work again if the record were forgotten. */
   endTokens(buyer: Buyer, untilMs: number): void {
+    // The time 1 ends no token, and only marks the record as verified.
+    if (untilMs > 1) buyer.spared = undefined
     this.setTokensValidAfter(buyer, Math.max(buyer.tokensValidAfterMs ?? 0, untilMs))
     this.keep(buyer)
   }
@@ -263,7 +270,10 @@ export class Buyers {
   private releaseNumber(buyer: Buyer, newPhone: string): void {
     this.numbers.delete(buyer)
     buyer.isPhoneListed = undefined
-    if (!spellsNumber(newPhone, buyer.mobile?.number ?? '')) buyer.mobile = undefined
+    if (!spellsNumber(newPhone, buyer.mobile?.number ?? '')) {
+      buyer.mobile = undefined
+      forgetFirstWay(buyer, 'phone')
+    }
     this.numbers.add(buyer)
   }
 
@@ -273,6 +283,7 @@ export class Buyers {
     // Addresses from merged records go with the main one, which is the person's way to remove them.
     if (buyer.merged === undefined)
       for (const duplicate of this.listFamily(buyer.id).slice(1)) this.releaseAddress(duplicate)
+    forgetFirstWay(buyer, 'email')
     buyer.bouncedAtMs = undefined
     buyer.invitations = undefined
     this.addresses.delete(buyer)
@@ -393,6 +404,7 @@ export class Buyers {
       // A time ahead of the clock would end tokens that are yet to be issued.
       if (buyer.tokensValidAfterMs !== undefined)
         this.setTokensValidAfter(buyer, Math.min(buyer.tokensValidAfterMs, toMs))
+      buyer.spared &&= { ...buyer.spared, afterMs: Math.min(buyer.spared.afterMs, toMs) }
       buyer.merged &&= { ...buyer.merged, atMs: Math.min(buyer.merged.atMs, toMs) }
       buyer.textedMs &&= buyer.textedMs.map((ms) => Math.max(0, toMs - Math.max(0, fromMs - ms)))
       buyer.lastSignIn &&= { ...buyer.lastSignIn, atMs: Math.min(buyer.lastSignIn.atMs, toMs) }

@@ -5,6 +5,7 @@ import { keys } from '../../core/keys.ts'
 import { mergeAfter } from '../../core/ordered-set.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { formatEndedKey, timeDigits } from './directory.ts'
+import { sparedSessionsCodec } from './sign-ins.ts'
 
 const endedPerRead = 2_000
 
@@ -21,16 +22,24 @@ export const endedTokens = readOfGroup({
     asOfMs: count,
     /** The number of merges, if there are any, so that servers need not poll them separately. */
     mergeCount: added(count),
+    /** The exceptions to `ended`. */
+    spared: added(list(pair(id<SubjectId>(), sparedSessionsCodec))),
   }),
   scope: () => 'first',
   dependsOn: () => [keys.people],
   run({ state }, { after, fromMs }) {
     const keys = mergeAfter([state.buyers.ended], after ?? formatEndedKey(fromMs), endedPerRead)
     const next = keys[endedPerRead - 1]
+    const ended = keys.map(
+      (key) => [key.slice(timeDigits) as SubjectId, Number(key.slice(0, timeDigits))] as const,
+    )
+    const spared = ended.flatMap(([buyerId]) => {
+      const sessions = state.buyers.get(buyerId)?.spared
+      return sessions === undefined ? [] : [[buyerId, sessions] as const]
+    })
     return {
-      ended: keys.map(
-        (key) => [key.slice(timeDigits) as SubjectId, Number(key.slice(0, timeDigits))] as const,
-      ),
+      ended,
+      ...(spared.length > 0 && { spared }),
       ...(next !== undefined && { next }),
       asOfMs: state.group.lastAtMs,
       ...(state.buyers.mergedRecords.length > 0 && { mergeCount: state.buyers.mergedRecords.length }),

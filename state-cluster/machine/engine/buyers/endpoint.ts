@@ -18,6 +18,7 @@ import {
   word,
 } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+import { wayCodec } from './sign-ins.ts'
 
 /** A push subscription remembers its latest message about this many lots. */
 export const pushedLotsMax = 200
@@ -41,5 +42,7 @@ export const endpointCodec = record('endpoint', {
   linkIssuer: added(id<SubjectId>()),
   /** What the browser of a push subscription shows about each lot, the latest last. */
   pushed: added(list(pushedWordCodec, pushedLotsMax)),
+  /** A session that came through this way added the push subscription. */
+  way: added(wayCodec),
 })
 export type Endpoint = ValueOf<typeof endpointCodec>

@@ -32,7 +32,7 @@ import { invitationCodec } from './mail-history.ts'
 import { mobileCodec } from './mobile.ts'
 import { storedSeatCodec } from './seats.ts'
 import { chooseAccount } from './sign-in-codes.ts'
-import { wayCodec } from './sign-ins.ts'
+import { sparedSessionsCodec, wayCodec } from './sign-ins.ts'
 import { listClosedWays } from './ways-in.ts'
 
 /** A search looks at this many records and then returns, so that it does not delay bids. */
@@ -73,6 +73,8 @@ const personCodec = message('person', {
   wasTexted: added(mark),
   /** These sign nobody in until somebody who is signed in confirms them. */
   closedWays: added(list(wayCodec)),
+  /** The exception to `tokensValidAfterMs`. */
+  spared: added(sparedSessionsCodec),
 })
 export type PersonView = ValueOf<typeof personCodec>
 
@@ -99,6 +101,7 @@ function viewPerson(state: DomainState, buyer: Buyer): PersonView {
     isPhoneListed: buyer.isPhoneListed,
     wasTexted: buyer.textHistory && true,
     closedWays: listClosedWays(state, buyer),
+    spared: buyer.spared,
   })
 }
 

@@ -13,6 +13,7 @@ import { declareCommand } from '../../core/command.ts'
 import { refuse } from '../../core/refuse.ts'
 import { ownToken } from './commands.ts'
 import { type Endpoint, pushedLotsMax, pushedWordCodec } from './endpoint.ts'
+import { wayCodec } from './sign-ins.ts'
 
 const idShape = /^[A-Za-z0-9_-]{1,32}$/
 const kindsMax = 32
@@ -32,15 +33,16 @@ const setEndpointCommand = declareCommand('set_endpoint', 35, {
   formerForMs: count,
   ...ownToken,
   linkIssuer: added(id<SubjectId>()),
+  way: added(wayCodec),
 }).as({
-  feature({ linkIssuer, tokenIssuedAtMs }) {
-    if (linkIssuer !== undefined) return 'right_phone'
+  feature({ linkIssuer, tokenIssuedAtMs, way }) {
+    if ((linkIssuer ?? way) !== undefined) return 'right_phone'
     return tokenIssuedAtMs === undefined ? 'webhook_endpoints' : 'people'
   },
   mayRepeat: true,
   run(context, command) {
     const { atMs, state } = context
-    const { endpointId: id, formerForMs, isPaused, kinds, linkIssuer, secret, url } = command
+    const { endpointId: id, formerForMs, isPaused, kinds, linkIssuer, secret, url, way } = command
     const buyer = state.buyers.getPresent(command.buyerId)
     const areKinds = kinds.length <= kindsMax && kinds.every((kind) => kind.length <= kindLengthMax)
     const isUrl = url.length > 0 && url.length <= state.limits.endpointLengthMax
@@ -61,6 +63,7 @@ const setEndpointCommand = declareCommand('set_endpoint', 35, {
       secret,
       formerUntilMs,
       ...(linkIssuer && { linkIssuer }),
+      ...(way && { way }),
       ...(known?.url === url && known.pushed && { pushed: known.pushed }),
     }
     const others = all.filter((one) => one !== known)

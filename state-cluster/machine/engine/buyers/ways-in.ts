@@ -2,8 +2,8 @@
  * The ways into an account: its e-mail address and its phone number. Staff can mistype either, so:
  *
  * - Once one way is proven, the other is closed until somebody who is signed in confirms it.
- * - When staff correct a way through which somebody has signed in, the account's sessions end. All of them do, because a
- *   session can sign in further devices.
+ * - A session remembers the way that it came through, and ends when staff correct that way. So does every session that it could
+ *   have let in, by a link for another device or by confirming the other way. Only sessions through the first way are beyond doubt.
  *
  * Source: docs/internals/spec.md WAY1 to WAY3.
  */
@@ -49,15 +49,27 @@ export function noteSignIn({ changes, group }: DomainState, buyer: Buyer, way: W
   if (!group.has('right_phone')) return
   const status = way === 'email' ? buyer.contact?.emailStatus : buyer.mobile?.status
   const used = new Map(listUsed(buyer).map((one) => [one.way, one]))
+  const firstWay = used.size === 0 ? way : buyer.signIns?.firstWay
   if (status !== 'verified' || !used.has(way)) used.set(way, { way, wasVouched: status === 'vouched' })
 
-  buyer.signIns = { used: [...used.values()] }
+  buyer.signIns = { used: [...used.values()], ...(firstWay && { firstWay }) }
   changes.touch(buyer)
 }
 
-/** Call before a merge moves any detail. The sessions of both records will act as `into`. */
-export function joinSignIns({ group }: DomainState, from: Buyer, into: Buyer): void {
-  if (!group.has('right_phone')) return
+/** Call before a merge moves any detail. The sessions of both records will act as `into`, which keeps one number. */
+export function joinSignIns(
+  context: ApplyContext,
+  from: Buyer,
+  into: Buyer,
+  keptNumber: string | undefined,
+): void {
+  if (!context.state.group.has('right_phone')) return
+
+  // Dropping a proven number is a correction, because staff can no longer make one afterwards.
+  for (const record of [from, into])
+    if (record.mobile?.status === 'verified' && record.mobile.number !== keptNumber)
+      correctContact(context, record, { phone: '' })
+
   const used = new Map([...listUsed(into), ...listUsed(from)].map((one) => [one.way, one]))
   if (used.size > 0) into.signIns = { used: [...used.values()] }
 }
@@ -87,7 +99,11 @@ export function correctContact(context: ApplyContext, buyer: Buyer, change: Cont
   if (changed.includes('phone') && buyer.mobile === undefined) buyer.textHistory = undefined
 
   const kept = used.filter(({ way }) => !changed.includes(way))
-  if (kept.length < used.length) {
+  const firstWay = buyer.signIns?.firstWay
+  if (kept.length < used.length && firstWay !== undefined && !changed.includes(firstWay)) {
+    endSessions(context, buyer, firstWay)
+    buyer.signIns = { used: kept, firstWay }
+  } else if (kept.length < used.length) {
     endSessions(context, buyer)
     // Whoever first came in through a detail that staff typed may be a stranger.
     const mayBeStranger = buyer.addedBy !== undefined && kept[0] !== used[0]
@@ -99,11 +115,15 @@ export function correctContact(context: ApplyContext, buyer: Buyer, change: Cont
   if (buyer.signIns?.isNumberOpen && changed.includes('phone') && change.phone) buyers.markPhoneListed(buyer)
 }
 
-function endSessions({ atMs, state }: ApplyContext, buyer: Buyer): void {
+/** Ends a record's sessions and their push subscriptions, except those that came through `sparedWay`. */
+function endSessions({ atMs, state }: ApplyContext, buyer: Buyer, sparedWay?: Way): void {
+  const afterMs = buyer.spared?.afterMs ?? buyer.tokensValidAfterMs ?? 0
+
   // Tokens are dated two milliseconds after the previous end, or at a merge. Either may be slightly ahead.
   const merges = state.buyers.listFamily(buyer.id).map(({ merged }) => merged?.atMs ?? 0)
   state.buyers.endTokens(buyer, Math.max(atMs, (buyer.tokensValidAfterMs ?? 0) + 2, ...merges))
-  state.buyers.endPush(buyer.id)
+  buyer.spared = sparedWay && { way: sparedWay, afterMs }
+  state.buyers.endPush(buyer.id, ({ way }) => sparedWay === undefined || way !== sparedWay)
 }
 
 /** Ends what the record's user has set up: webhooks, and an address or number that did not come from staff. */

@@ -11,7 +11,7 @@
 import { flag, id } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { lotsRememberedByMail } from '../../../../protocol/office/mail.ts'
-import { chooseMobileOwner } from '../../../../protocol/office/text-kinds.ts'
+import { chooseMobileOwner, wantsTexts } from '../../../../protocol/office/text-kinds.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
@@ -46,12 +46,14 @@ export const mergeRecordsCommand = declareCommand('merge_records', 514, {
     const family = [...buyers.listFamily(first.id), ...buyers.listFamily(second.id)]
     if (family.length > familyMax) return refuse('limit_exceeded')
 
-    const contacts = family.flatMap(({ contact }) => (contact?.email === undefined ? [] : contact))
     const watching = from.watching ?? []
     buyers.keep(from)
     buyers.keep(into)
-    joinSignIns(state, from, into)
-    moveDetails(context, into, first, second)
+    const numberOwner = chooseMobileOwner([first, second], state.group.has('right_phone')) ?? first
+    joinSignIns(context, from, into, numberOwner.mobile?.number)
+
+    const contacts = family.flatMap(({ contact }) => (contact?.email === undefined ? [] : contact))
+    moveDetails(context, into, [first, second], numberOwner)
     moveHistory(state, from, into)
     buyers.remove(from)
     // Two milliseconds, because a token's time may be read back one lower.
@@ -67,22 +69,31 @@ export const mergeRecordsCommand = declareCommand('merge_records', 514, {
 function moveDetails(
   { atMs, state: { buyers, group, limits } }: ApplyContext,
   into: Buyer,
-  first: Buyer,
-  second: Buyer,
+  [first, second]: readonly [Buyer, Buyer],
+  numberOwner: Buyer,
 ): void {
   const { language, mailOptOut, phone, postalAddress } = { ...second.contact, ...first.contact }
   const interests = [...new Set([...first.interests, ...second.interests])]
     .slice(0, limits.interestsMax)
     .sort()
   buyers.replace(into, { name: first.name, interests, endpoint: into.endpoint }, atMs)
-  // The number that gets texts stays, and is the one that staff see.
-  const { contact, mobile } = chooseMobileOwner([first, second]) ?? first
+  // The number that stays is also the one that staff see.
+  const { contact } = numberOwner
+  const mobile = group.has('right_phone') ? joinMobiles(numberOwner, [first, second]) : numberOwner.mobile
   into.textHistory = joinTextHistories([first, second], mobile?.number)
   buyers.changeContact(into, dropEmpty({ language, phone: mobile ? contact?.phone : phone, postalAddress }))
   buyers.setMobile(into, mobile)
   buyers.setMailOptOut(into, mailOptOut === true)
   const seats = [...(second.seats ?? []), ...(first.seats ?? [])]
   for (const seat of seats) buyers.seat(into, group.has('own_records') ? withAllNotes(seat, seats) : seat)
+}
+
+/** One record may have proved a number, and the other may have the consent to text it. */
+function joinMobiles({ mobile }: Buyer, records: readonly Buyer[]): Buyer['mobile'] {
+  if (mobile === undefined || mobile.consent !== undefined || mobile.hasDeclined) return mobile
+  const consent = records.find((one) => one.mobile?.number === mobile.number && wantsTexts(one))?.mobile
+    ?.consent
+  return { ...mobile, ...(consent && { consent }) }
 }
 
 function withAllNotes(seat: Seat, all: readonly Seat[]): Seat {
