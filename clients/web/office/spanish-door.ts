@@ -41,6 +41,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Se ha cambiado la dirección, pero alguien ha entrado como {0} con {1}. Si era otra persona, cierra su sesión y revisa sus pujas.',
   'Sign out all their devices': 'Cerrar todas sus sesiones',
   'Approve this paddle': 'Aprobar esta paleta',
+  'If you have corrected their number, they scan this code and press “Sign in by text”.':
+    'Si has corregido su teléfono, puede escanear este código y pulsar «Iniciar sesión por SMS».',
   'This code opens the sale, where they sign in with {0}.':
     'Este código abre el remate, donde puede entrar con {0}.',
   'This sale has no lot with that number.': 'Este remate no tiene ningún lote con ese número.',

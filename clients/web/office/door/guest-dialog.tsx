@@ -315,6 +315,9 @@ function WayIn({ sale, guest }: GuestProps): JSX.Element {
                 ? t`Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on the guest’s page.`
                 : t`This code opens the sale, where they sign in with ${address}.`}
             </p>
+            {address === undefined && sendsTexts.value && guest.phone !== undefined && (
+              <p>{t`If you have corrected their number, they scan this code and press “Sign in by text”.`}</p>
+            )}
             <QrCode text={url} label={sale.title} />
             <LocalLinkWarning url={url} />
           </>
