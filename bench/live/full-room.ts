@@ -118,7 +118,7 @@ export async function fillRoom(
   const invoiceId = invoices[0].id
   const paths = listPaths(saleId, invoiceId, await findLastPage(http, `${sale}/history?limit=1000`))
 
-  const everyPage = ['/sign-in', sale, `${sale}/paddle`, `${sale}/evening`, `${sale}/giving`]
+  const everyPage = ['/sign-in', sale, `${sale}/paddle?brief=true`, `${sale}/evening`, `${sale}/giving`]
   const screens = [paths.ownBids, paths.home, paths.noBids, ...range(7).map(() => paths.index)]
   const guests = await mapInBatches([...people.entries()], async ([at, person]) => {
     const own = [billPath(person), at === 0 ? paths.leadersBids : (screens[at % screens.length] as string)]

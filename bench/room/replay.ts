@@ -57,6 +57,7 @@ export class Replayer {
   readonly #reads = new SocketReadCounter((step) => {
     pendingCount += step
   })
+  readonly #outbidSeqs = new Map<string, number>()
   #invoiceId: Promise<string | undefined> | undefined
 
   constructor(options: ReplayOptions) {
@@ -138,11 +139,18 @@ export class Replayer {
     return id && moved.replace(invoiceId, (_, start: string) => start + id)
   }
 
+  /** A watch that resumes gets its events again, so only the first arrival counts. */
+  #timeOutbid(frame: string): void {
+    const { auctionId, seq, serverTime } = JSON.parse(frame)
+    if (seq <= (this.#outbidSeqs.get(auctionId) ?? 0)) return
+    this.#outbidSeqs.set(auctionId, seq)
+    tally.outbidsMs.push(Date.now() - serverTime)
+  }
+
   readonly #received = (bytes: Buffer, from: number, to: number): void => {
     tally.bytes += frameHeadBytes + to - from
     tally.framesOut += 1
-    if (beginsWith(bytes, from, outbid))
-      tally.outbidsMs.push(Date.now() - JSON.parse(bytes.toString('latin1', from, to)).serverTime)
+    if (beginsWith(bytes, from, outbid)) this.#timeOutbid(bytes.toString('latin1', from, to))
     if (this.#reads.isWaiting && readResponses.some((start) => beginsWith(bytes, from, start)))
       this.#reads.noteReceived(bytes.toString('latin1', from, from + responseHeadBytes))
     if (this.#bidsDueMs.length === 0) return

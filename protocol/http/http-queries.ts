@@ -245,6 +245,14 @@ export const httpQueries = {
   preview: previewQuery,
   officeSearch: officeSearchQuery,
   personOverview: personOverviewQuery,
+  ownPaddle: z.object({
+    brief: z
+      .literal('true', { error: 'must be true' })
+      .exactOptional()
+      .describe(
+        'Leaves open bids out of `exposure` and `openLots`, unless the paddle has a limit. A live read then does not change with each bid',
+      ),
+  }),
   singleItems: z.object({
     ended: z
       .literal('true', { error: 'must be true' })

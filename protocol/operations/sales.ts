@@ -233,6 +233,7 @@ export const saleOperations = {
     permission: 'bids.place',
     link: 'path.id',
     audit: 'none',
+    query: 'ownPaddle',
     status: 200,
     answer: paddleBody,
     refusals: ['sale_not_found', 'not_admitted'],

@@ -52,6 +52,11 @@ export function dependOnKeys({ cluster }: Caller, used: readonly Key[]): void {
   for (const key of used) cluster.dependencies?.keys.add(key)
 }
 
+/** Call after the reads, if the response shows only the part of `wide` that `narrow` stands for. */
+export function narrowKey({ cluster: { dependencies } }: Caller, wide: Key, narrow: Key): void {
+  if (dependencies?.keys.delete(wide)) dependencies.keys.add(narrow)
+}
+
 /** For a response that time alone can change. */
 export function expireAfter({ cluster }: Caller, ms: number): void {
   cluster.dependencies?.expireAfter(ms)

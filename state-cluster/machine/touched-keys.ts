@@ -15,6 +15,7 @@ function reportEvent(touched: TouchedKeys, event: StreamEvent): void {
 
   const key = keyOfEvent(event)
   touched.add(audience === 'subject' ? keys.bidsOf(key) : keys.stream(streamKindOf(event), key))
+  if (event.type === 'won') touched.add(keys.winsOf(key))
 
   if (event.type !== 'act_done') return
   // The name of a lot, a record or a paddle starts with the id of its sale.

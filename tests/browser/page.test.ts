@@ -46,7 +46,7 @@ async function openPage(context: ReturnType<Page['context']>): Promise<Page> {
   opened.on('pageerror', (error) => complaints.push(String(error)))
   opened.on('console', (message) => {
     // Chromium logs the expected refusals for a missing paddle and for missing after-sale services.
-    const isRefusal = /\/paddle$|\/after-sale\//.test(message.location().url)
+    const isRefusal = /\/paddle(\?|$)|\/after-sale\//.test(message.location().url)
     if (
       message.type() === 'error' &&
       !isRefusal &&

@@ -209,7 +209,7 @@ test.runIf(here)(
     await waitForText(page.locator('.notice-stack'), /outbid/)
 
     const paths = sent.find(({ type }) => type === 'batch')?.frames?.map(({ path }) => path)
-    expect(paths).toContain(`/sales/${saleId}/paddle`)
+    expect(paths).toContain(`/sales/${saleId}/paddle?brief=true`)
     // A regular customer's purchases and events in earlier sales are not read.
     // No lot has ended, so this sale's results are not read either.
     const history = paths?.filter((path = '') => /purchases|streams/.test(path)) ?? []

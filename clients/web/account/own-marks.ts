@@ -1,10 +1,12 @@
 /** The reader's standing in every lot of a sale, for its filter "Your bids" and for cards that are not on the board yet. */
 import { computed, type ReadonlySignal, signal } from '@preact/signals'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import type { CatalogueSummary } from '../../../protocol/sales/browsing.ts'
 import { callRoute } from '../../core/api/call.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { markOf, type OwnMark, type OwnMarks, type OwnResult } from '../auction/own-mark.ts'
 import { shareRunningBids } from '../auction/running-bids.ts'
+import { ifAbsent } from '../auction/sale-visit.ts'
 import type { App } from '../base/app.ts'
 import { followLive } from '../base/follow-live.ts'
 import { type Share, share } from '../base/shared.ts'
@@ -17,21 +19,27 @@ interface FollowedMarks {
   leave(): void
 }
 
-/** A sale has no result until a lot has ended. The catalogue reads its index anyway, and the whole room shares that read. */
-async function hasResults(http: HouseHttp, saleId: SaleId): Promise<boolean> {
-  const { summary } = await callRoute(http, 'GET /sales/:id/index', { id: saleId, query: {} })
-  return summary.over > 0
+/** The catalogue reads its index anyway, and the whole room shares that read. */
+async function readSummary(http: HouseHttp, saleId: SaleId): Promise<CatalogueSummary> {
+  return (await callRoute(http, 'GET /sales/:id/index', { id: saleId, query: {} })).summary
+}
+
+/** Only the paddle lists absentee bids. It changes with every bid, so it is read only while a lot has yet to open. */
+async function readAwaitedLots(http: HouseHttp, saleId: SaleId): Promise<readonly AuctionId[]> {
+  if ((await readSummary(http, saleId)).scheduled === 0) return []
+  return (await http.paddle(saleId).catch(ifAbsent))?.openLots ?? []
 }
 
 function followMarks(app: App, saleId: SaleId): FollowedMarks {
   const { identity } = app
+  const isBidder = identity?.roles.includes('bidder')
   const running = shareRunningBids(app)
   const results = signal<readonly OwnResult[]>([])
   const follow = (read: typeof readWins): (() => void) =>
     followLive(
       app,
       async (http) => {
-        const mayHaveAny = identity?.roles.includes('bidder') && (await hasResults(http, saleId))
+        const mayHaveAny = isBidder && (await readSummary(http, saleId)).over > 0
         return mayHaveAny && identity ? await read(http, identity.id, { saleId }) : []
       },
       (latest) => {
@@ -40,9 +48,19 @@ function followMarks(app: App, saleId: SaleId): FollowedMarks {
     )
   let stop = follow(readWins)
 
+  const awaited = signal<readonly AuctionId[]>([])
+  const stopAwaited = followLive(
+    app,
+    async (http) => (isBidder ? await readAwaitedLots(http, saleId) : []),
+    (latest) => {
+      awaited.value = latest
+    },
+  )
+
   // A result counts only once it is final. The running auctions have newer information on who is outbid.
   const marks = computed(() => {
     const all = new Map<AuctionId, OwnMark>()
+    for (const id of awaited.value) all.set(id, { status: 'bid' })
     for (const result of results.value) if (result.status !== 'outbid') all.set(result.auctionId, result)
     for (const [id, auction] of running.value.auctions.value) all.set(id, markOf(auction))
     return all
@@ -57,6 +75,7 @@ function followMarks(app: App, saleId: SaleId): FollowedMarks {
     leave() {
       running.release()
       stop()
+      stopAwaited()
     },
   }
 }

@@ -8,6 +8,7 @@ import { signal } from '@preact/signals'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { type LiveLoad, ProblemError, type Session } from '../../core/index.ts'
 import { acceptConditions } from '../../core/live-sales.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
@@ -42,7 +43,7 @@ interface SaleNews {
   readonly paddle?: PaddleBody | null
 }
 
-function ifAbsent(error: unknown): null {
+export function ifAbsent(error: unknown): null {
   if (error instanceof ProblemError && ['sale_not_found', 'not_admitted'].includes(error.code)) return null
   throw error
 }
@@ -75,7 +76,10 @@ export class SaleVisit {
     return this.#sale.value
   }
 
-  /** `null` if the reader has no paddle. `undefined` while loading, or if the reader is not a bidder. Backed by a signal. */
+  /**
+   * `null` if the reader has no paddle. `undefined` while loading, or if the reader is not a bidder. Backed by a signal.
+   * It counts open bids only if it has a limit.
+   */
   get paddle(): PaddleBody | null | undefined {
     return this.#paddle.value
   }
@@ -149,7 +153,8 @@ export class SaleVisit {
       entryAfterSignIn = undefined
       await this.enter(seen)
     }
-    this.#keepLive(async (http) => ({ paddle: await http.paddle(saleId).catch(ifAbsent) }), true)
+    const brief = { id: saleId, query: { brief: 'true' } } as const
+    this.#keepLive(async (http) => ({ paddle: await callRoute(http, 'GET /sales/:id/paddle', brief).catch(ifAbsent) }), true)
   }
 
   #keepLive(load: LiveLoad<SaleNews>, waitsForSocket: boolean): void {

@@ -7,15 +7,14 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useMemo, useRef } from 'preact/hooks'
-import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import { useRef } from 'preact/hooks'
+import type { SaleId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { JoinSale, useJoinDialog } from '../account/join-sale.tsx'
 import { shareMarks } from '../account/own-marks.ts'
 import { ReachPrompt } from '../account/reach-prompt.tsx'
 import type { Announced } from '../auction/announcements.tsx'
 import type { LotState } from '../auction/lot-model.ts'
-import type { OwnMark, OwnMarks } from '../auction/own-mark.ts'
 import type { SaleEvent, SaleVisit } from '../auction/sale-visit.ts'
 import { closesByClock, hasLiveLots, isSilent } from '../auction/sale-words.ts'
 import { maySell } from '../base/identity.ts'
@@ -88,16 +87,7 @@ interface SaleProps {
 
 function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
   const app = useApp()
-  const own = useShared(() => shareMarks(app, sale.id)).marks.value
-  const { paddle } = visit
-  const marks = useMemo(
-    (): OwnMarks =>
-      new Map<AuctionId, OwnMark>([
-        ...(paddle?.openLots ?? []).map((id) => [id, { status: 'bid' }] as const),
-        ...own,
-      ]),
-    [own, paddle],
-  )
+  const marks = useShared(() => shareMarks(app, sale.id)).marks.value
   const featured = useFrontLot(lots)
   const front = (isSilent(sale) && !featured?.live) || sale.draft ? undefined : featured
   const giving = useRef<HTMLDivElement>(null)

@@ -53,6 +53,8 @@ export class RoomGuest {
     }
     followOrganisation(this.#app, true)
     followLive(this.#app, (http) => callRoute(http, 'GET /sales/:id/evening', { id: saleId }), ignore)
+    // The announcer follows the watch list on every page.
+    shareWatchList(this.#app)
     const ownBill = { id: this.#app.identity?.id ?? '', query: { about: saleId as string as AuctionId } }
     let stop: (() => void) | undefined
     new BidNotices(this.#app).notices.subscribe(([top]) => {

@@ -13,7 +13,7 @@ import { reaches } from '../auth/link-scope.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import { type EncodedCard, joinCard } from './cards.ts'
 import type { HeldLot, HeldLots, Reader } from './held-lots.ts'
-import { inferStanding, type OwnLots, readOwnLots, readStanding } from './standings.ts'
+import { hasNoBid, inferStanding, type OwnLots, readOwnLots, readStanding } from './standings.ts'
 
 interface Slot {
   readonly lot: HeldLot
@@ -214,6 +214,7 @@ export class SocketBoard {
     for (const slot of this.#slots.values()) {
       const { id, isRunning, view } = slot.lot
       if (view === undefined || !(isRunning || doubted.has(slot)) || !reaches(bidder, id)) continue
+      if (slot.stake === undefined && !doubted.has(slot) && hasNoBid(own, view)) continue
 
       // A bid that has left the list may have won since the lot was read.
       const known = slot.stake === undefined ? inferStanding(own, view) : own?.get(id)

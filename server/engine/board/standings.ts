@@ -28,10 +28,13 @@ export async function readOwnLots(reader: Reader, bidder: Identity): Promise<Own
   return new Map(reached.map(({ auction, you }) => [auction.id, buildStanding(auction, you)]))
 }
 
-/** Returns undefined where the list of running bids cannot tell, because it leaves out results and bids that wait. */
+/** Whether the list of running bids shows that the bidder has no bid on a lot. It leaves out results and bids that wait. */
+export const hasNoBid = (own: OwnLots, view: AuctionView): boolean =>
+  own !== null && !own.has(view.id) && view.status === 'open' && view.format === 'english' && !view.live
+
+/** Returns undefined where the list of running bids cannot tell. */
 export function inferStanding(own: OwnLots, view: AuctionView): BoardStanding | undefined {
-  const listsEveryBid = own !== null && view.status === 'open' && view.format === 'english' && !view.live
-  return own?.get(view.id) ?? (listsEveryBid ? buildStanding(view, { status: 'none' }) : undefined)
+  return hasNoBid(own, view) ? buildStanding(view, { status: 'none' }) : own?.get(view.id)
 }
 
 export async function readStanding(

@@ -23,7 +23,10 @@ export class KeyIndex<Item> {
 
   /** Replaces the item's keys. */
   set(item: Item, used: ReadonlySet<Key>): void {
-    for (const key of this.#keysOf.get(item) ?? []) if (!used.has(key)) this.#remove(item, key)
+    const known = this.#keysOf.get(item) ?? []
+    if (known.length === used.size && known.every((key) => used.has(key))) return
+
+    for (const key of known) if (!used.has(key)) this.#remove(item, key)
     for (const key of used) this.#byKey.set(key, (this.#byKey.get(key) ?? new Set<Item>()).add(item))
     this.#keysOf.set(item, [...used])
   }

@@ -37,6 +37,8 @@ const keptPathLength = 256
 /** With the longest beat, and the two seconds for which a page waits before it shows the mark, this stays within five seconds. */
 const lateMs = 1_250
 const checkLatenessMs = 100
+/** While the same lanes stay late, only newcomers lack the mark, so all sockets are visited less often. */
+const sameLatenessMs = 500
 
 const estimateBytes = (path: string): number => 1_024 + 4 * path.length
 
@@ -71,6 +73,7 @@ export class LiveReads {
   readonly #sockets = new Map<SocketSession, LiveSocket>()
   #isAnyBehind = false
   #isAnnouncing = false
+  #announced = { lanes: '', atMs: 0 }
 
   constructor(context: LiveReadsContext) {
     const memory = new Budget({ perHolderMax: liveBytesPerClientMax, totalMax: liveBytesMax })
@@ -251,6 +254,11 @@ export class LiveReads {
     const lateness = this.#context.runs.findLateness(lateMs)
     if (!this.#isAnyBehind && lateness.lanes.size + lateness.clients.size === 0) return
 
+    const { nowMs } = this.#registry
+    const lanes = [...lateness.lanes].join()
+    if (lanes !== '' && lanes === this.#announced.lanes && nowMs < this.#announced.atMs + sameLatenessMs) return
+
+    this.#announced = { lanes, atMs: nowMs }
     this.#isAnnouncing = true
     this.#context.sweeps.add(this.#announce(lateness))
   }

@@ -2,8 +2,10 @@ import type { StreamBody } from '../../../protocol/http/http-answers.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { firstCursor, readCursor, readStreamName, writeCursor } from '../../../protocol/socket/streams.ts'
+import { keys } from '../../../state-cluster/engine.ts'
 import { missingAnswer } from '../access/missing-auction.ts'
 import { findSale } from '../access/sale-access.ts'
+import { narrowKey } from '../dependencies.ts'
 import { streamEventBody } from '../frames/frames.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { invalid } from '../http/call-parts.ts'
@@ -53,6 +55,10 @@ async function readStream(call: Call<HttpQueryOf<'stream'>>): Promise<HttpAnswer
   const missing = isEmpty ? await missingStream(cluster, stream) : undefined
   if (missing !== undefined) return missingAnswer(missing)
   if (page === undefined) return problemAnswer('cursor_unknown', { detail: cursorUnknown })
+
+  // Other events move only `next`, and an earlier cursor leads to the same wins.
+  if (type === 'won' && last === undefined) narrowKey(call, keys.bidsOf(stream.key), keys.winsOf(stream.key))
+
   const answer: StreamBody = {
     events: page.events.map(({ event, places }) => ({
       cursor: writeCursor(places),

@@ -70,7 +70,9 @@ export class Topics {
     this.#bySession.set(session, own.set(name, listener))
     session.send(encodeServerFrame({ type: 'listening', replyTo }))
 
-    const fresh = listener.read.findResultAfter(session.heardMs)
+    // A value that may lag needs no run for each newcomer. The next change reaches them with everybody else.
+    const mayLag = source.waitsForTick && !listener.read.isRunning
+    const fresh = listener.read.findResultAfter(mayLag ? Number.NEGATIVE_INFINITY : session.heardMs)
     if (fresh === undefined) void this.#context.registry.refreshOne(listener.read, listener)
     else listener.offer(fresh)
   }

@@ -92,7 +92,7 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
     },
     listLots: (call, _, sale) => listLots(call.cluster, call, sale),
     enterSale: (call, body) => enterSale(call.cluster, call, body),
-    showPaddle: (call, _, { id }) => showOwnPaddle(call, id),
+    showPaddle: (call, _, { id }) => showOwnPaddle(call, id, 200, { isBrief: call.query.brief !== undefined }),
     admitBidder: (call, body) => admitBidder(sourcesOf(call), call, body, context.config),
     listPaddles: (call, _, sale) => listPaddles(sourcesOf(call), call, sale),
     recordDeposit: (call, body) => recordDeposit(sourcesOf(call), call, body),
@@ -303,13 +303,15 @@ async function listPaddles(
   return jsonAnswer(200, answer)
 }
 
-async function showOwnPaddle(call: Call, saleId: SaleId, status = 200): Promise<HttpAnswer> {
+async function showOwnPaddle(call: Call, saleId: SaleId, status = 200, { isBrief = false } = {}): Promise<HttpAnswer> {
   const paddle = await call.cluster.read(reads.paddle, { saleId, bidderId: identityOf(call).subject })
   if (paddle === undefined)
     return problemAnswer('not_admitted', {
       detail: 'you have no paddle: request one with POST /sales/:id/paddle',
     })
-  const [body] = await addCards(call.cluster, [ownPaddleBody(saleId, paddle)])
+
+  const bids = isBrief && paddle.limit === undefined ? { exposure: paddle.won, openLots: [] } : paddle
+  const [body] = await addCards(call.cluster, [ownPaddleBody(saleId, paddle, bids)])
   const partnerNames = await readPartnerNames(call.cluster, paddle)
   return jsonAnswer(status, { ...body, ...(partnerNames.length > 0 && { partnerNames }) })
 }

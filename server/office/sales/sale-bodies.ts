@@ -28,14 +28,15 @@ import { describeCard, readSavedCards } from '../billing/provider-payments.ts'
  */
 export function staffPaddleBody(who: Principal, sale: SaleView, paddle: PaddleView): PaddleBody {
   const { publicExposure: exposure = paddle.won, publicLots: openLots = [] } = paddle
-  const body = { ...ownPaddleBody(sale.id, paddle), exposure, openLots }
+  const body = ownPaddleBody(sale.id, paddle, { exposure, openLots })
   if (may(who, 'money.read', sale) || may(who, 'desk.read', sale)) return body
   const { deposit: _, ...atDoor } = body
   return { ...atDoor, exposure: 0, won: 0, openLots: [] }
 }
 
-export function ownPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
-  const { bidderId, deposit, exposure, limit, openLots, paddle: number, status, won } = paddle
+/** A live read follows the paddle's bids only if it takes `exposure` and `openLots` from the paddle. */
+export function ownPaddleBody(saleId: SaleId, paddle: PaddleView, { exposure, openLots }: Pick<PaddleView, 'exposure' | 'openLots'> = paddle): PaddleBody {
+  const { bidderId, deposit, limit, paddle: number, status, won } = paddle
   return {
     saleId,
     bidderId,

@@ -42,6 +42,8 @@ export const keys = {
 
   /** The terms and the staff, and whatever in the book concerns everybody. */
   sale: (homeId: string): Key => `sale ${homeId}`,
+  /** A sale's version, where it rises without a change to the terms. */
+  versionOf: (saleId: string): Key => `version ${saleId}`,
   /** The terms of any sale, and its number of lots. */
   sales: 'sales',
   paddles: (saleId: string): Key => `paddles ${saleId}`,
@@ -57,6 +59,8 @@ export const keys = {
   people: 'people',
   /** A person's bids, standings, exposure and private events. */
   bidsOf: (personId: string): Key => `bids ${personId}`,
+  /** The `won` events of a person's account, which every guest's page follows. */
+  winsOf: (personId: string): Key => `wins ${personId}`,
   /** Anybody's bids, hidden ones included. Use it only in reads for staff. */
   allBids: 'bids',
   paddlesOf: (personId: string): Key => `paddles-of ${personId}`,
@@ -109,6 +113,7 @@ export function reportAccount(touched: TouchedKeys, bookId: string, personId: st
 /** For a read of a sale's lots, without their bids. */
 export const listCatalogueKeys = (homeId: string): Key[] => [
   keys.sale(homeId),
+  keys.versionOf(homeId),
   keys.catalogue(homeId),
   keys.house,
 ]

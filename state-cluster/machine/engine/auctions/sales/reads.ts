@@ -59,6 +59,7 @@ const sale = readOfGroup({
     lots: keys.catalogue(saleId),
     unpublishedLots: keys.catalogue(saleId),
     paddles: keys.paddleCounts,
+    version: keys.versionOf(saleId),
     effectiveClosesAtMs: keys.movedCloses,
   }),
   run({ state }, { saleId }) {
@@ -303,7 +304,7 @@ const paddlesOfBidder = readOfGroup({
   scope: ({ groupId }) => ({ groupId }),
   dependsOn: ({ bidderId }, found) => [
     keys.paddlesOf(bidderId),
-    ...found.map(({ sale }) => keys.sale(sale.id)),
+    ...found.flatMap(({ sale }) => [keys.sale(sale.id), keys.versionOf(sale.id)]),
   ],
   fieldKeys: ({ bidderId }) => ({ paddle: keys.bidsOf(bidderId) }),
   run: ({ state }, { after, bidderId, limit }) =>

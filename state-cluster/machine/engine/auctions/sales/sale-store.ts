@@ -196,7 +196,10 @@ export class Sales {
     sale.task = task
     if (task.isDone) this.busy.delete(sale.id)
     else this.busy.add(sale.id)
-    this.changes.touch(sale)
+
+    // A close changes only lots. The sale's key would run every guest's own reads again, with each step.
+    if (task.action === 'close') this.changes.touchQuietly(sale)
+    else this.changes.touch(sale)
   }
 
   /** The sales that have an unfinished task, in order of ids. */

@@ -12,6 +12,7 @@ import type { SaleId } from '../../../../../../protocol/ids.ts'
 import { declareCommand } from '../../../../core/command.ts'
 import type { ApplyContext, Rejected } from '../../../../core/domain.ts'
 import { isWithin } from '../../../../core/limits.ts'
+import { keys } from '../../../../core/keys.ts'
 import { refuse, refuseState } from '../../../../core/refuse.ts'
 import { requested, resent } from '../../../../core/requested.ts'
 import { reason } from '../../../house/acts.ts'
@@ -67,6 +68,10 @@ export const controlSaleCommand = declareCommand('control_sale', 432, {
     if (refusal !== undefined) return refusal
     const { pausedAtMs = atMs } = sale
     sale.version++
+    // The task of a close reports no key of the sale.
+    state.changes.keys.add(keys.versionOf(saleId))
+    state.changes.keys.add(keys.sales)
+    if (sale.pausedAtMs !== undefined) state.changes.keys.add(keys.sale(saleId))
     if (action !== 'extend' && section === undefined) sale.pausedAtMs = action === 'pause' ? atMs : undefined
     publishSaleAct(context, `${action}_sale`, command)
     const times =
