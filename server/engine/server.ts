@@ -2,7 +2,7 @@
  * Assembles a server's engine from its parts, and starts, drains and closes it.
  *
  * ```
- *   transport ─► Gateway (sockets) ─► FanOut ◄─ feed ─► GroupDuties (conductor, publisher)
+ *   transport ─► Gateway (sockets) ─► Delivery ◄─ feed ─► GroupDuties (conductor, publisher)
  *            └─► Http (the routes of the engine's and the office's features)
  * ```
  *
@@ -11,12 +11,11 @@
  */
 
 import { join } from 'node:path'
-import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
+import type { CancelTimer } from '../../lib/runtime/clock.ts'
 import { findScheduler, type Scheduler } from '../../lib/runtime/scheduler.ts'
 import { passingTraces } from '../../lib/runtime/traces.ts'
 import type { GroupId, ServerId } from '../../protocol/ids.ts'
 import type { OperationId } from '../../protocol/operations/index.ts'
-import type { FrameId } from '../../protocol/socket/client-frames.ts'
 import type { Cluster } from '../../state-cluster/engine.ts'
 import { Arrivals } from './arrivals.ts'
 import { Admission } from './auth/admission.ts'
@@ -25,24 +24,22 @@ import { Revocations } from './auth/revocations.ts'
 import { keepOperatorToken, operatorFile } from './auth/secrets.ts'
 import { type OpenedTokens, openTokens } from './auth/tokens.ts'
 import { warmUp } from './auth/warm-up.ts'
-import { Boards } from './board/boards.ts'
 import { Catalogues } from './catalogue/catalogues.ts'
 import { CutOffWatch } from './cut-off.ts'
+import { Delivery } from './delivery.ts'
 import { buildRoutes } from './dispatch/dispatcher.ts'
 import { Faults } from './faults.ts'
 import { type Engine, type EngineWithOffice, type Job, type Office, openFeatures } from './feature.ts'
 import { engineFeatures } from './features.ts'
 import { Following } from './following.ts'
-import { clusterFault } from './http/answers.ts'
 import { Http } from './http/http.ts'
 import type { Route } from './http/route.ts'
 import { Corrections } from './jobs/corrections.ts'
 import { GroupDuties } from './jobs/group-duties.ts'
 import { HouseTime } from './jobs/house-time.ts'
-import { countLocally, WatcherCounts } from './jobs/watcher-counts.ts'
 import { Prover } from './ledger/prover.ts'
 import { Backlog } from './limits/backlog.ts'
-import { clientOf, type Holder } from './limits/budget.ts'
+import { clientOf } from './limits/budget.ts'
 import { ExportPace } from './limits/export-pace.ts'
 import { ReadQueue } from './limits/read-queue.ts'
 import { Tally } from './limits/tally.ts'
@@ -54,17 +51,11 @@ import type { EngineOptions, RunningEngine, ServerLoad } from './server-options.
 import { listOrigins, listOtherUrls, parseServerUrl, type ServerUrl } from './server-urls.ts'
 import { ServiceWatch } from './service-watch.ts'
 import type { TopicSet } from './topics/topic-set.ts'
-import { BookFanOut } from './ws/books.ts'
 import { Commands } from './ws/commands.ts'
-import { FanOut, type FanOutContext } from './ws/fan-out.ts'
 import { frameHandlers } from './ws/frame-handlers.ts'
 import { Gateway } from './ws/gateway.ts'
 import { Orders } from './ws/orders.ts'
-import { refuse } from './ws/refuse.ts'
 import { sectionSockets } from './ws/sections.ts'
-import type { SocketSession } from './ws/socket-session.ts'
-import { StreamReaders } from './ws/stream-readers.ts'
-import { TaskScheduler } from './ws/task-scheduler.ts'
 
 /** Time for the last bytes to be sent before connections are dropped. */
 const closeGraceMs = 5000
@@ -104,15 +95,10 @@ class Server<O extends Office> {
   readonly #released = new AbortController()
   readonly #metrics: ServerMetrics
   readonly #faults: Faults
-  readonly #fanOut: FanOut
-  readonly #boards: Boards
-  readonly #watchers: WatcherCounts
-  readonly #streams: StreamReaders
+  readonly #delivery: Delivery
   readonly #catalogues: Catalogues
   readonly #live: LiveUpdates
-  readonly #books: BookFanOut
   readonly #scheduler: Scheduler
-  readonly #sweeps: TaskScheduler
   readonly #readQueue: ReadQueue
   /** The cluster handle for reads that several clients share. They are scheduled round-robin by kind. */
   readonly #clusterOfClients: Cluster
@@ -178,7 +164,7 @@ class Server<O extends Office> {
     })
     this.#metrics = serverMetrics(options.metrics, {
       sockets: () => this.#gateway.sessionCount,
-      subscriptions: () => this.#fanOut.subscriptionCount + this.#boards.lots.holdCount,
+      subscriptions: () => this.#delivery.fanOut.subscriptionCount + this.#delivery.boards.lots.holdCount,
       ready: () => this.isReady(),
       onLatency: (seconds) => this.#exportPace.observe(seconds),
     })
@@ -187,21 +173,16 @@ class Server<O extends Office> {
       this.#metrics.stateReads.add(1),
     )
     this.#clusterOfClients = this.#readQueue.clusterOf()
-    const sweeps = this.#newSweeps()
-    this.#sweeps = sweeps
-    const clusterFor = (holder: Holder) => ({ read: this.#readQueue.readOf(clientOf(holder)) })
-    this.#fanOut = this.#newFanOut(clusterFor)
-    this.#corrections = new Corrections(cluster, this.#fanOut, this.#faults.report)
-    this.#boards = this.#newBoards(clusterFor)
-    this.#watchers = this.#newWatchers()
-    this.#streams = new StreamReaders({
-      clusterFor,
-      sweeps,
-      pause: () => new Promise((resolve) => setImmediate(resolve)),
-      sleep: (ms) => sleep(clock, ms),
-      readFailed: this.#readFailed,
+    this.#delivery = new Delivery(options, {
+      houseTime: this.#houseTime,
+      readQueue: this.#readQueue,
+      scheduler: this.#scheduler,
+      cutOff: this.#cutOff,
+      metrics: this.#metrics,
+      faults: this.#faults,
+      publish: (topic, message) => this.#listener?.edge.publish(topic, message),
     })
-    this.#books = this.#newBooks(sweeps)
+    this.#corrections = new Corrections(cluster, this.#delivery.fanOut, this.#faults.report)
     this.#catalogues = new Catalogues(this.#readQueue.clusterOf('/catalogues'))
     const engine = this.#describeParts()
     this.office = openOffice(engine)
@@ -216,7 +197,7 @@ class Server<O extends Office> {
       buildRoutes({ ...own.handlers, ...handlers }, [...own.policies, ...policies]),
     )
     this.#routes = new Map(this.#http.routes.map((route) => [route.id, route]))
-    this.#live = this.#newLive([...own.topics, ...this.office.topics], sweeps)
+    this.#live = this.#newLive([...own.topics, ...this.office.topics])
     this.#gateway = this.#newGateway()
   }
 
@@ -247,7 +228,7 @@ class Server<O extends Office> {
     for (const group of this.#groups) group.start()
     this.#tend()
     this.#revocations.start()
-    this.#watchers.start()
+    this.#delivery.watchers.start()
     this.#cutOff.start()
     for (const job of this.#jobs) job.start?.()
     this.#endTokenKeys = this.#followTokenKeys()
@@ -283,77 +264,14 @@ class Server<O extends Office> {
 
   // ── Parts ──────────────────────────────────────────────────────────────────────────────────────────
 
-  #newFanOut(clusterFor: FanOutContext['clusterFor']): FanOut {
-    const { config } = this.#options
-    return new FanOut({
-      cluster: this.#clusterOfClients,
-      clusterFor,
-      clock: this.#houseTime,
-      subscriptionsMax: config.subscriptionsMax,
-      publish: (topic, message) => this.#listener?.edge.publish(topic, message),
-      sectionSockets,
-      afterTurn: this.#faults.deliverLater,
-      // The transport flushes published messages at the end of each event-loop iteration, so after two more
-      // iterations all earlier ones are sent.
-      afterSweep: (work) => setImmediate(this.#faults.deliverLater, work),
-      readFailed: this.#readFailed,
-      resynced: () => this.#metrics.resyncs.add(1),
-      findHeldView: (auctionId) => this.#boards.lots.findView(auctionId),
-      countWatchers: (auctionId) => this.#watchers.of(auctionId),
-      standingChanged: (subject, auctionId) => this.#boards.doubt(subject, auctionId),
-    })
-  }
-
-  #newBoards(clusterFor: FanOutContext['clusterFor']): Boards {
-    return new Boards({
-      cluster: this.#readQueue.clusterOf('/boards'),
-      clusterFor,
-      clock: this.#houseTime,
-      // Ticks are the heartbeat, so they do not queue behind other sweeps.
-      sweeps: this.#newSweeps(),
-      isCutOff: () => this.#cutOff.isCutOff,
-      isBusy: () => !this.#scheduler.mayRunNow(),
-      findSessions: (subject) => this.#fanOut.findSessions(subject),
-      readFailed: this.#readFailed,
-    })
-  }
-
-  #newWatchers(): WatcherCounts {
-    const { clock, cluster } = this.#options
-    return new WatcherCounts({
-      ...countLocally(this.#fanOut.topics, this.#boards.lots.all),
-      presence: cluster.presence,
-      clock,
-      fault: this.#faults.report,
-    })
-  }
-
-  #newSweeps(): TaskScheduler {
-    const queue = this.#scheduler.openQueue()
-    return new TaskScheduler((task) => queue.add('sweeps', () => this.#faults.deliver(task)))
-  }
-
-  #newBooks(sweeps: TaskScheduler): BookFanOut {
-    const { clock } = this.#options
-    return new BookFanOut({
-      cluster: this.#clusterOfClients,
-      sweeps,
-      afterTurn: this.#faults.deliverLater,
-      sleep: (ms) => sleep(clock, ms),
-      nowMs: () => this.#houseTime.nowMs(),
-      monotonicMs: () => clock.monotonicMs(),
-      readFailed: this.#readFailed,
-    })
-  }
-
-  #newLive(sets: readonly TopicSet[], sweeps: TaskScheduler): LiveUpdates {
+  #newLive(sets: readonly TopicSet[]): LiveUpdates {
     const { clock, cluster, logger } = this.#options
     return new LiveUpdates({
       clock,
       cluster,
       logger,
       sets,
-      sweeps,
+      sweeps: this.#delivery.sweeps,
       http: this.#http,
       routes: this.#routes,
       office: this.office,
@@ -387,10 +305,10 @@ class Server<O extends Office> {
     const shared = {
       ...ofCommands,
       admission: this.#admission,
-      fanOut: this.#fanOut,
-      boards: this.#boards,
-      streams: this.#streams,
-      books: this.#books,
+      fanOut: this.#delivery.fanOut,
+      boards: this.#delivery.boards,
+      streams: this.#delivery.streams,
+      books: this.#delivery.books,
       topics: this.#live.topics,
       liveReads: this.#live.reads,
       orders: new Orders(ofOrders, commands),
@@ -495,9 +413,9 @@ class Server<O extends Office> {
       notePollingClient: (identity) => this.#notePollingClient(identity),
       revoked: () => this.#revocations.look(),
       watchWrites: () => this.#http.watchWrites(),
-      watchersOf: (auctionId) => this.#watchers.of(auctionId),
-      bidChanged: (subject, auctionId) => this.#fanOut.refreshes.afterBid(subject, auctionId),
-      paddleBidChanged: (saleId, paddle) => void this.#fanOut.refreshes.afterPaddle(saleId, paddle),
+      watchersOf: (auctionId) => this.#delivery.watchers.of(auctionId),
+      bidChanged: (subject, auctionId) => this.#delivery.fanOut.refreshes.afterBid(subject, auctionId),
+      paddleBidChanged: (saleId, paddle) => void this.#delivery.fanOut.refreshes.afterPaddle(saleId, paddle),
       dueAt: (auctionId, atMs) => {
         const groupId = cluster.groupOf(auctionId)
         this.#groups.find((group) => group.groupId === groupId)?.dueAt(atMs)
@@ -535,10 +453,7 @@ class Server<O extends Office> {
       (batch) => {
         this.#metrics.events.add(batch.events.length)
         this.#faults.deliver(() => {
-          this.#fanOut.deliver(batch)
-          this.#boards.deliver(batch)
-          this.#streams.deliver(batch)
-          this.#books.deliver(batch)
+          this.#delivery.deliver(batch)
           this.#catalogues.deliver(batch)
           this.#live.deliver(batch)
           this.#corrections.deliver(batch)
@@ -558,10 +473,8 @@ class Server<O extends Office> {
   #resetDelivery(groups: readonly GroupId[]): void {
     this.#gateway.closeAll(1012)
     this.#catalogues.clear()
-    this.#boards.markAllOutdated()
-    this.#fanOut.recentBids.clear()
     this.#live.touchEverything()
-    for (const groupId of groups) this.#books.missed(groupId)
+    this.#delivery.reset(groups)
   }
 
   /** Whether anybody would need time to reconnect if this server failed. */
@@ -584,24 +497,10 @@ class Server<O extends Office> {
   #tend(): void {
     const { clock, config } = this.#options
     if (this.#gateway.sessionCount <= sectionSockets) this.#gateway.tend()
-    else this.#sweeps.add(this.#gateway.tendInSteps())
+    else this.#delivery.sweeps.add(this.#gateway.tendInSteps())
     this.#gateway.announceStatus()
-    this.#books.tend()
+    this.#delivery.books.tend()
     this.#cancelTending = clock.setTimer(Math.max(tendMsMin, config.heartbeatMs / 4), () => this.#tend())
-  }
-
-  /**
-   * Handles a subscription's failed read. The frame gets an error, or the session is closed if the frame was
-   * already answered.
-   */
-  readonly #readFailed = (session: SocketSession, replyTo: FrameId | undefined, error: unknown): void => {
-    const code = clusterFault(error)
-    if (code === undefined) this.#faults.report(error, 'subscribe')
-    if (replyTo === undefined) session.close(1011)
-    else {
-      const message = 'it could not be read; subscribe again'
-      refuse(session, replyTo, { code: code ?? 'internal', message })
-    }
   }
 
   // ── The end ────────────────────────────────────────────────────────────────────────────────────────
@@ -634,8 +533,8 @@ class Server<O extends Office> {
     for (const end of this.#endFeeds) end()
     this.#cancelTending()
     this.#live.stop()
-    this.#watchers.stop()
-    this.#boards.stop()
+    this.#delivery.watchers.stop()
+    this.#delivery.boards.stop()
     this.#cutOff.stop()
     this.#endTokenKeys()
     this.#revocations.close()

@@ -154,7 +154,10 @@ export class SaleVisit {
       await this.enter(seen)
     }
     const brief = { id: saleId, query: { brief: 'true' } } as const
-    this.#keepLive(async (http) => ({ paddle: await callRoute(http, 'GET /sales/:id/paddle', brief).catch(ifAbsent) }), true)
+    this.#keepLive(
+      async (http) => ({ paddle: await callRoute(http, 'GET /sales/:id/paddle', brief).catch(ifAbsent) }),
+      true,
+    )
   }
 
   #keepLive(load: LiveLoad<SaleNews>, waitsForSocket: boolean): void {

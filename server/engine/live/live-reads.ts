@@ -256,7 +256,8 @@ export class LiveReads {
 
     const { nowMs } = this.#registry
     const lanes = [...lateness.lanes].join()
-    if (lanes !== '' && lanes === this.#announced.lanes && nowMs < this.#announced.atMs + sameLatenessMs) return
+    if (lanes !== '' && lanes === this.#announced.lanes && nowMs < this.#announced.atMs + sameLatenessMs)
+      return
 
     this.#announced = { lanes, atMs: nowMs }
     this.#isAnnouncing = true

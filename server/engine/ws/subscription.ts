@@ -2,7 +2,7 @@
  * A session's subscription to an auction, and what an auction's subscriptions share.
  *
  * The session is a type parameter, so that sessions can hold their subscriptions and fan-out.ts can use sessions.
- * Invariant: only fan-out.ts changes what is here. Source: docs/internals/spec.md FLOW.
+ * Invariant: only fan-out.ts and catch-up.ts change what is here. Source: docs/internals/spec.md FLOW.
  */
 
 import type { SharedRead } from '../../../lib/runtime/shared-read.ts'

@@ -92,7 +92,8 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
     },
     listLots: (call, _, sale) => listLots(call.cluster, call, sale),
     enterSale: (call, body) => enterSale(call.cluster, call, body),
-    showPaddle: (call, _, { id }) => showOwnPaddle(call, id, 200, { isBrief: call.query.brief !== undefined }),
+    showPaddle: (call, _, { id }) =>
+      showOwnPaddle(call, id, 200, { isBrief: call.query.brief !== undefined }),
     admitBidder: (call, body) => admitBidder(sourcesOf(call), call, body, context.config),
     listPaddles: (call, _, sale) => listPaddles(sourcesOf(call), call, sale),
     recordDeposit: (call, body) => recordDeposit(sourcesOf(call), call, body),
@@ -303,7 +304,12 @@ async function listPaddles(
   return jsonAnswer(200, answer)
 }
 
-async function showOwnPaddle(call: Call, saleId: SaleId, status = 200, { isBrief = false } = {}): Promise<HttpAnswer> {
+async function showOwnPaddle(
+  call: Call,
+  saleId: SaleId,
+  status = 200,
+  { isBrief = false } = {},
+): Promise<HttpAnswer> {
   const paddle = await call.cluster.read(reads.paddle, { saleId, bidderId: identityOf(call).subject })
   if (paddle === undefined)
     return problemAnswer('not_admitted', {

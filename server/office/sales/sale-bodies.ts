@@ -35,7 +35,11 @@ export function staffPaddleBody(who: Principal, sale: SaleView, paddle: PaddleVi
 }
 
 /** A live read follows the paddle's bids only if it takes `exposure` and `openLots` from the paddle. */
-export function ownPaddleBody(saleId: SaleId, paddle: PaddleView, { exposure, openLots }: Pick<PaddleView, 'exposure' | 'openLots'> = paddle): PaddleBody {
+export function ownPaddleBody(
+  saleId: SaleId,
+  paddle: PaddleView,
+  { exposure, openLots }: Pick<PaddleView, 'exposure' | 'openLots'> = paddle,
+): PaddleBody {
   const { bidderId, deposit, limit, paddle: number, status, won } = paddle
   return {
     saleId,
