@@ -26,11 +26,6 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./room/room-short.ts')).roomSlow(options),
   },
   {
-    name: 'room-size',
-    description: 'how large that room can be, and still recover within the default extension (needs a build)',
-    run: async (options) => (await import('./room/room-size.ts')).roomSize(options),
-  },
-  {
     name: 'live',
     description:
       'how soon every open page shows a change, while 1,000 guests bid on 300 lots (needs a build)',
@@ -198,12 +193,12 @@ Options:
   --auctions N   for ended, scale and close: how many
   --seconds N    how long each run takes: commit, fanout, members and stack 4,
                  exhaust and guard 10, payments 20, notify and room-short 30, exchange and room 60 by default
-  --guests N     for the rooms and failover: 5,000 by default; room-size goes down from there
+  --guests N     for the rooms and failover: 5,000 by default
   --baseline V   for room and room-short: 0.8.0 by default, or none
   --past-sales N for the rooms: the weekly sales that the house has held, 33 by default; 0, a new house, for room-short
   --profile DIR  for the rooms: write the server's CPU profile of each phase here
   --lots N       for the rooms: 3,000 by default
-  --rounds N     how often each is measured: failover and room-size 3, commit, fanout and stack 5, members 6, guard 7 by default
+  --rounds N     how often each is measured: failover 3, commit, fanout and stack 5, members 6, guard 7 by default
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
   --crowds TEXT  for strangers: only the crowds that match this regular expression
   --bus NAME     for after-sale: only direct, or only amqp

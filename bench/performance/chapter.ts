@@ -13,32 +13,26 @@ export interface Chapter {
     readonly rows: readonly (readonly string[])[]
     readonly picture?: Picture
   }
-  /** The targets that the run missed, in words. */
-  readonly shortfalls: readonly string[]
 }
 
-/** Rewords a line of a result's `missed` that matches the pattern. `$1` stands for the pattern's first group. */
-type Target = readonly [pattern: RegExp, text: string]
+/** Gets a benchmark's runs, the latest first. Returns the chapter, with the runs that it shows. */
+export type Write = (results: readonly Result[]) => Chapter & { readonly shown: readonly Result[] }
 
-export type Write = (result: Result) => Chapter
+/** For a chapter that sets several runs side by side. `schema` describes the figures that `write` needs. */
+export function defineChapterOfRuns<Figures>(
+  schema: z.ZodType<Figures>,
+  write: (runs: readonly Figures[]) => Chapter,
+): Write {
+  return (shown) => ({ ...write(shown.map((result) => checked(schema, result, result.where))), shown })
+}
 
-/** `schema` describes the figures that `write` needs. A missed target without a wording is shown as the benchmark printed it. */
+/** For a chapter on a benchmark's latest run. */
 export function defineChapter<Figures>(
   schema: z.ZodType<Figures>,
-  write: (figures: Figures) => Omit<Chapter, 'shortfalls'>,
-  targets: readonly Target[] = [],
+  write: (figures: Figures) => Chapter,
 ): Write {
-  const reword = (line: string): string => {
-    for (const [pattern, text] of targets) {
-      const match = pattern.exec(line)
-      if (match !== null) return text.replace('$1', match[1] ?? '')
-    }
-    return line
-  }
-  return (result) => {
-    const { missed } = checked(z.object({ missed: z.array(z.string()).default([]) }), result, result.where)
-    return { ...write(checked(schema, result, result.where)), shortfalls: distinct(missed.map(reword)) }
-  }
+  const writeRuns = defineChapterOfRuns(schema, ([latest]) => write(latest as Figures))
+  return (results) => writeRuns(results.slice(0, 1))
 }
 
 export const count = z.number().nonnegative()

@@ -11,46 +11,13 @@ import {
   format,
   formatMeasured,
   formatMebibytes,
-  formatRounds,
   formatTime,
-  rounds,
   spread,
   type Write,
 } from './chapter.ts'
 import { oldHouse } from './old-house-chapter.ts'
 import { commit, fanout, stack } from './peer-chapters.ts'
-import { room, roomShort, roomSize } from './room-chapter.ts'
-
-const sustained = z.object({
-  name: z.string(),
-  inFlight: count,
-  perSecond: count,
-  p99Ms: count,
-  cpuMicros: count,
-  leastPerSecond: count,
-  mostPerSecond: count,
-})
-const guard = defineChapter(
-  z.object({
-    ...rounds,
-    baseline: z.string(),
-    samples: z.tuple([sustained, sustained], sustained),
-    ratios: z.object({ cpu: count, rate: count }),
-  }),
-  ({ baseline, ratios, samples: [old, own, ...peers], ...run }) => {
-    const ranges = [own, old, ...peers].map(
-      (one) => `${formatMeasured(one.leastPerSecond)} to ${formatMeasured(one.mostPerSecond)} (${one.name})`,
-    )
-    const others = peers.map(
-      ({ name, p99Ms, perSecond }) =>
-        ` That is ${formatMeasured(own.perSecond / perSecond)} times the rate of ${name}, with ${formatMeasured(own.p99Ms / p99Ms)} times its p99.`,
-    )
-    return {
-      title: 'Sustained bidding',
-      text: `With ${own.inFlight} bids in flight on 1,000 auctions, a cluster committed ${formatMeasured(own.perSecond)} per second, for ${formatMeasured(own.cpuMicros)} µs of CPU each: ${formatMeasured(ratios.rate)} times the rate and ${formatMeasured(ratios.cpu)} times the CPU of release ${baseline}.${others.join('')} ${formatRounds(run)} Each had a fresh cluster, and their rates were ${ranges.join(', ')}.`,
-    }
-  },
-)
+import { room, roomShort } from './room-chapter.ts'
 
 const close = defineChapter(z.object({ auctions: count, seenLate: spread }), ({ auctions, seenLate }) => ({
   title: 'Many closes',
@@ -62,18 +29,12 @@ const failover = defineChapter(
     bidders: count,
     lotsEach: count,
     rounds: count,
-    baseline: z.string(),
     now: z.object({ currentMs: count, bidMs: count, residentMsMax: count }),
-    ratios: z.object({ current: count, bid: count }),
   }),
-  ({ baseline, bidders, lotsEach, now, ratios, rounds: times }) => ({
+  ({ bidders, lotsEach, now, rounds: times }) => ({
     title: 'A server dies',
-    text: `${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server. At the median, a bid sent immediately took ${formatTime(now.bidMs)}, and lots were current after ${formatTime(now.currentMs)}: ${formatMeasured(ratios.bid)} and ${formatMeasured(ratios.current)} times as long as with the servers of release ${baseline}. That server's own bidders waited up to ${formatTime(now.residentMsMax)}. ${times === 1 ? 'One round' : `Medians of ${times} rounds`}.`,
+    text: `${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server. At the median, a bid sent immediately took ${formatTime(now.bidMs)}, and lots were current after ${formatTime(now.currentMs)}. That server's own bidders waited up to ${formatTime(now.residentMsMax)}. ${times === 1 ? 'One round' : `Medians of ${times} rounds`}.`,
   }),
-  [
-    [/current ratio: .* at most (\S+)/, "lots current in $1 of the earlier release's time"],
-    [/bid ratio: .* at most (\S+)/, "a bid in $1 of the earlier release's time"],
-  ],
 )
 
 const offered = z.object({ factor: count, committedPerSecond: count, committed: spread, closed: count })
@@ -91,11 +52,6 @@ const exhaust = defineChapter(
       })
       .join(' '),
   }),
-  [
-    [/committed bids waited/, 'at most 3 times the p99 of normal load'],
-    [/sockets were closed/, 'no closed sockets'],
-    [/stalls: /, 'no stalls of the event loop'],
-  ],
 )
 
 const besideCrowd = z.object({
@@ -122,27 +78,13 @@ The ratio compares the p99 of bids with the first row. The crowd's own process c
       ]),
     },
   }),
-  [
-    [/a bid waited .* at most (\S+)/, 'no bid slower than $1 ms'],
-    [/the p99 is .* at most (\S+)/, 'beside every crowd, at most $1 times the p99 beside nobody'],
-    [/bids that failed/, 'no failed bid'],
-    [/(?:campaigns|elections_won): /, 'no election'],
-    [/stalls: /, 'no stalls of the event loop'],
-  ],
 )
 
 const node = z.object({ auctions: count, ownBytes: count, readyMs: count, bidsPerSecond: count })
-const scale = defineChapter(
-  z.object({ few: node, many: node }),
-  ({ few, many }) => ({
-    title: 'Many open auctions',
-    text: `With ${format(many.auctions)}, a single state node used ${formatMebibytes(many.ownBytes)}, restarted in ${formatTime(many.readyMs)} and took ${formatMeasured(many.bidsPerSecond)} bids per second. With ${format(few.auctions)}: ${formatMebibytes(few.ownBytes)}, ${formatTime(few.readyMs)} and ${formatMeasured(few.bidsPerSecond)}. A restart decodes every row on one thread.`,
-  }),
-  [
-    [/memory in bytes/, '1.2 GiB of memory'],
-    [/ms of a bid/, 'response times close to those with few auctions'],
-  ],
-)
+const scale = defineChapter(z.object({ few: node, many: node }), ({ few, many }) => ({
+  title: 'Many open auctions',
+  text: `With ${format(many.auctions)}, a single state node used ${formatMebibytes(many.ownBytes)}, restarted in ${formatTime(many.readyMs)} and took ${formatMeasured(many.bidsPerSecond)} bids per second. With ${format(few.auctions)}: ${formatMebibytes(few.ownBytes)}, ${formatTime(few.readyMs)} and ${formatMeasured(few.bidsPerSecond)}. A restart decodes every row on one thread.`,
+}))
 
 const sockets = defineChapter(z.object({ bytesPerSocket: z.number() }), ({ bytesPerSocket }) => ({
   title: 'Idle sockets',
@@ -165,13 +107,6 @@ const exchange = defineChapter(
       text: `With ${traders} traders on ${servers} servers, the p99 until both sides knew of a trade, by orders per minute: ${results.join('; ')}.`,
     }
   },
-  [
-    [/at 1000000 a minute, overloaded/, 'no refusals at a million orders per minute'],
-    [
-      /p99 at 1,000,000 a minute: .* at most (\S+) times/,
-      'at a million, at most $1 times the p99 of the lowest rate',
-    ],
-  ],
 )
 
 const replicas = defineChapter(
@@ -218,10 +153,10 @@ const afterSale = defineChapter(
 )
 
 const steadyOrders = defineChapter(
-  z.object({ orders: count, seconds: count, first: spread, last: spread, p99RatioMax: count, faults }),
+  z.object({ orders: count, seconds: count, first: spread, last: spread, faults }),
   (run) => ({
     title: 'Steady orders',
-    text: `At ${format((60 * run.orders) / run.seconds)} per minute for ${run.seconds} s, the p99 from sale to delivery was ${formatTime(run.first.p99Ms)} in the first tenth and ${formatTime(run.last.p99Ms)} in the last (target: at most ${run.p99RatioMax} times the first). ${formatAudit(run.faults)} **With simulated providers.**`,
+    text: `At ${format((60 * run.orders) / run.seconds)} per minute for ${run.seconds} s, the p99 from sale to delivery was ${formatTime(run.first.p99Ms)} in the first tenth and ${formatTime(run.last.p99Ms)} in the last. ${formatAudit(run.faults)} **With simulated providers.**`,
   }),
 )
 
@@ -245,13 +180,11 @@ const csvReport = defineChapter(
 export const chapters: Readonly<Record<string, Write>> = {
   'room-short': roomShort,
   room,
-  'room-size': roomSize,
   'old-house': oldHouse,
   strangers,
   commit,
   fanout,
   stack,
-  guard,
   close,
   failover,
   exhaust,

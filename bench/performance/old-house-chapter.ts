@@ -14,17 +14,16 @@ const formatCost = ({ firstMs, repeatedMs }: z.infer<typeof cost>): string =>
   `${formatCpu(firstMs)}, then ${formatCpu(repeatedMs)}`
 
 function describeGrowing(growing: readonly Comparison[]): string {
-  if (growing.length === 0) return 'All are within the target for pages.'
+  if (growing.length === 0) return 'None is much slower in the older house.'
   const costs = distinct(growing.map(({ name }) => name)).map((name) => {
     const times = growing.flatMap((one) => (one.name === name ? [one.old.firstMs, one.old.repeatedMs] : []))
     return `\`${name}\` ${formatCpu(Math.max(...times))}`
   })
-  return `These exceed the target for pages, at their slowest: ${costs.join(', ')}.`
+  return `These grow with the house, and take up to: ${costs.join(', ')}.`
 }
 
 export const oldHouse = defineChapter(
   z.object({
-    writtenBy: z.string(),
     weeks: z.object({ young: count, old: count }),
     lotsPerSale: count,
     itemsPerWeek: count,
@@ -33,11 +32,10 @@ export const oldHouse = defineChapter(
     refused: z.array(z.string()),
     growing: z.array(comparison),
   }),
-  ({ growing, itemsPerWeek, lotsPerSale, operationCount, pages, refused, weeks, writtenBy }) => ({
+  ({ growing, itemsPerWeek, lotsPerSale, operationCount, pages, refused, weeks }) => ({
     title: 'An old house',
-    text: `An auction house has held a sale of ${lotsPerSale} lots every week, and a marketplace has listed ${itemsPerWeek} single items a week. Release ${writtenBy} wrote their data, and a regular bought something every week.
+    text: `An auction house has held a sale of ${lotsPerSale} lots every week, and a marketplace has listed ${itemsPerWeek} single items a week. A regular bought something every week.
 The table has the CPU time of the server's main thread for a page's requests: first after a restart, and then the median of three repeats.
-The target for a page is 50 ms, or twice the younger house's time for as many rows. A search must give a result or stop within a second.
 
 The run also requests each of the ${operationCount} reads of the API, of which ${refused.length} have nothing to show in these houses.
 ${describeGrowing(growing)}`,

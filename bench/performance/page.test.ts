@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { mapValues, omit } from 'es-toolkit'
+import { omit } from 'es-toolkit'
 import { expect, it } from 'vitest'
 import type { CloseFigures } from '../close.ts'
 import type { CommitFigures } from '../commit.ts'
@@ -9,9 +9,7 @@ import type { ConsumersFigures } from '../experiments/consumers.ts'
 import type { ReplicasFigures } from '../experiments/replicas.ts'
 import type { FailoverFigures } from '../failover.ts'
 import type { FanoutFigures } from '../fanout.ts'
-import type { GuardFigures } from '../guard.ts'
 import type { Spread } from '../report.ts'
-import type { Costs } from '../room/room.ts'
 import type { ScaleFigures } from '../scale.ts'
 import type { SocketFigures } from '../sockets.ts'
 import type { StrangersFigures } from '../strangers.ts'
@@ -32,64 +30,29 @@ const watched = {
 }
 const node = { auctions: 1_000, ownBytes: 2 ** 26, readyMs: 900, bidsPerSecond: 5, waits }
 
-const phase = { ms: 1_000, cpuMs: 300, requests: { '/bids': 150 }, socketReads: 100 }
-const costs: Costs = {
-  arrivalCpuMs: 300,
-  biddingCpuMs: 300,
-  bidP99Ms: 4,
-  restartWithBiddingCpuMs: 900,
-  restartCpuMs: 600,
-  currentMs: 2_000,
-  ownBytes: 2 ** 27,
-}
+const phase = { ms: 1_000, cpuMs: 300, bidP50Ms: 2, bidP99Ms: 4 }
 const evening = {
-  costs,
+  costs: { ownBytes: 2 ** 27, outbidP99Ms: 3 },
+  failed: 0,
   failedReads: 0,
   failedSteps: 0,
+  closes: { ended: 5, moved: 0 },
   generator: { share: 0.3, lateP99Ms: 5, isOverloaded: false },
   phases: {
     arrival: phase,
     lastMinute: phase,
-    restart: { ...phase, recovery: { current: waits, visits: waits } },
+    restart: { recovery: { current: waits, visits: waits } },
     close: phase,
     invoices: phase,
   },
 }
-const ending = {
-  costs: { ...costs, socketWrites: 90, outbidP99Ms: 3, closeCpuMs: 200 },
-  failed: 0,
-  generator: evening.generator,
-}
+const room = { guests: 50, lots: 30, seconds: 30, weeks: 0, hasTls: false, now: evening }
 const manyLots = { ...of, workload: '1,000 lots', acceptedPerSecond: 890, deliveryP99Ms: 0 }
 
 /** Made-up figures, typed like the benchmarks' output so that a changed field is a type error here. */
 const figures = {
-  room: {
-    guests: 50,
-    lots: 30,
-    seconds: 60,
-    baseline: '0.6.0',
-    now: { ...evening, phone: { firstVisitBytes: 5_000, returnBytes: 500, idleRequests: 0 } },
-    before: { ...evening, costs: mapValues(costs, (cost) => 4 * cost), failedReads: 45 },
-    ratios: mapValues(costs, () => 0.25),
-  },
-  'room-short': {
-    guests: 50,
-    lots: 30,
-    seconds: 30,
-    baseline: '0.8.0',
-    now: ending,
-    before: ending,
-    ratios: mapValues(ending.costs, () => 1),
-  },
-  'room-size': {
-    lots: 30,
-    rounds: 1,
-    recoveryMs: 30_000,
-    largest: 50,
-    generator: evening.generator,
-    runs: [{ guests: 50, failedReads: 0, failedSteps: 0, recovery: { current: waits, visits: waits } }],
-  },
+  room,
+  'room-short': room,
   stack: {
     ...good,
     rounds: 5,
@@ -122,14 +85,6 @@ const figures = {
       { ...watched, name: 'Socket.IO', watchers: 1_000, bidP50Ms: null, bidP99Ms: null },
     ],
   } satisfies FanoutFigures,
-  guard: {
-    ...good,
-    baseline: '0.3.0',
-    rounds: 3,
-    seconds: 60,
-    samples: ['0.3.0', 'current', 'etcd'].map((name) => ({ ...of, name, perSecond: 1_000 })),
-    ratios: { cpu: 1, rate: 1 },
-  } satisfies GuardFigures,
   exchange: {
     ...good,
     traders: 256,
@@ -263,7 +218,6 @@ it('every benchmark gets its figures, its command and its machine', () => {
   expect(leftOut).toEqual([])
   for (const name of names) expect(markdown).toContain(`\`${name}\`, Node 20.20.2`)
   expect(markdown).toContain('commit abc1234 on 2 × Some processor with 16 GiB')
-  expect(markdown, 'reads over a socket count too').toContain('for each guest | 3 + 2 |')
   expect(markdown).toContain('etcd 3.7.5')
   expect(markdown).toContain('| etcd | 780 (1, 2) |')
   expect(markdown, 'a missing figure stays missing').toContain('| Socket.IO | 5,000 | 5 | 120 ms | – |')
@@ -272,14 +226,14 @@ it('every benchmark gets its figures, its command and its machine', () => {
   expect(pictures.get('commit.svg')?.series.map(({ name }) => name)).toContain('etcd')
 })
 
-it('the room keeps its figures when the load generator was late, and says so', () => {
-  const now = { ...evening, generator: { share: 0.5, lateP99Ms: 400, isOverloaded: true } }
-  const { markdown } = buildPage(read(lineOf('room', { now })))
+it('each room has a column, which shows its failures and a load generator that was late', () => {
+  const now = { ...evening, failed: 45, generator: { share: 0.5, lateP99Ms: 400, isOverloaded: true } }
+  const larger = lineOf('room-short', { now, guests: 900, hasTls: true, nodeVersion: 'v24.1.0' })
+  const { markdown } = buildPage(read(larger, lineOf('room-short')))
 
-  expect(markdown).toMatch(/^For this version, .* 400 ms late .*overloaded/m)
-  expect(markdown).not.toMatch(/^For release .*overloaded/m)
-  expect(markdown).toContain('are current | 2 s | 8 s | 0.25 |')
-  expect(markdown).toContain('| Failed reads | 0 | 45 |')
+  expect(markdown).toContain('| 50 guests, Node 20 | 900 guests, Node 24, TLS |')
+  expect(markdown).toContain('| 30%; 5 ms | 50%; 400 ms. **It fell behind')
+  expect(markdown).toContain('| Failed reads, bids or pages | 0 | 45 |')
 })
 
 it('each crowd has its ratio, its failed bids and its elections', () => {
@@ -297,12 +251,6 @@ it('the page says where the other stack wins', () => {
   const { markdown } = buildPage(read(lineOf('stack')))
   expect(markdown).toMatch(/one node: .* 0\.9 times .* loses on rate and p99\.$/m)
   expect(markdown).toMatch(/three nodes: .* 2 times as many bids, and accepts 1 times as many\.$/m)
-})
-
-it('every missed target is a shortfall, also one that the page has no wording for', () => {
-  const missed = ['cluster: stalls: 2, and must be 0', 'elections_won: 1, and must be 0']
-  const { markdown } = buildPage(read(lineOf('exhaust', { missed })))
-  expect(markdown).toContain('| Overload | No stalls of the event loop; elections_won: 1, and must be 0. |')
 })
 
 it('results may differ in their Node, but not in their commit or machine', () => {

@@ -24,36 +24,31 @@ Each run names its benchmark and its version of Node. To repeat one, use \`npm r
 /** Throws if the results are from several commits or machines. */
 export function buildPage(results: readonly Result[]): Page {
   const measured = Object.entries(chapters).flatMap(([bench, write]) => {
-    const result = results.find((one) => one.bench === bench)
-    return result === undefined ? [] : [{ result, ...write(result) }]
+    const runs = results.filter((one) => one.bench === bench)
+    return runs.length === 0 ? [] : [{ bench, ...write(runs) }]
   })
-  const origins = [...new Set(measured.map(({ result }) => describeOrigin(result)))]
+  const origins = [...new Set(measured.flatMap(({ shown }) => shown.map(describeOrigin)))]
   if (origins.length > 1)
     throw new Error(`The results are from ${origins.join(' and from ')}. Repeat or delete the older runs.`)
   const pictures = new Map<string, Picture>()
-  const comparisons = measured.flatMap(({ comparison, result, text, title }) => {
+  const comparisons = measured.flatMap(({ bench, comparison, shown, text, title }) => {
     if (comparison === undefined) return []
     const { heads, picture, rows } = comparison
-    const section = [`## ${title}`, `${text}\nRun: ${describeRun(result)}.`, formatTable(heads, rows)]
+    const section = [`## ${title}`, `${text}\nRun: ${describeRuns(shown)}.`, formatTable(heads, rows)]
     if (picture === undefined) return section
 
-    pictures.set(`${result.bench}.svg`, picture)
-    return [...section, `![${picture.title}](performance/${result.bench}.svg)`]
+    pictures.set(`${bench}.svg`, picture)
+    return [...section, `![${picture.title}](performance/${bench}.svg)`]
   })
   const others = measured
     .filter(({ comparison }) => comparison === undefined)
-    .map(({ result, text, title }) => [title, text, describeRun(result)])
-  const shortfalls = measured
-    .filter((one) => one.shortfalls.length > 0)
-    .map((one) => [one.title, `${one.shortfalls.join('; ').replace(/^./, (first) => first.toUpperCase())}.`])
+    .map(({ shown, text, title }) => [title, text, describeRuns(shown)])
   const parts = [
     writeHead(origins.join()),
     ...comparisons,
     ...(others.length > 0
       ? ['## Other measurements', formatTable(['Measurement', 'Result', 'Run'], others)]
       : []),
-    '## Known shortfalls',
-    formatTable(['Measurement', 'Targets that it misses'], shortfalls),
   ]
   const leftOut = results.map(({ bench }) => bench).filter((bench) => !Object.hasOwn(chapters, bench))
   return { markdown: `${parts.join('\n\n')}\n`, pictures, leftOut }
@@ -72,3 +67,5 @@ function describeOrigin({ cpuCount, cpuModel, memoryBytes, revision }: Result): 
 function describeRun({ command, nodeVersion }: Result): string {
   return `\`${command.replace(/^npm run --silent bench -- (.*) --json$/, '$1')}\`, Node ${nodeVersion.slice(1)}`
 }
+
+const describeRuns = (runs: readonly Result[]): string => runs.map(describeRun).join('; ')

@@ -59,13 +59,6 @@ Each cell gives bids per second, then the median and p99 response time in ms. ${
       },
     ),
   }),
-  [
-    [/ 1 in flight: .* p50 of etcd, at most (\S+)/, "with 1 in flight, a median of at most $1 times etcd's"],
-    [/ 64 in flight: .* rate of etcd, at least (\S+)/, "with 64, $1 times etcd's rate"],
-    [/ 64 in flight: .* p99 of etcd, at most (\S+)/, "with 64, at most $1 times etcd's p99"],
-    [/ 256 in flight: .* rate of etcd, at least (\S+)/, "with 256, $1 times etcd's rate"],
-    [/ 256 in flight: .* p99 of etcd, at most (\S+)/, "with 256, at most $1 times etcd's p99"],
-  ],
 )
 
 export const fanout = defineChapter(
@@ -119,14 +112,6 @@ The delivery delay runs from sending a bid until a watcher has its event. The la
       },
     }
   },
-  [
-    [/at least (\S+) × .* of uWeb/, '$1 times the deliveries of plain uWebSockets.js'],
-    [/at least (\S+) × .* of Socket/, '$1 times the deliveries of Socket.IO'],
-    [
-      /p99 with 10000 watchers: .* at most (\S+) ×/,
-      'with 10,000 watchers, at most $1 times the p99 without watchers',
-    ],
-  ],
 )
 
 const stackSample = z.object({
@@ -212,8 +197,4 @@ A pool reorders the bids on one lot, so more of them arrive too low, and Postgre
       },
     }
   },
-  [
-    [/watchers: .* at least (\S+)/, "on a watched lot, $1 times the other stack's rate"],
-    [/lots: .* at least/, "on many lots, the other stack's rate"],
-  ],
 )

@@ -1,6 +1,6 @@
 /**
  * Reads result files, whose lines are the `--json` output of benchmarks. Only the latest run of each
- * benchmark is used.
+ * command on each version of Node is used.
  */
 import { z } from 'zod'
 import type { Origin } from '../report.ts'
@@ -27,17 +27,18 @@ export interface ResultFile {
   readonly text: string
 }
 
-/** Returns each benchmark's latest result, sorted by name. Throws, naming the file, if a line is invalid. */
+/** Returns the results, the latest first. Throws, naming the file, if a line is invalid. */
 export function readResults(files: readonly ResultFile[]): readonly Result[] {
   const latest = new Map<string, Result>()
   for (const { name, text } of files)
     for (const [at, line] of text.split('\n').entries()) {
       if (line.trim() === '') continue
       const result = parse(line, `${name}:${at + 1}`)
-      const before = latest.get(result.bench)
-      if (before === undefined || before.measuredAt < result.measuredAt) latest.set(result.bench, result)
+      const key = [result.bench, result.command, result.nodeVersion].join()
+      const before = latest.get(key)
+      if (before === undefined || before.measuredAt < result.measuredAt) latest.set(key, result)
     }
-  return [...latest.values()].sort((one, other) => (one.bench < other.bench ? -1 : 1))
+  return [...latest.values()].sort((one, other) => other.measuredAt.localeCompare(one.measuredAt))
 }
 
 function parse(line: string, where: string): Result {

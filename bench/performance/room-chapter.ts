@@ -1,11 +1,10 @@
 /** The performance page's chapters on a full room. */
-import { sum } from 'es-toolkit'
+import { sortBy } from 'es-toolkit'
 import { z } from 'zod'
-import type { Costs } from '../room/room.ts'
-import type { EndingCosts } from '../room/room-short.ts'
 import {
   count,
   defineChapter,
+  defineChapterOfRuns,
   format,
   formatMeasured,
   formatMebibytes,
@@ -13,238 +12,111 @@ import {
   spread,
 } from './chapter.ts'
 
-const phase = z.object({ ms: count, cpuMs: count, requests: z.record(z.string(), count), socketReads: count })
-const costs: z.ZodType<Costs> = z.object({
-  arrivalCpuMs: count,
-  biddingCpuMs: count,
-  bidP99Ms: count,
-  restartWithBiddingCpuMs: count,
-  restartCpuMs: z.number(),
-  currentMs: count,
-  ownBytes: count,
-})
+const size = { guests: count, lots: count, seconds: count }
+const phase = z.object({ ms: count, cpuMs: count })
+const bidding = phase.extend({ bidP50Ms: count, bidP99Ms: count })
+const restart = z.object({ recovery: z.object({ current: spread, visits: spread }) })
 const generator = z.object({ share: count, lateP99Ms: count, isOverloaded: z.boolean() })
-const evening = z.object({
-  costs,
-  failedReads: count,
-  failedSteps: count,
-  generator,
-  phone: z.object({ firstVisitBytes: count, returnBytes: count, idleRequests: count }).optional(),
-  phases: z.object({
-    arrival: phase,
-    lastMinute: phase,
-    restart: phase.extend({ recovery: z.object({ current: spread, visits: spread }) }),
-    close: phase,
-    invoices: phase,
+
+const generatorTitle = 'Load generator: share of a core; delay at p99'
+
+const formatPair = (oneMs: number, otherMs: number): string => `${formatTime(oneMs)}; ${formatTime(otherMs)}`
+const formatSpread = ({ p50Ms, p99Ms }: z.infer<typeof spread>): string => formatPair(p50Ms, p99Ms)
+
+function formatGenerator({ isOverloaded, lateP99Ms, share }: z.infer<typeof generator>): string {
+  const load = `${format(100 * share)}%; ${formatTime(lateP99Ms)}`
+  return isOverloaded ? `${load}. **It fell behind, so the times include its delays**` : load
+}
+
+const ending = z.object({
+  ...size,
+  nodeVersion: z.string(),
+  hasTls: z.boolean(),
+  now: z.object({
+    costs: z.object({ outbidP99Ms: count, ownBytes: count }),
+    failed: count,
+    generator,
+    phases: z.object({ lastMinute: bidding, restart, close: phase }),
   }),
 })
-type Evening = z.infer<typeof evening>
+type Ending = z.infer<typeof ending>
 
-const formatRequests = ({ requests, socketReads }: z.infer<typeof phase>, guests: number): string =>
-  `${format(sum(Object.values(requests)) / guests)} + ${format(socketReads / guests)}`
-
-function describeGenerator(build: string, { generator }: Pick<Evening, 'generator'>): string {
-  const load = `For ${build}, the load generator used up to ${format(100 * generator.share)}% of a core and was ${formatTime(generator.lateP99Ms)} late at p99.`
-  return generator.isOverloaded
-    ? `${load} **It was overloaded, so those times include its own delays.**`
-    : load
+const endingRows: Readonly<
+  Record<string, (run: Ending & Ending['now'] & Ending['now']['phases']) => string>
+> = {
+  Lots: ({ lots }) => format(lots),
+  'Bidding before and after the restart': ({ seconds }) => `${seconds} s each`,
+  'Bidding: share of a core': ({ lastMinute }) =>
+    `${formatMeasured((100 * lastMinute.cpuMs) / lastMinute.ms)}%`,
+  "A bid's reply: median; p99": ({ lastMinute }) => formatPair(lastMinute.bidP50Ms, lastMinute.bidP99Ms),
+  '"Outbid": p99': ({ costs }) => formatTime(costs.outbidP99Ms),
+  'After the restart, opening a lot and bidding: median; p99': (run) =>
+    formatSpread(run.restart.recovery.visits),
+  'After the restart, until a page is current: median; p99': (run) =>
+    formatSpread(run.restart.recovery.current),
+  'Closing all lots, with results and bills: CPU': ({ close }) => formatTime(close.cpuMs),
+  'Peak memory': ({ costs }) => formatMebibytes(costs.ownBytes),
+  'Failed reads, bids or pages': ({ failed }) => format(failed),
+  [generatorTitle]: (run) => formatGenerator(run.generator),
 }
 
-function describePhone({ phone }: Evening): string {
-  if (phone === undefined) return 'No browser was measured.'
-  return `In Chromium, with generated photos, a first visit took ${format(phone.firstVisitBytes / 1_000)} kB and a return to the catalogue ${format(phone.returnBytes / 1_000)} kB. The idle page made ${phone.idleRequests} requests.`
-}
+const nameEnding = ({ guests, hasTls, nodeVersion }: Ending): string =>
+  `${format(guests)} guests, Node ${Number.parseInt(nodeVersion.slice(1), 10)}${hasTls ? ', TLS' : ''}`
 
-function describeHouse(weeks: number, returning: number): string {
-  if (weeks === 0) return 'The house is new.'
-  return `The house has held ${weeks} weekly sales, and ${format(returning)} of the guests are its customers. Both versions open the same data.`
-}
+export const roomShort = defineChapterOfRuns(ending, (all) => {
+  const runs = sortBy(all, ['guests', 'nodeVersion'])
+  return {
+    title: 'How many guests one server holds',
+    text: `One \`martillo start\` holds a silent auction. Each guest has 20 cards on the screen and, every 30 s, opens a lot and bids. Just before the close, the server is killed and started again.
+The guests go on bidding while their pages reconnect, and then all lots close together. Recovery is timed from when the server listens again.
+[Choosing a machine](../internals/speed.md#choosing-a-machine) turns these figures into advice.
+
+Some guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations and the extension after a failure are raised.**
+Each column is one run.`,
+    comparison: {
+      heads: ['Measurement', ...runs.map(nameEnding)],
+      rows: Object.entries(endingRows).map(([title, write]) => [
+        title,
+        ...runs.map((run) => write({ ...run, ...run.now, ...run.now.phases })),
+      ]),
+    },
+  }
+})
 
 export const room = defineChapter(
   z.object({
-    guests: count,
-    lots: count,
-    seconds: count,
-    weeks: count.optional(),
-    returning: count.default(0),
-    baseline: z.string(),
-    now: evening,
-    before: evening,
-    ratios: costs,
+    ...size,
+    weeks: count,
+    now: z.object({
+      costs: z.object({ ownBytes: count }),
+      failedReads: count,
+      failedSteps: count,
+      generator,
+      closes: z.object({ ended: count, moved: count }),
+      phases: z.object({ arrival: phase, restart, invoices: phase }),
+    }),
   }),
-  ({ baseline, before, guests, lots, now, ratios, returning, seconds, weeks }) => {
-    const formatPerGuest = (ms: number): string => formatTime(ms / guests)
-    const compareCost = (title: string, name: keyof Costs, write = formatTime): string[] => [
-      title,
-      write(now.costs[name]),
-      write(before.costs[name]),
-      formatMeasured(ratios[name]),
-    ]
-    const showBoth = (title: string, write: (one: Evening) => string): string[] => [
-      title,
-      write(now),
-      write(before),
-      '–',
-    ]
-    const listCpuSeconds = ({ phases }: Evening): number[] =>
-      [phases.arrival, phases.lastMinute, phases.restart, phases.close].map(({ cpuMs }) => cpuMs / 1_000)
-    const { lastMinute } = now.phases
-    const setting =
-      weeks === undefined
-        ? ''
-        : `
-${describeHouse(weeks, returning)} Twenty office pages are open in Chromium.
-The kill comes a few seconds before all lots close, so every lot is extended. **The extension is raised from 30 s, so that a slower recovery can be timed too.**`
-
+  ({ guests, lots, now, weeks }) => {
+    const { arrival, invoices } = now.phases
+    const house = weeks === 0 ? 'The house is new.' : `The house has held ${weeks} weekly sales.`
     return {
-      title: 'A full room',
-      text: `A silent auction with ${format(guests)} guests and ${format(lots)} lots, on one process. Each guest watches 20 lots and, every 30 s, opens one, bids and returns to the catalogue.
-That took ${formatMeasured((100 * lastMinute.cpuMs) / lastMinute.ms)}% of one core. After ${seconds} s of bidding, the server is killed and started again, and the guests bid for another ${seconds} s while their pages reconnect.
-Recovery is timed from when the server listens again, and a page that is not current after 150 s counts as failed at that time. Release ${baseline} played the same evening with its own pages.${setting}
-
-Some of the guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations are raised.**
-${describeGenerator('this version', now)}
-${describeGenerator(`release ${baseline}`, before)}
-${describePhone(now)}`,
+      title: 'A whole evening',
+      text: `${format(guests)} guests register, search ${format(lots)} lots, bid, go through a restart and open their invoices. ${house}
+Twenty office pages are open in Chromium, which shares the machine. **The limits on registrations and the extension after a failure are raised.**`,
       comparison: {
-        heads: ['Measurement', 'This version', `Release ${baseline}`, 'Ratio'],
+        heads: ['Measurement', 'Result'],
         rows: [
-          compareCost('Arrival: CPU for each guest', 'arrivalCpuMs', formatPerGuest),
-          showBoth('Arrival: HTTP requests + reads over the socket, for each guest', ({ phases }) =>
-            formatRequests(phases.arrival, guests),
-          ),
-          compareCost('Bidding: CPU', 'biddingCpuMs'),
-          compareCost('Bidding: p99 of a bid', 'bidP99Ms'),
-          compareCost('Restart: CPU, including the bidding', 'restartWithBiddingCpuMs'),
-          compareCost('Restart: CPU beyond that of the bidding before', 'restartCpuMs'),
-          showBoth('Restart: time until half the pages are current', ({ phases }) =>
-            formatTime(phases.restart.recovery.current.p50Ms),
-          ),
-          compareCost('Restart: time until 99% of the pages are current', 'currentMs'),
-          showBoth('Restart: p99 of opening a lot and bidding', ({ phases }) =>
-            formatTime(phases.restart.recovery.visits.p99Ms),
-          ),
-          showBoth(
-            'Restart and bidding: HTTP requests + reads over the socket, for each guest',
-            ({ phases }) => formatRequests(phases.restart, guests),
-          ),
-          showBoth('Close and invoice: CPU for each guest', ({ phases }) =>
-            formatPerGuest(phases.close.cpuMs + phases.invoices.cpuMs),
-          ),
-          compareCost('Peak memory', 'ownBytes', formatMebibytes),
-          showBoth('Failed reads', ({ failedReads }) => format(failedReads)),
-          showBoth("Failed bids or pages, among the guests who run the pages' code", ({ failedSteps }) =>
-            format(failedSteps),
-          ),
-        ],
-        picture: {
-          title: 'Server CPU, in seconds',
-          placeName: 'phase',
-          places: ['Arrival', 'Bidding', 'Restart and bidding', 'Close'],
-          series: [
-            { name: 'This version', values: listCpuSeconds(now) },
-            { name: `Release ${baseline}`, values: listCpuSeconds(before) },
+          ['Everybody registers and opens the catalogue', formatTime(arrival.ms)],
+          [
+            'After the restart, until a page is current: median; p99',
+            formatSpread(now.phases.restart.recovery.current),
           ],
-        },
-      },
-    }
-  },
-)
-
-const endingCosts: z.ZodType<EndingCosts> = z.object({
-  biddingCpuMs: count,
-  socketWrites: count,
-  bidP99Ms: count,
-  outbidP99Ms: count,
-  currentMs: count,
-  closeCpuMs: count,
-  ownBytes: count,
-})
-const ending = z.object({ costs: endingCosts, failed: count, generator })
-
-export const roomShort = defineChapter(
-  z.object({
-    guests: count,
-    lots: count,
-    seconds: count,
-    baseline: z.string(),
-    now: ending,
-    before: ending,
-    ratios: endingCosts,
-  }),
-  ({ baseline, before, guests, lots, now, ratios, seconds }) => {
-    const compare = (title: string, name: keyof EndingCosts, write = formatTime): string[] => [
-      title,
-      write(now.costs[name]),
-      write(before.costs[name]),
-      formatMeasured(ratios[name]),
-    ]
-    return {
-      title: "A room's last minute, restart and close",
-      text: `One process serves ${format(guests)} guests and ${format(lots)} lots, without office pages. Each guest shows 20 cards and, every 30 s, opens one and bids.
-After ${seconds} s, just before the close, the server is killed and started again. The guests bid for another ${seconds} s, and then all lots close. Each version runs its own pages' code.
-**The limits on registrations and the extension after a failure are raised.**
-${describeGenerator('this version', now)}
-${describeGenerator(`release ${baseline}`, before)}`,
-      comparison: {
-        heads: ['Measurement', 'This version', `Release ${baseline}`, 'Ratio'],
-        rows: [
-          compare('Bidding: CPU', 'biddingCpuMs'),
-          compare('Bidding: socket writes', 'socketWrites', format),
-          compare("Bidding: p99 of a bid's reply", 'bidP99Ms'),
-          compare('Bidding: p99 of "outbid"', 'outbidP99Ms'),
-          compare('Restart: time until 99% of the pages are current', 'currentMs'),
-          compare('Close: CPU', 'closeCpuMs'),
-          compare('Peak memory', 'ownBytes', formatMebibytes),
-          ['Failed reads, bids or pages', format(now.failed), format(before.failed), '–'],
+          ['All invoices are issued and opened', formatTime(invoices.ms)],
+          ['Other auctions whose close the crowd moved', `${now.closes.moved} of ${now.closes.ended}`],
+          ['Peak memory', formatMebibytes(now.costs.ownBytes)],
+          ['Failed reads, bids or pages', format(now.failedReads + now.failedSteps)],
+          [generatorTitle, formatGenerator(now.generator)],
         ],
-      },
-    }
-  },
-)
-
-const restart = z.object({
-  guests: count,
-  failedReads: count,
-  failedSteps: count,
-  recovery: z.object({ current: spread, visits: spread }),
-})
-
-export const roomSize = defineChapter(
-  z.object({
-    lots: count,
-    rounds: count,
-    recoveryMs: count,
-    largest: count,
-    generator,
-    runs: z.array(restart),
-  }),
-  (figures) => {
-    const { largest, lots, recoveryMs, rounds, runs } = figures
-    const found =
-      largest === 0
-        ? 'No room recovered'
-        : `A room of ${format(largest)} guests recovered in ${rounds} of ${rounds} runs`
-
-    return {
-      title: 'How large a room recovers in time',
-      text: `${found}: 99% of its pages were current within the default extension of ${formatTime(recoveryMs)}, and nothing failed.
-Each row is the last minute and the restart of [a full room](#a-full-room), with the same settings, ${format(lots)} lots and a new server. After a run that does not recover, the room gets smaller.
-${describeGenerator('these runs', figures)}`,
-      comparison: {
-        heads: [
-          'Guests',
-          'Half the pages are current',
-          '99% are current',
-          'Opening a lot and bidding, median',
-          'p99',
-          'Failures',
-        ],
-        rows: runs.map(({ failedReads, failedSteps, guests, recovery: { current, visits } }) => [
-          format(guests),
-          ...[current.p50Ms, current.p99Ms, visits.p50Ms, visits.p99Ms].map(formatTime),
-          format(failedReads + failedSteps),
-        ]),
       },
     }
   },

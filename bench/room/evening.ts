@@ -29,11 +29,12 @@ import type { Recovery, Traffic } from './traffic.ts'
 /** The defaults admit 2,500 guests from one address. */
 const limits = { MARTILLO_REGISTRATIONS_BURST: '100000', MARTILLO_REGISTRATIONS_OF_ALL_BURST: '100000' }
 const tlsFiles = pick(process.env, ['MARTILLO_SERVER_TLS_CERT', 'MARTILLO_SERVER_TLS_KEY'])
+export const hasTls = 'MARTILLO_SERVER_TLS_CERT' in tlsFiles
 /** A pause of the generator holds up all its guests, whose requests then reach the server in one burst. */
 const generatorFlags = ['--max-old-space-size=6144', '--initial-old-space-size=4096']
 /** Eleven pages of cards: the first, which all guests see, and one each for a guest and at least nine replayers. */
 const lotsMin = 264
-export const guestsMin = 100
+const guestsMin = 100
 const memorySampleMs = 250
 /**
  * Every customer has bought within this many weekly sales. Their books still fit the cache of earlier releases, which a
@@ -279,23 +280,6 @@ export async function playEvening(order: RoomOrder, hasOffice: boolean): Promise
     )
     const invoices = await rig.measure('invoices', () => http.send('POST', `${sale}/invoices`))
     return { phases: { arrival, browsing, earlyBids, lastMinute, restart, close, invoices }, closes }
-  } finally {
-    await rig.close()
-  }
-}
-
-/** Plays only the last minute and the restart, beside 20 office pages. */
-export async function playRestart(order: RoomOrder): Promise<PhaseFigures> {
-  const rig = new RoomRig(order)
-  try {
-    const setting = await rig.open(0)
-    await rig.lengthenExtension()
-    await rig.openOffice(setting)
-    await rig.measure('seating')
-    await rig.bidUntilClose(setting)
-
-    await rig.restart()
-    return await rig.measure('restart')
   } finally {
     await rig.close()
   }

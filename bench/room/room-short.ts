@@ -2,7 +2,7 @@
 import { mapValues, round, sumBy } from 'es-toolkit'
 import { describeCurrentBuild, prepareRelease } from '../baseline.ts'
 import type { BenchOptions } from '../report.ts'
-import { type Ending, playEnding, playSlowRestart, type RoomOrder, readRoomSize } from './evening.ts'
+import { type Ending, hasTls, playEnding, playSlowRestart, type RoomOrder, readRoomSize } from './evening.ts'
 import { judgeGenerator, release } from './room.ts'
 
 /** The highest ratio to the release that meets each target. */
@@ -16,7 +16,7 @@ const targets = {
   ownBytes: 0.8,
 }
 
-export type EndingCosts = Readonly<Record<keyof typeof targets, number>>
+type EndingCosts = Readonly<Record<keyof typeof targets, number>>
 
 function readOrder(options: BenchOptions): RoomOrder {
   const build = describeCurrentBuild()
@@ -31,7 +31,7 @@ export async function roomShort(options: BenchOptions) {
 
   const now = await playEnding({ ...order, writer })
   const before = baseline === 'none' ? undefined : await playEnding({ ...order, writer, build: writer })
-  return { ...order.size, baseline, ...compareEndings(now, before) }
+  return { ...order.size, hasTls, baseline, ...compareEndings(now, before) }
 }
 
 /** Checks that no lot closes before a room is back, when the restarted server has only a quarter of a core. */

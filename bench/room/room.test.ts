@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest'
 import { compareEvenings } from './room.ts'
 import { compareEndings } from './room-short.ts'
-import { findLargestRoom } from './room-size.ts'
 
 const minute = {
   ms: 60_000,
@@ -107,30 +106,4 @@ it('the short form names each missed ratio, and a generator that was late for ei
     "0.4 of the release's closeCpuMs",
     'a load generator that keeps up',
   ])
-})
-
-const restartIn = (currentMs: number, figures = {}) => createEvening(figures, { currentMs }).phases.restart
-
-it.each([
-  ['the first room recovers', [restartIn(30_000), restartIn(9_000)], [2_000, 2_000], 2_000],
-  [
-    'one round is late',
-    [restartIn(9_000), restartIn(30_001), restartIn(9_000), restartIn(9_000)],
-    [2_000, 2_000, 1_000, 1_000],
-    1_000,
-  ],
-  [
-    'a read or a bid fails',
-    [restartIn(9_000, { failedReads: 1 }), restartIn(9_000, { failedSteps: 1 })],
-    [2_000, 1_000],
-    0,
-  ],
-])('the largest room must recover in every round: %s', async (_, restarts, sizes, largest) => {
-  const next = restarts.values()
-  expect(
-    await findLargestRoom(2_000, 2, async () => next.next().value ?? expect.unreachable()),
-  ).toMatchObject({
-    largest,
-    runs: sizes.map((guests) => ({ guests })),
-  })
 })

@@ -24,7 +24,7 @@ const ratioTargets: readonly (readonly [keyof Costs, most: number, what: string]
 ]
 
 /** The figures that are compared between two evenings. */
-export interface Costs {
+interface Costs {
   readonly arrivalCpuMs: number
   readonly biddingCpuMs: number
   readonly bidP99Ms: number
