@@ -6,6 +6,8 @@ import { tickMs } from './timetable.ts'
 
 /** A read that keeps changing waits this many times as long as it takes, within the limits below. */
 const beatPerCost = 200
+/** Even an unchanged response is compared with what each reader has. */
+const compareMsPerReader = 0.000_3
 const usualBeatMs = { min: 50, max: 800 }
 const listBeatMs = { min: 800, max: 1_600 }
 
@@ -27,7 +29,8 @@ export const countTicks = (ms: number): number => Math.max(1, Math.ceil(ms / tic
 export function findDueTick({ costMs, definition, readers }: LiveRead, tick: number, key?: Key): number {
   const { lane } = definition.plan
   const { max, min } = lane === 'lists' || lane === 'staffLists' ? listBeatMs : usualBeatMs
-  const beat = 2 ** Math.ceil(Math.log2(countTicks(clamp(beatPerCost * costMs, min, max))))
+  const wholeMs = costMs + readers.size * compareMsPerReader
+  const beat = 2 ** Math.ceil(Math.log2(countTicks(clamp(beatPerCost * wholeMs, min, max))))
 
   const delayMs = key === keys.paddleCounts ? Math.min(longestCountMs, readers.size * countMsPerReader) : 0
   return Math.ceil((tick + countTicks(delayMs)) / beat) * beat
