@@ -44,7 +44,6 @@ beforeEach(async () => {
   ana = await house.tokenFor('ana', 'bidder')
   bo = await house.tokenFor('bo', 'bidder')
   for (const token of [ana, bo]) await send(`${sale}/paddle`, {}, token)
-  // A first bid changes what staff may see of its bidder, and so the paddle.
   await bid(ana, 200)
   await bid(bo, 400)
 })

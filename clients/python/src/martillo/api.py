@@ -255,9 +255,9 @@ class Api:
         """Requests a paddle, and can accept the conditions of sale."""
         return cast(models.PaddleBody, await self._house.request("POST", path_of("sales", id, "paddle"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def show_paddle(self, id: str) -> models.PaddleBody:
+    async def show_paddle(self, id: str, *, brief: Literal['true'] | None = None) -> models.PaddleBody:
         """Returns the caller's paddle."""
-        return cast(models.PaddleBody, await self._house.request("GET", path_of("sales", id, "paddle"), result="json"))
+        return cast(models.PaddleBody, await self._house.request("GET", path_of("sales", id, "paddle"), result="json", query={"brief": brief}))
 
     async def admit_bidder(self, id: str, body: models.AdmitBidderRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PaddleBody:
         """Approves or declines a bidder for a sale, and sets their limit and paddle number."""

@@ -71,6 +71,10 @@ function findChangedLot({ books }: DomainState, event: BookEvent): string | unde
   return 'auctionId' in event ? event.auctionId : undefined
 }
 
+/** The first hammer copies the sale's description into its book, which changes no guest's page. */
+const repeatsSale = (event: BookEvent | undefined): boolean =>
+  event?.type === 'book_described' && event.kind === 'sale'
+
 /** Joins the changes of one kind in each book, so that a payer with many events is resolved once. */
 function joinChanges(changes: readonly BookChange[]): BookChange[] {
   const joined = new Map<string, BookChange & { personIds: SubjectId[]; recordIds: string[] }>()
@@ -96,8 +100,8 @@ export function reportBooks(state: DomainState): void {
   }
 
   // An event that names nobody, such as a new appeal, may show on anybody's page.
-  for (const { bookId, personIds, recordIds } of changes)
-    if (personIds.length + recordIds.length === 0) touched.add(keys.sale(bookId))
+  for (const [at, { bookId, personIds, recordIds }] of changes.entries())
+    if (personIds.length + recordIds.length === 0 && !repeatsSale(written[at])) touched.add(keys.sale(bookId))
 
   for (const change of joinChanges(changes)) {
     touched.add(keys.book(change.bookId))
