@@ -73,6 +73,7 @@ export const rejections = {
   paddle_needed: { status: 409, title: "The buyer's paddle number is needed" },
   reserve_not_met: { status: 409, title: 'The price is below the reserve' },
   room_only: { status: 409, title: 'This lot takes bids only in the room' },
+  multiplier_mismatch: { status: 409, title: "The bid does not name the lot's multiplier" },
   would_lower: { status: 409, title: 'This would lower an earlier bid of the same bidder' },
   invoice_not_found: { status: 404, title: 'There is no such invoice' },
   balance_changed: { status: 409, title: "The invoice's balance has changed since it was read" },

@@ -8,12 +8,13 @@ import type { HttpRequestOf } from '../../protocol/http/http-bodies.ts'
 import { collect } from './buyer.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
+import { type MultiplierOptions, readMultiplier } from './multiplier.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { readTerms, type TermOptions, withTermOptions } from './term-options.ts'
 import { auctionText } from './text.ts'
 import { readAmount, readAuctionId, readInteger } from './values.ts'
 
-interface EditOptions extends TargetOptions, TermOptions {
+interface EditOptions extends TargetOptions, TermOptions, MultiplierOptions {
   readonly description?: string
   readonly lotFee?: string
   readonly closingGroup?: string
@@ -36,6 +37,7 @@ const removable = new Map<string, keyof Changes>([
   ['opens-at', 'opensAt'],
   ['lot-fee', 'lotFee'],
   ['closing-group', 'closingGroup'],
+  ['multiplier', 'multiplier'],
   ['tags', 'tags'],
   ['item', 'item'],
 ])
@@ -52,6 +54,7 @@ export function registerEditVerb(auction: Command, io: Io): void {
     withTermOptions(edit)
       .option('--closing-group <name>', 'the lots of a sale that share this name close together')
       .option('--lot-fee <amount>', "fee that the lot's buyer pays instead of the sale's fee per lot")
+      .option('--multiplier <units>', 'sell this many units to one winner, who pays the winning bid for each')
       .option('--lot <number>', 'new number of a lot in a draft sale')
       .option('--remove <term>', `remove a term (${removableText}); repeatable`, collect)
       .option('--if-version <number>', 'change nothing unless this is still the current version')
@@ -82,6 +85,7 @@ function readChanges(options: EditOptions, before: AuctionView): Changes {
     ...readTerms(options, currency),
     ...(options.closingGroup !== undefined && { closingGroup: options.closingGroup }),
     ...(lotFee !== undefined && { lotFee: readAmount(lotFee, currency) }),
+    ...(options.multiplier !== undefined && { multiplier: readMultiplier(options.multiplier) }),
     ...(lot !== undefined && { lot }),
   }
   // The server replaces these two whole, so they are merged here, and must not overwrite somebody else's edit.

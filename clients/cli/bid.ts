@@ -25,6 +25,7 @@ import {
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { folderKeep, keepFolder } from './folder-keep.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
+import { confirmMultiplier, formatBid, type MultiplierOptions, multiplierOption } from './multiplier.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { momentText } from './text.ts'
 import { readAmount, readAuctionId, readInteger } from './values.ts'
@@ -44,7 +45,7 @@ interface KeepOptions extends BidderOptions {
   readonly keep?: string
 }
 
-interface BidOptions extends KeepOptions {
+interface BidOptions extends KeepOptions, MultiplierOptions {
   readonly exact?: true
   readonly quantity?: string
   readonly lotVersion?: string
@@ -82,6 +83,7 @@ function registerBid(program: Command, io: Io): void {
       .option('--exact', 'bid exactly this amount')
       .option('--keep-higher', 'refuse the bid if it would lower your absentee or sealed bid')
       .option('--quantity <count>', 'number of units in a multi-unit auction; the amount is per unit')
+      .option(...multiplierOption)
       .option('--lot-version <number>', 'refuse the bid if the lot was edited after this version'),
   )
     .addHelpText(
@@ -104,12 +106,14 @@ function registerBid(program: Command, io: Io): void {
           ? {}
           : { version: readInteger('--lot-version', lotVersion, 1, Number.MAX_SAFE_INTEGER) }
       const kind = options.exact === true ? 'exact' : 'max'
-      await asBidder(options, io, auctionId, ({ currency, format, formatTerms, schedule }) => {
+      await asBidder(options, io, auctionId, (view) => {
+        const { currency, format, formatTerms, schedule } = view
         if (upTo !== undefined && factsOfFormat(format).direction === 'falling')
           throw usageFailure(
             'the lowest bid wins this auction: give your minimum as the amount, without --up-to',
           )
         const inMinorUnits = readAmount(amount, currency)
+        const confirmed = confirmMultiplier(options, view, inMinorUnits)
         const isCommitted = formatTerms?.['revealForMs'] !== undefined
         if (isCommitted && options.quantity !== undefined)
           throw usageFailure('--quantity applies only to multi-unit auctions')
@@ -132,6 +136,7 @@ function registerBid(program: Command, io: Io): void {
             amount: inMinorUnits,
             kind,
             ...units,
+            ...confirmed,
             ...seen,
             ...(options.keepHigher && { mayLower: false }),
           })
@@ -213,19 +218,16 @@ function registerOtherVerbs(program: Command, io: Io): void {
     program
       .command('buy-now')
       .description('buy at the buy-now price, while it is offered')
+      .option(...multiplierOption)
       .argument('<id>', 'id of the auction'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo buy-now ID')
-    .action(async (id: string, options: BidderOptions) => {
+    .action(async (id: string, options: BidderOptions & MultiplierOptions) => {
       const auctionId = readAuctionId(id)
-      await asBidder(
-        options,
-        io,
-        auctionId,
-        () =>
-          ({ session }) =>
-            session.buyNow({ auctionId }),
-      )
+      await asBidder(options, io, auctionId, (view) => {
+        const confirmed = confirmMultiplier(options, view, view.buyNow ?? view.askingBid)
+        return ({ session }) => session.buyNow({ auctionId, ...confirmed })
+      })
     })
 
   withBidder(
@@ -306,7 +308,7 @@ async function openAsBidder(target: Target, name: string | undefined): Promise<B
 
 function printOutcome(target: Target, view: AuctionView, outcome: Outcome, io: Io): void {
   if (target.isJson) printJson(io, outcome)
-  const money = (amount: number): string => formatAmount(amount, view.currency)
+  const money = (amount: number): string => formatBid(amount, view)
   if (outcome.type === 'bid_accepted') {
     if (target.isJson) return
     const { price, askingBid, you } = outcome
@@ -325,13 +327,14 @@ function printOutcome(target: Target, view: AuctionView, outcome: Outcome, io: I
   throw new CliFailure(exitCodes.refused, refusalText(view, outcome))
 }
 
-function sealedText({ currency, id, status }: AuctionView, { commitment, maxBid, rank }: Standing): string {
+function sealedText(view: AuctionView, { commitment, maxBid, rank }: Standing): string {
+  const { currency, id, status } = view
   if (rank !== undefined && maxBid !== undefined)
     return `accepted: your bid of ${formatAmount(maxBid, currency)} is now ranked ${rank}`
   if (commitment !== undefined)
     return `committed: your bid stays secret until you reveal it after the close (martillo reveal-bid ${id})`
   if (maxBid === undefined) return 'withdrawn'
-  const amount = formatAmount(maxBid, currency)
+  const amount = formatBid(maxBid, view)
   return status === 'scheduled'
     ? `saved until the lot opens: your maximum is ${amount}`
     : `sealed until the close: your bid is ${amount}`
@@ -342,8 +345,7 @@ function refusalText(
   { code, askingBid }: Extract<BidOutcome, { type: 'bid_rejected' }>,
 ): string {
   const words = rejections[code]?.title ?? code
-  const asking =
-    askingBid === undefined ? '' : `; the asking bid is ${formatAmount(askingBid, view.currency)}`
+  const asking = askingBid === undefined ? '' : `; the asking bid is ${formatBid(askingBid, view)}`
   const next = (): string => {
     if (isShortOfAskingBid(code) && askingBid !== undefined)
       return ` (try: martillo bid ${view.id} ${amountText(askingBid, view.currency)})`

@@ -82,7 +82,7 @@ export function applyChoices(mapping: Mapping, options: ColumnOptions): Mapping 
     (target === 'reserve' || !repeatableFields.includes(target as Field)) &&
     [...choices.values()].some((choice) => choice.target === target && choice.language === language)
   const columns = mapping.columns.map((column): MappedColumn => {
-    const { language: _language, reason: _reason, ...rest } = column
+    const { language: _language, mayMultiply: _asks, reason: _reason, ...rest } = column
     const choice = choices.get(column) ?? (isReplaced(column) ? { target: 'private' as const } : undefined)
     const chosen = choice === undefined ? column : { ...rest, ...choice }
     return published.has(column) ? publish(chosen) : chosen

@@ -7,12 +7,13 @@ import { type Api, apiOf, type Input, type Output } from '../core/api/index.ts'
 import { formatAmount } from '../core/index.ts'
 import { listWrittenBids, readDesk } from '../core/live-sales.ts'
 import { type Io, printJson, printLine } from './io.ts'
+import { confirmMultiplier, formatBid, type MultiplierOptions, multiplierOption } from './multiplier.ts'
 import { print } from './sale-shared.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { auctionText, facts, plain, statusText, table } from './text.ts'
 import { readAmount, readAuctionId, readInteger, readSaleId } from './values.ts'
 
-interface LotOptions extends TargetOptions {
+interface LotOptions extends TargetOptions, MultiplierOptions {
   readonly reason?: string
   readonly telephone?: true
   readonly belowReserve?: true
@@ -29,7 +30,7 @@ type LotOperation<Result> = {
 /** Builds a request from the arguments after the lot's id. */
 type BuildBody<Id extends keyof Api> = (
   words: readonly string[],
-  currency: string,
+  view: DeskBody['auction'],
   options: LotOptions,
 ) => Input<Id> extends { body?: infer Body } ? Body & object : never
 
@@ -59,9 +60,9 @@ function makeBuilders(lot: Command, io: Io) {
       const target = new Target(options, io)
       const auctionId = readAuctionId(id ?? '')
       const http = target.http(await target.requireManagingToken())
-      const { currency } = await http.auction(auctionId)
+      const view = await http.auction(auctionId)
       const { reason } = options
-      const fields: object | undefined = buildBody?.(words, currency, options)
+      const fields: object | undefined = buildBody?.(words, view, options)
       const body = { ...fields, reason }
       const call = apiOf(http)[operation] as (input: object) => Promise<Body>
       print(target, io, await call({ id: auctionId, body }), text)
@@ -69,6 +70,15 @@ function makeBuilders(lot: Command, io: Io) {
   const act = post((view: DeskBody['auction']) => auctionText(view, systemClock.nowMs()))
   const write = post(deskText)
   return { act, verb, write }
+}
+
+function readBid(
+  text: string,
+  view: DeskBody['auction'],
+  options: MultiplierOptions,
+): { amount: number; multiplier?: number } {
+  const amount = readAmount(text, view.currency)
+  return { amount, ...confirmMultiplier(options, view, amount) }
 }
 
 export function registerLotVerbs(program: Command, io: Io): Command {
@@ -79,17 +89,18 @@ export function registerLotVerbs(program: Command, io: Io): Command {
   verb('open <id>', 'call a lot of a live sale, or open a lot ahead of schedule').action(act('openLot'))
   verb('reopen <id>', 'reopen a closed lot; this cancels its purchase').action(act('reopenLot'))
   verb('ask <id> <amount>', 'set the asking bid').action(
-    act('setAskingBid', ([amount = ''], currency) => ({ amount: readAmount(amount, currency) })),
+    act('setAskingBid', ([amount = ''], { currency }) => ({ amount: readAmount(amount, currency) })),
   )
   verb(
     'bid <id> <paddle> <amount>',
     'place a bid from the room; in a live sale, the paddle "room" waits for the hammer',
   )
     .option('--telephone', 'the bid comes by telephone')
+    .option(...multiplierOption)
     .action(
-      act('placeFloorBid', ([paddle = '', amount = ''], currency, { telephone }) => ({
+      act('placeFloorBid', ([paddle = '', amount = ''], view, { telephone, ...options }) => ({
         ...(paddle !== 'room' && { paddle: readPaddle(paddle) }),
-        amount: readAmount(amount, currency),
+        ...readBid(amount, view, options),
         ...(telephone && { source: 'telephone' as const }),
       })),
     )
@@ -122,11 +133,12 @@ function registerClerkVerbs(lot: Command, io: Io): void {
   verb('write <id> <paddle> [amount]', 'enter a written bid before the lot opens')
     .option('--telephone', 'book a telephone bid; the amount is then optional')
     .option('--lower', 'allow replacing a higher written bid')
+    .option(...multiplierOption)
     .action(
-      write('enterWrittenBid', ([paddle = '', amount], currency, { lower, telephone }) => ({
+      write('enterWrittenBid', ([paddle = '', amount], view, { lower, telephone, ...options }) => ({
         paddle: readPaddle(paddle),
         kind: telephone ? ('telephone' as const) : ('written' as const),
-        ...(amount !== undefined && { amount: readAmount(amount, currency) }),
+        ...(amount !== undefined && readBid(amount, view, options)),
         mayLower: lower,
       })),
     )
@@ -136,10 +148,11 @@ function registerClerkVerbs(lot: Command, io: Io): void {
   verb('paper <id> <paddle> <amount>', 'record who bought a lot while the sale ran on paper')
     .option(...belowReserve)
     .option('--override', 'set aside a recorded bid or buyer at this price or more')
+    .option(...multiplierOption)
     .action(
-      act('enterPaperResult', ([paddle = '', amount = ''], currency, { belowReserve, override }) => ({
+      act('enterPaperResult', ([paddle = '', amount = ''], view, { belowReserve, override, ...options }) => ({
         paddle: readPaddle(paddle),
-        amount: readAmount(amount, currency),
+        ...readBid(amount, view, options),
         belowReserve,
         overrides: override,
       })),
@@ -200,7 +213,7 @@ function writtenText(bids: readonly WrittenBid[], currency: string): string {
 }
 
 function deskText({ auction, current, reserve, soldBelowReserve, writtenBids }: DeskBody): string {
-  const money = (amount: number): string => formatAmount(amount, auction.currency)
+  const money = (amount: number): string => formatBid(amount, auction)
   const bid = current && [
     money(current.amount),
     current.source,

@@ -3,6 +3,7 @@
  * `martillo offer list | accept | decline | withdraw`, and `martillo sale merge-paddles | exempt`.
  */
 import type { Command } from 'commander'
+import { multiplierMax } from '../../protocol/auctions/multiplier.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { paddleNumberMax } from '../../protocol/limits.ts'
 import type {
@@ -10,6 +11,7 @@ import type {
   PurchaseChangeBody,
   PurchaseOffer,
 } from '../../protocol/office/billing/resale.ts'
+import { apiOf } from '../core/api/index.ts'
 import { listAuctionPurchases } from '../core/billing/purchases.ts'
 import * as resale from '../core/billing/resale.ts'
 import { formatAmount, type HouseHttp } from '../core/index.ts'
@@ -38,6 +40,7 @@ interface Options extends TargetOptions {
   readonly reserve?: string
   readonly duration?: string
   readonly remove?: true
+  readonly laterSales?: true
   readonly name?: string
 }
 
@@ -80,7 +83,8 @@ export function registerResaleVerbs(program: Command, sale: Command, lot: Comman
     .description('change the buyer or the price of a sold lot or auction, at any later time')
     .option('--paddle <number>', 'the right paddle')
     .option('--bidder <id>', 'the right buyer, instead of --paddle')
-    .option('--price <amount>', 'the right hammer price')
+    .option('--price <amount>', 'the right hammer price, for all units together')
+    .option('--quantity <units>', 'the right number of units, for a lot with a multiplier')
     .option('--value <amount>', 'the right fair market value, without other changes')
     .option(
       '--charges <premium:tax:fee>',
@@ -138,6 +142,7 @@ export function registerResaleVerbs(program: Command, sale: Command, lot: Comman
     .command('exempt <id> <bidder>')
     .description('exempt a buyer from tax in a sale, including the lots already bought')
     .option('--remove', 'charge tax again')
+    .option('--later-sales', 'change later sales instead of this one')
   define(exempt, io, 'sale exempt SALE BIDDER', setExempt)
 
   const offer = program.command('offer').description('list and answer offers of lots after the sale')
@@ -208,6 +213,9 @@ async function correctLot(session: Session, id = ''): Promise<void> {
     reason,
     ...pickBuyer(options),
     ...(price !== undefined && { price: readAmount(price, currency) }),
+    ...(options.quantity !== undefined && {
+      quantity: readInteger('--quantity', options.quantity, 1, multiplierMax),
+    }),
     ...(charges !== undefined && { charges: readCharges(charges, currency) }),
     ...(options.value !== undefined && { value: readAmount(options.value, currency) }),
   })
@@ -291,12 +299,17 @@ async function mergePaddles(
 }
 
 async function setExempt({ http, io, options, target }: Session, id = '', bidder = ''): Promise<void> {
-  const paddle = await resale.setTaxExempt(http, readSaleId(id), bidder, !options.remove)
+  const saleId = readSaleId(id)
+  const taxExempt = !options.remove
+  const result = options.laterSales
+    ? await apiOf(http).setStandingExemption({ id: saleId, body: { bidderId: bidder, taxExempt } })
+    : await resale.setTaxExempt(http, saleId, bidder, taxExempt)
   print(
     target,
     io,
-    paddle,
-    () => `${plain(bidder)} ${options.remove ? 'pays tax' : 'is exempt from tax'} in this sale`,
+    result,
+    () =>
+      `${plain(bidder)} ${options.remove ? 'pays tax' : 'is exempt from tax'} in ${options.laterSales ? 'later sales' : 'this sale'}`,
   )
 }
 

@@ -8,6 +8,7 @@ import { noDeadlineMs, uncalledAtMs } from '../../protocol/sales/sale-modes.ts'
 import type { PrivateEventFrame, PublicEventFrame } from '../../protocol/socket/server-frames.ts'
 import { withHiddenReplaced } from '../../protocol/values/visible-text.ts'
 import { askingBidAt, findStanding, formatAmount } from '../core/index.ts'
+import { formatBid } from './multiplier.ts'
 
 /** Puts text on one line, without control or invisible characters. */
 export function plain(text: string): string {
@@ -97,7 +98,7 @@ export function statusText(view: AuctionView, nowMs: number): string {
         ? `open, closes in ${durationText(view.closesAt - nowMs)}`
         : 'open, closing now'
     case 'sold':
-      return `sold to ${plain(view.winner ?? '?')} for ${formatAmount(view.hammerPrice ?? 0, view.currency)}${view.onPaper ? ' (on paper)' : ''}`
+      return `sold to ${plain(view.winner ?? '?')} for ${formatBid(view.hammerPrice ?? 0, view)}${view.onPaper ? ' (on paper)' : ''}`
     case 'paused':
     case 'passed':
     case 'cancelled':
@@ -115,7 +116,7 @@ const reserveWords = { none: 'none', not_met: 'not met', met: 'met' } as const
 
 /** Formats an auction's public details, one per line. */
 export function auctionText(view: AuctionView, nowMs: number): string {
-  const money = (amount: number): string => formatAmount(amount, view.currency)
+  const money = (amount: number): string => formatBid(amount, view)
   const you = view.you && ownText(view.you, money)
   return facts([
     ['auction', view.id],
@@ -133,7 +134,7 @@ export function auctionText(view: AuctionView, nowMs: number): string {
     ['opening bid', money(view.openingBid)],
     ['reserve', reserveWords[view.reserve]],
     ...(view.closingGroup === undefined ? [] : [['closing group', view.closingGroup] as const]),
-    ...(view.lotFee === undefined ? [] : [['fee', money(view.lotFee)] as const]),
+    ...(view.lotFee === undefined ? [] : [['fee', formatAmount(view.lotFee, view.currency)] as const]),
     ...(view.buyNow === null ? [] : [['buy now', money(view.buyNow)] as const]),
     ['opens', momentText(view.opensAt)],
     [

@@ -1,4 +1,4 @@
-/** Lets no column of a catalogue become public by surprise. Source: docs/reference/catalogue-files.md. */
+/** Lets no column of a catalogue become public, or multiply bids, by surprise. Source: docs/reference/catalogue-files.md. */
 import type { MappedColumn, Mapping } from '../spreadsheets/catalogue/mapping.ts'
 import { CliFailure, exitCodes } from './failure.ts'
 import { type Io, inert, note } from './io.ts'
@@ -13,19 +13,32 @@ export async function settleUnknownColumns(
   io: Io,
   mayAsk: boolean,
 ): Promise<Mapping> {
-  async function settle(column: MappedColumn, kept: MappedColumn): Promise<MappedColumn> {
-    if (column.target === kept.target || column.samples.length === 0) return column
+  async function confirm(question: string): Promise<boolean> {
+    if (!mayAsk || io.prompt === undefined) return false
+    const answer = await io.prompt(inert(`${question} [y/N] `))
+    if (io.signal.aborted) throw new CliFailure(exitCodes.refused, 'interrupted: no lot was added or changed')
+    return /^y(es)?$/i.test(answer.trim())
+  }
 
+  async function settle(column: MappedColumn, kept: MappedColumn): Promise<MappedColumn> {
     const name = `"${clip(plain(column.heading), 40)}"`
+    if (column.mayMultiply) {
+      if (await confirm(`Are bids for one unit, so that the winner pays the bid times ${name}?`))
+        return { ...column, target: 'timesthemoney' }
+      note(
+        io,
+        `${name} does not multiply bids; to change that, add --column "${column.letter}=times the money"`,
+      )
+    }
+
+    if (column.target === kept.target || column.samples.length === 0) return column
     if (!mayAsk || io.prompt === undefined) {
       note(io, `warning: the unknown column ${name} becomes public; choose with --public or --private`)
       return column
     }
 
     const samples = clip(plain(column.samples.join(', ')), 60)
-    const answer = await io.prompt(inert(`Show the column ${name} (${samples}) to everybody? [y/N] `))
-    if (io.signal.aborted) throw new CliFailure(exitCodes.refused, 'interrupted: no lot was added or changed')
-    return /^y(es)?$/i.test(answer.trim()) ? column : kept
+    return (await confirm(`Show the column ${name} (${samples}) to everybody?`)) ? column : kept
   }
 
   const columns: MappedColumn[] = []

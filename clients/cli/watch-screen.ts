@@ -7,8 +7,9 @@
  */
 import widthOf from 'string-width'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
-import { formatAmount, isEnded, viewAt } from '../core/index.ts'
+import { isEnded, viewAt } from '../core/index.ts'
 import type { Io } from './io.ts'
+import { formatBid } from './multiplier.ts'
 import { durationText, plain } from './text.ts'
 
 export const sparkLength = 12
@@ -56,7 +57,7 @@ function rowsOf(lots: readonly WatchedLot[], nowMs: number) {
     if (known === undefined) return []
     const { view } = viewAt(known, nowMs)
     const [state, colour] = stateOf(view, isCurrent, nowMs)
-    const price = formatAmount(view.price ?? view.askingBid, view.currency)
+    const price = formatBid(view.price ?? view.askingBid, view)
     const own = view.status === 'passed' ? 'none' : (view.you?.status ?? 'none')
     const status = own === 'none' || !(isCurrent || isEnded(view)) ? state : `${state}, ${own}`
     const cells = [view.title, price, String(view.bidCount), status, sparkline(prices)].map(plain)

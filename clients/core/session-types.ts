@@ -128,7 +128,12 @@ export interface SeenVersions {
   readonly conditionsVersion?: number
 }
 
-export interface BidRequest extends SeenVersions {
+interface SeenTerms extends SeenVersions {
+  /** Required on a lot that has a `multiplier`. It confirms that the winner pays the amount for each of that many units. */
+  readonly multiplier?: number
+}
+
+export interface BidRequest extends SeenTerms {
   readonly auctionId: string
   readonly amount: Amount
   /** Default: `max`. */
@@ -146,7 +151,7 @@ interface AuctionRequest {
   readonly requestId?: RequestId
 }
 
-export interface BuyNowRequest extends AuctionRequest, SeenVersions {}
+export interface BuyNowRequest extends AuctionRequest, SeenTerms {}
 
 export interface WithdrawRequest extends AuctionRequest {
   /** In a multi-unit auction, withdraws only the bid at this price. */

@@ -315,8 +315,18 @@ export class Session {
   }
 
   /** Buys at the buy-now price. Retried like `placeBid`. */
-  buyNow({ requestId, auctionId, version, conditionsVersion }: BuyNowRequest): Promise<BidOutcome> {
-    const seen = { ...(version && { version }), ...(conditionsVersion && { conditionsVersion }) }
+  buyNow({
+    requestId,
+    auctionId,
+    version,
+    conditionsVersion,
+    multiplier,
+  }: BuyNowRequest): Promise<BidOutcome> {
+    const seen = {
+      ...(version && { version }),
+      ...(conditionsVersion && { conditionsVersion }),
+      ...(multiplier && { multiplier }),
+    }
     return this.#place(requestId, (base) => ({ type: 'buy_now', ...base, auctionId, ...seen }))
   }
 

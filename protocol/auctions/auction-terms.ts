@@ -16,6 +16,7 @@ import {
   increments,
   integer,
   line,
+  multiplier,
   softClose,
   subjectId,
   tags,
@@ -76,6 +77,9 @@ export const lotTerms = {
   closingGroup: line(limits.closingGroupLengthMax)
     .exactOptional()
     .describe('The lots of a sale that share this name close together, and a late bid extends them all'),
+  multiplier: multiplier
+    .exactOptional()
+    .describe('Sells this many units to one winner, who pays the winning bid for each. Default: 1'),
   related: z
     .array(subjectId, { error: 'must be an array of subjects' })
     .max(limits.relatedMax, { error: `must have at most ${limits.relatedMax} subjects` })

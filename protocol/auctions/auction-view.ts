@@ -157,6 +157,11 @@ export const auctionView = z.strictObject({
     .string()
     .exactOptional()
     .describe('The lot closes together with the lots of its sale that share this name'),
+  multiplier: count
+    .exactOptional()
+    .describe(
+      'Present if bids and prices are for one of this many units. The winner pays for all, and a bid must name this number',
+    ),
   lotFee: amount
     .exactOptional()
     .describe("The lot's own fee, which its buyer pays instead of the sale's fee per lot"),
@@ -182,7 +187,11 @@ export const auctionView = z.strictObject({
     .exactOptional()
     .describe('Multi-unit auctions only: what each winner gets and pays. Omitted from lists'),
   atClose: z
-    .strictObject({ winner: z.string().nullable(), hammerPrice: amount.nullable() })
+    .strictObject({
+      winner: z.string().nullable(),
+      hammerPrice: amount.nullable(),
+      multiplier: count.exactOptional(),
+    })
     .exactOptional()
     .describe(
       'The result of the bidding, if a correction, a void or an offer has changed `status`, `winner` or the price since',

@@ -5,6 +5,7 @@
  * Source: docs/reference/protocol.md, "Auction view".
  */
 import type { LotOutcome } from './auction-view.ts'
+import { computeLotTotal, type MultipliedLot } from './multiplier.ts'
 
 /** The units that a reader has bought, and their hammer price in all. */
 export interface Holding {
@@ -12,7 +13,7 @@ export interface Holding {
   readonly total: number
 }
 
-interface EndedLot {
+interface EndedLot extends MultipliedLot {
   readonly status: string
   readonly hammerPrice?: number | null
   /** Each of these is present if the lot has several buyers. */
@@ -21,7 +22,7 @@ interface EndedLot {
 }
 
 /**
- * `held` is needed unless the reader bought one unit at the hammer price. Returns `undefined` while the lot is running, for a
+ * `held` is needed unless the reader bought the lot at the hammer price. Returns `undefined` while the lot is running, for a
  * sold lot in which the reader had no part, and for one of several buyers whose holding is not known.
  */
 export function findOutcome(
@@ -34,7 +35,7 @@ export function findOutcome(
     if (held !== undefined) return { type: 'won', quantity: held.quantity, total: held.total }
     const isOnlyBuyer = lot.allocations === undefined && lot.hammerTotal === undefined
     return isOnlyBuyer && lot.hammerPrice != null
-      ? { type: 'won', quantity: 1, total: lot.hammerPrice }
+      ? { type: 'won', quantity: lot.multiplier ?? 1, total: computeLotTotal(lot, lot.hammerPrice) }
       : undefined
   }
 

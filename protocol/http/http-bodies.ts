@@ -57,6 +57,7 @@ import {
   nonce,
   quantity,
   saleId,
+  seenMultiplier,
   seenVersions,
   siteUserId,
   tags,
@@ -246,10 +247,11 @@ export const httpBodies = {
     kind: bidKind.exactOptional(),
     quantity: quantity.exactOptional(),
     mayLower: mayLower.exactOptional(),
+    multiplier: seenMultiplier,
     ...seenVersions,
   }),
   /** POST /auctions/:id/buy-now */
-  buyNow: z.object(seenVersions),
+  buyNow: z.object({ ...seenVersions, multiplier: seenMultiplier }),
   /** POST /auctions/:id/withdraw-bid */
   withdrawBid: z.object({ amount: amount.exactOptional() }),
   /** POST /auctions/:id/lower-maximum */

@@ -63,6 +63,7 @@ export const versionsBody = z.strictObject({
       currency,
       openingBid: amount,
       buyNow: amount.exactOptional(),
+      multiplier: count.exactOptional(),
     }),
   ),
   next: count.exactOptional(),

@@ -15,7 +15,9 @@ const listedLot = z.object({
 export type ListedLot = z.infer<typeof listedLot>
 
 const platformResult = listedLot.extend({
-  quantity: count.exactOptional().describe('A lot is sold whole, so any number but 1 is a conflict'),
+  quantity: count
+    .exactOptional()
+    .describe('A lot is sold whole, so any number but 1 is a conflict, as is a lot with a multiplier'),
   hammerPrice: amount,
   buyer: guestBodies.addPerson.pick({ name: true, email: true, phone: true, postalAddress: true }),
   buyerNumber: z

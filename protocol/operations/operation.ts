@@ -151,6 +151,7 @@ export const bidRefusals = [
   'not_admitted',
   'bidder_blocked',
   'would_lower',
+  'multiplier_mismatch',
   'room_only',
   'related_account',
   'deposit_short',

@@ -11,9 +11,10 @@ import {
   purchaseOffersBody,
   relistedBody,
   secondChanceBody,
+  standingExemptionBody,
 } from '../office/billing/resale.ts'
 import { underbidsBody } from '../office/copies.ts'
-import { byCommand, plain } from './effects.ts'
+import { byCommand, byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const staff = ['seller', 'operator'] as const
@@ -196,5 +197,19 @@ export const resaleOperations = {
     status: 200,
     answer: mergeBody,
     refusals: [...changes, ...admission, 'sale_not_found'],
+  },
+  setStandingExemption: {
+    method: 'POST',
+    path: '/sales/:id/standing-exemption',
+    summary: 'Exempts a buyer from tax in later sales, or ends that. It changes no purchase',
+    allow: staff,
+    resource: 'book',
+    permission: 'sale.edit',
+    audit: byDispatcher('Changed a tax exemption for later sales', { ...plain, concerns: ['body.bidderId'] }),
+    body: 'setStandingExemption',
+    personFields: ['bidderId'],
+    status: 200,
+    answer: standingExemptionBody,
+    refusals: [...changes, 'sale_not_found', 'not_admitted'],
   },
 } as const satisfies Record<string, Operation>

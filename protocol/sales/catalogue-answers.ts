@@ -30,6 +30,7 @@ export const staffTermsBody = z.strictObject({
   reserve: amount.exactOptional().describe('Only for the seller and operators'),
   reserveVisibility: z.enum(['status', 'hidden']).exactOptional(),
   buyNow: amount.exactOptional(),
+  multiplier: count.exactOptional(),
   increments: increments.exactOptional(),
   bidsOnLadder: z.boolean().exactOptional(),
   softClose: softClose.exactOptional(),

@@ -17,6 +17,7 @@ import {
   line,
   list,
   namedSubject,
+  seenMultiplier,
   subjectId,
 } from '../values/fields.ts'
 import { bidSources } from './sale-modes.ts'
@@ -56,6 +57,7 @@ export const liveBodies = {
       .exactOptional()
       .describe('Required, except in a live sale, where it can wait for the hammer'),
     amount,
+    multiplier: seenMultiplier,
     source: z
       .enum(['room', 'telephone'], { error: 'must be room or telephone' })
       .exactOptional()
@@ -82,6 +84,7 @@ export const liveBodies = {
     amount: amount
       .exactOptional()
       .describe('The maximum. For a telephone bid it is optional, and waits until the clerk releases it'),
+    multiplier: seenMultiplier,
     mayLower: yesOrNo.describe('Allows replacing a higher written bid of this paddle'),
     reason,
   }),
@@ -91,6 +94,7 @@ export const liveBodies = {
   enterPaperResult: z.object({
     paddle,
     amount: amount.describe('The hammer price'),
+    multiplier: seenMultiplier,
     belowReserve,
     overrides: yesOrNo.describe('Allows setting aside a bid or a purchase that is at least as high'),
     reason,

@@ -30,6 +30,7 @@ import {
   nonce,
   quantity,
   requestId,
+  seenMultiplier,
   seenVersions,
   traceparent,
 } from '../values/fields.ts'
@@ -176,6 +177,7 @@ export const clientFrames = {
         .exactOptional()
         .describe('Multi-unit auctions only: the number of units. Default: 1'),
       mayLower: mayLower.exactOptional(),
+      multiplier: seenMultiplier,
       ...seenVersions,
       requestId,
       ageMs: ageMs.exactOptional(),
@@ -190,6 +192,7 @@ export const clientFrames = {
     id: frameId,
     auctionId,
     ...seenVersions,
+    multiplier: seenMultiplier,
     requestId,
     ageMs: ageMs.exactOptional(),
     traceparent: traceparent.exactOptional(),
@@ -368,7 +371,8 @@ export function readClientFrame(value: unknown): FrameRead {
  */
 function hasNull(value: Readonly<Record<string, unknown>>): boolean {
   const isNull = (name: string): boolean => value[name] === null
-  if (isNull('since') || isNull('kind') || isNull('quantity') || isNull('ageMs')) return true
+  if (isNull('since') || isNull('kind') || isNull('quantity') || isNull('multiplier') || isNull('ageMs'))
+    return true
   if (isNull('traceparent') || isNull('version') || isNull('conditionsVersion') || isNull('mayLower'))
     return true
   return value['auctionId'] === undefined && Object.values(value).includes(null)

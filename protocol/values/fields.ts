@@ -7,6 +7,7 @@
 
 import { z } from 'zod'
 import { commitmentShape, nonceShape } from '../auctions/commitments.ts'
+import { multiplierMax } from '../auctions/multiplier.ts'
 import type { PriceSchedule } from '../auctions/price-schedule.ts'
 import {
   type AuctionId,
@@ -287,6 +288,14 @@ export function firstFault(error: z.ZodError): FieldFault {
   const field = issue.path.map(String).join('.')
   return { field, message: field === '' ? issue.message : `${field} ${issue.message}` }
 }
+
+export const multiplier = integer(1, multiplierMax, 'units')
+
+export const seenMultiplier = multiplier
+  .exactOptional()
+  .describe(
+    "The lot's `multiplier`, to confirm that the amount is for one unit. Any other number is refused with `multiplier_mismatch`. Default: 1",
+  )
 
 /** The versions that a bidder may name with a bid. */
 export const seenVersions = {

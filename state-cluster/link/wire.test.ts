@@ -358,6 +358,7 @@ describe('the link on the wire', () => {
       underbids: { saleId: 'spring' as SaleId },
       deletedReceipts: { saleId: 'spring' as SaleId },
       paddlesToCopy: { saleId: 'spring' as SaleId, after: 7 },
+      standingExemptions: { personId: 'bob' as SubjectId },
       presentIds: { ids: ['bob' as SubjectId] },
       practiceCopies: { personId: 'bob' as SubjectId },
       hiddenSales: { saleIds: ['spring' as SaleId] },

@@ -29,6 +29,7 @@ import { invoiceCommands } from './testing/invoices.ts'
 import { letterCommands } from './testing/letters.ts'
 import { recordLinks } from './testing/links.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
+import { recordMultipliers } from './testing/multipliers.ts'
 import { recordOwnRecords } from './testing/own-records.ts'
 import { recordPaddleSwap } from './testing/paddle-swap.ts'
 import { PeopleStream } from './testing/people.ts'
@@ -51,9 +52,9 @@ const draftCommands = Array.from({ length: draftCommandKinds - 1 }, (_, at) =>
 const linkCommands = recordLinks()
   .flatMap((entry) => decodeEntry(entry).commands)
   .filter((command) => 'bookId' in command || command.type === 'save_site_webhook')
-const premiumCommands = recordChargeClasses()
+const taxCommands = [...recordChargeClasses(), ...recordMultipliers()]
   .flatMap((entry) => decodeEntry(entry).commands)
-  .filter(({ type }) => type === 'set_buyer_premium')
+  .filter(({ type }) => type === 'set_buyer_premium' || type === 'set_standing_exemptions')
 
 /** Entries in which every command occurs. */
 function entries(count = 1_500, seed = 1) {
@@ -105,7 +106,7 @@ function entries(count = 1_500, seed = 1) {
         auctionId: 'a1' as AuctionId,
         amount: 250,
       },
-      ...premiumCommands,
+      ...taxCommands,
       ...linkCommands,
       ...[...recordOwnRecords(), ...recordPaddleSwap()].flatMap((entry) => decodeEntry(entry).commands),
       ...recordResale()
@@ -408,6 +409,7 @@ describe('entries', () => {
       merge_paddles: 278,
       set_tax_exempt: 279,
       set_buyer_premium: 736,
+      set_standing_exemptions: 737,
       correct_value: 287,
       begin_charge: 304,
       hammer_lot: 320,

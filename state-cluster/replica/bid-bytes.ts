@@ -43,7 +43,7 @@ export function writeBid(into: Uint8Array, bid: PlaceBid): number {
   if (seen === undefined || arrivalEnd === 0) return arrivalEnd
   const { version, conditionsVersion } = seen
   const versions = conditionsVersion === undefined ? [version] : [version, conditionsVersion]
-  if (!versions.every(isLowVersion)) return 0
+  if (!versions.every(isLowVersion) || seen.multiplier !== undefined) return 0
   into[arrivalEnd] = 0x90 + versions.length
   into.set(versions, arrivalEnd + 1)
   return arrivalEnd + 1 + versions.length

@@ -26,6 +26,7 @@ const rareFields = new Set([
     'dryRun',
     'currency',
     'quantity',
+    'multiplier',
     'replaces',
     'related',
   ],

@@ -47,7 +47,7 @@ import { isOfBooks, PurchaseRule, withoutPurchase } from './purchase-rule.ts'
 import { RecoveryRule } from './recovery-rule.ts'
 import { namesWhatItMade, RememberedRequests, type RequestOf, simLimits } from './remembered.ts'
 import { isOfRemoval, RemovalRule } from './removal-rule.ts'
-import { type ModelSale, mayLead, SaleBook } from './sale-book.ts'
+import { countUnits, type ModelSale, mayLead, SaleBook } from './sale-book.ts'
 import { sortAbsenteeBids, type Twin, twinOf } from './twins.ts'
 import { UnitSale } from './unit-sale.ts'
 
@@ -132,6 +132,7 @@ const unsimulated = [
   'claim_record',
   'merge_records',
   'note_erased',
+  'set_standing_exemptions',
   'note_bounce',
   'allow_texts',
   'end_texts',
@@ -786,6 +787,8 @@ export class Auditor {
     if (!Number.isSafeInteger(amount) || amount < 0) return { ok: false, code: 'amount_invalid' }
     const lot = this.#lotOf(command.auctionId)
     if (lot === undefined) return this.#refusalOfMissing(command.auctionId)
+    if (lot.endedAt === undefined && !lot.isOpening && (command.seen?.multiplier ?? 1) !== countUnits(lot))
+      return { ok: false, code: 'multiplier_mismatch' }
     if (kind === 'max' && takesAbsentee(lot)) return this.#leaveBid(lot, subject, amount)
     const shut = this.#shut(lot, subject)
     if (shut !== undefined) return shut
@@ -1013,6 +1016,7 @@ export class Auditor {
     if (lot === undefined) return this.#refusalOfMissing(command.auctionId)
     const shut = this.#shut(lot, command.subject)
     if (shut !== undefined) return shut
+    if ((command.seen?.multiplier ?? 1) !== countUnits(lot)) return { ok: false, code: 'multiplier_mismatch' }
     if (lot.falling !== undefined) lot.clockPrice = lot.falling.at(this.#clockOf(lot)).price
     const price = lot.terms.buyNow
     if (price === undefined || !lot.twin.offersBuyNow(lot))
@@ -1307,7 +1311,16 @@ export class Auditor {
       case 'place_floor_bid': {
         const subject = sale.paddles[command.paddle - 1]?.bidder as never
         if (subject === undefined) return { ok: false, code: 'not_admitted' }
-        const reply = this.#bid({ ...command, type: 'place_bid', subject, kind: 'exact' }, true)
+        const reply = this.#bid(
+          {
+            ...command,
+            type: 'place_bid',
+            subject,
+            kind: 'exact',
+            seen: { multiplier: command.multiplier ?? 1 },
+          },
+          true,
+        )
         if (reply.ok) this.#requests.leave(`bidder ${lot.id} ${subject}`)
         return reply
       }
@@ -1367,13 +1380,14 @@ export class Auditor {
         askingBid,
       )
     const of = { auctionId: lot.id, sellerId: lot.seller, winnerId: winner, currency: terms.currency }
+    const total = (hammerPrice ?? 0) * countUnits(lot)
     if (status === 'sold')
       this.#events.push({
         type: 'sale_undone',
         ...of,
         ...base,
-        hammerPrice,
-        ...this.sales.charged(lot, hammerPrice ?? 0),
+        hammerPrice: total,
+        ...this.sales.charged(lot, total),
       })
     // The notice of a void purchase picks its server anew, and the reopened lot may have tipped the balance.
     if (status === 'sold' && this.#correctsBids && lot.isBooked)
@@ -1540,8 +1554,13 @@ export class Auditor {
     lot.hammerPrice = hammer.price
     this.#emit(lot, { type: 'auction_sold', hammerPrice: hammer.price, winner: alias(lot, hammer.winner) })
     this.#tellSale(lot)
-    for (const bidder of bidders)
-      this.#emitPrivate(lot, bidder === hammer.winner ? 'won' : 'lost', bidder, hammer.price)
+    const { multiplier: quantity } = lot.terms
+    const total = hammer.price * countUnits(lot)
+    for (const bidder of bidders) {
+      const hasWon = bidder === hammer.winner
+      this.#emitPrivate(lot, hasWon ? 'won' : 'lost', bidder, hammer.price)
+      if (hasWon && quantity) Object.assign(this.#events.at(-1) as object, { quantity, total })
+    }
     this.#events.push({
       type: 'sale_made',
       auctionId: lot.id,
@@ -1550,8 +1569,9 @@ export class Auditor {
       sellerId: lot.seller,
       winnerId: hammer.winner,
       currency: lot.terms.currency,
-      hammerPrice: hammer.price,
-      ...this.sales.charged(lot, hammer.price),
+      hammerPrice: total,
+      ...(quantity && { quantity }),
+      ...this.sales.charged(lot, total),
     })
     this.#notify(lot.owner, lot, 2)
     this.outboxEntries.push(`WON_AUCTION ${lot.id} ${hammer.winner}`)

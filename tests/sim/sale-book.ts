@@ -223,10 +223,10 @@ export class SaleBook {
     const sale = this.ofLot(lot)
     const paddle = sale?.paddles.find(({ bidder }) => bidder === subject)
     if (sale === undefined || paddle === undefined) return false
-    return owed(sale, subject, lot) + amount > limitOf(sale, paddle)
+    return owed(sale, subject, lot) + amount * countUnits(lot) > limitOf(sale, paddle)
   }
 
-  /** What the bidder's limit leaves for this lot when its other lots count at their public prices. */
+  /** What the bidder's limit leaves for each unit of this lot when its other lots count at their public prices. */
   publicHeadroom(lot: SaleLot, subject: string): number {
     const sale = this.ofLot(lot)
     const paddle = sale?.paddles.find(({ bidder }) => bidder === subject)
@@ -236,7 +236,8 @@ export class SaleBook {
       return !one.twin.isSealed && one.twin.highBid(one)?.bidder === subject ? (one.price ?? 0) : 0
     }
     const others = sale.lots.filter((one) => one !== lot)
-    return others.reduce((left, one) => left - priceOf(one), limitOf(sale, paddle))
+    const total = others.reduce((left, one) => left - priceOf(one) * countUnits(one), limitOf(sale, paddle))
+    return Math.floor(total / countUnits(lot))
   }
 
   /** Whether the staff may let the bidder lead this lot at this price. */
@@ -268,6 +269,8 @@ export class SaleBook {
 export function mayLead({ seller, terms }: ModelSale, subject: string): boolean {
   return seller === subject || (terms.auctioneers as readonly string[]).includes(subject)
 }
+
+export const countUnits = ({ terms }: SaleLot): number => terms.multiplier ?? 1
 
 const isOver = ({ endedAt }: SaleLot): boolean => endedAt !== undefined
 
@@ -303,8 +306,9 @@ function replyOf({ id, paddles }: ModelSale, paddle: ModelPaddle): Reply {
 function owed({ lots }: ModelSale, subject: string, without?: SaleLot): number {
   let sum = 0
   for (const lot of lots) {
-    if (lot.status === 'sold') sum += lot.winner === subject ? (lot.hammerPrice as number) : 0
-    if (lot !== without) sum += claimOn(lot, subject) ?? 0
+    if (lot.status === 'sold')
+      sum += lot.winner === subject ? (lot.hammerPrice as number) * countUnits(lot) : 0
+    if (lot !== without) sum += (claimOn(lot, subject) ?? 0) * countUnits(lot)
   }
   return sum
 }

@@ -12,6 +12,7 @@
 import type { Random } from '../../lib/runtime/random.ts'
 import { commitmentOf } from '../../protocol/auctions/commitments.ts'
 import { factsOfFormat } from '../../protocol/auctions/formats.ts'
+import { pickMultiplier } from '../../protocol/auctions/multiplier.ts'
 import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { defaultIncrements } from '../../protocol/money.ts'
 import type { ClusterErrorCode } from '../../state-cluster/cluster.ts'
@@ -398,7 +399,13 @@ export class Workload {
         : roll < 0.4
           ? { type: 'retract_bid', ...led, reason: 'not meant' }
           : roll < 0.7
-            ? { type: 'place_floor_bid', ...led, paddle: 1 + random.below(6), amount }
+            ? {
+                type: 'place_floor_bid',
+                ...led,
+                paddle: 1 + random.below(6),
+                amount,
+                ...pickMultiplier(lot.terms),
+              }
             : roll < 0.9
               ? { type: 'set_asking_bid', ...led, amount }
               : { type: 'announce', ...base, kind: 'fair_warning', text: 'Going twice' }
@@ -457,6 +464,7 @@ export class Workload {
         ...this.#terms(),
         ...(sale !== undefined &&
           this.#auctions % 5 === 0 && { lotTerms: { related: [bidderId(1)], fee: 250 } }),
+        ...(sale !== undefined && this.#auctions % 7 === 3 && { multiplier: 2 + (this.#auctions % 3) }),
       },
     }
     this.#submit(subject, command, (reply) => {
@@ -633,13 +641,23 @@ export class Workload {
     const requestId = this.#requestId()
     const auctionId = lot.id as AuctionId
     if (lot.hidden !== undefined && this.#hiddenBid(lot, { subject, requestId, auctionId })) return
+    // Some bids come from an older client, which does not name the multiplier.
+    const { multiplier } = lot.terms
+    const seen = multiplier !== undefined && random.chance(0.9) && { seen: { multiplier } }
     if (random.chance(0.03)) {
       const type =
         lot.twin.isSealed === true || takesAbsentee(lot) || lot.correctedIn ? 'withdraw_bid' : 'buy_now'
       // In a multi-unit auction, sometimes withdraw only one bid.
       const one = type === 'withdraw_bid' && lot.units?.bidsOf(subject)[0]?.price
       const price = typeof one === 'number' && random.chance(0.5) ? { amount: one } : {}
-      this.#submit(subject, { type, subject, requestId, auctionId, ...price })
+      this.#submit(subject, {
+        type,
+        subject,
+        requestId,
+        auctionId,
+        ...price,
+        ...(type === 'buy_now' && seen),
+      })
       return
     }
     const kind = random.chance(0.25) ? 'exact' : 'max'
@@ -648,7 +666,16 @@ export class Workload {
     const amount = isRepeat ? random.pick([...lot.left.values()]) : this.#amount(lot)
     if (lot.isLot && amount % 5 === 0 && this.#lowerMaximum(lot, amount)) return
     const quantity = lot.units === undefined ? {} : { quantity: random.below(20) }
-    this.#submit(subject, { type: 'place_bid', subject, requestId, auctionId, amount, kind, ...quantity })
+    this.#submit(subject, {
+      type: 'place_bid',
+      subject,
+      requestId,
+      auctionId,
+      amount,
+      kind,
+      ...quantity,
+      ...seen,
+    })
   }
 
   /**

@@ -110,6 +110,7 @@ export const routes: Readonly<Record<string, Route>> = {
   withdrawOffer: ['DELETE', '/offers/:id', 'json'],
   relistAuction: ['POST', '/auctions/:id/relist', 'json'],
   mergePaddles: ['POST', '/sales/:id/paddles/merge', 'json'],
+  setStandingExemption: ['POST', '/sales/:id/standing-exemption', 'json'],
   linkPeople: ['POST', '/sales/:id/links', 'json'],
   unlinkPerson: ['DELETE', '/sales/:id/links/:subject', 'json'],
   swapPaddles: ['POST', '/sales/:id/paddles/swap', 'json'],

@@ -192,3 +192,15 @@ export function splitPictures(text: string): string[] {
     /[\n|]|[\s,;]+(?=https?:\/\/|\/pictures\/)|[,;]+(?=\s|$)(?<=\/\S+)|(?<=\.(?:jpe?g|png|webp|gif|avif|heic|svg))(?:[,;]*\s+|[,;]+(?![^\s,;]*\/))/i,
   )
 }
+
+/** In the form in which the server stores them. */
+export const splitTags = (text: string): string[] =>
+  splitList(withoutLayout(text).normalize('NFC').toLowerCase().replaceAll('\t', ' '), /[;|,\n\r]/)
+
+export const isFileName = (url: string): boolean => !/^(\w{2,}:|\/pictures\/|\/\/|www\.)/i.test(url)
+
+/** Browsers show addresses with spaces and accents, and people copy them that way. */
+export const encodeAddress = (url: string): string =>
+  /^https:\/\/[^/]+\//i.test(url)
+    ? url.replace(/[^!-~]+|'/g, (part) => (part === "'" ? '%27' : encodeURIComponent(part)))
+    : url

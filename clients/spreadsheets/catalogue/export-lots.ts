@@ -1,17 +1,18 @@
 /** Lays out the lots of a sale as a sheet. Importing that sheet into the same sale changes nothing. */
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf, type LotImage } from '../../../protocol/auctions/lot-details.ts'
+import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import type { PurchaseBody } from '../../../protocol/sales/sale-answers.ts'
 import { amountText } from '../../core/amounts.ts'
 import type { OutputCell, OutputSheet } from '../tables/table.ts'
 import { splitPictures } from './cell-values.ts'
 import {
-  optionalFields,
-  privateFields,
   type Field,
   listStoredIn,
   lotFields,
+  optionalFields,
+  privateFields,
   readStored,
   type StoredField,
   storedFields,
@@ -159,9 +160,11 @@ function findResult(
   readonly hammerPrice?: number | null | undefined
   readonly winner?: string | null | undefined
 } {
-  if (purchase === undefined) return arePurchasesKnown && view.status === 'sold' ? { status: 'voided' } : view
+  const result = { ...view, hammerPrice: view.hammerPrice && computeLotTotal(view, view.hammerPrice) }
+  if (purchase === undefined)
+    return arePurchasesKnown && view.status === 'sold' ? { status: 'voided' } : result
   const isAtClose = ['hammer', 'buy_now', 'relisting', 'derived'].includes(purchase.via ?? 'hammer')
-  return isAtClose ? view : { status: 'sold', hammerPrice: purchase.hammerPrice }
+  return isAtClose ? result : { status: 'sold', hammerPrice: purchase.hammerPrice }
 }
 
 /** The public terms, the results so far, any reserves and private fields in `terms`, then the buyer's paddle and name. */

@@ -4,6 +4,8 @@
  * A field with `stored` is one cell and one value, and needs no other code. The other fields combine several cells or
  * values, as an estimate does, and have rules of their own.
  */
+
+import { multiplierMax } from '../../../protocol/auctions/multiplier.ts'
 import type { PageFeature } from '../../../protocol/http/page-answers.ts'
 import { provenanceMax } from '../../../protocol/limits.ts'
 import type { Amount } from '../../../protocol/money.ts'
@@ -11,6 +13,8 @@ import type { Amount } from '../../../protocol/money.ts'
 interface ValueTypes {
   readonly amount: Amount
   readonly text: string
+  /** A whole number from 2. One unit is stored as no value. */
+  readonly units: number
   /** One entry on each line. */
   readonly lines: readonly string[]
 }
@@ -20,7 +24,7 @@ interface FieldStorage {
   readonly place: 'terms' | 'item' | 'private'
   readonly name: string
   readonly type: keyof ValueTypes
-  /** The most lines. */
+  /** The most lines or units. */
   readonly max?: number
 }
 
@@ -93,6 +97,20 @@ const table = {
       '(buy(it)?now|buyout|bin|instantbuy|winitnow)(price|amount)?|guaranteed(bid|purchase)|(precio)?(de)?compra(r|lo)?(ya|ahora|inmediata|directa)',
     ],
     stored: { place: 'terms', name: 'buyNow', type: 'amount' },
+  },
+  timesthemoney: {
+    label: 'Times the money',
+    headings: [
+      'timesthemoney',
+      'timesmoney|x(the)?money|bidmultiplier|multiplicadorde(la)?puja|pujaporunidad',
+    ],
+    exportHeading: 'times the money',
+    stored: { place: 'terms', name: 'multiplier', type: 'units', max: multiplierMax },
+    editor: {
+      group: 'amounts',
+      hint: 'The number of units. Bids and the reserve are for one, and the winner pays for all. A change cancels bids that were left in advance.',
+    },
+    feature: 'timed_sales',
   },
   increment: {
     label: 'Bid increment',

@@ -19,6 +19,7 @@ import {
   type PrivateValue,
   privateValueFinder,
 } from './private-data.ts'
+import { isQuantityColumn, parseUnits } from './quantities.ts'
 import { matchSection } from './sections.ts'
 import { deriveTitle } from './titles.ts'
 
@@ -34,6 +35,8 @@ export interface MappedColumn extends Column {
   readonly language?: string
   /** Shows a reserve or a private field as a public fact too. */
   readonly isAlsoPublic?: boolean
+  /** The column has quantities, so the user should be asked whether they multiply the bids. */
+  readonly mayMultiply?: true
   /** The first few different values, shortened. */
   readonly samples: readonly string[]
   /** Why the proposal is `private`, `skip` or `unset`. */
@@ -109,6 +112,8 @@ export function proposeMapping(file: CatalogueFile, options: MappingOptions): Ma
     for (const column of scanned)
       if (detailNames.includes(column.heading)) proposals.set(column, { target: column.heading as Field })
   const hasReserve = [...proposals.values()].some(({ target }) => target === 'reserve')
+  const hasMultipliers =
+    file.json !== undefined || [...proposals.values()].some(({ target }) => target === 'timesthemoney')
   const columns = scanned.map((column): MappedColumn => {
     const { key: _key, values, ...place } = column
     const known = proposals.get(column)
@@ -116,7 +121,12 @@ export function proposeMapping(file: CatalogueFile, options: MappingOptions): Ma
       known === undefined || !uncheckedTargets.includes(known.target) ? findPrivate(file, column) : undefined
     const proposal = known ?? proposeUnknown(column, found !== undefined, hasReserve, stored, options)
     const samples = pickSamples(values)
-    return { ...place, ...proposal, samples, ...(found && { found }) }
+    const mayMultiply =
+      !hasMultipliers &&
+      known === undefined &&
+      isQuantityColumn(column) &&
+      values.some((text) => (parseUnits(text) ?? 1) > 1)
+    return { ...place, ...proposal, samples, ...(mayMultiply && { mayMultiply }), ...(found && { found }) }
   })
   return { currency, columns, isUpdate: existing.length > 0 }
 }
@@ -199,6 +209,8 @@ function proposeFields(
       return []
     if (match.field === 'section' && !namesSections(column, match.rank, sections)) return []
     if (match.field === 'chargeclass' && !charges?.classes?.length) return []
+    // A column that earlier imports kept as a detail must not start to multiply bids.
+    if (match.field === 'timesthemoney' && (stored.isPublic(column) || stored.isPrivate(column))) return []
     if (match.isPartial && !confirmsField(column, match.field)) return []
     const isNumbers = /^(item|articulo|tag)$/.test(column.key) && isMostly(column, readLotNumber)
     if (isNumbers) return [{ column, ...match, field: 'lot' as const, rank: vagueRank - 1 }]

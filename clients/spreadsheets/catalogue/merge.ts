@@ -1,7 +1,7 @@
 /** Applies a row of a catalogue to a lot. Whatever the file has no column for stays as it is. */
 import type { LotImage } from '../../../protocol/auctions/lot-details.ts'
-import type { AmountReader } from './cell-values.ts'
-import { splitList } from './cell-values.ts'
+import { type AmountReader, splitList, splitTags } from './cell-values.ts'
+import { listStoredIn, readStored } from './fields.ts'
 import { headingKey } from './headings.ts'
 import {
   detailNames,
@@ -15,8 +15,6 @@ import {
   type SaleLot,
   type Texts,
 } from './lots.ts'
-import { splitTags } from './read-lots.ts'
-import { listStoredIn, readStored } from './fields.ts'
 
 export interface Difference {
   /** A field of the lot (`title`, `openingBid`, `reserve`), a member of its item (`item.description`), or `private.NAME`. */

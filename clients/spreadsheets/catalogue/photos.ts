@@ -2,9 +2,8 @@
 import type { LotImage } from '../../../protocol/auctions/lot-details.ts'
 import { utf8Length, writeUtf8 } from '../../../protocol/socket/utf8.ts'
 import { sha256 } from '../../../protocol/values/sha256.ts'
-import { readLotNumber } from './cell-values.ts'
+import { isFileName, readLotNumber } from './cell-values.ts'
 import { foldHeading } from './private-data.ts'
-import { isFileName } from './read-lots.ts'
 
 /** A browser's `File` is one. */
 export interface Photo {

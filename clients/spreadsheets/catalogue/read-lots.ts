@@ -15,19 +15,22 @@ import { type Amount, defaultIncrements, digitsOf, nextRung, rungAtOrBelow } fro
 import { incrementsForMode } from '../../../protocol/sales/sale-modes.ts'
 import { readJson } from '../../../protocol/socket/json.ts'
 import { formatLocalTime } from '../../../protocol/values/local-time.ts'
-import { visibleTextFault, withoutLayout } from '../../../protocol/values/visible-text.ts'
+import { visibleTextFault } from '../../../protocol/values/visible-text.ts'
 import { amountText, formatAmount } from '../../core/amounts.ts'
 import { cellAt, quote, type Row } from '../tables/table.ts'
 import { findWithheldField } from './anonymous-donors.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
 import {
   AmountReader,
+  encodeAddress,
   findDecimalMarks,
+  isFileName,
   meansNone,
   meansWithdrawn,
   readLotNumber,
   splitList,
   splitPictures,
+  splitTags,
 } from './cell-values.ts'
 import { readClosingTime } from './closing-times.ts'
 import { amountFields, type Field, privateFields, type StoredField, storedFields } from './fields.ts'
@@ -37,6 +40,7 @@ import { type MappedColumn, type Mapping, withoutPrefix } from './mapping.ts'
 import { checkMapping } from './mapping-checks.ts'
 import { isOtherRow } from './other-rows.ts'
 import { cellProblem, groupNotices, type Problem } from './problems.ts'
+import { readUnits } from './quantities.ts'
 import { matchSection } from './sections.ts'
 import { deriveTitle } from './titles.ts'
 
@@ -380,9 +384,26 @@ class RowReader {
         return this.#readAmount(column) ?? null
       case 'lines':
         return this.#limit(column, splitList(text, /\n/), max)
+      case 'units':
+        return this.#readUnits(column, text, max)
       case 'text':
         return text
     }
+  }
+
+  #readUnits(column: MappedColumn, text: string, max: number): number | null | undefined {
+    const units = readUnits(text, this.#row, this.#mapping.columns)
+    if (units === undefined || units < 1 || units > max)
+      return this.#fail(
+        'units_invalid',
+        column,
+        `is not a number of units from 1 to ${max}: use digits only`,
+        max,
+      )
+    if (units === 1) return null
+
+    this.notices.push(this.#problem('bids_multiplied', column, 'makes the winner pay the bid for each unit'))
+    return units
   }
 
   #readSection(column: MappedColumn, draft: Draft, text: string): void {
@@ -594,15 +615,3 @@ class RowReader {
     return amount
   }
 }
-
-/** In the form in which the server stores them. */
-export const splitTags = (text: string): string[] =>
-  splitList(withoutLayout(text).normalize('NFC').toLowerCase().replaceAll('\t', ' '), /[;|,\n\r]/)
-
-export const isFileName = (url: string): boolean => !/^(\w{2,}:|\/pictures\/|\/\/|www\.)/i.test(url)
-
-/** Browsers show addresses with spaces and accents, and people copy them that way. */
-const encodeAddress = (url: string): string =>
-  /^https:\/\/[^/]+\//i.test(url)
-    ? url.replace(/[^!-~]+|'/g, (part) => (part === "'" ? '%27' : encodeURIComponent(part)))
-    : url

@@ -27,7 +27,6 @@ import {
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
-import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { staleAfterMs } from '../base/stale-mark.ts'
 import { t } from '../base/text.ts'
@@ -42,6 +41,7 @@ import { isSecret } from '../base/words.ts'
 import { BidAgain } from '../notices/bid-again.tsx'
 import { readLatestResults } from './own-results.ts'
 import { useFollowedLots } from './use-followed-lots.ts'
+import { bidMoney, describeLotTotal } from '../base/bid-money.ts'
 import './account.css'
 
 const linesStep = 20
@@ -80,6 +80,9 @@ function Line({ id, auction, mark, price, note, time, isOnlyWatched, children }:
           {auction !== undefined && price !== null && (
             <Money amount={price} currency={auction.currency} flash />
           )}
+          {auction?.multiplier && price !== null && mark.status !== 'won' && (
+            <span class="hint">{describeLotTotal(price, auction)}</span>
+          )}
           <span class="hint">{time}</span>
         </span>
       </a>
@@ -111,7 +114,7 @@ function RunningLine({
   const standing = markView(auction)
   const mark = isOutdated ? outdateMark(standing) : standing
   const { maxBid } = auction.you ?? {}
-  const note = maxBid !== undefined && t`Your bid: ${money(maxBid, own.currency)}`
+  const note = maxBid !== undefined && t`Your bid: ${bidMoney(maxBid, auction)}`
   return (
     <Line
       id={own.id}

@@ -1,6 +1,7 @@
 /** The words and the order of auctions on cards and in lists. Pure. */
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { isEnded } from '../../core/index.ts'
+import { labelBid } from '../base/bid-money.ts'
 import { t } from '../base/text.ts'
 
 const statusWords: Readonly<Record<AuctionView['status'], string>> = {
@@ -17,11 +18,18 @@ export function statusInWords(status: AuctionView['status'], isLot = true): stri
   return status === 'cancelled' && !isLot ? t`Cancelled` : statusWords[status]
 }
 
+interface Headline {
+  readonly label: string
+  readonly amount: number
+}
+
 /** Returns the main amount to show for an auction, with its label. */
-export function headline(
-  auction: AuctionView,
-  isStale: boolean,
-): { readonly label: string; readonly amount: number } {
+export function headline(auction: AuctionView, isStale: boolean): Headline {
+  const { amount, label } = chooseHeadline(auction, isStale)
+  return { amount, label: labelBid(label, auction) }
+}
+
+function chooseHeadline(auction: AuctionView, isStale: boolean): Headline {
   if (auction.status === 'sold' && auction.price !== null)
     return { label: t`Sold for`, amount: auction.price }
   if (auction.status === 'cancelled') return { label: t`Opening bid`, amount: auction.openingBid }

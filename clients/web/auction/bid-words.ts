@@ -6,7 +6,8 @@
 import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import { isShortOfAskingBid, showsRanks } from '../../../protocol/auctions/formats.ts'
 import type { Amount } from '../../../protocol/money.ts'
-import { money, plainAmount, typedAmount } from '../base/money-text.ts'
+import { bidMoney } from '../base/bid-money.ts'
+import { plainAmount, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { isAwaited, isFalling, isHidden, isSecret, sentenceOf, unitsOf, wayInWords } from '../base/words.ts'
 import { leastBid } from './raises.ts'
@@ -41,13 +42,13 @@ export function readBid(typed: string, { auction, you, least }: BidContext): Bid
   const beats = (one: Amount, other: Amount): boolean => (isFalling(auction) ? one < other : one > other)
   const { limit } = wayInWords(auction)
   if (beats(askingBid, amount))
-    return { ok: false, fault: t`The asking bid is ${money(askingBid, currency)}.` }
+    return { ok: false, fault: t`The asking bid is ${bidMoney(askingBid, auction)}.` }
   if (showsRanks(auction) && you.maxBid !== undefined && beats(least, amount))
-    return { ok: false, fault: t`Your next bid must be ${money(least, currency)} or less.` }
+    return { ok: false, fault: t`Your next bid must be ${bidMoney(least, auction)} or less.` }
   if (you.status === 'winning' && you.maxBid !== undefined && !beats(amount, you.maxBid))
     return {
       ok: false,
-      fault: t`You are already in the lead with a ${limit} of ${money(you.maxBid, currency)}. A new bid must improve on that.`,
+      fault: t`You are already in the lead with a ${limit} of ${bidMoney(you.maxBid, auction)}. A new bid must improve on that.`,
     }
   return { ok: true, amount }
 }
@@ -89,7 +90,7 @@ export function submitWords(
 export function acceptedWords(answered: Standing, now: Standing, auction: AuctionView): string {
   const { limit, orBetter } = wayInWords(auction)
   if (answered.status === 'outbid')
-    return t`Your bid was accepted, but another bidder’s ${limit} beats it. Bid ${money(auction.askingBid, auction.currency)} ${orBetter} to take the lead.`
+    return t`Your bid was accepted, but another bidder’s ${limit} beats it. Bid ${bidMoney(auction.askingBid, auction)} ${orBetter} to take the lead.`
   if (answered.status === 'won') return t`You won this lot.`
   if (answered.commitment !== undefined)
     return t`Not even the auction house can see your bid. Have this site open in this browser when bidding closes, so that your bid is revealed.`
@@ -102,13 +103,13 @@ export function acceptedWords(answered: Standing, now: Standing, auction: Auctio
         ? t`Other bidders see only their own rank, not your bid.`
         : t`Your bid stays secret until the auction closes.`
   if (now.maxBid === undefined) return t`You are in the lead.`
-  return t`You are in the lead with a ${limit} of ${money(now.maxBid, auction.currency)}.`
+  return t`You are in the lead with a ${limit} of ${bidMoney(now.maxBid, auction)}.`
 }
 
 export function rejectedWords(code: string, askingBid: Amount | undefined, auction: AuctionView): string {
   const sentence = sentenceOf(code)
   return isShortOfAskingBid(code) && askingBid !== undefined
-    ? t`${sentence} Bid ${money(askingBid, auction.currency)} ${wayInWords(auction).orBetter}.`
+    ? t`${sentence} Bid ${bidMoney(askingBid, auction)} ${wayInWords(auction).orBetter}.`
     : sentence
 }
 

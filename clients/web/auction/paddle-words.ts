@@ -4,6 +4,7 @@
  * Source: spec PADDLE1 to PADDLE4, PADDLE7.
  */
 import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
+import { computeBidWithin, computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { money } from '../base/money-text.ts'
@@ -100,5 +101,8 @@ export function roomFor(
 ): Amount | undefined {
   if (limit === undefined) return undefined
   const isCounted = status === 'winning' || isSecret(auction) || isAwaited(auction)
-  return Math.max(0, limit - exposure + (isCounted ? maxBid : 0))
+  return computeBidWithin(
+    auction,
+    Math.max(0, limit - exposure + (isCounted ? computeLotTotal(auction, maxBid) : 0)),
+  )
 }

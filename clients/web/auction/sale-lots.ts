@@ -6,6 +6,7 @@
  * Source: spec SALE2, SALE5, SALE7.
  */
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { type Amount, addCapped } from '../../../protocol/money.ts'
 import { lotIdOf, lotOfId, placeOfLot } from '../../../protocol/sales/lots.ts'
@@ -142,6 +143,6 @@ export function sumLots(lots: readonly AuctionView[]): SaleTotals {
   return {
     over: over.length,
     sold: sold.length,
-    hammer: sold.reduce((sum, { hammerPrice }) => addCapped(sum, hammerPrice ?? 0), 0),
+    hammer: sold.reduce((sum, lot) => addCapped(sum, computeLotTotal(lot, lot.hammerPrice ?? 0)), 0),
   }
 }

@@ -6,6 +6,7 @@
  */
 import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { bidMoney } from '../base/bid-money.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { aliasInWords, isAwaited, isHidden, isSecret, momentInWords, wayInWords } from '../base/words.ts'
@@ -23,7 +24,7 @@ export function standingOf(state: LotState): StandingLine | undefined {
   const { auction, you } = state
   if (auction === undefined) return undefined
   if (isStale(state)) return staleLine(state)
-  const amount = (minor: number): string => money(minor, auction.currency)
+  const amount = (minor: number): string => bidMoney(minor, auction)
   const { limit, orBetter } = wayInWords(auction)
   const mine = you.maxBid === undefined ? '' : t`Your ${limit} is ${amount(you.maxBid)}.`
   const isOutbid = auction.outcome?.type === 'outbid'
@@ -100,11 +101,11 @@ export function standingOf(state: LotState): StandingLine | undefined {
   }
 }
 
-function wonLine({ allocations, currency, outcome }: AuctionView): StandingLine {
+function wonLine({ allocations, currency, multiplier, outcome }: AuctionView): StandingLine {
   const line = { tone: 'good', title: t`You won this lot`, text: '' } as const
   if (outcome?.type !== 'won') return line
   const total = money(outcome.total, currency)
-  return allocations === undefined
+  return (allocations ?? multiplier) === undefined
     ? { ...line, text: t`The winning bid was ${total}.` }
     : { ...line, title: winInWords(outcome.quantity), text: t`Your total is ${total}.` }
 }
@@ -135,7 +136,7 @@ function hiddenLine(auction: AuctionView, { commitment, maxBid }: Standing): Sta
     : {
         tone: 'good',
         title: t`Your bid has been revealed`,
-        text: t`You bid ${money(maxBid, auction.currency)}. All bids are opened together after the reveal deadline.`,
+        text: t`You bid ${bidMoney(maxBid, auction)}. All bids are opened together after the reveal deadline.`,
       }
 }
 

@@ -42,6 +42,16 @@ const harmless = {
     'POST /sales/{id}/lots closingGroup',
     'POST /sales/{id}/lots/batch lots.closingGroup',
   ],
+  'only a deployment with the feature `timed_sales` has lots with a multiplier, or shows the field': [
+    'POST /bids multiplier',
+    'PATCH /auctions/{id} multiplier',
+    'POST /sales/{id}/lots multiplier',
+    'POST /auctions/{id}/buy-now multiplier',
+    'POST /auctions/{id}/floor-bid multiplier',
+    'POST /auctions/{id}/paper-result multiplier',
+    'POST /auctions/{id}/written-bid multiplier',
+    'POST /purchases/{id}/correction quantity',
+  ],
   'pages read the whole list from a server that names no features': [
     'GET /sales ?current',
     'GET /sales ?newest',

@@ -22,6 +22,7 @@ export const sentences: Readonly<Record<ProblemCode | FrameErrorCode, string>> =
   reserve_not_met: t`The reserve has not been met.`,
   bidders_reconnecting: t`After an interruption, online bidders are reconnecting or retrying.`,
   room_only: t`Raise your paddle in the room to bid on this lot.`,
+  multiplier_mismatch: t`The lot’s quantity has changed. Check the total, and bid again.`,
   would_lower: t`That is lower than the bid you have already left.`,
   invoice_not_found: t`Invoice not found.`,
   balance_changed: t`The amount owed has changed.`,

@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { DeskBody, WrittenBid } from '../../../protocol/sales/live-sales.ts'
 import { executeWrittenBid } from '../../core/live-sales.ts'
-import { shortMoney } from '../base/money-text.ts'
+import { shortBidMoney } from '../base/bid-money.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
@@ -24,12 +24,12 @@ function listChoices({
   desk: { current, writtenBids, reserve: reserveAmount },
   bid: { amount = 0, kind, paddle },
 }: BookProps): Choice[] {
-  const { askingBid, currency, highBidder, price, reserve, status } = lot
+  const { askingBid, highBidder, price, reserve, status } = lot
   if (status !== 'open' || (price === null ? amount < askingBid : amount <= price)) return []
   if (current?.paddle === paddle && current.source === 'absentee') {
     const most = Math.min(amount, reserveAmount ?? amount)
     const steps = reserve === 'not_met' ? new Set([Math.min(askingBid, most), most]) : []
-    return [...steps].map((step) => [t`Bid up to ${shortMoney(step, currency)}`, { amount: step }])
+    return [...steps].map((step) => [t`Bid up to ${shortBidMoney(step, lot)}`, { amount: step }])
   }
   if (kind === 'written') return [[t`Place the written bid`, {}]]
   if (highBidder !== 'telephone' || writtenBids.filter((one) => one.kind === 'telephone').length === 1)

@@ -8,6 +8,7 @@
  */
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { isEnded, ProblemError } from '../../core/index.ts'
@@ -15,8 +16,9 @@ import { hammerLot, passLot, placeFloorBid } from '../../core/live-sales.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { findSection } from '../auction/sale-words.ts'
 import type { App } from '../base/app.ts'
+import { shortBidMoney } from '../base/bid-money.ts'
 import { InputError } from '../base/errors.ts'
-import { shortMoney, typedAmount } from '../base/money-text.ts'
+import { typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import {
   type DeskAct,
@@ -285,7 +287,7 @@ export class Clerk {
     if (arrival?.lot.id !== lot.id || performance.now() - arrival.atMs > crossingMs) return
     if (this.hasForeseen(lot) || this.hasForeseen(arrival.lot)) return
     this.#foreseen.value = lot
-    const short = (amount: Amount): string => shortMoney(amount, lot.currency)
+    const short = (amount: Amount): string => shortBidMoney(amount, lot)
     throw new InputError(
       t`Another bid has just made it ${short(lot.price ?? 0)}, so yours was not recorded. Repeat it to bid ${short(lot.askingBid)}, or first press U to retract the other bid.`,
     )
@@ -309,10 +311,12 @@ export class Clerk {
   }
 
   async #bid(lot: AuctionView, bid: Parameters<typeof placeFloorBid>[2]): Promise<Outcome> {
-    const { lot: next } = await this.#send(placeFloorBid(this.#http, lot.id, bid))
+    const { lot: next } = await this.#send(
+      placeFloorBid(this.#http, lot.id, { ...bid, ...pickMultiplier(lot) }),
+    )
     const isOutbid =
       next.format === 'english' && (next.price !== bid.amount || (lot.live === true && !needsPaddle(next)))
-    const surprise = t`The bid of ${shortMoney(bid.amount, lot.currency)} was outbid at once.`
+    const surprise = t`The bid of ${shortBidMoney(bid.amount, lot)} was outbid at once.`
     return { lot: next, surprise: isOutbid ? surprise : undefined }
   }
 

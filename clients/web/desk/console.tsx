@@ -12,6 +12,7 @@ import { restartLot } from '../../core/live-sales.ts'
 import { Announcements } from '../auction/announcements.tsx'
 import { statusInWords } from '../auction/auction-card.ts'
 import { numberOf } from '../auction/sale-lots.ts'
+import { describeLotTotal, labelBid } from '../base/bid-money.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -220,7 +221,9 @@ function Figures({
   return (
     <div class="desk-figures">
       <div role="status">
-        <p class="desk-label">{price === null && status === 'open' ? t`Current bid` : label}</p>
+        <p class="desk-label">
+          {labelBid(price === null && status === 'open' ? t`Current bid` : label, lot)}
+        </p>
         <p class="desk-price">
           {price === null && status === 'open' ? (
             '–'
@@ -228,6 +231,7 @@ function Figures({
             <Money amount={amount} currency={currency} short flash />
           )}
         </p>
+        {lot.multiplier && price !== null && <p class="desk-label">{describeLotTotal(price, lot)}</p>}
         <p class="desk-leader">
           {source && !via && (
             <span class="desk-source" data-source={source}>
@@ -241,10 +245,11 @@ function Figures({
       <div>
         {status === 'open' && (
           <>
-            <p class="desk-label">{t`Asking`}</p>
+            <p class="desk-label">{labelBid(t`Asking`, lot)}</p>
             <p class="desk-price desk-asking">
               <Money amount={lot.askingBid} currency={currency} short />
             </p>
+            {lot.multiplier && <p class="desk-label">{describeLotTotal(lot.askingBid, lot)}</p>}
           </>
         )}
         <p class="desk-leader">

@@ -10,6 +10,7 @@ import { apiOf } from '../../core/api/index.ts'
 import { isEnded } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { findSection } from '../auction/sale-words.ts'
+import { shortBidMoney } from '../base/bid-money.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -129,8 +130,8 @@ export function Controls(props: ControlsProps): JSX.Element {
 function labelEntry(lot: AuctionView, prompt: Prompt | undefined): string {
   if (prompt === undefined) return lot.live ? t`Amount or paddle` : t`Paddle or amount`
   if (prompt.kind === 'ask') return t`Amount to ask for`
-  if (prompt.kind === 'bidder') return t`Paddle that bids ${shortMoney(prompt.amount, lot.currency)}`
-  return t`Buyer’s paddle at ${shortMoney(prompt.lot.price ?? 0, lot.currency)}`
+  if (prompt.kind === 'bidder') return t`Paddle that bids ${shortBidMoney(prompt.amount, lot)}`
+  return t`Buyer’s paddle at ${shortBidMoney(prompt.lot.price ?? 0, lot)}`
 }
 
 const keySigns: Readonly<Record<string, string>> = { Enter: '↵', Backspace: '⌫', Escape: 'Esc' }
@@ -148,7 +149,7 @@ function Entry({ saleId, rostrum, clerk, lot, reserve }: ControlsProps): JSX.Ele
     prompt?.kind === 'reserve' ? String(prompt.paddle ?? '') : prompt?.kind === 'ask' ? '' : entry
   const holder = useHolder(saleId, paddle, lot.currency, prompt !== undefined || !lot.live)
   const isReconnecting = useRecovery(saleId) !== null && !findSection(rostrum.sale, lot.section)?.roomOnly
-  const short = (amount: number | null): string => shortMoney(amount ?? 0, lot.currency)
+  const short = (amount: number | null): string => shortBidMoney(amount ?? 0, lot)
   return (
     <form
       class="desk-entry"

@@ -3,7 +3,7 @@ import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { statusInWords } from '../auction/auction-card.ts'
 import { numberOf } from '../auction/sale-lots.ts'
-import { shortMoney } from '../base/money-text.ts'
+import { shortBidMoney } from '../base/bid-money.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Picture } from '../base/ui/picture.tsx'
@@ -15,9 +15,10 @@ import type { Results } from './use-results.ts'
 const beforeCount = 2
 const shownCount = 9
 
-function describeLot({ currency, hammerPrice, openingBid, status }: AuctionView): string {
-  if (hammerPrice != null) return `${statusInWords('sold')} ${shortMoney(hammerPrice, currency)}`
-  return status === 'scheduled' ? t`from ${shortMoney(openingBid, currency)}` : statusInWords(status)
+function describeLot(lot: AuctionView): string {
+  const { hammerPrice, openingBid, status } = lot
+  if (hammerPrice != null) return `${statusInWords('sold')} ${shortBidMoney(hammerPrice, lot)}`
+  return status === 'scheduled' ? t`from ${shortBidMoney(openingBid, lot)}` : statusInWords(status)
 }
 
 export function LotOrder({

@@ -1,9 +1,10 @@
 /** Enters the results that were written on paper while the network was down. */
 import type { JSX } from 'preact'
+import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
 import { enterPaperResult } from '../../core/live-sales.ts'
 import { numberOf } from '../auction/sale-lots.ts'
-import { shortMoney } from '../base/money-text.ts'
+import { shortBidMoney } from '../base/bid-money.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { FieldError } from '../base/ui/form.tsx'
@@ -19,13 +20,13 @@ export function PaperResults({ sale, rostrum, results }: ResultsProps): JSX.Elem
   async function enter({ lot, paddle, amount }: LotEntry): Promise<string | undefined> {
     if (amount === null) throw new FieldError('amount', t`Enter an amount.`)
     const number = numberOf(lot)
-    const price = shortMoney(amount, sale.currency)
+    const price = shortBidMoney(amount, lot)
     const person = t`Paddle ${paddle}`
-    const result: HttpRequestOf<'enterPaperResult'> = { paddle, amount }
+    const result: HttpRequestOf<'enterPaperResult'> = { paddle, amount, ...pickMultiplier(lot) }
     // A mistyped lot number must not silently take a lot from its buyer.
     const { hammerPrice, purchase, winner } = results.amend(lot)
     if (winner != null && hammerPrice != null && (winner !== `paddle-${paddle}` || hammerPrice !== amount)) {
-      const text = t`Lot ${number} is already sold to ${nameBidder(winner, purchase)} for ${shortMoney(hammerPrice, sale.currency)}. Use the paper result instead?`
+      const text = t`Lot ${number} is already sold to ${nameBidder(winner, purchase)} for ${shortBidMoney(hammerPrice, lot)}. Use the paper result instead?`
       if (!(await app.ask({ person, amount: price, text }, t`Use the paper result`))) return undefined
       result.overrides = true
     }
@@ -74,7 +75,7 @@ export function PaperResults({ sale, rostrum, results }: ResultsProps): JSX.Elem
             ],
             [
               t`Hammer price`,
-              ({ hammerPrice }) => (hammerPrice == null ? '–' : shortMoney(hammerPrice, sale.currency)),
+              (lot) => (lot.hammerPrice == null ? '–' : shortBidMoney(lot.hammerPrice, lot)),
               'end',
             ],
           ]}

@@ -14,7 +14,6 @@ import { Announcements } from '../auction/announcements.tsx'
 import { statusInWords } from '../auction/auction-card.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { maySell } from '../base/identity.ts'
-import { shortMoney } from '../base/money-text.ts'
 import { locale, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Countdown } from '../base/ui/countdown.tsx'
@@ -26,6 +25,7 @@ import { describeEstimate, describePrice, nameBidder } from '../staff/desk-words
 import { type Rostrum, useRostrum, useRostrumWatch } from '../staff/rostrum.ts'
 import { readHolders } from '../staff/use-lot-details.ts'
 import './room.css'
+import { describeLotTotal, labelBid, shortBidMoney } from '../base/bid-money.ts'
 import { useLive } from '../base/ui/use-live.ts'
 
 const resultMs = 5_000
@@ -92,16 +92,17 @@ function RoomLot({ saleId, rostrum, lot }: RoomLotProps): JSX.Element {
         <h1 class="room-title">{lot.title}</h1>
         {estimate !== undefined && <p class="room-label">{t`Estimate ${estimate}`}</p>}
         <div class="room-figures" data-status={status}>
-          <p class="room-label">{isUnsold ? '\u00a0' : label}</p>
+          <p class="room-label">{isUnsold ? '\u00a0' : labelBid(label, lot)}</p>
           <p class="room-price">
             {isUnsold ? statusInWords(status) : <Money amount={amount} currency={currency} short flash />}
           </p>
           <p class="room-label">{!isUnsold && convert(amount, currency)}</p>
+          {lot.multiplier && !isUnsold && <p class="room-label">{describeLotTotal(amount, lot)}</p>}
           <p class="room-leader">
             {bidder !== null && (isAlias ? paddle !== undefined && t`Paddle ${paddle}` : nameBidder(bidder))}
           </p>
           <p class="room-label room-next">
-            {status === 'open' && lot.price !== null && t`Next bid ${shortMoney(lot.askingBid, currency)}`}
+            {status === 'open' && lot.price !== null && t`Next bid ${shortBidMoney(lot.askingBid, lot)}`}
             {status === 'paused' && statusInWords('paused')}
           </p>
           {!lot.live && status === 'open' && <Countdown class="room-label" to={lot.closesAt} />}

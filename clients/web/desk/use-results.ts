@@ -5,6 +5,7 @@
 
 import { useMemo } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { splitLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { isEnded } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
@@ -27,9 +28,19 @@ export interface ResultsProps extends DeskProps {
 
 function applyPurchase(lot: AuctionView, purchase: Purchase): AmendedLot {
   if (!isLive(purchase)) return { ...lot, status: 'passed', winner: null, hammerPrice: null }
-  const { hammerPrice, paddle } = purchase
+  const { hammerPrice: total, paddle, quantity } = purchase
+  const { multiplier: _, ...rest } = lot
+  const priced = splitLotTotal(total, quantity)
   const winner = `paddle-${paddle}` as AuctionView['highBidder']
-  return { ...lot, status: 'sold', price: hammerPrice, hammerPrice, winner, highBidder: winner, purchase }
+  return {
+    ...rest,
+    ...priced,
+    status: 'sold',
+    hammerPrice: priced.price,
+    winner,
+    highBidder: winner,
+    purchase,
+  }
 }
 
 export function useResults(sale: SaleBody, rostrum: Rostrum): Results {

@@ -2,12 +2,13 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import type { WrittenBid, WrittenBidsBody } from '../../../protocol/sales/live-sales.ts'
 import { isEnded } from '../../core/index.ts'
 import { enterWrittenBid, listWrittenBids, withdrawWrittenBid } from '../../core/live-sales.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { allPages } from '../base/all-pages.ts'
-import { shortMoney } from '../base/money-text.ts'
+import { type PricedLot, shortBidMoney } from '../base/bid-money.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, FieldError } from '../base/ui/form.tsx'
@@ -38,7 +39,7 @@ export function WrittenBids({ sale, rostrum }: DeskProps): JSX.Element {
     const number = numberOf(lot)
     if (isEnded(lot)) throw new FieldError('lot', t`Lot ${number} has ended.`)
     if (amount === null && kind.value === 'written') throw new FieldError('amount', t`Enter an amount.`)
-    const bid = { paddle, kind: kind.value, ...(amount !== null && { amount }) }
+    const bid = { paddle, kind: kind.value, ...(amount !== null && { amount, ...pickMultiplier(lot) }) }
     try {
       await enterWrittenBid(http, lot.id, bid)
     } catch (error) {
@@ -48,12 +49,12 @@ export function WrittenBids({ sale, rostrum }: DeskProps): JSX.Element {
           t`This bid has already been placed. To lower it, first use “Remove bids…” on the lot.`,
         )
       const { price } = isRefusal(error, 'bid_too_low') ? await http.auction(lot.id) : { price: null }
-      if (price !== null) throw new FieldError('amount', t`Bidding is at ${shortMoney(price, lot.currency)}.`)
+      if (price !== null) throw new FieldError('amount', t`Bidding is at ${shortBidMoney(price, lot)}.`)
       if (isRefusal(error, 'bid_too_low'))
-        throw new FieldError('amount', t`The opening bid is ${shortMoney(lot.openingBid, lot.currency)}.`)
+        throw new FieldError('amount', t`The opening bid is ${shortBidMoney(lot.openingBid, lot)}.`)
       if (!isRefusal(error, 'would_lower')) throw error
       const question = t`Paddle ${paddle} already has a higher bid on lot ${number}. Replace it?`
-      if (!(await app.ask(askAboutBid(bid, sale.currency, question), t`Replace the bid`))) return undefined
+      if (!(await app.ask(askAboutBid(bid, lot, question), t`Replace the bid`))) return undefined
       await enterWrittenBid(http, lot.id, { ...bid, mayLower: true })
     }
     return t`Entered for lot ${number}, paddle ${paddle}.`
@@ -86,12 +87,12 @@ export function WrittenBids({ sale, rostrum }: DeskProps): JSX.Element {
 /** A telephone bid may have no amount. */
 function askAboutBid(
   { amount, paddle }: Pick<WrittenBid, 'amount' | 'paddle'>,
-  currency: string,
+  lot: PricedLot,
   text: string,
 ): Question {
   return amount === undefined
     ? text
-    : { person: t`Paddle ${paddle}`, amount: shortMoney(amount, currency), text }
+    : { person: t`Paddle ${paddle}`, amount: shortBidMoney(amount, lot), text }
 }
 
 function BidList({
@@ -103,11 +104,13 @@ function BidList({
   const upcoming = new Set(
     rostrum.all.value.filter(({ status }) => status === 'scheduled').map(({ id }) => id),
   )
+  const lots = new Map(rostrum.all.value.map((lot) => [lot.id, lot]))
+  const findPricing = ({ auctionId }: WrittenBid): PricedLot => lots.get(auctionId) ?? sale
 
   async function withdraw(bid: WrittenBid): Promise<void> {
     const { auctionId, lot, paddle } = bid
     const question = t`Withdraw the bid of paddle ${paddle} on lot ${lot}?`
-    if (!(await app.ask(askAboutBid(bid, sale.currency, question), t`Withdraw`))) return
+    if (!(await app.ask(askAboutBid(bid, findPricing(bid), question), t`Withdraw`))) return
     await withdrawWrittenBid(app.http, auctionId, paddle)
   }
 
@@ -129,7 +132,7 @@ function BidList({
               ],
               [
                 t`Maximum bid`,
-                ({ amount }) => (amount === undefined ? '–' : shortMoney(amount, sale.currency)),
+                (bid) => (bid.amount === undefined ? '–' : shortBidMoney(bid.amount, findPricing(bid))),
                 'end',
               ],
               [

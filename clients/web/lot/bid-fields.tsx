@@ -3,6 +3,7 @@ import type { Signal } from '@preact/signals'
 import type { JSX, RefObject } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { chargesOn } from '../../../protocol/sales/charges.ts'
 import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
@@ -11,7 +12,8 @@ import type { BidContext } from '../auction/bid-words.ts'
 import { billWords } from '../auction/bill-words.ts'
 import { roomFor } from '../auction/paddle-words.ts'
 import { raises } from '../auction/raises.ts'
-import { currencySymbol, money, plainAmount, shortMoney } from '../base/money-text.ts'
+import { bidMoney } from '../base/bid-money.ts'
+import { currencySymbol, plainAmount, shortMoney } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { isFalling, wayInWords } from '../base/words.ts'
 import type { BidDraft } from './use-bid-draft.ts'
@@ -126,7 +128,7 @@ export function Bill({ context: { auction, you }, amount, kind, sale, paddle }: 
   const isLimit = kind === 'max' && auction.format !== 'sealed'
   const words = billWords(
     chargesOn(sale.charges, auction.lotFee, auction.chargeClass),
-    amount,
+    computeLotTotal(auction, amount),
     currency,
     isLimit,
   )
@@ -136,7 +138,7 @@ export function Bill({ context: { auction, you }, amount, kind, sale, paddle }: 
       <strong>{words?.total ?? t`This amount is too large`}</strong>
       <span>
         {isBeyond && room !== undefined
-          ? t`Your limit for this sale lets you bid up to ${money(room, currency)} on this lot.`
+          ? t`Your limit for this sale lets you bid up to ${bidMoney(room, auction)} on this lot.`
           : words?.parts}
       </span>
     </p>

@@ -9,6 +9,7 @@ import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { showsRanks } from '../../../protocol/auctions/formats.ts'
+import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import type { BidKind } from '../../../protocol/values/fields.ts'
 import type { BidOutcome } from '../../core/index.ts'
@@ -23,7 +24,8 @@ import {
   submitWords,
 } from '../auction/bid-words.ts'
 import { isStale, type LotState } from '../auction/lot-model.ts'
-import { money, shortMoney, typedAmount } from '../base/money-text.ts'
+import { bidMoney, labelBid, shortBidMoney } from '../base/bid-money.ts'
+import { typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { Button, SubmitButton } from '../base/ui/button.tsx'
 import { isAwaited, isSecret, nameLot, sentenceOf, unitsOf } from '../base/words.ts'
@@ -173,7 +175,7 @@ export function BidForm(props: BidFormProps): JSX.Element {
             ? t`Register to bid`
             : submitWords(isPending, feed.isConnected, you, auction)}
           <span id="bid-shown" class="money" translate={false} aria-hidden="true">
-            {typed.ok && feed.isConnected && !isPending && shortMoney(typed.amount, auction.currency)}
+            {typed.ok && feed.isConnected && !isPending && shortBidMoney(typed.amount, auction)}
           </span>
         </SubmitButton>
         <p class="message" id="bid-message" role="alert" data-tone={message?.tone}>
@@ -212,7 +214,9 @@ function Fields({ context, form }: PartProps): JSX.Element {
       )}
       <div class="bid-row">
         <label for="bid-amount" class="field-label">
-          {units !== undefined ? t`Price per unit` : isAwaited(auction) ? t`Your maximum bid` : t`Your bid`}
+          {units !== undefined
+            ? t`Price per unit`
+            : labelBid(isAwaited(auction) ? t`Your maximum bid` : t`Your bid`, auction)}
         </label>
         {hasKinds(auction) && <KindSwitch auction={auction} kind={form.kind} />}
       </div>
@@ -238,10 +242,10 @@ function OtherButtons({ context: { auction, you }, feed, form, onJoin, sale }: P
           class="button button-wide"
           whyDisabled={whyDisabled}
           isBusy={!form.isFree}
-          stake={{ subject: auction.id, amount: auction.buyNow }}
+          stake={{ subject: auction.id, amount: computeLotTotal(auction, auction.buyNow) }}
           onPress={() => (onJoin === undefined ? void feed.requests.buyNow(sale) : onJoin())}
         >
-          {t`Buy now for ${money(auction.buyNow, auction.currency)}`}
+          {t`Buy now for ${bidMoney(auction.buyNow, auction)}`}
         </Button>
       )}
       {mayWithdraw && (

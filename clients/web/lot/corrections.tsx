@@ -6,7 +6,7 @@ import type { VersionsBody } from '../../../protocol/ledger/answers.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { allPages } from '../base/all-pages.ts'
-import { money } from '../base/money-text.ts'
+import { bidMoney } from '../base/bid-money.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { Button } from '../base/ui/button.tsx'
@@ -26,6 +26,7 @@ const fieldWords: Readonly<Record<string, string>> = {
   reserve: t`Reserve`,
   openingBid: t`Opening bid`,
   buyNow: t`Buy-now price`,
+  multiplier: t`Quantity`,
   opensAt: t`Opening or closing time`,
   durationMs: t`Opening or closing time`,
   closingGroup: t`Opening or closing time`,
@@ -103,11 +104,12 @@ function Before({
   readonly fields: readonly string[]
   readonly version: Version
 }): JSX.Element | null {
-  const { buyNow, currency, openingBid, title } = version
+  const { buyNow, currency, multiplier = 1, openingBid, title } = version
   const rows = Object.entries({
     title,
-    openingBid: money(openingBid, currency),
-    buyNow: buyNow === undefined ? '–' : money(buyNow, currency),
+    multiplier,
+    openingBid: bidMoney(openingBid, version),
+    buyNow: buyNow === undefined ? '–' : bidMoney(buyNow, version),
   }).filter(([field]) => fields.includes(field))
   if (rows.length === 0 && !fields.includes('item')) return null
   return (
@@ -136,7 +138,7 @@ export function EarlierBid({ feed }: { readonly feed: LotFeed }): JSX.Element | 
   const { auction, pending, you } = feed.state.value
   const { corrected } = you
   if (auction === undefined || corrected === undefined) return null
-  const { currency, id, price } = auction
+  const { id, price } = auction
   const saleId = lotOfId(id)?.saleId
   const keepsPrice = you.status === 'winning' && price !== null
   const mayWithdraw = corrected.mayWithdraw === true && !(keepsPrice && you.maxBid === price)
@@ -156,7 +158,7 @@ export function EarlierBid({ feed }: { readonly feed: LotFeed }): JSX.Element | 
         <>
           <p>
             {keepsPrice
-              ? t`We keep bidding for you up to your maximum, unless you withdraw the unused part. Your bid of ${money(price, currency)} stands either way.`
+              ? t`We keep bidding for you up to your maximum, unless you withdraw the unused part. Your bid of ${bidMoney(price, auction)} stands either way.`
               : t`You may withdraw your bid.`}
           </p>
           {/* The bid box has the button for sealed and absentee bids, except while the lot is paused. */}

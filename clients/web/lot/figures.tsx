@@ -11,6 +11,7 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isEnded } from '../../core/index.ts'
 import { headline, statusInWords } from '../auction/auction-card.ts'
+import { describeLotTotal } from '../base/bid-money.ts'
 import { countdown } from '../base/countdown.ts'
 import { money } from '../base/money-text.ts'
 import { plural, t } from '../base/text.ts'
@@ -36,6 +37,7 @@ export function Price({
   const { label, amount } = headline(auction, isStale)
   const bidder = auction.status === 'cancelled' ? null : (auction.winner ?? auction.highBidder)
   const facts = [
+    describeLotTotal(amount, auction),
     bidder !== null && (bidder === alias ? t`You` : aliasInWords(bidder)),
     bidsInWords(auction),
     !isEnded(auction) && { none: '', met: t`Reserve met`, not_met: t`Reserve not met` }[auction.reserve],

@@ -7,6 +7,7 @@
 
 import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import type { RecentActivity } from '../../../protocol/auctions/bid-entry.ts'
+import { computeLotTotal, pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { chargesOn } from '../../../protocol/sales/charges.ts'
@@ -17,7 +18,7 @@ import { weakensBid } from '../auction/bid-words.ts'
 import { billWords } from '../auction/bill-words.ts'
 import type { LotAction, LotState } from '../auction/lot-model.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
-import { money } from '../base/money-text.ts'
+import { bidMoney } from '../base/bid-money.ts'
 import { type MoneyText, t } from '../base/text.ts'
 import type { Question } from '../base/ui/question.ts'
 import { isFalling, isHidden } from '../base/words.ts'
@@ -37,7 +38,7 @@ function findDoubt(
   you: Standing,
   amount: Amount,
 ): readonly [Question, string] | undefined {
-  const format = (minor: Amount): MoneyText => money(minor, auction.currency)
+  const format = (minor: Amount): MoneyText => bidMoney(minor, auction)
   const bid = format(amount)
   if (weakensBid(auction, you, amount))
     return [
@@ -115,10 +116,11 @@ export class LotRequests {
     if (page !== undefined) this.#store.dispatch({ type: 'history', bids: page.bids, hasEarlier: after > 0 })
   }
 
-  /** The versions on the screen. A bid names them, so that it is never bound to text that the bidder could not see. */
-  #seen(sale: SaleBody | null | undefined): Pick<BidRequest, 'conditionsVersion' | 'version'> {
-    const version = this.#store.state().auction?.version
+  /** What the screen shows. A bid names it, so that it is never bound to terms that the bidder could not see. */
+  #seen(sale: SaleBody | null | undefined): Pick<BidRequest, 'conditionsVersion' | 'multiplier' | 'version'> {
+    const { multiplier, version } = this.#store.state().auction ?? {}
     return {
+      ...pickMultiplier({ multiplier }),
       ...(version && { version }),
       ...(sale?.conditionsVersion && { conditionsVersion: sale.conditionsVersion }),
     }
@@ -170,12 +172,12 @@ export class LotRequests {
     const charges = sale?.charges
     const { auction } = this.#store.state()
     if (auction === undefined || auction.buyNow === null) return
-    const price = money(auction.buyNow, auction.currency)
+    const price = bidMoney(auction.buyNow, auction)
     const bill =
       charges &&
       billWords(
         chargesOn(charges, auction.lotFee, auction.chargeClass),
-        auction.buyNow,
+        computeLotTotal(auction, auction.buyNow),
         auction.currency,
         false,
       )

@@ -2,6 +2,7 @@
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { showsRanks } from '../../../protocol/auctions/formats.ts'
 import { isEnded } from '../../core/index.ts'
+import { bidMoney } from '../base/bid-money.ts'
 import { countdown } from '../base/countdown.ts'
 import { money } from '../base/money-text.ts'
 import { plural, t } from '../base/text.ts'
@@ -12,9 +13,9 @@ export function rowsOf(auction: AuctionView, timeZone?: string): TermRow[] {
   const { currency, extensions } = auction
   const rows: (TermRow | undefined)[] = [
     ...formatRows(auction),
-    [t`Opening bid`, money(auction.openingBid, currency)],
-    isEnded(auction) ? undefined : [t`Next bid from`, money(auction.askingBid, currency)],
-    auction.buyNow === null ? undefined : [t`Buy now`, money(auction.buyNow, currency)],
+    [t`Opening bid`, bidMoney(auction.openingBid, auction)],
+    isEnded(auction) ? undefined : [t`Next bid from`, bidMoney(auction.askingBid, auction)],
+    auction.buyNow === null ? undefined : [t`Buy now`, bidMoney(auction.buyNow, auction)],
     auction.lotFee === undefined ? undefined : [t`Fee per lot`, money(auction.lotFee, currency)],
     ...timeRows(auction, timeZone),
     showsRanks(auction) ? [t`Bidders see`, t`Their own rank, but no prices`] : undefined,

@@ -5,12 +5,13 @@ import type { AuctionView, Standing } from '../../../protocol/auctions/auction-v
 import { findLoweringEnd } from '../../../protocol/auctions/lowering.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { callRoute } from '../../core/api/call.ts'
-import { money, plainAmount, typedAmount } from '../base/money-text.ts'
+import { plainAmount, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useTick } from '../base/ui/countdown.tsx'
 import { Dialog } from '../base/ui/dialog.tsx'
 import { FieldError, Form, TextField } from '../base/ui/form.tsx'
+import { bidMoney } from '../base/bid-money.ts'
 
 interface LoweringProps {
   readonly auction: AuctionView
@@ -57,7 +58,7 @@ function LoweringDialog({
   const price = auction.price ?? 0
   const { maxBid = price } = you
   const typed = useSignal('')
-  const describe = (amount: Amount): string => money(amount, currency)
+  const describe = (amount: Amount): string => bidMoney(amount, auction)
 
   async function lower(): Promise<void> {
     const read = typedAmount(typed.value, currency)
@@ -70,7 +71,7 @@ function LoweringDialog({
     if (amount < price || amount >= maxBid)
       throw new FieldError(
         'maximum',
-        t`Enter at least ${money(price, currency)}, and less than ${money(maxBid, currency)}.`,
+        t`Enter at least ${describe(price)}, and less than ${describe(maxBid)}.`,
       )
 
     const reply = await callRoute(http, 'POST /auctions/:id/lower-maximum', { id, body: { amount } })

@@ -7,7 +7,8 @@ import { useJoinDialog } from '../account/join-sale.tsx'
 import { takesBids } from '../auction/bid-words.ts'
 import { lacksAcceptance } from '../auction/paddle-words.ts'
 import type { SaleVisit } from '../auction/sale-visit.ts'
-import { money, typedAmount } from '../base/money-text.ts'
+import { bidMoney } from '../base/bid-money.ts'
+import { typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { dropHeldBid, type HeldBid, holdBid, takeHeldBid } from './held-bid.ts'
@@ -38,7 +39,7 @@ export function useJoin(auction: AuctionView, visit: SaleVisit | undefined): Joi
   function start(bid: HeldBid | undefined): void {
     holdBid(bid)
     const typed = bid && typedAmount(bid.text, auction.currency)
-    const amount = typed?.ok ? money(typed.amount, auction.currency) : undefined
+    const amount = typed?.ok ? bidMoney(typed.amount, auction) : undefined
     void join(amount && t`Your bid of ${amount} on “${auction.title}” is placed when you finish this step.`)
   }
 

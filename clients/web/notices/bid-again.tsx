@@ -2,9 +2,10 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import { acceptedWords, rejectedWords } from '../auction/bid-words.ts'
 import { sentenceFor } from '../base/app.ts'
-import { money } from '../base/money-text.ts'
+import { bidMoney } from '../base/bid-money.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Button } from '../base/ui/button.tsx'
@@ -18,13 +19,19 @@ interface BidAgainProps {
 
 export function BidAgain({ auction, onLead }: BidAgainProps): JSX.Element {
   const { say, session } = useApp()
-  const { askingBid: amount, currency, id: auctionId, version } = auction
+  const { askingBid: amount, id: auctionId, version } = auction
   const isSending = useSignal(false)
 
   async function bid(): Promise<void> {
     isSending.value = true
     try {
-      const outcome = await session.placeBid({ auctionId, amount, kind: 'max', ...(version && { version }) })
+      const outcome = await session.placeBid({
+        auctionId,
+        amount,
+        kind: 'max',
+        ...pickMultiplier(auction),
+        ...(version && { version }),
+      })
       if (outcome.type === 'bid_rejected') say(rejectedWords(outcome.code, outcome.askingBid, auction), 'bad')
       else if (outcome.you.status === 'outbid') say(t`Another bidder is still ahead of you.`, 'bad')
       else {
@@ -38,7 +45,7 @@ export function BidAgain({ auction, onLead }: BidAgainProps): JSX.Element {
     }
   }
 
-  const label = isSending.value ? t`Sending your bid…` : t`Bid ${money(amount, currency)}`
+  const label = isSending.value ? t`Sending your bid…` : t`Bid ${bidMoney(amount, auction)}`
   return (
     <Button
       aria-label={`${label}, ${nameLot(auction)}`}

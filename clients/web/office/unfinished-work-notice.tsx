@@ -12,6 +12,7 @@ import { Panel } from '../staff/parts.tsx'
 function describeKind({ kind }: UnfinishedWork): string {
   if (kind === 'transfer') return t`A payment or set-off across sales`
   if (kind === 'merge_people') return t`A merge of two records`
+  if (kind === 'set_exemption') return t`A tax exemption for later sales`
   return kind === 'copy_sale' ? t`A copy of a sale` : t`A move of lots`
 }
 

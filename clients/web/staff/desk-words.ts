@@ -7,6 +7,7 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { BidSource } from '../../../protocol/sales/sale-modes.ts'
 import { isEnded, ProblemError } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
+import { shortBidMoney } from '../base/bid-money.ts'
 import { InputError, messageOf } from '../base/errors.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -38,12 +39,12 @@ export function nameBidder(bidder: string, holder: Holder = {}): string {
 
 /** Says what the hammer would do now. `leader` names the high bidder. */
 export function describeHammer(lot: AuctionView, leader: string | undefined): string {
-  const { currency, live, price, reserve, status } = lot
+  const { live, price, reserve, status } = lot
   if (live ? !isRunning(lot) || price === null : status !== 'open') return t`Hammer`
   if (isSecret(lot)) return t`Close and open the bids`
   if (price === null || leader === undefined) return t`Pass: no bids`
   if (reserve === 'not_met' && !live) return t`Pass: reserve not met`
-  const amount = shortMoney(price, currency)
+  const amount = shortBidMoney(price, lot)
   return needsPaddle(lot) ? t`Hammer at ${amount}` : t`Sell to ${leader} for ${amount}`
 }
 

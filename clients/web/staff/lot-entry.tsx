@@ -4,7 +4,9 @@ import type { ComponentChildren, JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { ProblemError } from '../../core/index.ts'
+import { bidMoney, labelBid } from '../base/bid-money.ts'
 import { InputError } from '../base/errors.ts'
+import { typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { findLot } from './desk-model.ts'
@@ -41,6 +43,8 @@ export function LotEntryForm(props: LotEntryFormProps): JSX.Element {
   const paddle = useSignal('')
   const amount = useSignal('')
   const lot = findLot(rostrum.all.value, number.value)
+  const typed = typedAmount(amount.value, sale.currency)
+  const total = lot?.multiplier && typed.ok && bidMoney(typed.amount, lot)
 
   async function submit(): Promise<string | undefined> {
     if (lot === undefined) throw new FieldError('lot', t`Enter the number of a lot in this sale.`)
@@ -71,11 +75,11 @@ export function LotEntryForm(props: LotEntryFormProps): JSX.Element {
         <TextField label={t`Lot number`} name="lot" value={number} hint={lot?.title ?? '\u00a0'} />
         <HolderField saleId={sale.id} label={t`Paddle number`} name="paddle" value={paddle} />
         <TextField
-          label={props.amountLabel}
+          label={labelBid(props.amountLabel, lot ?? {})}
           name="amount"
           value={amount}
           inputMode="decimal"
-          hint={props.amountHint}
+          hint={total || props.amountHint}
         />
       </div>
     </Form>

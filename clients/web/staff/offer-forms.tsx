@@ -1,8 +1,10 @@
 /** The forms that find a new buyer for a lot: the underbidder, anyone after the sale, or a new auction. */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
+import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import type { NoSecondChance, OfferRequest } from '../../../protocol/office/billing/resale.ts'
 import { findSecondChance, makeOffer, relistAuction } from '../../core/billing/resale.ts'
+import { labelBid } from '../base/bid-money.ts'
 import { money, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -152,10 +154,11 @@ interface LotFormProps {
 export function AfterSaleForm({ catalogue: { sale }, lot, onDone }: LotFormProps): JSX.Element {
   const paddle = useSignal('')
   const price = useSignal('')
-  const { reserve } = lot.terms
+  const { multiplier } = lot.terms
+  const reserve = computeLotTotal(lot.terms, lot.terms.reserve ?? 0)
   const isBelowReserve = (): boolean => {
     const read = typedAmount(price.value, sale.currency)
-    return read.ok && read.amount < (reserve ?? 0)
+    return read.ok && read.amount < reserve
   }
   return (
     <OfferForm
@@ -168,12 +171,12 @@ export function AfterSaleForm({ catalogue: { sale }, lot, onDone }: LotFormProps
     >
       <HolderField saleId={sale.id} label={t`Paddle number`} name="paddle" value={paddle} />
       <AmountField
-        label={t`Hammer price`}
+        label={multiplier === undefined ? t`Hammer price` : t`Hammer price for all ${multiplier}`}
         name="price"
         value={price}
         hint={
           isBelowReserve()
-            ? t`This is below the reserve of ${money(reserve ?? 0, sale.currency)}.`
+            ? t`This is below the reserve of ${money(reserve, sale.currency)}.`
             : t`The sale’s charges, if it has any, are added.`
         }
       />
@@ -213,8 +216,10 @@ export function RelistForm({
           : t`The lot opens for bids again under a new number.`}{' '}
         {replaces !== undefined && t`This purchase is cancelled now.`} {t`This cannot be undone.`}
       </p>
-      <AmountField label={t`Opening bid`} name="openingBid" value={openingBid} />
-      {catalogue.showsReserves && <AmountField label={t`Reserve`} name="reserve" value={reserve} optional />}
+      <AmountField label={labelBid(t`Opening bid`, lot.terms)} name="openingBid" value={openingBid} />
+      {catalogue.showsReserves && (
+        <AmountField label={labelBid(t`Reserve`, lot.terms)} name="reserve" value={reserve} optional />
+      )}
       {!lot.view.live && (
         <TextField label={t`Hours of bidding`} name="hours" value={hours} inputMode="decimal" />
       )}

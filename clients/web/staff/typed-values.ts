@@ -55,3 +55,10 @@ export function formatRowTime(atMs: number, zone: string | undefined, nowMs: num
   const isToday = momentInWords(atMs, zone, 'day') === momentInWords(nowMs, zone, 'day')
   return momentInWords(atMs, zone, isToday ? 'zonedMinute' : 'whole')
 }
+
+/** Reads a whole number from 1 to `max`. Throws a `FieldError` for anything else. */
+export function readCountField(name: string, text: string, max: number): number {
+  const count = /^\d+$/.test(text.trim()) ? Number(text) : 0
+  if (count < 1 || count > max) throw new FieldError(name, t`Enter a whole number from 1 to ${max}.`)
+  return count
+}

@@ -104,6 +104,7 @@ const statementLot = z.strictObject({
   title: z.string(),
   status: z.enum(['sold', 'unsold']),
   purchaseId: z.string().exactOptional().describe('A lot of several units has one row for each purchase'),
+  quantity: count.exactOptional().describe('Present if `price` is for several units'),
   price: amount.describe('The hammer price, or 0 if the lot is unsold'),
   commission: amount,
   tax: chargedTax.describe('On the commission'),

@@ -328,6 +328,10 @@ const checkoutBuyerBody = z.strictObject({
   name: text.exactOptional(),
   email: text.exactOptional(),
   taxExempt: z.boolean(),
+  taxExemptLater: z
+    .literal(true)
+    .exactOptional()
+    .describe("Present if the buyer is exempt in the seller's later sales"),
   uninvoiced: z.strictObject({
     purchases: list(invoiceLineBody).describe('As they will appear on the invoice'),
     lines: list(invoiceLineBody).describe('Shipping, donations, discounts and other extra lines'),

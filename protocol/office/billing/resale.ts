@@ -18,6 +18,7 @@ import {
   line,
   list,
   lotNumber,
+  multiplier,
   namedSubject,
   saleId,
   subjectId,
@@ -37,7 +38,12 @@ export const resaleBodies = {
     reason,
     bidderId: namedSubject.exactOptional().describe('The right buyer. Default: unchanged'),
     paddle: paddle.exactOptional().describe("Instead of `bidderId`: the right buyer's paddle number"),
-    price: amount.exactOptional().describe('The right hammer price. Default: unchanged'),
+    price: amount
+      .exactOptional()
+      .describe('The right hammer price of all units together. Default: unchanged for each unit'),
+    quantity: multiplier
+      .exactOptional()
+      .describe('The right number of units, for a lot with a multiplier. Default: unchanged'),
     chargeClass: className
       .nullable()
       .exactOptional()
@@ -57,16 +63,22 @@ export const resaleBodies = {
         "If the purchase was invoiced, issues the right buyer's next invoice at once. Default: false",
       ),
   }),
+  /** POST /sales/:id/standing-exemption */
+  setStandingExemption: z.object({
+    bidderId: namedSubject.describe('A person with a paddle in this sale'),
+    taxExempt: yesOrNo,
+    reason: reason.exactOptional(),
+  }),
   /** POST /purchases/:id/void */
   voidPurchase: z.object({ reason }),
   /** POST /auctions/:id/offers */
   makeOffer: z.object({
     bidderId: namedSubject.exactOptional().describe('Who gets the offer. Give this or `paddle`'),
     paddle: paddle.exactOptional(),
-    price: amount,
+    price: amount.describe('For all units together'),
     quantity: integer(1, Number.MAX_SAFE_INTEGER, 'units')
       .exactOptional()
-      .describe('Default: the units of the replaced purchase, or else 1'),
+      .describe("Default: the units of the replaced purchase, or else the lot's multiplier, or else 1"),
     expiresInMs: durationMs.exactOptional().describe('Default: 48 hours'),
     replaces: purchaseId
       .exactOptional()
@@ -183,3 +195,14 @@ export const relistedBody = z.strictObject({
   lot: z.string().exactOptional(),
 })
 export type RelistedBody = z.infer<typeof relistedBody>
+
+/** 200 of POST /sales/:id/standing-exemption. */
+export const standingExemptionBody = z.strictObject({
+  bidderId: subjectId,
+  taxExempt: z.boolean(),
+  sellerId: subjectId
+    .exactOptional()
+    .describe(
+      "The seller to whose sales it applies. Absent for an operator's decision, which applies to all",
+    ),
+})

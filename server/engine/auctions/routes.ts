@@ -1,5 +1,6 @@
 import { assert } from '../../../lib/runtime/assert.ts'
 import { showsRanks } from '../../../protocol/auctions/formats.ts'
+import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import { correctedEventsMax } from '../../../protocol/auctions/retractions.ts'
 import type { BidsBody } from '../../../protocol/http/http-answers.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
@@ -78,6 +79,7 @@ export function lotHandlers(context: AuctionContext) {
         ...base,
         paddle,
         amount,
+        ...pickMultiplier(body),
         ...(source === 'telephone' && { byTelephone: true }),
         ...conditionsOf(body),
       }))

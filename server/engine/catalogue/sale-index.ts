@@ -10,6 +10,7 @@ import { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import { writeLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
+import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import { matchWords, type SearchText, searchTextOf } from '../../../protocol/auctions/search.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
@@ -61,7 +62,7 @@ const orders = {
 
 /** Updates `known` in place if the lot has not been edited. */
 function buildEntry(view: AuctionView, hammerTotal: number | undefined, known: Entry | undefined): Entry {
-  const hammer = hammerTotal ?? (view.status === 'sold' ? (view.hammerPrice ?? 0) : 0)
+  const hammer = hammerTotal ?? (view.status === 'sold' ? computeLotTotal(view, view.hammerPrice ?? 0) : 0)
   const { allocations: _, increments: __, item, tags, title, ...prices } = view
   if (
     known !== undefined &&
@@ -74,7 +75,7 @@ function buildEntry(view: AuctionView, hammerTotal: number | undefined, known: E
     number: lotOfId(view.id)?.number ?? '',
     text: { id: view.id, title, tags, item: shortenItem(item) },
     words: searchTextOf(view),
-    lowEstimate: typeof estimate === 'object' ? estimate.low : view.openingBid,
+    lowEstimate: typeof estimate === 'object' ? estimate.low : computeLotTotal(view, view.openingBid),
     hash: hashText(JSON.stringify([view.id, title, tags, item, view.section])),
     prices,
     hammer,

@@ -1,5 +1,6 @@
 /** Builds the state machine commands for the five kinds of bid. HTTP routes and WebSocket frames both use it. */
 
+import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { ClientFrameOf } from '../../../protocol/socket/client-frames.ts'
 import type { Command, PlaceBid } from '../../../state-cluster/engine.ts'
@@ -22,14 +23,26 @@ function readSeen(
   {
     auctionId,
     conditionsVersion,
+    multiplier = 1,
     version,
-  }: Pick<ClientFrameOf<'buy_now'>, 'auctionId' | 'conditionsVersion' | 'version'>,
+  }: Pick<ClientFrameOf<'buy_now'>, 'auctionId' | 'conditionsVersion' | 'multiplier' | 'version'>,
   arrivals: Pick<Arrivals, 'hasVersions'>,
 ): Pick<PlaceBid, 'seen'> | undefined {
-  if (version === undefined && conditionsVersion === undefined) return undefined
-  if ((version ?? 1) === 1 && (conditionsVersion ?? 1) === 1 && !arrivals.hasVersions(auctionId))
+  if (version === undefined && conditionsVersion === undefined && multiplier === 1) return undefined
+  if (
+    (version ?? 1) === 1 &&
+    (conditionsVersion ?? 1) === 1 &&
+    multiplier === 1 &&
+    !arrivals.hasVersions(auctionId)
+  )
     return undefined
-  return { seen: { ...(version && { version }), ...(conditionsVersion && { conditionsVersion }) } }
+  return {
+    seen: {
+      ...(version && { version }),
+      ...(conditionsVersion && { conditionsVersion }),
+      ...pickMultiplier({ multiplier }),
+    },
+  }
 }
 
 /** `subject` comes from the token. Fields are copied by name, so nothing else that a client sends reaches the log. */

@@ -15,6 +15,7 @@ import type {
   AuctionView as WireView,
 } from '../../../protocol/auctions/auction-view.ts'
 import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
+import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import type { PriceSchedule } from '../../../protocol/auctions/price-schedule.ts'
 import type { BidEntry } from '../../../protocol/http/http-answers.ts'
 import type { AuctionId, RequestId, SubjectId } from '../../../protocol/ids.ts'
@@ -353,6 +354,7 @@ export function wireView(view: AuctionView, you?: Standing, ranking?: Ranking): 
     ...(view.chargeClass === undefined ? {} : { chargeClass: view.chargeClass }),
     ...(view.closingGroup === undefined ? {} : { closingGroup: view.closingGroup }),
     ...(view.lotFee === undefined ? {} : { lotFee: view.lotFee }),
+    ...pickMultiplier(view),
     ...(view.section !== undefined && { section: view.section }),
     ...(view.live && { live: true }),
     ...(view.onPaper && { onPaper: true }),
@@ -362,7 +364,11 @@ export function wireView(view: AuctionView, you?: Standing, ranking?: Ranking): 
     ...(view.relistedSeq === undefined ? {} : { relistedSeq: view.relistedSeq }),
     ...(view.relistedAs === undefined ? {} : { relistedAs: view.relistedAs }),
     ...(view.atClose && {
-      atClose: { winner: view.atClose.winner ?? null, hammerPrice: view.atClose.hammerPrice ?? null },
+      atClose: {
+        winner: view.atClose.winner ?? null,
+        hammerPrice: view.atClose.hammerPrice ?? null,
+        ...pickMultiplier(view.atClose),
+      },
     }),
     seq: view.seq,
     epoch: view.epoch,

@@ -1,4 +1,6 @@
 /** Finds recorded versions of lots and of conditions of sale, for receipts and for their public histories. */
+
+import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { ConditionsBody, VersionsBody } from '../../../protocol/ledger/answers.ts'
 import { readBinding } from '../../../protocol/ledger/promised.ts'
@@ -65,6 +67,7 @@ export async function readLotVersions(
       openingBid,
       item: item === undefined ? null : JSON.parse(item),
       ...(buyNow !== undefined && { buyNow }),
+      ...pickMultiplier(event),
       ...(reason !== undefined && { reason }),
     }
   })

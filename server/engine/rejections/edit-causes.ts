@@ -39,6 +39,7 @@ async function whyInvalid({ auctionId, patch }: Edit, cluster: Reader, { field }
     termsFault(terms) ??
     (isLot ? lotFault(terms, current) : undefined)
   if (fault !== undefined) return fault
+  if (field === 'multiplier') return 'multiplier is only for a lot of a sale'
   if (field === 'chargeClass') return "chargeClass must be one of the charge classes of the lot's sale"
   if (terms.durationMs === bySchedule)
     return "durationMs is required, unless the lot's sale has a closesAt that is after the lot's opening"

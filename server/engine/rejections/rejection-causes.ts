@@ -80,6 +80,8 @@ async function whyNotAdmitted(
 const ofBids: Causes<Pick<CommandOf<'place_bid'>, 'auctionId' | 'subject'>> = {
   not_admitted: whyNotAdmitted,
   room_only: 'the section of this lot takes no online bids: raise your paddle, or leave a bid with the staff',
+  multiplier_mismatch:
+    'on a lot with a multiplier, the winner pays the amount once for each unit: read the lot, and repeat the request with its multiplier',
   would_lower: 'you have left a higher bid: to lower it, repeat the bid without mayLower: false',
   limit_exceeded: biddersFull,
   state_changed:

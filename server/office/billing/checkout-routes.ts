@@ -99,6 +99,7 @@ async function searchCheckout(
       ...markCapped({ balance, total }),
       position,
       taxExempt,
+      ...(account.taxExemptLater && { taxExemptLater: true }),
       uninvoiced: { purchases, lines, total },
       invoices,
       deposit,

@@ -23,6 +23,7 @@ import { billingRules } from './policy.ts'
 import { purchaseHandlers } from './purchase-routes.ts'
 import { resaleHandlers } from './resale-routes.ts'
 import { selfCheckoutHandlers } from './self-checkout.ts'
+import { exemptionHandlers } from './standing-exemptions.ts'
 import { statementHandlers } from './statement-routes.ts'
 import { billingTopics } from './topics.ts'
 
@@ -36,6 +37,7 @@ export const billing = {
     paymentProblemHandlers,
     cardHandlers,
     resaleHandlers,
+    exemptionHandlers,
     linkHandlers,
     swapHandlers,
     givingHandlers,

@@ -28,6 +28,7 @@ const causes: Readonly<Record<string, string>> = {
     'the charges of a purchase from an earlier release are unknown: correct it with `charges` {premium, tax, fee}',
   'terms_invalid charges': 'leave out `charges`: they follow from the terms of the sale',
   'terms_invalid chargeClass': "chargeClass must be one of the sale's charge classes",
+  'terms_invalid quantity': 'quantity can be corrected only for a lot with a multiplier',
   'terms_invalid bidderId': 'name the buyer with `bidderId` or `paddle`',
   'terms_invalid paddle': '`bidderId` and `paddle` name different people: give only one',
   'terms_invalid into': '`from` and `into` must be different paddles',
@@ -38,7 +39,7 @@ const causes: Readonly<Record<string, string>> = {
   over_limit: 'the price would take the buyer over their limit: it needs a higher limit, or a larger deposit',
   own_auction: 'the seller cannot buy their own lot',
   amount_invalid: 'the price with its charges would exceed the largest supported amount',
-  quantity_invalid: 'the lot has fewer unsold units than that',
+  quantity_invalid: 'the lot has fewer unsold units than that, or is sold only whole',
   auction_exists: 'this lot number is taken: choose another one with `lot`',
   limit_exceeded: `the lot has had ${offersPerLotMax} offers, or there is no capacity for another lot or auction`,
 }

@@ -1,5 +1,6 @@
 /** Compares one row of a platform's results with what the sale has recorded. */
 
+import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
@@ -32,7 +33,8 @@ async function readLot(
   const lotTitle = staffTerms.terms.title
   const differs: NonNullable<ResultOutcome['differs']>[number][] = []
   if (title && !isSameTitle(title, lotTitle)) differs.push('title')
-  if (quantity !== 1) differs.push('quantity')
+  // A file does not say whether its price is for one unit, so staff must confirm that it is for all.
+  if (quantity !== 1 || staffTerms.terms.multiplier !== undefined) differs.push('quantity')
   const live = purchases.find(({ via, voided }) => voided === undefined && via !== 'second_one')
   return {
     auction,
@@ -83,11 +85,13 @@ export async function planResult(
   const found = await readLot(cluster, saleId, row)
   if (found === undefined) return refuseRow(`the sale has no published lot ${lot}`)
   const { auction, compared, isWinHeld, live, purchases, recorded, staffTerms } = found
+  const { multiplier = 1 } = staffTerms.terms
   const refusal =
     (auction.status === 'cancelled' && 'the lot was withdrawn') ||
     (auction.format !== 'english' && 'only the result of an ascending auction can be imported') ||
     (results.filter((other) => other.lot === lot).length > 1 && 'the lot is listed twice') ||
     (hammerPrice === 0 && 'the hammer price must be more than zero') ||
+    (hammerPrice % multiplier !== 0 && `the hammer price must be the total for all ${multiplier} units`) ||
     (buyer.outcome === 'refused' && (buyer.detail ?? 'the buyer cannot be added'))
   if (refusal) return { ...compared, ...refuseRow(refusal) }
 
@@ -107,7 +111,7 @@ export async function planResult(
     (live !== undefined && 'sold') ||
     (purchases.length > 0 && 'cancelled') ||
     (auction.status !== 'passed' && staffTerms.hasBids && 'bidding') ||
-    (hammerPrice < (staffTerms.terms.reserve ?? 0) && 'reserve')
+    (hammerPrice < computeLotTotal(staffTerms.terms, staffTerms.terms.reserve ?? 0) && 'reserve')
   const kind = (!passesOn && recordedKind) || (compared.differs !== undefined && 'differs')
   if (!kind) return { ...about, outcome: 'sold' }
   const version = `${kind}.${auction.seq}.${purchases.length}`

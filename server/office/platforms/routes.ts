@@ -4,6 +4,7 @@
  * Every step can be repeated without effect, so sending the file again finishes an interrupted import.
  */
 import pLimit from 'p-limit'
+import { splitLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { problems } from '../../../protocol/http/problems.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
@@ -98,6 +99,8 @@ async function recordResult(
   const auctionId = lotIdOf(saleId, row.lot)
   const { holdsMail, premiumBasisPoints: basisPoints } = body
   const start = () => ({ ...actorOf(call), requestId: newRequestId(), auctionId, reason })
+  const { terms } = (await cluster.read(reads.staffTerms, { auctionId })) ?? {}
+  const { price: amount, ...units } = splitLotTotal(row.hammerPrice, terms?.multiplier)
   const commands: Command[] = []
   // The premium goes first, so that the buyer is never told another total.
   if (basisPoints !== undefined && outcome !== 'unchanged')
@@ -107,7 +110,8 @@ async function recordResult(
       type: 'enter_paper_result',
       ...start(),
       paddle,
-      amount: row.hammerPrice,
+      amount,
+      ...units,
       overrides: true,
       belowReserve: true,
       ...(holdsMail && { holdsWin: true }),

@@ -52,6 +52,7 @@ export interface Lot {
   readonly live?: true
   readonly section?: string
   readonly lotFee?: number
+  readonly multiplier?: number
   readonly hammerPrice?: number
   readonly allocations?: readonly unknown[]
   /** The sum of all prices, if staff also sold the lot to a second buyer. */

@@ -8,6 +8,7 @@ import {
   type MailDraft,
   nameMail,
 } from '../../../lib/mail/layout.ts'
+import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import { fillWording, hasGreeting, splitParagraphs } from '../../../protocol/office/billing/letter-terms.ts'
 import { writeCollection, writeNextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { MailNotice } from '../../../protocol/office/mail.ts'
@@ -32,6 +33,7 @@ const english = {
   lot: (number: string, title: string) => `Lot ${number}: ${title}`,
   lotNumber: (number: string) => `lot ${number}`,
   price: (amount: string) => `Current bid: ${amount}`,
+  each: (amount: string, total: string, units: number) => `${amount} each (${total} for ${units})`,
   closes: (time: string) => `Closes: ${time}`,
   more: (count: number) => `And ${count} more.`,
   starts: (time: string) => `The sale starts: ${time}`,
@@ -130,6 +132,7 @@ const spanish: typeof english = {
   lot: (number, title) => `Lote ${number}: ${title}`,
   lotNumber: (number) => `el lote ${number}`,
   price: (amount) => `Puja actual: ${amount}`,
+  each: (amount, total, units) => `${amount} por unidad (${total} por ${units})`,
   closes: (time) => `Cierre: ${time}`,
   more: (count) => `Y ${count} más.`,
   starts: (time) => `La venta empieza: ${time}`,
@@ -223,10 +226,18 @@ const spanish: typeof english = {
     'Las condiciones de venta cambiaron después de tu puja. En la página de cada lote puedes retirar la parte de tu puja que aún no se haya utilizado.',
 }
 
+function formatBid(amount: number, lot: Lot, language: Language): string {
+  const { each } = language === 'es' ? spanish : english
+  const format = (minor: number): string => formatMoney(minor, lot.currency, language)
+  return lot.multiplier === undefined
+    ? format(amount)
+    : each(format(amount), format(computeLotTotal(lot, amount)), lot.multiplier)
+}
+
 function describeBidding(lot: Lot, timeZone: string, language: Language): string[] {
   const words = language === 'es' ? spanish : english
   return [
-    ...(lot.price === undefined ? [] : [words.price(formatMoney(lot.price, lot.currency, language))]),
+    ...(lot.price === undefined ? [] : [words.price(formatBid(lot.price, lot, language))]),
     ...(lot.status === 'open' && !lot.live
       ? [words.closes(formatTime(lot.closesAt, timeZone, language))]
       : []),

@@ -23,6 +23,8 @@ export interface Office {
   isErased(state: DomainState, personId: SubjectId): boolean
   isBarredConsignor(state: DomainState, auction: Auction, bidderId: SubjectId): boolean
   findStaffId(state: DomainState, email: string): SubjectId | undefined
+  /** Whether the person's new paddle in this sale is exempt from tax. */
+  startsTaxExempt(state: DomainState, sale: Sale, personId: SubjectId): boolean
   /** A guest has asked for a paddle. With `needsCard`, it waits until the office approves it. */
   followEntry(state: DomainState, paddle: Paddle, needsCard: boolean): void
 

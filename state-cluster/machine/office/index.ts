@@ -38,10 +38,12 @@ import { repriceSome } from './billing/rates/reprice.ts'
 import { billingReads } from './billing/reads.ts'
 import { refuseReopening } from './billing/resale/admission.ts'
 import { resale } from './billing/resale/index.ts'
+import { withCorrectedUnits } from './billing/resale/lot-units.ts'
 import { findChangedPrice, isSoldOutright, withOutcome, withPurchases } from './billing/resale/outcome.ts'
 import { resaleReads } from './billing/resale/reads.ts'
 import { dropsUsedClass, withCorrectedClass } from './billing/tax/classes.ts'
 import { tax } from './billing/tax/index.ts'
+import { exemptionReads } from './billing/tax/standing-exemptions.ts'
 import { copies } from './copies/index.ts'
 import { copyReads } from './copies/reads.ts'
 import { desk } from './desk/index.ts'
@@ -106,12 +108,15 @@ export const officeReads = {
   ...linkReads,
   ...marketplaceReads,
   ...textReads,
+  ...exemptionReads,
 }
 
 export const office: Office = {
   isErased: ({ erased }, personId) => erased.has(personId),
   isBarredConsignor,
   findStaffId: ({ access: { staff } }, email) => staff.findLast((member) => member.email === email)?.id,
+  startsTaxExempt: ({ exemptions }, sale, personId) =>
+    exemptions.find(personId, sale.sellerId)?.isExempt === true,
   followEntry(state, paddle, needsCard) {
     if (needsCard) state.cardPayers.set(paddle.sale.id, paddle.bidderId, { isAwaited: true })
     else approveIfReady(state, paddle)
@@ -122,7 +127,8 @@ export const office: Office = {
   correctStanding: withPurchases,
   correctTerms(state, lot, terms) {
     const sale = lot.hasEnded ? state.sales.ofLot(lot) : undefined
-    return withCorrectedClass(sale && state.books.get(sale.id), lot.id, terms)
+    const book = sale && state.books.get(sale.id)
+    return withCorrectedUnits(book, lot, withCorrectedClass(book, lot.id, terms))
   },
   findChangedPrice,
   isSoldOutright,

@@ -204,12 +204,21 @@ export class BillingStream {
       isLot ? { reserve: this.amount() } : { format: 'reverse' },
       isLot ? {} : { format: 'multi_unit', formatTerms: { quantity: 3, whenShort: 'sell' } },
     ])
+    const units = isLot && serial % 4 === 0 && this.scene.state.group.has('timed_sales') && { multiplier: 7 }
     const step = format['format'] === 'reverse' ? -300 : 300
     for (let bid = 0, bids = random.below(4); bid < bids; bid++) {
       const amount = Math.max(1, Math.min(amountMax, openingBid + bid * step))
       const quantity = format['format'] === 'multi_unit' && { quantity: 1 + random.below(2) }
       const type = 'buyNow' in format && bid === 0 && random.chance(0.5) ? 'buy_now' : 'place_bid'
-      this.queued.push({ type, auctionId, subject: this.person(), amount, kind: 'max', ...quantity })
+      this.queued.push({
+        type,
+        auctionId,
+        subject: this.person(),
+        amount,
+        kind: 'max',
+        ...quantity,
+        ...(units && { seen: units }),
+      })
     }
     if (random.chance(0.9)) this.queued.push({ type: 'close_auction', auctionId })
     const title = random.chance(0.1) ? '語'.repeat(200) : 'A thing'
@@ -221,6 +230,7 @@ export class BillingStream {
       durationMs: 5_000,
       ...(chargeClass && { chargeClass }),
       ...format,
+      ...units,
     }
     return { type: 'create_auction', auctionId, terms: drawn, ...this.some(0.7, this.drawPrivate()) }
   }
@@ -481,6 +491,12 @@ export class BillingStream {
         basisPoints: price % 10_001,
       },
       { type: 'correct_purchase', purchaseId, reason, chargeClass: random.pick(['', 'art', 'used']) },
+      { type: 'correct_purchase', purchaseId, reason, quantity: price % 9 },
+      {
+        type: 'set_standing_exemptions',
+        personId: this.person(),
+        decisions: [{ isExempt: price % 2 === 0, rank: this.serial }],
+      },
       { type: 'set_tax_exempt', bidderId: this.person(), isExempt: random.chance(0.5) },
     ])
   }

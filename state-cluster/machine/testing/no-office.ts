@@ -8,6 +8,7 @@ export const noOffice: Office = {
   isErased: never,
   isBarredConsignor: never,
   findStaffId: nothing,
+  startsTaxExempt: never,
   followEntry: nothing,
   recordHammer: never,
   correctView: (_state, _auction, view) => view,

@@ -48,7 +48,9 @@ function* checkWords(
   const isStated = (own: readonly Json[]): boolean => {
     const units = sumBy(own, ({ quantity }) => quantity)
     const hasUnits =
-      lot.format !== 'multi_unit' || units === 1 || new RegExp(`You won\\D*${units}\\b`).test(text)
+      (lot.format !== 'multi_unit' && lot.multiplier === undefined) ||
+      units === 1 ||
+      new RegExp(`You won\\D*${units}\\b`).test(text)
     return hasUnits && amounts.includes(sumBy(own, ({ price }) => price))
   }
   if (!/You won|You bought/.test(text) || !readings.some(isStated))

@@ -14,7 +14,7 @@ async function bid(stage: Stage, { guest }: Move, lot: Json, raise = 0): Promise
   // The bids of a live sale count from the moment at which the auctioneer opens the lot.
   if (lot.status === 'scheduled' && stage.acts.every(({ name }) => name !== 'openLot'))
     await stage.act('olga', 'openLot', `/auctions/${lot.id}/open`, {})
-  const body = { auctionId: lot.id, amount: lot.askingBid + raise }
+  const body = { auctionId: lot.id, amount: lot.askingBid + raise, multiplier: lot.multiplier }
   const requestId = `${lot.id.split(':')[1]}-${lot.seq}-${raise}-${lot.id.slice(0, 20)}`
   const reply = await sendFrame(device, stage.deployment.url, { type: 'place_bid', ...body, requestId })
   if (reply?.type !== 'bid_accepted') return false
@@ -56,7 +56,7 @@ export const biddingPlays = {
     const lot = values.findOpenLot()
     if (!(await bid(stage, move, lot))) return
     const paddle = view.findPaddle(stage.cast.findId(move.sale), stage.cast.findId(move.other))?.paddle
-    const floorBid = { paddle, amount: lot.askingBid + 9_000 }
+    const floorBid = { paddle, amount: lot.askingBid + 9_000, multiplier: lot.multiplier }
     if (lot.live) await stage.act('olga', 'placeFloorBid', `/auctions/${lot.id}/floor-bid`, floorBid)
     else await bid(stage, { ...move, guest: move.other }, lot, 9_000)
     if (values.random.chance(0.7)) await endLot(stage, lot)
@@ -108,7 +108,7 @@ export const biddingPlays = {
     const lot = stage.drawValues(move, view).findOpenLot()
     const paddle = view.findPaddle(stage.cast.findId(move.sale), stage.cast.findId(move.guest))?.paddle
     if (lot === undefined) return
-    const body = { paddle, amount: lot.askingBid + 2_000 }
+    const body = { paddle, amount: lot.askingBid + 2_000, multiplier: lot.multiplier }
     await stage.act('olga', 'enterPaperResult', `/auctions/${lot.id}/paper-result`, body)
   },
 

@@ -84,7 +84,8 @@ export async function setScene(stage: Stage): Promise<void> {
     const lots = range(1, 6).map((lot) => ({
       lot: String(lot),
       title: lot === 5 ? 'Painting' : 'Clock',
-      openingBid: 10_000,
+      openingBid: lot === 2 ? 2_500 : 10_000,
+      multiplier: lot === 2 ? 4 : undefined,
       durationMs: isLive ? undefined : 86_400_000,
       closingGroup: !isLive && lot <= 2 ? 'Clocks' : undefined,
       item: { fairValue: 3_000 },

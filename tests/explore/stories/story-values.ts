@@ -16,7 +16,7 @@ import { isPractice, type View } from './view.ts'
 const omitted = new Set(
   [
     'after balance conditionsVersion coverPicture credited currency deposit dryRun expect invoiceId issuedUntil limit',
-    'outsideSubject overrides owed platformPaddle quantity related requiresCard ttlSeconds unsold version videoUrl',
+    'outsideSubject overrides owed platformPaddle related requiresCard ttlSeconds unsold version videoUrl',
     'send holdsMail draft format formatTerms language mode opensAt private reserveVisibility section sections timeZone',
   ].flatMap((line) => line.split(' ')),
 )
@@ -90,6 +90,9 @@ export class StoryValues extends Values {
       return encodeURIComponent(choices ? this.random.pick(choices) : (this.recall(before, name) ?? 'none'))
     })
     const body = operation.body && { ...this.drawFrom(httpBodies[operation.body]), ...this.#move.fixed }
+    // An amount is refused unless it comes with its lot's multiplier.
+    if (/^\/bids$|\/(buy-now|floor-bid|written-bid|paper-result)$/.test(path) && body)
+      Object.assign(body, { multiplier: this.lot?.multiplier })
     return { method: operation.method, path, body }
   }
 
@@ -169,6 +172,9 @@ export class StoryValues extends Values {
       amount: () => this.#drawAmount(),
       price: () => random.pick([4_000, 15_000]),
       openingBid: () => 10_000,
+      multiplier: () => random.pick([1, 2, 4]),
+      quantity: () =>
+        path.endsWith('/correction') && this.purchase?.quantity > 1 ? random.pick([1, 3, 5]) : undefined,
       bidderId: () => this.#findPerson(named),
       auctionId: () => this.lot?.id,
       paddle: () => (/^\/people|arrivals/.test(path) ? 100 + random.below(900) : findNumber(named)),

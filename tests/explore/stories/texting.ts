@@ -94,8 +94,16 @@ export const phonePlays = {
   async regainLead(stage, move, view) {
     const lot = stage.drawValues(move, view).findOpenLot()
     if (lot === undefined) return
-    await stage.act(move.guest, 'placeBid', '/bids', { auctionId: lot.id, amount: lot.askingBid })
-    await stage.act(move.other, 'placeBid', '/bids', { auctionId: lot.id, amount: lot.askingBid + 9_000 })
+    await stage.act(move.guest, 'placeBid', '/bids', {
+      auctionId: lot.id,
+      amount: lot.askingBid,
+      multiplier: lot.multiplier,
+    })
+    await stage.act(move.other, 'placeBid', '/bids', {
+      auctionId: lot.id,
+      amount: lot.askingBid + 9_000,
+      multiplier: lot.multiplier,
+    })
     await stage.deployment.drain()
 
     const removal = { bidderId: stage.cast.findId(move.other), reason: 'A slip' }

@@ -439,6 +439,10 @@ class Api:
         """Joins the two paddles of a person who registered twice, with their bids and purchases. This is final."""
         return cast(models.MergeBody, await self._house.request("POST", path_of("sales", id, "paddles", "merge"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
+    async def set_standing_exemption(self, id: str, body: models.SetStandingExemptionRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.StandingExemptionBody:
+        """Exempts a buyer from tax in later sales, or ends that. It changes no purchase."""
+        return cast(models.StandingExemptionBody, await self._house.request("POST", path_of("sales", id, "standing-exemption"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
     async def link_people(self, id: str, body: models.LinkPeopleRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.LinkPeopleResponse:
         """Links two people, who then share a paddle number and a bill, and never bid each other up."""
         return cast(models.LinkPeopleResponse, await self._house.request("POST", path_of("sales", id, "links"), result="json", body=body or {}, key=idempotency_key, headers=headers))

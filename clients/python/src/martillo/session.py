@@ -171,18 +171,25 @@ class Session:
             self._send({"type": "unsubscribe", "id": self._next_id(), "auctionId": subscription.auction_id})
 
     async def place_bid(
-        self, auction_id: str, amount: int, *, kind: str | None = None, request_id: str | None = None
+        self,
+        auction_id: str,
+        amount: int,
+        *,
+        kind: str | None = None,
+        multiplier: int | None = None,
+        request_id: str | None = None,
     ) -> Frame:
         """Places a bid, and returns the `bid_accepted` or `bid_rejected` frame.
 
         The bid is resent after reconnects, and counts at most once. Raises ClientError if the server gives no decision.
+        On a lot that has a `multiplier`, pass it to confirm that the winner pays `amount` for each unit.
         """
-        fields: Frame = {"auctionId": auction_id, "amount": amount}
-        return await self._place("place_bid", fields if kind is None else {**fields, "kind": kind}, request_id)
+        fields: Frame = {"auctionId": auction_id, "amount": amount, "kind": kind, "multiplier": multiplier}
+        return await self._place("place_bid", fields, request_id)
 
-    async def buy_now(self, auction_id: str, *, request_id: str | None = None) -> Frame:
+    async def buy_now(self, auction_id: str, *, multiplier: int | None = None, request_id: str | None = None) -> Frame:
         """Buys at the buy-now price. Retried like `place_bid`."""
-        return await self._place("buy_now", {"auctionId": auction_id}, request_id)
+        return await self._place("buy_now", {"auctionId": auction_id, "multiplier": multiplier}, request_id)
 
     async def _place(self, kind: str, fields: Frame, request_id: str | None) -> Frame:
         if self.state.name == "closed":
@@ -191,7 +198,8 @@ class Session:
         if self._is_spread:
             self._abandon()
             self._connect()
-        return await self._bids.place({"type": kind, "id": self._next_id(), **fields, "requestId": request})
+        given = {name: value for name, value in fields.items() if value is not None}
+        return await self._bids.place({"type": kind, "id": self._next_id(), **given, "requestId": request})
 
     # Connecting and losing connections.
 

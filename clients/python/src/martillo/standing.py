@@ -40,7 +40,8 @@ def _find_outcome(view: Frame, status: str, held: Frame | None) -> Frame | None:
         return None
     if status == "won":
         if held is None and "allocations" not in view and view.get("hammerPrice") is not None:
-            held = {"quantity": 1, "total": view["hammerPrice"]}
+            quantity = view.get("multiplier", 1)
+            held = {"quantity": quantity, "total": view["hammerPrice"] * quantity}
         return held and {"type": "won", **held}
     if view["status"] != "sold":
         return {"type": "withdrawn" if view["status"] == "cancelled" else "unsold"}

@@ -5,6 +5,8 @@ import { useState } from 'preact/hooks'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
 import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
+import { type StoredField, storedFields } from '../../../spreadsheets/catalogue/fields.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { isCharity, isSaleroom } from '../../base/organisation.ts'
 import { t, translated } from '../../base/text.ts'
 import { type Bound, TextField } from '../../base/ui/form.tsx'
@@ -17,8 +19,6 @@ import { Section } from './form-parts.tsx'
 import { formatLot, type LotText, type LotValues, lotLabels } from './lot-values.ts'
 import { bindPair, PairList } from './pair-list.tsx'
 import { PictureList } from './picture-list.tsx'
-import { type StoredField, storedFields } from '../../../spreadsheets/catalogue/fields.ts'
-import { isFeatureOn } from '../../base/features.ts'
 
 interface LotFieldsProps {
   readonly terms: StaffTermsBody
@@ -56,6 +56,7 @@ const typeOptions: Readonly<Record<StoredField['type'], Options>> = {
   amount: { inputMode: 'decimal' },
   lines: { rows: 2 },
   text: {},
+  units: { inputMode: 'numeric' },
 }
 
 /** The fields that the table of a lot's fields puts into a group of the form. */

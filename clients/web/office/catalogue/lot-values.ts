@@ -5,11 +5,6 @@ import { itemLengthMax, tagLengthMax, tagsPerAuctionMax } from '../../../../prot
 import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
 import { isLotNumber, nextLotNumber } from '../../../../protocol/sales/lots.ts'
 import { amountText } from '../../../core/amounts.ts'
-import { t, translated } from '../../base/text.ts'
-import { FieldError } from '../../base/ui/form.tsx'
-import { tagsOf } from '../../base/words.ts'
-import { findChanges } from '../../staff/edits.ts'
-import { formatAmountField, readAmountField } from '../../staff/typed-values.ts'
 import {
   listStoredIn,
   lotFields,
@@ -19,6 +14,11 @@ import {
   storedFields,
 } from '../../../spreadsheets/catalogue/fields.ts'
 import { detailNames } from '../../../spreadsheets/catalogue/lots.ts'
+import { t, translated } from '../../base/text.ts'
+import { FieldError } from '../../base/ui/form.tsx'
+import { tagsOf } from '../../base/words.ts'
+import { findChanges } from '../../staff/edits.ts'
+import { formatAmountField, readAmountField, readCountField } from '../../staff/typed-values.ts'
 
 export type Pair = readonly [name: string, text: string]
 
@@ -70,7 +70,11 @@ function formatTyped({ type }: StoredField, value: unknown, currency: string): s
 }
 
 /** Returns `null` for an empty field. */
-function readTyped({ name, type }: StoredField, text: string, currency: string): unknown {
+function readTyped(
+  { max = Number.MAX_SAFE_INTEGER, name, type }: StoredField,
+  text: string,
+  currency: string,
+): unknown {
   if (text.trim() === '') return null
 
   switch (type) {
@@ -81,6 +85,8 @@ function readTyped({ name, type }: StoredField, text: string, currency: string):
         .split('\n')
         .map((line) => line.trim())
         .filter(Boolean)
+    case 'units':
+      return readCountField(name, text, max)
     case 'text':
       return text.trim()
   }

@@ -7,7 +7,7 @@ import { hasWords, type SearchText, searchTextOf } from '../../../../protocol/au
 import { isEnded } from '../../../core/index.ts'
 import { headline, statusInWords } from '../../auction/auction-card.ts'
 import { findSection } from '../../auction/sale-words.ts'
-import { money } from '../../base/money-text.ts'
+import { bidMoney } from '../../base/bid-money.ts'
 import { listScaledCopies, pictureAddress } from '../../base/picture-address.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -158,9 +158,7 @@ function LotList({
         [
           sale.draft ? t`Opening bid` : t`Price`,
           ({ view }) =>
-            isEnded(view) && view.status !== 'sold'
-              ? '–'
-              : money(headline(view, false).amount, view.currency),
+            isEnded(view) && view.status !== 'sold' ? '–' : bidMoney(headline(view, false).amount, view),
           'figure',
         ],
         [t`Actions`, actions, 'acts'],

@@ -51,6 +51,7 @@ import {
 import './checkout.css'
 import { BillChanges } from './bill-changes.tsx'
 import { DisputedPaymentButton } from './money-dialog.tsx'
+import { StandingExemption } from './standing-exemption.tsx'
 
 interface BuyerDeskProps {
   readonly saleId: string
@@ -399,6 +400,7 @@ function Uninvoiced({ saleId, currency, buyer, retake }: BuyerDeskProps): JSX.El
       {deposit > 0 && <p>{t`A deposit of ${money(deposit, currency)} counts towards the next invoice.`}</p>}
       {prepaid > 0 && <p>{t`A payment of ${money(prepaid, currency)} counts towards the invoice.`}</p>}
       {taxExempt && <p>{t`This buyer is exempt from tax.`}</p>}
+      <StandingExemption saleId={saleId} buyer={buyer} onChange={retake} />
       <div class="actions">
         <ActionButton
           label={t`Add a line`}

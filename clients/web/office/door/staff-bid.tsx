@@ -2,12 +2,13 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
+import { pickMultiplier } from '../../../../protocol/auctions/multiplier.ts'
 import { isLotNumber, lotIdOf } from '../../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { enterWrittenBid, placeFloorBid } from '../../../core/live-sales.ts'
+import { bidMoney } from '../../base/bid-money.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'
 import { InputError } from '../../base/errors.ts'
-import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
@@ -31,7 +32,7 @@ export function StaffBidForm({
   async function leaveMaximum(lot: AuctionView): Promise<string | undefined> {
     const amount = readAmountField('amount', typedAmount.value, currency)
     if (amount === null) throw new FieldError('amount', t`Enter an amount.`)
-    const sum = money(amount, currency)
+    const sum = bidMoney(amount, lot)
     const text = t`Bid up to ${sum} on “${lot.title}” for paddle ${paddle}?`
     if (!(await app.ask({ person: t`Paddle ${paddle}`, amount: sum, text }, t`Bid up to ${sum}`)))
       return undefined
@@ -39,18 +40,19 @@ export function StaffBidForm({
       paddle,
       kind: 'written',
       amount,
+      ...pickMultiplier(lot),
     }).catch((error: unknown) => {
       if (isRefusal(error, 'would_lower') || isRefusal(error, 'state_changed'))
         throw new FieldError('amount', t`This guest has already left a higher maximum.`)
       if (isRefusal(error, 'bid_too_low'))
-        throw new FieldError('amount', t`The next bid is ${money(lot.askingBid, currency)}.`)
+        throw new FieldError('amount', t`The next bid is ${bidMoney(lot.askingBid, lot)}.`)
       if (isRefusal(error, 'bid_binding')) throw new FieldError('lot', t`This lot takes no maximum bids.`)
       throw new InputError(explainRefusal(error))
     })
     typedAmount.value = ''
     if (current !== undefined && current.paddle !== paddle && !auction.live)
       throw new InputError(
-        t`Another bidder’s maximum is higher. The next bid is ${money(auction.askingBid, currency)}.`,
+        t`Another bidder’s maximum is higher. The next bid is ${bidMoney(auction.askingBid, lot)}.`,
       )
     return t`Paddle ${paddle} bids up to ${sum}.`
   }
@@ -60,17 +62,19 @@ export function StaffBidForm({
     if (!lot) throw new FieldError('lot', t`This sale has no lot with that number.`)
     if (isMaximum.value) return leaveMaximum(lot)
     const amount = readAmountField('amount', typedAmount.value, currency) ?? lot.askingBid
-    const sum = money(amount, currency)
+    const sum = bidMoney(amount, lot)
     const text = t`Bid ${sum} on “${lot.title}” for paddle ${paddle}?`
     if (!(await app.ask({ person: t`Paddle ${paddle}`, amount: sum, text }, t`Bid ${sum}`))) return undefined
-    const after = await placeFloorBid(app.http, lot.id, { paddle, amount }).catch((error: unknown) => {
-      throw new InputError(explainRefusal(error))
-    })
+    const after = await placeFloorBid(app.http, lot.id, { paddle, amount, ...pickMultiplier(lot) }).catch(
+      (error: unknown) => {
+        throw new InputError(explainRefusal(error))
+      },
+    )
     typedAmount.value = ''
     const leader = await findLeader(app.http, after, await readLotPaddles(app.http, id, after))
     if (leader && leader.paddle !== paddle)
       throw new InputError(
-        t`Another bidder’s maximum is higher. The next bid is ${money(after.askingBid, currency)}.`,
+        t`Another bidder’s maximum is higher. The next bid is ${bidMoney(after.askingBid, lot)}.`,
       )
     return t`Paddle ${paddle} has bid ${sum}.`
   }

@@ -3,9 +3,9 @@ import type { JSX } from 'preact'
 import {
   fields,
   type Field as LotField,
+  lotFields,
   privateFields,
   secretFields,
-  lotFields,
 } from '../../../spreadsheets/catalogue/fields.ts'
 import {
   isPublished,
@@ -14,12 +14,12 @@ import {
   type Target,
 } from '../../../spreadsheets/catalogue/mapping.ts'
 import type { FileLots } from '../../../spreadsheets/catalogue/read-lots.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { Field } from '../../base/ui/form.tsx'
 import { ColumnList } from './column-list.tsx'
 import { describePrivateValue, fieldNames, nameDescription } from './words.ts'
-import { isFeatureOn } from '../../base/features.ts'
 
 export type ColumnChoice = Required<Pick<MappedColumn, 'target' | 'language' | 'isAlsoPublic'>>
 
@@ -56,6 +56,21 @@ export function Columns({ columns, onChoose, showsDonors, onShowDonors }: Column
         </label>
       ) : (
         <span class="hint">{describeVisibility(column)}</span>
+      )}
+      {column.mayMultiply && isFeatureOn('timed_sales') && (
+        <>
+          <p class="office-warning">{t`Are bids for one unit? Unless you tick this, a bid is for the whole lot.`}</p>
+          <label class="check">
+            <input
+              type="checkbox"
+              checked={column.target === 'timesthemoney'}
+              onChange={({ currentTarget }) =>
+                select(column, currentTarget.checked ? 'timesthemoney' : 'private')
+              }
+            />
+            {t`Multiply bids by “${name}”`}
+          </label>
+        </>
       )}
       {column.target === 'donor' && (
         <p class="hint">{t`This switch is for the whole sale, and is also under Print. Anonymous donors are never named.`}</p>

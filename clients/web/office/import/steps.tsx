@@ -149,6 +149,8 @@ function applyChoice(
   made?: { readonly choice: ColumnChoice; readonly isEarlier: boolean },
 ): MappedColumn {
   const chosen = { ...column, ...made?.choice }
+  // Each file is asked about again, because its quantities may mean something else.
+  if (made?.isEarlier && chosen.target === 'timesthemoney') return column
   // The sale's own switch shows donors, whatever this browser remembers.
   if (chosen.target === 'donor') return { ...chosen, isAlsoPublic: false }
   return made?.isEarlier && isPublished(chosen) && (column.isHidden || column.found) ? column : chosen

@@ -97,6 +97,8 @@ const summaries: Readonly<Record<Code, string | ((detail: string, field: string)
   row_withdrawn: t`This row is left out because of its status.`,
   section_unknown: (titles) => t`Add this section to the sale first, or use one of these: ${titles}.`,
   time_invalid: t`Write the date and time as 2027-03-06 20:30.`,
+  units_invalid: (max) => t`Enter a whole number from 1 to ${max}.`,
+  bids_multiplied: (rows) => t`The winner pays the bid for each unit. Rows affected: ${rows}.`,
   closes_read: (_, time) => t`This is read as ${time}.`,
   title_from_description: (rows) => t`The title is the beginning of the description. Rows affected: ${rows}.`,
   opening_from_value: (rows) => t`The opening bid is worked out from the value. Rows affected: ${rows}.`,

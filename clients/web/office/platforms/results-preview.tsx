@@ -80,7 +80,10 @@ function describeOutcome(row: JudgedRow, currency: string): string {
   }
   const differences = {
     title: t`The file has another title: “${title}”`,
-    quantity: t`The file has a quantity of ${quantity}. This price would be for the whole lot`,
+    quantity:
+      quantity === 1
+        ? t`This lot has several units. This price would be for all of them`
+        : t`The file has a quantity of ${quantity}. This price would be for the whole lot`,
   }
   const said = [outcomes[outcome], detail].filter(Boolean).join(': ')
   return [said, ...differs.map((one) => differences[one])].filter(Boolean).join('. ')

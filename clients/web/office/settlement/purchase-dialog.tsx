@@ -2,6 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { multiplierMax } from '../../../../protocol/auctions/multiplier.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { correctPurchase, mergePaddles, voidPurchase } from '../../../core/billing/resale.ts'
@@ -29,8 +30,9 @@ import {
   requireReason,
   WhyField,
 } from '../../staff/settlement-parts.tsx'
-import { formatAmountField } from '../../staff/typed-values.ts'
+import { formatAmountField, readCountField } from '../../staff/typed-values.ts'
 import { ClassChoice } from '../catalogue/class-fields.tsx'
+import { UnitPriceFields } from './price-fields.tsx'
 
 interface PurchaseProps {
   readonly catalogue: Catalogue
@@ -89,23 +91,29 @@ export function PurchaseDialog(props: PurchaseProps): JSX.Element {
   )
 }
 
-function CorrectionForm({ catalogue: { sale }, purchase, onClose }: PurchaseProps): JSX.Element {
+function CorrectionForm({ catalogue: { lots, sale }, purchase, onClose }: PurchaseProps): JSX.Element {
   const app = useApp()
   const sendOnce = useCreateOnce()
   const paddle = useSignal(String(purchase.paddle))
   const oldClass = purchase.chargeClass?.name ?? ''
   const chargeClass = useSignal(oldClass)
   const price = useSignal(formatAmountField(purchase.hammerPrice, sale.currency))
+  const { quantity: oldUnits = 1 } = purchase
+  const quantity = useSignal(String(oldUnits))
+  const hasUnits =
+    oldUnits > 1 || lots.some(({ view }) => view.id === purchase.auctionId && view.atClose?.multiplier)
   const premium = useSignal('')
   const tax = useSignal('')
   const fee = useSignal('')
   const reason = useSignal('')
   async function correct(): Promise<void> {
     const number = requirePaddle('paddle', paddle)
+    const units = readCountField('quantity', quantity.value, multiplierMax)
     const amount = requireAmount('price', price, sale.currency, 0)
     const changes = {
       ...(number !== purchase.paddle && { paddle: number }),
       ...(amount !== purchase.hammerPrice && { price: amount }),
+      ...(units !== oldUnits && { quantity: units, price: amount }),
       ...(chargeClass.value !== oldClass && { chargeClass: chargeClass.value || null }),
       ...(purchase.hasUnknownCharges && {
         charges: {
@@ -127,7 +135,11 @@ function CorrectionForm({ catalogue: { sale }, purchase, onClose }: PurchaseProp
         <p class="hint">{t`The corrected lot goes on a new invoice at once, with anything else of its buyer that is not invoiced yet.`}</p>
       )}
       <HolderField saleId={sale.id} label={t`Paddle number`} name="paddle" value={paddle} />
-      <AmountField label={t`Hammer price`} name="price" value={price} />
+      {hasUnits ? (
+        <UnitPriceFields purchase={purchase} currency={sale.currency} quantity={quantity} price={price} />
+      ) : (
+        <AmountField label={t`Hammer price`} name="price" value={price} />
+      )}
       <ClassChoice charges={sale.charges} value={chargeClass} />
       {purchase.hasUnknownCharges && (
         <>

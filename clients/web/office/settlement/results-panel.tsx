@@ -2,6 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { computeLotTotal } from '../../../../protocol/auctions/multiplier.ts'
 import { matchPerson } from '../../../../protocol/auctions/search.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import { judgePayment, type PaymentState } from '../../../../protocol/office/billing/invoice-terms.ts'
@@ -216,7 +217,7 @@ function PurchasedLot({
   const notes = [
     quantity > 1 && t`Quantity: ${quantity}`,
     viaWords[via],
-    purchase.hammerPrice < reserve && t`Sold below the reserve`,
+    purchase.hammerPrice < computeLotTotal({ multiplier: quantity }, reserve) && t`Sold below the reserve`,
     voidReason,
   ].filter(Boolean)
   return (

@@ -125,7 +125,13 @@ export function StatementDialog(
             keyOf={({ purchaseId, auctionId }) => purchaseId ?? auctionId}
             empty=""
             columns={[
-              [t`Lot`, (lot) => <LotName {...lot} />, 'title'],
+              [
+                t`Lot`,
+                (lot) => (
+                  <LotName {...lot} title={lot.quantity ? `${lot.quantity} × ${lot.title}` : lot.title} />
+                ),
+                'title',
+              ],
               [t`Status`, describeLot],
               [
                 t`Hammer price`,

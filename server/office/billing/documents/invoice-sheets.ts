@@ -1,6 +1,7 @@
 /** The content of an invoice, a receipt and a credit note. Every charge is copied from the invoice, never computed again. */
 
 import type { Block, Column, Row, Sheet, Total } from '../../../../lib/pdf/index.ts'
+import { splitLotTotal } from '../../../../protocol/auctions/multiplier.ts'
 import type {
   CreditNoteBody,
   FundBody,
@@ -359,7 +360,7 @@ function tabulateLines(
   ]
   const columns = all.filter(({ kind, write }) => kind === 'text' || lines.some((line) => write(line) !== ''))
   const rows = sortLines(lines).map((line): Row => {
-    const { kind, quantity = 1 } = line
+    const { kind } = line
     const rate = premium && describePremium(paper, line, premium)
     const note = cancelledBy.get(line.id)
     const reduced = kind === 'discount' ? lines.find(({ id }) => id === line.appliesTo) : undefined
@@ -367,7 +368,7 @@ function tabulateLines(
     const details = [
       !isNamed && words.kinds[kind],
       reduced && describeLine(words, reduced),
-      quantity > 1 && words.units(quantity),
+      describeUnits(paper, line),
       rate && `${words.premiumRate} ${rate}`,
       ...describeClass(paper, line),
       note && words.cancelledBy(note),
@@ -378,6 +379,18 @@ function tabulateLines(
   if (lines.length > 1 && lines.some(({ price, total }) => price !== total))
     rows.push({ kind: 'sum', cells: columns.map(({ subtotal = '' }) => subtotal) })
   return { columns: columns.map(({ heading, kind }) => ({ heading, kind })), rows }
+}
+
+/** The number of units. A lot of a sale also gets the bid for each, which is the figure that its buyer knows. */
+export function describeUnits(
+  { formatAmount, words }: Stationery,
+  { lot, price, quantity = 1 }: Pick<InvoiceLineBody, 'lot' | 'price' | 'quantity'>,
+): string | undefined {
+  if (quantity === 1) return undefined
+  const unit = splitLotTotal(price, quantity)
+  return lot && unit.multiplier
+    ? `${words.units(quantity)} × ${formatAmount(unit.price)}`
+    : words.units(quantity)
 }
 
 /** Names the part of the lines that was taxed, if it is not the whole. Otherwise the rate and the sum would seem to disagree. */

@@ -1,7 +1,7 @@
 /** The content of a consignor's statement. It names no buyer. */
 import type { Block, Row, Sheet } from '../../../../lib/pdf/index.ts'
 import type { StatementBody } from '../../../../protocol/office/billing/consignors.ts'
-import { formatDay, tabulateEntries } from './invoice-sheets.ts'
+import { describeUnits, formatDay, tabulateEntries } from './invoice-sheets.ts'
 import { sumByRate } from './rate-words.ts'
 import type { Stationery } from './stationery.ts'
 
@@ -17,13 +17,18 @@ export function composeStatement(paper: Stationery, statement: StatementBody): S
       outcome,
       payment = isPaid ? 'paid' : 'unpaid',
       price,
+      quantity = 1,
       status,
       title,
     }): Row => {
       if (status === 'unsold')
         return { cells: [lot, title, outcome ? words.outcomes[outcome] : words.unsold] }
       const amounts = [price, commission, price - commission].map(formatAmount)
-      const details = [isMarginScheme && words.marginScheme, payment !== 'paid' && words.buyerStates[payment]]
+      const details = [
+        describeUnits(paper, { lot, price, quantity }),
+        isMarginScheme && words.marginScheme,
+        payment !== 'paid' && words.buyerStates[payment],
+      ]
       return { cells: [lot, title, ...amounts], detail: details.filter(Boolean).join(' · ') }
     },
   )

@@ -233,6 +233,7 @@ export class SalePapers {
     const restrictions = abridge(listRestrictions(view).replaceAll('\n', ' · '), restrictionsLength)
     const lines =
       linesPerBidSheet -
+      this.#listMultiplier(view).length -
       Math.floor(view.title.length / titleLengthPerLine) -
       (restrictions === '' ? 0 : 1 + Math.ceil(restrictions.length / restrictionsLengthPerLine))
     for (let amount = view.askingBid; rows.length < lines; amount = stepUp(view, amount))
@@ -271,6 +272,7 @@ export class SalePapers {
     const toRow = ({ number, reserve, view }: PaperLot): Row => {
       const { hammerPrice, openingBid, price, status, title } = view
       const facts = [
+        ...this.#listMultiplier(view),
         ...this.#listEstimate(view),
         ...this.#listFact(words.currentBid, hasEnded(status) ? undefined : price),
       ]
@@ -364,11 +366,16 @@ export class SalePapers {
     const words = this.#words
     const { buyNow, currency, item, openingBid } = view
     return [
+      ...this.#listMultiplier(view),
       ...this.#listFact(words.openingBid, openingBid),
       ...this.#listEstimate(view),
       ...this.#listFact(words.value, readFairValue(item, currency)),
       ...this.#listFact(words.buyNow, buyNow),
     ]
+  }
+
+  #listMultiplier({ multiplier }: AuctionView): Fact[] {
+    return multiplier === undefined ? [] : [[this.#words.winnerPays, this.#words.timesBid(multiplier)]]
   }
 
   /** A live lot has no closing time. Neither has a draft's lot, until its sale or section has one. */

@@ -42,6 +42,8 @@ const english = {
   forHouse: 'For the auction house',
   howToBidHeading: 'How to bid',
   howToBid: 'Write your paddle number and name on the first free line. You may write a higher amount.',
+  winnerPays: 'The winner pays',
+  timesBid: (units: number) => `${units} × the bid`,
   howToBidFreely: 'Write your paddle number, name and bid on the first free line.',
   onPhone: 'Or bid from your phone',
   scanForLot: 'Scan the code to see this lot and its latest bid.',
@@ -97,6 +99,8 @@ const spanish: typeof english = {
   howToBid:
     'Escriba su número de paleta y su nombre en la primera línea libre. Puede escribir un importe mayor.',
   howToBidHeading: 'Cómo pujar',
+  winnerPays: 'Quien gane paga',
+  timesBid: (units) => `${units} × la puja`,
   howToBidFreely: 'Escriba su número de paleta, su nombre y su puja en la primera línea libre.',
   onPhone: 'O puje desde el móvil',
   scanForLot: 'Escanee el código para ver este lote y su última puja.',

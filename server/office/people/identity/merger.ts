@@ -14,6 +14,7 @@ import { newRequestId } from '../../../engine/http/derived-ids.ts'
 import { readConsignors, saveConsignor } from '../../billing/consignor-register.ts'
 import { issueReplacements, withBilledPayers } from '../../billing/mail-invoices.ts'
 import { linkPaddles } from '../../billing/paddle-links.ts'
+import { mergeExemptions } from '../../billing/standing-exemptions.ts'
 import { readHeldPaddles } from '../../directory/account-use.ts'
 import { resolvePerson } from '../../directory/resolved-person.ts'
 import { deriveStepRequest, type IntentJob, type Intents } from '../../intents.ts'
@@ -100,6 +101,7 @@ export class Merger {
     const person = await resolvePerson(cluster, intoId)
     const { id: personId, mergedIds } = person
     for (const mergedId of mergedIds) await this.#moveBlock(mergedId, personId, merge.actor)
+    await mergeExemptions(cluster, person)
 
     const left: Paddle[] = []
     const held = await readHeldPaddles(cluster, person)

@@ -1,10 +1,13 @@
 /** The stored and transmitted forms of the versions that a bid is bound to. binding.ts has the rules. */
-import { added, count, mark, record, type ValueOf } from '../../../../lib/wire/codec.ts'
+import { added, count, mark, type RecordOf, record, type ValueOf } from '../../../../lib/wire/codec.ts'
 
 /** A version that is absent is 1. */
 export const versionFields = { version: added(count), conditionsVersion: added(count) }
-export const versions = record('versions', versionFields)
-export type Versions = ValueOf<typeof versions>
+export type Versions = RecordOf<typeof versionFields>
+
+/** What a bid says that its bidder saw. A multiplier that is absent is 1. */
+export const seenTerms = record('versions', { ...versionFields, multiplier: added(count) })
+export type SeenTerms = ValueOf<typeof seenTerms>
 
 /** The versions of a bidder's last bid. `isVoid`: a later edit removed that bid. */
 export const binding = record('binding', { ...versionFields, isVoid: added(mark) })

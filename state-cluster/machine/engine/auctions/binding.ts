@@ -6,6 +6,8 @@
  *
  * Source: docs/internals/spec.md PROOF1, PROOF2, PROOF4.
  */
+
+import type { MultipliedLot } from '../../../../protocol/auctions/multiplier.ts'
 import type { DomainState, Rejected } from '../../core/domain.ts'
 import type { Auction, Bidder } from './auction.ts'
 import type { Corrected, Versions } from './bid-versions.ts'
@@ -34,6 +36,11 @@ export function refuseUnseen(
     (seen.version === undefined || seen.version === auction.terms.version) &&
     (seen.conditionsVersion === undefined || seen.conditionsVersion === conditionsVersionOf(state, auction))
   return isCurrent ? undefined : { ok: false, code: 'state_changed' }
+}
+
+/** Refuses an amount whose sender has not named the lot's multiplier, and so may take it for the price of the whole lot. */
+export function refuseOtherMultiplier({ multiplier = 1 }: MultipliedLot, named = 1): Rejected | undefined {
+  return named === multiplier ? undefined : { ok: false, code: 'multiplier_mismatch' }
 }
 
 /** Whether the bidder has a public, sealed, absentee or written bid that still counts. */

@@ -2,7 +2,7 @@
  * buy_now: sells an auction immediately at its fixed price, if that price is still offered.
  *
  * Input: bidder and auction. Replies: bid · auction_not_found · state_changed · own_auction · auction_not_open or auction_closed ·
- * buy_now_gone · limit_exceeded, checked in this order. Events: bid_placed at the fixed price, auction_sold, private
+ * multiplier_mismatch · buy_now_gone · limit_exceeded, checked in this order. Events: bid_placed at the fixed price, auction_sold, private
  * won and lost. Outbox entries: WON_AUCTION, END_OF_AUCTION. The format decides whether the price is still offered.
  *
  * Invariant: an accepted buy_now ends the auction, and its bidder is the winner at the fixed price.
@@ -15,8 +15,8 @@ import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { refuse, refuseMissing } from '../../core/refuse.ts'
 import { requested, resent } from '../../core/requested.ts'
-import { refuseUnseen } from './binding.ts'
-import { type BuyNow, seen } from './commands.ts'
+import { refuseOtherMultiplier, refuseUnseen } from './binding.ts'
+import { type BuyNow, featureOfSeen, seen } from './commands.ts'
 import { sell } from './lifecycle.ts'
 import { acceptedReply, recordBid, refuseUnlessBiddable } from './place-bid.ts'
 import { buyNowRequest } from './requests.ts'
@@ -32,7 +32,7 @@ export const buyNowCommand = declareCommand('buy_now', 66, {
   ...resent,
   seen,
 }).as({
-  feature: ({ seen }) => seen && 'catalogue',
+  feature: ({ seen }) => featureOfSeen(seen),
   request: buyNowRequest,
   run: notingOwnBid(buyNow),
 })
@@ -44,7 +44,8 @@ export function buyNow(context: ApplyContext, sent: BuyNow): Reply {
   if (isRoomOnly(context.state, auction)) return refuse('room_only')
   const refusal =
     refuseUnseen(context.state, auction, command.seen) ??
-    refuseUnlessBiddable(context, auction, command.subject)
+    refuseUnlessBiddable(context, auction, command.subject) ??
+    refuseOtherMultiplier(auction.terms, command.seen?.multiplier)
   if (refusal !== undefined) return refusal
   const price = auction.terms.buyNow
   if (price === undefined || !auction.format.offersBuyNow(auction))

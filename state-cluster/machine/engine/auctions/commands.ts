@@ -34,7 +34,7 @@ import type { FeatureName } from '../../core/features.ts'
 import { requested, resent } from '../../core/requested.ts'
 import { reason } from '../house/acts.ts'
 import { increments } from '../house/increments.ts'
-import { type Versions, versions } from './bid-versions.ts'
+import { type SeenTerms, seenTerms } from './bid-versions.ts'
 
 /** `exact` is a plain bid. `max` is a hidden maximum up to which Martillo bids on the bidder's behalf. */
 export type BidKind = 'max' | 'exact'
@@ -101,6 +101,8 @@ export const addedTerms = {
   chargeClass: added(text()),
   /** The lots of a sale that share this name close together (sales/closing-groups.ts). */
   closingGroup: added(text()),
+  /** Bids are for one of this many units (protocol/auctions/multiplier.ts). */
+  multiplier: added(count),
 }
 
 /** The seller's terms of an auction; amounts in minor units of `currency`. */
@@ -133,6 +135,10 @@ export const termsShape = {
 export const auctionTerms = record('terms', termsShape)
 export type AuctionTerms = ValueOf<typeof auctionTerms>
 
+/** Whether terms, or a change of terms, need the feature `timed_sales`. */
+export const usesTimedSales = (terms: { readonly [Name in keyof AuctionTerms]?: unknown }): boolean =>
+  terms.closingGroup !== undefined || terms.multiplier !== undefined
+
 /** The feature that must be on before these terms are accepted. A plain English auction needs none. */
 export function featureOfTerms({
   format,
@@ -163,8 +169,11 @@ const arrival = record('arrival', {
 })
 export type Arrival = ValueOf<typeof arrival>
 
-/** The versions that the bidder saw. The bid is refused if one that is named is not current. */
-export const seen = added(versions)
+/** What the bidder saw of the lot. binding.ts compares it with the lot as it is. */
+export const seen = added(seenTerms)
+
+export const featureOfSeen = (terms: SeenTerms | undefined): FeatureName | undefined =>
+  terms && (terms.multiplier === undefined ? 'catalogue' : 'timed_sales')
 
 export interface PlaceBid {
   readonly type: 'place_bid'
@@ -177,7 +186,7 @@ export interface PlaceBid {
   /** The number of units, in a multi-unit auction. */
   readonly quantity?: number
   readonly arrival?: Arrival | undefined
-  readonly seen?: Versions
+  readonly seen?: SeenTerms
   /** Refuses the bid if it would lower the bidder's absentee or sealed bid. */
   readonly mustNotLower?: true
 }

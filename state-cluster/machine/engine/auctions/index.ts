@@ -83,6 +83,7 @@ const placeBidCommand = defineCommand(placeBidFields, {
   run: notingOwnBid(placeBid),
   request: placeBidRequest,
   feature({ arrival, mustNotLower, quantity, seen }) {
+    if (seen?.multiplier !== undefined) return 'timed_sales'
     if (mustNotLower) return 'sale_day'
     if (seen !== undefined) return 'catalogue'
     // Every release that has the feature `ledger` also supports quantities.

@@ -9,6 +9,7 @@
  * Source: docs/internals/spec.md OPEN1, SOFT1, SOFT2, PAUSE1–PAUSE3, CLOSE1–CLOSE6, RESERVE2.
  */
 
+import { computeLotTotal } from '../../../../protocol/auctions/multiplier.ts'
 import { type Amount, addCapped } from '../../../../protocol/money.ts'
 import { fail } from '../../core/assert.ts'
 import type { ApplyContext } from '../../core/domain.ts'
@@ -139,11 +140,14 @@ export function sell(
     ...(auction.lot?.named?.onPaper && { onPaper: true }),
   })
   followLot(context, auction)
-  publishPrivate(context, 'won', winner, price)
+
+  const { multiplier: quantity } = auction.terms
+  const total = computeLotTotal(auction.terms, price)
+  publishPrivate(context, 'won', winner, price, undefined, quantity === undefined ? {} : { quantity, total })
   for (const bidder of standingBidders(auction))
     if (bidder !== winner) publishPrivate(context, 'lost', bidder, price)
-  publishSale(context, auction, winner, { price, isBuyNow })
-  if (!holdsWin) notify(context, 'WON_AUCTION', auction, winner.id, price)
+  publishSale(context, auction, winner, { price: total, quantity, isBuyNow })
+  if (!holdsWin) notify(context, 'WON_AUCTION', auction, winner.id, total)
   notify(context, 'END_OF_AUCTION', auction, undefined, price)
 }
 

@@ -2,8 +2,8 @@
  * place_bid: a bid on an open auction, decided by its format.
  *
  * Input: bidder, auction, amount, kind.
- * Replies, in the order of the checks: amount_invalid · auction_not_found · state_changed · room_only ·
- * would_lower · own_auction · auction_not_open or auction_closed · not_admitted · commitment_needed ·
+ * Replies, in the order of the checks: amount_invalid · auction_not_found · state_changed · multiplier_mismatch ·
+ * room_only · would_lower · own_auction · auction_not_open or auction_closed · not_admitted · commitment_needed ·
  * quantity_invalid · bid_binding · already_leading or bid_too_low · limit_exceeded · over_limit · bid.
  * Events: bid_placed; private outbid to the bidder who lost the lead, or whose bid did not take it; then
  * auction_extended by soft close, or the events of a close if the bid ends the auction.
@@ -22,7 +22,7 @@ import { refuse, refuseByTime, refuseMissing } from '../../core/refuse.ts'
 import { type Auction, aliasOf, Bidder, isUnnamed } from './auction.ts'
 import { type BidOrigin, bidOrigins } from './bid-origins.ts'
 import { pickVersions } from './bid-versions.ts'
-import { currentVersions, refuseUnseen } from './binding.ts'
+import { currentVersions, refuseOtherMultiplier, refuseUnseen } from './binding.ts'
 import type { Arrival, BidKind, BuyNow, PlaceBid } from './commands.ts'
 import { revealForMsOf } from './commitments/terms.ts'
 import type { BidPlaced } from './events.ts'
@@ -60,7 +60,9 @@ export function placeBid(
   if (auction === undefined) return refuseMissing(state, command.auctionId)
 
   // These checks apply to absentee bids too, so they come first.
-  const unseen = refuseUnseen(state, auction, command.seen)
+  const unseen =
+    refuseUnseen(state, auction, command.seen) ??
+    (auction.hasEnded ? undefined : refuseOtherMultiplier(auction.terms, command.seen?.multiplier))
   if (unseen !== undefined) return unseen
   if (!origin.reachesRoom && isRoomOnly(state, auction)) return refuse('room_only')
   if (command.mustNotLower && wouldLower(auction, command)) return refuse('would_lower')

@@ -92,8 +92,9 @@ export function notify(
 }
 
 export interface Won {
+  /** For all units together. */
   readonly price: Amount
-  /** Only in a multi-unit auction. */
-  readonly quantity?: number
+  /** Only in a multi-unit auction, or for a lot with a multiplier. */
+  readonly quantity?: number | undefined
   readonly isBuyNow?: boolean
 }

@@ -7,6 +7,7 @@
  * Source: docs/internals/spec.md AUCTION1, BUYER3.
  */
 import { ownTermsFault } from '../../../../protocol/auctions/formats.ts'
+import { multiplierMax } from '../../../../protocol/auctions/multiplier.ts'
 import { incrementTableFault, isAmount } from '../../../../protocol/money.ts'
 import { isWithin, type Limits, limits } from '../../core/limits.ts'
 import { areTags } from '../buyers/tags.ts'
@@ -61,10 +62,18 @@ export function termsFault(terms: AuctionTerms, within: Limits = limits): string
     : (ownTermsFault(format.name, terms.formatTerms) ?? format.termsFault(terms))
 }
 
-function amountsFault({ openingBid, reserve, buyNow, increments }: AuctionTerms): string | undefined {
+function amountsFault({
+  openingBid,
+  reserve,
+  buyNow,
+  increments,
+  multiplier,
+}: AuctionTerms): string | undefined {
   for (const [name, amount] of Object.entries({ openingBid, reserve, buyNow }))
     if (amount !== undefined && !isAmount(amount))
       return `${name} must be an integer from 0 to 2^53-1 (minor units)`
+  if (multiplier !== undefined && !isWithin(multiplier, 2, multiplierMax))
+    return `multiplier must be an integer from 2 to ${multiplierMax}, or be left out`
   const fault = incrementTableFault(increments)
   return fault === undefined ? undefined : `increments must be a table: ${fault}`
 }

@@ -5,6 +5,8 @@
  * the ledger's size is public.
  * Source: docs/internals/spec.md PROOF1, PROOF4, PROOF5.
  */
+
+import { pickMultiplier } from '../../../../protocol/auctions/multiplier.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from './auction.ts'
@@ -34,6 +36,7 @@ export function recordTerms(context: ApplyContext, { id: auctionId, terms }: Auc
     ...(softClose !== undefined && { softClose }),
     ...(item !== undefined && { item }),
     ...(terms.chargeClass !== undefined && { chargeClass: terms.chargeClass }),
+    ...pickMultiplier(terms),
     ...(version > 1 && { version, tags, ...(lotFee !== undefined && { lotFee }) }),
     ...(reason !== undefined && { reason }),
   })

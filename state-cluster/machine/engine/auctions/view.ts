@@ -74,7 +74,13 @@ export const viewShape = {
   /** Events before this `seq` belong to a withdrawn lot that had the same number. */
   relistedSeq: added(count),
   /** The result of the bidding, if the buyer or the price has changed since. It is empty if the auction had passed. */
-  atClose: added(record('result at the close', { winner: optional(text()), hammerPrice: optional(count) })),
+  atClose: added(
+    record('result at the close', {
+      winner: optional(text()),
+      hammerPrice: optional(count),
+      multiplier: added(count),
+    }),
+  ),
   relistedAs: added(id<AuctionId>()),
   live: added(mark),
   onPaper: added(mark),
@@ -84,6 +90,7 @@ export const viewShape = {
   hammerTotal: added(count),
   extendedByOutage: added(mark),
   closingGroup: added(text()),
+  multiplier: added(count),
 }
 export const auctionViewCodec = message('auction', viewShape)
 export type AuctionView = ValueOf<typeof auctionViewCodec>

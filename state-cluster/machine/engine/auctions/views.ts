@@ -5,6 +5,8 @@
  *
  * Source: docs/reference/protocol.md "Auction view".
  */
+
+import { pickMultiplier } from '../../../../protocol/auctions/multiplier.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { type Auction, aliasOf, isUnnamed } from './auction.ts'
@@ -66,6 +68,7 @@ function viewOfBidding(state: DomainState, auction: Auction): AuctionView {
     ...(terms.isLive && { live: true }),
     ...(terms.chargeClass !== undefined && { chargeClass: terms.chargeClass }),
     ...(terms.closingGroup !== undefined && { closingGroup: terms.closingGroup }),
+    ...pickMultiplier(terms),
     ...(auction.lot?.named?.onPaper && { onPaper: true }),
     ...(revision && { version: revision.version, corrections: revision.corrections }),
     ...(revision?.relistedSeq !== undefined && { relistedSeq: revision.relistedSeq }),

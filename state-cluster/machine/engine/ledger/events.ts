@@ -43,6 +43,7 @@ const termsRecorded = ofAuction('terms_recorded', 176, {
   lotFee: added(count),
   /** Also in version 1. */
   chargeClass: added(text()),
+  multiplier: added(count),
 })
 
 /** A bidder's sealed bid as it stood at the close. `order` is its arrival order within the auction. */

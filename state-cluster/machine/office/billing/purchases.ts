@@ -15,7 +15,7 @@ import { fail } from '../../core/assert.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
 import { disclosureOf } from '../../engine/auctions/sales/joining.ts'
-import type { Book, Purchase } from './book.ts'
+import { type Book, isLive, type Purchase } from './book.ts'
 import { type Commission, commissionOn } from './consignors/commission.ts'
 import { commissionSet, type PurchaseFacts, purchaseRecorded, purchaseVoided } from './events.ts'
 import { publishToSales } from './feed.ts'
@@ -23,7 +23,7 @@ import { creditVoided } from './invoices/follow.ts'
 import { isExemptOn } from './invoices/inherit.ts'
 import { type Agreement, capCharges } from './rates/agreed-rates.ts'
 import { correctWinNotice } from './resale/notices.ts'
-import { isSecondOne } from './resale/offers.ts'
+import { isSecondOne, isTaxExempt, readResales, taxExemptionSet } from './resale/offers.ts'
 import { tellBuyer } from './resale/outcome.ts'
 import { resolveParty } from './shared-bills.ts'
 import { computeCharges, type PurchaseCharges } from './tax/classes.ts'
@@ -129,6 +129,7 @@ export function recordPurchase(context: ApplyContext, book: Book, won: NewPurcha
   // Consumers of the `sales` stream identify a sale by its lot, buyer and `seq`, so each change needs a new one.
   const seq = Math.max(isAtClose ? lot.seq : lot.seq + 1, book.changedSeqOf(lot.auctionId) + 1)
   const epoch = isAtClose ? lot.epoch : Math.max(lot.epoch, context.state.house.timelineEpoch)
+  noteStandingExemption(context, book, bidderId)
   const charges = sold.charges ?? chargesFor(book, lot, bidderId, price)
   const purchase = writePurchase(context, book, sold, { charges, seq, epoch, soldAtMs: context.atMs })
   addToWon(context, book, bidderId, price)
@@ -140,6 +141,17 @@ export function recordPurchase(context: ApplyContext, book: Book, won: NewPurcha
     quantity !== undefined && (isAtClose || quantity > 1) ? Object.assign(event, { quantity }) : event,
   )
   return purchase
+}
+
+/** The book outlives the paddles, and must still know the exemption when a purchase is corrected. */
+function noteStandingExemption(context: ApplyContext, book: Book, bidderId: SubjectId): void {
+  const by = book.header.sellerId
+  if (context.state.exemptions.find(bidderId, by) === undefined || book.purchasesOf(bidderId).some(isLive))
+    return
+
+  const isExempt = isTaxExempt(book, bidderId)
+  if (readResales(book).taxExempt.has(bidderId) !== isExempt)
+    book.write(context, taxExemptionSet, { bidderId, isExempt, by })
 }
 
 interface Settled extends Pick<PurchaseFacts, 'seq' | 'epoch' | 'soldAtMs'> {

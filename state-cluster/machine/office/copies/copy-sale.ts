@@ -104,10 +104,10 @@ const copyPaddlesCommand = declareCommand('copy_paddles', 673, { saleId, paddles
       if (!(paddle instanceof Paddle)) return paddle
       byOldNumber.set(number, paddle)
       paddle.limit = limit
-      paddle.isTaxExempt = isTaxExempt
+      if (state.exemptions.find(bidderId, sale.sellerId) === undefined) paddle.isTaxExempt = isTaxExempt
       if (hasJoined) join(state, paddle)
       if (isAwaited) state.cardPayers.set(saleId, bidderId, { isAwaited })
-      if (isTaxExempt)
+      if (paddle.isTaxExempt)
         state.books
           .getAny(saleId)
           .append(context, taxExemptionSet, { bidderId, isExempt: true, by: sale.sellerId })

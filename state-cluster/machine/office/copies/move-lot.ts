@@ -19,7 +19,7 @@ import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, CommandOf, DomainState, Reply } from '../../core/domain.ts'
 import { refuse, refuseState } from '../../core/refuse.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
-import { auctionTerms, privateFields } from '../../engine/auctions/commands.ts'
+import { auctionTerms, privateFields, usesTimedSales } from '../../engine/auctions/commands.ts'
 import { createAuction } from '../../engine/auctions/create-auction.ts'
 import { lotFault } from '../../engine/auctions/sales/lots.ts'
 import type { Sale } from '../../engine/auctions/sales/sales.ts'
@@ -84,7 +84,7 @@ const receiveLotCommand = declareCommand('receive_lot', 675, {
   terms: auctionTerms,
   private: privateFields,
 }).as({
-  feature: 'whole_gala',
+  feature: ({ terms }) => (usesTimedSales(terms) ? 'timed_sales' : 'whole_gala'),
   mayRepeat: true,
   run(context, command) {
     const { from, moveId, saleId } = command

@@ -5,13 +5,14 @@
  */
 
 import { count, mark, optional, text } from '../../../../lib/wire/codec.ts'
+import { computeLotTotal } from '../../../../protocol/auctions/multiplier.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { Amount } from '../../../../protocol/money.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { refuse, refuseState } from '../../core/refuse.ts'
 import { type Auction, isUnnamed } from '../../engine/auctions/auction.ts'
 import { hasBid } from '../../engine/auctions/last-bid.ts'
-import { type Book, isLive } from '../billing/book.ts'
+import { type Book, isLive, type Purchase } from '../billing/book.ts'
 import { declareBookCommand, withStaffBook } from '../billing/book-commands.ts'
 import { findBuyer, refuseBuyer } from '../billing/resale/admission.ts'
 import { findLot, offerLot } from '../billing/resale/offer-lot.ts'
@@ -20,9 +21,11 @@ import { findStatus } from '../billing/resale/resell.ts'
 import { lotId } from './commands.ts'
 
 /** A bid above the winning price was never public, so the result is capped at that price. */
-export function suggestPrice(lot: Auction, bidderId: SubjectId, winningPrice: Amount): Amount {
+export function suggestPrice(lot: Auction, bidderId: SubjectId, { price, quantity }: Purchase): Amount {
   const bidder = lot.bidderOf(bidderId)
-  return bidder !== undefined && hasBid(bidder) ? Math.min(bidder.maxBid, winningPrice) : winningPrice
+  return bidder !== undefined && hasBid(bidder)
+    ? Math.min(computeLotTotal({ multiplier: quantity }, bidder.maxBid), price)
+    : price
 }
 
 /** The highest bidder who may buy the lot, has not bought it, and has not let an offer of it pass. */
@@ -65,7 +68,7 @@ export const offerSecondCommand = declareBookCommand('offer_second', 680, {
     const bidderId =
       findBuyer(book, command) ?? findUnderbidder(state, book, lot, atMs) ?? refuseState('no_underbidder')
     if (typeof bidderId !== 'string') return bidderId
-    const { price = suggestPrice(lot, bidderId, first.price) } = command
+    const { price = suggestPrice(lot, bidderId, first) } = command
     return offerLot(context, book, { ...command, type: 'offer_lot', bidderId, price, isSecond: true })
   },
 })

@@ -3,19 +3,21 @@
  *
  * A lot that has not ended is sold now. In one that has, the new purchase replaces the one that the bidding gave.
  * Replies: auction · those of `manageLot` · amount_invalid · auction_closed (withdrawn) · bid_binding (not an English lot) ·
- * those of named-buyer.ts · reserve_not_met · bid_too_low · state_changed (paid for, or relisted).
+ * multiplier_mismatch · those of named-buyer.ts · reserve_not_met · bid_too_low · state_changed (paid for, or relisted).
  *
  * Invariant: the decision reads no maximum or absentee bid.
  * Source: docs/internals/spec.md LIVE9.
  */
 
 import { added, count, mark, number, optional } from '../../../../lib/wire/codec.ts'
+import { computeBidWithin, computeLotTotal } from '../../../../protocol/auctions/multiplier.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { type Amount, isAmount } from '../../../../protocol/money.ts'
+import { type Amount, amountMax, isAmount } from '../../../../protocol/money.ts'
 import type { ApplyContext, CommandOf, Rejected } from '../../core/domain.ts'
 import { refuse, refuseByTime, refuseState } from '../../core/refuse.ts'
 import { resent } from '../../core/requested.ts'
 import { type Auction, isUnnamed } from '../../engine/auctions/auction.ts'
+import { refuseOtherMultiplier } from '../../engine/auctions/binding.ts'
 import { manageLot } from '../../engine/auctions/sales/auctioneer.ts'
 import { managed } from '../../engine/auctions/sales/commands.ts'
 import {
@@ -32,8 +34,10 @@ import type { Book } from '../billing/book.ts'
 import { bookOf } from '../billing/follow-auctions.ts'
 import { chargesFor, factsOfLot } from '../billing/purchases.ts'
 import { hasPayerConsent, refuseOverLimit, refuseUnits } from '../billing/resale/admission.ts'
+import { countLotUnits } from '../billing/resale/lot-units.ts'
 import { isWinHeld, sendWinNotice, setWinHeld } from '../billing/resale/notices.ts'
 import { findWinningPurchase } from '../billing/resale/offers.ts'
+import { findBookOfLot } from '../billing/resale/outcome.ts'
 import { resell, withdrawOvertaken } from '../billing/resale/resell.ts'
 import { resolveParty } from '../billing/shared-bills.ts'
 
@@ -49,8 +53,12 @@ export const enterPaperResultCommand = declareStaffCommand('enter_paper_result',
   reason,
   /** A new buyer is told only when the same result is entered without this. */
   holdsWin: added(mark),
+  multiplier: added(count),
 }).as({
-  feature: ({ holdsWin }) => (holdsWin ? 'outside_checks' : 'sale_day'),
+  feature({ holdsWin, multiplier }) {
+    if (multiplier !== undefined) return 'timed_sales'
+    return holdsWin ? 'outside_checks' : 'sale_day'
+  },
   identity: ['auctionId', 'paddle', 'amount', 'belowReserve', 'overrides'],
   run(context, command) {
     const { amount, belowReserve, paddle } = command
@@ -58,6 +66,11 @@ export const enterPaperResultCommand = declareStaffCommand('enter_paper_result',
       if (!isAmount(amount)) return refuse('amount_invalid')
       if (auction.status === 'cancelled') return refuseByTime('auction_closed', auction)
       if (auction.format.name !== 'english') return refuse('bid_binding')
+      const multiplier = countLotUnits(findBookOfLot(context.state, auction), auction)
+      const unseen = refuseOtherMultiplier({ multiplier }, command.multiplier)
+      if (unseen !== undefined) return unseen
+      if (amount > computeBidWithin(command, amountMax)) return refuse('amount_invalid')
+
       const buyerId = findHolder(context.state, auction, paddle)
       if (typeof buyerId !== 'string') return buyerId
       if (isBelowReserve(auction, amount) && !belowReserve) return refuse('reserve_not_met')
@@ -119,7 +132,8 @@ function replaceResult(
   command: EnterPaperResult,
 ): Rejected | undefined {
   if (!context.state.books.isReady) return refuseState('not_ready')
-  const { amount: price, reason = 'Entered from paper', subject: by } = command
+  const { amount, multiplier: quantity, reason = 'Entered from paper', subject: by } = command
+  const price = computeLotTotal(command, amount)
   const book = bookOf(context, auction)
   const bidderId = findBilledId(context, book, buyerId)
   const old = findWinningPurchase(book, auction.id)
@@ -131,18 +145,19 @@ function replaceResult(
   const lot = factsOfLot(auction)
   const charges = chargesFor(book, lot, bidderId, price)
   const refusal =
-    refuseLower(command, bidderId, old?.price, old?.bidderId) ??
+    refuseLower({ ...command, amount: price }, bidderId, old?.price, old?.bidderId) ??
     refuseUnits(book, auction, 1, old?.id) ??
     (charges === undefined ? refuse('amount_invalid') : undefined) ??
     refuseOverLimit(book, bidderId, price - (old?.bidderId === bidderId ? old.price : 0), 'staff')
   if (refusal !== undefined) return refusal
-  if (isBelowReserve(auction, price)) publishBelowReserve(context, command)
+  if (isBelowReserve(auction, amount)) publishBelowReserve(context, command)
   const hasConsent = hasPayerConsent(book, auction, { bidderId, price, by })
   resell(context, book, {
     lot,
     via: 'paper',
     bidderId,
     price,
+    quantity,
     charges,
     hasConsent,
     replaces: old?.id,

@@ -4,6 +4,8 @@
  * Written and sealed bids are left out, and a bid has an amount only while it is the lot's public price.
  * Source: docs/internals/spec.md GUEST12.
  */
+
+import { computeLotTotal } from '../../../../protocol/auctions/multiplier.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../core/domain.ts'
 import type { Paddle } from '../../engine/auctions/sales/sales.ts'
@@ -49,7 +51,7 @@ function listBids(paddle: Paddle): Holding[] {
       id,
       title: terms.title,
       lot: lotOfId(id)?.number ?? '',
-      ...(highBidder?.id === paddle.bidderId && { amount: price ?? 0 }),
+      ...(highBidder?.id === paddle.bidderId && { amount: computeLotTotal(terms, price ?? 0) }),
     }))
 }
 

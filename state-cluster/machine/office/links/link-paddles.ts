@@ -20,8 +20,8 @@ import { isPastClose } from '../../engine/auctions/lifecycle.ts'
 import { limitOf, publicExposureOf, refuseBlocked } from '../../engine/auctions/sales/admission.ts'
 import { disclosureOf, join } from '../../engine/auctions/sales/joining.ts'
 import { isUnnamedId } from '../../engine/auctions/sales/live/names.ts'
-import { startCounting, takeNextNumber } from '../../engine/auctions/sales/paddles.ts'
-import { isLedBy, Paddle, type Sale } from '../../engine/auctions/sales/sales.ts'
+import { createPaddle, startCounting, takeNextNumber } from '../../engine/auctions/sales/paddles.ts'
+import { isLedBy, type Paddle, type Sale } from '../../engine/auctions/sales/sales.ts'
 import { publishStaffAct } from '../../engine/house/acts.ts'
 import type { Book } from '../billing/book.ts'
 import { declareBookCommand, withStaffBook } from '../billing/book-commands.ts'
@@ -84,7 +84,7 @@ function refuseLink(
 function addUnnumbered(state: DomainState, sale: Sale, bidderId: SubjectId): Paddle {
   startCounting(state, sale)
   const fields = { bidderId, status: 'waiting', won: 0, number: 0, hasJoined: false } as const
-  return state.sales.addPaddle(new Paddle(sale, sale.paddles.length + 1, fields))
+  return createPaddle(state, sale, fields)
 }
 
 /** Makes `main` the paddle that these members share. */

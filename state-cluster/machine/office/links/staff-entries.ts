@@ -4,6 +4,8 @@
  * What a guest did on their own phone is never among it, nor is a written bid, which is left by name.
  * Source: docs/internals/spec.md GUEST9.
  */
+
+import { computeLotTotal } from '../../../../protocol/auctions/multiplier.ts'
 import type { Amount } from '../../../../protocol/money.ts'
 import type { DomainState } from '../../core/domain.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
@@ -103,7 +105,7 @@ function listBidEntries(from: Paddle, to: Paddle, atMs: number): StaffEntry[] {
       from,
       to,
       auction,
-      amount: auction.price ?? 0,
+      amount: computeLotTotal(auction.terms, auction.price ?? 0),
       ...(!takesHandOver(auction, atMs) && { obstacle: 'running' as const }),
     }))
 }

@@ -20,7 +20,7 @@ import { requested, resent } from '../../../core/requested.ts'
 import { reason } from '../../house/acts.ts'
 import type { Auction, Bidder } from '../auction.ts'
 import { markVoid } from '../binding.ts'
-import { privateFields } from '../commands.ts'
+import { privateFields, usesTimedSales } from '../commands.ts'
 import { formatOf } from '../formats/registry.ts'
 import { open } from '../lifecycle.ts'
 import { manage, mayManage } from '../managed.ts'
@@ -55,18 +55,13 @@ export const editAuctionCommand = declareCommand('edit_auction', 224, {
   /** The new duration only makes room for another lot, so a draft's default times stay default times. */
   makesRoom: added(mark),
 }).as({
-  feature: ({ lot, patch }) =>
-    patch.closingGroup !== undefined
-      ? 'timed_sales'
-      : patch.chargeClass !== undefined
-        ? 'customer_accounts'
-        : patch.section !== undefined
-          ? 'whole_gala'
-          : hasLotPrefix(lot)
-            ? 'working_lists'
-            : patch.isLive === undefined
-              ? 'catalogue'
-              : 'sale_day',
+  feature({ lot, patch }) {
+    if (usesTimedSales(patch)) return 'timed_sales'
+    if (patch.chargeClass !== undefined) return 'customer_accounts'
+    if (patch.section !== undefined) return 'whole_gala'
+    if (hasLotPrefix(lot)) return 'working_lists'
+    return patch.isLive === undefined ? 'catalogue' : 'sale_day'
+  },
   // An unknown format may come from a newer release.
   isComputable: ({ patch: { format } }) => format === undefined || formatOf(format) !== undefined,
   request: {
@@ -138,8 +133,11 @@ export function applyEdit(
     reserveCuts: reserveCuts + (plan.cutsReserve ? 1 : 0),
   }
   keepFirstVersion(context, auction)
-  const isSameLot = !['format', 'formatTerms', 'currency'].some((field) => plan.fields.includes(field))
-  if (plan.voidsBids || plan.fields.includes('format'))
+  const isSameLot = !['format', 'formatTerms', 'currency', 'multiplier'].some((field) =>
+    plan.fields.includes(field),
+  )
+  // An open lot has no hidden bids, but a written or telephone bid may wait on it.
+  if (plan.voidsBids || plan.fields.includes('format') || plan.fields.includes('multiplier'))
     voidBids(context, auction, isSameLot && state.group.has('own_records'))
   const { durationMs: oldDurationMs, ordinal, section: oldSection, sellerId } = old
   state.auctions.replaceTerms(

@@ -123,6 +123,8 @@ export function planEdit(
     return refuseField('terms_invalid', patched.lotTerms.fee === undefined ? 'related' : 'lotFee')
   if (sale === undefined && typeof patch.chargeClass === 'string')
     return refuseField('terms_invalid', 'chargeClass')
+  if (sale === undefined && patched.multiplier !== undefined)
+    return refuseField('terms_invalid', 'multiplier')
   if (sale === undefined && typeof patch.closingGroup === 'string')
     return refuseField('terms_invalid', 'closingGroup')
   const full = refuseFullGroup(state, auction.id, patched)
@@ -239,7 +241,8 @@ function planChange(state: DomainState, auction: Auction, plan: EditPlan, atMs: 
     }
   }
   if (closesAtMs > state.limits.closesAtMsMax) return refuseField('limit_exceeded', 'durationMs')
-  const voidsBids = changes('format', 'formatTerms', 'currency') || costsMore(state, auction, terms)
+  const voidsBids =
+    changes('format', 'formatTerms', 'currency', 'multiplier') || costsMore(state, auction, terms)
   return { ...plan, closesAtMs, restartsClock, voidsBids: voidsBids && mayHaveHiddenBids(auction) }
 }
 

@@ -4,6 +4,8 @@
  * A bidder's exposure is the most that it could owe: the hammer prices that it has won, plus its maximum on
  * each lot where it leads or has a sealed or absentee bid. Auctions outside a sale are not affected.
  *
+ * Callers pass bids as they were made. This file multiplies them, so limits and exposure are always totals.
+ *
  * What the staff of a sale read and do is measured at public prices instead, because they can set any limit: a refusal that
  * depended on a hidden amount would let them find that amount by trial.
  *
@@ -11,6 +13,7 @@
  * Source: docs/internals/spec.md PADDLE1, PADDLE3 to PADDLE8, PADDLE10, CHARGE2, CHARGE4.
  */
 
+import { computeBidWithin, computeLotTotal } from '../../../../../protocol/auctions/multiplier.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped, amountMax } from '../../../../../protocol/money.ts'
 import { billOf, chargesOn } from '../../../../../protocol/sales/charges.ts'
@@ -68,14 +71,16 @@ export function refuseBeyondLimit(
   const sale = sales.ofLot(auction)
   const paddle = sale?.paddleOf(subject)?.main
   if (sale === undefined || paddle === undefined) return undefined
-  if (
-    billOf(chargesOn(sale.charges, auction.terms.lotTerms?.fee, auction.terms.chargeClass), maxBid) ===
-    undefined
-  )
+
+  const { terms } = auction
+  const total = computeLotTotal(terms, maxBid)
+  const bill = billOf(chargesOn(sale.charges, terms.lotTerms?.fee, terms.chargeClass), total)
+  if (bill === undefined || maxBid > computeBidWithin(terms, amountMax))
     return { ok: false, code: 'amount_invalid' }
+
   const isBeyond = isFloorBid
     ? exceedsLimitInPublic(paddle, auction, maxBid, maxBid)
-    : addCapped(exposureOf(paddle, auction), maxBid) > limitOf(paddle) ||
+    : addCapped(exposureOf(paddle, auction), total) > limitOf(paddle) ||
       isImplausible(paddle, auction, maxBid, group.lastAtMs)
   return isBeyond ? { ok: false, code: 'over_limit' } : undefined
 }
@@ -89,7 +94,15 @@ function isImplausible(
 ): boolean {
   if (!terms.refusesImplausibleBids || (limit ?? terms.limit ?? terms.deposit) !== undefined) return false
   const { buyNow = 0, openingBid } = auction.terms
-  return maxBid > Math.max(findPlausibleAmount(terms), 10 * openingBid, buyNow, askingBidAt(auction, atMs))
+  return (
+    maxBid >
+    Math.max(
+      computeBidWithin(auction.terms, findPlausibleAmount(terms)),
+      10 * openingBid,
+      buyNow,
+      askingBidAt(auction, atMs),
+    )
+  )
 }
 
 /** Whether the staff may not give this lot's lead back to a bidder, at this price and with this maximum (CLERK6, CLERK9). */
@@ -98,10 +111,10 @@ export function exceedsLimitOnRestore(
   paddle: Paddle,
   auction: Auction,
   { maxBid, price }: { readonly maxBid: Amount; readonly price: Amount },
-  undone = auction.hammerPrice ?? 0,
+  undone = computeLotTotal(auction.terms, auction.hammerPrice ?? 0),
 ): boolean {
   if (group.has('first_run_fixes')) return exceedsLimitInPublic(paddle, auction, price, maxBid, undone)
-  return exposureOf(paddle, auction) - undone > limitOf(paddle) - maxBid
+  return exposureOf(paddle, auction) - undone > limitOf(paddle) - computeLotTotal(auction.terms, maxBid)
 }
 
 /** `undone` is the part of what the bidder has won that is about to be taken back. */
@@ -112,8 +125,9 @@ function exceedsLimitInPublic(
   maxBid: Amount,
   undone = 0,
 ): boolean {
-  if (exposureOf(paddle, auction) - undone > Number.MAX_SAFE_INTEGER - maxBid) return true
-  return publicExposureOf(paddle, auction) - undone > limitOf(paddle) - price
+  if (exposureOf(paddle, auction) - undone > Number.MAX_SAFE_INTEGER - computeLotTotal(auction.terms, maxBid))
+    return true
+  return publicExposureOf(paddle, auction) - undone > limitOf(paddle) - computeLotTotal(auction.terms, price)
 }
 
 /** A paddle's limit: its own, or else a multiple of its deposit capped at the sale's, or else the sale's. */
@@ -141,7 +155,7 @@ export function publicExposureOf({ party }: Paddle, without?: Auction): Amount {
     exposure = addCapped(exposure, won)
     for (const auction of claims.keys())
       if (auction !== without && auction.highBidder?.id === bidderId)
-        exposure = addCapped(exposure, auction.price ?? 0)
+        exposure = addCapped(exposure, computeLotTotal(auction.terms, auction.price ?? 0))
   }
   return exposure
 }
@@ -157,14 +171,21 @@ export function capToLimit(
   maxBid: Amount,
 ): Amount {
   const paddle = sales.ofLot(auction)?.paddleOf(subject)
-  if (paddle === undefined || maxBid <= limitOf(paddle) - exposureOf(paddle, auction)) return maxBid
-  return Math.min(maxBid, limitOf(paddle) - publicExposureOf(paddle, auction))
+  if (
+    paddle === undefined ||
+    computeLotTotal(auction.terms, maxBid) <= limitOf(paddle) - exposureOf(paddle, auction)
+  )
+    return maxBid
+  return Math.min(
+    maxBid,
+    computeBidWithin(auction.terms, limitOf(paddle) - publicExposureOf(paddle, auction)),
+  )
 }
 
 /** What the bidder pays at most if the lot closes now. */
 export function claimOn(auction: Auction, bidderId: SubjectId): Amount {
   const bidder = auction.bidderOf(bidderId)
-  return bidder !== undefined && mayWin(bidder) ? bidder.maxBid : 0
+  return bidder !== undefined && mayWin(bidder) ? computeLotTotal(auction.terms, bidder.maxBid) : 0
 }
 
 /** Whether the bidder leads a lot that is not over, or has a sealed or absentee bid on it. */

@@ -11,7 +11,8 @@
  * Source: docs/internals/spec.md CLERK1 to CLERK10.
  */
 
-import { added, mark, number, text, word } from '../../../../../lib/wire/codec.ts'
+import { added, count, mark, number, text, word } from '../../../../../lib/wire/codec.ts'
+import { pickMultiplier } from '../../../../../protocol/auctions/multiplier.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
@@ -153,8 +154,12 @@ const placeFloorBidCommand = declareCommand('place_floor_bid', 118, {
   amount: number,
   ...conditions,
   byTelephone: added(mark),
+  multiplier: added(count),
 }).as({
-  feature: ({ byTelephone }) => (byTelephone ? 'sale_day' : 'sales'),
+  feature({ byTelephone, multiplier }) {
+    if (multiplier !== undefined) return 'timed_sales'
+    return byTelephone ? 'sale_day' : 'sales'
+  },
   request: placeFloorBidRequest,
   /**
    * A plain bid for the bidder with this paddle. On a live lot it needs none. Refused as place_bid is; not_admitted where no bidder has the paddle;
@@ -175,7 +180,15 @@ const placeFloorBidCommand = declareCommand('place_floor_bid', 118, {
       if (subject !== undefined)
         reply = placeBid(
           context,
-          { type: 'place_bid', subject, requestId, auctionId, amount, kind: 'exact' },
+          {
+            type: 'place_bid',
+            subject,
+            requestId,
+            auctionId,
+            amount,
+            kind: 'exact',
+            seen: pickMultiplier(command),
+          },
           origin,
         )
       if (!reply.ok) return reply

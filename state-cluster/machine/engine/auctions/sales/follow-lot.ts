@@ -7,6 +7,7 @@
  * Source: docs/internals/spec.md SALE5, PADDLE3.
  */
 
+import { computeLotTotal } from '../../../../../protocol/auctions/multiplier.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
@@ -44,7 +45,7 @@ export function followLot(context: ApplyContext, auction: Auction): void {
     if (paddle.hasOwnBid) join(state, paddle)
     // Once there are books, the purchase adds the price.
     if (winner?.id !== id || state.group.has('invoices')) continue
-    paddle.won = addCapped(paddle.won, hammerPrice ?? 0)
+    paddle.won = addCapped(paddle.won, computeLotTotal(auction.terms, hammerPrice ?? 0))
     state.changes.touch(paddle)
   }
 }

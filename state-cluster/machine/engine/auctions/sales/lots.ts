@@ -53,7 +53,7 @@ export function refuseLot(
 ): Rejected | undefined {
   const lot = lotOfId(auctionId)
   if (lot === undefined)
-    return (terms.lotTerms ?? terms.chargeClass ?? terms.closingGroup) === undefined
+    return (terms.lotTerms ?? terms.chargeClass ?? terms.closingGroup ?? terms.multiplier) === undefined
       ? undefined
       : refuse('terms_invalid')
   const sale = sales.get(lot.saleId)

@@ -8,6 +8,8 @@
  * Invariant: every absentee bidder is told whether it leads.
  * Source: docs/internals/spec.md ABSENT3.
  */
+
+import { pickMultiplier } from '../../../../../protocol/auctions/multiplier.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import type { Auction, Bidder } from '../auction.ts'
@@ -62,7 +64,8 @@ export function placeAbsenteeBids(context: ApplyContext, auction: Auction): void
   for (const { amount, bidder } of isTogether ? arrangeBids(context, auction, bids) : bids) {
     const requestId = absenteeRequestId(bidder.alias)
     const bid = { type: 'place_bid', subject: bidder.id, requestId, auctionId, amount, kind: 'max' } as const
-    if (placeBid(context, bid, isTogether ? 'absentee' : 'bidder').ok) continue
+    if (placeBid(context, { ...bid, seen: pickMultiplier(terms) }, isTogether ? 'absentee' : 'bidder').ok)
+      continue
     publishPrivate(context, 'outbid', bidder, auction.price ?? terms.openingBid, askingBidAt(auction, atMs))
   }
   const { highBidder, price } = auction

@@ -200,7 +200,18 @@ export function paddleFor(
   if (chosen !== undefined) startCounting(state, sale)
   const number = chosen ?? takeNextNumber(state, sale)
   const fields = { bidderId, status, won: 0, number, ...(group.has('people') && { hasJoined: false }) }
-  return sales.addPaddle(new Paddle(sale, sale.paddles.length + 1, fields))
+  return createPaddle(state, sale, fields)
+}
+
+/** Every new paddle comes from here, so that it starts with what its holder has been granted for all sales. */
+export function createPaddle(
+  state: DomainState,
+  sale: Sale,
+  fields: ConstructorParameters<typeof Paddle>[2],
+): Paddle {
+  const paddle = new Paddle(sale, sale.paddles.length + 1, fields)
+  paddle.isTaxExempt = state.office.startsTaxExempt(state, sale, fields.bidderId) || undefined
+  return state.sales.addPaddle(paddle)
 }
 
 const isPracticeGuestElsewhere = ({ group }: DomainState, sale: Sale, bidderId: SubjectId): boolean =>

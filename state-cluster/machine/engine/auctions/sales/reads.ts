@@ -16,6 +16,7 @@ import {
   record,
   text,
 } from '../../../../../lib/wire/codec.ts'
+import { computeLotTotal } from '../../../../../protocol/auctions/multiplier.ts'
 import type { AuctionId, GroupId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../../core/domain.ts'
@@ -232,7 +233,7 @@ const purchases = readOfGroup({
           lot,
           paddle: paddle.number,
           bidderId: paddle.bidderId,
-          hammerPrice,
+          hammerPrice: computeLotTotal(terms, hammerPrice),
           ...own,
           disclosure: disclosureOf(paddle),
         },

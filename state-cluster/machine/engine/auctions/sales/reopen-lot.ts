@@ -13,6 +13,7 @@
  * Source: docs/internals/spec.md CLERK7 to CLERK9.
  */
 
+import { computeLotTotal } from '../../../../../protocol/auctions/multiplier.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import { declareCommand } from '../../../core/command.ts'
@@ -126,15 +127,16 @@ function takeBackEnd(
   for (const bidder of standingBidders(auction))
     publishPrivate(context, bidder === highBidder ? 'leading' : 'outbid', bidder, price ?? 0, askingBid)
   if (!state.office.voidReopened(context, auction, by) && winner !== undefined && hammerPrice !== undefined) {
+    const total = computeLotTotal(terms, hammerPrice)
     const paddle = sale.paddleOf(winner.id)
     if (paddle !== undefined) {
-      paddle.won -= hammerPrice
+      paddle.won -= total
       state.changes.touch(paddle)
     }
     const { epoch, id: auctionId, seq } = auction
     const { currency, sellerId } = terms
     const of = { auctionId, seq, epoch, atMs, sellerId, winnerId: winner.id, currency }
-    context.publish({ type: 'sale_undone', ...of, hammerPrice, ...chargedOn(context, auction, hammerPrice) })
+    context.publish({ type: 'sale_undone', ...of, hammerPrice: total, ...chargedOn(context, auction, total) })
   }
   notify(context, 'REOPENED_AUCTION', auction)
   // A lot that was cancelled just before it opened still has its absentee bids.

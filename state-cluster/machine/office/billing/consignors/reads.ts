@@ -96,6 +96,7 @@ const accountCodec = message('account of a consignor', {
       tax: added(chargedTax),
       isMarginScheme: added(mark),
       payment: added(paymentState),
+      quantity: added(count),
     }),
   ),
   expenses: list(message('expense', { ...expenseShape, atMs: count, tax: added(chargedTax) })),
@@ -129,6 +130,7 @@ function viewAccount(book: Book, account: ConsignorAccount): ConsignorAccountVie
       commission,
       ...(purchase.commissionTax && !purchase.commissionTax.isIncluded && { tax: purchase.commissionTax }),
       ...(purchase.chargeClass?.marginScheme && { isMarginScheme: true as const }),
+      ...(purchase.quantity > 1 && { quantity: purchase.quantity }),
       isPaid: payment === 'paid',
       payment,
     }

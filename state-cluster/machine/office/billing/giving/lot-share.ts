@@ -1,4 +1,6 @@
 /** What one lot adds to a sale's total. It uses only what the lot's public view shows. Source: docs/internals/spec.md GIVE6. */
+
+import { computeLotTotal } from '../../../../../protocol/auctions/multiplier.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped } from '../../../../../protocol/money.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
@@ -29,6 +31,6 @@ export function sumLotShare(
     lot !== undefined && isCounting(lot) && !awaitsFirstBid(lot) && visibleReserve(lot) !== 'not_met'
   return purchases.reduce(
     (sum, purchase) => addCapped(sum, findNetPrice(book, purchase) - (forgone.get(purchase.id) ?? 0)),
-    hasPrice ? (lot.price ?? 0) : 0,
+    hasPrice ? computeLotTotal(lot.terms, lot.price ?? 0) : 0,
   )
 }

@@ -14,6 +14,7 @@ import {
   record,
   type ValueOf,
 } from '../../../../../lib/wire/codec.ts'
+import { computeLotTotal } from '../../../../../protocol/auctions/multiplier.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import { keys, listBookKeys, listPriceKeys } from '../../../core/keys.ts'
@@ -123,7 +124,7 @@ function listPrices(source: ReadSource, lot: Auction, afterSeq: number): DatedAm
 
   return events.flatMap((event) => {
     const isCounted = event.type === 'bid_placed' && (event.reserve !== 'not_met' || lot.terms.hidesReserve)
-    return isCounted ? [{ atMs: event.atMs, amount: event.price }] : []
+    return isCounted ? [{ atMs: event.atMs, amount: computeLotTotal(lot.terms, event.price) }] : []
   })
 }
 

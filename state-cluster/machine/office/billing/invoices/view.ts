@@ -200,6 +200,7 @@ export const accountView = message('account', {
   position: added(message('position of a payer', { ...positionShape, ...disputeShape })),
   /** The part of `deposit` that the payer can no longer use. */
   depositToRefund: added(count),
+  taxExemptLater: added(mark),
 })
 export type PayerAccountView = ValueOf<typeof accountView>
 

@@ -295,6 +295,7 @@ export function viewAccount(
   return {
     ...viewPayer(book, payerId),
     taxExempt: paddle?.isTaxExempt === true,
+    ...(state.exemptions.find(payerId, book.header.sellerId)?.isExempt && { taxExemptLater: true }),
     stillBidding,
     deposit: freeDepositOf(book, payerId),
     prepaid: prepaidBy(book, payerId),

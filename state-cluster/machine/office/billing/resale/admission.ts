@@ -8,6 +8,7 @@
  * Source: docs/internals/spec.md RESALE2, RESALE3, RESALE9.
  */
 
+import { computeLotTotal } from '../../../../../protocol/auctions/multiplier.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { DomainState, Rejected } from '../../../core/domain.ts'
@@ -27,6 +28,7 @@ import { hasBidInPerson } from '../follow-auctions.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { findRelease } from '../lot-moves.ts'
 import { resolveParty } from '../shared-bills.ts'
+import { countLotUnits } from './lot-units.ts'
 import { isSecondOne, type LotOffer, listRelistings } from './offers.ts'
 import { findBookOfLot } from './outcome.ts'
 
@@ -81,10 +83,13 @@ export function refuseOverLimit(
 export function countFreeUnits(book: Book, auction: Auction, replaced?: Purchase): number {
   if (replaced?.via === 'second_one') {
     const successors = [...book.purchasesOfLot(auction.id), ...listRelistings(book, auction)]
-    return successors.some(({ replaces }) => replaces === replaced.id) ? 0 : 1
+    return successors.some(({ replaces }) => replaces === replaced.id) ? 0 : replaced.quantity
   }
   if (findRelease(book, auction) !== undefined) return 0
-  const units = auction.format.hasUnits === true ? (auction.terms.own?.['quantity'] as number) : 1
+  const units =
+    auction.format.hasUnits === true
+      ? (auction.terms.own?.['quantity'] as number)
+      : countLotUnits(book, auction)
   const sold = book
     .purchasesOfLot(auction.id)
     .filter((one) => isLive(one) && one !== replaced && one.via !== 'second_one')
@@ -125,6 +130,13 @@ export function refuseUnits(
   return quantity > free ? refuse('quantity_invalid') : undefined
 }
 
+/** The units of an offer that names no quantity. */
+export function countOfferedUnits(book: Book, auction: Auction, replaces: string | undefined): number {
+  const replaced = replaces === undefined ? undefined : book.purchase(replaces)
+  const hasOwnUnits = auction.terms.multiplier === undefined || replaced?.via === 'second_one'
+  return replaced !== undefined && hasOwnUnits ? replaced.quantity : countLotUnits(book, auction)
+}
+
 /** Like `refuseUnits`. A second one needs no free unit, but nobody gets it who has the lot already. */
 export function refuseOffered(
   book: Book,
@@ -136,6 +148,11 @@ export function refuseOffered(
     replaces,
   }: Pick<LotOffer, 'bidderId' | 'isSecond' | 'quantity' | 'replaces'>,
 ): Rejected | undefined {
+  // A lot is sold whole, and an offer does not outlast a correction of its units.
+  const isWhole =
+    auction.terms.multiplier === undefined || quantity === countOfferedUnits(book, auction, replaces)
+  if (!isWhole) return refuse('quantity_invalid')
+
   if (!isSecond) return refuseUnits(book, auction, quantity, replaces)
   const hasLot = book.purchasesOfLot(auction.id).some((one) => isLive(one) && one.bidderId === bidderId)
   return hasLot ? refuseState('has_lot') : undefined
@@ -157,7 +174,10 @@ export function hasPayerConsent(book: Book, auction: Auction | undefined, deal: 
   const bidder = auction?.bidderOf(bidderId)
   if (bidder === undefined || !hasBid(bidder) || !hasBidInPerson(bidder)) return false
   const bid = bidder.offers.reduce((sum, offer) => sum + offer.price * offer.quantity, 0)
-  return price <= (bid > 0 ? bid : bidder.maxBid)
+  return (
+    price <=
+    (bid > 0 ? bid : computeLotTotal({ multiplier: countLotUnits(book, bidder.auction) }, bidder.maxBid))
+  )
 }
 
 export function refuseReopening(

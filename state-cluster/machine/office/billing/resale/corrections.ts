@@ -9,6 +9,7 @@
  */
 
 import { added, count, flag, id, optional, record, text } from '../../../../../lib/wire/codec.ts'
+import { multiplierMax } from '../../../../../protocol/auctions/multiplier.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped, amountMax } from '../../../../../protocol/money.ts'
 import { purchasesPerStep } from '../../../../../protocol/office/billing/resale-terms.ts'
@@ -31,6 +32,7 @@ import { resolveParty } from '../shared-bills.ts'
 import { exemptRates } from '../tax/classes.ts'
 import { findBuyer, hasPayerConsent, refuseBuyer, refuseField, refuseOverLimit } from './admission.ts'
 import { buyer, reason } from './commands.ts'
+import { wasMultiplied } from './lot-units.ts'
 import { correctWinNotice, tellRegainedWins } from './notices.ts'
 import { isTaxExempt, taxExemptionSet } from './offers.ts'
 import { resell, withdrawOvertaken } from './resell.ts'
@@ -40,6 +42,8 @@ interface Change {
   readonly bidderId: SubjectId
   readonly price: Amount
   readonly charges: PurchaseCharges
+  /** Default: unchanged. */
+  readonly quantity?: number
 }
 
 export function applyChanges(
@@ -52,12 +56,12 @@ export function applyChanges(
     reason,
   }: { readonly by: SubjectId; readonly reason: string; readonly isMerge?: boolean },
 ): Reply {
-  const created = changes.map(({ bidderId, charges, old, price }) => {
+  const created = changes.map(({ bidderId, charges, old, price, quantity = old.quantity }) => {
     const auction = context.state.auctions.get(old.auctionId)
     const lot = { ...factsOfPurchase(old), ...(auction && { seq: auction.seq, epoch: auction.epoch }) }
     const isCovered = old.hasConsent && price <= old.price && (lot.isReverse || bidderId === old.bidderId)
     const hasConsent = isCovered || hasPayerConsent(book, auction, { bidderId, price, by })
-    const { id: replaces, quantity } = old
+    const replaces = old.id
     const sold = { lot, bidderId, price, quantity, charges, hasConsent, replaces, by, reason }
     const { id } = resell(context, book, { ...sold, isMerge, via: 'correction' })
     if (auction !== undefined) withdrawOvertaken(context, book, auction, by)
@@ -113,6 +117,15 @@ function findLive(book: Book, purchaseId: string): Purchase | Rejected {
   return isLive(purchase) ? purchase : refuseState('void')
 }
 
+/** The price of all units after a correction. Unless it is stated, it follows their number, rounded down. */
+function findCorrectedPrice(book: Book, old: Purchase, quantity: number, stated?: Amount): Amount | Rejected {
+  if (quantity === old.quantity) return stated ?? old.price
+  if (!wasMultiplied(book, old) || quantity < 1 || quantity > multiplierMax) return refuseField('quantity')
+
+  const price = stated ?? Number((BigInt(old.price) * BigInt(quantity)) / BigInt(old.quantity))
+  return price > amountMax ? refuse('amount_invalid') : price
+}
+
 const correctPurchaseCommand = declareBookCommand(
   'correct_purchase',
   272,
@@ -127,20 +140,34 @@ const correctPurchaseCommand = declareBookCommand(
   {
     /** The right charge class. Empty: none. */
     chargeClass: added(text()),
+    /** The right number of units, for a lot with a multiplier. Without `price`, each unit keeps its price. */
+    quantity: added(count),
   },
 ).inBook(withStaffBook, {
-  feature: ({ chargeClass }) => (chargeClass === undefined ? 'invoices' : 'customer_accounts'),
+  feature({ chargeClass, quantity }) {
+    if (quantity !== undefined) return 'timed_sales'
+    return chargeClass === undefined ? 'invoices' : 'customer_accounts'
+  },
   run(context, book, command) {
     const old = findLive(book, command.purchaseId)
     if ('ok' in old) return old
     const bidderId = findBuyer(book, command) ?? old.bidderId
     if (typeof bidderId !== 'string') return bidderId
-    const { charges: stated, price = old.price, reason, subject: by } = command
+    const { charges: stated, quantity = old.quantity, reason, subject: by } = command
+    const price = findCorrectedPrice(book, old, quantity, command.price)
+    if (typeof price !== 'number') return price
+
     const isSameBuyer = bidderId === old.bidderId
     const oldClass = old.chargeClass?.name ?? ''
     const { chargeClass = oldClass } = command
     if (command.chargeClass && !findClass(book.header.charges, chargeClass)) return refuseField('chargeClass')
-    if (isSameBuyer && price === old.price && chargeClass === oldClass && stated === undefined)
+    if (
+      isSameBuyer &&
+      price === old.price &&
+      quantity === old.quantity &&
+      chargeClass === oldClass &&
+      stated === undefined
+    )
       return refuseField('unchanged')
     // A buyer who has been blocked since can still be given a lower price.
     if (!isSameBuyer || price > old.price) {
@@ -154,7 +181,7 @@ const correctPurchaseCommand = declareBookCommand(
       ? checkStated(book, old, stated, price)
       : findCharges(book, old, bidderId, price, chargeClass)
     if ('ok' in charges) return charges
-    const reply = applyChanges(context, book, [{ old, bidderId, price, charges }], { by, reason })
+    const reply = applyChanges(context, book, [{ old, bidderId, price, quantity, charges }], { by, reason })
     publishStaffAct(context, command, old.auctionId)
     return reply
   },

@@ -25,6 +25,7 @@ import { declareBookCommand, withBook, withStaffBook } from '../book-commands.ts
 import { recordId } from '../ids.ts'
 import { chargesFor, factsOfEndedLot, type PurchaseCharges } from '../purchases.ts'
 import {
+  countOfferedUnits,
   findBuyer,
   hasPayerConsent,
   refuseBuyer,
@@ -96,8 +97,7 @@ export function offerLot(
     return refuseState(auction.hasEnded ? 'cancelled' : 'not_ended')
   const bidderId = findBuyer(book, command) ?? refuseField('bidderId')
   if (typeof bidderId !== 'string') return bidderId
-  const quantity =
-    command.quantity ?? (replaces === undefined ? undefined : book.purchase(replaces)?.quantity) ?? 1
+  const quantity = command.quantity ?? countOfferedUnits(book, auction, replaces)
   const refusal =
     (quantity === 0
       ? refuse('quantity_invalid')

@@ -8,6 +8,11 @@
  */
 
 import type { Holding } from '../../../../../protocol/auctions/lot-outcome.ts'
+import {
+  computeLotTotal,
+  pickMultiplier,
+  splitLotTotal,
+} from '../../../../../protocol/auctions/multiplier.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
@@ -24,6 +29,7 @@ import type { AuctionView } from '../../../engine/auctions/view.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { bookIdOfAuction } from '../ids.ts'
 import { resolveParty } from '../shared-bills.ts'
+import { countLotUnits } from './lot-units.ts'
 import { findWinningPurchase, listRelistings } from './offers.ts'
 
 export function findBookOfLot({ books }: DomainState, { id, lot }: Auction): Book | undefined {
@@ -69,24 +75,40 @@ export function withOutcome(state: DomainState, auction: Auction, view: AuctionV
     .purchasesOfLot(auction.id)
     .filter(isLive)
     .reduce((sum, { price }) => addCapped(sum, price), 0)
-  const isMore = book.isTraced && hammerTotal > (shown.hammerPrice ?? 0)
+  const isMore = book.isTraced && hammerTotal > computeLotTotal(shown, shown.hammerPrice ?? 0)
   return isMore ? { ...shown, hammerTotal } : shown
 }
 
 function withBuyers(book: Book, auction: Auction, view: AuctionView): AuctionView {
   const relistedAs = listRelistings(book, auction).at(-1)?.newId
   const relisted = relistedAs && { relistedAs }
-  const { allocations, hammerPrice, onPaper: _, winner, ...rest } = view
+  const { allocations, hammerPrice, multiplier = 1, onPaper: _, winner, ...rest } = view
   if (book.changedSeqOf(auction.id) === 0) return { ...view, ...relisted }
   const holdings = listHoldings(book, auction)
-  const won = winner === undefined ? [] : [{ bidder: winner, quantity: 1, total: hammerPrice ?? 0 }]
+  const won =
+    winner === undefined
+      ? []
+      : [{ bidder: winner, quantity: multiplier, total: computeLotTotal(view, hammerPrice ?? 0) }]
   if (describe(holdings) === describe(allocations ?? won)) return { ...view, ...relisted }
-  const atClose = winner === undefined || hammerPrice === undefined ? {} : { winner, hammerPrice }
+  const atClose = {
+    ...(winner !== undefined && hammerPrice !== undefined && { winner, hammerPrice }),
+    ...pickMultiplier(view),
+  }
   const [first] = holdings
-  if (first === undefined) return { ...rest, ...relisted, atClose, status: 'passed' }
+  if (first === undefined)
+    return {
+      ...rest,
+      ...relisted,
+      ...pickMultiplier({ multiplier: countLotUnits(book, auction) }),
+      atClose,
+      status: 'passed',
+    }
   const hasUnits = auction.format.hasUnits === true
-  const price = (hasUnits ? hammerPrice : undefined) ?? Math.floor(first.total / first.quantity)
-  const sold = { price, hammerPrice: price, highBidder: first.bidder, winner: first.bidder }
+  const priced =
+    multiplier > 1
+      ? splitLotTotal(first.total, first.quantity)
+      : { price: (hasUnits ? hammerPrice : undefined) ?? Math.floor(first.total / first.quantity) }
+  const sold = { ...priced, hammerPrice: priced.price, highBidder: first.bidder, winner: first.bidder }
   return {
     ...rest,
     ...relisted,
@@ -164,6 +186,8 @@ function tellPerson(
   const held = listHeld(book, auctionId, bidderId)
   const { quantity, total } = sumPurchases(held)
   if (held.length === 0) context.publish({ type: 'lost', ...at, price })
+  else if (auction.terms.multiplier !== undefined)
+    context.publish({ type: 'won', ...at, price: Math.floor(total / quantity), quantity, total })
   else if (auction.format.hasUnits !== true) context.publish({ type: 'won', ...at, price: total })
   else {
     context.publish({

@@ -36,6 +36,7 @@ import { voidPurchase } from '../purchases.ts'
 import { withCorrectedClass } from '../tax/classes.ts'
 import { countFreeUnits, refuseField, refuseUnits } from './admission.ts'
 import { reason } from './commands.ts'
+import { withCorrectedUnits } from './lot-units.ts'
 import { findLot } from './offer-lot.ts'
 import { listRelistings, lotRelisted } from './offers.ts'
 import { withdrawOvertaken } from './resell.ts'
@@ -78,7 +79,11 @@ export const relistAuctionCommand = declareBookCommand('relist_auction', 277, {
     const replaced = replaces === undefined ? undefined : book.purchase(replaces)
     const quantity = countFreeUnits(book, old, replaced)
     const terms = withSaleDefaults(
-      withCorrectedClass(book, oldId, buildTerms(old, command, quantity, atMs)),
+      withCorrectedClass(
+        book,
+        oldId,
+        withCorrectedUnits(book, old, buildTerms(old, command, quantity, atMs)),
+      ),
       book.sale,
     )
     const fault = termsFault(terms, state.limits)

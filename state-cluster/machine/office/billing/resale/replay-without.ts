@@ -4,6 +4,8 @@
  * The format's own rules decide, so increments, the reserve, ties and the pricing rule apply as they did in the auction.
  * Source: docs/internals/spec.md RESALE4.
  */
+
+import { computeLotTotal } from '../../../../../protocol/auctions/multiplier.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { ReadSource } from '../../../core/read.ts'
@@ -83,7 +85,8 @@ export function findNewWin(
   held: ReadonlyMap<SubjectId, number>,
   units: number,
 ): Win | undefined {
-  if (allocations === undefined) return { bidderId: winner.id, quantity: 1, price }
+  if (allocations === undefined)
+    return { bidderId: winner.id, quantity: units, price: computeLotTotal({ multiplier: units }, price) }
   for (const { bidder, quantity: won } of allocations) {
     const before = held.get(bidder.id) ?? 0
     const quantity = Math.min(units, won - before)

@@ -60,14 +60,16 @@ export function resell(context: ApplyContext, book: Book, resale: Resale): Purch
   const purchase = recordPurchase(context, book, resale)
   if (replaced !== undefined && resale.isMerge) inheritTerms(context, book, replaced, purchase, by)
   if (replaced !== undefined && (keepsLot || resale.isMerge)) carryDiscount(context, book, replaced, purchase)
-  if (!keepsLot || replaced.price !== price) tellBuyer(context, book, purchase)
+  const isRepriced =
+    replaced?.price !== price || (book.header.kind === 'sale' && replaced.quantity !== purchase.quantity)
+  if (!keepsLot || isRepriced) tellBuyer(context, book, purchase)
   // Somebody whose partner becomes the buyer has still won.
   const staysWon =
     keepsLot ||
     (replaced !== undefined &&
       context.state.group.has('own_records') &&
       resolveParty(book, replaced.bidderId).billedId === resolveParty(book, bidderId).billedId)
-  if (staysWon && replaced.price !== price) correctWinNotice(context, book, 'WIN_REPRICED', purchase)
+  if (staysWon && isRepriced) correctWinNotice(context, book, 'WIN_REPRICED', purchase)
   // A hold follows a merged purchase, so that the win is announced when staff confirm it.
   if (replaced && resale.isMerge && context.state.group.has('own_records') && isWinHeld(book, replaced)) {
     setWinHeld(context, book, purchase, true)

@@ -1,5 +1,5 @@
 /**
- * The domain of charge classes and numbered statements. Most of it runs inside the commands of other domains.
+ * The domain of charge classes, standing exemptions and numbered statements. Most of it runs inside the commands of other domains.
  *
  * set_buyer_premium sets a buyer's own premium on one lot, before or after the purchase.
  * Replies: purchases_changed · sale_not_found · not_admitted · auction_not_found. Events: buyer_premium_set, and those of a correction.
@@ -16,6 +16,7 @@ import { statementNumbered } from '../consignors/accounts.ts'
 import { bookIdOfAuction } from '../ids.ts'
 import { replacePurchase } from '../rates/reprice.ts'
 import { buyerPremiumSet, findOwnPremium, ownPremiumShape } from './own-premium.ts'
+import { exemptionKind, StandingExemptions, setStandingExemptionsCommand } from './standing-exemptions.ts'
 
 const setBuyerPremiumCommand = declareBookCommand('set_buyer_premium', 736, {
   ...ownPremiumShape,
@@ -44,10 +45,13 @@ const setBuyerPremiumCommand = declareBookCommand('set_buyer_premium', 736, {
   },
 })
 
-const commands = [setBuyerPremiumCommand] as const
+const commands = [setBuyerPremiumCommand, setStandingExemptionsCommand] as const
 
 declare module '../../../core/domain.ts' {
   interface CommandTypes extends ByType<typeof commands> {}
+  interface StateParts {
+    readonly exemptions: StandingExemptions
+  }
 }
 
 export const tax: Domain = {
@@ -55,4 +59,14 @@ export const tax: Domain = {
   firstCode: 736,
   commands,
   events: { billing: [buyerPremiumSet, statementNumbered] },
+  parts: ({ changes }) => ({ exemptions: new StandingExemptions(changes) }),
+  rowKinds: [exemptionKind],
+  rows: ({ exemptions }) => exemptions.rows.values(),
+  loader: ({ exemptions }) => ({
+    load({ value }) {
+      exemptions.load(value)
+      return true
+    },
+    finish: () => [],
+  }),
 }

@@ -10,6 +10,7 @@
  */
 
 import { count, flag, number, optional } from '../../../../../../lib/wire/codec.ts'
+import { pickMultiplier } from '../../../../../../protocol/auctions/multiplier.ts'
 import type { RequestId, SubjectId } from '../../../../../../protocol/ids.ts'
 import { type Amount, isAmount } from '../../../../../../protocol/money.ts'
 import type { ApplyContext, Rejected } from '../../../../core/domain.ts'
@@ -83,7 +84,11 @@ export function bidFromBook(
 ): Rejected | undefined {
   const { highBidder: before, id: auctionId, seq } = auction
   const requestId = `book-${seq + 1}` as RequestId
-  const reply = placeBid(context, { type: 'place_bid', subject, requestId, auctionId, amount, kind }, 'book')
+  const reply = placeBid(
+    context,
+    { type: 'place_bid', subject, requestId, auctionId, amount, kind, seen: pickMultiplier(auction.terms) },
+    'book',
+  )
   if (!reply.ok) return reply
   const bidder = findOwnRow(context.state, auction, subject) as Bidder
   forgetLastRequest(context.state, bidder)

@@ -15,6 +15,7 @@ declare module '../../../../core/domain.ts' {
     readonly paddle_needed: true
     readonly reserve_not_met: true
     readonly would_lower: true
+    readonly multiplier_mismatch: true
   }
 }
 
@@ -29,5 +30,6 @@ export const liveSales: Domain = {
     paddle_needed: { code: 320, mayTurn: true },
     reserve_not_met: { code: 321, mayTurn: true },
     would_lower: { code: 322, mayTurn: true },
+    multiplier_mismatch: { code: 327, mayTurn: true },
   },
 }

@@ -9,7 +9,7 @@
  * Source: docs/internals/spec.md LIVE8.
  */
 
-import { count, mark, number, optional } from '../../../../../../lib/wire/codec.ts'
+import { added, count, mark, number, optional } from '../../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../../protocol/ids.ts'
 import { type Amount, isAmount } from '../../../../../../protocol/money.ts'
 import type { ApplyContext, CommandOf, Rejected, Reply } from '../../../../core/domain.ts'
@@ -17,7 +17,7 @@ import { refuse, refuseByTime, refuseMissing } from '../../../../core/refuse.ts'
 import { resent } from '../../../../core/requested.ts'
 import { publishStaffAct, reason } from '../../../house/acts.ts'
 import type { Auction, Bidder } from '../../auction.ts'
-import { currentVersions } from '../../binding.ts'
+import { currentVersions, refuseOtherMultiplier } from '../../binding.ts'
 import { hasBid } from '../../last-bid.ts'
 import { type LotState, writtenKind } from '../../lot-state.ts'
 import { mayManage } from '../../managed.ts'
@@ -66,7 +66,7 @@ function changeWritten(
 
 /**
  * Enters or replaces a paddle's written bid. Besides the codes of `changeWritten` and
- * `findHolder`, rejects with amount_invalid, bid_too_low, would_lower, limit_exceeded or over_limit.
+ * `findHolder`, rejects with amount_invalid, multiplier_mismatch, bid_too_low, would_lower, limit_exceeded or over_limit.
  */
 const enterWrittenBidCommand = declareStaffCommand('enter_written_bid', 322, {
   ...managed,
@@ -76,8 +76,9 @@ const enterWrittenBidCommand = declareStaffCommand('enter_written_bid', 322, {
   mayLower: optional(mark),
   ...resent,
   reason,
+  multiplier: added(count),
 }).as({
-  feature: 'sale_day',
+  feature: ({ multiplier }) => (multiplier === undefined ? 'sale_day' : 'timed_sales'),
   identity: ['auctionId', 'paddle', 'kind', 'amount', 'mayLower'],
   run(context, command) {
     const { atMs, state } = context
@@ -86,6 +87,9 @@ const enterWrittenBidCommand = declareStaffCommand('enter_written_bid', 322, {
       const bidderId = findHolder(state, auction, paddle)
       if (typeof bidderId !== 'string') return bidderId
       if (amount === undefined ? kind === 'written' : !isAmount(amount)) return refuse('amount_invalid')
+      const unseen =
+        amount === undefined ? undefined : refuseOtherMultiplier(auction.terms, command.multiplier)
+      if (unseen !== undefined) return unseen
       // Only an auctioneer can start below the opening bid.
       const least =
         auction.terms.isLive && state.group.has('corrections')

@@ -1,0 +1,63 @@
+import { expect, test } from 'vitest'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { writeCsv } from '../tables/write.ts'
+import { layOutLots } from './export-lots.ts'
+import { toSaleLot } from './sale-lots.ts'
+import { readText } from './testing/read-text.ts'
+
+const readCell = (cell: string) => readText(`Lot,Title,Opening,Qty,Times the money\n1,Panels,5,12,"${cell}"`)
+const view = {
+  id: 'farm:1',
+  title: 'Panels',
+  tags: [],
+  item: null,
+  currency: 'USD',
+  openingBid: 5_00,
+  status: 'open',
+  bidCount: 0,
+} as unknown as AuctionView
+
+test.each(['Quantity', 'Qty.', 'Cantidad', 'Multiplier'])(
+  'a column called %s only raises the question',
+  async (heading) => {
+    const { columns, lots } = await readText(`Lot,Title,Opening,${heading}\n1,Chairs,5,6`)
+    expect(columns[3]).toMatchObject({ target: 'public', mayMultiply: true })
+    expect(lots[0]).not.toHaveProperty('multiplier')
+  },
+)
+
+test.each([
+  ['20', 20],
+  ['20.00', 20],
+  ['x20', 20],
+  ['20 ea.', 20],
+  ['Yes', 12],
+  ['X', 12],
+  ['No', undefined],
+  ['1', undefined],
+  ['', undefined],
+])('"%s" under "Times the money" is read as %s', async (cell, multiplier) => {
+  const { errors, lots } = await readCell(cell)
+  expect([errors, lots[0]?.multiplier]).toEqual([[], multiplier])
+})
+
+test.each(['0', '2.5', '1.000', '-3', 'twenty', '1000001'])('"%s" is refused', async (cell) => {
+  expect((await readCell(cell)).errors).toMatchObject([{ code: 'units_invalid', row: 2, column: 'E' }])
+})
+
+test('an export changes nothing when it is imported again, and an empty cell removes the multiplier', async () => {
+  const panels = { ...view, multiplier: 20 }
+  const existing = [toSaleLot(panels)]
+  const exported = writeCsv(layOutLots([panels]))
+  expect((await readText(exported)).lots).toMatchObject([{ multiplier: 20 }])
+  expect((await readText(exported, { existing })).planned).toMatchObject([{ outcome: 'unchanged' }])
+
+  const { planned } = await readText('Lot,Title,Times the money\n1,Panels,', { existing })
+  expect(planned[0]?.differences).toEqual([{ field: 'multiplier', before: 20, after: undefined }])
+})
+
+test('a column that an earlier import kept as a fact does not begin to multiply', async () => {
+  const existing = [toSaleLot({ ...view, item: { 'times the money': '20' } })]
+  const { planned } = await readText('Lot,Title,Times the money\n1,Panels,20', { existing })
+  expect(planned).toMatchObject([{ outcome: 'unchanged' }])
+})

@@ -1,0 +1,128 @@
+/** An auction house sells twenty panels "each" in Chromium, to a dealer who has a limit and pays no tax. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
+import { issueInvoices } from '../../clients/core/billing/invoices.ts'
+import type { SaleId } from '../../protocol/ids.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
+import { houseHttp } from '../support/bidder.ts'
+import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
+import { findButton, submitDialog, toCsvFile, waitForText } from '../support/journey.ts'
+import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
+import { screens, tokenFor } from './views.ts'
+
+const here = hasChromium()
+const dataDir = temporaryFolder()
+let house: House
+let browser: Browser
+let http: ReturnType<typeof houseHttp>
+let page: Page
+
+async function signIn(
+  token: string,
+  viewport: { width: number; height: number } = screens.desktop,
+): Promise<Page> {
+  const tab = await browser.newPage({ locale: 'en-US', viewport, reducedMotion: 'reduce' })
+  tab.setDefaultTimeout(45_000)
+  await tab.goto(`${house.url}/#/sign-in/${token}`)
+  await tab.waitForURL((url) => !url.hash.includes('sign-in'))
+  return tab
+}
+
+beforeAll(async () => {
+  if (!here) return
+  house = await startHouse({ dataDir })
+  http = houseHttp(house.url, house.operatorToken())
+  browser = await openChromium()
+  page = await signIn(house.operatorToken())
+})
+afterAll(async () => {
+  await browser?.close()
+  await house?.stop()
+  removeFolder(dataDir)
+})
+
+const charges = { premium: [{ from: 0, basisPoints: 1_000 }], taxBasisPoints: 500 }
+
+async function look(tab: Page, text: string | RegExp, name: string): Promise<void> {
+  await waitForText(tab, text)
+  await keepScreenshot(tab, `multiplier/${name}`)
+}
+
+async function admitDealer(id: SaleId): Promise<void> {
+  await apiOf(http).admitBidder({ id, body: { bidderId: 'ann', status: 'approved', limit: 150_00 } })
+}
+
+async function openCheckout(id: SaleId): Promise<void> {
+  await page.goto(`${house.url}/#/manage/${id}/checkout`)
+  await page.getByLabel('Paddle number or name').fill('1')
+  await page.keyboard.press('Enter')
+}
+
+test.runIf(here)('the panels go from a spreadsheet to a corrected bill', async () => {
+  const { id } = await http.createSale({ title: 'Farm sale', charges, closesAt: Date.now() + 86_400_000 })
+  await page.goto(`${house.url}/#/manage/${id}/catalogue`)
+  await page
+    .getByLabel('Catalogue file')
+    .setInputFiles(toCsvFile(['Lot', 'Title', 'Opening', 'Qty'], [[1, 'Fence panels', 5, 12]]))
+  await page.getByLabel('Multiply bids by “Qty”').check()
+  await look(page, 'The winner pays the bid for each unit', 'import')
+  await findButton(page, 'Review changes').click()
+  await findButton(page, 'Import').click()
+  await waitForText(page, 'Added: 1.')
+
+  const lotId = lotIdOf(id, '1')
+  await page.goto(`${house.url}/#/edit/${lotId}`)
+  await expect.poll(() => page.getByLabel('Times the money').inputValue()).toBe('12')
+  await page.getByLabel('Times the money').fill('20')
+  await look(page, 'The number of units', 'editor')
+  await findButton(page, 'Save').click()
+  await page.waitForURL(/auction/)
+
+  await admitDealer(id)
+  const phone = await signIn(await tokenFor(house, 'ann', 'bidder'), screens.phone)
+  await phone.goto(`${house.url}/#/auction/${lotId}`)
+  await look(phone, 'You would pay at most $115.50', 'lot')
+  await phone.getByLabel('Your bid (each of 20)').fill('8')
+  await look(phone, 'lets you bid up to $7.50 each ($150.00 for 20)', 'limit')
+  await phone.getByLabel('Your bid (each of 20)').fill('7')
+  await findButton(phone, 'Place bid').filter({ hasText: '$7 each ($140 for 20)' }).click()
+  await waitForText(phone, 'You are in the lead')
+  await http.manage(lotId, 'close')
+  await waitForText(phone, 'Your total is $100.00.')
+
+  await issueInvoices(http, id)
+  await page.goto(`${house.url}/#/manage/${id}/results`)
+  await findButton(page, 'Change lot 1').click()
+  await page.getByLabel('Quantity').fill('19')
+  await look(page, '$5.00 each ($95.00 for 19)', 'correction')
+  await submitDialog(page, { Reason: 'One is missing' }, 'Save correction')
+  await look(phone, 'Your total is $95.00.', 'won')
+  await waitForText(phone, '$95 for 19')
+
+  await openCheckout(id)
+  await findButton(page, 'Exempt from tax').click()
+  await submitDialog(page, {}, 'Exempt from tax')
+  await findButton(page, 'Keep for later sales').click()
+  await look(page, 'They are exempt in later sales.', 'exemption')
+  await waitForText(page, '$104.50')
+})
+
+test.runIf(here)('a week later the clerk sells more to the dealer, who is still exempt', async () => {
+  const { id } = await http.createSale({ title: 'Next week', charges, mode: 'live' })
+  await http.createLot(id, { lot: '1', title: 'Gate posts', openingBid: 4_00, multiplier: 30 })
+  await admitDealer(id)
+
+  await page.goto(`${house.url}/#/desk/${id}`)
+  await page.getByRole('button', { name: 'Open lot 1' }).click()
+  await waitForText(page, 'Asking (each of 30)')
+  await page.getByRole('button', { name: 'Room bid' }).click()
+  await look(page, 'Hammer at $4 each ($120 for 30)', 'desk')
+  await page.keyboard.type('1h')
+  await waitForText(page, 'Sold for (each of 30)')
+
+  await openCheckout(id)
+  await waitForText(page, '$132.00')
+  await findButton(page, 'Stop exempting later sales').click()
+  await waitForText(page, 'The exemption is for this sale only.')
+})
