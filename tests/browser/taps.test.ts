@@ -254,6 +254,8 @@ describe.runIf(here)('closing night', () => {
     await waitForText(page.locator('.footer'), 'Redbarn <Yard>')
     expect(await page.content()).not.toContain('books@')
     await keepScreenshot(page, 'night-lot')
+    await page.getByText('How bidding works').tap()
+    await waitForText(page, 'Next bid from')
 
     await findButton(page, 'Lower my maximum').tap()
     await page.getByLabel('New maximum').fill('5')

@@ -8,6 +8,7 @@ import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { isEnded } from '../../core/index.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
+import { winInWords } from '../base/words.ts'
 
 export interface OwnMark {
   readonly status:
@@ -83,9 +84,6 @@ const words: Readonly<Record<OwnMark['status'], string>> = {
   withdrawn: t`Withdrawn`,
   cancelled: t`Purchase cancelled`,
 }
-
-export const winInWords = (quantity: number): string =>
-  quantity === 1 ? t`You won 1 unit` : t`You won ${quantity} units`
 
 export const markInWords = ({ quantity = 1, status }: OwnMark): string =>
   quantity > 1 ? winInWords(quantity) : words[status]

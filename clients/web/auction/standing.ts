@@ -9,10 +9,17 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { bidMoney } from '../base/bid-money.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
-import { aliasInWords, isAwaited, isHidden, isSecret, momentInWords, wayInWords } from '../base/words.ts'
+import {
+  aliasInWords,
+  isAwaited,
+  isHidden,
+  isSecret,
+  momentInWords,
+  wayInWords,
+  winInWords,
+} from '../base/words.ts'
 import { statusInWords } from './auction-card.ts'
 import { isStale, type LotState } from './lot-model.ts'
-import { winInWords } from './own-mark.ts'
 
 export interface StandingLine {
   readonly tone: 'good' | 'bad' | 'plain' | 'stale'

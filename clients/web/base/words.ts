@@ -232,3 +232,6 @@ export function nameLot({ id, title }: AuctionView): string {
   const lot = lotOfId(id)
   return lot === undefined ? title : `${t`Lot ${lot.number}`} · ${title}`
 }
+
+export const winInWords = (quantity: number): string =>
+  quantity === 1 ? t`You won 1 unit` : t`You won ${quantity} units`

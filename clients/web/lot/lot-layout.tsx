@@ -1,12 +1,10 @@
 /** The arrangement of a lot's page: pictures, heading and bidding first, then the description and the folded terms. */
 
 import type { ComponentChildren, JSX } from 'preact'
-import { useMemo } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
-import { chargesOn } from '../../../protocol/sales/charges.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { chargesInWords } from '../auction/bill-words.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { Later } from '../base/ui/later.tsx'
@@ -18,7 +16,6 @@ import { Description } from './description.tsx'
 import { DonatedBy } from './donated-by.tsx'
 import { estimateOf } from './lot-description.ts'
 import { LotLinks } from './lot-links.tsx'
-import { rowsOf } from './lot-terms.ts'
 import { Pictures } from './pictures.tsx'
 import './bidding.css'
 import './lot.css'
@@ -91,16 +88,14 @@ export function LotLayout({ auction, sale, side, notes, children }: LotLayoutPro
 }
 
 function LotTerms({ auction, sale }: Pick<LotLayoutProps, 'auction' | 'sale'>): JSX.Element {
-  const rows = rowsOf(auction, sale?.timeZone)
-  const charges = sale && chargesOn(sale.charges, auction.lotFee, auction.chargeClass)
-  if (charges)
-    rows.push([t`Additional charges`, chargesInWords({ ...charges, classes: [] }, auction.currency)])
+  const [wasOpened, setOpened] = useState(false)
+  const code = useModule(wasOpened, () => import('./lot-terms.ts'))
   return (
     <div>
       {sale?.consignorsMayBid && <p>{t`Consignors may bid on their own lots`}</p>}
-      <details class="lot-fold">
+      <details class="lot-fold" onToggle={() => setOpened(true)}>
         <summary>{t`How bidding works`}</summary>
-        <Terms rows={rows} />
+        {code && <Terms rows={code.listTerms(auction, sale)} />}
       </details>
       {sale?.conditions !== undefined && (
         <details class="lot-fold">

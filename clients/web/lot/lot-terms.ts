@@ -1,7 +1,10 @@
 /** Lists the terms of an auction as names and values. A term that does not apply has no row. */
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { showsRanks } from '../../../protocol/auctions/formats.ts'
+import { chargesOn } from '../../../protocol/sales/charges.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { isEnded } from '../../core/index.ts'
+import { chargesInWords } from '../auction/bill-words.ts'
 import { bidMoney } from '../base/bid-money.ts'
 import { countdown } from '../base/countdown.ts'
 import { money } from '../base/money-text.ts'
@@ -9,7 +12,8 @@ import { plural, t } from '../base/text.ts'
 import type { TermRow } from '../base/ui/terms.tsx'
 import { momentInWords, unitsOf } from '../base/words.ts'
 
-export function rowsOf(auction: AuctionView, timeZone?: string): TermRow[] {
+export function listTerms(auction: AuctionView, sale?: SaleBody): TermRow[] {
+  const charges = sale && chargesOn(sale.charges, auction.lotFee, auction.chargeClass)
   const { currency, extensions } = auction
   const rows: (TermRow | undefined)[] = [
     ...formatRows(auction),
@@ -17,12 +21,13 @@ export function rowsOf(auction: AuctionView, timeZone?: string): TermRow[] {
     isEnded(auction) ? undefined : [t`Next bid from`, bidMoney(auction.askingBid, auction)],
     auction.buyNow === null ? undefined : [t`Buy now`, bidMoney(auction.buyNow, auction)],
     auction.lotFee === undefined ? undefined : [t`Fee per lot`, money(auction.lotFee, currency)],
-    ...timeRows(auction, timeZone),
+    ...timeRows(auction, sale?.timeZone),
     showsRanks(auction) ? [t`Bidders see`, t`Their own rank, but no prices`] : undefined,
     ...hiddenRows(auction),
     extensions === 0
       ? undefined
       : [t`Extended`, plural(extensions, { one: t`once`, other: t`${extensions} times` })],
+    charges && [t`Additional charges`, chargesInWords({ ...charges, classes: [] }, currency)],
   ]
   return rows.filter((row) => row !== undefined)
 }

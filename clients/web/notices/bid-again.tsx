@@ -1,4 +1,4 @@
-/** The button with which an outbid guest bids the asking amount in one tap. */
+/** The button with which an outbid or watching guest bids the asking amount in one tap. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
@@ -6,6 +6,7 @@ import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import { acceptedWords, rejectedWords } from '../auction/bid-words.ts'
 import { sentenceFor } from '../base/app.ts'
 import { bidMoney } from '../base/bid-money.ts'
+import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Button } from '../base/ui/button.tsx'
@@ -38,6 +39,10 @@ export function BidAgain({ auction, onLead }: BidAgainProps): JSX.Element {
         say(acceptedWords(outcome.you, outcome.you, auction), 'good')
         onLead?.()
       }
+
+      // A watcher may have no paddle yet, and the lot's page is where to get one.
+      if (outcome.type === 'bid_rejected' && outcome.code === 'not_admitted')
+        location.hash = hashOf({ page: 'auction', id: auctionId })
     } catch (error) {
       say(sentenceFor(error), 'bad')
     } finally {

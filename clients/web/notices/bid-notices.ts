@@ -16,7 +16,6 @@ import { findAuction } from '../base/auction-lookup.ts'
 import { followLive } from '../base/follow-live.ts'
 import { houseUrlOf, routeOf } from '../base/route.ts'
 import { localStore } from '../base/storage.ts'
-import { findPurchasePrice, readOwnPurchases } from '../invoices/own-purchases.ts'
 import { announceWithdrawals } from './withdrawn-lots.ts'
 
 /** How far back a page that has just loaded looks for wins. */
@@ -67,6 +66,7 @@ export function shownLot(): string | undefined {
 /** A lot that was lost or broken keeps its result, so only its purchase tells. A sale's catalogue shares this read. */
 async function isGone(http: HouseHttp, buyerId: string, auctionId: AuctionId): Promise<boolean> {
   const saleId = lotOfId(auctionId)?.saleId
+  const { findPurchasePrice, readOwnPurchases } = await import('../invoices/own-purchases.ts')
   const purchases = await readOwnPurchases(http, buyerId, saleId ? { saleId } : { auctionId })
   return findPurchasePrice(purchases, auctionId) === null
 }

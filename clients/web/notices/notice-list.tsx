@@ -2,7 +2,6 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { winInWords } from '../auction/own-mark.ts'
 import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -10,7 +9,7 @@ import { Icon } from '../base/ui/icon.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useModule } from '../base/ui/use-module.ts'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
-import { isSecret, nameLot, unitsOf } from '../base/words.ts'
+import { isSecret, nameLot, unitsOf, winInWords } from '../base/words.ts'
 import { BidAgain } from './bid-again.tsx'
 import type { BidNotice, BidNotices } from './bid-notices.ts'
 

@@ -333,7 +333,7 @@ test('SUMMARY2: the invoice says where to collect, and winners are told of a cha
 
   await send(`PATCH /sales/${sale}`, { collection: 'Sunday, at the mill' })
   expect((await smtp.next(ann.email, /Collecting/)).text).toContain('Sunday, at the mill')
-  const pdf = await fetch(`${house.url}/invoices/${invoices[0].id}/pdf`, {
+  const pdf = await fetch(`${house.server.url}/invoices/${invoices[0].id}/pdf`, {
     headers: { authorization: `Bearer ${ann.token}` },
   })
   const { text } = await extractText(await pdf.arrayBuffer(), { mergePages: true })

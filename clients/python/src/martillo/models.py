@@ -2868,6 +2868,7 @@ _PeopleBody_people = TypedDict("_PeopleBody_people", {
     "blocked": "bool",
     "arrivedAt": "NotRequired[int]",
     "isReplaced": "NotRequired[Literal[True]]",
+    "textObstacle": "NotRequired[Literal['number', 'country']]",
 })
 
 PeopleBody = TypedDict("PeopleBody", {
