@@ -24,6 +24,7 @@ import { defineRole } from '../deployment/process/role.ts'
 import { deadlines, loadDeadlineMs, webDir } from '../deployment/process/settings.ts'
 import { OfficeSettings } from '../deployment/settings/office-settings.ts'
 import { readSavedSettings } from '../deployment/settings/saved-settings.ts'
+import { checkDropped } from '../deployment/settings/start-settings.ts'
 import type { Drill, DrillReason } from '../lib/runtime/drill.ts'
 import { loggedTraces } from '../lib/runtime/logged-traces.ts'
 import { type Service, type StartService, startServices } from '../lib/runtime/services.ts'
@@ -52,9 +53,13 @@ export const allInOne = defineRole({
   name: 'house',
   sections,
   logLevel: 'warn',
-  async start(options) {
+  async start(options, sources) {
     const { clock, logger, config } = options
-    const { started, stop } = await startServices({ clock, logger }, (start) => startHouse(start, options))
+    checkDropped(sections, config.member.dropSettings)
+
+    const { started, stop } = await startServices({ clock, logger }, (start) =>
+      startHouse(start, { ...options, sources }),
+    )
     const { drill, providers, server, topology } = started
     return {
       facts: {
@@ -73,26 +78,27 @@ export const allInOne = defineRole({
 /** Starts every service. They stop in the reverse order, so each one starts after those that it uses. */
 async function startHouse(
   start: StartService,
-  options: Options,
+  own: Options,
 ): Promise<{
   readonly server: RunningServer
   readonly topology: Topology
   readonly providers: Providers | undefined
   readonly drill: DrillReason | undefined
 }> {
-  const { config, clock, logger, metrics } = options
-  const { dataDir } = config.server
+  const { clock, logger, metrics } = own
+  const { dataDir } = own.config.server
 
   // Check this first, because starting the state creates the folder.
   const hadBuyers = existsSync(join(dataDir, 'state'))
 
-  const traces = await start(tracesService(config.traces, 'house', options))
+  const traces = await start(tracesService(own.config.traces, 'house', own))
   const tracesOf = (role: string) => loggedTraces(traces, logger.child({ role }), clock)
   const followed = new FollowedOrders(tracesOf('after-sale'))
 
-  const startTopology = await chooseTopology(options)
-  const topology = await startTopology(start, options, logSpans(tracesOf('state'), clock, followed))
-  const { certificate, cluster, inheritance, settingsStore } = topology
+  const startTopology = await chooseTopology(own)
+  const topology = await startTopology(start, own, logSpans(tracesOf('state'), clock, followed))
+  const { certificate, cluster, config, inheritance, settingsStore } = topology
+  const options = { ...own, config }
 
   const saved = await readSavedSettings(dataDir, settingsStore)
   const office = new OfficeSettings(config, saved, options, settingsStore, inheritance)

@@ -12,9 +12,10 @@ import { reportToMonitors, servingService } from '../../deployment/members/servi
 import { shareOfficeSettings } from '../../deployment/members/shared-office.ts'
 import { SharedSettings } from '../../deployment/members/shared-settings.ts'
 import { startMember } from '../../deployment/members/start-member.ts'
+import { listOfferedTexts } from '../../deployment/settings/start-settings.ts'
 import { listDeploymentValues } from '../../lib/runtime/config.ts'
 import type { StartService } from '../../lib/runtime/services.ts'
-import { type Options, sections } from './settings.ts'
+import { inheritSettings, type Options, sections } from './settings.ts'
 import type { Topology } from './topology.ts'
 
 export async function startAsMember(
@@ -22,15 +23,23 @@ export async function startAsMember(
   options: Options,
   replica: Parameters<typeof startMember>[2],
 ): Promise<Topology> {
-  const { config, metrics } = options
+  const { config: own, metrics } = options
   const member = await startMember(start, options, replica)
-  const settings = await SharedSettings.start(start, member, config, listDeploymentValues(sections, config))
+  const settings = await SharedSettings.start(start, member, own, {
+    values: listDeploymentValues(sections, own),
+    offered: listOfferedTexts(sections, own),
+  })
+  const { config, taken } = inheritSettings(options, settings.read())
+  settings.noteTaken(taken)
   measureHealth(metrics, () => judgeMembers(member.list(), settings))
 
   await startAccountRetirement(start, member, config)
-  const certificate = await start(certificateService({ ...options, sharing: shareCertificates(member) }))
+  const certificate = await start(
+    certificateService({ ...options, config, sharing: shareCertificates(member) }),
+  )
 
   return {
+    config,
     cluster: member.cluster,
     certificate,
     serverId: member.name,

@@ -1,13 +1,24 @@
 /** The settings of `martillo start`. */
 
+import { omit } from 'es-toolkit'
 import { backupSection } from '../../deployment/backup/settings.ts'
 import { domainSection } from '../../deployment/certificates/settings.ts'
 import { memberSection } from '../../deployment/members/settings.ts'
 import { afterSaleSection } from '../../deployment/process/after-sale-settings.ts'
+import { logsSection } from '../../deployment/process/logs.ts'
 import type { RoleOptions } from '../../deployment/process/role.ts'
 import { acceptClockSetting, ledgerSetting, roleSection } from '../../deployment/process/settings.ts'
+import { type InheritedSettings, listStartTexts } from '../../deployment/settings/inherited-settings.ts'
 import { setupSection } from '../../deployment/settings/office-settings.ts'
-import { choice, configSection, flag, integer, type LoadedConfig } from '../../lib/runtime/config.ts'
+import { type Inheriting, loadInheriting } from '../../deployment/settings/start-settings.ts'
+import {
+  type ConfigSources,
+  choice,
+  configSection,
+  flag,
+  integer,
+  type LoadedConfig,
+} from '../../lib/runtime/config.ts'
 import { logLevels } from '../../lib/runtime/logger.ts'
 import { serverSection } from '../../server/index.ts'
 import { notifierConfig } from '../../services/notifier/index.ts'
@@ -51,4 +62,19 @@ export const sections = {
   traces: tracesSection,
 }
 
-export type Options = RoleOptions<LoadedConfig<typeof sections>>
+export type Options = RoleOptions<LoadedConfig<typeof sections>> & { readonly sources: ConfigSources }
+
+/** Loads the machine's settings again, together with those that it inherits. */
+export function inheritSettings(
+  { config, logger, sources }: Options,
+  inherited: InheritedSettings,
+): Inheriting<Options['config']> {
+  const offered = omit(listStartTexts(inherited), config.member.dropSettings)
+  const loaded = loadInheriting({ ...sections, logs: logsSection }, sources, offered)
+  if (loaded.refused.length > 0)
+    logger.warn('settings_not_inherited', {
+      settings: loaded.refused.join(', '),
+      remedy: "these do not fit this machine's own settings: give all members the same, and restart it",
+    })
+  return loaded
+}

@@ -8,8 +8,9 @@ import { prepareAlone } from '../../deployment/members/prepare.ts'
 import { takeOverService } from '../../deployment/members/take-over.ts'
 import { rareEvents } from '../../deployment/process/rare-events.ts'
 import { deadlines, loadDeadlineMs } from '../../deployment/process/settings.ts'
-import { readInheritedGuards } from '../../deployment/settings/inherited-settings.ts'
+import { readInheritedFile } from '../../deployment/settings/inherited-settings.ts'
 import { openSingleNode } from '../../state-cluster/index.ts'
+import { inheritSettings } from './settings.ts'
 import type { StartTopology } from './topology.ts'
 
 export const startSingleServer: StartTopology = async (start, options, onTraces) => {
@@ -42,7 +43,7 @@ export const startSingleServer: StartTopology = async (start, options, onTraces)
     stop: (cluster) => cluster.close(),
   })
 
-  const inherited = await readInheritedGuards(dataDir, config.member.dropSettings)
+  const inherited = await readInheritedFile(dataDir, config.member.dropSettings)
   if (Object.keys(inherited).length > 0)
     logger.warn('settings_inherited', {
       settings: Object.keys(inherited).join(', '),
@@ -51,6 +52,7 @@ export const startSingleServer: StartTopology = async (start, options, onTraces)
     })
 
   return {
+    config: inheritSettings(options, inherited).config,
     cluster,
     inheritance: { read: () => inherited },
     certificate,

@@ -26,6 +26,8 @@ export type StartTopology = (
 
 /** The methods are in the order of their calls. Each topology leaves out the parts that it does not need. */
 export interface Topology {
+  /** The machine's own settings, and those that it inherits. */
+  readonly config: Options['config']
   /** The replicated state, in this process or behind a link. */
   readonly cluster: Cluster & { readonly clusterId: string }
   readonly certificate: CertificateKeeper | undefined

@@ -52,6 +52,7 @@ export const backupSection = configSection('backup', {
   },
   drill: {
     is: flag().default(false),
+    notInherited: 'One forgotten rehearsal would silence all members',
     doc: 'Run in drill mode, in which nothing is sent, charged, shipped or backed up',
   },
 })

@@ -20,6 +20,8 @@ export const domainSection = configSection('domain', {
     is: text()
       .refine(isDomain, 'must be a name such as bids.example.org, without https:// or a port')
       .optional(),
+    notInherited:
+      "It needs DNS records and open ports for this machine. The invitation's command includes it",
     doc: "Name that points to this machine. Martillo obtains its certificate, which accepts the authority's terms, and serves HTTPS on port 443 of every address",
   },
   memberDomain: {
@@ -33,6 +35,7 @@ export const domainSection = configSection('domain', {
     is: text()
       .refine(isHttpUrl, 'must be an http or https address')
       .default('https://acme-v02.api.letsencrypt.org/directory'),
+    notInherited: 'It decides which certificate file this machine opens, before it reaches the others',
     doc: "ACME directory of the authority that issues the domain's certificate",
   },
   acmeRetryMs: {

@@ -85,7 +85,7 @@ export class MemberBackup {
     if (writer === undefined) return { state: isWanted ? 'unknown' : 'off' }
     if (writer.health.state !== 'off' || !isWanted) return writer.health
 
-    const problem = `${writer.name} leads, but has no destination: give all members the same MARTILLO_BACKUP_TO`
+    const problem = `${writer.name} leads, but has no destination: restart it, so that it inherits MARTILLO_BACKUP_TO`
     return { state: 'failing', problem }
   }
 

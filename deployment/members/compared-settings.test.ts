@@ -65,6 +65,18 @@ it('MEMBERS20 guards outlive the removal of the member that set them', () => {
   })
 })
 
+it('MEMBERS20 a member that still runs with a setting that has ended differs until it restarts', () => {
+  const currency = { MARTILLO_DEFAULT_CURRENCY: 'EUR' }
+  const start = (before: Compared, name: string, set = {}, taken: string[] = []): Compared =>
+    noteSettings(before, { name, digests: set, inheritable: set, dropped: [], taken }, ['a', 'b'])
+
+  const founded = start({ digests: {}, inherited: {} }, 'a', currency)
+  const ended = start(start(founded, 'b', {}, Object.keys(currency)), 'a')
+  expect(ended.inherited).toEqual({})
+  expect(listDiffering(ended, 'b')).toEqual(Object.keys(currency))
+  expect(listDiffering(start(ended, 'b'), 'b')).toEqual([])
+})
+
 it.each([
   ['ECONNREFUSED', undefined, true],
   ['554 5.7.1 Relay access denied', 554, true],

@@ -3,15 +3,17 @@
  *
  * Source: docs/internals/spec.md MEMBERS19, MEMBERS20.
  */
-import { maxBy } from 'es-toolkit'
+import { maxBy, pick, union } from 'es-toolkit'
 import { z } from 'zod'
-import { type InheritedSettings, inheritedVariables } from '../settings/inherited-settings.ts'
+import type { InheritedSettings } from '../settings/inherited-settings.ts'
 
 export const comparedSchema = z.looseObject({
   /** By member, then by variable: a digest of each value that is not the default. */
   digests: z.record(z.string(), z.record(z.string(), z.string())),
   /** By variable: the value that members inherit, and the member that set it, which may be gone. */
   inherited: z.record(z.string(), z.object({ value: z.unknown(), from: z.string().optional() })),
+  /** By member: the variables that it inherited at its start, and uses until its next one. */
+  taken: z.record(z.string(), z.array(z.string()).readonly()).optional(),
 })
 export type Compared = z.infer<typeof comparedSchema>
 
@@ -21,6 +23,7 @@ export interface OwnSettings {
   readonly inheritable: InheritedSettings
   /** The variables of MARTILLO_DROP_SETTINGS. */
   readonly dropped: readonly string[]
+  readonly taken?: readonly string[]
 }
 
 /** A backup that was written in the clear cannot be taken back, so a missing line in a file must not cause one. */
@@ -36,8 +39,8 @@ export function noteSettings(before: Compared, own: OwnSettings, names: readonly
   const digests = Object.fromEntries(all.filter(([name]) => names.includes(name)))
 
   const inherited = { ...before.inherited }
-  for (const variable of inheritedVariables) {
-    const value = own.inheritable[variable as keyof InheritedSettings]
+  for (const variable of Object.keys({ ...inherited, ...own.inheritable })) {
+    const value = own.inheritable[variable]
     const setters = names.filter((name) => digests[name]?.[variable] !== undefined)
     const wasSetHere = before.digests[own.name]?.[variable] !== undefined
     const { from = '' } = inherited[variable] ?? {}
@@ -48,7 +51,9 @@ export function noteSettings(before: Compared, own: OwnSettings, names: readonly
       inherited[variable] = { value, from: own.name }
     else if (setters.length === 0 && isEnded) delete inherited[variable]
   }
-  return { ...before, digests, inherited }
+
+  const taken = pick({ ...before.taken, [own.name]: own.taken ?? [] }, names)
+  return { ...before, digests, inherited, taken }
 }
 
 /** The variables that any member sets or inherits. */
@@ -69,14 +74,14 @@ export function rankSender({ digests }: Compared, name: string): number {
 }
 
 /**
- * The variables that a member lacks, or gives another value than most that set them. A member of release 0.7.0 has
- * none, because it reports nothing.
+ * The variables that a member lacks, gives another value than most that set them, or still uses after they have ended.
+ * A member of release 0.7.0 has none, because it reports nothing.
  */
 export function listDiffering(compared: Compared, name: string): string[] {
   const own = compared.digests[name]
   if (own === undefined) return []
 
-  return listVariables(compared).filter((variable) => {
+  return union(listVariables(compared), compared.taken?.[name] ?? []).filter((variable) => {
     const values = Object.values(compared.digests).flatMap((one) => one[variable] ?? [])
     if (variable === drillVariable)
       return variable in own && values.length < Object.keys(compared.digests).length

@@ -2,7 +2,6 @@
 
 import { type ConfigOf, configSection, integer, list, text } from '../../lib/runtime/config.ts'
 import { addressOf } from '../process/settings.ts'
-import { inheritedVariables } from '../settings/inherited-settings.ts'
 
 function isMemberAddress(value: string): boolean {
   const address = addressOf(value)
@@ -29,10 +28,7 @@ export const memberSection = configSection('member', {
     doc: 'New addresses of other members, separated by commas. Needed once, and only if all members have moved',
   },
   dropSettings: {
-    is: list(
-      (name) => inheritedVariables.includes(name),
-      `must name some of ${inheritedVariables.join(', ')}`,
-    ).default([]),
+    is: list().default([]),
     scope: 'machine',
     doc: 'Inherited settings that end once no member sets them, such as MARTILLO_BACKUP_RECIPIENT (docs/operating/members.md)',
   },

@@ -9,8 +9,8 @@ import {
   type InheritedSettings,
   inheritedSettings,
   listInheritable,
-  readInheritedGuards,
-  writeInheritedGuards,
+  readInheritedFile,
+  writeInheritedFile,
 } from '../settings/inherited-settings.ts'
 import {
   type Compared,
@@ -35,17 +35,20 @@ export class SharedSettings implements Inheritance {
   readonly #member: RunningMember
   readonly #part: SharedPart<Compared>
   readonly #roster: SharedPart<Roster>
-  readonly #own: OwnSettings
+  #own: OwnSettings
   /** The settings that the file was last written from. Absent while it is damaged. */
   #stored: InheritedSettings | undefined
   #warnedOf = ''
 
-  /** `values` are this member's settings of the deployment, by variable. Needs no majority. */
+  /**
+   * `values` are this member's settings of the deployment, by variable, and the others inherit those `offered`.
+   * Needs no majority.
+   */
   static async start(
     start: StartService,
     member: RunningMember,
     config: MemberOptions['config'] & InheritableConfig,
-    values: Readonly<Record<string, string>>,
+    { offered, values }: Record<'offered' | 'values', Readonly<Record<string, string>>>,
   ): Promise<SharedSettings> {
     const { dataDir } = config.server
     const dropped = config.member.dropSettings
@@ -55,11 +58,11 @@ export class SharedSettings implements Inheritance {
     const settings = new SharedSettings(member, {
       name: member.name,
       digests,
-      inheritable: listInheritable(config),
+      inheritable: listInheritable(config, offered),
       dropped,
     })
 
-    settings.#stored = await readInheritedGuards(dataDir, dropped).catch((error: unknown) => {
+    settings.#stored = await readInheritedFile(dataDir, dropped).catch((error: unknown) => {
       if (settings.#part.value === undefined) throw error
       return undefined
     })
@@ -90,6 +93,11 @@ export class SharedSettings implements Inheritance {
     const { inherited } = this.#addOwn(this.#part.value)
     const all = inheritedSettings.parse(mapValues(inherited, ({ value }) => value))
     return omitBy(all, (_, variable) => variable in this.#own.inheritable)
+  }
+
+  /** Records the variables that this member runs with, so that it is reported if one of them ends. */
+  noteTaken(taken: readonly string[]): void {
+    this.#own = { ...this.#own, taken }
   }
 
   follow(onChange: () => void): () => void {
@@ -130,7 +138,7 @@ export class SharedSettings implements Inheritance {
 
   async #store(dataDir: string): Promise<void> {
     const inherited = this.read()
-    if (!isDeepStrictEqual(inherited, this.#stored)) await writeInheritedGuards(dataDir, inherited)
+    if (!isDeepStrictEqual(inherited, this.#stored)) await writeInheritedFile(dataDir, inherited)
     this.#stored = inherited
   }
 

@@ -29,6 +29,7 @@ export const afterSaleSection = configSection(
   {
     afterSale: {
       is: flag().default(false),
+      notInherited: "It would make this machine's start depend on databases that it may not reach",
       doc: 'Create an order for everything sold, and track its payment, packing and delivery',
     },
     ordersDatabaseUrl: databaseOf('orders'),

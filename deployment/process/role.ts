@@ -60,7 +60,7 @@ export interface RoleDeclaration<All extends ConfigSections> {
   readonly sections: All
   /** The default log level. */
   readonly logLevel: LogLevel
-  readonly start: (options: RoleOptions<LoadedConfig<All>>) => Promise<RunningRole>
+  readonly start: (options: RoleOptions<LoadedConfig<All>>, sources: ConfigSources) => Promise<RunningRole>
   /** Formats the startup message. Default: one line that lists the facts. */
   readonly greeting?: (facts: RoleFacts) => string
 }
@@ -83,7 +83,10 @@ export function defineRole<const All extends ConfigSections>(declared: RoleDecla
         dataDir,
         level,
       })
-      const running = await declared.start({ ...parts, config, logger: logs.logger, logs: logs.places })
+      const running = await declared.start(
+        { ...parts, config, logger: logs.logger, logs: logs.places },
+        sources,
+      )
       logs.started()
       const endWarnings = dataDir === undefined ? undefined : warnOfLowDisk(dataDir, parts.clock, logs.logger)
       return { facts: running.facts, stop: () => running.stop().finally(endWarnings).finally(logs.close) }

@@ -50,6 +50,7 @@ export const roleSection = configSection('process', {
   },
   timeoutScale: {
     is: integer(1, 10).default(1),
+    notInherited: 'The replica needs it before the shared settings can be read',
     doc:
       'For a cluster on slow or busy machines: multiplies the timeouts of connections, elections, requests and ' +
       'monitors. Failover from a process that hangs takes that much longer',
@@ -77,6 +78,7 @@ export const acceptClockSetting = {
 
 export const ledgerSetting = {
   is: flag().default(true),
+  notInherited: 'The replica needs it before the shared settings can be read',
   doc: 'Enable the ledger, which receipts and audits need (docs/guides/ledger.md). Once enabled, it cannot be disabled',
 }
 

@@ -8,6 +8,7 @@ export const pdfSettings = {
   pdfFonts: {
     is: list(isFontFile, fontFileError).default([]),
     compared: isGiven,
+    notInherited: 'It names files on one machine',
     doc: 'Font files (.ttf, .otf or .ttc) for scripts that the built-in font lacks, such as Chinese or Hindi, separated by commas. Set it on servers and notifiers',
   },
 } as const

@@ -16,8 +16,10 @@ export interface Setting {
   /** The variable's name, if it is not derived from the key, such as `SQS_QUEUE_URL`. */
   readonly env?: string
   readonly secret?: boolean
-  /** Members compare the settings of the `deployment`, which is the default. Those of a `machine` may differ. */
+  /** Members compare and inherit the settings of the `deployment`, which is the default. Those of a `machine` may differ. */
   readonly scope?: 'machine' | 'deployment'
+  /** Why a member cannot take this setting of the deployment from the others. The settings page prints it. */
+  readonly notInherited?: string
   /** The part of a value that members must agree on, if it is not the whole. */
   readonly compared?: (value: unknown) => unknown
 }

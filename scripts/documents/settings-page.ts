@@ -92,9 +92,19 @@ export async function writeSettingsPage(): Promise<string> {
     )
     return `## ${topic[0]}\n\n${formatTable(['variable', 'type', 'default', 'description', 'roles'], own.map(formatRow))}`
   })
-  const ofMachine = Object.values((await roles.start.load()).sections)
-    .flatMap(({ settings }) => Object.entries(settings))
-    .flatMap(([key, setting]) => (setting.scope === 'machine' ? [formatCode(variableOf(key, setting))] : []))
+  const ofStart = Object.values((await roles.start.load()).sections).flatMap(({ settings }) =>
+    Object.entries(settings),
+  )
+  const notInherited = new Map(
+    ofStart.flatMap(([key, setting]) =>
+      setting.notInherited
+        ? [[formatCode(variableOf(key, setting)), `${setting.notInherited}.`] as const]
+        : [],
+    ),
+  )
+  const ofMachine = ofStart.flatMap(([key, setting]) =>
+    setting.scope === 'machine' ? [formatCode(variableOf(key, setting))] : [],
+  )
   return `# Settings
 
 ${generatedNote}
@@ -119,6 +129,12 @@ ${sections.join('\n\n')}
 [Members compare](../operating/members.md#settings) all settings except these, which may differ from machine to machine:
 
 ${[...new Set(ofMachine)].sort().join(', ')}.
+
+## Settings that members do not inherit
+
+A member [inherits](../operating/members.md#inherited-settings) all other settings except these. Set them on each member.
+
+${formatTable(['variable', 'reason'], [...notInherited].sort())}
 
 ## Other variables
 

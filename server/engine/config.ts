@@ -128,6 +128,7 @@ export const serverSection = configSection(
     jwksFile: {
       is: text().optional(),
       compared: isGiven,
+      notInherited: 'It names a file on one machine',
       doc: "File containing the identity provider's public keys (JWKS)",
     },
     tokenToleranceSeconds: {

@@ -1,5 +1,5 @@
 /** Members that run, but with other settings, damaged files or the wrong folder. Each test continues the one before. */
-import { cpSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { generateKey } from '../../deployment/backup/encryption.ts'
@@ -11,6 +11,7 @@ const members = new Members()
 const env = {
   MARTILLO_BACKUP_RECIPIENT: (await generateKey()).recipient,
   MARTILLO_BACKUP_TO: join(members.folder, 'backup'),
+  MARTILLO_DEFAULT_CURRENCY: 'EUR',
   MARTILLO_MAIL_FROM: 'office@example.org',
   MARTILLO_REGISTRATION_OPEN: 'false',
   MARTILLO_SMTP_URL: 'smtp://office:hunter2@127.0.0.1:1',
@@ -44,15 +45,20 @@ test('MEMBERS19, MEMBERS21: the invitation, the list, the doctor and the metrics
   }
 })
 
-test('MEMBERS20: the others have mail, closed registration and encrypted backups, until the setting ends', async () => {
+test('MEMBERS20: the others have the currency, mail, closed registration and encrypted backups, until the setting ends', async () => {
   expect(await register(second)).toBe(403)
+  expect((await second.ask('POST', '/auctions', lot)).body['currency']).toBe('EUR')
   const turnedOff = await second.ask('POST', '/house/setup/off', { part: 'mail' })
   expect(turnedOff.body['detail']).toContain('MARTILLO_SMTP_URL on another machine')
 
   await first.stop()
-  await until('the backup is reported as failing, not as off', async () =>
-    JSON.stringify((await second.ask('GET', '/house/backup')).body).includes('leads, but has no destination'),
+  const listBackedUp = () => readdirSync(env.MARTILLO_BACKUP_TO, { recursive: true, encoding: 'utf8' })
+  const backedUp = listBackedUp()
+  await until(async () => (await second.ask('POST', '/auctions', lot)).status === 201)
+  await until('the next leader continues the backup', () =>
+    listBackedUp().some((name) => !backedUp.includes(name)),
   )
+
   await first.start({ env: { ...env, MARTILLO_REGISTRATION_OPEN: '', MARTILLO_BACKUP_RECIPIENT: '' } })
   await until('registration is open', async () => (await register(second)) === 201)
 
