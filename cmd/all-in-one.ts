@@ -152,7 +152,7 @@ async function startHouse(
   await startAlarms(start, options, {
     cluster,
     findMailer: () => (drill.isOn ? undefined : notifier.mailer),
-    readChecks: async () => (await server.checkReadiness()).checks,
+    checkReadiness: server.checkReadiness,
     shared: sharedAlarms,
   })
 

@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest'
 import { ManualClock } from '../../lib/runtime/clock.ts'
 import { silentLogger } from '../../lib/runtime/logger.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { ReadinessCheck } from '../../protocol/operating/readiness.ts'
 import { reads } from '../../state-cluster/index.ts'
 import { folderForTest } from '../../tests/support/backups.ts'
-import { ReadinessAlarms, type SharedAlarms } from './readiness-alarms.ts'
+import { type Check, ReadinessAlarms, type SharedAlarms } from './readiness-alarms.ts'
+import { checkStuckWork } from './stuck-work.ts'
 import { openToldFile } from './told-file.ts'
 
 const report = (name: ReadinessCheck['name'], state: ReadinessCheck['state'], code: string) => ({
@@ -22,7 +24,7 @@ const lowDisk = report('disk space', 'warning', 'disk_low')
 async function startServer(dataDir: string, shared?: SharedAlarms) {
   const clock = new ManualClock()
   const sent: string[] = []
-  let checks: ReadinessCheck[] = []
+  let checks: Check[] = []
   const house = { settings: { contactEmail: 'olga@example.org' } }
   const alarms = new ReadinessAlarms({
     cluster: { read: async (read: unknown) => (read === reads.house ? house : []) as never },
@@ -35,7 +37,7 @@ async function startServer(dataDir: string, shared?: SharedAlarms) {
     logger: silentLogger,
   })
 
-  return async (minutes: number, ...results: ReadinessCheck[]) => {
+  return async (minutes: number, ...results: Check[]) => {
     checks = results
     for (let minute = 0; minute < minutes; minute++) {
       await alarms.check(new AbortController().signal)
@@ -72,4 +74,19 @@ test('HEALTH7: one member reports the backup, and each its own certificate', asy
   expect(await first(20, failingBackup)).toEqual(['Backup: a problem needs your attention'])
   sender = 'member-2'
   expect(await second(20, ...faults)).toEqual([])
+})
+
+test('HEALTH7: a held incident and work that does not finish are mailed, but not work that has just begun', async () => {
+  const pass = await startServer(folderForTest())
+  function check(isHeld: boolean, ageMs: number) {
+    const read = async (one: unknown) =>
+      (one === reads.incidents ? [{ isHeld }] : [{ startedAtMs: 0 }]) as never
+    return checkStuckWork({ groups: [0 as GroupId], read }, ageMs)
+  }
+
+  expect(await pass(20, ...(await check(true, 1_000)))).toEqual(['Incident: a problem needs your attention'])
+  expect(await pass(20, ...(await check(false, 90_000)))).toEqual([
+    'Incident: the problem is over',
+    'Unfinished work: a problem needs your attention',
+  ])
 })

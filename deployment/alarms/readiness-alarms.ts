@@ -7,8 +7,10 @@ import type { MailLanguage } from '../../lib/mail/layout.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import type { ReadinessCheck } from '../../protocol/operating/readiness.ts'
 import { AlarmMail, type AlarmParts, type AlarmText, type Findings, type ToldStore } from './alarm-mail.ts'
+import type { WorkCheck } from './stuck-work.ts'
 
-type CheckName = ReadinessCheck['name']
+export type Check = ReadinessCheck | WorkCheck
+type CheckName = Check['name']
 
 /** Among members, one reports for the `deployment`, each for its own `machine`, and the mail about their `health` covers the rest. */
 type Scope = 'deployment' | 'machine' | 'health'
@@ -19,6 +21,8 @@ const subjects: Record<CheckName, Record<MailLanguage, string> & { readonly scop
   mail: { scope: 'deployment', en: 'E-mail', es: 'Correo' },
   Stripe: { scope: 'deployment', en: 'Card payments', es: 'Pagos con tarjeta' },
   texts: { scope: 'deployment', en: 'Text messages', es: 'Mensajes de texto' },
+  incident: { scope: 'deployment', en: 'Incident', es: 'Incidente' },
+  unfinished: { scope: 'deployment', en: 'Unfinished work', es: 'Trabajo sin terminar' },
   certificate: { scope: 'machine', en: 'Certificate', es: 'Certificado' },
   clock: { scope: 'health', en: 'Clock', es: 'Reloj' },
   'disk space': { scope: 'health', en: 'Disk space', es: 'Espacio en disco' },
@@ -38,7 +42,7 @@ const alarmingWarnings: readonly string[] = ['clock_off', 'disk_low']
 const undecided: readonly string[] = ['backup_starting', 'backup_unknown', 'disk_unknown']
 
 /** An alarm about mail either fails too, or gets through and so makes the check pass. */
-const isAlarming = ({ code, name, state }: ReadinessCheck): boolean =>
+const isAlarming = ({ code, name, state }: Check): boolean =>
   name !== 'mail' && (state === 'fault' || alarmingWarnings.includes(code))
 
 export interface SharedAlarms {
@@ -48,7 +52,7 @@ export interface SharedAlarms {
 }
 
 export interface ReadinessAlarmParts extends Omit<AlarmParts, 'onFailure'> {
-  readonly readChecks: () => Promise<readonly ReadinessCheck[]>
+  readonly readChecks: () => Promise<readonly Check[]>
   /** Absent on a single server. */
   readonly shared: SharedAlarms | undefined
   readonly logger: Logger
@@ -107,7 +111,7 @@ export class ReadinessAlarms {
   }
 
   #write(
-    checks: readonly ReadinessCheck[],
+    checks: readonly Check[],
     name: CheckName,
     kind: 'alarm' | 'end',
     language: MailLanguage,
