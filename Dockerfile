@@ -35,11 +35,13 @@ EXPOSE 4566
 ENTRYPOINT ["node", "--input-type=module", "--eval", "import { startFauxqs } from 'fauxqs'; await startFauxqs()"]
 
 FROM ${BASE} AS house
+ARG BASE
 ARG VERSION=0.0.0-unknown
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Martillo" \
       org.opencontainers.image.description="A real-time auction server" \
       org.opencontainers.image.licenses="Apache-2.0" \
+      org.opencontainers.image.base.name="${BASE}" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}"
 # Remove the package managers: the server installs nothing, and they would need security updates.

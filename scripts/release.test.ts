@@ -29,6 +29,16 @@ it('the downloads wait only for the tests, and npm needs no token', () => {
   expect(text).not.toContain('secrets.')
 })
 
+it('the image and the downloads are checked before they leave, and the image has the base that was tested', () => {
+  const { jobs } = parse(readFileSync(join(root, '.github/workflows/release.yml'), 'utf8'))
+  const readScript = (job: string): string => jobs[job].steps.map(({ run = '' }) => run).join('\n')
+
+  expect(readScript('downloads')).toMatch(/--check-uws.*gh release upload/s)
+  expect(readScript('certify')).toMatch(/--build-arg BASE="\$BASE".*uws:check.*docker push/s)
+  expect(jobs.certify.env.BASE).toContain('needs.test.outputs.base')
+  expect(readScript('test')).toMatch(/RepoDigests.*TEST_BASE_IMAGE=.*test:peers/s)
+})
+
 it.runIf(hasBash)(
   'the set-up script asks for no browser package where Chrome and Firefox are installed, as on Ubuntu',
   () => {

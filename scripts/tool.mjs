@@ -35,6 +35,7 @@ const tools = {
     'check an SQS endpoint for the behaviour that Martillo needs',
   ],
   unused: ['knip', 'find unused files, exports and packages'],
+  'uws:check': ['tsx scripts/uws-check.ts', "compare the binaries of uWebSockets.js with the author's"],
   'web:demo': ['tsx scripts/web-demo.ts', 'run a server with sample data for work on the pages'],
   'web:hot': ['tsx scripts/web-hot.ts', 'measure a lot page under a stream of bids'],
   'web:lighthouse': ['tsx scripts/web-lighthouse.ts', 'run Lighthouse on the pages'],

@@ -34,6 +34,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     outputs:
+      base: ${{ steps.base.outputs.image }}
       passed: ${{ steps.test.outputs.passed }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -49,6 +50,15 @@ jobs:
       - name: The tag is the version in package.json
         run: test "v$(node --print 'require("./package.json").version')" = "$GITHUB_REF_NAME"
       - run: .github/prepare-runner.sh peers
+      - run: npm run --silent tool -- uws:check node_modules
+      - name: Pin the base by its digest, for the tests and the image
+        id: base
+        run: |
+          tag=$(sed -n 's/^ARG BASE=//p' Dockerfile)
+          docker pull "$tag"
+          pulled=$(docker inspect --format '{{index .RepoDigests 0}}' "$tag")
+          echo "TEST_BASE_IMAGE=$tag@${pulled#*@}" >> "$GITHUB_ENV"
+          echo "image=$tag@${pulled#*@}" >> "$GITHUB_OUTPUT"
       - name: Test
         id: test
         env:
@@ -71,6 +81,7 @@ jobs:
       contents: write
       packages: write
     env:
+      BASE: ${{ needs.test.outputs.base }}
       PASSED: ${{ needs.test.outputs.passed }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -81,11 +92,17 @@ jobs:
           node-version-file: .nvmrc
           cache: npm
       - run: npm ci
-      - name: Build and push
+      - name: Build
+        run: docker build --build-arg BASE="$BASE" --build-arg VERSION="$GITHUB_REF_NAME" --build-arg REVISION="$GITHUB_SHA" --tag martillo .
+      - name: Compare the image's uWebSockets.js with the author's
+        run: |
+          docker cp "$(docker create martillo):/app" "$RUNNER_TEMP/app"
+          npm run --silent tool -- uws:check "$RUNNER_TEMP/app"
+      - name: Push
         run: |
           IMAGE="ghcr.io/${GITHUB_REPOSITORY,,}"
           echo "${{ github.token }}" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
-          docker build --pull --build-arg VERSION="$GITHUB_REF_NAME" --build-arg REVISION="$GITHUB_SHA" --tag "$IMAGE:$GITHUB_REF_NAME" .
+          docker tag martillo "$IMAGE:$GITHUB_REF_NAME"
           docker push "$IMAGE:$GITHUB_REF_NAME"
           echo "BUILT=$(docker inspect --format '{{index .RepoDigests 0}}' "$IMAGE:$GITHUB_REF_NAME")" >> "$GITHUB_ENV"
       - name: Certify
@@ -191,8 +208,10 @@ jobs:
         with:
           node-version-file: .nvmrc
       - run: npm ci
+      # The smoke test loads uWebSockets.js, so it follows the check.
+      - run: npm run --silent build
+      - run: npm run --silent tool -- download downloads --check-uws
       - run: node scripts/smoke.mjs
-      - run: npm run --silent tool -- download downloads
       - name: Attach the download to the release
         env:
           GH_TOKEN: ${{ github.token }}
