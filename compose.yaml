@@ -3,7 +3,7 @@
 # The same on Pulsar:                            MARTILLO_PULSAR_URL=ws://pulsar:8080 docker compose --profile cluster --profile pulsar up --build
 # The single server is at http://127.0.0.1:8080, and the cluster's two servers are at :8081 and :8082.
 # Sign the first operator in:                    docker compose exec house martillo sign-in      (in the cluster: server-1)
-# The public URL, mail, Twilio, Stripe and the backup key come from your shell, or from a file .env beside this one.
+# The public URLs, mail, Twilio, Stripe and the backup key come from your shell, or from a file .env beside this one.
 name: martillo
 
 x-container: &container
@@ -58,6 +58,8 @@ x-environment: &environment
 x-server-environment: &server-environment
   <<: [*environment, *site]
   MARTILLO_PUBLIC_URL: ${MARTILLO_PUBLIC_URL:-http://127.0.0.1:8081}
+  # Clients move to the other server when theirs fails. Behind a proxy, give the public addresses instead.
+  MARTILLO_SERVER_URLS: ${MARTILLO_SERVER_URLS:-server-1=http://127.0.0.1:8081,server-2=http://127.0.0.1:8082}
   MARTILLO_PICTURES: /pictures
   MARTILLO_BACKUP_NODES: http://state-3:9090,http://state-2:9090,http://state-1:9090
 

@@ -109,3 +109,14 @@ test("the cluster's servers share their pictures, and state nodes accept the nam
     }
   }
 })
+
+test("each of the cluster's servers tells its clients the published address of both", () => {
+  const servers = Object.entries(parseCompose(text, {}).services).filter(([name]) =>
+    name.startsWith('server-'),
+  )
+  const urls = servers.map(([name, { ports }]) => `${name}=http://${ports?.[0]?.replace(/:8080$/, '')}`)
+  expect(servers.map(([, { environment }]) => environment?.['MARTILLO_SERVER_URLS'])).toEqual([
+    urls.join(),
+    urls.join(),
+  ])
+})

@@ -51,6 +51,7 @@ const peers = [
   'tests/e2e/quickfix-sessions.test.ts',
   'tests/e2e/quickfix.test.ts',
   'tests/e2e/sqs/foreign-endpoints.test.ts',
+  'tests/e2e/sqs/order.test.ts',
   'tests/explore/every-theme.test.ts',
 ]
 

@@ -3,7 +3,7 @@
  * webhooks.
  *
  * They travel through a queue if one is configured, and are otherwise delivered in this process. A published
- * notification either reaches its webhook at least once, in order per buyer and always with the same id, or
+ * notification either reaches its webhook at least once, in the order of publication and with the same id, or
  * becomes a dead letter. A failing webhook delays only its own buyer.
  * Source: docs/internals/design.md, "Notifications".
  */

@@ -15,7 +15,8 @@ test.runIf(canBuildImages())(
   { timeout: 1_800_000 },
   async () => {
     const images = { martillo: await imageForTest('house'), 'martillo-queue': await imageForTest('queue') }
-    const project = new ComposeProject(images, { MARTILLO_TIMEOUT_SCALE: '5' })
+    // The published ports have other numbers here, so the servers must not announce the usual ones.
+    const project = new ComposeProject(images, { MARTILLO_TIMEOUT_SCALE: '5', MARTILLO_SERVER_URLS: ',' })
     onTestFinished(() => project.down())
     const exec = (service: string, ...command: string[]) =>
       podman('exec', project.containerOf(service), ...command)

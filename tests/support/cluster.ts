@@ -52,6 +52,8 @@ export interface ClusterOptions {
   readonly monitors?: number
   /** Also start a queue and a notifier. */
   readonly hasNotifier?: boolean
+  /** The variables of a running queue, which is then used instead of the emulator. */
+  readonly queueEnv?: NodeJS.ProcessEnv
   /** Sign webhooks with a shared key file, instead of the key derived from the token secret. */
   readonly hasWebhookKeyFile?: boolean
   /** Extra environment variables for all processes. */
@@ -122,8 +124,8 @@ export class TestCluster {
     for (const [at, port] of ports.entries())
       await this.#addNode(at + 1, ['--members', members.join(',')], port)
     await Promise.all(this.nodes.map((node) => node.start()))
-    let queueEnv: NodeJS.ProcessEnv = {}
-    if (hasNotifier) {
+    let queueEnv = this.#options.queueEnv ?? {}
+    if (hasNotifier && this.#options.queueEnv === undefined) {
       this.queue = await this.#station('queue', [], {})
       await this.queue.start()
       queueEnv = this.queue.facts['env'] as NodeJS.ProcessEnv

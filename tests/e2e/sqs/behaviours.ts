@@ -110,6 +110,22 @@ export const behaviours: readonly Behaviour[] = [
     },
   },
   {
+    name: 'visibility-batch',
+    text: 'messages of one group that were received together, and not deleted, return in order',
+    async check(queues) {
+      const queue = await queues.make({ VisibilityTimeout: '2' })
+      const ids = ['a1', 'a2', 'a3', 'a4']
+      await queue.send(...ids.map((id) => ({ group: 'ann', id })))
+      await queue.receive({ most: 10, waitS: 5 })
+
+      const again = await queue.receive({ most: 10, waitS: 10 })
+      deepEqual(
+        again.map(({ Body }) => Body),
+        ids.slice(0, Math.max(1, again.length)),
+      )
+    },
+  },
+  {
     name: 'visibility-extended',
     text: 'as long as its visibility timeout is extended, a message stays hidden',
     async check(queues) {

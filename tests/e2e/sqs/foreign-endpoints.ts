@@ -63,7 +63,7 @@ async function running(child: ChildProcess, port: number): Promise<RunningEndpoi
   }
 }
 
-async function startElasticMq(folder: string): Promise<RunningEndpoint | undefined> {
+export async function startElasticMq(folder: string): Promise<RunningEndpoint | undefined> {
   const { artifact, group, version } = elasticMq
   mkdirSync(folder, { recursive: true })
   writeFileSync(
@@ -106,5 +106,5 @@ export async function runMoto(program: string, folder: string): Promise<RunningE
 
 export const foreignEndpoints: readonly ForeignEndpoint[] = [
   { name: 'elasticmq', differs: [], start: startElasticMq },
-  { name: 'moto', differs: ['deduplication', 'batch-part'], start: startMoto },
+  { name: 'moto', differs: ['deduplication', 'visibility-batch', 'batch-part'], start: startMoto },
 ]
