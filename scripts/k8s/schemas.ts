@@ -28,12 +28,18 @@ const operators: Readonly<Record<string, string>> = {
   'gateway.networking.k8s.io/v1': '@kubernetes-models/gateway-api',
 }
 
+/** The package with Envoy Gateway's schemas has heavy dependencies, so only an API server checks these kinds. */
+const isUnchecked = ({ apiVersion, kind }: K8sObject): boolean =>
+  apiVersion === 'gateway.envoyproxy.io/v1alpha1' && ['BackendTrafficPolicy', 'EnvoyProxy'].includes(kind)
+
 const packageOf = (apiVersion: string): string | undefined =>
   served.has(apiVersion) ? 'kubernetes-models' : operators[apiVersion]
 
 type Model = new (object: K8sObject) => { validate(): void }
 
 export function schemaFaults(object: K8sObject): readonly string[] {
+  if (isUnchecked(object)) return []
+
   const { apiVersion, kind } = object
   const title = titleOf(object)
   const folder = packageOf(apiVersion)
@@ -60,12 +66,23 @@ function withoutLineEnds(object: K8sObject): K8sObject {
   return { ...object, data: Object.fromEntries(data) }
 }
 
+/** The packaged types of the Gateway API are older than `infrastructure.parametersRef`. */
+function omitNewerFields(object: K8sObject): K8sObject {
+  if (object.kind !== 'Gateway') return object
+  const spec = object.spec as { readonly infrastructure?: object }
+  return {
+    ...object,
+    spec: { ...spec, infrastructure: { ...spec.infrastructure, parametersRef: undefined } },
+  }
+}
+
 /**
  * Finds unknown fields by compiling each object as a TypeScript literal on its own line, which triggers
  * excess property checks. Takes a second or two for any number of objects. They must have passed
  * `schemaFaults`.
  */
-export function unknownFields(objects: readonly K8sObject[]): readonly string[] {
+export function unknownFields(all: readonly K8sObject[]): readonly string[] {
+  const objects = all.filter((object) => !isUnchecked(object)).map(omitNewerFields)
   const folder = mkdtempSync(join(tmpdir(), 'martillo-fields-'))
   const lines = objects.map((object, at) => {
     const { apiVersion, kind } = object

@@ -6,6 +6,7 @@ namespace: martillo-prd
 components:
   - ../../components/gateway
   - ../../components/gateway-tls
+  - ../../components/envoy
 patches:
   - target:
       kind: Gateway

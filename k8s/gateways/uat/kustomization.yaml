@@ -6,6 +6,7 @@ namespace: martillo-uat
 components:
   - ../../components/gateway
   - ../../components/gateway-tls
+  - ../../components/envoy
 patches:
   - target:
       kind: Gateway
