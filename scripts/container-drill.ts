@@ -7,9 +7,7 @@
  * connect through nginx. The test passes only if the audit is clean, no bid was refused because of the
  * faults, and a kubelet would have restarted no pod. Source: k8s/README.md, "Check".
  */
-import { writeFileSync } from 'node:fs'
 import { cpus, loadavg } from 'node:os'
-import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import {
   type DrillReport,
@@ -20,22 +18,23 @@ import {
   summaryOf,
   warmUp,
 } from '../tests/chaos/drill.ts'
-import { Load } from '../tests/chaos/load.ts'
+import type { Load } from '../tests/chaos/load.ts'
 import { patient } from '../tests/chaos/with-monitors.ts'
 import { until } from '../tests/support/processes.ts'
-import { chosenOf, lose, replaceVolume, rollAll, type Scene } from './containers/faults.ts'
+import { replaceVolume, rollAll, type Scene, toPlatform } from './containers/faults.ts'
 import { buildImages, type Images, standInBase } from './containers/images.ts'
 import { startWrongly } from './containers/mistakes.ts'
-import type { Pod } from './containers/pod.ts'
 import { limits, podman, tryPodman } from './containers/podman.ts'
 import { restoreAll } from './containers/restore.ts'
 import { RunningSite } from './containers/site.ts'
 import { renderWith } from './k8s/render.ts'
+import { connectBidders } from './pod-chaos/bidders.ts'
+import { killEachRole } from './pod-chaos/kills.ts'
 
 const help = `Usage: scripts/container-drill [--base IMAGE] [--seed S] [--json]
 
 Builds the images, runs the overlay k8s/overlays/dev in containers, and breaks and upgrades it while bidders bid. It needs
-root, podman with iptables, nginx, kubectl or kustomize, and npm run build.
+root, podman with iptables and catatonit, nginx, kubectl or kustomize, and npm run build.
 
 Options:
   --base IMAGE  what the images are built on, as node:24-trixie-slim where podman can pull it; default: one like it, made
@@ -71,18 +70,10 @@ async function startAll(site: RunningSite, { first, queue }: Images): Promise<vo
   await Promise.all(site.pods.map((pod) => pod.untilReady()))
 }
 
-async function webhookKeyOf(site: RunningSite, server: Pod): Promise<string> {
-  await server.run('martillo', 'webhook-key', '--file', '/data/webhook.key')
-  const file = join(site.folder, 'webhook.key')
-  writeFileSync(file, await server.run('cat', '/data/webhook.key'), { mode: 0o600 })
-  return file
-}
-
 async function breakAll(scene: Scene): Promise<void> {
-  const { site } = scene
-  await lose(scene, 'leader', await chosenOf(site.podsOf('state')))
-  await lose(scene, 'server', site.podsOf('server')[0] as Pod)
-  await lose(scene, 'monitor', await chosenOf(site.podsOf('monitor')))
+  const { images, site } = scene
+  await killEachRole(scene, toPlatform(site, images.first))
+
   // This is what the component `begun` sets in an overlay after its first start.
   site.configure({ MARTILLO_JOIN: 'true' })
   await rollAll(scene)
@@ -94,22 +85,17 @@ async function drill(
   options: { readonly seed: number; readonly note: (text: string) => void; readonly signal: AbortSignal },
 ): Promise<DrillReport> {
   const { seed, note } = options
-  const site = await RunningSite.open(renderWith('dev', (own) => [...own, 'backup']))
+  const site = await RunningSite.open(renderWith('dev', (own) => [...own, 'backup', 'chaos']))
   let load: Load | undefined
   let isGood = false
   try {
-    // Webhooks are on this machine.
-    site.configure({ ...openLimits, ...patient, MARTILLO_WEBHOOK_PRIVATE_ADDRESSES: 'allow' })
+    site.configure({ ...openLimits, ...patient })
     note(`starting ${site.folder}`)
     await startAll(site, images)
-    const server = site.podsOf('server')[0] as Pod
-    load = await Load.open({
-      urls: [site.ingress?.url ?? ''],
-      operatorToken: await server.run('cat', '/data/operator.token'),
+    load = await connectBidders(toPlatform(site, images.first), {
+      url: site.ingress?.url ?? '',
       seed,
-      pauseMs: [40, 120],
-      webhookKeyFile: await webhookKeyOf(site, server),
-      webhookAddress: site.gateway,
+      folder: site.folder,
     })
     const scene: Scene = { ...fieldOf(load, options), site, images }
     await warmUp(scene, { count: 40, fromMs: 6_000, toMs: 25_000 })

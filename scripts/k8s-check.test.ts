@@ -342,6 +342,33 @@ describe.skipIf(!isHere)('manifests', () => {
     expect((await faultsOf(blocked)).join()).toContain("cert-manager's solver")
   })
 
+  test.for(['uat', 'prd'])("%s's gateway holds a room, also when it loses a proxy", (name) => {
+    const specs = render(`${manifests}/gateways/${name}`).map((object) => [titleOf(object), object.spec])
+    expect(Object.fromEntries(specs)).toMatchObject({
+      'Gateway/martillo': { infrastructure: { parametersRef: { kind: 'EnvoyProxy', name: 'martillo' } } },
+      'EnvoyProxy/martillo': {
+        provider: { kubernetes: { envoyDeployment: { replicas: 3 }, envoyPDB: { minAvailable: 2 } } },
+      },
+      'BackendTrafficPolicy/martillo': {
+        targetRefs: [{ kind: 'HTTPRoute', name: 'martillo' }],
+        circuitBreaker: { maxConnections: 50_000, maxParallelRequests: 50_000, maxPendingRequests: 50_000 },
+      },
+    })
+  })
+
+  test('the trial links to a reserved name, serves the earlier name too, and lets every role be killed', async () => {
+    const all = render(`${manifests}/trial`)
+    const find = (title: string) => all.find((object) => titleOf(object) === title)
+    expect(await faultsOf(all)).toEqual([])
+    expect(find(settings)?.data?.['MARTILLO_PUBLIC_URL']).toBe('http://martillo.test')
+    expect(find('Ingress/martillo')?.spec).toMatchObject({
+      rules: [{ host: 'subastas.com' }, { host: 'martillo.test' }],
+    })
+
+    const spared = workloadsOf(all).filter(({ pod }) => !pod.shareProcessNamespace)
+    expect(spared.map(({ name }) => name)).toEqual(['martillo-queue'])
+  })
+
   test('old backups are deleted only after a new one has succeeded', () => {
     const workloads = workloadsOf(render(`${manifests}/overlays/prd`))
     expect(workloads.find(({ name }) => name === 'martillo-backup')?.pod).toMatchObject({

@@ -40,6 +40,7 @@ const without =
 /** Variants to check: an overlay, the components to add, and those to remove. */
 const variants: readonly (readonly [overlay: string, more: readonly string[], left: readonly string[]])[] = [
   ['dev', ['begun'], []],
+  ['dev', ['chaos'], []],
   ['dev', ['gateway'], ['traefik']],
   ['dev', ['cluster-tls', 'monitoring', 'backup'], []],
   ['prd', ['begun'], []],

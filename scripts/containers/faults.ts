@@ -4,8 +4,8 @@
  * The commands are those in docs/operating/running.md, "Change the cluster", and run inside the pods.
  */
 import type { Field } from '../../tests/chaos/drill.ts'
-import { groupOutage, untilAnyBids, wave } from '../../tests/chaos/faults.ts'
-import { until } from '../../tests/support/processes.ts'
+import { wave } from '../../tests/chaos/faults.ts'
+import type { Platform, ReadyPod } from '../pod-chaos/platform.ts'
 import type { Images } from './images.ts'
 import type { Pod } from './pod.ts'
 import type { RunningSite } from './site.ts'
@@ -16,41 +16,22 @@ export interface Scene extends Field {
   readonly images: Images
 }
 
-interface Status {
-  readonly groups?: readonly { readonly isLeader: boolean; readonly term: number }[]
-  readonly isActing?: boolean
-}
-
-/** Finds the pod that reports itself as the Raft leader or the acting monitor. */
-export async function chosenOf(pods: readonly Pod[]): Promise<Pod> {
-  const token = await (pods[0] as Pod).run('martillo', 'health-token')
-  let chosen: Pod | undefined
-  await until(`one of ${pods.map(({ name }) => name)} leads`, async () => {
-    for (const pod of pods) {
-      const response = await fetch(`http://${pod.address}:${pod.portOf('health')}/status`, {
-        headers: { authorization: `Bearer ${token}` },
-        signal: AbortSignal.timeout(2_000),
-      }).catch(() => undefined)
-      const status = (await response?.json()) as Status | undefined
-      if (status?.isActing === true || status?.groups?.[0]?.isLeader === true) chosen = pod
-    }
-    return chosen !== undefined
+/** Presents the containers to the kills that also run on Kubernetes. */
+export function toPlatform(site: RunningSite, image: string): Platform {
+  const present = (pod: Pod): ReadyPod => ({
+    name: pod.name,
+    address: pod.address,
+    enter: pod.enter,
+    waitForExit: () => pod.waitForExit(),
+    replace: async () => await (await site.replace(pod, image)).untilReady(),
   })
-  return chosen as unknown as Pod
-}
-
-/** Kills a pod as if its machine had failed, and restarts it with a new address. */
-export async function lose(scene: Scene, role: string, pod: Pod): Promise<void> {
-  const { site, images, note, count } = scene
-  note(`kill -9 of ${pod.name}`)
-  await wave(scene, 20)
-  const fromMs = Date.now()
-  const sinceMs = performance.now()
-  await pod.kill()
-  count('killed')
-  const gapMs = await untilAnyBids(scene, sinceMs, `${role}KillToNextBid`)
-  if (role === 'leader') groupOutage(scene, 'no leader', fromMs, gapMs)
-  await (await site.replace(pod, images.first)).untilReady()
+  return {
+    listReady: async (component) =>
+      site
+        .podsOf(component)
+        .filter(({ isReady }) => isReady)
+        .map(present),
+  }
 }
 
 /** Rolls every role to the second image, state nodes first, as docs/operating/running.md describes. */

@@ -11,6 +11,7 @@ import { execFileSync } from 'node:child_process'
 import { appendFileSync, chmodSync, chownSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pause } from '../../tests/chaos/load.ts'
+import { until } from '../../tests/support/processes.ts'
 import {
   type Container,
   type K8sObject,
@@ -21,7 +22,8 @@ import {
 } from '../k8s/objects.ts'
 import { portOf } from '../k8s/references.ts'
 import { environmentOf, type PodName, secretValue } from '../k8s/settings.ts'
-import { limits, podman, type Ran, tryPodman } from './podman.ts'
+import type { CommandLine } from '../pod-chaos/platform.ts'
+import { limits, podman, type Ran, runtime, tryPodman } from './podman.ts'
 
 /** The environment shared by the pods of one chaos test. */
 export interface Site {
@@ -68,6 +70,11 @@ export class Pod {
   /** The container's name. It includes the network, because all tests on a machine share one namespace. */
   get #id(): string {
     return `${this.#site.network}-${this.name}`
+  }
+
+  /** Runs the command that follows it in the pod, with standard input attached. */
+  get enter(): CommandLine {
+    return ['podman', ...runtime, 'exec', '--interactive', this.#id]
   }
 
   portOf(name: string): number {
@@ -131,6 +138,8 @@ export class Pod {
         `${name}=${value}`,
       ]),
       ...volumes.flatMap((volume) => ['--volume', volume]),
+      // An init process takes the place of the pod's sandbox as process 1.
+      ...(this.workload.pod.shareProcessNamespace ? ['--init'] : []),
       ...(command === undefined ? [] : ['--entrypoint', JSON.stringify(command)]),
     ]
   }
@@ -280,6 +289,18 @@ export class Pod {
     await podman('kill', '--signal', 'KILL', this.#id)
     this.#turn(false)
     await this.#remove()
+  }
+
+  /** Waits for the main process to exit, removes the container, and returns the exit code. */
+  async waitForExit(): Promise<number> {
+    const inspect = (field: string) => podman('inspect', '--format', `{{.State.${field}}}`, this.#id)
+    await until(`${this.name} exits`, async () => (await inspect('Running')) === 'false')
+    this.#starts += 1
+    this.#turn(false)
+
+    const code = Number(await inspect('ExitCode'))
+    await this.#remove()
+    return code
   }
 
   /** Stops the pod gracefully: `preStop`, then SIGTERM, within the manifest's grace period. */

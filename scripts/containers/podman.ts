@@ -12,7 +12,7 @@ export interface Ran {
 }
 
 /** Prefer runc: crun, the default, rejects the cgroup setup of some machines. */
-const runtime =
+export const runtime =
   spawnSync('runc', ['--version'], { stdio: 'ignore' }).status === 0 ? ['--runtime', 'runc'] : []
 
 /** podman's default limits can exceed what a machine inside a container may grant. */

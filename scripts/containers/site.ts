@@ -27,16 +27,13 @@ type Between = (pod: Pod) => Promise<void>
 
 export class RunningSite {
   readonly folder = temporaryFolder()
-  /** This machine's address, as the pods see it. */
-  readonly gateway: string
   readonly faults: string[] = []
   readonly pods: Pod[] = []
   ingress: Ingress | undefined
   #site: Site
   readonly #onExit: () => void
 
-  private constructor(network: string, gateway: string, objects: readonly K8sObject[]) {
-    this.gateway = gateway
+  private constructor(network: string, objects: readonly K8sObject[]) {
     this.#onExit = () => {
       this.ingress?.kill()
       removeAll(network)
@@ -54,12 +51,7 @@ export class RunningSite {
   static async open(objects: readonly K8sObject[]): Promise<RunningSite> {
     const network = `martillo-${randomBytes(3).toString('hex')}`
     await podman('network', 'create', network)
-    const format = '{{range .Subnets}}{{.Gateway}}{{end}}'
-    const site = new RunningSite(
-      network,
-      await podman('network', 'inspect', '--format', format, network),
-      objects,
-    )
+    const site = new RunningSite(network, objects)
     site.ingress = await Ingress.open(join(site.folder, 'ingress'))
     return site
   }

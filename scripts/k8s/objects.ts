@@ -82,6 +82,7 @@ export interface PodSpec {
   readonly serviceAccountName?: string
   readonly automountServiceAccountToken?: boolean
   readonly enableServiceLinks?: boolean
+  readonly shareProcessNamespace?: boolean
   readonly terminationGracePeriodSeconds?: number
   readonly securityContext?: {
     readonly runAsNonRoot?: boolean

@@ -37,7 +37,7 @@ import type {
   PrivateMessage,
   Watched,
 } from './record.ts'
-import { WebhookReceiver } from './webhooks.ts'
+import { type ListenForWebhooks, WebhookReceiver } from './webhooks.ts'
 
 const clock: Clock = systemClock
 const sockets = webSocketTransport(WebSocket as unknown as WebSocketClass, clock)
@@ -153,8 +153,8 @@ export interface LoadOptions {
   readonly seed: number
   /** The server's webhook key file. If set, buyers register webhooks, which are audited. */
   readonly webhookKeyFile?: string
-  /** This machine's address, as the notifier reaches it. Default: loopback. */
-  readonly webhookAddress?: string
+  /** Default: a receiver on loopback. */
+  readonly listenForWebhooks?: ListenForWebhooks
 }
 
 /** A response that was already in transit can arrive this long after its server was paused. */
@@ -205,9 +205,9 @@ export class Load {
   }
 
   static async open(options: LoadOptions): Promise<Load> {
-    const { webhookKeyFile, webhookAddress, bidders = 16, urls } = options
+    const { webhookKeyFile, listenForWebhooks, bidders = 16, urls } = options
     const webhooks =
-      webhookKeyFile === undefined ? undefined : await WebhookReceiver.open(webhookKeyFile, webhookAddress)
+      webhookKeyFile === undefined ? undefined : await WebhookReceiver.open(webhookKeyFile, listenForWebhooks)
     const load = new Load(options, webhooks)
     // With the default recovery time, no auction would close while the faults of a drill follow each other.
     load.#hasRecovery = (await load.operator.house()).features.includes('fair_closes')

@@ -7,15 +7,27 @@
 import { Webhook } from 'standardwebhooks'
 import type { NotificationEvent } from '../../protocol/auctions/notifications.ts'
 import { loadWebhookKey, webhookSecretOf } from '../../services/notifier/secret.ts'
-import {
-  type Answer,
-  ok,
-  type Received,
-  type Receiver,
-  repeat,
-  startReceiver,
-} from '../support/webhook-receiver.ts'
+import { type Answer, ok, type Received, repeat, startReceiver } from '../support/webhook-receiver.ts'
 import type { Post } from './record.ts'
+
+interface Listener {
+  readonly url: string
+  stop(): Promise<void>
+}
+
+/** Starts a server that accepts every post, and passes it to `onPost`. */
+export type ListenForWebhooks = (onPost: (post: Received) => void) => Promise<Listener>
+
+const listenOnLoopback: ListenForWebhooks = async (onPost) => {
+  const noting =
+    (answer: Answer): Answer =>
+    (post, ...rest) => {
+      onPost(post)
+      answer(post, ...rest)
+    }
+  const { endpoint, stop } = await startReceiver(noting(ok), noting(repeat))
+  return { url: endpoint(''), stop }
+}
 
 export class WebhookReceiver {
   readonly posts: Post[] = []
@@ -23,7 +35,7 @@ export class WebhookReceiver {
   readonly #ids = new Set<string>()
   readonly #secrets = new Map<string, Webhook>()
   readonly #keyFile: string
-  #server: Receiver | undefined
+  #server: Listener | undefined
   #hear: (body: string) => void = () => undefined
   url = ''
 
@@ -31,16 +43,10 @@ export class WebhookReceiver {
     this.#keyFile = keyFile
   }
 
-  static async open(keyFile: string, address = '127.0.0.1'): Promise<WebhookReceiver> {
+  static async open(keyFile: string, listen = listenOnLoopback): Promise<WebhookReceiver> {
     const receiver = new WebhookReceiver(keyFile)
-    const noting =
-      (answer: Answer): Answer =>
-      (post, ...rest) => {
-        receiver.#note(post)
-        answer(post, ...rest)
-      }
-    receiver.#server = await startReceiver(noting(ok), noting(repeat), { host: address })
-    receiver.url = receiver.#server.endpoint('')
+    receiver.#server = await listen((post) => receiver.#note(post))
+    receiver.url = receiver.#server.url
     return receiver
   }
 

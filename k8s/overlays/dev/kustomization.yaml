@@ -22,7 +22,7 @@ configMapGenerator:
     behavior: merge
     literals:
       - MARTILLO_CLUSTER=martillo-dev
-      - MARTILLO_PUBLIC_URL=http://subastas.com
+      - MARTILLO_PUBLIC_URL=http://martillo.test
       # All Pods share one machine, so each may have to wait for the CPU.
       - MARTILLO_TIMEOUT_SCALE=5
 secretGenerator:
@@ -33,3 +33,28 @@ secretGenerator:
 patches:
   - path: one-machine.yaml
   - path: small.yaml
+  # Links use a reserved name, which can never lead to somebody else's site. The component's own host name works too.
+  - target:
+      kind: Ingress
+      name: martillo
+    patch: |-
+      - op: copy
+        from: /spec/rules/0
+        path: /spec/rules/-
+      - op: replace
+        path: /spec/rules/1/host
+        value: martillo.test
+  # The same with the component `gateway` in place of `traefik`.
+  - target:
+      kind: Gateway
+      name: martillo
+    patch: |-
+      - op: remove
+        path: /spec/listeners/0/hostname
+  - target:
+      kind: HTTPRoute
+      name: martillo
+    patch: |-
+      - op: add
+        path: /spec/hostnames/-
+        value: martillo.test
