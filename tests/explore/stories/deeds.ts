@@ -9,6 +9,8 @@ import type { Play } from './stage.ts'
 import { phonePlays } from './texting.ts'
 
 const mailedCode = /^\d{6,8}$/m
+/** An address that is closed gets advice instead of a code. */
+const answerToCodeRequest = /^\d{6,8}$|not confirmed for signing in|no está confirmada para iniciar/m
 
 export const plays: Readonly<Record<Deed, Play>> = {
   ...biddingPlays,
@@ -48,12 +50,15 @@ export const plays: Readonly<Record<Deed, Play>> = {
     const email = view.people[cast.findId(guest)]?.email
     if (!email?.startsWith(`${guest}.`)) return
     // An address gets at most five codes in an hour.
-    if (messages.filter(({ text, to }) => to === email && mailedCode.test(text)).length >= 4) return
+    if (messages.filter(({ text, to }) => to === email && answerToCodeRequest.test(text)).length >= 4) return
     const from = messages.length
-    if ((await stage.send(undefined, 'POST', '/sign-in/email/start', { email })).status >= 400) return
-    const findCode = () => messages.slice(from).flatMap(({ text }) => mailedCode.exec(text) ?? [])[0]
-    await until('a sign-in code', () => findCode() !== undefined)
-    const body = { email, code: findCode(), signOutOthers: seed % 2 === 0 }
+    if ((await stage.send(guest, 'POST', '/sign-in/email/start', { email })).status >= 400) return
+    const findAnswer = () => messages.slice(from).find(({ text }) => answerToCodeRequest.test(text))
+    await until('a sign-in code or advice', () => findAnswer() !== undefined)
+    const [code] = mailedCode.exec(findAnswer()?.text ?? '') ?? []
+    if (code === undefined) return
+
+    const body = { email, code, signOutOthers: seed % 2 === 0 }
     const { account, choices, proof } =
       (await stage.act(guest, 'checkEmailCode', '/sign-in/email/check', body)) ?? {}
     const chosen = choices?.find(({ id }: Json) => id === view.resolve(cast.findId(guest)))

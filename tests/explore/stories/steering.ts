@@ -167,7 +167,7 @@ export class Steering {
     }
     // An invoice that is issued from now on would get another due date.
     yield { ...this.#drawMove('configureHouse'), staff: 'olga', fixed: { paymentDays: 10 } }
-    if (theme === 'phones') yield this.#drawMove('mistypeNumber')
+    if (theme === 'phones') yield* ['mistypeNumber', 'tryWrongNumber'].map((name) => this.#drawMove(name))
     if (theme === 'consignors') yield { ...this.#drawMove('sendStatement'), staff: 'olga', sale: this.#sale }
     if (theme === 'practice') yield { ...this.#drawMove('rehearse'), staff: 'olga', sale: this.#sale }
   }
