@@ -89,3 +89,12 @@ test("BOARD8 a sale's close runs no own read of a guest without bids, and shows 
   await terms.findPush(`"version":${(await house.ask(sale)).body['version']}`)
   expect([paddle.isUntouched(), pledges.isUntouched()]).toEqual([true, true])
 })
+
+test('BOARD8 an announcement reaches a guest without running their paddle', async () => {
+  const paddle = await follow(ana, `${sale}/paddle?brief=true`)
+  const evening = await follow(ana, `${sale}/evening`)
+
+  await send(`${sale}/announce`, { text: 'Two minutes left' })
+  await evening.findPush('Two minutes left')
+  expect(paddle.isUntouched()).toBe(true)
+})

@@ -44,6 +44,8 @@ export const keys = {
   sale: (homeId: string): Key => `sale ${homeId}`,
   /** A sale's version, where it rises without a change to the terms. */
   versionOf: (saleId: string): Key => `version ${saleId}`,
+  /** A sale's announcement and its projector's screen. */
+  evening: (saleId: string): Key => `evening ${saleId}`,
   /** The terms of any sale, and its number of lots. */
   sales: 'sales',
   paddles: (saleId: string): Key => `paddles ${saleId}`,

@@ -33,8 +33,7 @@ function changeEvening(
   if (sale.stage === 'draft') return refuse('state_changed')
   const changed = change(sale)
   if ('ok' in changed) return changed
-  sale.evening = changed
-  context.state.changes.touch(sale)
+  context.state.sales.setEvening(sale, changed)
   publishSaleAct(context, command.type, command)
   return { ok: true, type: 'sale', saleId: sale.id }
 }

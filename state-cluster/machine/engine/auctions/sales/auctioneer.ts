@@ -87,8 +87,7 @@ const noteMs = 120_000
 function showNote({ atMs, state }: ApplyContext, auction: Auction, lot: string, text: string): void {
   const sale = state.sales.ofLot(auction)
   if (sale === undefined || !state.group.has('whole_gala')) return
-  sale.evening = { ...sale.evening, announcement: { text, atMs, untilMs: atMs + noteMs, lot } }
-  state.changes.touch(sale)
+  state.sales.setEvening(sale, { ...sale.evening, announcement: { text, atMs, untilMs: atMs + noteMs, lot } })
 }
 
 /** The rows cannot prove that an old retry was never applied, so such a retry is not run again. */

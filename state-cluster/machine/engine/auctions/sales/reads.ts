@@ -61,6 +61,7 @@ const sale = readOfGroup({
     unpublishedLots: keys.catalogue(saleId),
     paddles: keys.paddleCounts,
     version: keys.versionOf(saleId),
+    evening: keys.evening(saleId),
     effectiveClosesAtMs: keys.movedCloses,
   }),
   run({ state }, { saleId }) {

@@ -192,6 +192,12 @@ export class Sales {
     return id && this.byId.get(id)
   }
 
+  setEvening(sale: Sale, evening: Sale['evening']): void {
+    sale.evening = evening
+    this.changes.touchQuietly(sale)
+    this.changes.keys.add(keys.evening(sale.id))
+  }
+
   setTask(sale: Sale, task: SaleTask): void {
     sale.task = task
     if (task.isDone) this.busy.delete(sale.id)
