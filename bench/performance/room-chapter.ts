@@ -46,8 +46,8 @@ const endingRows: Readonly<
 > = {
   Lots: ({ lots }) => format(lots),
   'Bidding before and after the restart': ({ seconds }) => `${seconds} s each`,
-  'Bidding: share of a core': ({ lastMinute }) =>
-    `${formatMeasured((100 * lastMinute.cpuMs) / lastMinute.ms)}%`,
+  'Bidding: share of a core': ({ lastMinute, seconds }) =>
+    `${formatMeasured((100 * lastMinute.cpuMs) / (1_000 * seconds))}%`,
   "A bid's reply: median; p99": ({ lastMinute }) => formatPair(lastMinute.bidP50Ms, lastMinute.bidP99Ms),
   '"Outbid": p99': ({ costs }) => formatTime(costs.outbidP99Ms),
   'After the restart, opening a lot and bidding: median; p99': (run) =>
