@@ -188,6 +188,7 @@ it('SMS4 outbid texts are combined, and leave out a lot that she leads again', a
 
 it('SUMMARY2 one text has the wins of a timed sale and where to collect them, and another corrects the place', async () => {
   const sale = await site.createSale(['Gate', 'Plough'], {
+    closesEveryMs: 30_000,
     mode: undefined,
     collection: 'Saturday,\nthe yard',
   })

@@ -17,8 +17,8 @@ import { isWinHeld } from '../resale/notices.ts'
 import { winsAnnounced, winsGathered } from './records.ts'
 import { queueLetters } from './send.ts'
 
-/** Without a schedule, lots may end at any time of day, so a win waits only for those that end this soon. */
-const unscheduledBreakMs = 15 * 60_000
+/** Unless lots close in turn, they end together or at any time of day. A win then waits only for those that end this soon. */
+const shortBreakMs = 15 * 60_000
 /** The lots after the latest to end, among which the next close usually is. */
 const likelyLots = 8
 
@@ -95,8 +95,7 @@ function summariseInSale(context: ApplyContext, sale: Sale): void {
 
 /** A single lot that is paused or postponed holds nothing up. */
 function isStillClosing({ atMs, state }: ApplyContext, sale: Sale): boolean {
-  const { closesAtMs, closesEveryMs } = sale.terms
-  const breakMs = (closesAtMs ?? closesEveryMs) === undefined ? unscheduledBreakMs : saleBreakMs
+  const breakMs = sale.terms.closesEveryMs === undefined ? shortBreakMs : saleBreakMs
   function isAwaited(id: AuctionId): boolean {
     const lot = state.auctions.inMemory(id)
     if (lot === undefined || lot.hasEnded || lot.terms.section !== undefined) return false
