@@ -232,13 +232,25 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     await expect.poll(() => balance.textContent()).toBe('Refund due $150.00')
   })
 
-  test('a check-in keeps the number that a colleague gave while the form was open', async () => {
+  test('a check-in shows and keeps the number that a colleague gave while the form was open', async () => {
     const { bidderId } = await join('Nora Number')
     await go(office, `manage/${saleId}/door`)
     await press(office, /Nora Number/)
     await http.admitBidder(saleId, { bidderId, status: 'approved', number: 321 })
+    const field = office.getByLabel('Paddle number')
+    await expect.poll(() => field.inputValue()).toBe('321')
     await press(office, 'Check in')
     expect(await office.locator('.door-paddle').textContent()).toBe('Paddle 321')
+    await http.admitBidder(saleId, { bidderId, status: 'approved', number: 322 })
+    await waitForText(office.locator('.door-paddle'), 'Paddle 322')
+
+    // A number that the volunteer has typed stays.
+    await press(office, 'Edit')
+    await field.fill('400')
+    await http.send('POST', `/sales/${saleId}/arrivals`, { bidderId, again: true, paddle: 323, table: '12' })
+    await expect.poll(() => office.getByRole('dialog').getByLabel('Table').inputValue()).toBe('12')
+    await press(office, 'Save')
+    await waitForText(office.locator('.door-paddle'), 'Paddle 400')
     await press(office, 'Next guest')
   })
 

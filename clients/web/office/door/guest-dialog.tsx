@@ -1,8 +1,9 @@
 /** One guest at the door: first their details and paddle, and then their way to sign in. */
 
-import { useSignal } from '@preact/signals'
+import { type Signal, useSignal } from '@preact/signals'
+import { isEqual, omit, pick } from 'es-toolkit'
 import type { JSX } from 'preact'
-import { useEffect } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import { nameLengthMax } from '../../../../protocol/limits.ts'
 import type { DoorGuestBody } from '../../../../protocol/office/door.ts'
@@ -18,6 +19,7 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { QrCode } from '../../base/ui/qr-code.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { momentInWords } from '../../base/words.ts'
 import { findCode } from '../../invoices/giving-words.ts'
@@ -41,6 +43,8 @@ interface DetailsProps extends GuestProps {
   readonly newPaddle?: number | undefined
 }
 
+const seatFields = ['paddle', 'sharedPaddle', 'table'] as const
+
 export function GuestDialog({
   sale,
   guest: first,
@@ -48,7 +52,8 @@ export function GuestDialog({
   onClose,
 }: DetailsProps & { readonly onClose: () => void }): JSX.Element {
   const app = useApp()
-  const current = useSignal(first)
+  const current = useGuest({ sale, guest: first })
+  const unsavedPaddle = useSignal(newPaddle)
   const step = useSignal<'details' | 'code' | 'swap'>(first.arrivedAt === undefined ? 'details' : 'code')
   // A new code cancels the last one, which a colleague may be showing to this guest.
   const wantsCode = useSignal(first.arrivedAt === undefined)
@@ -72,6 +77,7 @@ export function GuestDialog({
   }
   function showSaved(saved: DoorGuestBody): void {
     current.value = saved
+    unsavedPaddle.value = undefined
     wantsCode.value = true
     step.value = 'code'
   }
@@ -81,12 +87,7 @@ export function GuestDialog({
       <p>{describeSeat(guest)}</p>
       <Substitution guest={guest} />
       {step.value === 'details' && (
-        <DetailsForm
-          sale={sale}
-          guest={guest}
-          newPaddle={guest === first ? newPaddle : undefined}
-          onSaved={showSaved}
-        />
+        <DetailsForm sale={sale} guest={guest} newPaddle={unsavedPaddle.value} onSaved={showSaved} />
       )}
       {step.value === 'swap' && <SwapPaddles sale={sale} first={guest.paddle} onDone={onClose} />}
       {step.value === 'code' && (
@@ -120,6 +121,39 @@ export function GuestDialog({
       {location.hash !== hashOf(page) && <a href={hashOf(page)}>{t`Open this guest’s page`}</a>}
     </Dialog>
   )
+}
+
+/**
+ * The guest's paddle and table follow colleagues' changes, because the volunteer hands them out. The rest holds still, so that a
+ * second check-in is refused instead of becoming a correction.
+ */
+function useGuest({ sale, guest: first }: GuestProps): Signal<DoorGuestBody> {
+  const guest = useSignal(first)
+  const { id } = guest.value
+  const { data } = useLive(
+    (http) => apiOf(http).showPerson({ id, query: { saleId: sale.id } }),
+    [id, sale.id],
+  )
+  const record = data?.record
+
+  useLayoutEffect(() => {
+    if (record?.id !== id || record.paddle === undefined) return
+    const seat = pick(record, seatFields)
+    if (!isEqual(seat, pick(guest.value, seatFields)))
+      guest.value = { ...omit(guest.value, seatFields), ...seat }
+  }, [record])
+  return guest
+}
+
+/** A field that follows its saved value, unless the volunteer has typed another. */
+function useFollowingField(saved: string, first = saved): Signal<string> {
+  const field = useSignal(first)
+  const previous = useRef(saved)
+  useLayoutEffect(() => {
+    if (field.value === previous.current) field.value = saved
+    previous.current = saved
+  }, [saved])
+  return field
 }
 
 /** Shows nothing for an ordinary arrival, where an undo would leave only the guest's own address. */
@@ -200,8 +234,8 @@ function DetailsForm({
   const details = useDetails(isUnnamed ? { ...guest, name: '', email: '', phone: '' } : guest)
   const offerSignOut = useSignOutOffer()
   const consent = useTextConsent(guest, details.phone.value)
-  const typed = useSignal(String(newPaddle ?? guest.paddle ?? ''))
-  const table = useSignal(guest.table ?? '')
+  const typed = useFollowingField(String(guest.paddle ?? ''), newPaddle?.toString())
+  const table = useFollowingField(guest.table ?? '')
   const approves = useSignal(sale.mode === 'silent' && !sale.requiresCard)
   const { isSubstitute, maySubstitute, substitutes } = useSubstitution(guest, details)
   // In a field, the focus would bring up a phone's keyboard over the button.
