@@ -31,7 +31,7 @@ export function showNotices(app: App, identities: IdentityStore): () => void {
   navigator.serviceWorker
     ?.getRegistration()
     .then(async (worker) => worker && (await import('./push.ts')).dropOthersPush(app))
-    .catch(() => undefined)
+    .catch((error: unknown) => console.warn('martillo: push will be checked at the next visit', error))
   const show = (id: string, content: JSX.Element | undefined): void =>
     render(
       <AppContext.Provider value={app}>{content}</AppContext.Provider>,

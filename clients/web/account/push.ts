@@ -7,7 +7,7 @@
 
 import { pushAddressOf, type Subscription, subscriptionOf } from '../../../protocol/auctions/web-push.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { newId } from '../../core/index.ts'
+import { newId, ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { InputError } from '../base/errors.ts'
 import { localStore } from '../base/storage.ts'
@@ -50,15 +50,28 @@ export async function dropPush(): Promise<void> {
   await (await subscribed())?.unsubscribe()
 }
 
-/** Ends a subscription that is not the present account's. Call whenever the account changes, or its session ends. */
+/** After a merge, and for a subscription from an earlier release, only the server knows whose it is. */
+async function isSubscriber(app: App, id: SubjectId, own: PushSubscription): Promise<boolean> {
+  try {
+    return (await idOf(app, id, own)) !== undefined
+  } catch (error) {
+    // A bad connection must not end the bidder's own alerts, nor keep those that another account turned on.
+    const isNoBuyer = error instanceof ProblemError && [401, 403, 404].includes(error.problem.status)
+    if (isNoBuyer || localStore.getItem(ownerKey) !== null) return false
+    throw error
+  }
+}
+
+/**
+ * Ends a subscription that is not the present account's. Call whenever the account changes, or its session ends. Rejects if the
+ * owner is unknown and the server cannot be asked.
+ */
 export async function dropOthersPush(app: App): Promise<void> {
   const id = app.identity?.id as SubjectId | undefined
   const own = await subscribed()
   if (own === null || localStore.getItem(ownerKey) === id) return
 
-  // After a merge, and for a subscription from an earlier release, only the server knows.
-  const isOwn = id !== undefined && (await idOf(app, id, own).catch(() => undefined)) !== undefined
-  if (isOwn) return void localStore.setItem(ownerKey, id)
+  if (id !== undefined && (await isSubscriber(app, id, own))) return void localStore.setItem(ownerKey, id)
 
   await own.unsubscribe()
   const worker = await navigator.serviceWorker.getRegistration()
