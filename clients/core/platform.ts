@@ -10,6 +10,7 @@ import { type WebSocketClass, webSocketTransport } from './connection/websocket-
 import { ClientError, ProblemError } from './errors.ts'
 import { Failover } from './http/failover.ts'
 import { HouseHttp } from './http/http.ts'
+import type { HouseHttpOptions } from './http/http-requester.ts'
 import { LiveStore } from './live/live-store.ts'
 import { httpFallback } from './polling/polling.ts'
 import type { Clock, Fetch, NewId, RandomBytes, Transport } from './ports.ts'
@@ -158,8 +159,8 @@ export function connect(url: string, { token, WebSocket, ...options }: ConnectOp
 export function connectHttp(
   url: string,
   token?: ConnectOptions['token'],
-  options: ConnectHttpOptions = {},
+  options: ConnectHttpOptions & Pick<HouseHttpOptions, 'repeatsMax' | 'unreachableRepeatsMax'> = {},
 ): HouseHttp {
   const failover = new Failover({ ...platform, url, otherUrls: options.otherUrls })
-  return new HouseHttp({ ...commonOptions(url, token), failover, ...chooseWarnings(options) })
+  return new HouseHttp({ ...options, ...commonOptions(url, token), failover, ...chooseWarnings(options) })
 }

@@ -335,9 +335,7 @@ class Server<O extends Office> {
         limits: config,
       }),
       service: this.#service,
-      opened: () => {
-        for (const group of this.#groups) group.reportClients()
-      },
+      opened: () => this.#reportClients(),
       bufferedBytesMax: config.bufferedBytesMax,
       queuedBytesMax: config.queuedBytesMax,
       defer: (work) => process.nextTick(this.#faults.deliver, work),
@@ -410,7 +408,10 @@ class Server<O extends Office> {
       isDraining: () => this.#isDraining,
       isCutOff: () => this.#cutOff.isCutOff,
       settingsChanged: () => this.#live.touchEverything(),
-      notePollingClient: (identity) => this.#notePollingClient(identity),
+      notePollingClient: (identity) => {
+        this.#service.notePoll(identity)
+        this.#reportClients()
+      },
       revoked: () => this.#revocations.look(),
       watchWrites: () => this.#http.watchWrites(),
       watchersOf: (auctionId) => this.#delivery.watchers.of(auctionId),
@@ -441,6 +442,10 @@ class Server<O extends Office> {
       },
       readOtherUrls: () => listOtherUrls(this.#readServerUrls(), config.serverId),
       readOwnOrigins: () => listOrigins(this.#readServerUrls()),
+      noteCaller: (identity) => {
+        this.#service.noteRequest(identity)
+        this.#reportClients()
+      },
       page,
       routes,
     })
@@ -479,12 +484,11 @@ class Server<O extends Office> {
 
   /** Whether anybody would need time to reconnect if this server failed. */
   #hasClients(): boolean {
-    return this.#gateway.sessionCount > 0 || this.#service.hasPollingClients
+    return this.#gateway.sessionCount > 0 || this.#service.hasHttpClients
   }
 
-  #notePollingClient(identity: Identity): void {
-    this.#service.notePoll(identity)
-    for (const group of this.#groups) group.reportClients()
+  #reportClients(): void {
+    if (this.#hasClients()) for (const group of this.#groups) group.reportClients()
   }
 
   #onCutOff(isCutOff: boolean): void {

@@ -137,7 +137,26 @@ describe('an overload', () => {
   })
 })
 
+test('HTTP34 a request counts as a client for five minutes, but only a bidder’s', () => {
+  const { clock, watch } = new Bench()
+  watch.noteRequest({ ...ann, roles: ['operator'] })
+  expect(watch.hasHttpClients).toBe(false)
+
+  watch.noteRequest(ann)
+  clock.advance(300_000)
+  expect(watch.hasHttpClients).toBe(true)
+  clock.advance(1)
+  expect(watch.hasHttpClients).toBe(false)
+})
+
 describe('a planned stop', () => {
+  test('FAIR12 does not wait for a bidder without a session', () => {
+    const { watch } = new Bench()
+    watch.noteRequest(ann)
+    watch.noteDrain([], 5_000)
+    expect(watch.sentAway).toBeUndefined()
+  })
+
   test('FAIR12 sends away each bidder once, with or without a socket', () => {
     const { watch } = new Bench()
     watch.notePoll(identify('bob'))

@@ -42,6 +42,8 @@ const departureLagMs = 2_000
 const moveMs = 5_000
 /** A polling session sends a heartbeat every five seconds. It counts for this long after each, and so does a visit. */
 const recentMs = 20_000
+/** A program without a session sends no heartbeats, so its bidder counts for this long after any request. */
+const requestCountsMs = 300_000
 
 const isBidder = (person: BidderClaims | undefined): person is BidderClaims =>
   person?.roles.includes('bidder') === true
@@ -58,14 +60,16 @@ export class ServiceWatch {
   /** `sinceMs` is epoch ms, like the date of a token. */
   #overload: { readonly sinceMs: number; lastMs: number; readonly refusals: Map<string, number> } | undefined
   #sentAway: SentAway | undefined
+  #requestedMs = Number.NEGATIVE_INFINITY
 
   constructor(clock: Pick<Clock, 'monotonicMs' | 'nowMs'>) {
     this.#clock = clock
     this.#startedMs = clock.monotonicMs()
   }
 
-  get hasPollingClients(): boolean {
-    return this.#polls.size > 0
+  /** Whether a client without a socket would need the recovery time if this server failed. */
+  get hasHttpClients(): boolean {
+    return this.#polls.size > 0 || this.#clock.monotonicMs() - this.#requestedMs <= requestCountsMs
   }
 
   /** Set once this server has begun to stop, if it had bidders. */
@@ -93,6 +97,14 @@ export class ServiceWatch {
   notePoll(person: BidderClaims): void {
     if (!this.#polls.has(person.subject)) this.noteSocket(person, () => 'served')
     this.#polls.set(person.subject, { person, polledMs: this.#clock.monotonicMs() })
+  }
+
+  /**
+   * Call for each HTTP request with a valid token. A planned stop does not wait for its sender to arrive elsewhere, because they
+   * have no connection to move, and may have nothing more to ask.
+   */
+  noteRequest(person: BidderClaims): void {
+    if (isBidder(person)) this.#requestedMs = this.#clock.monotonicMs()
   }
 
   /** Call when a bid was refused because of other people's bids. */

@@ -1,7 +1,7 @@
 /** Checks that a whole server's sockets, routes and drain reach its heartbeats. service-watch.test.ts has the rules. */
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { systemClock } from '../../lib/runtime/clock.ts'
-import type { GroupId, ServerId } from '../../protocol/ids.ts'
+import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
 import { hashBidder, reads } from '../../state-cluster/engine.ts'
 import { eventually, TestHouse } from '../testing/test-server.ts'
 import { Backlog } from './limits/backlog.ts'
@@ -66,6 +66,29 @@ test('FAIR10 a server is not serving while the bidder of a failed one waits for 
 
   expect(await subscribed).toMatchObject({ type: 'subscribed' })
   await expect.poll(() => cluster.read(reads.owners, { groupId })).not.toHaveProperty('service')
+})
+
+test.each([
+  ['bid', 'a crash'],
+  ['read', 'a crash'],
+  ['bid', 'a planned stop'],
+])('FAIR1 a bidder who has only %s over HTTP gets the recovery time after %s', async (act, end) => {
+  const { house, token, auctionId } = await openHouse()
+  const { cluster } = house
+  if (act === 'bid') await house.ask('/bids', { token, body: { auctionId, amount: 500 } })
+  else await house.ask(`/auctions/${auctionId}`, { token })
+  const { serverId } = await vi.waitUntil(
+    () =>
+      cluster.applied.filter((command) => command.type === 'conduct').find(({ hasClients }) => hasClients),
+    60_000,
+  )
+
+  if (end === 'a planned stop') await house.server.drain()
+  const restartedMs = cluster.clock.nowMs()
+  await cluster.propose(groupId, { type: 'enlist_server', serverId })
+
+  const lot = await cluster.read(reads.auction, { auctionId: auctionId as AuctionId })
+  expect(lot?.closesAt).toBeGreaterThanOrEqual(restartedMs + 400_000)
 })
 
 test('CONDUCT8 the only server names its bidders and stops closing lots as soon as it drains', async () => {

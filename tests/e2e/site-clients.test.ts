@@ -6,6 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { startVerb } from '../../clients/cli/testing/harness.ts'
 import { connect, connectHttp } from '../../clients/node/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
+import type { AuctionId } from '../../protocol/ids.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { hasTool, removeFolder, root, temporaryFolder } from '../support/processes.ts'
 
@@ -71,6 +72,20 @@ test('HTTP34 the heartbeat of a polling bidder counts as a client, and a health 
 
   await house.ask('/readyz', { token: await house.tokenFor('ana', 'bidder') })
   await expect.poll(listReports).toContain(true)
+})
+
+test('CLIENT14 connectHttp resends a bid as often as its caller asks', async () => {
+  const house = await openHouse()
+  const auctionId = (await house.createAuction()) as AuctionId
+  const http = connectHttp(house.server.url, await house.tokenFor('ana', 'bidder'), {
+    unreachableRepeatsMax: 4,
+  })
+  const network = vi.spyOn(globalThis, 'fetch')
+  onTestFinished(() => network.mockRestore())
+  for (let lost = 0; lost < 4; lost++) network.mockRejectedValueOnce(new Error('the server is down'))
+
+  expect(await http.placeBid({ auctionId, amount: 5_000 })).toMatchObject({ type: 'bid_accepted' })
+  expect(network).toHaveBeenCalledTimes(5)
 })
 
 test('CLIENT61 a mistyped field gets one warning', async () => {

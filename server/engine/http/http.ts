@@ -50,6 +50,8 @@ export interface HttpContext {
   readonly readOwnOrigins: () => readonly string[]
   /** The base URLs of the other servers, to which a client may move. */
   readonly readOtherUrls: () => readonly string[]
+  /** Called for each request with a valid token, unless it arrived on a socket. */
+  readonly noteCaller: (identity: Identity) => void
 }
 
 type Token = TokenCheck | Promise<TokenCheck> | undefined
@@ -362,7 +364,10 @@ export class Http {
   #checked(request: HttpRequest, match: Match, body: Content, verified: TokenCheck): Outcome {
     // The token may have been revoked while the body was arriving.
     const check = this.#context.tokens.recheck(verified)
-    if (check.ok) return this.#admit(request, match, body, check.identity)
+    if (check.ok) {
+      this.#context.noteCaller(check.identity)
+      return this.#admit(request, match, body, check.identity)
+    }
 
     const { clock, admission } = this.#context
     const waitMs = admission.request(undefined, admission.addressOf(request), clock.monotonicMs())
