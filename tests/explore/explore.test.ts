@@ -102,6 +102,22 @@ test("a single item follows the same laws as a sale's lot", { timeout: 900_000 }
   expect(coverage.episodes, 'no move is refused').toBe(resales.flat().length)
 })
 
+/** Ann's purchase is already void, so the reopening changes no debt, and History has no amount for it. */
+const soldAgainByTimer = writeStory([
+  { name: 'winByTimer' },
+  { name: 'voidPurchase' },
+  { name: 'reopenUntilTimer' },
+])
+
+test('a sale by the timer is not put down to the act that reopened the lot', {
+  timeout: 900_000,
+}, async () => {
+  const coverage = new Coverage()
+  const reports = await Theatre.use({}, coverage, (theatre) => theatre.replay(soldAgainByTimer))
+  expect(reports.map(formatReport).join('\n')).toBe('')
+  expect(coverage.episodes, 'no move is refused').toBe(soldAgainByTimer.length)
+})
+
 /** Ann has signed in by e-mail before staff mistype her number, and Dee has not. */
 const eveningOnPhones = writeStory([
   { name: 'signInByMail' },

@@ -59,11 +59,16 @@ export const isCarried = ({ method }: Json): boolean => method === 'credit' || m
 export const parseDollars = (text = ''): number => Math.round(100 * Number(text.replace(/[^\d.]/g, '')))
 
 /** The lots whose closing time came during the episode. Their end is no effect of the move. */
-export const listClosedByTimer = ({ after, before }: Episode): Json[] =>
-  before.lots.filter(
-    ({ closesAt, id, status }) =>
-      status === 'open' && closesAt <= Date.now() && after.findLot(id)?.status !== 'open',
-  )
+export const listClosedByTimer = ({ after, before, startedAtMs }: Episode): Json[] =>
+  before.lots.filter(({ closesAt, id, status }) => {
+    const later = after.findLot(id)
+    if (later?.status === 'open') return false
+    if (status === 'open') return closesAt <= Date.now()
+
+    // The move has reopened or resumed a short lot, whose time has run out since.
+    const hasNewClose = later !== undefined && later.closesAt !== closesAt
+    return hasNewClose && later.closesAt > startedAtMs && later.closesAt <= Date.now()
+  })
 
 /** The purchases of those lots. */
 export function listSoldByTimer(episode: Episode): Json[] {

@@ -159,4 +159,13 @@ export const biddingPlays = {
       if (hasBid || status === 'open') return
     }
   },
+
+  /** Reopens a lot of `winByTimer`, whose timer then sells it again before the laws are checked. */
+  async reopenUntilTimer(stage, _move, view) {
+    const lot = view.lots.find(({ bidCount, title }) => title === 'Timed' && bidCount > 0)
+    if (lot === undefined) return
+    const path = `/auctions/${lot.id}`
+    await stage.act('olga', 'reopenLot', `${path}/reopen`, {})
+    await until('the timer', async () => (await stage.deployment.read(path)).body.status !== 'open')
+  },
 } satisfies Record<string, Play>

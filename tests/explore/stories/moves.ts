@@ -51,8 +51,8 @@ export const deeds = {
   remind: 'documents',
   thank: 'documents',
 } as const
-/** An opened invitation signs its reader in, so `openMailedLinks` is never drawn, and only ends a story. */
-export type Deed = keyof typeof deeds | 'openMailedLinks'
+/** An opened invitation signs its reader in, so `openMailedLinks` is never drawn, and only ends a story. Only a written story uses `reopenUntilTimer`. */
+export type Deed = keyof typeof deeds | 'openMailedLinks' | 'reopenUntilTimer'
 
 export interface Fault {
   readonly kind: 'exception' | 'kill' | 'backup'
