@@ -7,6 +7,7 @@
 import { parseArgs } from 'node:util'
 import { type DrillOptions, splitMisses, summaryOf } from '../tests/chaos/drill.ts'
 import { drills } from '../tests/chaos/index.ts'
+import { failureKinds } from '../tests/chaos/last-second.ts'
 
 const help = `Usage: npm run --silent chaos -- DRILL… [--runs N | --minutes M] [--seed S] [--json]
 
@@ -26,6 +27,7 @@ Options:
   --events N    how long their history is; lag at full size: --auctions 100000 --events 10000000
   --past DIR    where what they need of that is kept, for the next run: 10 million events take minutes to make
   --release V   for last-second: runs a kept release, such as 0.6.0, instead of the build
+  --failure F   for last-second: only this kind of failure (repeatable): ${failureKinds.join(', ')}
   --seed S      of all chance; default: drawn and printed
   --json        one line of JSON a drill: counts, what clients saw in ms, limits that were missed, findings
   --help        this text
@@ -55,7 +57,16 @@ async function main(): Promise<number> {
   let minutes: number | undefined
   let past: Pick<
     DrillOptions,
-    'auctions' | 'bids' | 'bus' | 'clients' | 'events' | 'orders' | 'processes' | 'pastFolder' | 'release'
+    | 'auctions'
+    | 'bids'
+    | 'bus'
+    | 'clients'
+    | 'events'
+    | 'orders'
+    | 'processes'
+    | 'pastFolder'
+    | 'release'
+    | 'failures'
   >
   let seed: number
   try {
@@ -74,6 +85,7 @@ async function main(): Promise<number> {
         bus: { type: 'string' },
         past: { type: 'string' },
         release: { type: 'string' },
+        failure: { type: 'string', multiple: true },
         json: { type: 'boolean', default: false },
         help: { type: 'boolean', default: false },
       },
@@ -105,7 +117,10 @@ async function main(): Promise<number> {
       processes: number(values.processes, '--processes'),
       pastFolder: values.past,
       release: values.release,
+      failures: values.failure,
     }
+    if (values.failure?.some((kind) => !failureKinds.includes(kind)))
+      throw new Error(`--failure takes one of: ${failureKinds.join(', ')}`)
     if (!Number.isInteger(past.processes ?? 1)) throw new Error('--processes takes a whole number')
     seed = Math.floor(number(values.seed, '--seed') ?? 1 + Math.random() * 1e6)
   } catch (error) {

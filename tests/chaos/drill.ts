@@ -34,6 +34,8 @@ export interface DrillOptions {
   readonly pastFolder?: string | undefined
   /** The release to run instead of the current build, for drills that accept it. */
   readonly release?: string | undefined
+  /** The kinds of failure that `last-second` causes. Default: all. */
+  readonly failures?: readonly string[] | undefined
   readonly seed: number
   /** Receives progress messages. */
   readonly note: (text: string) => void

@@ -39,6 +39,16 @@ export type Failure = readonly [
   kind: (typeof kinds)[number] | (typeof serverKinds)[number] | 'slow return',
 ]
 
+const everyFailure: readonly Failure[] = [
+  ...kinds.flatMap((kind) => roles.map((role): Failure => [role, kind])),
+  ...serverKinds.flatMap((kind): Failure[] => [
+    ['owner', kind],
+    ['other server', kind],
+  ]),
+  ['other server', 'slow return'],
+]
+export const failureKinds: readonly string[] = [...new Set(everyFailure.map(([, kind]) => kind))]
+
 const names = ['node-1', 'node-2', 'node-3', 'server-1', 'server-2', 'monitor-1', 'monitor-2']
 /** When the lots close after the failure. The first is the hardest, and helps the others, so each further run leaves out one more. */
 const leadsMs = [1_300, 2_200, 4_000, 7_000, 10_000]
@@ -86,9 +96,9 @@ export class LastSecondBidders {
     return this.#record.read()
   }
 
-  /** Creates lots on the first server, calls `fail` before they close, and resolves when every bid has its outcome. */
+  /** Creates lots on the first server, calls `fail` before they close, and waits for it and for every bid's outcome. */
   async play(
-    fail: () => void,
+    fail: () => unknown,
     closesAfterMs: readonly number[] = leadsMs,
     networks: readonly Network[] = ['sockets', 'polling'],
     knowsOthers = true,
@@ -108,8 +118,7 @@ export class LastSecondBidders {
       }),
     )
     await pause(failsAt - Date.now())
-    fail()
-    await Promise.all(bids)
+    await Promise.all([fail(), ...bids])
 
     for (const end of endWatches) end()
     for (const { session } of bidders) session.close()
@@ -161,14 +170,7 @@ export const lastSecond: Drill = {
     'every role is killed, frozen and cut off, and servers are stopped and slowed, just before a close: no bid that was sent in time is late',
   run: (options) =>
     playLastSeconds(
-      [
-        ...kinds.flatMap((kind) => roles.map((role): Failure => [role, kind])),
-        ...serverKinds.flatMap((kind): Failure[] => [
-          ['owner', kind],
-          ['other server', kind],
-        ]),
-        ['other server', 'slow return'],
-      ],
+      everyFailure.filter(([, kind]) => options.failures?.includes(kind) ?? true),
       options,
     ),
 }
@@ -197,15 +199,17 @@ export async function playLastSeconds(
       if (signal.aborted) throw new Error('stopped')
       const before = bidders.read()
       const closesAfterMs = leadsMs.slice(Math.floor(round / possible.length) % leadsMs.length)
-      const leftBehind = await playRound({ bidders, cluster, network }, failure, closesAfterMs)
+      const roomFaults = await playRound({ bidders, cluster, network, note }, failure, closesAfterMs)
       await heal(cluster, network)
 
       const after = bidders.read()
+      const inTime = after.sentInTime - before.sentInTime
       const late = after.refusedAsLate - before.refusedAsLate
       const unjudged = after.neverJudged - before.neverJudged
-      const text = `${failure.join(', ')}, ${closesAfterMs[0]} ms before a close: ${late} refused as late, ${unjudged} never judged, ${leftBehind} not back in time`
+      const text = `${failure.join(', ')}, ${closesAfterMs[0]} ms before a close: ${inTime} sent in time, ${late} refused as late, ${unjudged} never judged`
       note(text)
-      if (late + unjudged + leftBehind > 0) missed.push(text)
+      if (late + unjudged > 0) missed.push(text)
+      missed.push(...roomFaults)
     }
 
     const fairness = bidders.read()
@@ -234,19 +238,22 @@ export async function playLastSeconds(
   }
 }
 
-/** Returns how many guests were still waiting for their lots at the close. The bidders keep their own record. */
+interface RoundParts extends Pick<DrillOptions, 'note'> {
+  readonly bidders: LastSecondBidders
+  readonly cluster: TestCluster
+  readonly network: Namespaces | undefined
+}
+
+/** Returns what went wrong for a returning room. The bidders keep their own record. */
 async function playRound(
-  {
-    bidders,
-    cluster,
-    network,
-  }: { bidders: LastSecondBidders; cluster: TestCluster; network: Namespaces | undefined },
+  { bidders, cluster, network, note }: RoundParts,
   failure: Failure,
   closesAfterMs: readonly number[],
-): Promise<number> {
+): Promise<string[]> {
   const [role, kind] = failure
   const server = cluster.servers[role === 'owner' ? 0 : 1] as Station
-  if (kind === 'slow return') return await playSlowReturn(cluster)
+  if (kind === 'slow return')
+    return await playSlowReturn(cluster, (fail) => bidders.play(fail, closesAfterMs), note)
 
   if (kind === 'stop') {
     let restarted: Promise<unknown> | undefined
@@ -261,7 +268,7 @@ async function playRound(
     }
     await bidders.play(begin, starvedLeadsMs, ['sockets', 'polling'], false).finally(() => endStarving?.())
   } else await bidders.play(await prepare(cluster, network, failure), closesAfterMs)
-  return 0
+  return []
 }
 
 function findBuild(version: string | undefined, folder: string): { mainOf?: () => string } {
