@@ -12,7 +12,7 @@ import type { ApplyContext, Command, DomainState } from '../../core/domain.ts'
 import type { Auction } from '../auctions/auction.ts'
 import { extend, isPastClose } from '../auctions/lifecycle.ts'
 import { clockTimeOf } from '../auctions/price-clock.ts'
-import { makeRoom } from '../auctions/sales/schedule.ts'
+import { followsSchedule, makeRoom } from '../auctions/sales/schedule.ts'
 import { listUnfinishedLots, termsOfLot } from '../auctions/sales/sections/terms.ts'
 import { Batch, extendClocked, extendForOutage } from './outage.ts'
 import { type DelayCause, findAllowanceMs, findRecoveryMs, spendAllowance } from './recovery-time.ts'
@@ -148,6 +148,20 @@ function extendWithLaterLots(context: ApplyContext, first: Auction, closesAtMs: 
 
   // The schedule also places the lots that are paused, not open yet, or too many for one step.
   makeRoom(context, first)
+  if (findCause(state) === 'wait') shareWait(state, first)
+}
+
+/**
+ * The lots of a staggered schedule share one allowance for waits. The schedule moves some of them without spending theirs, such as
+ * those behind a closing group, and bidders could then hold each part of the sale in turn.
+ */
+function shareWait(state: DomainState, held: Auction): void {
+  const sale = followsSchedule(held) ? state.sales.ofLot(held) : undefined
+  if (sale === undefined || termsOfLot(state, held)?.closesEveryMs === undefined) return
+
+  for (const lot of listUnfinishedLots(state, sale))
+    if (followsSchedule(lot) && lot.terms.section === held.terms.section)
+      spendAllowance(state, lot, 'wait', (held.waitedMs ?? 0) - (lot.waitedMs ?? 0))
 }
 
 /** The next open lots of the same section of a sale, in order of their closes. */
