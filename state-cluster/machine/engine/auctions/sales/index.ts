@@ -5,7 +5,6 @@
  * Source: docs/internals/spec.md SALE1 to SALE6, PADDLE1 to PADDLE9, CLERK1 to CLERK10, CHARGE1 to CHARGE3.
  */
 
-import { keepOrderAfterFailure } from './keep-order.ts'
 import type { ByType } from '../../../core/command.ts'
 import type { Domain } from '../../../core/domain.ts'
 import { arrangeLots } from './arrange-lots.ts'
@@ -15,6 +14,7 @@ import { alignChangedGroups } from './closing-groups.ts'
 import { paddleGiven, saleChanged } from './commands.ts'
 import { createSaleCommand } from './create-sale.ts'
 import { depositEvents, lotEvents, paddleEvents, saleEvents, undoneEvents } from './events.ts'
+import { keepOrderAfterFailure } from './keep-order.ts'
 import { SaleLoader } from './loader.ts'
 import { lotKind } from './lot-row.ts'
 import { paddleCommands } from './paddles.ts'
