@@ -140,7 +140,8 @@ function chooseId(
 const isDraft = ({ drafts }: Sale, number: string): boolean => drafts.has(placeOfLot(number))
 
 function buildTerms(old: Auction, command: RelistAuction, quantity: number, opensAtMs: number): AuctionTerms {
-  const { reserve: before, ...terms } = old.terms.asRequested()
+  // The new lot runs for days, and would keep its former group open for as long.
+  const { closingGroup: _, reserve: before, ...terms } = old.terms.asRequested()
   const { dropsReserve, openingBid = terms.openingBid, reserve = before } = command
   const durationMs = command.durationMs ?? terms.durationMs
   return {
