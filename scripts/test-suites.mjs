@@ -93,6 +93,7 @@ const long = [
   'tests/e2e/saleroom-journey.test.ts',
   'tests/e2e/shop-example.test.ts',
   'tests/e2e/slow-line.test.ts',
+  'tests/e2e/timed-journey.test.ts',
   'tests/e2e/streams.test.ts',
   'tests/e2e/terminal.test.ts',
   'tests/e2e/traces.test.ts',

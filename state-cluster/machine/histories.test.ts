@@ -686,6 +686,20 @@ function catalogue(): EntryTuple[] {
   return one.entries.filter((tuple) => isJson(decodeEntry(tuple)))
 }
 
+/** Random commands on sales whose lots extend alone or in groups. */
+function closingGroups(): EntryTuple[] {
+  const one = new Sale()
+  const settings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
+  const features = Array.from({ length: 41 }, (_, at) => at + 1)
+  one.ask({ type: 'configure_house', settings, features })
+  for (const server of ['s1', 's2']) one.enlist(server)
+
+  const stream = new CatalogueStream(41, one)
+  stream.hasGroups = true
+  for (let at = 0; at < 400; at++) stream.step()
+  return one.entries.filter((tuple) => isJson(decodeEntry(tuple)))
+}
+
 /** Random commands, of which every tenth is set aside. Most of the incidents are then resumed or closed. */
 function incidents(): EntryTuple[] {
   const by = { subject: 'root' as SubjectId }
@@ -759,6 +773,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-catalogue': catalogue,
   'v1-resale': recordResale,
   'v1-charge-classes': recordChargeClasses,
+  'v1-closing-groups': closingGroups,
   'v1-closing-night': () => withFeatures(41, playClosingNight),
   'v1-held-wins': recordHeldWins,
   'v1-own-records': recordOwnRecords,

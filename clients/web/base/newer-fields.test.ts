@@ -39,8 +39,6 @@ const harmless = {
     'PATCH /auctions/{id} closingGroup',
     'PATCH /sales/{id} extendsAlone',
     'POST /sales extendsAlone',
-    'POST /sales/{id}/lots closingGroup',
-    'POST /sales/{id}/lots/batch lots.closingGroup',
   ],
   'only a deployment with the feature `timed_sales` has lots with a multiplier, or shows the field': [
     'POST /bids multiplier',
