@@ -219,6 +219,7 @@ it("only the pages' router imports the office's pages", () => {
 const practiceExits = {
   mail: ['services/notifier/mail/channel.ts', 'services/notifier/mail/news.ts'],
   texts: ['server/office/mail/outbox-mail.ts', 'server/office/texts/forecast.ts'],
+  push: ['server/office/billing/push-note.ts'],
   cards: [
     'server/office/billing/cards/cards.ts',
     'server/office/mail/mail-links.ts',
