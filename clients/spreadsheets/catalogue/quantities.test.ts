@@ -61,3 +61,8 @@ test('a column that an earlier import kept as a fact does not begin to multiply'
   const { planned } = await readText('Lot,Title,Times the money\n1,Panels,20', { existing })
   expect(planned).toMatchObject([{ outcome: 'unchanged' }])
 })
+
+test('an opening bid that follows from the estimate is for one unit', async () => {
+  const { lots } = await readText('Lot,Title,Low estimate,Times the money\n1,Panels,200,20')
+  expect(lots).toMatchObject([{ openingBid: 5_00, multiplier: 20 }])
+})

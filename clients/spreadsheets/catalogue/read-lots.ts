@@ -564,7 +564,10 @@ class RowReader {
     if (openingBid === undefined) {
       const single = typeof estimate === 'string' ? this.#amounts.read({ text: estimate }) : undefined
       const low = isObject(estimate) ? estimate.low : single && 'amount' in single ? single.amount : undefined
-      const suggested = low === undefined ? this.#startFromValue(draft) : this.#suggestOpening(low)
+      // An estimate and a value are for the whole lot, and the opening bid is for one unit.
+      const units = draft.multiplier ?? 1
+      const suggested =
+        low === undefined ? this.#startFromValue(draft, units) : this.#suggestOpening(low / units)
       if (suggested !== undefined) draft.suggestedOpening = suggested
       else if (column !== undefined || !this.#mapping.isUpdate) {
         const empty =
@@ -586,10 +589,10 @@ class RowReader {
   }
 
   /** Rounds to the nearest bid on the lot's increments. */
-  #startFromValue({ facts, increment }: Draft): Amount | undefined {
+  #startFromValue({ facts, increment }: Draft, units: number): Amount | undefined {
     const { currency, sale: { increments, mode } = {}, valuePercent } = this.#mapping
     if (valuePercent === undefined) return undefined
-    const value = parseFairValue(String(facts['value']), currency)
+    const value = Math.ceil((parseFairValue(String(facts['value']), currency) ?? 0) / units)
     if (!value) return undefined
     const table = increment
       ? [{ from: 0, step: increment }]

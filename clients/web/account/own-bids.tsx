@@ -26,6 +26,7 @@ import {
 } from '../auction/own-mark.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
+import { bidMoney, describeLotTotal } from '../base/bid-money.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
 import { hashOf } from '../base/route.ts'
 import { staleAfterMs } from '../base/stale-mark.ts'
@@ -41,7 +42,6 @@ import { isSecret } from '../base/words.ts'
 import { BidAgain } from '../notices/bid-again.tsx'
 import { readLatestResults } from './own-results.ts'
 import { useFollowedLots } from './use-followed-lots.ts'
-import { bidMoney, describeLotTotal } from '../base/bid-money.ts'
 import './account.css'
 
 const linesStep = 20
@@ -80,7 +80,7 @@ function Line({ id, auction, mark, price, note, time, isOnlyWatched, children }:
           {auction !== undefined && price !== null && (
             <Money amount={price} currency={auction.currency} flash />
           )}
-          {auction?.multiplier && price !== null && mark.status !== 'won' && (
+          {auction?.multiplier && price !== null && !isEnded(auction) && (
             <span class="hint">{describeLotTotal(price, auction)}</span>
           )}
           <span class="hint">{time}</span>

@@ -5,13 +5,13 @@ import type { AuctionView, Standing } from '../../../protocol/auctions/auction-v
 import { findLoweringEnd } from '../../../protocol/auctions/lowering.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { callRoute } from '../../core/api/call.ts'
+import { bidMoney, labelBid } from '../base/bid-money.ts'
 import { plainAmount, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useTick } from '../base/ui/countdown.tsx'
 import { Dialog } from '../base/ui/dialog.tsx'
 import { FieldError, Form, TextField } from '../base/ui/form.tsx'
-import { bidMoney } from '../base/bid-money.ts'
 
 interface LoweringProps {
   readonly auction: AuctionView
@@ -84,7 +84,7 @@ function LoweringDialog({
       <p>{t`Your maximum is ${describe(maxBid)}. Your current bid of ${describe(price)} stands.`}</p>
       <Form submit={t`Lower it`} onSubmit={lower}>
         <TextField
-          label={t`New maximum`}
+          label={labelBid(t`New maximum`, auction)}
           name="maximum"
           value={typed}
           inputMode="decimal"

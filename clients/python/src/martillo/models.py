@@ -43,6 +43,7 @@ _AuctionView_allocations = TypedDict("_AuctionView_allocations", {
 _AuctionView_atClose = TypedDict("_AuctionView_atClose", {
     "winner": "str | None",
     "hammerPrice": "int | None",
+    "multiplier": "NotRequired[int]",
 })
 
 _AuctionView_ranking = TypedDict("_AuctionView_ranking", {
@@ -113,6 +114,7 @@ AuctionView = TypedDict("AuctionView", {
     "section": "NotRequired[str]",
     "chargeClass": "NotRequired[str]",
     "closingGroup": "NotRequired[str]",
+    "multiplier": "NotRequired[int]",
     "lotFee": "NotRequired[int]",
     "version": "NotRequired[int]",
     "corrections": "NotRequired[list[_AuctionView_corrections]]",
@@ -163,6 +165,7 @@ EditAuctionRequest = TypedDict("EditAuctionRequest", {
     "lotFee": "NotRequired[int | None]",
     "chargeClass": "NotRequired[str | None]",
     "closingGroup": "NotRequired[str | None]",
+    "multiplier": "NotRequired[int | None]",
     "related": "NotRequired[list[str] | None]",
     "title": "NotRequired[str]",
     "tags": "NotRequired[list[str] | None]",
@@ -240,6 +243,7 @@ SetAskingBidRequest = TypedDict("SetAskingBidRequest", {
 PlaceFloorBidRequest = TypedDict("PlaceFloorBidRequest", {
     "paddle": "NotRequired[int]",
     "amount": "int",
+    "multiplier": "NotRequired[int]",
     "source": "NotRequired[Literal['room', 'telephone']]",
     "expect": "NotRequired[_ManageAuctionRequest_expect]",
     "reason": "NotRequired[str]",
@@ -262,6 +266,7 @@ PassLotRequest = TypedDict("PassLotRequest", {
 EnterPaperResultRequest = TypedDict("EnterPaperResultRequest", {
     "paddle": "int",
     "amount": "int",
+    "multiplier": "NotRequired[int]",
     "belowReserve": "NotRequired[bool]",
     "overrides": "NotRequired[bool]",
     "reason": "NotRequired[str]",
@@ -271,6 +276,7 @@ EnterWrittenBidRequest = TypedDict("EnterWrittenBidRequest", {
     "paddle": "int",
     "kind": "NotRequired[Literal['written', 'telephone']]",
     "amount": "NotRequired[int]",
+    "multiplier": "NotRequired[int]",
     "mayLower": "NotRequired[bool]",
     "reason": "NotRequired[str]",
 })
@@ -323,6 +329,7 @@ PlaceBidRequest = TypedDict("PlaceBidRequest", {
     "kind": "NotRequired[Literal['max', 'exact']]",
     "quantity": "NotRequired[int]",
     "mayLower": "NotRequired[bool]",
+    "multiplier": "NotRequired[int]",
     "version": "NotRequired[int]",
     "conditionsVersion": "NotRequired[int]",
 })
@@ -341,6 +348,7 @@ BidPlaced = TypedDict("BidPlaced", {
 BuyNowRequest = TypedDict("BuyNowRequest", {
     "version": "NotRequired[int]",
     "conditionsVersion": "NotRequired[int]",
+    "multiplier": "NotRequired[int]",
 })
 
 WithdrawBidRequest = TypedDict("WithdrawBidRequest", {
@@ -767,6 +775,7 @@ _CatalogueBody_lots = TypedDict("_CatalogueBody_lots", {
     "reserve": "NotRequired[int]",
     "reserveVisibility": "NotRequired[Literal['status', 'hidden']]",
     "buyNow": "NotRequired[int]",
+    "multiplier": "NotRequired[int]",
     "increments": "NotRequired[list[_AuctionView_increments]]",
     "bidsOnLadder": "NotRequired[bool]",
     "softClose": "NotRequired[_AuctionView_softClose]",
@@ -801,6 +810,7 @@ StaffTermsBody = TypedDict("StaffTermsBody", {
     "reserve": "NotRequired[int]",
     "reserveVisibility": "NotRequired[Literal['status', 'hidden']]",
     "buyNow": "NotRequired[int]",
+    "multiplier": "NotRequired[int]",
     "increments": "NotRequired[list[_AuctionView_increments]]",
     "bidsOnLadder": "NotRequired[bool]",
     "softClose": "NotRequired[_AuctionView_softClose]",
@@ -839,6 +849,7 @@ CreateLotRequest = TypedDict("CreateLotRequest", {
     "lotFee": "NotRequired[int]",
     "chargeClass": "NotRequired[str]",
     "closingGroup": "NotRequired[str]",
+    "multiplier": "NotRequired[int]",
     "related": "NotRequired[list[str]]",
     "lot": "str",
 })
@@ -1417,6 +1428,7 @@ CorrectPurchaseRequest = TypedDict("CorrectPurchaseRequest", {
     "bidderId": "NotRequired[str]",
     "paddle": "NotRequired[int]",
     "price": "NotRequired[int]",
+    "quantity": "NotRequired[int]",
     "chargeClass": "NotRequired[str | None]",
     "value": "NotRequired[int | None]",
     "charges": "NotRequired[_CorrectPurchaseRequest_charges]",
@@ -1548,6 +1560,19 @@ MergeBody = TypedDict("MergeBody", {
     "ignoredFields": "NotRequired[list[str]]",
 })
 
+SetStandingExemptionRequest = TypedDict("SetStandingExemptionRequest", {
+    "bidderId": "str",
+    "taxExempt": "bool",
+    "reason": "NotRequired[str]",
+})
+
+StandingExemptionBody = TypedDict("StandingExemptionBody", {
+    "bidderId": "str",
+    "taxExempt": "bool",
+    "sellerId": "NotRequired[str]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
 LinkPeopleRequest = TypedDict("LinkPeopleRequest", {
     "bidderId": "str",
     "withId": "str",
@@ -1647,6 +1672,7 @@ _StatementBody_lots = TypedDict("_StatementBody_lots", {
     "title": "str",
     "status": "Literal['sold', 'unsold']",
     "purchaseId": "NotRequired[str]",
+    "quantity": "NotRequired[int]",
     "price": "int",
     "commission": "int",
     "tax": "NotRequired[_StatementBody_lots_tax]",
@@ -2368,6 +2394,7 @@ _CheckoutBody_buyers = TypedDict("_CheckoutBody_buyers", {
     "name": "NotRequired[str]",
     "email": "NotRequired[str]",
     "taxExempt": "bool",
+    "taxExemptLater": "NotRequired[Literal[True]]",
     "uninvoiced": "_CheckoutBody_buyers_uninvoiced",
     "invoices": "list[InvoiceBody]",
     "deposit": "int",
@@ -3315,6 +3342,7 @@ _ListLotPricesResponse_lots = TypedDict("_ListLotPricesResponse_lots", {
     "section": "NotRequired[str]",
     "chargeClass": "NotRequired[str]",
     "closingGroup": "NotRequired[str]",
+    "multiplier": "NotRequired[int]",
     "lotFee": "NotRequired[int]",
     "version": "NotRequired[int]",
     "corrections": "NotRequired[list[_AuctionView_corrections]]",
@@ -3367,6 +3395,7 @@ _ShowBoardResponse_cards = TypedDict("_ShowBoardResponse_cards", {
     "section": "NotRequired[str]",
     "chargeClass": "NotRequired[str]",
     "closingGroup": "NotRequired[str]",
+    "multiplier": "NotRequired[int]",
     "lotFee": "NotRequired[int]",
     "version": "NotRequired[int]",
     "corrections": "NotRequired[list[_AuctionView_corrections]]",
@@ -4684,7 +4713,7 @@ BatchOrdersRequest = TypedDict("BatchOrdersRequest", {
 })
 
 _BatchBody_answers3 = TypedDict("_BatchBody_answers3", {
-    "code": "Literal['bid_too_low', 'bid_too_high', 'auction_not_open', 'auction_closed', 'auction_not_found', 'own_auction', 'bid_binding', 'quantity_invalid', 'no_bid', 'already_leading', 'buy_now_gone', 'amount_invalid', 'not_a_bidder', 'duplicate_request_differs', 'limit_exceeded', 'not_the_seller', 'not_paused', 'terms_invalid', 'auction_exists', 'stale_epoch', 'state_changed', 'terms_locked', 'reason_required', 'sale_not_found', 'sale_exists', 'sale_not_over', 'not_admitted', 'paddle_taken', 'bidder_blocked', 'consignor_exists', 'related_account', 'deposit_short', 'over_limit', 'not_a_lot', 'commitment_needed', 'no_commitments', 'reveal_early', 'reveal_late', 'reveal_mismatch', 'no_last_bid', 'sale_moved_on', 'paddle_needed', 'reserve_not_met', 'room_only', 'would_lower', 'invoice_not_found', 'balance_changed', 'over_balance', 'reference_used', 'market_not_found', 'book_not_found', 'account_not_found', 'asset_not_found', 'order_not_found', 'exists_already', 'account_suspended', 'book_not_open', 'price_invalid', 'price_outside_band', 'would_take', 'not_filled', 'funds_insufficient', 'set_aside', 'outcome_unknown']",
+    "code": "Literal['bid_too_low', 'bid_too_high', 'auction_not_open', 'auction_closed', 'auction_not_found', 'own_auction', 'bid_binding', 'quantity_invalid', 'no_bid', 'already_leading', 'buy_now_gone', 'amount_invalid', 'not_a_bidder', 'duplicate_request_differs', 'limit_exceeded', 'not_the_seller', 'not_paused', 'terms_invalid', 'auction_exists', 'stale_epoch', 'state_changed', 'terms_locked', 'reason_required', 'sale_not_found', 'sale_exists', 'sale_not_over', 'not_admitted', 'paddle_taken', 'bidder_blocked', 'consignor_exists', 'related_account', 'deposit_short', 'over_limit', 'not_a_lot', 'commitment_needed', 'no_commitments', 'reveal_early', 'reveal_late', 'reveal_mismatch', 'no_last_bid', 'sale_moved_on', 'paddle_needed', 'reserve_not_met', 'room_only', 'multiplier_mismatch', 'would_lower', 'invoice_not_found', 'balance_changed', 'over_balance', 'reference_used', 'market_not_found', 'book_not_found', 'account_not_found', 'asset_not_found', 'order_not_found', 'exists_already', 'account_suspended', 'book_not_open', 'price_invalid', 'price_outside_band', 'would_take', 'not_filled', 'funds_insufficient', 'set_aside', 'outcome_unknown']",
 })
 
 BatchBody = TypedDict("BatchBody", {
@@ -5020,6 +5049,7 @@ _StreamEvent12_auction = TypedDict("_StreamEvent12_auction", {
     "section": "NotRequired[str]",
     "chargeClass": "NotRequired[str]",
     "closingGroup": "NotRequired[str]",
+    "multiplier": "NotRequired[int]",
     "lotFee": "NotRequired[int]",
     "version": "NotRequired[int]",
     "relistedSeq": "NotRequired[int]",
@@ -5624,6 +5654,7 @@ _VersionsBody_versions = TypedDict("_VersionsBody_versions", {
     "currency": "str",
     "openingBid": "int",
     "buyNow": "NotRequired[int]",
+    "multiplier": "NotRequired[int]",
 })
 
 VersionsBody = TypedDict("VersionsBody", {

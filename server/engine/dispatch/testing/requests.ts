@@ -153,6 +153,7 @@ const special: Readonly<Record<string, Describe>> = {
   setPlatformFee: withBody({ fee: null }),
   listSellerStatements: () => ({ params: { subject: 'seller' } }),
   mergePaddles: withBody({ from: 1, into: 2 }),
+  setStandingExemption: withBody({ taxExempt: true }),
   addConsignor: () => ({ body: { code: crypto.randomUUID().slice(0, 8), commission: { bands: [] } } }),
   'changeConsignor reprice': async (scene) => ({ body: { repriceSaleId: await scene.sale() } }),
   settleSale: onSoldSale,

@@ -167,7 +167,7 @@ export function tellBuyer(context: ApplyContext, book: Book, purchase: Purchase)
 function tellPerson(
   context: ApplyContext,
   book: Book,
-  { auctionId, price }: Purchase,
+  { auctionId, price, quantity: units }: Purchase,
   bidderId: SubjectId,
 ): void {
   const { atMs, state } = context
@@ -185,8 +185,10 @@ function tellPerson(
   }
   const held = listHeld(book, auctionId, bidderId)
   const { quantity, total } = sumPurchases(held)
-  if (held.length === 0) context.publish({ type: 'lost', ...at, price })
-  else if (auction.terms.multiplier !== undefined)
+  const isMultiplied = auction.terms.multiplier !== undefined
+  if (held.length === 0)
+    context.publish({ type: 'lost', ...at, price: isMultiplied ? Math.floor(price / units) : price })
+  else if (isMultiplied)
     context.publish({ type: 'won', ...at, price: Math.floor(total / quantity), quantity, total })
   else if (auction.format.hasUnits !== true) context.publish({ type: 'won', ...at, price: total })
   else {
