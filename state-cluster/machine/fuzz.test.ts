@@ -225,6 +225,8 @@ describe('random streams of commands', () => {
     const others = [
       // Only an incident causes this one.
       'set_aside',
+      // The simulator reaches this one.
+      'multiplier_mismatch',
       'not_a_bidder',
       ...ofDesk,
       ...ofExchange,

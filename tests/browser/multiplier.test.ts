@@ -66,7 +66,7 @@ test.runIf(here)('the panels go from a spreadsheet to a corrected bill', async (
     .getByLabel('Catalogue file')
     .setInputFiles(toCsvFile(['Lot', 'Title', 'Opening', 'Qty'], [[1, 'Fence panels', 5, 12]]))
   await page.getByLabel('Multiply bids by “Qty”').check()
-  await look(page, 'The winner pays the bid for each unit', 'import')
+  await look(page, 'makes the winner pay the bid for each unit', 'import')
   await findButton(page, 'Review changes').click()
   await findButton(page, 'Import').click()
   await waitForText(page, 'Added: 1.')
@@ -97,7 +97,7 @@ test.runIf(here)('the panels go from a spreadsheet to a corrected bill', async (
   await page.getByLabel('Quantity').fill('19')
   await look(page, '$5.00 each ($95.00 for 19)', 'correction')
   await submitDialog(page, { Reason: 'One is missing' }, 'Save correction')
-  await look(phone, 'Your total is $95.00.', 'won')
+  await look(phone, 'Price: $95.00 · Quantity: 19', 'won')
   await waitForText(phone, '$95 for 19')
 
   await openCheckout(id)

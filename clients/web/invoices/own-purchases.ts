@@ -85,7 +85,7 @@ export const isAsHammered = (purchases: readonly Bought[]): boolean =>
 export function describePurchase(
   purchases: readonly Bought[],
   you: Pick<Standing, 'status'>,
-  { currency, id }: Pick<AuctionView, 'currency' | 'id'>,
+  { currency, id, outcome }: Pick<AuctionView, 'currency' | 'id' | 'outcome'>,
 ): StandingLine | undefined {
   const price = findPurchasePrice(purchases, id)
   if (price === undefined) return undefined
@@ -96,10 +96,13 @@ export function describePurchase(
       text: t`This lot is no longer yours. Ask the seller if you have questions.`,
     }
   if (isAsHammered(purchases) && you.status === 'won') return undefined
+
+  const units =
+    outcome?.type === 'won' && outcome.quantity > 1 ? ` · ${t`Quantity: ${outcome.quantity}`}` : ''
   // A second one, an offer or a correction has a price that need not be the winning bid.
   return {
     tone: 'good',
     title: t`You bought this lot`,
-    text: `${t`Price`}: ${money(price, currency)}`,
+    text: `${t`Price`}: ${money(price, currency)}${units}`,
   }
 }

@@ -66,7 +66,7 @@ function OwnPurchase({ auction, you, identity, onStanding }: LotPurchaseProps): 
   })
   useLayoutEffect(
     () => onStanding(data && describePurchase(data.purchases, you, auction)),
-    [data, you.status],
+    [data, you.status, auction.outcome?.type === 'won' && auction.outcome.quantity],
   )
   const toPay =
     data?.purchases.filter(

@@ -50,7 +50,7 @@ function* checkWords(
     const hasUnits =
       (lot.format !== 'multi_unit' && lot.multiplier === undefined) ||
       units === 1 ||
-      new RegExp(`You won\\D*${units}\\b`).test(text)
+      new RegExp(`(You won|Quantity:)\\D*${units}\\b`).test(text)
     return hasUnits && amounts.includes(sumBy(own, ({ price }) => price))
   }
   if (!/You won|You bought/.test(text) || !readings.some(isStated))
