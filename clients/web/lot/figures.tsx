@@ -53,16 +53,28 @@ export function Price({
   )
 }
 
+function explainClose({
+  closingGroup,
+  extendedByOutage,
+  extensions,
+  live,
+}: FigureProps['auction']): string | false {
+  if (extendedByOutage && extensions > 0)
+    return t`Extended after an interruption on our side, so that everybody has time to bid`
+  // Taking a group's turn counts as an extension, although bidders never saw an earlier close.
+  if (closingGroup !== undefined && !live) return t`Closes with its group`
+  return (
+    extensions > 0 && plural(extensions, { one: t`Extended once`, other: t`Extended ${extensions} times` })
+  )
+}
+
 export function Clock({
   auction,
   isStale,
   timeZone,
 }: FigureProps & { readonly timeZone?: string | undefined }): JSX.Element {
   const { session } = useLotApp()
-  const { closesAt, extensions, status } = auction
-  const extended = auction.extendedByOutage
-    ? t`Extended after an interruption on our side, so that everybody has time to bid`
-    : plural(extensions, { one: t`Extended once`, other: t`Extended ${extensions} times` })
+  const { closesAt, status } = auction
   const ended = (): string =>
     closesAt > session.serverNowMs() ? t`Ended early` : momentInWords(closesAt, timeZone)
   return (
@@ -71,7 +83,7 @@ export function Clock({
       {(status === 'scheduled' || status === 'open') && <TimeLeft auction={auction} isStale={isStale} />}
       <p class="lot-time-note">
         {isEnded(auction) && ended()}
-        {status === 'open' && extensions > 0 && extended}
+        {status === 'open' && explainClose(auction)}
       </p>
     </div>
   )

@@ -24,7 +24,7 @@ export function listTerms(auction: AuctionView, sale?: SaleBody): TermRow[] {
     ...timeRows(auction, sale?.timeZone),
     showsRanks(auction) ? [t`Bidders see`, t`Their own rank, but no prices`] : undefined,
     ...hiddenRows(auction),
-    extensions === 0
+    extensions === 0 || auction.closingGroup !== undefined
       ? undefined
       : [t`Extended`, plural(extensions, { one: t`once`, other: t`${extensions} times` })],
     charges && [t`Additional charges`, chargesInWords({ ...charges, classes: [] }, currency)],
