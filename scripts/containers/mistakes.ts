@@ -29,7 +29,8 @@ const ofState: readonly Wrong[] = [
   { says: 'belongs to node 2', env: { MARTILLO_NODE_ID: '3' } },
   { says: 'belongs to cluster', env: { MARTILLO_CLUSTER: 'another' } },
   { says: 'members do not name this node', env: { ...founder, MARTILLO_NODE_ID: '4' }, code: 2 },
-  { says: 'know node 2 with another data folder', env: founder, data: { sizeMb: 500 } },
+  // The cluster has been restored by now.
+  { says: 'node 2 must join that cluster', env: founder, data: { sizeMb: 500 } },
 ]
 
 const ofServer: readonly Wrong[] = [
