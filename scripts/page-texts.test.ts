@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
+import { lotFields } from '../clients/spreadsheets/catalogue/fields.ts'
 import { spanish, tables } from '../clients/web/base/all-spanish.ts'
 import { factsOfFormat } from '../protocol/auctions/formats.ts'
 import { historyLines } from '../protocol/operations/history-lines.ts'
 import { pageTexts, textsOf } from './page-texts.ts'
-import { lotFields } from '../clients/spreadsheets/catalogue/fields.ts'
 
 const said = pageTexts(fileURLToPath(new URL('../clients/web', import.meta.url)))
 /** Texts that the page shows, and that are defined outside it. */

@@ -1,7 +1,7 @@
 /** Finds the errors in a mapping as a whole: missing fields, fields that two columns fill, and columns that need a decision. */
 import { cellAt, quote } from '../tables/table.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
-import { type Field, repeatableFields, listStoredIn } from './fields.ts'
+import { type Field, listStoredIn, repeatableFields } from './fields.ts'
 import { detailNames } from './lots.ts'
 import { type MappedColumn, type Mapping, withoutPrefix } from './mapping.ts'
 import { cellProblem, type Problem } from './problems.ts'

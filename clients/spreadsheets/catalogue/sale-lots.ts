@@ -5,8 +5,8 @@ import { pageLimitMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { ProblemError } from '../../core/errors.ts'
 import type { HouseHttp } from '../../core/http/http.ts'
-import type { SaleLot } from './lots.ts'
 import { listStoredIn, readStored } from './fields.ts'
+import type { SaleLot } from './lots.ts'
 
 /** Whether the server is too old for a catalogue request, or has the `catalogue` feature off. */
 export const isUnsupported = (error: unknown): boolean =>

@@ -5,15 +5,15 @@ import type { JSX } from 'preact'
 import { findDonorCredit } from '../../../../protocol/auctions/anonymous-donor.ts'
 import { detailsOf } from '../../../../protocol/auctions/lot-details.ts'
 import type { PlannedLot } from '../../../spreadsheets/catalogue/compare-lots.ts'
-import { findFlatStep, readItem, type LotTerms } from '../../../spreadsheets/catalogue/lots.ts'
+import { listStoredIn, readStored } from '../../../spreadsheets/catalogue/fields.ts'
+import { findFlatStep, type LotTerms, readItem } from '../../../spreadsheets/catalogue/lots.ts'
 import { pendingUrl } from '../../../spreadsheets/catalogue/photos.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { Terms } from '../../base/ui/terms.tsx'
 import { Description } from '../../lot/description.tsx'
 import { LocalPhoto, type NamedPhoto } from './photos.tsx'
-import { namePrivateField, fieldNames, formatValue } from './words.ts'
-import { listStoredIn, readStored } from '../../../spreadsheets/catalogue/fields.ts'
+import { fieldNames, formatValue, namePrivateField } from './words.ts'
 
 interface LotPreviewProps {
   readonly lots: readonly PlannedLot<NamedPhoto>[]
