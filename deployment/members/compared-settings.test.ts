@@ -77,6 +77,13 @@ it('MEMBERS20 a member that still runs with a setting that has ended differs unt
   expect(listDiffering(start(ended, 'b'), 'b')).toEqual([])
 })
 
+it('MEMBERS20 dropping an account also ends its sender, which would override the one from the office', () => {
+  const { names, start } = openCluster()
+  start('a', { MARTILLO_SMTP_URL: { url: 'smtp://mail.example.org' }, MARTILLO_MAIL_FROM: 'a@example.org' })
+  names.shift()
+  expect(start('b', {}, ['MARTILLO_SMTP_URL'])).toEqual({})
+})
+
 it.each([
   ['ECONNREFUSED', undefined, true],
   ['554 5.7.1 Relay access denied', 554, true],

@@ -5,7 +5,7 @@
  */
 import { maxBy, pick, union } from 'es-toolkit'
 import { z } from 'zod'
-import type { InheritedSettings } from '../settings/inherited-settings.ts'
+import { type InheritedSettings, listAccountVariables } from '../settings/inherited-settings.ts'
 
 export const comparedSchema = z.looseObject({
   /** By member, then by variable: a digest of each value that is not the default. */
@@ -38,6 +38,7 @@ export function noteSettings(before: Compared, own: OwnSettings, names: readonly
   const all = Object.entries({ ...before.digests, [own.name]: own.digests })
   const digests = Object.fromEntries(all.filter(([name]) => names.includes(name)))
 
+  const dropped = [...own.dropped, ...listAccountVariables(own.dropped)]
   const inherited = { ...before.inherited }
   for (const variable of Object.keys({ ...inherited, ...own.inheritable })) {
     const value = own.inheritable[variable]
@@ -46,7 +47,7 @@ export function noteSettings(before: Compared, own: OwnSettings, names: readonly
     const { from = '' } = inherited[variable] ?? {}
 
     // The loss or the removal of a machine ends nothing. An operator does, by restarting the last setter without it.
-    const isEnded = own.dropped.includes(variable) || (wasSetHere && variable !== endsOnlyIfDropped)
+    const isEnded = dropped.includes(variable) || (wasSetHere && variable !== endsOnlyIfDropped)
     if (value !== undefined && (from === own.name || !setters.includes(from)))
       inherited[variable] = { value, from: own.name }
     else if (setters.length === 0 && isEnded) delete inherited[variable]

@@ -39,12 +39,16 @@ const immediateVariables = Object.keys(inheritedSettings.shape)
 /** An account brings these settings with it. */
 const accounts = { MARTILLO_SMTP_URL: mailSettings, MARTILLO_TWILIO_ACCOUNT_SID: textSettings }
 
+/** All variables of the accounts that `variables` name. */
+export function listAccountVariables(variables: readonly string[]): string[] {
+  return Object.entries(accounts)
+    .filter(([variable]) => variables.includes(variable))
+    .flatMap(([, settings]) => Object.entries(settings).map(([key, setting]) => variableOf(key, setting)))
+}
+
 /** The inherited settings that apply from a start, by variable. */
 export function listStartTexts(inherited: InheritedSettings): Record<string, string> {
-  const inAccounts = Object.entries(accounts)
-    .filter(([variable]) => variable in inherited)
-    .flatMap(([, settings]) => Object.entries(settings).map(([key, setting]) => variableOf(key, setting)))
-
+  const inAccounts = listAccountVariables(Object.keys(inherited))
   const others = Object.entries(omit(inherited, [...immediateVariables, ...inAccounts]))
   return Object.fromEntries(others.map(([variable, value]) => [variable, String(value)]))
 }
