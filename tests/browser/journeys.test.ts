@@ -212,6 +212,8 @@ test.runIf(here)('a whole purchase by keyboard alone', async () => {
   await reach(page.locator('[aria-posinset="1"] a'), '')
   for (let row = 2; row <= 25; row++) {
     await page.locator(`[aria-posinset="${row}"] a`).first().waitFor({ state: 'attached' })
+    // The first stop is the card's star.
+    await page.keyboard.press('Tab')
     await page.keyboard.press('Tab')
   }
   await page.keyboard.press('Enter')
