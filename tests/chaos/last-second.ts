@@ -55,7 +55,7 @@ const leadsMs = [1_300, 2_200, 4_000, 7_000, 10_000]
 /** The time for creating and watching a round's lots. */
 const setUpMs = 3_000
 /** These lots close once a starved server's stalls have become usual, at every phase of a stall. */
-const starvedLeadsMs = Array.from({ length: 9 }, (_, at) => 10_000 + 400 * at)
+const starvedLeadsMs = Array.from({ length: 9 }, (_, at) => 10_000 + 1_400 * at)
 /** How long a server stays away after a planned stop. */
 const stoppedMs = 7_000
 const staleMsMax = 5_500
@@ -262,9 +262,11 @@ async function playRound(
     }
     await bidders.play(restart, closesAfterMs, ['sockets', 'polling'], false).finally(() => restarted)
   } else if (kind === 'starve') {
+    // A monitor would declare the server dead, which makes this round one more crash.
+    await Promise.all(cluster.monitors.map((monitor) => monitor.kill()))
     let endStarving: (() => Promise<void>) | undefined
     const begin = (): void => {
-      endStarving = starve(server, 150, 1_650)
+      endStarving = starve(server, 150, 1_450)
     }
     await bidders.play(begin, starvedLeadsMs, ['sockets', 'polling'], false).finally(() => endStarving?.())
   } else await bidders.play(await prepare(cluster, network, failure), closesAfterMs)

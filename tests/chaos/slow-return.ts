@@ -14,7 +14,8 @@ import type { Station } from '../support/station.ts'
 import { pause } from './load.ts'
 
 const guestCount = 800
-const lotCount = 20
+/** Enough for the return to outlast the five recovery times that the slow server's own silences can add. */
+const lotCount = 50
 const recoveryMs = 5_000
 const timeoutMs = 300_000
 
