@@ -1,4 +1,4 @@
-/** Four rounds of the last-second chaos test with real processes. The simulator and `npm run chaos -- last-second` try them all. */
+/** Some rounds of the last-second chaos test with real processes. The simulator and `npm run chaos -- last-second` try them all. */
 import { expect, test } from 'vitest'
 import { testSeed } from '../support/seed.ts'
 import { describeReport, optionsOfTest, splitMisses } from './drill.ts'
@@ -14,4 +14,14 @@ test('FAIR3 no bid that was sent in time is late when a server or a whole machin
   const report = await playLastSeconds(failures, optionsOfTest(testSeed))
   expect(splitMisses(report).faults, describeReport(report)).toEqual([])
   expect(report.counts).toMatchObject({ failures: 4, lost: 0, refusedAsLate: 0, neverJudged: 0 })
+})
+
+test('FAIR10 lots wait for a starved server, and for a slow room', { timeout: 1_200_000 }, async () => {
+  const failures = [
+    ['owner', 'starve'],
+    ['other server', 'slow return'],
+  ] as const
+  const report = await playLastSeconds(failures, optionsOfTest(testSeed))
+  expect(splitMisses(report).faults, describeReport(report)).toEqual([])
+  expect(report.counts).toMatchObject({ failures: 2, lost: 0, refusedAsLate: 0, neverJudged: 0 })
 })
