@@ -5,9 +5,9 @@
  * Source: docs/internals/spec.md KIND1, KIND2.
  */
 
-import type { HttpRequestOf } from '../http/http-bodies.ts'
-import type { PageFeature } from '../http/page-answers.ts'
+import type { z } from 'zod'
 import type { SaleMode } from './sale-modes.ts'
+import type { saleBodies } from './sale-terms.ts'
 
 export type SaleKind = SaleMode | 'timed'
 
@@ -38,7 +38,7 @@ export const saleBreakMs = 6 * 3_600_000
 export const findTraits = (sale: { readonly mode?: SaleMode | undefined }): SaleTraits =>
   saleKinds[findSaleKind(sale)]
 
-type SaleDefaults = Omit<HttpRequestOf<'createSale'>, 'title'>
+type SaleDefaults = Omit<z.input<typeof saleBodies.createSale>, 'title'>
 
 /** Lower numbers stay free for printed paddles. */
 const selfPaddlesFrom = 1_000
@@ -67,8 +67,10 @@ const saleDefaults: Readonly<Record<SaleKind, SaleDefaults>> = {
   },
 }
 
+type DefaultFeature = 'catalogue' | 'sale_day' | 'one_account' | 'timed_sales'
+
 /** The defaults that a deployment refuses until its upgrade is finished. */
-const neededFeatures: Readonly<Record<string, PageFeature>> = {
+const neededFeatures: Readonly<Record<string, DefaultFeature>> = {
   softClose: 'catalogue',
   mode: 'sale_day',
   refusesImplausibleBids: 'one_account',
@@ -79,7 +81,7 @@ const neededFeatures: Readonly<Record<string, PageFeature>> = {
 
 interface Organiser {
   readonly isAuctionHouse: boolean
-  readonly hasFeature: (name: PageFeature) => boolean
+  readonly hasFeature: (name: DefaultFeature) => boolean
 }
 
 export function findSaleDefaults(kind: SaleKind, { hasFeature, isAuctionHouse }: Organiser): SaleDefaults {

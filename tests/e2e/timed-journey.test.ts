@@ -166,6 +166,7 @@ describe.runIf(hasChromium())('a timed sale', { timeout: 400_000 }, () => {
     await openSaleTab(office, 'Overview')
     saleAddress = await readSaleAddress(office)
     await findLink(office, 'Run the sale').waitFor()
+    await findLink(office, 'Bidders').waitFor()
     expect(await office.getByText(/Check-in|arrived/).count()).toBe(0)
   })
 

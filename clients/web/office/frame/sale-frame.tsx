@@ -9,7 +9,7 @@ import { t } from '../../base/text.ts'
 import { useLive } from '../../base/ui/use-live.ts'
 import { PageHead } from '../../staff/parts.tsx'
 import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
-import { hasCheckIn } from '../door/has-check-in.ts'
+import { hasCheckIn, namePeople } from '../door/has-check-in.ts'
 import { OfficeBar, type TabGroup } from './office-bar.tsx'
 import { type Tab, TabLinks, Views } from './tabs.tsx'
 
@@ -94,11 +94,12 @@ function SaleMenu({
 }): JSX.Element {
   const may = useMay()
   const unused = [isSaleroom() && 'giving', !hasCheckIn(sale) && 'door']
+  const pageNames = { ...salePageNames, guests: namePeople(sale).title }
   const listTabs = (names: readonly SalePageName[]): Tab[] =>
     names
       .filter((name) => may(permissionOfSection(name)) && (name === current || !unused.includes(name)))
       .map((name) => ({
-        label: salePageNames[name],
+        label: pageNames[name],
         to: routeToSalePage(saleId, name),
         isCurrent: name === current,
       }))
@@ -120,7 +121,7 @@ function SaleMenu({
   )
   return (
     <>
-      <OfficeBar name={salePageNames[current]} back={back} groups={phoneGroups}>
+      <OfficeBar name={pageNames[current]} back={back} groups={phoneGroups}>
         <nav class="sale-menu" aria-label={t`This sale`}>
           {groups.map(
             ([stage, tabs]) =>

@@ -13,6 +13,7 @@ import { hasEnded } from '../catalogue/lot-fields.tsx'
 import { AddLotButton, PublishButton } from '../catalogue/sale-buttons.tsx'
 import { TimeControls } from '../catalogue/time-controls.tsx'
 import type { CatalogueProps } from '../catalogue/with-catalogue.tsx'
+import { namePeople } from '../door/has-check-in.ts'
 import { routeToSalePage, type Stage } from '../frame/sale-frame.tsx'
 import { isSettled } from '../settlement/statement-dialog.tsx'
 import { InvitationStep, InvoiceDetailsStep, SetupStep, TableCardStep } from './easily-missed.tsx'
@@ -79,7 +80,7 @@ function PrepareSteps(props: NextStepsProps): JSX.Element {
         {draft && <Go to={routeToSalePage(id, 'catalogue')} label={t`Import`} />}
       </Step>
       <Step
-        title={t`Add and invite guests`}
+        title={namePeople(sale).addAndInvite}
         text={
           paddles > 0
             ? `${t`Guests so far: ${paddles}.`} ${waiting}`
@@ -89,7 +90,7 @@ function PrepareSteps(props: NextStepsProps): JSX.Element {
       >
         <Go
           to={routeToSalePage(id, 'guests')}
-          label={waiting === '' ? t`Add guests` : t`Approve guests`}
+          label={waiting === '' ? namePeople(sale).add : namePeople(sale).approve}
           isPrimary={!isUnpublished && hasLots}
         />
       </Step>
@@ -130,10 +131,10 @@ function RunSteps(props: NextStepsProps): JSX.Element {
   if (sale.paddles === 0)
     return (
       <Step
-        title={t`Add and invite guests`}
+        title={namePeople(sale).addAndInvite}
         text={t`Bidding is open, but nobody has a paddle yet. Import a list, or put up the poster from Print.`}
       >
-        <Go to={routeToSalePage(id, 'guests')} label={t`Add guests`} isPrimary />
+        <Go to={routeToSalePage(id, 'guests')} label={namePeople(sale).add} isPrimary />
         {sale.mode === 'live' ? (
           <Go to={{ page: 'desk', id }} label={t`Desk`} />
         ) : (

@@ -15,7 +15,7 @@ import { Money } from '../../base/ui/money.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { useModule } from '../../base/ui/use-module.ts'
 import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
-import { hasCheckIn } from '../door/has-check-in.ts'
+import { hasCheckIn, namePeople } from '../door/has-check-in.ts'
 import type { Stage } from '../frame/sale-frame.tsx'
 import { nameTotal } from './total-words.ts'
 
@@ -140,7 +140,7 @@ function FigureList(props: FigureListProps): JSX.Element {
         </Figure>
       )}
       {bidders !== undefined && (
-        <Figure sale={sale} label={t`Guests who have bid`} section="guests" show="bidding">
+        <Figure sale={sale} label={namePeople(sale).haveBid} section="guests" show="bidding">
           {bidders}
         </Figure>
       )}

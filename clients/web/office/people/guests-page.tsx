@@ -23,7 +23,7 @@ import { useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { hasCheckIn } from '../door/has-check-in.ts'
+import { hasCheckIn, namePeople } from '../door/has-check-in.ts'
 import { GuestSettingsButton } from '../door/settings.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { LinkButton } from '../links/link-dialog.tsx'
@@ -143,7 +143,7 @@ function Guests({ sale, show = '' }: GuestsProps): JSX.Element {
       beside={hasPeople && <ListButtons dialogs={dialogs} />}
       more={more}
     >
-      <ListPanel title={t`Guests`}>
+      <ListPanel title={namePeople(sale).title}>
         <ListBar label={t`Search`} placeholder={t`Name or paddle`} search={search}>
           <ListFilter label={t`Show`} value={shown} options={options} />
         </ListBar>
