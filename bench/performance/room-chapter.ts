@@ -25,7 +25,7 @@ const formatSpread = ({ p50Ms, p99Ms }: z.infer<typeof spread>): string => forma
 
 function formatGenerator({ isOverloaded, lateP99Ms, share }: z.infer<typeof generator>): string {
   const load = `${format(100 * share)}%; ${formatTime(lateP99Ms)}`
-  return isOverloaded ? `${load}. **It fell behind, so the times include its delays**` : load
+  return isOverloaded ? `${load}. **It fell behind, so some times include its delays**` : load
 }
 
 const ending = z.object({
@@ -46,7 +46,7 @@ const endingRows: Readonly<
 > = {
   Lots: ({ lots }) => format(lots),
   'Bidding before and after the restart': ({ seconds }) => `${seconds} s each`,
-  'Bidding: share of a core': ({ lastMinute, seconds }) =>
+  'Bidding: CPU of all threads, as a share of one core': ({ lastMinute, seconds }) =>
     `${formatMeasured((100 * lastMinute.cpuMs) / (1_000 * seconds))}%`,
   "A bid's reply: median; p99": ({ lastMinute }) => formatPair(lastMinute.bidP50Ms, lastMinute.bidP99Ms),
   '"Outbid": p99': ({ costs }) => formatTime(costs.outbidP99Ms),
