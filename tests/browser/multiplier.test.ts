@@ -83,6 +83,7 @@ test.runIf(here)('the panels go from a spreadsheet to a corrected bill', async (
   const phone = await signIn(await tokenFor(house, 'ann', 'bidder'), screens.phone)
   await phone.goto(`${house.url}/#/auction/${lotId}`)
   await look(phone, 'You would pay at most $115.50', 'lot')
+  expect(await findButton(phone, 'Place bid').evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0)
   await phone.getByLabel('Your bid (each of 20)').fill('8')
   await look(phone, 'lets you bid up to $7.50 each ($150.00 for 20)', 'limit')
   await phone.getByLabel('Your bid (each of 20)').fill('7')

@@ -170,6 +170,7 @@ export function BidForm(props: BidFormProps): JSX.Element {
           stake={draft.stake}
           aria-describedby="bid-shown"
           data-place="bid-button"
+          data-multiplier={auction.multiplier}
         >
           {feed.app.identity === undefined
             ? t`Register to bid`

@@ -232,3 +232,25 @@ test('TIMES6: an offer, a paper result, a relisting and a copy are for all of th
   const { auctionId } = await must(`${lot}/relist`, { replaces: (await readPurchase()).id })
   expect(await must(`/auctions/${auctionId}`)).toMatchObject({ multiplier: 19, openingBid: 5_00 })
 })
+
+test('TIMES5: a bid is no consent to units that a correction adds', async () => {
+  const { bid, lot, readPurchase, sale } = await offerPanels()
+  await must(`${sale}/paddles`, { bidderId: 'cy', status: 'approved' })
+  await bid('cy', 5_00)
+  await must(`${lot}/close`, {})
+
+  for (const quantity of [200, 199]) {
+    await must(`/purchases/${(await readPurchase()).id}/correction`, { quantity, reason })
+    expect(await readPurchase()).toMatchObject({ quantity, hasConsent: false })
+  }
+})
+
+test('TIMES6: a purchase from before a reopening does not decide the units', async () => {
+  const { bid, lot } = await offerPanels({}, { multiplier: 1 })
+  await bid('ann', 5_00, {})
+  for (const act of ['close', 'reopen', 'retract-bid']) await must(`${lot}/${act}`, {})
+  await must(lot, { multiplier }, { method: 'PATCH' })
+  await must(`${lot}/close`, {})
+
+  expect(await must(`${lot}/offers`, { paddle: 2, price: 100_00 })).toMatchObject({ quantity: 20 })
+})

@@ -128,7 +128,7 @@ export function StatementDialog(
               [
                 t`Lot`,
                 (lot) => (
-                  <LotName {...lot} title={lot.quantity ? `${lot.quantity} × ${lot.title}` : lot.title} />
+                  <LotName {...lot} title={lot.quantity ? `${lot.title} × ${lot.quantity}` : lot.title} />
                 ),
                 'title',
               ],

@@ -173,11 +173,11 @@ export function hasPayerConsent(book: Book, auction: Auction | undefined, deal: 
   if (book.paddleOf(bidderId)?.hasAsked === true) return true
   const bidder = auction?.bidderOf(bidderId)
   if (bidder === undefined || !hasBid(bidder) || !hasBidInPerson(bidder)) return false
+
+  // A bid covers no units that a correction has added.
+  const multiplier = Math.min(countLotUnits(book, bidder.auction), bidder.auction.terms.multiplier ?? 1)
   const bid = bidder.offers.reduce((sum, offer) => sum + offer.price * offer.quantity, 0)
-  return (
-    price <=
-    (bid > 0 ? bid : computeLotTotal({ multiplier: countLotUnits(book, bidder.auction) }, bidder.maxBid))
-  )
+  return price <= (bid > 0 ? bid : computeLotTotal({ multiplier }, bidder.maxBid))
 }
 
 export function refuseReopening(

@@ -8,12 +8,18 @@ import { pickMultiplier } from '../../../../../protocol/auctions/multiplier.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import type { AuctionTerms } from '../../../engine/auctions/commands.ts'
 import type { Book, Purchase } from '../book.ts'
+import { reopenedReason } from '../follow-auctions.ts'
 
 /** The units that the lot's one buyer gets. It is 1 for a lot without a multiplier. */
-export function countLotUnits(book: Book | undefined, { hasEnded, id, terms }: Auction): number {
+export function countLotUnits(book: Book | undefined, { endedAtMs, hasEnded, id, terms }: Auction): number {
   if (terms.multiplier === undefined) return 1
   const last = hasEnded ? book?.purchasesOfLot(id).findLast(({ via }) => via !== 'second_one') : undefined
-  return last?.quantity ?? terms.multiplier
+  if (last === undefined) return terms.multiplier
+
+  // The terms may have changed since a purchase from before a reopening.
+  const { quantity, voided } = last
+  const isOutdated = voided !== undefined && (voided.atMs < endedAtMs || voided.reason === reopenedReason)
+  return isOutdated ? terms.multiplier : quantity
 }
 
 export function withCorrectedUnits(book: Book | undefined, lot: Auction, terms: AuctionTerms): AuctionTerms {
