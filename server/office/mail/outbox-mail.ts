@@ -45,6 +45,7 @@ const resentTexts: Partial<Record<OutboxEntry['kind'], MailKind>> = {
   RESEND_OUTBID: 'OUTBID',
   RESEND_RESULT: 'WIN_REPRICED',
   RESEND_BILL: 'INVOICE',
+  RESEND_COLLECTION: 'COLLECTION_CHANGED',
 }
 
 export const findMailKind = (kind: OutboxEntry['kind']): MailKind | undefined =>

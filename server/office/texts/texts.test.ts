@@ -205,6 +205,11 @@ it('SUMMARY2 one text has the wins of a timed sale and where to collect them, an
     ),
     'The arrangements for collection have changed. Collect: Sunday. /#/bids',
   ])
+
+  // The carrier fails to deliver the correction.
+  await site.twilio.next(ana.phone)
+  await failNext(ana, 30_022)
+  expect((await site.listTexts(ana)).slice(2)).toEqual([expect.stringContaining('Collect: Sunday.')])
 })
 
 it('SMS4 wins are combined, and each text that becomes untrue is corrected', async () => {

@@ -24,6 +24,7 @@ export const resendOutboxKinds = {
   RESEND_OUTBID: { code: 801, isReplaceable: false, isDroppable: false },
   RESEND_RESULT: { code: 802, isReplaceable: false, isDroppable: false },
   RESEND_BILL: { code: 803, isReplaceable: false, isDroppable: false },
+  RESEND_COLLECTION: { code: 804, isReplaceable: false, isDroppable: false },
 }
 
 const resendKinds = {
@@ -111,14 +112,19 @@ export function settleText(
 }
 
 /** Returns whether another copy will be tried. */
-function queueCopy(context: ApplyContext, buyer: Buyer, { about, atMs, kind, resends }: SentText): boolean {
+function queueCopy(
+  context: ApplyContext,
+  buyer: Buyer,
+  { about, atMs, kind, lots, resends }: SentText,
+): boolean {
   const owner = context.state.servers.leastLoaded()?.id
   const isUsedUp = kind === 'invitation' && (buyer.lastSignIn?.atMs ?? 0) >= atMs
   if (owner === undefined || isUsedUp || resends >= resendDelaysMs.length) return false
 
   context.queue({
     owner,
-    kind: resendKinds[kind],
+    // The only result that names no lot is a new place of collection.
+    kind: kind === 'result' && lots.length === 0 ? 'RESEND_COLLECTION' : resendKinds[kind],
     atMs: context.atMs,
     recipient: buyer.id,
     auctionId: about as AuctionId | undefined,
