@@ -45,6 +45,10 @@ test('a name joins its lots in any case, and those that name one of them', () =>
   expect(match(['Gates', 'G1', 'gates', '3', 'G1'])).toEqual(['Gates', 'G1', 'Gates', 'Gates', 'G1'])
 })
 
+test('punctuation and wide letters make no second group', () => {
+  expect(match(['Gates', 'Gates.', 'Ｇａｔｅｓ'])).toEqual(['Gates', 'Gates', 'Gates'])
+})
+
 test('a lot outside the file gives its group, or joins a new one', () => {
   expect(match(['8', '9'], { 8: 'Gates', 9: '' })).toEqual(['Gates', 'Group 2', 'Group 2'])
 })

@@ -41,6 +41,14 @@ function readLotList(text: string, numbers: readonly string[]): string[] | undef
 const isName = (text: string): boolean =>
   /^\p{L}/u.test(text) && !/^lote?s? ?#?\d/i.test(text) && text.length <= closingGroupLengthMax
 
+/** Names are the same if they differ only in case, width or punctuation. */
+const foldName = (name: string): string =>
+  name
+    .normalize('NFKC')
+    .toLowerCase()
+    .replace(/[\p{P}\s]+/gu, ' ')
+    .trim()
+
 /** Sets of lots that grow together. */
 class LinkedLots {
   readonly #byLot = new Map<string, Set<string>>()
@@ -67,7 +75,7 @@ function linkLots(cells: ReadonlyMap<string, string>, stored: ReadonlyMap<string
   const storedNames = new Set([...stored.values()].map(({ closingGroup }) => closingGroup))
   const links = new LinkedLots()
   const faults = new Map<string, keyof typeof causes>()
-  /** By name in lower case: its first spelling, and the first lot that has it. */
+  /** By folded name: its first spelling, and the first lot that has it. */
   const labels = new Map<string, { readonly name: string; readonly lot: string }>()
 
   for (const lot of [...numbers.filter((one) => !cells.has(one)), ...cells.keys()]) {
@@ -79,8 +87,8 @@ function linkLots(cells: ReadonlyMap<string, string>, stored: ReadonlyMap<string
     const others = isStored ? undefined : readLotList(text, numbers)
     if (others !== undefined) for (const other of others) links.link(other, lot)
     else if (isStored || isName(text)) {
-      const label = labels.get(text.toLowerCase()) ?? { name: text, lot }
-      labels.set(text.toLowerCase(), label)
+      const label = labels.get(foldName(text)) ?? { name: text, lot }
+      labels.set(foldName(text), label)
       links.link(lot, label.lot)
     } else faults.set(lot, 'group_lot_unknown')
   }
