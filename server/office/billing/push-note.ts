@@ -13,7 +13,7 @@ import type {
   PushNote,
 } from '../../../protocol/auctions/notifications.ts'
 import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'
-import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { summariseNextStep } from '../../../protocol/office/billing/next-step.ts'
 import { isLinkMail, type MailKind, mayNeedCorrection } from '../../../protocol/office/mail-kinds.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
@@ -100,20 +100,39 @@ export async function writePushNote(
   return await writeNote(cluster, links, auction, recipient, { told, ...(price !== undefined && { price }) })
 }
 
-/** The people whom mail and texts would consider, each once, if they have a push subscription. */
-async function* listSubscribers(
+/** The entry's own notification tells its recipient of these. */
+const isNotified = (cause: MailKind): boolean => cause === 'OUTBID' || cause === 'WON_AUCTION'
+const isAboutSale = (cause: MailKind): boolean => isLinkMail(cause) || cause === 'SECTION_WON'
+
+/** The people whom mail and texts would consider. An entry names only one account of joined paddles, but each has its browsers. */
+async function* listReaders(
   context: OutboxContext,
   entry: OutboxEntry,
+  cause: MailKind,
+): AsyncGenerator<SubjectId> {
+  const about: string = entry.auctionId ?? ''
+  const saleId = isAboutSale(cause) ? (about as SaleId) : lotOfId(about)?.saleId
+
+  for await (const bidderId of listRecipients(context, entry)) {
+    if (!isNotified(cause)) yield bidderId
+    const paddle = saleId && (await context.cluster.read(reads.paddle, { saleId, bidderId }))
+    yield* paddle?.partnerIds ?? []
+  }
+}
+
+/** The readers who have a push subscription, each once. */
+async function* listSubscribers(
+  readers: AsyncIterable<SubjectId>,
   facts: OutboxFacts,
-): AsyncGenerator<BuyerView> {
+): AsyncGenerator<{ readonly buyer: BuyerView; readonly readerId: SubjectId }> {
   const seen = new Set<SubjectId>()
-  for await (const recipient of listRecipients(context, entry)) {
-    const buyer = await facts.buyer(recipient)
+  for await (const readerId of readers) {
+    const buyer = await facts.buyer(readerId)
     if (buyer === undefined || seen.has(buyer.id)) continue
     seen.add(buyer.id)
 
     const { endpoint = '', endpoints = [] } = buyer
-    if ([endpoint, ...endpoints.map(({ url }) => url)].some(subscriptionOf)) yield buyer
+    if ([endpoint, ...endpoints.map(({ url }) => url)].some(subscriptionOf)) yield { buyer, readerId }
   }
 }
 
@@ -134,7 +153,7 @@ async function chooseWord(
 ): Promise<LotWord | undefined> {
   if (cause === 'WIN_UNDONE' && takesBids(auction)) return { told: 'reopened' }
   const now = await readStanding(cluster, auction, buyerId)
-  if (now.told !== 'won' || changesWin(cause)) return now
+  if (now.told !== 'won' || changesWin(cause) || cause === 'WON_AUCTION') return now
 
   const bookId = lotOfId(auction.id)?.saleId ?? auction.id
   const announced = await cluster.read(reads.announcedWins, { bookId, buyerId })
@@ -151,12 +170,14 @@ export async function* listPushCorrections(
   const { cluster } = context
   const about = entry.auctionId
   const cause = findMailKind(entry.kind)
-  if (cause === undefined || !mayNeedCorrection(cause) || about === undefined || isPractice(about)) return
-  const onlyCorrects = !changesWin(cause)
-  if (onlyCorrects && !(await isFeatureOn(cluster, 'right_phone'))) return
+  if (cause === undefined || about === undefined || isPractice(about)) return
+  if (!mayNeedCorrection(cause) && !isNotified(cause) && !isAboutSale(cause)) return
 
-  for await (const buyer of listSubscribers(context, entry, facts))
-    for (const auctionId of isLinkMail(cause) ? listPushedLots(buyer, about) : [about]) {
+  for await (const { buyer, readerId } of listSubscribers(listReaders(context, entry, cause), facts)) {
+    const onlyCorrects = !changesWin(cause) || readerId !== entry.recipient
+    if (onlyCorrects && !(await isFeatureOn(cluster, 'right_phone'))) continue
+
+    for (const auctionId of isAboutSale(cause) ? listPushedLots(buyer, about) : [about]) {
       const auction = await facts.auction(auctionId)
       const says = auction && (await chooseWord(cluster, cause, auction, buyer.id))
       if (auction === undefined || says === undefined) continue
@@ -169,4 +190,5 @@ export async function* listPushCorrections(
         push: { ...note, ...(onlyCorrects && { onlyCorrects }) },
       }
     }
+  }
 }

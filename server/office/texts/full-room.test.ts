@@ -36,7 +36,7 @@ class Evening {
   async open(): Promise<void> {
     const { gala } = this
     await gala.start()
-    await gala.ask('create_sale', { saleId, terms: { ...standard, title: 'Spring gala' } })
+    await gala.ask('create_sale', { saleId, terms: { ...standard, title: 'Spring gala', mode: 'silent' } })
     for (const { id, title } of this.lots)
       await gala.ask('create_auction', {
         auctionId: id,

@@ -32,7 +32,7 @@ async function openLot() {
 
   const removeBids = ({ id }: Guest) =>
     site.operate(`/auctions/${lotId}/remove-bids`, { bidderId: id, reason: 'A slip' })
-  return { ann, ben, lotId, removeBids }
+  return { ann, ben, lotId, removeBids, saleId }
 }
 
 async function listPushed({ id }: Guest) {
@@ -94,4 +94,32 @@ it('PUSH4 "outbid" waits ten minutes at the push service, where a win replaces i
   const [outbid, win] = await listPushed(ann)
   expect(outbid?.headers).toMatchObject({ ttl: '600', topic: expect.any(String) })
   expect(win?.headers).toMatchObject({ ttl: '86400', topic: outbid?.headers['topic'] })
+})
+
+it('PUSH4 a win is taken back from the browser of a paddle that was joined to another', async () => {
+  const { ann, lotId, saleId } = await openLot()
+  await site.bid(lotId, [ann])
+  await site.operate(`/auctions/${lotId}/close`, {})
+  await site.drain()
+  await site.operate(`/sales/${saleId}/paddles/merge`, { from: 1, into: 2, reason: 'One guest' })
+  await site.drain()
+
+  const { purchases } = await site.operate<{ purchases: { id: string; status: string }[] }>(
+    `/auctions/${lotId}/purchases`,
+  )
+  await site.operate(`/purchases/${purchases.find(({ status }) => status === 'live')?.id}/void`, {
+    reason: 'Damaged',
+  })
+  expect((await listHeadings(ann)).at(-1)).toBe('You are not the buyer of this lot')
+})
+
+it('PUSH4 a merge with the winner of a single item replaces "outbid"', async () => {
+  const { ann, ben } = await openLot()
+  const itemId = await site.house.createAuction({ currency: 'USD', durationMs: 3_600_000 })
+  await site.bid(itemId, [ann, ben], 300)
+  await site.drain()
+  await site.operate(`/auctions/${itemId}/close`, {})
+  await site.drain()
+  await site.operate(`/buyers/${ben.id}/merge`, { duplicateId: ann.id })
+  expect(await listHeadings(ann)).toEqual(['OUTBID', 'WON_AUCTION'])
 })

@@ -2,7 +2,7 @@
  * merge_records: merges one record of a person into another, and moves its details there.
  *
  * Replies: done, also if the two are one person already · state_changed (a record is unknown, erased or a merged record) ·
- * limit_exceeded. Events and outbox entries: none. The server joins the two in each sale afterwards.
+ * limit_exceeded. Events: none. Outbox entries: STANDING_CHANGED. The server joins the two in each sale afterwards.
  *
  * Invariant: following merges always ends at a record that remains. A merged record holds no detail except a confirmed address.
  * Source: docs/internals/spec.md PERSON4, PERSON5.
@@ -12,11 +12,13 @@ import { flag, id } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { lotsRememberedByMail } from '../../../../protocol/office/mail.ts'
 import { chooseMobileOwner, wantsTexts } from '../../../../protocol/office/text-kinds.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import type { Buyer } from '../../engine/buyers/buyer.ts'
 import { type Contact, dropEmpty } from '../../engine/buyers/contact.ts'
+import { queueMailEntry } from '../../engine/buyers/mail.ts'
 import { type Seat, storedNotesMax } from '../../engine/buyers/seats.ts'
 import { joinSignIns } from '../../engine/buyers/ways-in.ts'
 
@@ -55,6 +57,7 @@ export const mergeRecordsCommand = declareCommand('merge_records', 514, {
     const contacts = family.flatMap(({ contact }) => (contact?.email === undefined ? [] : contact))
     moveDetails(context, into, [first, second], numberOwner)
     moveHistory(state, from, into)
+    recheckPushedItems(context, from, into)
     buyers.remove(from)
     // Two milliseconds, because a token's time may be read back one lower.
     buyers.noteMerge(from, into, Math.max(atMs, (into.tokensValidAfterMs ?? 0) + 2))
@@ -64,6 +67,19 @@ export const mergeRecordsCommand = declareCommand('merge_records', 514, {
     return { ok: true, type: 'done' }
   },
 })
+
+/** The browsers of `from` may show a loss of what `into` has won. In a sale, joining the paddles prompts that check. */
+function recheckPushedItems(context: ApplyContext, from: Buyer, into: Buyer): void {
+  const through = context.state.servers.leastLoaded()?.id
+  if (through === undefined) return
+
+  const pushedIds = (from.endpoints ?? []).flatMap(({ pushed = [] }) =>
+    pushed.map(({ auctionId }) => auctionId),
+  )
+  for (const about of new Set(pushedIds))
+    if (lotOfId(about) === undefined)
+      queueMailEntry(context, { kind: 'STANDING_CHANGED', recipient: into.id, about, through })
+}
 
 /** `into` is one of `first` and `second`. */
 function moveDetails(
