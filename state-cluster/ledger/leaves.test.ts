@@ -59,3 +59,12 @@ it('LEDGER3: a maximum is disclosed apart from its bidder, and only with its own
   for (const secret of [amount.replace('98765', '98766'), other])
     expect(() => openEntry(sha256, { leaf, secrets: [secret] })).toThrow('does not belong')
 })
+
+it('LOWER3: the leaf of a lowered maximum shows neither its amount nor its bidder', () => {
+  const open = { type: 'maximum_lowered', auctionId: 'a1', atMs: 1, bidder: 'bidder-1', afterSeq: 2 }
+  const lowered = { ...open, bidderId: 'ann', amount: 98_765 } as StreamEvent
+  const { amount = '', leaf, party = '' } = leafOf(lowered, 7, saltsFrom('seed', 7, 1)(7))
+  expect(JSON.parse(leaf).event).toEqual(open)
+  expect(openEntry(sha256, { leaf, secrets: [party] }).event).toEqual({ ...open, bidderId: 'ann' })
+  expect(openEntry(sha256, { leaf, secrets: [party, amount] }).event).toEqual(lowered)
+})
