@@ -49,7 +49,7 @@ test('TURN3, TURN4: a group has its last turn in the preview, and after renumber
   expect(await listGroup(id)).toBe('1')
 })
 
-test('TURN5: a practice copy keeps the groups and the rule, and unsold lots leave their group', async () => {
+test('TURN5: a copy keeps the groups and the rule, also with only the unsold lots', async () => {
   const id = await draftSale([true, true, false])
   await publish(id)
   const practice = await house.call(seller, 'copySale', {
@@ -60,7 +60,16 @@ test('TURN5: a practice copy keeps the groups and the rule, and unsold lots leav
 
   await house.call(seller, 'closeSale', { id, body: {} })
   const next = await house.call(seller, 'copySale', { id, body: { title: 'Next', lots: 'unsold' } })
-  expect([next.lots, await listGroup(next.id)]).toEqual([3, ''])
+  expect([next.lots, await listGroup(next.id)]).toEqual([3, '1..2'])
+})
+
+test('TURN5: lots that move to an existing sale do not join its group of the same name', async () => {
+  const id = await draftSale([true, true])
+  const to = await draftSale([true, true])
+  await publish(id)
+  await house.call(seller, 'closeSale', { id, body: {} })
+  await house.call(seller, 'moveLots', { id, body: { to } })
+  expect(await readCloses(to)).toEqual([20, 20, 40, 60])
 })
 
 test('TURN5: a relisted lot does not hold its former group open', async () => {

@@ -5,6 +5,7 @@ import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { numberOf } from '../../auction/sale-lots.ts'
 import { findSection } from '../../auction/sale-words.ts'
+import { shortBidMoney } from '../../base/bid-money.ts'
 import { shortMoney } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -134,12 +135,13 @@ function Sections(props: CatalogueProps): JSX.Element {
 }
 
 function ClosingLot({ lot }: { readonly lot: AuctionView }): JSX.Element {
-  const { closesAt, currency, id, price, title } = useWatchedLot(lot.id).auction ?? lot
+  const shown = useWatchedLot(lot.id).auction ?? lot
+  const { closesAt, id, price, title } = shown
   return (
     <li>
       <a href={hashOf({ page: 'auction', id })}>{`${numberOf(lot)}. ${title}`}</a>
       <span>
-        {price !== null && `${shortMoney(price, currency)} · `}
+        {price !== null && `${shortBidMoney(price, shown)} · `}
         <Countdown to={closesAt} />
       </span>
     </li>

@@ -5,6 +5,7 @@ import type { JSX } from 'preact'
 import type { PurchaseOffer } from '../../../../protocol/office/billing/resale.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { withdrawOffer } from '../../../core/billing/resale.ts'
+import { bidMoney } from '../../base/bid-money.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -60,7 +61,6 @@ function UnsoldLots({
   search,
   unsold,
 }: UnsoldProps & { readonly unsold: readonly Lot[] }): JSX.Element | null {
-  const { currency } = catalogue.sale
   const chosen = useSignal<{ readonly lot: Lot; readonly action: Action } | undefined>(undefined)
   const firsts = purchases.filter(({ via }) => via !== 'second_one')
   const cancelled = new Map(firsts.filter(isRecorded).map((one) => [one.lot, one]))
@@ -104,10 +104,10 @@ function UnsoldLots({
         empty={t`No lot matches.`}
         columns={[
           [t`Lot`, ({ terms }) => <LotLink saleId={catalogue.sale.id} {...terms} />, 'title'],
-          [t`Last bid`, ({ view: { price } }) => price !== null && money(price, currency), 'labelled', 'end'],
+          [t`Last bid`, ({ view }) => view.price !== null && bidMoney(view.price, view), 'labelled', 'end'],
           catalogue.showsReserves && [
             t`Reserve`,
-            ({ terms: { reserve } }) => reserve !== undefined && money(reserve, currency),
+            ({ terms: { reserve }, view }) => reserve !== undefined && bidMoney(reserve, view),
             'labelled',
             'end',
           ],

@@ -39,6 +39,8 @@ export interface Carrying extends LotWork {
   readonly to: SaleId
   readonly lots: 'all' | 'unsold' | readonly string[]
   readonly changes: LotChanges
+  /** Set for a new sale. In an existing one, other lots may have a closing group of the same name. */
+  readonly keepsGroups?: true
   /** One more step remains, which takes back the lots of the current page. Earlier pages stay moved. */
   readonly isAbandoned?: true
   /** The reserves that the sender may not see: all, or those outside live sections. Absent: none. */
@@ -186,8 +188,7 @@ export async function carrySomeLots<Work extends Carrying>(
   )
   const outcomes = chosen.map(async ({ id, lot, private: fields, terms, way }, at): Promise<Outcome> => {
     if (refusals[at] !== undefined) return { lot, refusal: refusals[at] }
-    // Only a whole catalogue keeps its groups. A single lot could meet strangers under the same name.
-    const carried = work.lots === 'all' ? terms : omit(terms, ['closingGroup'])
+    const carried = work.keepsGroups ? terms : omit(terms, ['closingGroup'])
     const reply = await proposeStep(cluster, to, {
       type: 'receive_lot',
       saleId: to,

@@ -133,6 +133,7 @@ async function copySale(
     askedAtMs,
     wishes: body,
     changes: body,
+    keepsGroups: true,
     ...limitReserves(call, sale),
     lots: lots === 'none' ? [] : lots,
     parts: [
