@@ -238,6 +238,29 @@ describe.runIf(here)('closing night', () => {
     await waitForText(third, 'You won')
   })
 
+  test('My bids says that a reserve is not met, and what a lost lot of 20 cost in all', async () => {
+    const { ada, id, page } = await openSale(0)
+    const terms = {
+      lot: '1',
+      title: 'Panels',
+      openingBid: 500,
+      reserve: 900,
+      multiplier: 20,
+      durationMs: hourMs,
+    }
+    const { id: auctionId } = await operator.send<{ id: AuctionId }>('POST', `/sales/${id}/lots`, terms)
+    const bid = { auctionId, kind: 'exact', multiplier: 20 }
+    await ada.http.send('POST', '/bids', { ...bid, amount: 500 })
+    await page.goto(`${house.url}/#/bids`)
+    await waitForText(page, 'Reserve not met')
+
+    await rival.send('POST', '/bids', { ...bid, amount: 1_000 })
+    await operator.manage(auctionId, 'close')
+    await page.reload()
+    await waitForText(page, 'Another bidder won')
+    await waitForText(page, '$200 for 20')
+  })
+
   test('LOWER3 a bidder lowers a maximum on a lot with 24 pictures, and staff see that', async () => {
     const images = Array.from({ length: 24 }, (_, at) => ({
       url: `/pictures/demo/clock-${(at % 4) + 1}.svg`,

@@ -53,6 +53,8 @@ interface LineProps {
   readonly auction: AuctionView | undefined
   readonly mark: OwnMark
   readonly price: number | null
+  /** The price is that of a purchase, and not a bid for one of several units. */
+  readonly isTotal?: boolean
   readonly note?: string | false
   readonly time?: JSX.Element
   /** The reader has no bid on the lot. */
@@ -60,7 +62,17 @@ interface LineProps {
   readonly children?: ComponentChildren
 }
 
-function Line({ id, auction, mark, price, note, time, isOnlyWatched, children }: LineProps): JSX.Element {
+function Line({
+  id,
+  auction,
+  mark,
+  price,
+  isTotal,
+  note,
+  time,
+  isOnlyWatched,
+  children,
+}: LineProps): JSX.Element {
   const number = lotOfId(id)?.number
   return (
     <li data-row={id} data-sorted={auction?.status === 'open' || undefined}>
@@ -75,12 +87,15 @@ function Line({ id, auction, mark, price, note, time, isOnlyWatched, children }:
             <bdi>{auction?.title ?? t`An auction`}</bdi>
           </span>
           <span class="hint">{note}</span>
+          {auction?.reserve === 'not_met' && !isEnded(auction) && (
+            <span class="hint">{t`Reserve not met`}</span>
+          )}
         </span>
         <span class="my-bid-figures">
           {auction !== undefined && price !== null && (
             <Money amount={price} currency={auction.currency} flash />
           )}
-          {auction?.multiplier && price !== null && !isEnded(auction) && (
+          {auction?.multiplier && price !== null && !isTotal && (
             <span class="hint">{describeLotTotal(price, auction)}</span>
           )}
           <span class="hint">{time}</span>
@@ -143,7 +158,15 @@ function ResultLine({ result }: { readonly result: OwnResult }): JSX.Element | n
   const isAwaited = (status === 'won' || status === 'lost') && auction === undefined && error === undefined
   const mark: OwnMark = outcome ? markOutcome(outcome) : isAwaited ? { status: 'none' } : result
   const price = outcome?.type === 'won' ? outcome.total : result.price
-  return <Line id={auctionId} auction={auction} mark={mark} price={price} />
+  return (
+    <Line
+      id={auctionId}
+      auction={auction}
+      mark={mark}
+      price={price}
+      isTotal={mark.status === 'won' || status === 'won' || status === 'cancelled'}
+    />
+  )
 }
 
 /** The running lots in order of closing, the reader's results with the newest first, and the watched lots that have ended. */

@@ -368,3 +368,28 @@ test('SUMMARY3: a bidder gets one reminder for a timed sale, and hears of a new 
     smtp.messages.filter((one) => one.to === ann.email && /Closing soon/.test(one.subject)),
   ).toHaveLength(1)
 }, 60_000)
+
+test('SUMMARY3: the reminder lists bids that staff entered, and says that a reserve is not met', async () => {
+  const sale = await openTimedSale(0)
+  const ann = await addGuest(sale)
+  const { paddle } = await send(`GET /sales/${sale}/paddle`, undefined, ann.token)
+  for (const [at, minutes] of [8, 15, 16].entries())
+    await send(`POST /sales/${sale}/lots`, {
+      lot: `${at + 1}`,
+      title: 'Gate',
+      openingBid: 1_000,
+      durationMs: minutes * 60_000,
+      ...(at === 0 && { reserve: 77_700 }),
+    })
+  await send(`POST /auctions/${sale}:2/written-bid`, { paddle, kind: 'written', amount: 5_000 })
+  await send(`POST /auctions/${sale}:3/floor-bid`, { paddle, amount: 1_000 })
+  await ann.bid(`${sale}:1`, 1_000)
+
+  const { text } = await smtp.next(ann.email, /Closing soon/)
+  expect(text.match(/^(Lot \d|The reserve.*)/gm)).toEqual([
+    'Lot 1',
+    'The reserve has not been met.',
+    'Lot 2',
+    'Lot 3',
+  ])
+})

@@ -41,6 +41,8 @@ export interface Lot {
   readonly currency: string
   readonly status: string
   readonly price?: number
+  /** Whether the reserve is met, as everybody may see it. */
+  readonly reserve?: string
   readonly closesAt: number
   readonly extensions: number
   readonly softClose?: { readonly extensionMs: number }

@@ -34,6 +34,7 @@ const english = {
   lotNumber: (number: string) => `lot ${number}`,
   price: (amount: string) => `Current bid: ${amount}`,
   each: (amount: string, total: string, units: number) => `${amount} each (${total} for ${units})`,
+  reserveNotMet: 'The reserve has not been met.',
   closes: (time: string) => `Closes: ${time}`,
   more: (count: number) => `And ${count} more.`,
   starts: (time: string) => `The sale starts: ${time}`,
@@ -133,6 +134,7 @@ const spanish: typeof english = {
   lotNumber: (number) => `el lote ${number}`,
   price: (amount) => `Puja actual: ${amount}`,
   each: (amount, total, units) => `${amount} por unidad (${total} por ${units})`,
+  reserveNotMet: 'No se ha alcanzado el precio de reserva.',
   closes: (time) => `Cierre: ${time}`,
   more: (count) => `Y ${count} más.`,
   starts: (time) => `La venta empieza: ${time}`,
@@ -241,6 +243,7 @@ function describeBidding(lot: Lot, timeZone: string, language: Language): string
     ...(lot.status === 'open' && !lot.live
       ? [words.closes(formatTime(lot.closesAt, timeZone, language))]
       : []),
+    ...(lot.price !== undefined && lot.reserve === 'not_met' ? [words.reserveNotMet] : []),
   ]
 }
 
