@@ -47,6 +47,12 @@ export const personAddedBody = personBody
 const listedPerson = personBody.extend({
   arrivedAt: count.exactOptional().describe('When the person was checked in at the requested sale'),
   isReplaced: z.literal(true).exactOptional().describe('A substitute has taken their seat in that sale'),
+  matchingConsignor: z
+    .string()
+    .exactOptional()
+    .describe(
+      'The name of a consignor in that sale who has the same e-mail address. Needs `statements.read`',
+    ),
   textObstacle: z
     .enum(['number', 'country'])
     .exactOptional()

@@ -10,6 +10,7 @@ import type { ServerConfig } from '../engine/config.ts'
 import { type Engine, type Feature, type Office, openFeatures } from '../engine/feature.ts'
 import type { Notifications } from '../engine/jobs/notification-routes.ts'
 import { afterSaleHandlers, type OrderDesk } from './after-sale/routes.ts'
+import { markConsignors } from './billing/bidding-consignors.ts'
 import { type Cards, createCards } from './billing/cards/cards.ts'
 import type { ChangePerson } from './billing/consignor-routes.ts'
 import { defineTransfers } from './billing/customers/transfer.ts'
@@ -94,7 +95,7 @@ export const officeFeatures = [
   billing,
   mail,
   { routes: [textHandlers] },
-  { routes: [(context: OfficeContext) => peopleHandlers(context, refuseEditBySeller)] },
+  { routes: [(context: OfficeContext) => peopleHandlers(context, refuseEditBySeller, markConsignors)] },
   { routes: [(context: OfficeContext) => platformHandlers(context, refuseEditBySeller)] },
   { routes: [pictureHandlers, reportHandlers, setupHandlers, readinessHandlers] },
   { routes: [unfinishedWorkHandlers], topics: unfinishedWorkTopics },

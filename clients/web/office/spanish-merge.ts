@@ -31,6 +31,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'A merge cannot be undone, and whoever holds either phone gets the whole account. Two people who share a bill need a link instead.':
     'La fusión no se puede deshacer, y quien tenga cualquiera de los teléfonos accede a toda la cuenta. Si son dos personas que comparten factura, vincúlalas.',
   'Invited by e-mail': 'Con invitación por correo',
+  'Same e-mail address as the consignor {0}': 'Mismo correo que el consignante {0}',
   'E-mail bounced: check the address': 'Correo rechazado: revisa la dirección',
   'Find duplicates': 'Buscar duplicados',
   Merge: 'Fusionar',

@@ -205,6 +205,28 @@ test('PERMIT8 invited staff reach only the consignors of the sales that they man
   )
 })
 
+test("PERMIT8 only staff who see a sale's consignor are warned of a bidder with the same address", async () => {
+  const email = 'flo@example.org'
+  await must(operator, 'POST /consignors', { name: 'Flo Farmer', email, commission: rate(1_000) })
+  const { sale } = await openSale({}, { private: { consignor: 'Flo Farmer' } })
+  const other = await openSale()
+  await join(sale, { email: 'FLO@example.org' })
+  await join(sale, { email: 'somebody@example.org' })
+  await join(other.sale, { email })
+
+  async function listWarnings(token: string, saleId: string) {
+    const { people } = await must<{ people: { matchingConsignor?: string }[] }>(
+      token,
+      `GET /people?saleId=${saleId}`,
+    )
+    return people.map(({ matchingConsignor }) => matchingConsignor)
+  }
+  expect(await listWarnings(operator, sale)).toEqual(['Flo Farmer', undefined])
+  expect(await listWarnings((await hire(sale, 'manager')).token, sale)).toEqual(['Flo Farmer', undefined])
+  expect(await listWarnings((await hire(sale, 'door')).token, sale)).toEqual([undefined, undefined])
+  expect(await listWarnings(operator, other.sale)).toEqual([undefined])
+})
+
 test("PERMIT6, PERMIT9 a bookkeeper reads who changed which amounts, with a removed cashier's name", async () => {
   const cy = await must(operator, 'POST /consignors', { name: 'Cy Example', commission: rate(2_000) })
   const { lot, sale } = await openSale({}, { private: { consignor: 'Cy Example' } })

@@ -42,9 +42,10 @@ export interface PeopleContext extends EnrolmentContext {
   readonly metrics: Pick<ServerMetrics, 'rateLimited'>
 }
 
+type MarkPeople = (directory: Directory, people: ListedPerson[]) => Promise<ListedPerson[]>
 type UseDirectory = (directory: Directory) => HttpAnswer | Promise<HttpAnswer>
 
-export function peopleHandlers(context: PeopleContext, refuseEdit: RefuseEdit) {
+export function peopleHandlers(context: PeopleContext, refuseEdit: RefuseEdit, markConsignors: MarkPeople) {
   return {
     listPeople: (call, _, sale) =>
       withDirectory(call, sale, async (directory) => {
@@ -53,7 +54,8 @@ export function peopleHandlers(context: PeopleContext, refuseEdit: RefuseEdit) {
           after === undefined || (directory.sale === undefined ? isId(after) : /^\d{1,15}$/.test(after))
         if (!isCursor) return invalid('after must be the `next` of a page')
         const { entries, next } = await searchPeople(directory, q, after, limit)
-        const listed = await addArrivals(directory, await directory.describe(entries))
+        const described = await addArrivals(directory, await directory.describe(entries))
+        const listed = await markConsignors(directory, described)
         const account = await context.texts.readAccount()
         const people = account
           ? await Promise.all(listed.map((one) => addTextObstacle(account, one)))

@@ -2895,6 +2895,7 @@ _PeopleBody_people = TypedDict("_PeopleBody_people", {
     "blocked": "bool",
     "arrivedAt": "NotRequired[int]",
     "isReplaced": "NotRequired[Literal[True]]",
+    "matchingConsignor": "NotRequired[str]",
     "textObstacle": "NotRequired[Literal['number', 'country']]",
 })
 

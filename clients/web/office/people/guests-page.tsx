@@ -206,6 +206,9 @@ function GuestRows(props: RowsProps & { readonly bidderIds?: readonly string[] }
       <>
         <span class="office-contact">{email ?? phone}</span>
         {person && describeMail(person) && <p class="hint guest-mail">{describeMail(person)}</p>}
+        {person?.matchingConsignor && (
+          <p class="office-warning">{t`Same e-mail address as the consignor ${person.matchingConsignor}`}</p>
+        )}
       </>
     ) : undefined
 
