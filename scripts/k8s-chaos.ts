@@ -1,6 +1,7 @@
 /** `npm run k8s:chaos`: kills Pods just before lots close, and audits the bids and notifications. Source: k8s/README.md. */
 import { parseArgs } from 'node:util'
 import { isHttpUrl } from '../lib/runtime/config.ts'
+import { recoveryMsDefault } from '../protocol/auctions/recovery.ts'
 import { type DrillReport, fieldOf, judge, spreadsOf, summaryOf, warmUp } from '../tests/chaos/drill.ts'
 import { anyServer, httpOver } from '../tests/chaos/load.ts'
 import { removeFolder, temporaryFolder } from '../tests/support/processes.ts'
@@ -94,7 +95,7 @@ async function main(): Promise<number> {
 
   // The bidders shorten the recovery time, so that lots close between the kills.
   const operator = httpOver([url], anyServer([url]), await readOperatorToken(cluster))
-  const { recoveryMs } = await operator.house()
+  const { recoveryMs = recoveryMsDefault } = (await operator.house()).settings
   const interrupted = new Promise<never>((_, reject) => {
     for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => reject(new Error('interrupted')))
   })
@@ -103,7 +104,7 @@ async function main(): Promise<number> {
     console.log(isJson ? JSON.stringify(report) : summaryOf(report))
     return report.passed ? 0 : 1
   } finally {
-    if (recoveryMs !== undefined) await operator.configureHouse({ recoveryMs })
+    await operator.configureHouse({ recoveryMs })
   }
 }
 

@@ -19,7 +19,8 @@ export async function checkStuckWork(
   )
   const isHeld = incidents.flat().some((incident) => incident.isHeld)
   const intents = await cluster.read(reads.openIntents, {})
-  const isStuck = intents.some(({ startedAtMs }) => auctionTimeMs - startedAtMs >= stuckAfterMs)
+  // Work from an earlier release has no start time, so only the alarm's own delay applies to it.
+  const isStuck = intents.some(({ startedAtMs = 0 }) => auctionTimeMs - startedAtMs >= stuckAfterMs)
 
   return [
     toCheck(
