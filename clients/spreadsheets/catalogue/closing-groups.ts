@@ -27,7 +27,10 @@ interface ResolvedGroups {
 /** The lots that a cell names, or `undefined` if it is no list of known lots. `numbers` is in catalogue order. */
 function readLotList(text: string, numbers: readonly string[]): string[] | undefined {
   const findLot = (word: string): number => numbers.indexOf(readLotNumber(word) ?? '')
-  const parts = splitList(text.replace(/^lote?s\b/i, ''), /[,;&+/\n]| (?:and|y) |(?<=\d) (?=\d)/i)
+  const parts = splitList(
+    text.replace(/^lote?s\b/i, '').replace(/(\d) (?=\d)/g, '$1,'),
+    /[,;&+/\n]| (?:and|y) /i,
+  )
 
   const lists = parts.map((part) => {
     const [, from = part, to = part] =

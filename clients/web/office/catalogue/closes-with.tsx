@@ -4,7 +4,6 @@ import type { SaleId } from '../../../../protocol/ids.ts'
 import { closingGroupLotsMax } from '../../../../protocol/limits.ts'
 import { lotIdOf } from '../../../../protocol/sales/lots.ts'
 import type { HouseHttp } from '../../../core/index.ts'
-import { resolveGroups } from '../../../spreadsheets/catalogue/closing-groups.ts'
 import { readSaleLots } from '../../../spreadsheets/catalogue/sale-lots.ts'
 import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
@@ -45,6 +44,8 @@ export async function planGroup(
 ): Promise<GroupChange> {
   if (lot === undefined || text.trim() === '') return { terms: {}, joinOthers: () => Promise.resolve() }
 
+  // Old phones cannot parse the patterns of the spreadsheet readers, and must still open the editor.
+  const { resolveGroups } = await import('../../../spreadsheets/catalogue/closing-groups.ts')
   const { number, saleId } = lot
   const lots = await readSaleLots(http, saleId)
   const { faults, names } = resolveGroups(new Map([[number, text]]), lots)

@@ -113,9 +113,11 @@ export function PublicFields({
       {formatLot(terms).estimateWords !== '' && text('estimateWords', { optional: true })}
     </div>
   )
+  const otherAmounts = <GroupFields group="amounts" terms={terms} edits={edits} />
   const rest = (
     <>
       {!isSaleroom() && estimates}
+      {!isSaleroom() && otherAmounts}
       {terms.format === 'english' && text('buyNow', { ...amount, ...lock('buyNow') })}
       <PublicFacts terms={terms} edits={edits} />
     </>
@@ -144,7 +146,7 @@ export function PublicFields({
               optional: true,
               hint: t`For a charity sale. The receipt shows any price above it as a gift.`,
             })}
-          <GroupFields group="amounts" terms={terms} edits={edits} />
+          {isSaleroom() && otherAmounts}
         </div>
         {isSaleroom() && estimates}
       </Section>

@@ -267,3 +267,6 @@ export class Book {
     return this.byId.get(id) ?? fail('a book has the purchases that its events name', { id })
   }
 }
+
+/** Why the purchases of a reopened lot are void. */
+export const reopenedReason = 'The lot was reopened'

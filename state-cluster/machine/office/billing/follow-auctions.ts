@@ -9,7 +9,7 @@ import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction, Bidder } from '../../engine/auctions/auction.ts'
 import type { Won } from '../../engine/auctions/publish.ts'
 import type { Sale } from '../../engine/auctions/sales/sales.ts'
-import { type Book, headerOfSale, isLive } from './book.ts'
+import { type Book, headerOfSale, isLive, reopenedReason } from './book.ts'
 import { headerOfAuction } from './books.ts'
 import { forgetCards } from './cards/saved-cards.ts'
 import { bookDescribed } from './events.ts'
@@ -17,8 +17,6 @@ import { clearDraftGiving } from './giving/lines.ts'
 import { keepDeposits } from './invoices/follow.ts'
 import { factsOfLot, recordPurchase, voidPurchase } from './purchases.ts'
 import { earlierRatesKept, findEarlierBid } from './rates/agreed-rates.ts'
-
-export const reopenedReason = 'The lot was reopened'
 
 export function bookOf({ state }: ApplyContext, auction: Auction): Book {
   return state.books.open(state.sales.ofLot(auction)?.id ?? auction.id, () => headerOfAuction(auction))

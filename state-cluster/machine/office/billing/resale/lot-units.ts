@@ -7,8 +7,7 @@
 import { pickMultiplier } from '../../../../../protocol/auctions/multiplier.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import type { AuctionTerms } from '../../../engine/auctions/commands.ts'
-import type { Book, Purchase } from '../book.ts'
-import { reopenedReason } from '../follow-auctions.ts'
+import { type Book, type Purchase, reopenedReason } from '../book.ts'
 
 /** The units that the lot's one buyer gets. It is 1 for a lot without a multiplier. */
 export function countLotUnits(book: Book | undefined, { endedAtMs, hasEnded, id, terms }: Auction): number {
