@@ -148,6 +148,7 @@ export class Delivery {
     if (code === undefined) this.#parts.faults.report(error, 'subscribe')
     if (replyTo === undefined) session.close(1011)
     else {
+      session.mustAskAgain = true
       const message = 'it could not be read; subscribe again'
       refuse(session, replyTo, { code: code ?? 'internal', message })
     }

@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
-import { hashBidder, reads } from '../../state-cluster/engine.ts'
+import { ClusterError, hashBidder, reads } from '../../state-cluster/engine.ts'
 import { eventually, TestHouse } from '../testing/test-server.ts'
 import { Backlog } from './limits/backlog.ts'
 
@@ -48,13 +48,30 @@ test.each([
   expect((await house.ask(`/auctions/${auctionId}`)).body).toMatchObject({ extendedByOutage: true })
 })
 
-test('FAIR10 a server is not serving while the bidder of a failed one waits for a lot', async () => {
-  const { house, token, auctionId } = await openHouse()
-  const { cluster } = house
+async function failOtherServer({ cluster }: TestHouse): Promise<void> {
   const serverId = 'failing' as ServerId
   await cluster.propose(groupId, { type: 'enlist_server', serverId })
   await cluster.propose(groupId, { type: 'conduct', serverId, epoch: 1, hasClients: true })
   await cluster.propose(groupId, { type: 'enlist_server', serverId })
+}
+
+test('FAIR10 a returning bidder whose lot could not be read has not been served', async () => {
+  const { house, token, auctionId } = await openHouse()
+  await failOtherServer(house)
+
+  const bidder = await house.client({ token })
+  house.cluster.readFailure = new ClusterError('unavailable', 'the link is down')
+  const refusal = await bidder.ask({ type: 'subscribe', auctionId })
+  house.cluster.readFailure = undefined
+
+  expect(refusal).toMatchObject({ type: 'error', code: 'unavailable' })
+  await untilReported(house, 'returning')
+})
+
+test('FAIR10 a server is not serving while the bidder of a failed one waits for a lot', async () => {
+  const { house, token, auctionId } = await openHouse()
+  const { cluster } = house
+  await failOtherServer(house)
 
   const bidder = await house.client({ token })
   let answer = (): void => undefined

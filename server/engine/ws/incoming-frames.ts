@@ -127,6 +127,7 @@ export class IncomingFrames {
     if (bidTypes.has(type) && session.identity !== undefined) this.#act(session, incoming)
     else if (type !== 'sync_time') {
       this.#hasAsked.add(session)
+      session.mustAskAgain = false
       this.#frames.take(session, incoming, bytes.length)
     } else if (this.#isHeartbeat(session)) this.#act(session, incoming)
     else this.#timeRequests.take(session, incoming, bytes.length)
@@ -260,7 +261,7 @@ export class IncomingFrames {
   readProgress(session: SocketSession): SocketProgress {
     if (!session.isOpen) return 'closed'
     if (!this.#hasAsked.has(session)) return 'silent'
-    return this.#frames.has(session) || session.turns.size > 0 ? 'waiting' : 'served'
+    return this.#frames.has(session) || session.turns.size > 0 || session.mustAskAgain ? 'waiting' : 'served'
   }
 
   /** Drops the frames that a closed session has waiting. */

@@ -79,6 +79,8 @@ export class SocketSession {
   framesForTick: Map<string, EncodedFrame> | undefined
   /** Commands in progress. */
   commandCount = 0
+  /** Whether a subscription's read has failed, and the client has asked for nothing since. */
+  mustAskAgain = false
   /** The number of errors and rejections sent to this client. */
   refusalCount = 0
   /** When the current frame arrived (epoch ms). */
