@@ -61,8 +61,6 @@ const outageThresholdMs = 2_000
 
 /** After this many extensions, a lot may have reached the limit of FAIR7. */
 const certainExtensionsMax = 4
-/** An owner's outage may have begun one heartbeat before the recovery that another server caused. */
-const heartbeatMs = 1_000
 
 export function audit(input: AuditInput): Verdict {
   const findings: Finding[] = []
@@ -360,7 +358,8 @@ function judgeExtension(
   // The previous extension already compensated for all time lost before it.
   const movedMs = closesAt - before.closesAt
   const sinceMs = serverTime - before.extendedMs
-  if (movedMs <= sinceMs + (hasRecovery ? heartbeatMs : 0)) return undefined
+  // A recovery or a wait may extend a lot while its owner's silence is still too short to count as an outage.
+  if (movedMs <= sinceMs + (hasRecovery ? outageThresholdMs : 0)) return undefined
   return `by ${movedMs} ms, ${sinceMs} ms after the last one`
 }
 
