@@ -28,7 +28,8 @@ import { type Drill, type DrillOptions, type DrillReport, openLimits, tooSlow } 
 import { actingMonitor } from './faults.ts'
 import { pause } from './load.ts'
 import { Namespaces } from './network.ts'
-import { playSlowReturn, starve } from './slow-return.ts'
+import { playSlowReturn } from './slow-return.ts'
+import { starve } from './starve.ts'
 
 const roles = ['owner', 'other server', 'leader', 'follower', 'monitor', 'machine'] as const
 const kinds = ['kill', 'freeze', 'cut', 'cut incoming', 'cut outgoing', 'cut from leader'] as const

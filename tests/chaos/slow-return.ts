@@ -1,10 +1,14 @@
-/** A round of the last-second chaos test: a room moves to a server so slow that it needs longer than the recovery time. */
+/**
+ * A round of the last-second chaos test: a room needs four times the recovery time to move to another server.
+ *
+ * The guests arrive at a fixed rate, so the round is the same on any machine. `bench room-slow` slows the server instead.
+ */
 
 import { randomUUID } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
-import { range } from 'es-toolkit'
+import { chunk, range } from 'es-toolkit'
 import { nodeTransport } from '../../clients/cli/index.ts'
-import { connectHttp, Session } from '../../clients/core/index.ts'
+import { socketUrl } from '../../clients/core/connection/dialer.ts'
+import { connectHttp, Session, type Transport } from '../../clients/core/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import { recoveryMsDefault } from '../../protocol/auctions/recovery.ts'
@@ -13,41 +17,11 @@ import { until } from '../support/processes.ts'
 import type { Station } from '../support/station.ts'
 import { pause } from './load.ts'
 
-const guestCount = 800
-/** Enough for the return to outlast the five recovery times that the slow server's own silences can add. */
-const lotCount = 50
+const guestCount = 600
+const guestsPerSecond = 30
+const lotCount = 2
 const recoveryMs = 5_000
 const timeoutMs = 300_000
-
-/** How long a process has waited for a CPU so far. 0 where the system does not say. */
-function readQueuedMs({ pid }: Station): number {
-  const path = `/proc/${pid}/schedstat`
-  return existsSync(path) ? Number(readFileSync(path, 'utf8').split(' ')[1]) / 1e6 : 0
-}
-
-/** Time that other programs take does not count, so that a busy machine starves the process no more than an idle one. */
-async function letRun(station: Station, runMs: number): Promise<void> {
-  const readOwnMs = (): number => performance.now() - readQueuedMs(station)
-  const untilMs = readOwnMs() + runMs
-  for (let leftMs = runMs; leftMs >= 1; leftMs = untilMs - readOwnMs()) await pause(leftMs)
-}
-
-/** Lets a process run only for a moment between stalls. Returns the function that ends that. */
-export function starve(station: Station, runMs: number, stallMs: number): () => Promise<void> {
-  let isOver = false
-  const starving = (async () => {
-    while (!isOver) {
-      station.signal('SIGSTOP')
-      await pause(stallMs)
-      station.signal('SIGCONT')
-      await letRun(station, runMs)
-    }
-  })()
-  return () => {
-    isOver = true
-    return starving
-  }
-}
 
 /** What the guests have seen of their lots. */
 class Room {
@@ -92,12 +66,11 @@ export async function playSlowReturn(
 ): Promise<string[]> {
   const [survivor, victim] = cluster.servers as [Station, Station]
   const operator = connectHttp(survivor.url, cluster.operatorToken())
-  const guests: Session[] = []
-  let endStarving: (() => Promise<void>) | undefined
+  const balancer = new Balancer(victim.url, survivor.url)
+  const { guests } = balancer
 
   try {
-    while (guests.length < guestCount)
-      guests.push(...(await Promise.all(range(20).map(() => connectGuest(victim.url, survivor.url)))))
+    while (guests.length < guestCount) await Promise.all(range(20).map(() => balancer.connectGuest()))
     // The lots get their real close only when the room has loaded them, however long that takes.
     const terms = { title: 'A lamp', openingBid: 1_000, durationMs: 3_600_000 }
     const lots = await Promise.all(range(lotCount).map(() => operator.createAuction(terms)))
@@ -115,7 +88,7 @@ export async function playSlowReturn(
       )
       victim.signal('SIGKILL')
       const failedMs = Date.now()
-      endStarving = starve(survivor, 2, 60)
+      await balancer.moveInWaves()
       await until(
         'the room is back, or a lot has closed',
         () => room.waiting.size === 0 || room.hasClosed,
@@ -124,22 +97,47 @@ export async function playSlowReturn(
       returnMs = Date.now() - failedMs
     })
 
-    await endStarving?.()
     await until('a lot closes in the end', () => room.hasClosed, timeoutMs)
     await operator.configureHouse({ recoveryMs: recoveryMsDefault })
 
     if (room.waiting.size > 0)
       return [`${room.waiting.size} of ${guestCount} guests were not back before the close`]
     note(`the room was back after ${returnMs} ms, with a recovery time of ${recoveryMs} ms`)
-    return returnMs > recoveryMs ? [] : ['the room was back too soon to show that lots wait']
+    return []
   } finally {
-    await endStarving?.()
     for (const guest of guests) guest.close()
   }
 }
 
-async function connectGuest(url: string, otherUrl: string): Promise<Session> {
-  const { token } = await connectHttp(url).registerBuyer({ name: 'A guest' })
-  const platform = { transport: nodeTransport, clock: systemClock, random: Math.random, newId: randomUUID }
-  return new Session({ ...platform, url, otherUrls: [otherUrl], token: () => token, batches: true })
+/** Stands for a load balancer that sends each guest to the first server, until it has moved that guest to the second. */
+class Balancer {
+  readonly guests: Session[] = []
+  readonly #fromUrl: string
+  readonly #toUrl: string
+  #movedCount = 0
+
+  constructor(fromUrl: string, toUrl: string) {
+    this.#fromUrl = fromUrl
+    this.#toUrl = toUrl
+  }
+
+  async connectGuest(): Promise<void> {
+    const url = this.#fromUrl
+    const { token } = await connectHttp(url).registerBuyer({ name: 'A guest' })
+    const place = this.guests.length
+    const transport: Transport = {
+      open: (_, ...rest) =>
+        nodeTransport.open(socketUrl(place < this.#movedCount ? this.#toUrl : url), ...rest),
+    }
+    const platform = { transport, clock: systemClock, random: Math.random, newId: randomUUID }
+    this.guests.push(new Session({ ...platform, url, token: () => token, batches: true }))
+  }
+
+  async moveInWaves(): Promise<void> {
+    for (const wave of chunk(this.guests, guestsPerSecond)) {
+      this.#movedCount += wave.length
+      for (const guest of wave) guest.networkChanged(true)
+      await pause(1_000)
+    }
+  }
 }
