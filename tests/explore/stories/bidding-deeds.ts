@@ -29,6 +29,13 @@ async function endLot(stage: Stage, { id, live }: Json, isReserveMet = true): Pr
   else await stage.act('olga', 'passLot', `/auctions/${id}/pass`, {})
 }
 
+async function takeOneUnitOff(stage: Stage, { id }: Json): Promise<void> {
+  const [purchase] = (await stage.deployment.read(`/auctions/${id}/purchases`)).body.purchases ?? []
+  if (purchase === undefined) return
+  const body = { quantity: purchase.quantity - 1, reason: 'One is missing' }
+  await stage.act('olga', 'correctPurchase', `/purchases/${purchase.id}/correction`, body)
+}
+
 export const biddingPlays = {
   async bidOnSocket(stage, move, view) {
     const values = stage.drawValues(move, view)
@@ -37,9 +44,16 @@ export const biddingPlays = {
     await bid(stage, move, lot, 3_000)
   },
 
+  /** Some winners first lower their maximum, and some lots turn out to be one unit short. */
   async win(stage, move, view) {
     const lot = stage.drawValues(move, view).findOpenLot()
-    if (await bid(stage, move, lot, 9_000)) await endLot(stage, lot)
+    if (!(await bid(stage, move, lot, 9_000))) return
+    if (move.seed % 4 === 1)
+      await stage.act(move.guest, 'lowerMaximum', `/auctions/${lot.id}/lower-maximum`, {
+        amount: lot.askingBid + 6_000,
+      })
+    await endLot(stage, lot)
+    if (lot.multiplier > 1 && move.seed % 3 === 1) await takeOneUnitOff(stage, lot)
   },
 
   /** The second person leads, erases their account, and wins. The story can then go on with its guest. */
