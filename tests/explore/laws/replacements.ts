@@ -7,7 +7,7 @@ import { type Breach, isLive, listNew, listSoldByTimer, type Scene } from './epi
 
 /** Each fact of a purchase, with the fields of a request that name it. */
 const purchaseFacts: Readonly<Record<string, readonly string[]>> = {
-  price: ['price', 'amount', 'results'],
+  price: ['price', 'amount', 'quantity', 'results'],
   premiumBasisPoints: ['premiumBasisPoints', 'results'],
   value: ['value', 'item'],
   chargeClass: ['chargeClass', 'charges'],
@@ -44,8 +44,13 @@ export function* replacementInherits(scene: Scene): Generator<Breach> {
   for (const purchase of listNew(before.purchases, after.purchases).filter(isLive)) {
     const old = before.purchases.find((one) => isLive(one) && one.id === purchase.replaces)
     if (old === undefined || !after.shareBill(old.saleId, old.payerId, purchase.payerId)) continue
+    // Staff named the price of an offer when they made it.
+    const offer = before
+      .findSale(old.saleId)
+      ?.offers.find(({ id }) => acts.some(({ path }) => decodeURIComponent(path) === `/offers/${id}/answer`))
+    const expected = { ...old, price: offer?.price ?? old.price }
     for (const [fact, fields] of Object.entries(purchaseFacts))
-      if (!isEqual(old[fact], purchase[fact]) && !isNamed(fields))
+      if (!isEqual(expected[fact], purchase[fact]) && !isNamed(fields))
         yield [
           `a purchase keeps its ${fact}`,
           `${old.id} had ${old[fact]}, and ${purchase.id} has ${purchase[fact]}`,

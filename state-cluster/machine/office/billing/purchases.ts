@@ -240,8 +240,18 @@ export function voidPurchase(context: ApplyContext, book: Book, purchase: Purcha
   publishToSales(context, book.id, saleEventOf('sale_undone', context, book, purchase, { seq, epoch }))
   if (why.keepsLot !== true && !(why.isMerge && resolveParty(book, bidderId).billedId !== bidderId))
     tellBuyer(context, book, purchase)
-  if (!why.keepsLot && !why.isMerge) correctWinNotice(context, book, 'WIN_UNDONE', purchase)
+  if (!why.keepsLot && !why.isMerge) tellLoss(context, book, purchase)
   creditVoided(context, book, purchase)
+}
+
+/** A buyer who also has a second one of the lot is still a winner, and is told what remains. */
+function tellLoss(context: ApplyContext, book: Book, lost: Purchase): void {
+  correctWinNotice(context, book, 'WIN_UNDONE', lost)
+  if (!context.state.group.has('timed_sales')) return
+
+  const party = resolveParty(book, lost.bidderId)
+  const kept = book.purchasesOfLot(lost.auctionId).find((one) => isLive(one) && party.has(one.bidderId))
+  if (kept !== undefined) correctWinNotice(context, book, 'WIN_REPRICED', kept)
 }
 
 /** Changes a purchase's consignor and commission, which is given before tax. The buyer's side stays as it is. */

@@ -521,3 +521,14 @@ it('RESALE7: views, standings and notices follow the purchase, and the audit sti
     ...atClose,
   })
 })
+
+it('UNDO6: a buyer who loses one of two purchases of a lot is told what remains', () => {
+  const room = new BillingRoom()
+  const { auctionId } = room.sell('1', 'ann', 1_000)
+  room.enter('bob')
+  room.onBook('offer_second', { auctionId, paddle: 2, price: 700, expiresInMs: 1_000, isAccepted: true })
+  room.onBook('correct_purchase', { purchaseId: room.live()[1]?.id, paddle: 1, reason: 'Misread' })
+
+  room.onBook('cancel_purchase', { purchaseId: room.live()[0]?.id, reason: 'Returned' })
+  expect(room.outbox().at(-1)).toMatchObject({ kind: 'WIN_REPRICED', recipient: 'ann', price: 700 })
+})
