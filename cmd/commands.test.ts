@@ -21,7 +21,14 @@ it('a command that is loaded alone has all its subcommands and options', async (
 it('a command defines few others', async () => {
   const listNames = async (word: string) => (await define(word)).commands.map((one) => one.name())
   expect(await listNames('--version')).toEqual(['commands'])
-  expect(await listNames('bid')).toEqual(['bid', 'reveal-bid', 'buy-now', 'withdraw-bid', 'commands'])
+  expect(await listNames('bid')).toEqual([
+    'bid',
+    'reveal-bid',
+    'buy-now',
+    'lower-maximum',
+    'withdraw-bid',
+    'commands',
+  ])
   expect(await listNames('start')).not.toContain('sale')
 })
 

@@ -9,7 +9,8 @@ import { momentInWords } from '../base/words.ts'
 
 /** Whether the sale itself says when its lots close, so that it needs no auctioneer. */
 export const closesByClock = (sale: SaleBody): boolean =>
-  findTraits(sale).closing === 'together' || sale.closesAt !== undefined
+  findTraits(sale).closing === 'together' ||
+  (findTraits(sale).closing === 'in_turn' && sale.closesAt !== undefined)
 
 /** Whether no lot is the next to close. A timed sale counts if it has no time between its lots. */
 export const isSilent = (sale: SaleBody): boolean =>

@@ -37,6 +37,7 @@ const harmless = {
   'pages offer closing rules and groups only with the feature `timed_sales`': [
     'GET /sales/{id}/index ?closingGroup',
     'PATCH /auctions/{id} closingGroup',
+    'POST /sales/{id}/lots closingGroup',
     'PATCH /sales/{id} extendsAlone',
     'POST /sales extendsAlone',
   ],
