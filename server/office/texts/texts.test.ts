@@ -246,6 +246,14 @@ it('SMS4 a correction reaches her phone after her paddle was joined to another',
   expect((await site.listTexts(ana)).slice(1)).toEqual([expect.stringContaining('you are not the buyer')])
 })
 
+it("SMS4 an outbid guest hears that they lead once their paddle is joined to the leader's", async () => {
+  const { ana, lot, rival, sale } = await openContest()
+  await site.bid(lot, [ana, rival])
+  await site.drain()
+  await site.operate(`/sales/${sale}/paddles/merge`, { from: 1, into: 2, reason })
+  expect((await site.listTexts(ana)).slice(1)).toEqual([expect.stringContaining('you lead again')])
+})
+
 it("SMS4 after a merge, the phone that stays hears of a win that only the other record's phone was told", async () => {
   const { ana, lot, sale } = await openContest()
   const duplicate = await site.checkIn(sale)

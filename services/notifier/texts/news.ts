@@ -135,9 +135,9 @@ function findCorrection(
   if (!needsCorrection(last, own)) return undefined
   if (last.told === 'leading') return { kind: 'not_leading', lot }
 
-  // A person who has bid again since needs no text about it.
+  // A person who has bid again since needs no text about it. After a link, the higher maximum may be their partner's.
   const beaten = bidding.outbid?.lots.find(({ auctionId }) => auctionId === lot.id)
-  const hasRaised = beaten !== undefined && (you.maxBid ?? 0) > beaten.bid
+  const hasRaised = !isLinkMail(kind) && beaten !== undefined && (you.maxBid ?? 0) > beaten.bid
   return hasRaised ? undefined : { kind: 'leading', lot }
 }
 
