@@ -108,7 +108,7 @@ describe.runIf(hasChromium())('the ways into an account', () => {
       await press(page, button)
       await enterCode(page, ways[second])
       await page.getByRole('button', { name: button }).waitFor({ state: 'hidden' })
-      expect(await (await signIn(ways[second])).getByRole('main').innerText()).toContain(`We text ${phone}`)
+      expect(await (await signIn(ways[second])).getByRole('main').textContent()).toContain(`We text ${phone}`)
     },
   )
 
@@ -124,7 +124,7 @@ describe.runIf(hasChromium())('the ways into an account', () => {
     await manager.getByText('where they sign in with +12025550134').waitFor()
 
     await stranger.getByRole('button', { name: 'Save contact details' }).waitFor({ state: 'hidden' })
-    expect(await (await signIn('+12025550134')).getByRole('main').innerText()).toContain(
+    expect(await (await signIn('+12025550134')).getByRole('main').textContent()).toContain(
       'We text +12025550134',
     )
   })
