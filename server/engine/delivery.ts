@@ -72,6 +72,7 @@ export class Delivery {
   /** Call when events of these groups may have been missed. */
   reset(groups: readonly GroupId[]): void {
     this.boards.markAllOutdated()
+    this.streams.forgetEnds()
     this.fanOut.recentBids.clear()
     for (const groupId of groups) this.books.missed(groupId)
   }

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, RequestId, SubjectId } from '../../../protocol/ids.ts'
-import { ClusterError, type StreamEvent } from '../../../state-cluster/index.ts'
+import { ClusterError, reads, type StreamEvent } from '../../../state-cluster/index.ts'
 import { FakeCarrier, type FakeSocket } from '../../testing/fake-carrier.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
 import { openAuction, sessionOn } from '../../testing/sessions.ts'
@@ -57,10 +57,10 @@ class Bench {
     })
   }
 
-  /** Others who follow the auction from its beginning, and read at once. */
-  async gather(count: number): Promise<readonly FakeSocket[]> {
+  /** Others who follow the auction from this cursor, and read at once. */
+  async gather(count: number, since = '0'): Promise<readonly FakeSocket[]> {
     const sockets = Array.from({ length: count }, () => this.carrier.socket())
-    await Promise.all(sockets.map((socket) => this.follow('0', this.#sessionOn(socket))))
+    await Promise.all(sockets.map((socket) => this.follow(since, this.#sessionOn(socket))))
     await this.turn()
     return sockets
   }
@@ -236,4 +236,22 @@ test('STREAM7 a follower reads no further page where the feed is ahead of each o
   await bench.bid(1)
   await bench.turn()
   expect(bench.seqs).toEqual(upTo(8))
+})
+
+test('STREAM5 a crowd that returns at the end of a stream shares one read, until there is a new event', async () => {
+  const bench = new Bench()
+  await bench.open()
+  await bench.bid(1)
+  await bench.follow('0')
+  await bench.turn()
+  const cursor = String(bench.socket.received.at(-1)?.['cursor'])
+  const read = vi.spyOn(bench.cluster, 'read')
+
+  const early = [...(await bench.gather(1, cursor)), ...(await bench.gather(20, cursor))]
+  expect(read.mock.calls.filter(([{ code }]) => code === reads.stream.code)).toHaveLength(1)
+
+  await bench.bid(1)
+  const late = await bench.gather(1, cursor)
+  expect(bench.seqs).toEqual(upTo(3))
+  for (const socket of [...early, ...late]) expect(seqsOf(socket)).toEqual([3])
 })

@@ -15,7 +15,7 @@
 import type { GroupId } from '../../../protocol/ids.ts'
 import type { FrameId } from '../../../protocol/socket/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../../protocol/socket/encode.ts'
-import { type Place, writeCursor } from '../../../protocol/socket/streams.ts'
+import { type Place, readCursor, writeCursor } from '../../../protocol/socket/streams.ts'
 import {
   type Cluster,
   ClusterError,
@@ -101,6 +101,8 @@ interface Audience {
   /** The stream's latest event, if `brief` has left it out. */
   skipped: Fed | undefined
   isInBurst: boolean
+  /** A cursor that no event follows, until the feed brings one. A returning crowd shares the read that found this. */
+  lastCursor?: string | undefined
 }
 
 const endOfWaiting = ({ dropped, waiting }: Audience): number => dropped + waiting.length
@@ -149,6 +151,8 @@ export class StreamReaders {
     const cluster = this.#context.clusterFor(session.holder)
     try {
       const missing = await missingStream(cluster, stream)
+      if (missing === undefined && after !== undefined && this.#resumeAtEnd(follower, replyTo, after)) return
+
       // Reading one event checks that the cursor is valid in this cluster.
       const next = after === undefined ? undefined : await readPage(cluster, stream, after, 1)
       const places = after ?? (await endOf(cluster, stream))
@@ -168,7 +172,7 @@ export class StreamReaders {
       // Most followers have missed nothing, and need no further read.
       if (next === undefined || (next.isEnd && next.events.length === 0)) {
         follower.places = [...(next?.places ?? places)]
-        if (this.#goLive(follower)) return
+        if (this.#goLive(follower)) return this.#noteEnd(follower, cursor, next?.places)
       }
     } catch (error) {
       if (hasEnded(follower)) return
@@ -177,6 +181,37 @@ export class StreamReaders {
       return
     }
     void this.#catchUp(follower)
+  }
+
+  /** Returns false unless an earlier follower has found that the stream ends at `after`. */
+  #resumeAtEnd(follower: Follower, replyTo: FrameId, after: readonly Place[]): boolean {
+    const audience = this.#byStream.get(keyOf(follower))
+    const cursor = writeCursor(after)
+    if (hasEnded(follower) || audience?.lastCursor !== cursor) return false
+
+    follower.places = [...after]
+    follower.stage = 'live'
+    follower.swept = endOfWaiting(audience)
+    follower.session.send(
+      encodeServerFrame({ type: 'stream_subscribed', replyTo, stream: follower.name, cursor }),
+    )
+    return true
+  }
+
+  /** Call when a follower has gone live after a read that found no event from `cursor` to `readTo`. */
+  #noteEnd(follower: Follower, cursor: string, readTo: readonly Place[] | undefined): void {
+    const { places, removedUntilMs, stream } = follower
+    const audience = this.#byStream.get(keyOf(follower))
+    const seesAll = stream.link === undefined && !stream.hidesOffers && removedUntilMs === 0
+    // A cursor at the very beginning need not name the present timeline.
+    const hasTimeline = readCursor(cursor)?.every(({ position }) => position > 0)
+    const isUnmoved = readTo !== undefined && writeCursor(readTo) === writeCursor(places)
+    if (audience !== undefined && seesAll && hasTimeline && isUnmoved) audience.lastCursor = cursor
+  }
+
+  /** Call when events may have been missed. */
+  forgetEnds(): void {
+    for (const audience of this.#byStream.values()) audience.lastCursor = undefined
   }
 
   /** Stops sending a stream to a session. Returns false if the session did not follow it. */
@@ -216,6 +251,7 @@ export class StreamReaders {
   }
 
   #offerBriefly(audience: Audience, fed: Fed, due: Audience[]): void {
+    audience.lastCursor = undefined
     audience.skipped = audience.brief?.passes(fed.event) ? undefined : fed
     if (audience.skipped === undefined) this.#offer(audience, fed, due)
     else if (!audience.isInBurst) void this.#endBurst(audience)
@@ -239,6 +275,7 @@ export class StreamReaders {
 
   /** Sends an event to a small audience, or queues it. An audience that needs a new sweep is added to `due`. */
   #offer(audience: Audience, fed: Fed, due: Audience[]): void {
+    audience.lastCursor = undefined
     if (!audience.isSwept && audience.followers.size <= fewFollowers) {
       for (const follower of audience.followers) this.#deliver(follower, fed)
       return
