@@ -6,7 +6,8 @@
  */
 import { randomBytes } from 'node:crypto'
 import { connect, type Socket } from 'node:net'
-import { connect as connectTls } from 'node:tls'
+import { connect as connectTls, createSecureContext } from 'node:tls'
+import { once } from 'es-toolkit'
 
 const opcodes = { text: 1, close: 8, ping: 9, pong: 10 } as const
 const handshakeKey = randomBytes(16).toString('base64')
@@ -16,6 +17,8 @@ const length16 = 126
 const length64 = 127
 /** All sockets read into this buffer, which costs much less than a stream with a buffer for each read. */
 const readBuffer = Buffer.alloc(64 * 1024)
+/** Node would otherwise build one for each socket. */
+const shareTlsContext = once(() => createSecureContext())
 const noBytes = Buffer.alloc(0)
 
 export interface RawSocketEvents {
@@ -55,7 +58,9 @@ export class RawSocket {
         host: url.hostname,
         onread: { buffer: readBuffer, callback },
       }
-      const socket = ['https:', 'wss:'].includes(url.protocol) ? connectTls(options) : connect(options)
+      const socket = ['https:', 'wss:'].includes(url.protocol)
+        ? connectTls({ secureContext: shareTlsContext(), ...options })
+        : connect(options)
       const closed = (): void => reject(new Error('the connection closed before the upgrade'))
       let received = Buffer.alloc(0)
       const read = (chunk: Buffer): void => {

@@ -74,7 +74,9 @@ export class OpenOffice {
     const page = await this.#browser.newPage({ reducedMotion: 'reduce', serviceWorkers: 'block' })
     page.setDefaultTimeout(60_000)
     page.on('request', (request) => {
-      if (request.resourceType() === 'fetch') this.#requestCount += 1
+      if (request.resourceType() !== 'fetch') return
+      this.#requestCount += 1
+      process.stderr.write(`room: the page ${route} requested ${new URL(request.url()).pathname}\n`)
     })
 
     await page.goto(`${url}/#/sign-in/${token}`)
