@@ -565,6 +565,28 @@ test('INVOICE20: one card payment for the whole bill also pays its written-off i
   expect(await sale.readPosition()).toEqual(nothing)
 })
 
+test('INVOICE20: a suggested refund warns of a written-off debt, and deducts it once staff take the write-off back', async () => {
+  const sale = await openSale()
+  await sale.sell(30_000)
+  const paid = await sale.issue()
+  await payByCard(paid)
+  await sale.sell(10_000)
+  const unpaid = await sale.issue()
+  await send(`${unpaid}/write-off`, { reason })
+
+  await send(`${paid}/credit-notes`, { amount: 30_000, reason })
+  const otherDebts = { writtenOff: [{ currency: 'USD', amount: 10_000 }] }
+  expect(await send(`${sale.path}/payment-problems`)).toMatchObject({
+    problems: [{ kind: 'overpaid', amount: 30_000, otherDebts }],
+  })
+
+  await send(`${unpaid}/write-off`, { writtenOff: false, reason })
+  expect(await send(unpaid)).toMatchObject({ status: 'paid' })
+  expect(await send(`${sale.path}/payment-problems`)).toMatchObject({
+    problems: [{ kind: 'overpaid', amount: 20_000 }],
+  })
+})
+
 test.each(['kept', 'removed'])(
   'INVOICE23, WHOLE4: the deposits of a sale that is called off and %s go back',
   async (fate) => {

@@ -37,6 +37,16 @@ function findChosenDebt({ past, saleId }: Scene, { amount, bidderId, kind }: Jso
   return clamp(asked + net, 0, amount)
 }
 
+/** Credit pays no written-off debt by itself. A refund may leave that debt standing, if the problem warned staff of it. */
+function findShownWriteOff({ before, saleId }: Scene, { bidderId, otherDebts }: Json): number {
+  const { writtenOff = 0 } = findBill(before, { saleId, payerId: bidderId }) ?? {}
+  const shown: Json[] = otherDebts?.writtenOff ?? []
+  return Math.min(
+    writtenOff,
+    sumBy(shown, ({ amount }) => amount),
+  )
+}
+
 function* checkResolution(scene: Scene): Generator<Breach> {
   const { acts, after, before, refusals, saleId } = scene
   const isAdvice = ({ name }: { readonly name: string }): boolean => name === 'followAdvice'
@@ -62,7 +72,7 @@ function* checkResolution(scene: Scene): Generator<Breach> {
   // Both sides include what is written off and what waits for staff, so neither can hide a new debt.
   const earlier = findBill(before, payer)?.net ?? 0
   const now = findBill(after, payer)?.net ?? 0
-  if (now > Math.max(0, earlier) + findChosenDebt(scene, problem))
+  if (now > Math.max(earlier, findShownWriteOff(scene, problem)) + findChosenDebt(scene, problem))
     yield [
       'a suggested action creates no debt',
       `after ${described}, the bill went from ${earlier} to ${now}`,
