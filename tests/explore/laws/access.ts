@@ -220,7 +220,8 @@ const listStrangers = ({ acts }: Episode): Stranger[] =>
 function listCorrected({ acts, after, before, past }: Scene): Stranger[] {
   if (acts.some(({ actor }) => actor === undefined || isGuest(actor))) return []
   return past.flatMap(listStrangers).filter(({ device, phone }) => {
-    const [earlier, now] = [before, after].map((view) => view.people[view.resolve(device.subject)])
+    const earlier = before.people[before.resolve(device.subject)]
+    const now = after.people[after.resolve(device.subject)]
     return earlier?.textNumber === phone && now?.name !== undefined && now.textNumber !== phone
   })
 }

@@ -187,7 +187,8 @@ async function* checkAttachments({ parsed, subject, text, to }: ReceivedMail): A
       'Balance due from you',
       'Refund due to you|Refund due',
     ]) {
-      const [written, attached] = [text, printed].map((one) => findAmount(one, label))
+      const written = findAmount(text, label)
+      const attached = findAmount(printed, label)
       if (written !== undefined && written !== attached)
         yield [
           'an attachment agrees with its message',

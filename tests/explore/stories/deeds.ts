@@ -24,9 +24,8 @@ export const plays: Readonly<Record<Deed, Play>> = {
   /** Two guests held each other's paddles, so all that staff entered for them changes hands. */
   async mixUpPaddles(stage, { guest, other, sale }, view) {
     const saleId = stage.cast.findId(sale)
-    const [paddle, withPaddle] = [guest, other].map(
-      (name) => view.findPaddle(saleId, stage.cast.findId(name))?.paddle,
-    )
+    const paddle = view.findPaddle(saleId, stage.cast.findId(guest))?.paddle
+    const withPaddle = view.findPaddle(saleId, stage.cast.findId(other))?.paddle
     const path = `/sales/${saleId}/paddles/swap`
     const preview = async (move: readonly string[]): Promise<Json> =>
       (await stage.send('olga', 'POST', path, { paddle, withPaddle, move, dryRun: true })).body
