@@ -50,9 +50,8 @@ test('the bundle has no newer web API, which es-check does not look for', () => 
   expect(found).toEqual([])
 })
 
-test('no script has a lookbehind, except those of the spreadsheet import', () => {
-  const others = scripts.filter((path) => !/\/(cell-values|mapping|private-data)-/.test(path))
-  expect(others.filter((path) => /\(\?<[=!]/.test(readFileSync(path, 'utf8')))).toEqual([])
+test('no script has a lookbehind, which iOS cannot parse before 16.4', () => {
+  expect(scripts.filter((path) => /\(\?<[=!]/.test(readFileSync(path, 'utf8')))).toEqual([])
 })
 
 const takeFeaturesAway = `

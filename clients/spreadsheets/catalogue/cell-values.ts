@@ -19,13 +19,17 @@ type AmountCell =
 /** Currencies of countries where a comma never stands before the decimals, so that `1,200` has one reading. */
 const pointCurrencies = 'USD GBP AUD NZD CAD MXN INR CNY HKD SGD PHP ILS MYR THB'.split(' ')
 
-const currencyCodes = new Set(Intl.supportedValuesOf('currency'))
+const currencyNames = new Intl.DisplayNames('en', { type: 'currency', fallback: 'none' })
+
+/** Looks for a name, because iOS cannot list the currencies before 15.4. */
+const isCurrencyCode = (word: string): boolean =>
+  /^[A-Z]{3}$/.test(word) && currencyNames.of(word) !== undefined
 
 let allSigns: ReadonlySet<string> | undefined
 
 /** Also recognises signs that are only letters, such as `kr` and `zł`. */
 function isCurrencySign(text: string): boolean {
-  allSigns ??= new Set([...currencyCodes].flatMap(listSigns))
+  allSigns ??= new Set(Intl.supportedValuesOf('currency').flatMap(listSigns))
   return allSigns.has(text)
 }
 
@@ -51,16 +55,13 @@ export class AmountReader {
     this.#digits = digitsOf(currency)
     this.#marks = marks
     const signs = listSigns(currency).map((sign) => sign.replace(/[$.]/g, '\\$&'))
-    this.#signs = new RegExp(`(?<!\\p{L})(${signs.join('|')})(?!\\p{L})`, 'giu')
+    this.#signs = new RegExp(`(^|\\P{L})(?:(?:${signs.join('|')})(?!\\p{L}))+`, 'giu')
   }
 
   /** Whether a heading or a value has the sign or the code of another currency. */
   namesOtherCurrency(text: string): boolean {
-    const rest = text.replace(this.#signs, ' ')
-    return (
-      /\p{Sc}/u.test(rest) ||
-      (rest.match(/(?<!\p{L})[A-Z]{3}(?!\p{L})/gu)?.some((code) => currencyCodes.has(code)) ?? false)
-    )
+    const rest = this.#removeSigns(text)
+    return /\p{Sc}/u.test(rest) || rest.split(/\P{L}+/u).some(isCurrencyCode)
   }
 
   /** Finds a column such as `Currency` in which this row names another currency. It counts even if it is not imported. */
@@ -75,7 +76,7 @@ export class AmountReader {
   /** The cell's text, with the sign of another currency if a workbook's number format shows one. */
   show({ text, unit }: Cell): string {
     if (unit === undefined) return text
-    const rest = unit.replace(this.#signs, '').trim()
+    const rest = this.#removeSigns(unit).trim()
     const isOther = rest !== '' && (this.namesOtherCurrency(unit) || isCurrencySign(rest))
     return isOther ? `${unit} ${text}` : text
   }
@@ -89,8 +90,7 @@ export class AmountReader {
     } as const
     if (this.show(cell) !== text) return otherCurrency
     if (/^\d{1,11}$/.test(text)) return { amount: Number(text) * 10 ** this.#digits }
-    const bare = text
-      .replace(this.#signs, ' ')
+    const bare = this.#removeSigns(text)
       .trim()
       .replace(/[.,][-–]$/, '')
     // Scientific notation is read only if it shows every whole digit, because spreadsheets round the others away.
@@ -129,6 +129,11 @@ export class AmountReader {
     return 'amount' in low && 'amount' in high && low.amount <= high.amount
       ? { low: low.amount, high: high.amount }
       : undefined
+  }
+
+  /** Puts a space in place of each sign of the sale's currency that is not part of a word. */
+  #removeSigns(text: string): string {
+    return text.replace(this.#signs, '$1 ')
   }
 
   #readFraction(text: string): AmountCell {
@@ -187,10 +192,11 @@ export const splitList = (text: string, separators: RegExp): string[] =>
 
 /** A comma separates two addresses only if a new address or a space follows it. File names may contain spaces. */
 export function splitPictures(text: string): string[] {
-  return splitList(
-    text,
-    /[\n|]|[\s,;]+(?=https?:\/\/|\/pictures\/)|[,;]+(?=\s|$)(?<=\/\S+)|(?<=\.(?:jpe?g|png|webp|gif|avif|heic|svg))(?:[,;]*\s+|[,;]+(?![^\s,;]*\/))/i,
-  )
+  const lines = text
+    .replace(/\S+/g, (word) => (word.includes('/') ? word.replace(/[,;]+$/, '\n') : word))
+    .replace(/[\s,;]+(?=https?:\/\/|\/pictures\/)/gi, '\n')
+    .replace(/(\.(?:jpe?g|png|webp|gif|avif|heic|svg))(?:[,;]*\s+|[,;]+(?![^\s,;]*\/))/gi, '$1\n')
+  return splitList(lines, /[\n|]/)
 }
 
 /** In the form in which the server stores them. */

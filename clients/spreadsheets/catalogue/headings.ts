@@ -95,8 +95,11 @@ function matchExplained(heading: string, currency: string): HeadingMatch | undef
     if (match === undefined || match.rank >= vagueRank) continue
     const { field, rank } = match
     const remark = heading.slice(index)
+    // "(%)" names a unit, whereas "(40% of the value)" only explains an amount.
+    const isPercentage = remark.replace(/\d ?%/g, '').includes('%')
     const changesMeaning =
-      /intern|priva|staff|office|secret|confiden|committee|\b(not|cents|000s?|thousands|last|previous|old|20\d\d)\b|(?<!\d ?)%/i.test(
+      isPercentage ||
+      /intern|priva|staff|office|secret|confiden|committee|\b(not|cents|000s?|thousands|last|previous|old|20\d\d)\b/i.test(
         remark,
       )
     const isSafe =

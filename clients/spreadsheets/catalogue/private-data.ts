@@ -34,18 +34,18 @@ export function isReserveHeading(heading: string, currency: string): boolean {
   return reserveHeading.test(foldHeading(heading).replaceAll(' ', '').replace(unit, ''))
 }
 
-export const mentionsReserve = (heading: string): boolean => /(?<!p)reserv/.test(foldHeading(heading))
+export const mentionsReserve = (heading: string): boolean => /(^|[^p])reserv/.test(foldHeading(heading))
 
 /** These count anywhere in a heading, also inside a longer word (`donorphone`). */
 const privateStems = [
   // Prices and money
-  '(?<!p)reserv|minim|costprice|unitcost|totalcost|purchase|wholesale|margin|profit|commission|payout|insur|absentee',
+  '(^|[^p])reserv|minim|costprice|unitcost|totalcost|purchase|wholesale|margin|profit|commission|payout|insur|absentee',
   'comision|ganancia|margen|adquisicion|asegurad',
   // People
   'consign|donor|donat|seller|vendor|owner|supplier|client|customer|buyer|bidder|contact|surname|(first|last|full) ?name',
   'donante|donad|donacion|vendedor|propietari|dueno|duena|comitente|cedente|remitente|proveedor|comprador|postor|apellido',
   // Ways to reach them
-  '(?<!micro|head|gramo|saxo)phone|whatsapp|email|address|street|post(al)? ?code|zipcode',
+  'phone|whatsapp|email|address|street|post(al)? ?code|zipcode',
   'telefon|celular|correo|direccion|domicilio|codigo postal',
   // Bank details and identity
   'account|routing|sort ?code|tax ?id|passport|password|social security|bancari|tarjeta|pasaporte|contrasena',
@@ -69,9 +69,12 @@ const privateHeading = new RegExp(`${privateStems.join('|')}|\\b(${privateWords.
 const publicHeading =
   /^((condition|tasting|public|catalog(ue)?) notes?|notas? de (cata|estado)|(shipping|delivery) costs?|(costo|coste) de envio|min(imum)? age|edad minima|net weight|peso neto)$/
 
+/** Goods whose names contain `phone`. */
+const audioGoods = /(micro|head|gramo|saxo)phone/g
+
 export function isPrivateHeading(heading: string): boolean {
   const folded = foldHeading(heading)
-  return privateHeading.test(folded) && !publicHeading.test(folded)
+  return privateHeading.test(folded.replace(audioGoods, '$1')) && !publicHeading.test(folded)
 }
 
 /** People who deal with a lot. Its artist, author or maker belongs in a catalogue. */
@@ -100,11 +103,13 @@ const valueShapes: readonly (readonly [PrivateValue, RegExp])[] = [
   ],
   [
     'reserve',
-    /\b(reserve( price)?( is| of| at)?|precio de reserva|reserva(?= ?[:=$€£]))[ :=]{0,3}[$€£]? ?(?!(?<=reserve )(19|20)\d\d\b)\d/i,
+    /\b(?!reserve (19|20)\d\d\b)(reserve( price)?( is| of| at)?|precio de reserva|reserva(?= ?[:=$€£]))[ :=]{0,3}[$€£]? ?\d/i,
   ],
 ]
 
-const digitGroups = /(?<![\p{L}\d/$€£]|\d[.,-])[+(]{0,2}\d[\d ().\u00A0\u2010-\u2013-]{5,22}\d(?![\p{L}\d])/gu
+/** Captures groups of digits that do not continue a word, a path, an amount or another number. */
+const digitGroups =
+  /(?:^|[^\p{L}\d/$€£.,-]|(?:^|\D)[.,-])([+(]{0,2}\d[\d ().\u00A0\u2010-\u2013-]{5,22}\d)(?![\p{L}\d])/gu
 /** Dates, lists of years, and amounts with separators. */
 const otherNumber =
   /^(\d{4}-\d\d-\d\d|\d\d?[.-]\d\d?[.-]\d{4})( \d\d?)?$|^((1\d|20)\d\d\D{0,3})+$|^\d{1,3}(\D\d{3})*\D000$|^\d+\.\d+$|^[1-9][\d .]*0 ?[-\u2013] ?[1-9][\d .]*00$/
@@ -116,6 +121,9 @@ function isPhone(number: string): boolean {
   return /^\d{3}([\u2010-\u2013-]\d| 0)\d{3}$/.test(number) || (digits >= 9 && digits <= 15)
 }
 
+const hasPhone = (value: string): boolean =>
+  [...value.matchAll(digitGroups)].some(([, number = '']) => isPhone(number))
+
 /** Columns whose long numbers identify the item. */
 const numberHeading = /\b(isbn|issn|ean|upc|gtin|sku|vin|serial|serie|barcode|cert(ificate|ificado)?)\b/
 
@@ -126,6 +134,6 @@ export function privateValueFinder(heading: string): (value: string) => PrivateV
     if (!/[\d@]/.test(value)) return undefined
     const [kind] = valueShapes.find(([, shape]) => shape.test(value)) ?? []
     if (hasItemNumbers) return kind === 'bank' ? undefined : kind
-    return kind ?? (value.match(digitGroups)?.some(isPhone) ? 'phone' : undefined)
+    return kind ?? (hasPhone(value) ? 'phone' : undefined)
   }
 }

@@ -44,7 +44,7 @@ export async function planGroup(
 ): Promise<GroupChange> {
   if (lot === undefined || text.trim() === '') return { terms: {}, joinOthers: () => Promise.resolve() }
 
-  // Old phones cannot parse the patterns of the spreadsheet readers, and must still open the editor.
+  // Few edits name a group, so the editor opens without the spreadsheet readers.
   const { resolveGroups } = await import('../../../spreadsheets/catalogue/closing-groups.ts')
   const { number, saleId } = lot
   const lots = await readSaleLots(http, saleId)
