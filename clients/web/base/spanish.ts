@@ -258,7 +258,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Prolongada tras una interrupción del servicio, para que todos tengan tiempo de pujar',
   'After an interruption, online bidders are reconnecting or retrying.':
     'Tras una interrupción, quienes pujan en línea se están reconectando o reintentando.',
-  'Closes with its group': 'Cierra con su grupo',
   'Extended once': 'Prolongada una vez',
   'Extension after an outage (seconds)': 'Prolongación por interrupción (segundos)',
   Failed: 'Fallido',

@@ -62,7 +62,8 @@ function explainClose({
   if (extendedByOutage && extensions > 0)
     return t`Extended after an interruption on our side, so that everybody has time to bid`
   // Taking a group's turn counts as an extension, although bidders never saw an earlier close.
-  if (closingGroup !== undefined && !live) return t`Closes with its group`
+  // closing-group.tsx explains such a close, because only it knows whether other lots are left in the group.
+  if (closingGroup !== undefined && !live) return false
   return (
     extensions > 0 && plural(extensions, { one: t`Extended once`, other: t`Extended ${extensions} times` })
   )
