@@ -1,7 +1,7 @@
 /**
  * The auditor's data model of auctions and servers. It shares no code with the state machine.
  *
- * The commands are in auditor.ts, and the rules of each format in twins.ts. Source:
+ * The commands are in model/, and the rules of each format in twins.ts. Source:
  * docs/internals/spec/auctions.md, "Auctions".
  */
 

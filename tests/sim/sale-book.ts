@@ -1,7 +1,7 @@
 /**
  * The auditor's model of sales, paddles and bidding limits. It shares no code with the state machine.
  *
- * What a bidder owes is recomputed from all lots each time. The lots themselves are modelled in auditor.ts.
+ * What a bidder owes is recomputed from all lots each time. The lots themselves are in model/.
  *
  * Source: docs/internals/spec.md SALE1 to SALE6, PADDLE1 to PADDLE8.
  */

@@ -16,7 +16,7 @@ import { type PlacedEvent, streamCodes } from '../../state-cluster/machine/index
 import type { CheckedGroup } from './checked-group.ts'
 import { isSame } from './checks.ts'
 import type { RunParts } from './run-parts.ts'
-import { bidderId } from './workload.ts'
+import { bidderId } from './workload/clients.ts'
 
 /** The page size, kept small so that a stream takes many pages. */
 const pageEvents = 5

@@ -1,0 +1,97 @@
+/** Models creating and opening an auction. */
+
+import type { Command, Reply } from '../../../state-cluster/machine/index.ts'
+import { areLawful, fallingPriceOf, hiddenIn, type ModelLot } from '../model-lot.ts'
+import { sortAbsenteeBids, type Twin, twinOf } from '../twins.ts'
+import { UnitSale } from '../unit-sale.ts'
+import { placeBid } from './bids.ts'
+import { alignGroup } from './deadlines.ts'
+import { emit, emitCreation, emitPrivate, tellSale } from './events.ts'
+import type { Model } from './model.ts'
+import { notify } from './outbox.ts'
+import { pickOwner } from './owners.ts'
+
+export function createAuction(model: Model, command: Extract<Command, { type: 'create_auction' }>): Reply {
+  const { auctionId } = command
+  const { usesHouseIncrements, ...terms } = command.terms
+  const ofHouse = usesHouseIncrements === true ? model.settings.increments?.[terms.currency] : undefined
+  if (!areLawful(terms)) return { ok: false, code: 'terms_invalid' }
+  if (model.removal.removed.has(auctionId)) return { ok: false, code: 'auction_exists' }
+  const known = model.lots.get(auctionId)
+  // A request that names no increment table matches whichever table the auction was given.
+  const asked = usesHouseIncrements === true ? { ...terms, increments: known?.terms.increments } : terms
+  if (known !== undefined)
+    return known.seller === command.subject && JSON.stringify(known.terms) === JSON.stringify(asked)
+      ? { ok: true, type: 'auction', auctionId, seq: known.seq }
+      : { ok: false, code: 'auction_exists' }
+  const refusal = model.sales.refuseLot(command)
+  if (refusal !== undefined) return refusal
+  const owner = pickOwner(model, command.serverId)
+  const opensAt = Math.max(terms.opensAtMs ?? 0, model.atMs)
+  const lot: ModelLot = {
+    id: auctionId,
+    ordinal: model.lots.size + 1,
+    endedAt: undefined,
+    twin: twinOf(terms) as Twin,
+    seller: command.subject,
+    terms: ofHouse === undefined ? terms : { ...terms, increments: ofHouse },
+    owner,
+    offers: [],
+    bidCount: 0,
+    price: undefined,
+    status: opensAt > model.atMs ? 'scheduled' : 'open',
+    opensAt,
+    closesAt: opensAt + terms.durationMs,
+    pausedAt: undefined,
+    seq: 0,
+    version: 1,
+    reserveCuts: 0,
+    bound: new Map(),
+    softExtensions: 0,
+    winner: undefined,
+    hammerPrice: undefined,
+    acceptedBids: new Map(),
+    ...(twinOf(terms)?.hasUnits && { units: new UnitSale(terms) }),
+    left: new Map(),
+    ...(auctionId.includes(':') && { isLot: true as const }),
+    ...hiddenIn(terms),
+  }
+  model.lots.set(auctionId, lot)
+  emitCreation(model, command, auctionId)
+  model.sales.ofLot(lot)?.lots.push(lot)
+  if (lot.status === 'scheduled') alignGroup(model, lot, 'operator')
+  owner.lots.add(lot)
+  if (lot.status === 'open') startBidding(model, lot)
+  notify(model, owner, lot)
+  return { ok: true, type: 'auction', auctionId, seq: lot.seq }
+}
+
+export function startBidding(model: Model, lot: ModelLot): void {
+  const falling = fallingPriceOf(lot, model.atMs)
+  if (falling !== undefined) lot.falling = falling
+  emit(model, lot, { type: 'auction_opened', closesAt: lot.closesAt, schedule: lot.falling?.schedule })
+  tellSale(model, lot)
+  bidForAbsent(model, lot)
+}
+
+/** Places the absentee bids when a lot opens, and tells each bidder where they stand. */
+export function bidForAbsent(model: Model, lot: ModelLot): void {
+  const capped = [...lot.left].map(([bidder, amount]): [string, number] => [
+    bidder,
+    Math.min(amount, model.sales.publicHeadroom(lot, bidder)),
+  ])
+  const left = sortAbsenteeBids(lot.terms, capped)
+  lot.isOpening = true
+  lot.left.clear()
+  for (const { bidder } of lot.offers) model.requests.leave(`bidder ${lot.id} ${bidder}`)
+  for (const [bidder, amount] of left) {
+    const requestId = `absentee-${lot.offers.findIndex((offer) => offer.bidder === bidder) + 1}`
+    const command = { subject: bidder, requestId, auctionId: lot.id, amount, kind: 'max' }
+    if (!placeBid(model, { type: 'place_bid', ...command } as Extract<Command, { type: 'place_bid' }>).ok)
+      emitPrivate(model, lot, 'outbid', bidder, lot.price ?? lot.terms.openingBid, lot.twin.askingBid(lot))
+  }
+  lot.isOpening = false
+  const leader = lot.twin.highBid(lot)
+  if (left.length > 0 && leader !== undefined)
+    emitPrivate(model, lot, 'leading', leader.bidder, lot.price as number, lot.twin.askingBid(lot))
+}
