@@ -104,7 +104,7 @@ export async function writePushNote(
 const isNotified = (cause: MailKind): boolean => cause === 'OUTBID' || cause === 'WON_AUCTION'
 const isAboutSale = (cause: MailKind): boolean => isLinkMail(cause) || cause === 'SECTION_WON'
 
-/** The people whom mail and texts would consider. An entry names only one account of joined paddles, but each has its browsers. */
+/** The people whom an entry may concern. An entry names only one account of joined paddles, but each has its browsers. */
 async function* listReaders(
   context: OutboxContext,
   entry: OutboxEntry,
@@ -113,7 +113,8 @@ async function* listReaders(
   const about: string = entry.auctionId ?? ''
   const saleId = isAboutSale(cause) ? (about as SaleId) : lotOfId(about)?.saleId
 
-  for await (const bidderId of listRecipients(context, entry)) {
+  // A reopening is pushed to everybody who ever bid, so its correction must reach them all.
+  for await (const bidderId of listRecipients(context, entry, { withFormerBidders: true })) {
     if (!isNotified(cause)) yield bidderId
     const paddle = saleId && (await context.cluster.read(reads.paddle, { saleId, bidderId }))
     yield* paddle?.partnerIds ?? []
@@ -151,8 +152,10 @@ async function chooseWord(
   auction: AuctionView,
   buyerId: SubjectId,
 ): Promise<LotWord | undefined> {
-  if (cause === 'WIN_UNDONE' && takesBids(auction)) return { told: 'reopened' }
   const now = await readStanding(cluster, auction, buyerId)
+
+  // A buyer who never bid is not told of the next close, and so needs a message that stays true.
+  if (cause === 'WIN_UNDONE' && takesBids(auction)) return { told: now.told === 'none' ? 'lost' : 'reopened' }
   if (now.told !== 'won' || changesWin(cause) || cause === 'WON_AUCTION') return now
 
   const bookId = lotOfId(auction.id)?.saleId ?? auction.id

@@ -260,13 +260,17 @@ async function hasHeard({ cluster }: OutboxContext, person: PersonView): Promise
   return person.invitations !== undefined || (await isAccountInUse(cluster, person))
 }
 
-/** An entry about a whole lot or sale names no recipient. */
-export async function* listRecipients(context: OutboxContext, entry: OutboxEntry): AsyncGenerator<SubjectId> {
+/** An entry about a whole lot or sale names no recipient. `withFormerBidders` adds those who have no bid left on the lot. */
+export async function* listRecipients(
+  context: OutboxContext,
+  entry: OutboxEntry,
+  { withFormerBidders = false } = {},
+): AsyncGenerator<SubjectId> {
   const { auctionId, kind, recipient } = entry
   const isSale = kind === 'CONDITIONS_CORRECTED'
   if (recipient !== undefined) yield recipient
   else if (auctionId === undefined) return
-  else if (kind in standingMail) yield* listConcerned(context, auctionId, kind)
+  else if (kind in standingMail) yield* listConcerned(context, auctionId, kind, withFormerBidders)
   else if (kind === 'SALE_RESCHEDULED') yield* listGuests(context, auctionId as string as SaleId)
   else if (isSale || kind === 'LOT_CORRECTED')
     for await (const { bidderId } of listEarlierBidders(context.cluster, { id: auctionId, isSale }))
@@ -278,6 +282,7 @@ async function* listConcerned(
   { cluster }: OutboxContext,
   id: AuctionId,
   kind: OutboxEntry['kind'],
+  withFormerBidders: boolean,
 ): AsyncGenerator<SubjectId> {
   if (!(await isFeatureOn(cluster, 'own_records'))) return
   const pages = iteratePages((after: number = 0) =>
@@ -286,7 +291,8 @@ async function* listConcerned(
   for await (const page of pages) {
     // Only a correction leads to a message that an ordinary close can contradict.
     if (kind === 'END_OF_AUCTION' && !page.wasCorrected) return
-    for (const person of page.people) if (person.hasStake || kind === 'STANDING_CHANGED') yield person.id
+    for (const person of page.people)
+      if (person.hasStake || withFormerBidders || kind === 'STANDING_CHANGED') yield person.id
   }
 }
 

@@ -123,3 +123,27 @@ it('PUSH4 a merge with the winner of a single item replaces "outbid"', async () 
   await site.operate(`/buyers/${ben.id}/merge`, { duplicateId: ann.id })
   expect(await listHeadings(ann)).toEqual(['OUTBID', 'WON_AUCTION'])
 })
+
+it('PUSH4 the next close replaces "open again" for a bidder whose bids were removed', async () => {
+  const { ann, ben, lotId, removeBids } = await openLot()
+  await site.bid(lotId, [ann, ben])
+  await removeBids(ann)
+  await site.operate(`/auctions/${lotId}/close`, {})
+  await site.operate(`/auctions/${lotId}/reopen`, { reason: 'A slip' })
+  expect((await listHeadings(ann)).at(-1)).toBe('REOPENED_AUCTION')
+
+  await site.operate(`/auctions/${lotId}/close`, {})
+  expect((await listHeadings(ann)).at(-1)).toBe('You are not the buyer of this lot')
+})
+
+it('PUSH4 a reopening tells a buyer who never bid only what stays true after the next close', async () => {
+  const { ann, ben, lotId } = await openLot()
+  await site.bid(lotId, [ben])
+  await site.operate(`/auctions/${lotId}/close`, {})
+  const { purchases } = await site.operate<{ purchases: { id: string }[] }>(`/auctions/${lotId}/purchases`)
+  await site.operate(`/purchases/${purchases[0]?.id}/correction`, { paddle: 1, reason: 'A slip' })
+  await site.drain()
+
+  await site.operate(`/auctions/${lotId}/reopen`, { reason: 'A slip' })
+  expect(await listHeadings(ann)).toEqual(['WON_AUCTION', 'You are not the buyer of this lot'])
+})
