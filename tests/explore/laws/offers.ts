@@ -35,7 +35,7 @@ export function* offersAreTold({ acts, after, before, mail, past, struck }: Scen
       yield ['an offer is mailed with its total', `${id} costs ${total}, and ${address} read [${stated}]`]
   }
 
-  for (const { auctionId, bidderId, id } of before.offers.filter(isOpen)) {
+  for (const { auctionId, bidderId, id, replaces } of before.offers.filter(isOpen)) {
     const address = after.findAddress(bidderId, 'news')
     const isTold = (messages: Scene['mail'], words: string): boolean =>
       messages.some(({ subject, to }) => to === address && subject.startsWith(words))
@@ -46,6 +46,7 @@ export function* offersAreTold({ acts, after, before, mail, past, struck }: Scen
     const mayStillBuy =
       after.listWins(auctionId, [bidderId]).length > 0 ||
       isTold(mail, 'An offer for you') ||
+      (replaces === undefined && after.findLot(auctionId)?.status === 'open') ||
       acts.some(({ name }) => name === 'reopenLot' || name === 'restartLot')
     if (!mayStillBuy && !isTold(mail, 'Offer withdrawn'))
       yield ['the recipient of a withdrawn offer is told', `${address} still holds ${id}`]
