@@ -5,7 +5,8 @@
  * CPU time includes children that have exited and been waited for. Source: proc(5), /proc/PID/stat and
  * status.
  */
-import { readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { constants, setPriority } from 'node:os'
 
 /** Linux reports CPU time in hundredths of a second, whatever its internal tick rate. */
 const tickMs = 10
@@ -40,3 +41,10 @@ export function ownBytesOf(pids: readonly (number | undefined)[]): number | unde
 /** Returns the CPU time of a process's main thread in ms, to a fraction of a millisecond. Throws where /proc lacks it. */
 export const readMainThreadMs = (pid: number | undefined): number =>
   Number(readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')[0]) / 1e6
+
+/** Lets a load generator go before this process, when they compete for a core. Linux has a priority for each thread. */
+export function lowerPriority(pid: number): void {
+  const folder = `/proc/${pid}/task`
+  const threads = existsSync(folder) ? readdirSync(folder).map(Number) : [pid]
+  for (const thread of threads) setPriority(thread, constants.priority.PRIORITY_BELOW_NORMAL)
+}

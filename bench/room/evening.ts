@@ -18,7 +18,7 @@ import { Child } from '../child.ts'
 import { copyOldHouse } from '../old-house/folders.ts'
 import { customerCount } from '../old-house/trade.ts'
 import type { BenchOptions } from '../report.ts'
-import { cpuMsOf, ownBytesOf } from '../usage.ts'
+import { cpuMsOf, lowerPriority, ownBytesOf } from '../usage.ts'
 import { ClosePlan, marginMs } from './close-plan.ts'
 import { createClosingAuctions, createGala, readLots } from './gala.ts'
 import type { Phase, Setting } from './guests.ts'
@@ -107,6 +107,7 @@ export interface Ending {
 /** The processes of one room. Call `open` first, and `close` in any case. */
 class RoomRig {
   readonly #order: RoomOrder
+  readonly #hasOffice: boolean
   readonly #dataDir = temporaryFolder()
   #port = 0
   #inspectorPort = 0
@@ -114,7 +115,8 @@ class RoomRig {
   #guests: Child | undefined
   #office: OpenOffice | undefined
 
-  constructor(order: RoomOrder) {
+  constructor(order: RoomOrder, hasOffice = false) {
+    this.#hasOffice = hasOffice
     this.#order = order
   }
 
@@ -169,6 +171,8 @@ class RoomRig {
     }
     await this.#house?.stop('SIGKILL')
     this.#house = await startHouse({ dataDir: this.#dataDir, env, main: build.main, port: this.#port })
+    // Real guests have their own CPUs. Beside office pages, the server must not yield to their browser as well.
+    if (!this.#hasOffice) lowerPriority(this.#house.process.pid as number)
     return this.#house
   }
 
@@ -258,7 +262,7 @@ class RoomRig {
 /** With `hasOffice`, 20 office pages are open all evening. */
 export async function playEvening(order: RoomOrder, hasOffice: boolean): Promise<Evening> {
   const { seconds } = order.size
-  const rig = new RoomRig(order)
+  const rig = new RoomRig(order, hasOffice)
   try {
     const setting = await rig.open(Math.min(seconds, 30))
     const { http } = rig
