@@ -104,7 +104,7 @@ export class LiveReads {
   end(session: SocketSession, { id, readId }: ClientFrameOf<'end_read'>): void {
     const reader = this.#sockets.get(session)?.readers.get(readId)
     if (reader !== undefined) this.#remove(reader, false)
-    session.send(encodeServerFrame({ type: 'read_ended', replyTo: id }))
+    session.acknowledge(encodeServerFrame({ type: 'read_ended', replyTo: id }))
   }
 
   async sync(session: SocketSession, { id, readIds }: ClientFrameOf<'sync_reads'>): Promise<void> {

@@ -240,16 +240,20 @@ export class FanOut {
     // Current watchers learn of a gap before any joiner goes live, because a joiner has its own position.
     if (topic.lastSeq !== 0 && event.seq !== topic.lastSeq + 1) this.#publishGap(topic, event)
 
+    // One frame serves every watcher, and the tail keeps it for clients that resume.
+    const published = tailEvent(event)
     for (const joiner of topic.joiners) {
       see(joiner, event)
-      if (joiner.stage === 'waiting' && event.seq > joiner.fromSeq) this.#goLive(joiner, event)
+      if (joiner.stage !== 'waiting' || event.seq <= joiner.fromSeq) continue
+
+      if (mayGoWithReply(joiner, event)) {
+        joiner.session.send(published.frame)
+        joiner.fromSeq = event.seq
+      } else this.#goLive(joiner, event)
     }
 
     topic.lastSeq = event.seq
     topic.lastEpoch = event.epoch
-
-    // One frame serves every watcher, and the tail keeps it for clients that resume.
-    const published = tailEvent(event)
     topic.tail.published(published)
     this.#publishFrame(topic, published.frame, event.seq)
     if (published.prompt !== undefined) this.#publishFrame(topic, published.prompt, event.seq)
@@ -368,6 +372,15 @@ export class FanOut {
     }
     this.#dropped.clear()
   }
+}
+
+/**
+ * Most guests open a lot, bid and leave before anybody else bids. Their own event then shares the write of their reply, and they
+ * never need the transport's topic.
+ */
+function mayGoWithReply({ fromSeq, session }: Subscription, event: PublicEvent): boolean {
+  const isOwn = event.type === 'bid_placed' && event.secret.bidderId === session.identity?.subject
+  return isOwn && event.seq === fromSeq + 1 && session.commandCount > 0 && session.isKeepingUp
 }
 
 const isJson = (session: SocketSession): boolean => session.subprotocol === jsonSubprotocol

@@ -131,7 +131,7 @@ export function frameHandlers(
             code: 'not_subscribed',
             message: 'this session does not watch that auction',
           })
-        session.send(encodeServerFrame({ type: 'unsubscribed', replyTo: id, auctionId }))
+        session.acknowledge(encodeServerFrame({ type: 'unsubscribed', replyTo: id, auctionId }))
       })
     },
 
@@ -309,7 +309,7 @@ async function followStream(
   if (since !== undefined && after === undefined) return decline('cursor_unknown', cursorUnknown)
   return await streams.follow(session, id, {
     name,
-    stream: brief && stream.kind === 'sale' ? { ...stream, isBrief: true } : stream,
+    stream: brief && stream.kind === 'sale' ? { isBrief: true, ...stream } : stream,
     after,
   })
 }

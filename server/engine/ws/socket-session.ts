@@ -22,6 +22,8 @@ import type { Socket } from '../transport/socket.ts'
 import type { Section } from './sections.ts'
 import type { SubscriptionOf } from './subscription.ts'
 
+const fewFrames = 4
+
 /** Shared by all sessions. */
 export interface SessionContext {
   readonly bufferedBytesMax: number
@@ -96,6 +98,8 @@ export class SocketSession {
   #queue: (string | Uint8Array)[] = []
   #queuedBytes = 0
   #isFlushDue = false
+  /** A response that goes before the next frame. */
+  #acknowledgement: EncodedFrame | undefined
   /** Set while there is no room for a close frame. */
   #closing: CloseCode | undefined
   // These collections are created lazily: an empty one takes 200 bytes, and most sockets need none.
@@ -159,6 +163,11 @@ export class SocketSession {
     return this.#queue.length > 0 || (this.#socket?.bufferedBytes ?? 0) > 0
   }
 
+  /** Whether the client has taken everything but a few frames of this event-loop iteration. */
+  get isKeepingUp(): boolean {
+    return this.#queue.length <= fewFrames && this.#socket?.bufferedBytes === 0
+  }
+
   /** The size of the queued frames. */
   get queuedBytes(): number {
     return this.#queuedBytes
@@ -181,7 +190,23 @@ export class SocketSession {
     if (this.isOpen) this.#enqueue(frame)
   }
 
+  /** Like `send`, for a response that nobody waits for. With a board, it shares the write of the next frame or tick. */
+  acknowledge(frame: EncodedFrame): void {
+    const mayWait =
+      this.framesForTick !== undefined && this.#acknowledgement === undefined && !this.#isFlushDue
+    if (mayWait) this.#acknowledgement = frame
+    else this.send(frame)
+  }
+
+  #sendAcknowledgement(): void {
+    const frame = this.#acknowledgement
+    if (frame === undefined) return
+    this.#acknowledgement = undefined
+    this.send(frame)
+  }
+
   #enqueue(message: string | Uint8Array): void {
+    this.#sendAcknowledgement()
     this.#queue.push(message)
     this.#queuedBytes += message.length
     if (this.#isFlushDue) return
@@ -199,6 +224,7 @@ export class SocketSession {
   answerNow(frame: EncodedFrame): void {
     const socket = this.#socket
     if (socket === undefined || !this.isOpen) return
+    this.#sendAcknowledgement()
     this.section?.release()
     const hasRoom = this.#queue.length === 0 && socket.bufferedBytes <= this.#context.bufferedBytesMax
     const message = this.#messageOf(frame)
