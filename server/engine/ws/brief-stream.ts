@@ -13,10 +13,13 @@ export class BriefStream {
   readonly #rate = new TokenBucket({ perSecond: 1, burst: 10 }, 0)
   #skipped = 0
 
-  passes({ atMs, type }: StreamEvent): boolean {
-    if (type !== 'lot_changed' && type !== 'lot_edited') return true
-    if (this.#rate.take(atMs) > 0 && ++this.#skipped < skippedRun) return false
+  /** An event that passes only for its cursor is not needed by a follower who gets a later one in the same write. */
+  judge({ atMs, type }: StreamEvent): 'news' | 'cursor' | 'skipped' {
+    if (type !== 'lot_changed' && type !== 'lot_edited') return 'news'
+
+    const isNews = this.#rate.take(atMs) === 0
+    if (!isNews && ++this.#skipped < skippedRun) return 'skipped'
     this.#skipped = 0
-    return true
+    return isNews ? 'news' : 'cursor'
   }
 }

@@ -86,6 +86,8 @@ interface Fed {
   readonly groupId: GroupId
   readonly position: number
   readonly event: StreamEvent
+  /** A brief follower gets it only if no later event is waiting. */
+  readonly isForCursor?: boolean
   /** The last frame encoded for this event, cached because most followers get the same one. */
   sent?: { readonly name: string; readonly cursor: string; readonly frame: EncodedFrame }
 }
@@ -252,8 +254,9 @@ export class StreamReaders {
 
   #offerBriefly(audience: Audience, fed: Fed, due: Audience[]): void {
     audience.lastCursor = undefined
-    audience.skipped = audience.brief?.passes(fed.event) ? undefined : fed
-    if (audience.skipped === undefined) this.#offer(audience, fed, due)
+    const verdict = audience.brief?.judge(fed.event)
+    audience.skipped = verdict === 'skipped' ? fed : undefined
+    if (verdict !== 'skipped') this.#offer(audience, { isForCursor: verdict === 'cursor', ...fed }, due)
     else if (!audience.isInBurst) void this.#endBurst(audience)
   }
 
@@ -295,7 +298,7 @@ export class StreamReaders {
         while (follower.stage === 'live' && follower.swept < end) {
           const fed = audience.waiting[follower.swept++ - audience.dropped]
           if (fed === undefined) void this.#catchUp(follower)
-          else this.#deliver(follower, fed)
+          else if (!fed.isForCursor || follower.swept === end) this.#deliver(follower, fed)
           yield 1
         }
         yield follower.stage === 'live' ? socketCost : 1
@@ -336,7 +339,7 @@ export class StreamReaders {
         if (hasEnded(follower)) return
         if (page === undefined) throw new Error(`the stream ${follower.name} has lost its place`)
         const sent = page.events.filter(
-          (one) => brief?.passes(one.event) !== false || one === page.events.at(-1),
+          (one) => brief?.judge(one.event) !== 'skipped' || one === page.events.at(-1),
         )
         for (const { event, places } of sent) {
           follower.places = [...places]
