@@ -13,17 +13,21 @@ const boardCard = auctionView.omit({
 })
 export type BoardCard = z.infer<typeof boardCard>
 
-/** The fields that bids and extensions change. Every view has all of them. */
-const boardRow = auctionView.pick({
-  id: true,
-  seq: true,
-  price: true,
-  askingBid: true,
-  bidCount: true,
-  highBidder: true,
-  closesAt: true,
-  extensions: true,
-})
+/** The fields that bids and extensions change. A lot that was sold or passed also has its result. */
+const boardRow = auctionView
+  .pick({
+    id: true,
+    seq: true,
+    price: true,
+    askingBid: true,
+    bidCount: true,
+    highBidder: true,
+    closesAt: true,
+    extensions: true,
+    hammerPrice: true,
+    winner: true,
+  })
+  .extend({ status: auctionView.shape.status.exactOptional() })
 export type BoardRow = z.infer<typeof boardRow>
 
 const boardStanding = z.strictObject({

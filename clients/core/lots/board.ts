@@ -212,7 +212,7 @@ class SessionBoard implements Board, BoardPart {
     this.#cards.keepOnly([...this.#listed, ...(this.#own ?? [])])
     this.#tell(changed)
 
-    if (frame.cards !== undefined) this.#chooseWatches()
+    if (frame.cards !== undefined || frame.rows?.some((row) => row.status)) this.#chooseWatches()
     if (frame.own !== undefined || changed.some((id) => this.#own?.includes(id))) this.#tellOwn()
   }
 

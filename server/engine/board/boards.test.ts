@@ -48,6 +48,57 @@ it.each([false, true])(
   },
 )
 
+it('BOARD1 a result comes as a row, and any other change of status as a card', async () => {
+  const id = await createLot()
+  await bid(ana, id, 500)
+  const guest = await house.client()
+  await guest.ask({ type: 'board', lots: [id] })
+
+  for (const act of ['pause', 'resume']) {
+    const { status } = (await asStaff(`/auctions/${id}/${act}`)).body
+    await guest.find(({ type, cards }) => type === 'tick' && Object(cards)[0]?.status === status)
+  }
+  await asStaff(`/auctions/${id}/close`)
+
+  const [row] = (await guest.find(hasRows))['rows'] as object[]
+  const card = guest.frames.flatMap(({ cards }) => cards ?? []).at(-1)
+  expect(row).toMatchObject({ status: 'sold', hammerPrice: 100 })
+  expect([{ ...card, ...row }]).toEqual((await house.ask(`/board?lots=${id}`)).body['cards'])
+  expect(guest.faults).toEqual([])
+})
+
+it('BOARD1 the end of a watch is confirmed with the next response or tick', async () => {
+  const auctionId = await createLot()
+  const guest = await house.client()
+  await guest.ask({ type: 'board', lots: [] })
+  await guest.ask({ type: 'subscribe', auctionId })
+
+  const [left, back] = await Promise.all([
+    guest.ask({ type: 'unsubscribe', auctionId }),
+    guest.ask({ type: 'subscribe', auctionId }),
+  ])
+  expect(guest.frames.indexOf(left)).toBeLessThan(guest.frames.indexOf(back))
+
+  const last = await guest.ask({ type: 'unsubscribe', auctionId })
+  await expect.poll(() => guest.frames[guest.frames.indexOf(last) + 1]?.type).toBe('tick')
+})
+
+it("BOARD1 a watcher gets their own bids and a rival's once and in order", async () => {
+  const auctionId = await createLot()
+  const own = await house.client({ token: ana })
+  await own.ask({ type: 'subscribe', auctionId })
+  const place = (amount: number) =>
+    own.ask({ type: 'place_bid', auctionId, amount, kind: 'exact', requestId: `request-${amount}` })
+
+  await place(500)
+  await bid(bo, auctionId, 900)
+  await place(5_000)
+  await own.find(({ price, type }) => type === 'bid_placed' && price === 5_000)
+
+  const { seq } = (await house.ask(`/auctions/${auctionId}`)).body
+  expect(own.all('bid_placed').map((frame) => frame['seq'])).toEqual(range(2, Number(seq) + 1))
+})
+
 it("BOARD1 a sale's new total comes with a tick", async () => {
   const { id } = (
     await asStaff('/sales', { title: 'Gala', mode: 'silent', closesAt: Date.now() + 3_600_000 })

@@ -5,12 +5,7 @@ import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import { writeJson } from '../../../protocol/socket/json.ts'
 import type { AuctionView } from '../../../state-cluster/engine.ts'
 import { wireView } from '../frames/frames.ts'
-
-/** A card as JSON, in two parts, because most changes concern only its row. */
-export interface EncodedCard {
-  readonly row: string
-  readonly rest: string
-}
+import { isSameView } from '../frames/same-view.ts'
 
 /** Keeps only the first picture and the estimate. */
 export function shortenItem(item: WireView['item']): WireView['item'] {
@@ -24,15 +19,67 @@ export function buildCard(view: AuctionView): BoardCard {
   return card
 }
 
-/** Reuses the unchanged parts of `before`, so that comparing them for each socket compares only references. */
-export function encodeCard(view: AuctionView, before: EncodedCard | undefined): EncodedCard {
-  const { id, seq, price, askingBid, bidCount, highBidder, closesAt, extensions, ...others } = buildCard(view)
-  const changing: BoardRow = { id, seq, price, askingBid, bidCount, highBidder, closesAt, extensions }
-  const row = writeJson(changing)
-  const rest = writeJson(others)
+const biddingFields = [
+  'seq',
+  'price',
+  'askingBid',
+  'bidCount',
+  'highBidder',
+  'closesAt',
+  'extensions',
+] as const
+const openRowFields = new Set<keyof AuctionView>(biddingFields)
+/** No card shows `hammerTotal`. */
+const endedRowFields = new Set<keyof AuctionView>([
+  ...biddingFields,
+  'status',
+  'hammerPrice',
+  'winner',
+  'hammerTotal',
+])
 
-  if (rest !== before?.rest) return { row, rest }
-  return row === before.row ? before : { row, rest: before.rest }
+const hasResult = ({ status }: AuctionView): boolean => status === 'sold' || status === 'passed'
+
+function buildRow(view: AuctionView): BoardRow {
+  const { askingBid, bidCount, closesAt, extensions, highBidder = null, id, price = null, seq } = view
+  const row = { id, seq, price, askingBid, bidCount, highBidder, closesAt, extensions }
+  if (!hasResult(view)) return row
+
+  const { hammerPrice = null, status, winner = null } = view
+  return { status, hammerPrice, winner, ...row }
 }
 
-export const joinCard = ({ row, rest }: EncodedCard): string => `${row.slice(0, -1)},${rest.slice(1)}`
+/** One state of a card. Each part is encoded once, when the first socket needs it. */
+export class EncodedCard {
+  /** A socket that has an earlier card of the same edition needs only the row. */
+  readonly edition: symbol
+  readonly #view: AuctionView
+  #row: string | undefined
+  #whole: string | undefined
+
+  constructor(view: AuctionView, edition: symbol = Symbol()) {
+    this.#view = view
+    this.edition = edition
+  }
+
+  get row(): string {
+    this.#row ??= writeJson(buildRow(this.#view))
+    return this.#row
+  }
+
+  get whole(): string {
+    this.#whole ??= writeJson(buildCard(this.#view))
+    return this.#whole
+  }
+
+  /** Returns this card if nothing public has changed, so that sockets compare only references. */
+  update(view: AuctionView): EncodedCard {
+    if (isSameView(this.#view, view, hasResult(view) ? endedRowFields : openRowFields)) {
+      const next = new EncodedCard(view, this.edition)
+      return next.row === this.row ? this : next
+    }
+
+    const next = new EncodedCard(view)
+    return next.whole === this.whole ? this : next
+  }
+}

@@ -7,7 +7,7 @@
 import { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { type AuctionView, type Cluster, reads } from '../../../state-cluster/engine.ts'
-import { type EncodedCard, encodeCard } from './cards.ts'
+import { EncodedCard } from './cards.ts'
 
 export type Reader = Pick<Cluster, 'read'>
 
@@ -66,7 +66,7 @@ export class HeldLot {
 
   async #readView(): Promise<void> {
     this.view = await this.#reader?.read(reads.auction, { auctionId: this.id })
-    this.card = this.view && encodeCard(this.view, this.card)
+    this.card = this.view && (this.card?.update(this.view) ?? new EncodedCard(this.view))
   }
 }
 

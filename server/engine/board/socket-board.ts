@@ -11,9 +11,9 @@ import { writeJson } from '../../../protocol/socket/json.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import { reaches } from '../auth/link-scope.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
-import { type EncodedCard, joinCard } from './cards.ts'
+import type { EncodedCard } from './cards.ts'
 import type { HeldLot, HeldLots, Reader } from './held-lots.ts'
-import { hasNoBid, inferStanding, type OwnLots, readOwnLots, readStanding } from './standings.ts'
+import { encodeNoBid, hasNoBid, type OwnLots, readOwnLots, readStanding } from './standings.ts'
 
 interface Slot {
   readonly lot: HeldLot
@@ -38,8 +38,11 @@ export interface BoardReaders {
 const hasStake = ({ you }: BoardStanding): boolean => you.status !== 'none' || Object.keys(you).length > 1
 
 /** Leaves out the time of a rank, which differs with every read. */
-const listFacts = (stake: BoardStanding | undefined): unknown =>
-  stake && [{ ...stake.you, rankAt: 0 }, stake.outcome]
+function encodeFacts(stake: BoardStanding | undefined): string | undefined {
+  if (stake === undefined) return undefined
+  const { rankAt: _, ...you } = stake.you
+  return writeJson([you, stake.outcome])
+}
 
 function isInDoubt({ bidEvents, isInDoubt, lot, otherEvents, stake }: Slot): boolean {
   if (isInDoubt || stake === undefined) return isInDoubt
@@ -62,7 +65,7 @@ export class SocketBoard {
   #ownIds: readonly AuctionId[] | null | undefined
   #needsStandings = true
   #isOwnUnsent = false
-  readonly #unsentStandings: BoardStanding[] = []
+  readonly #unsentStandings: string[] = []
   #hasEnded = false
 
   constructor(session: SocketSession, lots: HeldLots, readers: BoardReaders) {
@@ -154,15 +157,15 @@ export class SocketBoard {
       if (card === slot.sentCard) continue
 
       if (card === undefined) missing.push(writeJson(id))
-      else if (card.rest === slot.sentCard?.rest) rows.push(card.row)
-      else cards.push(joinCard(card))
+      else if (card.edition === slot.sentCard?.edition) rows.push(card.row)
+      else cards.push(card.whole)
       // A lot that has just been published has had no standing yet.
       slot.isInDoubt ||= slot.sentCard === undefined
       slot.sentCard = card
     }
 
     let text = writeList('cards', cards) + writeList('rows', rows) + writeList('missing', missing)
-    if (this.#unsentStandings.length > 0) text += `,"standings":${writeJson(this.#unsentStandings)}`
+    text += writeList('standings', this.#unsentStandings)
     if (this.#isOwnUnsent) text += `,"own":${writeJson(this.#ownIds)}`
     this.#unsentStandings.length = 0
     this.#isOwnUnsent = false
@@ -214,19 +217,21 @@ export class SocketBoard {
     for (const slot of this.#slots.values()) {
       const { id, isRunning, view } = slot.lot
       if (view === undefined || !(isRunning || doubted.has(slot)) || !reaches(bidder, id)) continue
-      if (slot.stake === undefined && !doubted.has(slot) && hasNoBid(own, view)) continue
+      if (slot.stake === undefined && hasNoBid(own, view)) {
+        if (doubted.has(slot)) this.#unsentStandings.push(encodeNoBid(view))
+        continue
+      }
 
       // A bid that has left the list may have won since the lot was read.
-      const known = slot.stake === undefined ? inferStanding(own, view) : own?.get(id)
       slots.push(slot)
-      reads.push(known ?? readStanding(this.#readers.own, bidder, view))
+      reads.push(own?.get(id) ?? readStanding(this.#readers.own, bidder, view))
     }
 
     for (const [at, standing] of (await Promise.all(reads)).entries()) {
       const slot = slots[at] as Slot
       const stake = hasStake(standing) ? standing : undefined
-      if (doubted.has(slot) || !isEqual(listFacts(stake), listFacts(slot.stake)))
-        this.#unsentStandings.push(standing)
+      if (doubted.has(slot) || encodeFacts(stake) !== encodeFacts(slot.stake))
+        this.#unsentStandings.push(writeJson(standing))
       slot.stake = stake
     }
   }

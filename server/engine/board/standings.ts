@@ -2,6 +2,7 @@
 import type { BoardStanding } from '../../../protocol/auctions/board.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { boardLotsMax } from '../../../protocol/limits.ts'
+import { writeJson } from '../../../protocol/socket/json.ts'
 import { type AuctionView, reads, type Standing } from '../../../state-cluster/engine.ts'
 import type { Identity } from '../auth/auth.ts'
 import { reaches } from '../auth/link-scope.ts'
@@ -31,6 +32,18 @@ export async function readOwnLots(reader: Reader, bidder: Identity): Promise<Own
 /** Whether the list of running bids shows that the bidder has no bid on a lot. It leaves out results and bids that wait. */
 export const hasNoBid = (own: OwnLots, view: AuctionView): boolean =>
   own !== null && !own.has(view.id) && view.status === 'open' && view.format === 'english' && !view.live
+
+const noBidTexts = new WeakMap<AuctionView, string>()
+
+/** The standing for `hasNoBid`, as JSON. It is that of most readers, so they share it. */
+export function encodeNoBid(view: AuctionView): string {
+  let text = noBidTexts.get(view)
+  if (text === undefined) {
+    text = writeJson(buildStanding(view, { status: 'none' }))
+    noBidTexts.set(view, text)
+  }
+  return text
+}
 
 /** Returns undefined where the list of running bids cannot tell. */
 export function inferStanding(own: OwnLots, view: AuctionView): BoardStanding | undefined {

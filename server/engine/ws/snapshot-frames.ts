@@ -3,7 +3,6 @@
  *
  * An encoding is reused only for a view that equals the one it came from, so a change without an event cannot be missed.
  */
-import { isEqual } from 'es-toolkit'
 import { LRUCache } from 'lru-cache'
 import type { RecentActivity } from '../../../protocol/auctions/bid-entry.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
@@ -13,6 +12,7 @@ import { writeJson } from '../../../protocol/socket/json.ts'
 import { jsonSubprotocol } from '../../../protocol/socket/subprotocols.ts'
 import type { AuctionView, Standing } from '../../../state-cluster/engine.ts'
 import { wireOwnPart, wireView } from '../frames/frames.ts'
+import { isSameView } from '../frames/same-view.ts'
 import type { SocketSession } from './socket-session.ts'
 
 /** The characters of all encoded views, which is enough for a few thousand lots. */
@@ -22,16 +22,6 @@ interface Encoding {
   readonly view: AuctionView
   /** The public view as JSON, without its closing brace. */
   readonly text: string
-}
-
-function isSameView(one: AuctionView, other: AuctionView): boolean {
-  if (one === other) return true
-  const names = Object.keys(one) as (keyof AuctionView)[]
-  // Views from a replica in this process share their nested values, so those are rarely compared in depth.
-  return (
-    names.length === Object.keys(other).length &&
-    names.every((name) => one[name] === other[name] || isEqual(one[name], other[name]))
-  )
 }
 
 /** Writes the last fields of an object that has begun, and its closing brace. */

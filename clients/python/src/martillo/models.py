@@ -3420,6 +3420,9 @@ _ShowBoardResponse_rows = TypedDict("_ShowBoardResponse_rows", {
     "highBidder": "str | None",
     "closesAt": "int",
     "extensions": "int",
+    "hammerPrice": "NotRequired[int | None]",
+    "winner": "NotRequired[str | None]",
+    "status": "NotRequired[Literal['scheduled', 'open', 'paused', 'sold', 'passed', 'cancelled']]",
 })
 
 _ShowBoardResponse_standings = TypedDict("_ShowBoardResponse_standings", {
