@@ -365,17 +365,24 @@ export function readClientFrame(value: unknown): FrameRead {
   return ignoredFields === undefined ? { ok: true, frame } : { ok: true, frame, ignoredFields }
 }
 
-/**
- * Whether a frame has nulls to remove. Bids are frequent, so for frames with an `auctionId` only a few fields
- * are checked.
- */
+/** The fields that may be null in a frame with an `auctionId`. */
+const optionalOnLots: ReadonlySet<string> = new Set([
+  'since',
+  'kind',
+  'quantity',
+  'multiplier',
+  'ageMs',
+  'traceparent',
+  'version',
+  'conditionsVersion',
+  'mayLower',
+])
+
+/** Whether a frame has nulls to remove. */
 function hasNull(value: Readonly<Record<string, unknown>>): boolean {
-  const isNull = (name: string): boolean => value[name] === null
-  if (isNull('since') || isNull('kind') || isNull('quantity') || isNull('multiplier') || isNull('ageMs'))
-    return true
-  if (isNull('traceparent') || isNull('version') || isNull('conditionsVersion') || isNull('mayLower'))
-    return true
-  return value['auctionId'] === undefined && Object.values(value).includes(null)
+  for (const name in value)
+    if (value[name] === null && (optionalOnLots.has(name) || value['auctionId'] === undefined)) return true
+  return false
 }
 
 /** Treats null as an absent field, because many client libraries write optional fields that way. */

@@ -86,7 +86,7 @@ const stream = readOfGroup({
     if (after === undefined) return { events: [], end, timeline, shifts }
     if (after > end) return undefined
     const stream = { kind: streamCodes[kind], key }
-    return { ...keptAfter(source, stream, after, Math.min(limit, streamEventsMax)), end, timeline, shifts }
+    return { end, timeline, shifts, ...keptAfter(source, stream, after, Math.min(limit, streamEventsMax)) }
   },
 })
 

@@ -394,8 +394,8 @@ export class Tokens {
   async #readOwn(token: string): Promise<Read> {
     const { audience } = this.#options
     const options = {
-      ...this.#times(),
       audience,
+      ...this.#times(),
       algorithms: ['HS256'],
       issuer: houseIssuer,
       requiredClaims: ['exp', 'sub', 'aud'],
@@ -496,7 +496,7 @@ export class Tokens {
     const subject = outsideSubject(payload.sub)
     if (subject === undefined || authority === undefined) return undefined
     const granted = outsideRoles(payload, authority.rolesClaim, authority.roles)
-    return { ...datesOf(payload), subject, roles: granted, isOwn: false }
+    return { subject, ...datesOf(payload), roles: granted, isOwn: false }
   }
 
   /**
@@ -685,8 +685,8 @@ function ownIdentity(payload: JWTPayload): Identity | undefined {
   const granted = Array.isArray(claimed) ? roles.filter((role) => claimed.includes(role)) : []
   const { jobsOnly, link, seen, sponsor, way } = payload as Partial<Identity>
   return {
-    ...datesOf(payload),
     subject: sub as SubjectId,
+    ...datesOf(payload),
     roles: granted,
     isOwn: true,
     ...(link?.saleId && { link }),

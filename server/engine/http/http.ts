@@ -639,9 +639,14 @@ function paramsOf(
   parts: readonly string[],
   given: readonly string[],
 ): Readonly<Record<string, string>> | undefined {
-  const hasRest = parts.at(-1) === ':rest' && given.length > parts.length
+  const hasRest = given.length > parts.length && parts.at(-1) === ':rest'
   if (parts.length !== given.length && !hasRest) return undefined
-  if (parts.some((part, index) => part !== given[index] && part[0] !== ':')) return undefined
+  // Routes differ most at their ends.
+  for (let index = parts.length - 1; index >= 0; index--) {
+    const part = parts[index] as string
+    if (part !== given[index] && part[0] !== ':') return undefined
+  }
+
   const params: Record<string, string> = {}
   for (const [index, part] of parts.entries()) {
     if (part[0] !== ':') continue

@@ -678,7 +678,7 @@ export class Publisher {
     const paddles = [...winners].filter((name): name is string => name?.startsWith('paddle-') === true)
     const query = { auctionId, limit: recipientsPageMax, ...(paddles.length > 0 && { without: paddles }) }
     for (let after = 0; ; after += recipientsPageMax) {
-      const page = await this.#context.cluster.read(reads.bidders, { ...query, after })
+      const page = await this.#context.cluster.read(reads.bidders, { after, ...query })
       const recipients = page.filter((_, index) => !winners.has(`bidder-${after + index + 1}`))
       yield* this.#buyersOf(recipients, facts)
       if (page.length < recipientsPageMax) return

@@ -30,7 +30,7 @@ async function readStream(call: Call<HttpQueryOf<'stream'>>): Promise<HttpAnswer
   const name = readStreamName(id === undefined ? `${kind}` : `${kind}/${id}`)
   if (name === undefined) return problemAnswer('not_found', { detail: 'there is no such stream' })
   const { after: cursor = firstCursor, from, last, limit, saleId, to, type } = call.query
-  const stream = { ...streamOf(cluster, name, call.identity), hasSteadyCursor: name.kind === 'account' }
+  const stream = { hasSteadyCursor: name.kind === 'account', ...streamOf(cluster, name, call.identity) }
   if (cursor !== firstCursor && readCursor(cursor) === undefined)
     return invalid('after must be the `next` or `cursor` of a page')
   if (last !== undefined && stream.kind !== 'account') return invalid('last applies only to an account')

@@ -205,7 +205,7 @@ export async function readFirstPage(
 ): Promise<StreamPage | undefined> {
   if (stream.kind === 'account') {
     const start = placesOf(stream, firstCursor) as readonly Place[]
-    const whole = await readAll(cluster, stream, start, { ...wanted, limit: shortAccountEvents })
+    const whole = await readAll(cluster, stream, start, { limit: shortAccountEvents, ...wanted })
     // Only the search can tell whether the removed events were before `startMs`.
     if (whole?.isEnd && whole.removedUntilMs === 0) return filterPage(whole, limit, wanted)
   }

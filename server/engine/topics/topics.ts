@@ -155,7 +155,9 @@ export class Topics {
         const waiting = source.waitsForTick && version !== undefined ? session.framesForTick : undefined
         version = result.version
 
-        if (session.identity !== undefined && tokens.isOver(session.identity)) session.close(4401)
+        const needsToken = source.isPrivate || waiting === undefined
+        if (needsToken && session.identity !== undefined && tokens.isOver(session.identity))
+          session.close(4401)
         else if (waiting !== undefined) waiting.set(name, this.#encode(name, result))
         else session.send(this.#encode(name, result))
       },

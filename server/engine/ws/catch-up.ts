@@ -152,7 +152,7 @@ export class CatchUp {
         this.#recentBids.list(clusterFor(session.holder), view, session.identity),
         showsWatchers(view) ? countWatchers?.(view.id) : undefined,
       ])
-      return watchers === undefined ? recent : { ...recent, watchers }
+      return watchers === undefined ? recent : { bids: recent.bids, after: recent.after, watchers }
     } catch (error) {
       if (error instanceof ClusterError) return undefined
       throw error
