@@ -186,6 +186,18 @@ it('INVOICE19: a merge changes no amount, and a later correction keeps the premi
   expect(correctPrice(room, 500, 'bob')).toMatchObject({ total: 650, dueAt: first.issuedAt })
 })
 
+it('INVOICE19: a correction that names an account which has joined the buyer keeps the premium', () => {
+  const room = new CardRoom({ charges })
+  room.enter('ann', 'bob')
+  const { auctionId } = room.sell('1', 'ann')
+  room.onBook('set_buyer_premium', { auctionId, bidderId: 'ann', basisPoints: 3_000 })
+  expect(room.onBook('link_paddles', { bidderId: 'bob', intoId: 'ann' }).ok).toBe(true)
+
+  const purchaseId = room.live()[0]?.id
+  expect(room.onBook('correct_purchase', { purchaseId, bidderId: 'bob', price: 500, reason }).ok).toBe(true)
+  expect(room.live()).toMatchObject([{ bidderId: 'ann', price: 500, premium: 150 }])
+})
+
 it('INVOICE19: a lot that goes to another buyer is a new debt', () => {
   const room = new CardRoom()
   room.enter('bob')

@@ -126,6 +126,17 @@ function findCorrectedPrice(book: Book, old: Purchase, quantity: number, stated?
   return price > amountMax ? refuse('amount_invalid') : price
 }
 
+/** Naming somebody for whom the buyer pays leaves the lot on the same bill, so it keeps its buyer and their terms. */
+function findCorrectedBuyer(
+  { state }: ApplyContext,
+  book: Book,
+  old: Purchase,
+  namedId: SubjectId,
+): SubjectId {
+  const staysOnBill = book.paddleOf(namedId)?.main.bidderId === old.bidderId
+  return staysOnBill && state.group.has('timed_sales') ? old.bidderId : namedId
+}
+
 const correctPurchaseCommand = declareBookCommand(
   'correct_purchase',
   272,
@@ -151,8 +162,9 @@ const correctPurchaseCommand = declareBookCommand(
   run(context, book, command) {
     const old = findLive(book, command.purchaseId)
     if ('ok' in old) return old
-    const bidderId = findBuyer(book, command) ?? old.bidderId
-    if (typeof bidderId !== 'string') return bidderId
+    const namedId = findBuyer(book, command) ?? old.bidderId
+    if (typeof namedId !== 'string') return namedId
+    const bidderId = findCorrectedBuyer(context, book, old, namedId)
     const { charges: stated, quantity = old.quantity, reason, subject: by } = command
     const price = findCorrectedPrice(book, old, quantity, command.price)
     if (typeof price !== 'number') return price
@@ -162,7 +174,7 @@ const correctPurchaseCommand = declareBookCommand(
     const { chargeClass = oldClass } = command
     if (command.chargeClass && !findClass(book.header.charges, chargeClass)) return refuseField('chargeClass')
     if (
-      isSameBuyer &&
+      namedId === old.bidderId &&
       price === old.price &&
       quantity === old.quantity &&
       chargeClass === oldClass &&
