@@ -32,7 +32,8 @@ export type AlarmText = Pick<Parameters<typeof layOutMail>[0], 'blocks' | 'subje
 export interface Findings {
   readonly present: readonly string[]
   isOver(name: string): boolean
-  writeAlarm(name: string, language: MailLanguage, lastedMs: number): AlarmText
+  /** Returns undefined if the problem has ended meanwhile. Without a majority, a report can wait long for its reads. */
+  writeAlarm(name: string, language: MailLanguage, lastedMs: number): AlarmText | undefined
   writeEnd(name: string, language: MailLanguage): AlarmText
 }
 
@@ -56,7 +57,7 @@ interface Operators {
 interface News {
   readonly name: string
   readonly kind: 'alarm' | 'end'
-  readonly write: (language: MailLanguage) => AlarmText
+  readonly write: (language: MailLanguage) => AlarmText | undefined
 }
 
 export class AlarmMail {
@@ -101,7 +102,10 @@ export class AlarmMail {
 
       // Somebody who is no longer an operator is only forgotten.
       const language = languages.get(to)
-      const content = language && layOutMail({ language, organisation, ...news.write(language) })
+      const text = language && news.write(language)
+      if (language !== undefined && text === undefined) return
+
+      const content = language && text && layOutMail({ language, organisation, ...text })
       try {
         if (content !== undefined) await mailer.send({ ...content, to, fromName: organisation }, stopping)
       } catch (error) {

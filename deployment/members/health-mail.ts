@@ -42,6 +42,8 @@ const words = {
       `It has not served bidders for ${minutes === 1 ? 'a minute' : `${minutes} minutes`}. Its address is ${address}.`,
     advice:
       'Bidding continues on the other machines, but it stops if half of them are down. Start this machine again, or remove it and add another.',
+    tooFew:
+      'With so few machines, bidding may have stopped. Start this machine again, and check the cluster page.',
     count: (up: number, all: number) => `Machines that are running: ${up} of ${all}.`,
     open: 'Open the cluster page',
   },
@@ -56,6 +58,8 @@ const words = {
       `Lleva ${minutes === 1 ? 'un minuto' : `${minutes} minutos`} sin atender a los postores. Su dirección es ${address}.`,
     advice:
       'Las pujas continúan en las demás máquinas, pero se detienen si cae la mitad. Vuelve a iniciar esta máquina, o elimínala y añade otra.',
+    tooFew:
+      'Con tan pocas máquinas, las pujas pueden haberse detenido. Vuelve a iniciar esta máquina y revisa la página del clúster.',
     count: (up: number, all: number) => `Máquinas en servicio: ${up} de ${all}.`,
     open: 'Abrir la página del clúster',
   },
@@ -92,17 +96,23 @@ export class HealthMail {
       present: [...healths.keys()].filter((name) => healths.get(name) === this.#severity),
       // A warning is not over just because a fault has joined it.
       isOver: (name) => healths.get(name) !== 'fault' && healths.get(name) !== this.#severity,
-      writeAlarm: (name, language, lastedMs) => this.#write(name, 'unwell', language, lastedMs),
+      writeAlarm: (name, language, lastedMs) =>
+        this.#isUnwell(name) ? this.#write(name, 'unwell', language, lastedMs) : undefined,
       writeEnd: (name, language) => this.#write(name, healths.has(name) ? 'back' : 'removed', language),
     }
     return this.#mail.report(findings, stopping)
+  }
+
+  #isUnwell(name: string): boolean {
+    return this.#parts.judge().some((member) => member.name === name && member.health === this.#severity)
   }
 
   #write(name: string, news: News, language: MailLanguage, lastedMs = 0): AlarmText {
     const { judge, readUrl } = this.#parts
     const text = words[language]
     const members = judge()
-    const count = text.count(members.filter(({ health }) => health !== 'fault').length, members.length)
+    const running = members.filter(({ health }) => health !== 'fault').length
+    const count = text.count(running, members.length)
     const button = { button: text.open, url: `${readUrl()}/#/office/cluster` }
     if (news === 'back' && this.#severity === 'warning')
       return { subject: text.well(name), blocks: [count, button] }
@@ -116,6 +126,7 @@ export class HealthMail {
     }
 
     const minutes = Math.max(1, Math.round(lastedMs / 60_000))
-    return { subject: text.down(name), blocks: [text.silent(address, minutes), count, text.advice, button] }
+    const advice = 2 * running > members.length ? text.advice : text.tooFew
+    return { subject: text.down(name), blocks: [text.silent(address, minutes), count, advice, button] }
   }
 }

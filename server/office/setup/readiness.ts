@@ -105,7 +105,7 @@ const results = {
   backup_unknown: [
     'backup',
     'warning',
-    'this server cannot see the continuous backup: set MARTILLO_BACKUP_NODES',
+    'this server cannot see the continuous backup: members need a leader, and separate roles need MARTILLO_BACKUP_NODES',
   ],
   backup_drill: ['backup', 'warning', 'nothing is backed up in drill mode'],
   backup_replaced: ['backup', 'fault', 'a restored copy has replaced this server'],
