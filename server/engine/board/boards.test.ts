@@ -139,6 +139,23 @@ it("BOARD2 a bidder's board has their running bids, and nobody else's", async ()
   expect((await own.find((frame) => frame.type === 'tick' && 'own' in frame))['own']).toEqual([])
 })
 
+it('BOARD2 the outcome of a guest who did not bid follows the close and a paper result', async () => {
+  const sale = await asStaff('/sales', { title: 'Gala', mode: 'silent', closesAt: Date.now() + 3_600_000 })
+  const path = `/sales/${sale.body['id']}`
+  const { id } = (await asStaff(`${path}/lots`, { lot: '1', title: 'A quilt', openingBid: 100 })).body
+  const { paddle } = (await asStaff(`${path}/paddles`, { bidderId: 'ana', status: 'approved' })).body
+  const guest = await house.client({ token: bo })
+  await guest.ask({ type: 'board', lots: [id] })
+  const readOutcome = () => Object(guest.frames.flatMap(({ standings }) => standings ?? []).at(-1)).outcome
+
+  await asStaff(`/auctions/${id}/close`)
+  await expect.poll(readOutcome).toEqual({ type: 'unsold' })
+
+  const entered = await asStaff(`/auctions/${id}/paper-result`, { paddle, amount: 3_000 })
+  expect(entered.status, entered.text).toBeLessThan(300)
+  await expect.poll(readOutcome).toBeUndefined()
+})
+
 it('BOARD2 a bidder with too many running bids still gets the standings of the named lots', async () => {
   const ids = await Promise.all(range(boardLotsMax + 1).map(() => createLot()))
   for (const id of ids) await bid(ana, id, 500)

@@ -1,7 +1,8 @@
 /** Turns a lot's public view into what a card shows. */
-import type { AuctionView as WireView } from '../../../protocol/auctions/auction-view.ts'
+import type { LotOutcome, AuctionView as WireView } from '../../../protocol/auctions/auction-view.ts'
 import type { BoardCard, BoardRow } from '../../../protocol/auctions/board.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
+import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import { writeJson } from '../../../protocol/socket/json.ts'
 import type { AuctionView } from '../../../state-cluster/engine.ts'
 import { wireView } from '../frames/frames.ts'
@@ -53,6 +54,8 @@ function buildRow(view: AuctionView): BoardRow {
 export class EncodedCard {
   /** A socket that has an earlier card of the same edition needs only the row. */
   readonly edition: symbol
+  /** How the lot has ended for a reader who had no part in it. */
+  readonly outcome: LotOutcome['type'] | undefined
   readonly #view: AuctionView
   #row: string | undefined
   #whole: string | undefined
@@ -60,6 +63,7 @@ export class EncodedCard {
   constructor(view: AuctionView, edition: symbol = Symbol()) {
     this.#view = view
     this.edition = edition
+    this.outcome = findOutcome(view, { status: 'none' })?.type
   }
 
   get row(): string {

@@ -159,6 +159,8 @@ export class SocketBoard {
       if (card === undefined) missing.push(writeJson(id))
       else if (card.edition === slot.sentCard?.edition) rows.push(card.row)
       else cards.push(card.whole)
+      if (slot.sentCard && slot.sentCard.outcome !== card?.outcome) this.#tellOnlooker(slot)
+
       // A lot that has just been published has had no standing yet.
       slot.isInDoubt ||= slot.sentCard === undefined
       slot.sentCard = card
@@ -170,6 +172,13 @@ export class SocketBoard {
     this.#unsentStandings.length = 0
     this.#isOwnUnsent = false
     return text
+  }
+
+  /** An unsold or withdrawn lot has an outcome even for those who did not bid, which needs no read. */
+  #tellOnlooker({ isInDoubt, lot: { id, view }, stake }: Slot): void {
+    const isOnlooker = this.bidder !== undefined && stake === undefined && !isInDoubt
+    if (isOnlooker && view !== undefined && reaches(this.bidder, id))
+      this.#unsentStandings.push(encodeNoBid(view))
   }
 
   #openSlot(id: AuctionId): Slot {

@@ -35,7 +35,7 @@ export const hasNoBid = (own: OwnLots, view: AuctionView): boolean =>
 
 const noBidTexts = new WeakMap<AuctionView, string>()
 
-/** The standing for `hasNoBid`, as JSON. It is that of most readers, so they share it. */
+/** The standing of a reader without a bid, as JSON. Most readers share it. */
 export function encodeNoBid(view: AuctionView): string {
   let text = noBidTexts.get(view)
   if (text === undefined) {
