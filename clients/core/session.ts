@@ -267,6 +267,7 @@ export class Session {
   attachBoard<Board extends BoardPart>(create: (channel: Channel) => Board): Board {
     if (this.#board === undefined) {
       this.#board = create(this.#channel)
+      this.#board.setError(this.#subscriptions.error)
       if (this.state.name === 'open') this.#board.resume(this.#connection.hello?.hasBoards === true)
     }
     return this.#board as Board
@@ -568,6 +569,7 @@ export class Session {
       error = new ClientError('unreachable', `the token could not be fetched${detail}`, { cause })
     }
     this.#subscriptions.setError(error)
+    this.#board?.setError(error)
   }
 
   #closedError(reason: SessionReason): ClientError {

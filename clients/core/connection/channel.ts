@@ -1,6 +1,7 @@
 /** What a session's watches, streams, books and topics need from it. */
 import type { ClientFrame } from '../../../protocol/socket/client-frames.ts'
 import type { ServerFrame, ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
+import type { ClientError } from '../errors.ts'
 import type { Notify } from '../listeners.ts'
 import type { Random } from '../ports.ts'
 
@@ -26,6 +27,8 @@ export interface BoardPart {
   resume(isSupported: boolean): void
   /** Clears the state of a lost socket. */
   reset(): void
+  /** Tells every card why the session cannot connect, or that the reason is gone. */
+  setError(error: ClientError | undefined): void
   onFrame(frame: ServerFrame): void
   /** Returns false if the error belongs to another request. */
   onError(error: ServerFrameOf<'error'>): boolean

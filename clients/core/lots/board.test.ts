@@ -93,3 +93,14 @@ it("BOARD6 an auctioneer's lot is watched while it is open, and so are lots that
   expect(socket.sentOf('unsubscribe')).toMatchObject([{ auctionId: id }])
   expect(lot.getSnapshot().auction?.status).toBe('passed')
 })
+
+it('CLIENT52 a card says that the token was refused, also if it is shown afterwards', () => {
+  const { answer, board, lot, socket } = open()
+  answer()
+  socket.drop(4401)
+  expect(lot.getSnapshot()).toMatchObject({ isLive: false, error: expect.any(Error) })
+
+  const later = board.lot('zither')
+  later.subscribe(() => undefined)
+  expect(later.getSnapshot().error).toBe(lot.getSnapshot().error)
+})

@@ -12,6 +12,7 @@ import { boardLotsMax } from '../../../protocol/limits.ts'
 import { isRetried } from '../../../protocol/socket/retried-errors.ts'
 import type { ServerFrame, ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import type { BoardPart, Channel } from '../connection/channel.ts'
+import type { ClientError } from '../errors.ts'
 import { visitEach } from '../listeners.ts'
 import type { Session } from '../session.ts'
 import { isEnded, isNearClose } from './auction-state.ts'
@@ -36,7 +37,8 @@ export interface Board {
 
 interface Shown {
   readonly store: LotWatch
-  readonly watchers: Set<Watcher>
+  /** Stores that were created before the first subscribed are separate objects. */
+  readonly watchers: Map<Watcher, LotWatch>
   /** Set while the lot has a watch instead. */
   stopWatch?: (() => void) | undefined
 }
@@ -59,6 +61,7 @@ class SessionBoard implements Board, BoardPart {
   #isAskDue = false
   #isOnTime = false
   #tickCount = 0
+  #error: ClientError | undefined
 
   constructor(session: Session, channel: Channel) {
     this.#session = session
@@ -109,6 +112,11 @@ class SessionBoard implements Board, BoardPart {
     this.#isOnTime = false
   }
 
+  setError(error: ClientError | undefined): void {
+    this.#error = error
+    this.#tell([])
+  }
+
   onFrame(frame: ServerFrame): void {
     if (frame.type === 'tick') this.#onTick(frame)
     else if (frame.type === 'board_set' && frame.replyTo === this.#asked?.id) {
@@ -137,9 +145,9 @@ class SessionBoard implements Board, BoardPart {
   }
 
   #show(id: AuctionId, store: LotWatch, watcher: Watcher): () => void {
-    const shown: Shown = this.#shown.get(id) ?? { store, watchers: new Set() }
+    const shown: Shown = this.#shown.get(id) ?? { store, watchers: new Map() }
     this.#shown.set(id, shown)
-    shown.watchers.add(watcher)
+    shown.watchers.set(watcher, store)
     this.#tell([id])
     this.#askSoon()
 
@@ -232,13 +240,16 @@ class SessionBoard implements Board, BoardPart {
       const watched = this.#readWatch(id)
       const auction = watched?.auction ?? this.#cards.get(id)
       const refusal = watched?.refusal ?? this.#cards.findRefusal(id)
-      for (const { listener } of this.#shown.get(id)?.watchers ?? []) {
+      for (const { listener } of this.#shown.get(id)?.watchers.keys() ?? []) {
         if (refusal !== undefined) listener({ type: 'refused', ...refusal })
         else if (auction !== undefined) listener({ type: 'snapshot', auction, missed: false })
       }
     }
     for (const [id, { watchers }] of this.#shown)
-      for (const { onCurrent } of watchers) onCurrent?.(this.#isCurrent(id))
+      for (const [{ onCurrent }, store] of watchers) {
+        store.setError(this.#error)
+        onCurrent?.(this.#isCurrent(id))
+      }
   }
 
   #listOwn(): readonly AuctionView[] | undefined {

@@ -182,6 +182,10 @@ export class Subscriptions {
     }
   }
 
+  get error(): ClientError | undefined {
+    return this.#error
+  }
+
   /** Tells every lot why the session cannot connect, or that the reason is gone. */
   setError(error: ClientError | undefined): void {
     this.#error = error
