@@ -357,6 +357,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Next bid from': 'Próxima puja desde',
   'Next picture': 'Foto siguiente',
   'No bid reached the reserve.': 'Ninguna puja alcanzó la reserva.',
+  'No bids': 'Sin pujas',
   'No bids yet': 'Aún sin pujas',
   'This message will never be sent. This cannot be undone.':
     'Este mensaje no se enviará nunca. No se puede deshacer.',

@@ -20,6 +20,7 @@ describe('the codes of the house, in sentences', () => {
     expect(words).toEqual(['No bids yet', '1 bid', '2 bids'])
     expect(bidsInWords({ ...one, format: 'sealed', bidCount: 0 })).toBe('Bids are sealed')
     expect(bidsInWords({ format: 'vickrey', status: 'sold', bidCount: 2 })).toBe('2 bids')
+    expect(bidsInWords({ ...one, status: 'passed', bidCount: 0 })).toBe('No bids')
     expect(aliasInWords('bidder-12')).toBe('Bidder 12')
     expect(aliasInWords('paddle-214')).toBe('Paddle 214')
     expect(aliasInWords('room')).toBe('Room bidder')

@@ -161,7 +161,8 @@ export function bidsInWords(
 ): string {
   const { bidCount: count } = auction
   if (isSecret(auction)) return t`Bids are sealed`
-  return count === 0 ? t`No bids yet` : plural(count, { one: t`1 bid`, other: t`${count} bids` })
+  if (count > 0) return plural(count, { one: t`1 bid`, other: t`${count} bids` })
+  return ['sold', 'passed', 'cancelled'].includes(auction.status) ? t`No bids` : t`No bids yet`
 }
 
 const monthDay = { month: 'short', day: 'numeric' } as const

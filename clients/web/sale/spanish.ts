@@ -11,7 +11,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'If it has not been published, it will appear here by itself. Otherwise, please check the address.':
     'Si aún no se ha publicado, aparecerá aquí automáticamente. Si no es así, revisa la dirección.',
   'Manage this sale': 'Gestionar este remate',
-  'No bids': 'Sin pujas',
   'Please accept the conditions of sale to continue.': 'Acepta las condiciones de venta para continuar.',
   'Read more': 'Leer más',
   'Silent auction': 'Subasta silenciosa',
