@@ -2,7 +2,7 @@
 
 import { alias, committedTo, type ModelLot, openedReserve } from '../model-lot.ts'
 import { countUnits } from '../sale-book.ts'
-import { UnitSale } from '../unit-sale.ts'
+import type { UnitSale } from '../unit-sale.ts'
 import { emit, emitPrivate, tellSale } from './events.ts'
 import type { Model } from './model.ts'
 import { notify } from './outbox.ts'
