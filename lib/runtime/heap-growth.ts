@@ -9,7 +9,7 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 /** Under a lower limit, V8 itself lets the heap grow to twice its live size at most. */
 const largeHeapBytes = 2 * 2 ** 30
 
-/** Makes V8 collect when the heap has doubled. It affects only speed and memory. */
+/** Makes V8 collect when the heap has grown by 60%. It affects only speed and memory. */
 export function limitHeapGrowth(): void {
-  if (getHeapStatistics().heap_size_limit >= largeHeapBytes) setFlagsFromString('--heap-growing-percent=100')
+  if (getHeapStatistics().heap_size_limit >= largeHeapBytes) setFlagsFromString('--heap-growing-percent=60')
 }
