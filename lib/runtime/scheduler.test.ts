@@ -169,6 +169,17 @@ describe('LOAD9 a pause', () => {
   })
 
   test.each([
+    [2, 6],
+    [20, 1],
+  ])('on a single server follows only a long task: of those of %i ms, %i run', async (taskMs, count) => {
+    const scene = new Scene()
+    scene.scheduler.needsReplicas = false
+    scene.bid(5, 40)
+    scene.add('ann', 100, taskMs)
+    expect(await scene.iterate(5)).toHaveLength(count)
+  })
+
+  test.each([
     ['bids are on time', 5, 5],
     ['all bids are slow, as on a slow disk', 80, 100],
     ['no bid gets a response, as in an election', 5, 1_000],

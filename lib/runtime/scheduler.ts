@@ -69,6 +69,8 @@ function afterMicrotasks(run: () => void): void {
 /** All times are monotonic ms. */
 export class Scheduler {
   readonly bids: BidWaits
+  /** False if bids need no other process. A pause then helps them only after a task that overran its slice. */
+  needsReplicas = true
   readonly #clock: Clock
   readonly #afterTurn: (run: () => void) => void
   /** The kinds with a task that waits or runs. */
@@ -184,10 +186,11 @@ export class Scheduler {
     const nowMs = this.#clock.monotonicMs()
     const bidMs = nowMs - fromMs - this.#spentMs
     const pauseMs = Math.min(bidMsPerSliceMs * this.#spentMs - bidMs, pauseMsMax)
+    const wouldHelp = this.needsReplicas || this.#spentMs > sliceMsMax
     this.#untilMs = undefined
     this.#spentMs = 0
 
-    if (pauseMs >= 1 && this.bids.isLate) {
+    if (wouldHelp && pauseMs >= 1 && this.bids.isLate) {
       this.#cancelPause = this.#clock.setTimer(Math.round(pauseMs), () => this.#endPause())
     } else if (!this.#kinds.isEmpty) {
       this.#untilMs = this.#openSlice(nowMs, bidMs)

@@ -146,6 +146,7 @@ class Server<O extends Office> {
     this.#admission = new Admission(config)
     this.#bids = new Tally(clock)
     this.#scheduler = findScheduler({ clock })
+    this.#scheduler.needsReplicas = cluster.confirmReads !== undefined
     this.#service = new ServiceWatch(clock)
     this.#backlog = new Backlog(clock, this.#scheduler.bids, (bidder) => this.#service.noteRefusal(bidder))
     this.#following = new Following(options.traces ?? passingTraces, clock, config.logRequests)
