@@ -182,6 +182,19 @@ describe('the model of one auction', () => {
     expect(state.history[0]).not.toHaveProperty('isNamesake')
   })
 
+  it('a winner whose purchase is taken away and given back has their alias again', () => {
+    const see = (status: 'won' | 'lost'): LotAction => ({
+      type: 'snapshot',
+      auction: view({ status: 'sold', highBidder: 'bidder-1', you: { status } }),
+    })
+    const bids = [entry(placed(2, 'bidder-1', 1_000), true)]
+    const lost = fed(emptyLot, see('won'), { type: 'history', bids }, see('lost'))
+    expect(lost.alias).toBeUndefined()
+
+    expect(fed(lost, see('won')).alias).toBe('bidder-1')
+    expect(fed(lost, { type: 'standing', you: { status: 'won' } }).alias).toBe('bidder-1')
+  })
+
   it('SECOND1: the buyer of a second one does not take the winner’s alias', () => {
     const auction = view({ seq: 4, status: 'sold', highBidder: 'bidder-2', you: { status: 'won' } })
     const bids = [entry(placed(2, 'bidder-1', 800), true), entry(placed(3, 'bidder-2', 1_000))]

@@ -85,7 +85,7 @@ export function lotReducer(state: LotState, action: LotAction): LotState {
       if (isRelisted(state.auction, action.auction)) return { ...emptyLot, auction: action.auction }
       return afterEvent(withView(state, action.auction), action.event)
     case 'standing':
-      return { ...state, you: action.you }
+      return regainAlias({ ...state, you: action.you })
     case 'history':
       return afterHistory(state, action.bids, action.hasEarlier)
     case 'history_removed':
@@ -135,6 +135,12 @@ function dropTakenAlias(state: LotState): LotState {
   }
 }
 
+/** A reader who gets a lost lot back is known by the alias of their bids again, as on a reload. */
+function regainAlias(state: LotState): LotState {
+  const alias = state.alias ?? state.usedAliases?.at(-1)
+  return state.you.status === 'won' && alias !== undefined ? { ...state, alias } : state
+}
+
 /** Whether a new lot has taken the number of the withdrawn lot that the page showed. */
 function isRelisted(before: AuctionView | undefined, after: AuctionView): boolean {
   return before !== undefined && (after.relistedSeq ?? 0) > (before.relistedSeq ?? 0)
@@ -148,7 +154,7 @@ function afterSnapshot(state: LotState, auction: AuctionView): LotState {
     isOther || isRelisted(before, auction)
       ? { ...emptyLot, ...(staleSinceMs !== undefined && { staleSinceMs }) }
       : state
-  return dropTakenAlias(withView(kept, auction))
+  return regainAlias(dropTakenAlias(withView(kept, auction)))
 }
 
 type OptionalField = 'pending' | 'outcome' | 'staleSinceMs'
