@@ -30,6 +30,8 @@ const settleMs = 3_000
 export class OpenOffice {
   readonly #browser: Browser
   #requestCount = 0
+  /** Once all pages have loaded, each request is worth a look. */
+  #isOpen = false
 
   private constructor(browser: Browser) {
     this.#browser = browser
@@ -52,6 +54,7 @@ export class OpenOffice {
       }
       await sleep(settleMs)
       office.takeRequestCount()
+      office.#isOpen = true
       return office
     } catch (error) {
       await office.close()
@@ -76,7 +79,8 @@ export class OpenOffice {
     page.on('request', (request) => {
       if (request.resourceType() !== 'fetch') return
       this.#requestCount += 1
-      process.stderr.write(`room: the page ${route} requested ${new URL(request.url()).pathname}\n`)
+      if (this.#isOpen)
+        process.stderr.write(`room: the page ${route} requested ${new URL(request.url()).pathname}\n`)
     })
 
     await page.goto(`${url}/#/sign-in/${token}`)
