@@ -47,7 +47,9 @@ function findLots(
   const won = ids.filter((id) => after.listWins(id, listReaders(after, to)).length > 0)
   if (isMerge && linked === undefined && body.includes('You won') && won.length > 0) return [...new Set(won)]
 
-  const inSale = ids.filter((id) => id.startsWith(linked ?? saleId))
+  // A move may pick a record of another sale than its own.
+  const actedIn = after.sales.find(({ id }) => acts.at(-1)?.path.includes(id))?.id ?? saleId
+  const inSale = ids.filter((id) => id.startsWith(linked ?? actedIn))
   return [...new Set(linked !== undefined || inSale.length > 0 ? inSale : ids)]
 }
 
