@@ -6,6 +6,9 @@ import type { PageWindow } from './window.ts'
 /** These forms keep their starting values, so that nothing changes under somebody who is typing. */
 const pagesWithStillForms = /^#\/(edit\/|office\/new-sale)/
 
+/** Such a form loads once. If that is refused, the page keeps the reason of that time beside "Try again". */
+const omitFailureReason = (text: string): string => text.replace(/^(The request failed):.*$/m, '$1')
+
 /** Toasts, the auctioneer's calls, words for screen readers, and the ticking ages of bids. */
 const isPassing = (node: PageNode): boolean =>
   node.getAttribute('id') === 'toasts' ||
@@ -45,8 +48,13 @@ export function describeDifference(open: PageWindow, fresh: PageWindow): string 
     (isFolded && node.hasClass('notice')) ||
     (hasStillForm && node.localName === 'form')
 
-  const openLines = open.body.readText(isLeftOut).split('\n')
-  const freshLines = fresh.body.readText(isLeftOut).split('\n')
+  const readLines = ({ body }: PageWindow): string[] => {
+    const text = body.readText(isLeftOut)
+    return (hasStillForm ? omitFailureReason(text) : text).split('\n')
+  }
+
+  const openLines = readLines(open)
+  const freshLines = readLines(fresh)
   // These lists keep their order when their data changes, so that no card or row moves under a finger.
   if (
     open.main.findAll((node) => ['browse', 'cell-acts', 'row-opener'].some((name) => node.hasClass(name)))
