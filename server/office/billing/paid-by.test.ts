@@ -181,6 +181,19 @@ test('COUPLE8 a former partner keeps her receipt, and hears of a reissue, a refu
   expect((await ask(`/invoices/${(await issue(hal)).id}`, undefined, wen.token)).status).toBe(404)
 })
 
+test("COUPLE8 a former partner's message does not call their share the receipt's total", async () => {
+  const { invoice, must, pay, unlink, wen } = await openSharedBill()
+  const page = await wen.openPage(invoice, { amount: 20_000 })
+  await unlink()
+  await pay(page)
+  await must(`${invoice}/payments`, { amount: 30_000, method: 'cash' })
+  await must(`${invoice}/refunds`, { amount: 5_000, method: 'card' })
+
+  const refund = await wen.next(/^Your updated receipt/)
+  expect(refund.text).toContain('Received from you: $150.00')
+  expect(await readAttached(refund)).toMatch(/Total received\D+450.00/)
+})
+
 test('COUPLE8 a cheque stays hers through an unlink and a merge, and she hears that it bounced', async () => {
   const { addGuest, invoice, must, unlink, wen } = await openSharedBill()
   const kept = await addGuest('Wen Ito-Stone')

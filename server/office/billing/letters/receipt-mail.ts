@@ -236,7 +236,10 @@ export async function writeOwnMoney(
   if (isSimulated(first)) blocks.push(words.noMoneyMoved)
 
   const changes = returned === 0 ? [] : [row(words.paid, held + returned), row(ownMoney.returned, -returned)]
-  blocks.push({ amounts: [...changes, { ...row(words.totalReceived, held), isStrong: true }] })
+  // The attached receipt's total includes what others have paid.
+  const isShare = whole?.invoice.funds?.some((fund) => !isOwn(fund) && fund.amount !== 0)
+  const total = isShare ? ownMoney.share : words.totalReceived
+  blocks.push({ amounts: [...changes, { ...row(total, held), isStrong: true }] })
   if (held > 0 && first.position.toRefund > 0) blocks.push(ownMoney.inCredit)
 
   const subject = (isPayment ? receipt : updatedReceipt)(isolate(first.title))

@@ -31,6 +31,7 @@ const english = {
   receivedFromPartner: (amount: string, name = 'somebody who shared your paddle') =>
     `We have received a payment of ${amount} towards your bill from ${name}. The receipt is attached.`,
   ownMoney: {
+    share: 'Received from you',
     changed:
       'There is a change that concerns money you paid. You do not share this bill, and owe none of it.',
     refundedToCard: (amount = 'Money') => `${amount} has been refunded to your card.`,
@@ -90,6 +91,7 @@ const spanish: typeof english = {
   receivedFromPartner: (amount, name = 'alguien que compartía tu paleta') =>
     `Hemos recibido de ${name} un pago de ${amount} para tu cuenta. Adjuntamos el recibo.`,
   ownMoney: {
+    share: 'Recibido de ti',
     changed:
       'Hay un cambio que afecta a dinero que pagaste. No compartes esta cuenta y no debes nada de ella.',
     refundedToCard: (amount = 'dinero') => `Hemos reembolsado ${amount} a tu tarjeta.`,
