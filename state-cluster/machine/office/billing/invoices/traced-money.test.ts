@@ -198,6 +198,17 @@ it('INVOICE19: a correction that names an account which has joined the buyer kee
   expect(room.live()).toMatchObject([{ bidderId: 'ann', price: 500, premium: 150 }])
 })
 
+it('a merge announces the moved win to a paddle that was once linked', () => {
+  const room = new CardRoom()
+  room.enter('ann', 'bob')
+  expect(room.onBook('link_paddles', { bidderId: 'bob', intoId: 'ann' }).ok).toBe(true)
+  expect(room.onBook('unlink_paddle', { bidderId: 'bob' }).ok).toBe(true)
+  room.sell('1', 'bob')
+
+  room.onBook('merge_paddles', { from: 2, into: 1, reason })
+  expect(room.outbox()).toContainEqual(expect.objectContaining({ kind: 'WON_AUCTION', recipient: 'ann' }))
+})
+
 it('INVOICE19: a lot that goes to another buyer is a new debt', () => {
   const room = new CardRoom()
   room.enter('bob')

@@ -53,8 +53,14 @@ export function applyChanges(
   {
     by,
     isMerge = false,
+    isNews = false,
     reason,
-  }: { readonly by: SubjectId; readonly reason: string; readonly isMerge?: boolean },
+  }: {
+    readonly by: SubjectId
+    readonly reason: string
+    readonly isMerge?: boolean
+    readonly isNews?: boolean
+  },
 ): Reply {
   const created = changes.map(({ bidderId, charges, old, price, quantity = old.quantity }) => {
     const auction = context.state.auctions.get(old.auctionId)
@@ -63,7 +69,7 @@ export function applyChanges(
     const hasConsent = isCovered || hasPayerConsent(book, auction, { bidderId, price, by })
     const replaces = old.id
     const sold = { lot, bidderId, price, quantity, charges, hasConsent, replaces, by, reason }
-    const { id } = resell(context, book, { ...sold, isMerge, via: 'correction' })
+    const { id } = resell(context, book, { ...sold, isMerge, isNews, via: 'correction' })
     if (auction !== undefined) withdrawOvertaken(context, book, auction, by)
     return id
   })
@@ -252,8 +258,9 @@ const mergePaddlesCommand = declareBookCommand('merge_paddles', 278, {
     if (from.status !== 'blocked') from.status = 'refused'
     state.changes.touch(from)
     const { reason, subject: by } = command
+    const isNews = state.group.has('timed_sales') && from.main !== into.main
     const reply = asOneCorrection(context, book, () => {
-      const moved = applyChanges(context, book, changes, { by, reason, isMerge: true })
+      const moved = applyChanges(context, book, changes, { by, reason, isMerge: true, isNews })
       moveDeposit(
         context,
         from,

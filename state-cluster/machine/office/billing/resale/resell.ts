@@ -45,6 +45,8 @@ interface Resale extends NewPurchase {
   readonly reason: string
   /** The buyer of the replaced purchase is the same person under another id. */
   readonly isMerge?: boolean
+  /** The merge is between separate paddles, so no link has told the new buyer of the win. */
+  readonly isNews?: boolean
   /** A new buyer is not told yet. */
   readonly holdsWin?: boolean
 }
@@ -75,7 +77,8 @@ export function resell(context: ApplyContext, book: Book, resale: Resale): Purch
     setWinHeld(context, book, purchase, true)
     return purchase
   }
-  const isKnown = keepsLot || (resale.isMerge && book.paddleOf(bidderId)?.link !== undefined)
+  const isKnown =
+    keepsLot || (resale.isMerge && !resale.isNews && book.paddleOf(bidderId)?.link !== undefined)
   const auction = isKnown ? undefined : context.state.auctions.get(lot.auctionId)
   if (auction === undefined) return purchase
   if (resale.holdsWin) setWinHeld(context, book, purchase, true)
