@@ -191,7 +191,10 @@ export class SaleBook {
     subject,
     terms,
   }: Extract<Command, { type: 'create_auction' }>): Refusal | undefined {
-    if (!auctionId.includes(':')) return terms.lotTerms === undefined ? undefined : refusal('terms_invalid')
+    if (!auctionId.includes(':'))
+      return (terms.lotTerms ?? terms.closingGroup ?? terms.multiplier) === undefined
+        ? undefined
+        : refusal('terms_invalid')
     const sale = this.#sales.get(auctionId.split(':')[0] as string)
     if (sale === undefined) return refusal('sale_not_found')
     if (sale.seller !== subject) return refusal('not_the_seller')
