@@ -20,6 +20,7 @@ import { History, type Recorded } from './history.ts'
 
 /** Long enough for an election, and for the barrier's timeout. */
 const faultMs = 2_000
+const controlHistoriesMax = 4
 const env = Object.fromEntries(
   ['REQUESTS', 'BIDS'].flatMap((what) =>
     ['PER_SECOND', 'BURST'].map((limit) => [`MARTILLO_${what}_${limit}`, '10000']),
@@ -209,9 +210,15 @@ describe.skipIf(!hasTool('go', 'go', ['version']))('linearizability', { timeout:
   })
 
   test('without the read barrier, the bids are linearizable and the reads are not', async () => {
-    const { counts, operations } = await recordHistory(buildWithoutBarrier(folder))
-    console.log('without the barrier', counts)
-    expect(check(operations.filter(({ kind }) => kind === 'bid'))).toBe('Ok')
-    expect(check(operations)).toBe('Illegal')
+    const main = buildWithoutBarrier(folder)
+    let verdict = 'Ok'
+    // A stale read needs a lucky moment, which one history can lack on a busy machine.
+    for (let attempt = 0; attempt < controlHistoriesMax && verdict === 'Ok'; attempt++) {
+      const { counts, operations } = await recordHistory(main)
+      console.log('without the barrier', counts)
+      expect(check(operations.filter(({ kind }) => kind === 'bid'))).toBe('Ok')
+      verdict = check(operations)
+    }
+    expect(verdict).toBe('Illegal')
   })
 })
