@@ -24,6 +24,8 @@ export class Coverage {
   /** Pairs of features, and pairs of single moves. */
   readonly #met = new Map<string, number>()
   readonly #outcomes = new Map<string, { tries: number; changes: number }>()
+  /** The operations that have succeeded, alone or as part of a deed. */
+  readonly operations = new Set<string>()
   episodes = 0
   pageComparisons = 0
   /** How often each kind of fault has struck. */
@@ -55,12 +57,14 @@ export class Coverage {
     }))
     const all = (features.length * (features.length - 1)) / 2
     const met = all - sum(unmet.map(({ others }) => others.length))
-    const never = [...featureByMove.keys()].filter((name) => !this.#outcomes.has(name))
+    const never = [...featureByMove.keys()].filter(
+      (name) => !this.#outcomes.has(name) && !this.operations.has(name),
+    )
     const { backup, exception, kill } = this.faults
     return [
       `In ${this.episodes} episodes, ${met} of ${all} pairs of features met on one invoice, person or lot. These never did:`,
       ...unmet.flatMap(({ one, others }) => (others.length > 0 ? `  ${one}: ${others.join(', ')}` : [])),
-      `${this.#outcomes.size} of ${featureByMove.size} moves succeeded. These never did: ${never.join(', ')}`,
+      `${featureByMove.size - never.length} of ${featureByMove.size} moves succeeded. These never did: ${never.join(', ')}`,
       `Faults in mid-work: ${exception} exceptions, ${kill} kills, ${backup} backups.`,
       `Open pages were compared with fresh ones ${this.pageComparisons} times.`,
     ].join('\n')

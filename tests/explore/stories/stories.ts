@@ -63,6 +63,7 @@ export class Theatre {
         const played = story.isOver ? undefined : await story.play(move)
         if (played === undefined) return false
         this.coverage.episodes++
+        for (const { name } of played.acts) this.coverage.operations.add(name)
         steering.note(move, played.records, played.hasChanged, this.coverage)
         if (played.struck !== undefined) this.coverage.faults[played.struck]++
         return played.hasChanged

@@ -31,6 +31,7 @@ export interface Played {
   /** Whether money, people or access changed. */
   readonly hasChanged: boolean
   readonly struck: Fault['kind'] | undefined
+  readonly acts: readonly Act[]
 }
 
 const formatAct = ({ actor, body, name, path }: Omit<Act, 'response'>): string =>
@@ -225,7 +226,7 @@ export class Story {
         featureByMove.get(move.name) === 'access' ||
         keys.length !== this.cast.keys.length ||
         !listDifferences(omitLots(before), omitLots(after)).next().done
-      return { records: listRecords(before, after, acts), hasChanged, struck }
+      return { records: listRecords(before, after, acts), hasChanged, struck, acts }
     }
   }
 
