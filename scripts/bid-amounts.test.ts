@@ -10,7 +10,7 @@ const pages = readdirSync(folder, { recursive: true, encoding: 'utf8' })
 
 test('TIMES2: pages format a bid with `bidMoney`, which adds the total of a lot with a multiplier', () => {
   const plain = pages.filter(({ source }) =>
-    /\b(money|shortMoney)\([\w.?]*(askingBid|maxBid|buyNow)\b/.test(source),
+    /\b(money|shortMoney)\([\w.?]*(askingBid|openingBid|maxBid|buyNow)\b/.test(source),
   )
   expect(plain.map(({ name }) => name)).toEqual([])
 })

@@ -78,6 +78,8 @@ test.runIf(here)('the panels go from a spreadsheet to a corrected bill', async (
   await look(page, 'The number of units', 'editor')
   await findButton(page, 'Save').click()
   await page.waitForURL(/auction/)
+  await page.goto(`${house.url}/#/manage/${id}/evening`)
+  await look(page, '$5 each ($100 for 20)', 'without-bids')
 
   await admitDealer(id)
   const phone = await signIn(await tokenFor(house, 'ann', 'bidder'), screens.phone)
@@ -89,6 +91,7 @@ test.runIf(here)('the panels go from a spreadsheet to a corrected bill', async (
   await phone.getByLabel('Your bid (each of 20)').fill('7')
   await findButton(phone, 'Place bid').filter({ hasText: '$7 each ($140 for 20)' }).click()
   await waitForText(phone, 'You are in the lead')
+  await waitForText(phone, 'Bids (each of 20)')
   await http.manage(lotId, 'close')
   await waitForText(phone, 'Your total is $100.00.')
 

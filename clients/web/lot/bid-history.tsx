@@ -9,8 +9,10 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { areBidsSealed } from '../../../protocol/auctions/formats.ts'
+import { isEnded } from '../../core/lots/auction-state.ts'
 import { type HistoryLine, hasPriceFallen, listHistory } from '../../core/lots/bid-history.ts'
 import { isOwnAlias, type LotState } from '../auction/lot-model.ts'
+import { labelBid } from '../base/bid-money.ts'
 import { ago } from '../base/countdown.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -87,7 +89,7 @@ export function BidHistory({
   ))
   return (
     <section class="lot-section" aria-labelledby="bids-title">
-      <h2 id="bids-title">{t`Bids`}</h2>
+      <h2 id="bids-title">{labelBid(t`Bids`, auction)}</h2>
       {history.length === 0 && <p class="hint">{explainNoBids(state, auction)}</p>}
       {auction.format === 'english' && bidPrice != null && hasPriceFallen(bids, bidPrice) && (
         <p class="hint">{lowerings[bids.findLast(({ retracted }) => !retracted)?.repricedBy ?? 'result']}</p>
@@ -112,6 +114,7 @@ export function BidHistory({
 function explainNoBids({ isRemoved }: LotState, auction: AuctionView): string {
   if (isRemoved) return sentenceOf('history_removed')
   if (areBidsSealed(auction)) return t`Bids in this auction are sealed, so they are not listed.`
+  if (isEnded(auction)) return t`No bids`
   return auction.schedule === undefined ? t`No bids yet` : t`The first bid wins at the current price.`
 }
 

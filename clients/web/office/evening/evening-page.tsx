@@ -6,7 +6,6 @@ import type { SaleId } from '../../../../protocol/ids.ts'
 import { numberOf } from '../../auction/sale-lots.ts'
 import { findSection } from '../../auction/sale-words.ts'
 import { shortBidMoney } from '../../base/bid-money.ts'
-import { shortMoney } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { Countdown } from '../../base/ui/countdown.tsx'
@@ -80,7 +79,7 @@ function Evening(props: CatalogueProps): JSX.Element {
                 </ul>
               </Panel>
             )}
-            <LotsWithoutBids id={id} />
+            <LotsWithoutBids {...props} />
           </div>
         </div>
       )}
@@ -148,10 +147,12 @@ function ClosingLot({ lot }: { readonly lot: AuctionView }): JSX.Element {
   )
 }
 
-function LotsWithoutBids({ id: saleId }: { readonly id: SaleId }): JSX.Element | null {
+function LotsWithoutBids({ catalogue }: CatalogueProps): JSX.Element | null {
+  const saleId = catalogue.sale.id
   const progress = useLive((http) => getProgress(http, saleId), [saleId]).data
   if (progress === undefined) return null
   const { currency, lotsWithoutBids, withoutBids } = progress
+  const views = new Map(catalogue.lots.map(({ view }) => [view.id, view]))
   return (
     <Panel title={t`Lots without a bid`}>
       {withoutBids === 0 && <p>{t`No open lot is waiting for a bid.`}</p>}
@@ -159,7 +160,7 @@ function LotsWithoutBids({ id: saleId }: { readonly id: SaleId }): JSX.Element |
         {lotsWithoutBids.slice(0, lotsShown).map(({ id, lot, openingBid, title }) => (
           <li key={id}>
             <a href={hashOf({ page: 'auction', id })}>{`${lot}. ${title}`}</a>
-            <span>{shortMoney(openingBid, currency)}</span>
+            <span>{shortBidMoney(openingBid, views.get(id) ?? { currency })}</span>
           </li>
         ))}
       </ul>
