@@ -3,7 +3,8 @@ import fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, RequestId, SubjectId } from '../../../protocol/ids.ts'
-import { ClusterError, reads, type StreamEvent } from '../../../state-cluster/index.ts'
+import { ClusterError, type Command, reads, type StreamEvent } from '../../../state-cluster/index.ts'
+import { saleId, standard } from '../../../state-cluster/machine/testing/room.ts'
 import { FakeCarrier, type FakeSocket } from '../../testing/fake-carrier.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
 import { openAuction, sessionOn } from '../../testing/sessions.ts'
@@ -44,11 +45,11 @@ class Bench {
 
   constructor(sweeps = new TaskScheduler(setImmediate)) {
     this.readers = new StreamReaders({ ...this.#context, sweeps })
-    this.session = this.#sessionOn(this.socket)
+    this.session = this.sessionOn(this.socket)
     this.cluster.subscribe(group, (batch) => this.readers.deliver(batch))
   }
 
-  #sessionOn(socket: FakeSocket): SocketSession {
+  sessionOn(socket: FakeSocket): SocketSession {
     return sessionOn(socket, {
       bufferedBytesMax,
       queuedBytesMax,
@@ -60,7 +61,7 @@ class Bench {
   /** Others who follow the auction from this cursor, and read at once. */
   async gather(count: number, since = '0'): Promise<readonly FakeSocket[]> {
     const sockets = Array.from({ length: count }, () => this.carrier.socket())
-    await Promise.all(sockets.map((socket) => this.follow(since, this.#sessionOn(socket))))
+    await Promise.all(sockets.map((socket) => this.follow(since, this.sessionOn(socket))))
     await this.turn()
     return sockets
   }
@@ -254,4 +255,23 @@ test('STREAM5 a crowd that returns at the end of a stream shares one read, until
   const late = await bench.gather(1, cursor)
   expect(bench.seqs).toEqual(upTo(3))
   for (const socket of [...early, ...late]) expect(seqsOf(socket)).toEqual([3])
+})
+
+test('ROOM5 a brief crowd gets an event that only moves its cursor only if no later one is waiting', async () => {
+  const bench = new Bench()
+  const creation = { type: 'create_sale', subject: 'sam', requestId: 'sale', saleId, terms: standard }
+  await bench.cluster.propose(group, creation as Command)
+  const stream = { ...streamOf(bench.cluster, { kind: 'sale', id: saleId }, undefined), isBrief: true }
+  const crowd = Array.from({ length: 5 }, () => bench.carrier.socket())
+  for (const socket of crowd)
+    await bench.readers.follow(bench.sessionOn(socket), 1, { name: 'sale', stream, after: undefined })
+
+  // After the first ten, events 210, 410 and 610 pass for their cursors.
+  const edit = { type: 'lot_edited', saleId, lot: '1', atMs: 0, status: 'open', version: 1, fields: [] }
+  const events = upTo(610).map((seq) => ({ ...edit, auctionId, seq }) as StreamEvent)
+  const batch = { groupId: group, index: 0, atMs: 0, hasOutboxEntries: false }
+  bench.readers.deliver({ ...batch, events, firstPosition: 100 })
+  await bench.turn()
+
+  for (const socket of crowd) expect(seqsOf(socket)).toEqual([...upTo(10), 610])
 })
