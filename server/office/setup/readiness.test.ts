@@ -22,6 +22,7 @@ async function readChecks(parts: object) {
 it.each([
   ['good', tmpdir(), 'backup_same_disk', 'warning'],
   ['failing', tmpdir(), 'backup_failing', 'fault'],
+  ['unknown', 's3://gala', 'backup_unknown', 'warning'],
   ['good', '/dev', 'backup_good', 'well'],
   ['good', 's3://gala', 'backup_good', 'well'],
 ])('reports a %s backup in %s as %s', async (health, location, code, state) => {
