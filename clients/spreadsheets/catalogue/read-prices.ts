@@ -33,20 +33,23 @@ export function readAmount(cursor: RowCursor, column: MappedColumn): Amount | nu
 }
 
 export function readEstimate(cursor: RowCursor, draft: Draft): void {
-  const [lowColumn, highColumn, column] = ['low', 'high', 'estimate'].map((field) =>
-    cursor.byField.get(field),
-  )
+  const lowColumn = cursor.byField.get('low')
+  const highColumn = cursor.byField.get('high')
+  const column = cursor.byField.get('estimate')
   if ((lowColumn ?? highColumn ?? column) === undefined) return
+
   const words = new Set<string>()
-  const [low, high] = [lowColumn, highColumn].map((one) => {
-    const text = one === undefined ? '' : cellAt(cursor.row, one).text
-    if (one === undefined || /\d|^$/.test(text) || meansNone(text)) return one && readAmount(cursor, one)
+  function readBound(bound: MappedColumn): Amount | null | undefined {
+    const { text } = cellAt(cursor.row, bound)
+    if (/\d|^$/.test(text) || meansNone(text)) return readAmount(cursor, bound)
     // "Priceless", "On request".
     words.add(text)
     return null
-  })
-  const single = cursor.byField.get('estimate')
-  const cell = single && cellAt(cursor.row, single)
+  }
+  const low = lowColumn && readBound(lowColumn)
+  const high = highColumn && readBound(highColumn)
+
+  const cell = column && cellAt(cursor.row, column)
   const text = cell?.unit === undefined ? cursor.readText('estimate') : cursor.amounts.show(cell)
   const written = text === '' ? undefined : (cursor.amounts.readRange(text) ?? text)
   const least = low ?? high ?? undefined
