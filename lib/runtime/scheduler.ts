@@ -69,7 +69,10 @@ function afterMicrotasks(run: () => void): void {
 /** All times are monotonic ms. */
 export class Scheduler {
   readonly bids: BidWaits
-  /** False if bids need no other process. A pause then helps them only after a task that overran its slice. */
+  /**
+   * Whether bids wait for other processes, to which a pause leaves the CPU. A single server has none, so it pauses only
+   * after a task that overran its slice.
+   */
   needsReplicas = true
   readonly #clock: Clock
   readonly #afterTurn: (run: () => void) => void
