@@ -21,9 +21,9 @@ let house: House
 let operator: HouseHttp
 let rival: HouseHttp
 
-async function register(name: string): Promise<{ readonly token: string; readonly http: HouseHttp }> {
-  const { token } = await operator.registerBuyer({ name, interests: [] })
-  return { token, http: houseHttp(house.url, token) }
+async function register(name: string) {
+  const { id, token } = await operator.registerBuyer({ name, interests: [] })
+  return { id, token, http: houseHttp(house.url, token) }
 }
 
 beforeAll(async () => {
@@ -209,6 +209,22 @@ describe.runIf(here)('closing night', () => {
     for (const bidder of [ada.http, rival]) await bidder.send('POST', `/sales/${id}/paddle`, {})
     return { ada, id, lots, page: await openPhone(ada.token) }
   }
+
+  test('My bids drops a lot from which her outbid bids were removed, and keeps a withdrawn one', async () => {
+    const { ada, lots, page } = await openSale(3)
+    const [open, sold, withdrawn] = lots as [AuctionId, AuctionId, AuctionId]
+    for (const lot of lots) {
+      await raise(ada.http, lot)
+      await raise(rival, lot)
+    }
+    for (const id of [open, sold])
+      await apiOf(operator).removeBids({ id, body: { bidderId: ada.id, reason: 'A slip' } })
+    await operator.manage(sold, 'close')
+    await operator.manage(withdrawn, 'cancel')
+
+    await page.goto(`${house.url}/#/bids`)
+    await expect.poll(() => page.locator('.my-bid-mark').allTextContents()).toEqual(['Withdrawn'])
+  })
 
   test('TAP2 My bids lists starred lots among the bids, and follows an extension without misleading a tap', async () => {
     const { ada, id, lots, page } = await openSale(8)

@@ -150,13 +150,17 @@ function RunningLine({
 function ResultLine({ result }: { readonly result: OwnResult }): JSX.Element | null {
   const { auctionId, status } = result
   const { data: auction, error } = useLive((http) => http.auction(auctionId), [auctionId])
-  // The reader's events keep a partner's win after their link is undone.
-  if (status === 'won' && auction?.you?.status === 'none') return null
+  // The reader's events outlast their part in a lot, as when staff remove their bids or undo their link to a partner.
+  // Nobody has a standing in a withdrawn lot.
+  const needsStanding = status === 'won' || (status === 'outbid' && auction?.status !== 'cancelled')
+  if (needsStanding && auction?.you?.status === 'none') return null
 
   const outcome = status === 'cancelled' ? undefined : auction?.outcome
   // Only the lot's outcome says whether the reader, or anybody else, has won it.
   const isAwaited = (status === 'won' || status === 'lost') && auction === undefined && error === undefined
-  const mark: OwnMark = outcome ? markOutcome(outcome) : isAwaited ? { status: 'none' } : result
+  // Only a running line knows that the reader is still outbid.
+  const eventMark: OwnMark = isAwaited || status === 'outbid' ? { status: 'none' } : result
+  const mark = outcome ? markOutcome(outcome) : eventMark
   const price = outcome?.type === 'won' ? outcome.total : result.price
   return (
     <Line
