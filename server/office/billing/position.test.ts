@@ -358,21 +358,27 @@ test('INVOICE22: no refund is suggested while the payment is disputed', async ()
   expect(await sale.readProblems()).toMatchObject([{ kind: 'overpaid', amount: 5_000 }])
 })
 
-test('INVOICE22: a refund that failed during a dispute is offered again only after it', async () => {
-  const sale = await openSale()
-  await sale.sell(30_000)
-  const invoice = await sale.issue()
-  const dispute = fake.dispute(await payByCard(invoice))
-  await deliverLatest()
-  await sale.resolve('dismiss')
+test.each([
+  ['won', [{ kind: 'refund_failed', amount: 5_000 }]],
+  ['lost', [{ kind: 'dispute' }]],
+] as const)(
+  'INVOICE22: a refund that failed during a dispute is offered again only once that is won: %s',
+  async (end, problems) => {
+    const sale = await openSale()
+    await sale.sell(30_000)
+    const invoice = await sale.issue()
+    const dispute = fake.dispute(await payByCard(invoice))
+    await deliverLatest()
+    await sale.resolve('dismiss')
 
-  await office.ask(`${invoice}/refunds`, { amount: 5_000, method: 'card' })
-  expect(await sale.readProblems()).toEqual([])
+    await office.ask(`${invoice}/refunds`, { amount: 5_000, method: 'card' })
+    expect(await sale.readProblems()).toEqual([])
 
-  fake.closeDispute(dispute['id'], 'won')
-  await deliverLatest()
-  expect(await sale.readProblems()).toMatchObject([{ kind: 'refund_failed', amount: 5_000 }])
-})
+    fake.closeDispute(dispute['id'], end)
+    await deliverLatest()
+    expect(await sale.readProblems()).toMatchObject(problems)
+  },
+)
 
 test('GIVE7: a write-off falls on the pledge first, and is not raised until it is paid after all', async () => {
   const sale = await openSale()

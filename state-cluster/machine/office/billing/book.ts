@@ -41,6 +41,7 @@ export interface BookWriter {
   readonly isTraced: boolean
   readonly hasPositions: boolean
   readonly hasOnePosition: boolean
+  readonly hasTimedSales: boolean
   queue(context: ApplyContext, event: BookEvent, joined: readonly SubjectId[]): void
 }
 
@@ -149,6 +150,11 @@ export class Book {
   /** Whether the feature `one_position` is on. No fold may depend on it. */
   get hasOnePosition(): boolean {
     return this.writer.hasOnePosition
+  }
+
+  /** Whether the feature `timed_sales` is on. No fold may depend on it. */
+  get hasTimedSales(): boolean {
+    return this.writer.hasTimedSales
   }
 
   hasStaff({ operator, subject }: { readonly operator: boolean; readonly subject: SubjectId }): boolean {

@@ -105,6 +105,10 @@ export class BillingBooks implements BookWriter {
     return this.state.group.has('one_position')
   }
 
+  get hasTimedSales(): boolean {
+    return this.state.group.has('timed_sales')
+  }
+
   /** The book of a sale or of an auction outside a sale, even if nothing is written in it yet. It outlives both. */
   get(id: BookId): Book | undefined {
     const book = this.load(id)

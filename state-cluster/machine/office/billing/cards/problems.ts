@@ -190,7 +190,9 @@ function findOfReturn(book: Book, returned: Return): Problem[] {
           act.atMs > last.atMs,
       ),
     )
-  const amount = wasRetried || isDisputed(book, payment) ? 0 : measureStillDue(book, returned)
+  const due = wasRetried || isDisputed(book, payment) ? 0 : measureStillDue(book, returned)
+  // The payment may be gone since, as after a lost dispute.
+  const amount = book.hasTimedSales ? Math.min(due, measureRefundable(book, payment)) : due
   return amount === 0 ? [] : [{ ...about, amount, kind: 'refund_failed', actions: returning(payment) }]
 }
 
