@@ -22,6 +22,13 @@ function* checkUndoneCheckIn({ acts, after, before, past, saleId }: Scene): Gene
   // Whoever has signed in with the new address owns the record, and the old address must not get it back (GUEST13).
   const { email, emailStatus } = before.people[id] ?? {}
   if (emailStatus === 'verified' && email !== arrival.before.people[id]?.email) return
+  // The same holds for a new number.
+  const { textNumber } = before.people[id] ?? {}
+  const hasSignedIn = past
+    .slice(past.indexOf(arrival))
+    .flatMap((episode) => episode.acts)
+    .some(({ body, name }) => ['strangerSignsIn', 'signInByText'].includes(name) && body.phone === textNumber)
+  if (hasSignedIn && textNumber !== arrival.before.people[id]?.textNumber) return
 
   for (const detail of details) {
     const [first, typed, last, now] = [arrival.before, arrival.after, before, after].map(

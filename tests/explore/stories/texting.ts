@@ -87,7 +87,10 @@ export const phonePlays = {
     const { phone } = cast.listSecrets(guest)
     const account =
       view.people[view.resolve(cast.findId(guest))]?.textNumber === phone && (await signInAt(stage, phone))
-    if (account) cast.keys.push({ kind: 'device', secret: account.token, holder: guest, subject: account.id })
+    if (!account) return
+
+    cast.keys.push({ kind: 'device', secret: account.token, holder: guest, subject: account.id })
+    stage.note(undefined, 'signInByText', '/sign-in/text/check', { phone })
   },
 
   /** The guest hears that they are outbid, and staff then strike out the other bid. */
