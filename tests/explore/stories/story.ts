@@ -37,6 +37,9 @@ export interface Played {
 const formatAct = ({ actor, body, name, path }: Omit<Act, 'response'>): string =>
   `${actor ?? 'somebody'}: ${name} ${path} ${JSON.stringify(body)}`.slice(0, 300)
 
+const staysInSale = ({ body, name, path }: Act): boolean =>
+  /^(\(|\/(sales|auctions|invoices|purchases)\/)/.test(path) && !body.to && name !== 'setStandingExemption'
+
 function listRecords(before: View, after: View, acts: readonly Act[]): string[] {
   const index = ({ sales }: View): Map<string, Json> =>
     new Map(
@@ -190,10 +193,7 @@ export class Story {
       }
       this.#lines.push(...refusals.map((refusal) => `${formatAct(refusal)} (refused)`))
     }
-    const isLocal = acts.every(
-      ({ body, path }) => /^(\(|\/(sales|auctions|invoices|purchases)\/)/.test(path) && !body.to,
-    )
-    const isInRealSale = isLocal && struck === undefined && !isPractice(saleId)
+    const isInRealSale = acts.every(staysInSale) && struck === undefined && !isPractice(saleId)
     const untouched = isInRealSale
       ? before.sales.filter(({ id }) => id !== saleId && !JSON.stringify(acts).includes(id))
       : []

@@ -206,9 +206,10 @@ export class View {
   }
 
   #hasClosedPaddle(saleId: string, id: string): boolean {
-    const own = this.findSale(saleId)?.paddles.find(
-      ({ bidderId }) => this.resolve(bidderId) === this.resolve(id),
-    )
+    const findListed = (holderId: string): Json =>
+      this.findSale(saleId)?.paddles.find(({ bidderId }) => this.resolve(bidderId) === this.resolve(holderId))
+    // A record that an earlier join made part of another is listed under that one.
+    const own = findListed(id) ?? findListed(this.findBillHolder(saleId, id))
     return own !== undefined && own.paddle !== this.findPaddle(saleId, id)?.paddle
   }
 
