@@ -118,7 +118,8 @@ export function noteSent(context: ApplyContext, command: NoteSent): Reply {
   return withBook(context, command, (book) => {
     noteInvoices(context, book, command.invoiceIds)
     // Writing to an empty book would fix the currency of a draft.
-    if (command.consignorId !== undefined && book.hasHeader) noteStatement(context, book, command.consignorId)
+    const mayWrite = book.hasHeader || (book.hasTimedSales && book.sale?.stage !== 'draft')
+    if (command.consignorId !== undefined && mayWrite) noteStatement(context, book, command.consignorId)
     return { ok: true, type: 'done' }
   })
 }

@@ -199,3 +199,12 @@ it('RESALE5: the recipient of an offer is told once when staff or the winner’s
   expect(listMail(() => room.sell('2', 'dee'))).toEqual([])
   room.check()
 })
+
+it('INVOICE17: a statement that was sent before anything was sold goes out again when it changes', () => {
+  const room = new CardRoom()
+  room.ask({ type: 'set_consignor', consignor: consignor('cleo') })
+  must(room.onBook('note_sent', { invoiceIds: [], consignorId: 'cleo' }))
+
+  const expense = { consignorId: 'cleo', description: 'Transport', amount: 700 }
+  expect(listMail(() => must(room.onBook('add_expense', expense)))).toEqual([`STATEMENT cleo ${saleId}`])
+})
