@@ -117,8 +117,8 @@ export const noteSentCommand = declareCommand('note_sent', 265, {
 export function noteSent(context: ApplyContext, command: NoteSent): Reply {
   return withBook(context, command, (book) => {
     noteInvoices(context, book, command.invoiceIds)
-    // Writing to an empty book would fix the currency of a draft.
-    const mayWrite = book.hasHeader || (book.hasTimedSales && book.sale?.stage !== 'draft')
+    // Logs from before `timed_sales` record no statement in an empty book.
+    const mayWrite = book.hasHeader || book.hasTimedSales
     if (command.consignorId !== undefined && mayWrite) noteStatement(context, book, command.consignorId)
     return { ok: true, type: 'done' }
   })

@@ -204,6 +204,9 @@ it('INVOICE17: a statement that was sent before anything was sold goes out again
   const room = new CardRoom()
   room.ask({ type: 'set_consignor', consignor: consignor('cleo') })
   must(room.onBook('note_sent', { invoiceIds: [], consignorId: 'cleo' }))
+  must(
+    room.ask({ type: 'edit_sale', ...room.by('sam'), operator: false, saleId, patch: { currency: 'CHF' } }),
+  )
 
   const expense = { consignorId: 'cleo', description: 'Transport', amount: 700 }
   expect(listMail(() => must(room.onBook('add_expense', expense)))).toEqual([`STATEMENT cleo ${saleId}`])
