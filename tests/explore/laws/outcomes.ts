@@ -75,10 +75,13 @@ function listReaders(scene: Scene, lotId: string): string[] {
 }
 
 /** Fills the bids from the highest down. The earlier of two equal bids comes first. */
-function* checkAllocation({ acts, after }: Scene): Generator<Breach> {
+function* checkAllocation({ acts, after, cast }: Scene): Generator<Breach> {
   const { body: terms, response: lot } = acts.find(({ name }) => name === 'createAuction') ?? {}
   if (lot === undefined) return
-  const bids = acts.filter(({ name }) => name === 'placeBid').map(({ body }) => body)
+  const placed = acts.filter(({ name }) => name === 'placeBid')
+  // Merged records are one bidder, whose later bid replaces the earlier one.
+  const byBidder = new Map(placed.map(({ actor = '', body }) => [after.resolve(cast.findId(actor)), body]))
+  const bids = [...byBidder.values()]
   let left: number = terms.formatTerms.quantity
   const filled = sortBy(bids, [({ amount }) => -amount])
     .map(({ amount, quantity }) => {

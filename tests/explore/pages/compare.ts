@@ -19,6 +19,9 @@ const isPassing = (node: PageNode): boolean =>
 /** A device asks once how to reach its bidder, and a fresh page is on a new device. */
 const isAskedOnce = (node: PageNode): boolean => node.hasClass('reach-prompt')
 
+/** A page that has shown the auctioneer's note beside its lot does not repeat it as an announcement (EVENING1). */
+const isLotNote = (node: PageNode): boolean => node.hasClass('announcement') && /^Lot \S+: /.test(node.text)
+
 /** A page stays with the lot that it features, where a fresh one may choose another. */
 const isFeatured = (node: PageNode): boolean =>
   ['front', 'room-lot', 'desk-main', 'desk-lot'].some((name) => node.hasClass(name))
@@ -44,6 +47,7 @@ export function describeDifference(open: PageWindow, fresh: PageWindow): string 
   const isLeftOut = (node: PageNode): boolean =>
     isPassing(node) ||
     isAskedOnce(node) ||
+    isLotNote(node) ||
     (featuresOther && isFeatured(node)) ||
     (isFolded && node.hasClass('notice')) ||
     (hasStillForm && node.localName === 'form')
