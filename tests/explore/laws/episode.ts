@@ -83,8 +83,13 @@ export const isLive = ({ status }: Json): boolean => status === 'live'
 export const listNew = (before: readonly Json[], after: readonly Json[]): Json[] =>
   after.filter(({ id }) => !before.some((one) => one.id === id))
 
-/** Whether a move ends with two bids of one person. "Outbid" can then be true of the first, although the second leads. */
-export function endsWithOwnRaise({ acts }: Episode): boolean {
-  const [last, previous] = acts.toReversed()
-  return last?.name === 'placeBid' && previous?.name === 'placeBid' && last.actor === previous.actor
+/** Whether the readers placed the last of a move's bids. "Outbid" can then be true of an earlier bid, although they now lead. */
+export function endsWithOwnRaise(
+  { cast }: Scene,
+  { acts, after, saleId }: Episode,
+  readerIds: readonly string[],
+): boolean {
+  const last = acts.at(-1)
+  if (last?.name !== 'placeBid' || acts.filter(({ name }) => name === 'placeBid').length < 2) return false
+  return readerIds.some((id) => after.shareBill(saleId, id, cast.findId(last.actor ?? '')))
 }

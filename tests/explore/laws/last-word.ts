@@ -254,7 +254,7 @@ async function leadsAgain(scene: Scene, { ids, mail, topic }: Word): Promise<boo
   // A person who bids again needs no message about it.
   if (
     since.length === 0 ||
-    past.some((episode) => episode.mail.includes(mail) && endsWithOwnRaise(episode)) ||
+    past.some((episode) => episode.mail.includes(mail) && endsWithOwnRaise(scene, episode, ids)) ||
     since.some(({ acts }) => acts.some(({ name }) => /^(place|enter|execute).*Bid$/.test(name)))
   )
     return false

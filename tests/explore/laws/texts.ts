@@ -89,7 +89,7 @@ async function leadsUntold(scene: Scene, { at, lotId }: Claim, ids: readonly str
   const laterActs = acts.slice(1).flat()
   if (laterActs.length === 0 || laterActs.some(({ name }) => /^(place|enter|execute).*Bid$/.test(name)))
     return false
-  if (endsWithOwnRaise(past[at] ?? scene)) return false
+  if (endsWithOwnRaise(scene, past[at] ?? scene, ids)) return false
 
   const device = cast.keys.findLast(({ kind, subject }) => kind === 'device' && ids.includes(subject))
   if (device === undefined || after.findLot(lotId)?.status !== 'open') return false
