@@ -1,5 +1,5 @@
 /** Law 6. It reads the mailbox as a guest would, and keeps the last claim that each address got about each lot and bill. */
-import { difference, intersection, sum, sumBy, takeRightWhile } from 'es-toolkit'
+import { difference, intersectionWith, sum, sumBy, takeRightWhile } from 'es-toolkit'
 import type { ReceivedMail } from '../../support/mail-server.ts'
 import type { Json } from '../steps.ts'
 import { isPractice, type View } from '../stories/view.ts'
@@ -264,8 +264,13 @@ async function leadsAgain(scene: Scene, { ids, mail, topic }: Word): Promise<boo
   return body.you?.status === 'winning'
 }
 
-/** The lots on an invoice, and its other lines by their ids. */
-const listSubjects = ({ lines }: Json): string[] => lines.map(({ auctionId, id }: Json) => auctionId ?? id)
+/** Lines of one lot continue each other, unless the unsold lot was sold afresh, which has its own message. */
+function continuesLine(view: View, line: Json, earlier: Json): boolean {
+  if (line.id === earlier.id) return true
+  const purchase = view.purchases.find(({ id }) => id === line.id)
+  const isSoldAfresh = purchase?.via === 'after_sale' && purchase.replaces === undefined
+  return !isSoldAfresh && line.auctionId !== undefined && line.auctionId === earlier.auctionId
+}
 
 /** A payer who was mailed an invoice must not be left with only the news that it is cancelled. */
 function* checkSuccessors({ after, before, mail, past }: Scene): Generator<Breach> {
@@ -276,7 +281,9 @@ function* checkSuccessors({ after, before, mail, past }: Scene): Generator<Breac
       messages.some(({ subject, text, to }) => to === address && `${subject} ${text}`.includes(number))
     const held = before.invoices.find(
       (one) =>
-        isNamedIn(earlierMail, one) && intersection(listSubjects(one), listSubjects(invoice)).length > 0,
+        isNamedIn(earlierMail, one) &&
+        intersectionWith(invoice.lines, one.lines, (line, earlier) => continuesLine(after, line, earlier))
+          .length > 0,
     )
     if (held !== undefined && !isNamedIn(mail, invoice))
       yield [
