@@ -181,6 +181,7 @@ class Server<O extends Office> {
       cutOff: this.#cutOff,
       metrics: this.#metrics,
       faults: this.#faults,
+      merges: this.#tokens.merges,
       publish: (topic, message) => this.#listener?.edge.publish(topic, message),
     })
     this.#corrections = new Corrections(cluster, this.#delivery.fanOut, this.#faults.report)

@@ -26,10 +26,10 @@ export class BidList {
     }
   }
 
-  /** The first `limit` bids, as this reader may see them. */
-  listEntries(reader: SubjectId | undefined, limit?: number): BidEntry[] {
+  /** The first `limit` bids, as the reader may see them. A merged person has several ids, and a visitor has none. */
+  listEntries(readerIds: readonly SubjectId[], limit?: number): BidEntry[] {
     return this.bids.slice(0, limit).map((event) => {
-      const entry = bidEntry(event, reader)
+      const entry = bidEntry(event, readerIds)
       const repricedBy = this.#repriced.get(event.seq)
       if (this.#retracted.has(event.seq)) entry.retracted = true
       if (repricedBy !== undefined) entry.repricedBy = repricedBy

@@ -13,6 +13,7 @@ import { reads, termsFault } from '../../../state-cluster/engine.ts'
 import { missingAnswer, missingAuction } from '../access/missing-auction.ts'
 import { findPreview, pickStaffRole, readChanged } from '../access/sale-access.ts'
 import { hasRole } from '../auth/auth.ts'
+import type { Merges } from '../auth/merges.ts'
 import type { ServerConfig } from '../config.ts'
 import { wireView } from '../frames/frames.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
@@ -27,6 +28,7 @@ import { BidList } from './bid-list.ts'
 export interface AuctionContext {
   readonly config: ServerConfig
   readonly cluster: Cluster
+  readonly tokens: { readonly merges: Merges }
   /** Tells the conductor of a deadline that may be earlier than the ones it knows. */
   readonly bidChanged: (subject: string, auctionId: AuctionId) => void
   readonly paddleBidChanged: (saleId: SaleId, paddle: number) => void
@@ -123,7 +125,7 @@ export function auctionHandlers(context: AuctionContext) {
     listAuctions,
     createAuction: (call, body) => createAuction(context, call, body),
     showAuction: (call) => withAuction(call, (id) => showAuction(call, id)),
-    listBids: (call) => withAuction(call, (id) => listBids(call, id)),
+    listBids: (call) => withAuction(call, (id) => listBids(context, call, id)),
 
     closeAuction: manage('close_auction'),
     cancelAuction: manage('cancel_auction'),
@@ -189,6 +191,7 @@ async function showAuction({ cluster, identity }: Call, auctionId: AuctionId): P
 
 /** Pages over the auction's events, so a page may have fewer bids than its limit, or none. */
 async function listBids(
+  { tokens }: AuctionContext,
   { cluster, identity, query: { after, limit } }: Call<HttpQueryOf<'bids'>>,
   auctionId: AuctionId,
 ): Promise<HttpAnswer> {
@@ -209,7 +212,7 @@ async function listBids(
     from = events.at(-1)?.seq ?? from
     isAtEnd = events.length < pageLimitMax
   }
-  const shown = list.listEntries(identity?.subject, limit)
+  const shown = list.listEntries(identity ? tokens.merges.listIds(identity.subject) : [], limit)
   const last = shown.at(-1)
   const answer: BidsBody = {
     bids: shown,

@@ -461,7 +461,7 @@ export function rejectedFrame(
 /**
  * Builds one entry of the public bid history. The bid's own bidder also gets the amount, kind and request id.
  */
-export function bidEntry(event: BidPlaced, reader: SubjectId | undefined): BidEntry {
+export function bidEntry(event: BidPlaced, readerIds: readonly SubjectId[]): BidEntry {
   return {
     seq: event.seq,
     epoch: event.epoch,
@@ -472,7 +472,7 @@ export function bidEntry(event: BidPlaced, reader: SubjectId | undefined): BidEn
     bidCount: event.bidCount,
     highBidder: event.highBidder,
     reserve: event.reserve,
-    ...(reader !== undefined && reader === event.secret.bidderId
+    ...(readerIds.includes(event.secret.bidderId)
       ? {
           you: {
             amount: event.secret.amount,

@@ -22,6 +22,7 @@ import {
 import { missingAuction } from '../access/missing-auction.ts'
 import { hasRole } from '../auth/auth.ts'
 import { reaches } from '../auth/link-scope.ts'
+import type { Merges } from '../auth/merges.ts'
 import { privateEventFrame, publicEventFrame, wireStanding } from '../frames/frames.ts'
 import { showsWatchers } from '../jobs/watcher-counts.ts'
 import type { Holder } from '../limits/budget.ts'
@@ -51,6 +52,7 @@ export interface CatchUpContext {
   readonly resynced: () => void
   /** A lot's current view, if a board has it in memory. */
   readonly findHeldView?: (auctionId: AuctionId) => AuctionView | undefined
+  readonly merges: Merges
   readonly countWatchers?: (auctionId: AuctionId) => Promise<number>
 }
 
@@ -146,10 +148,12 @@ export class CatchUp {
 
   /** A guest can bid without these, so a failed read only leaves them out. */
   async #readRecent(session: SocketSession, view: AuctionView): Promise<RecentActivity | undefined> {
-    const { clusterFor, countWatchers } = this.#context
+    const { clusterFor, countWatchers, merges } = this.#context
+    const { identity } = session
+    const readerIds = identity && reaches(identity, view.id) ? merges.listIds(identity.subject) : []
     try {
       const [recent, watchers] = await Promise.all([
-        this.#recentBids.list(clusterFor(session.holder), view, session.identity),
+        this.#recentBids.list(clusterFor(session.holder), view, readerIds),
         showsWatchers(view) ? countWatchers?.(view.id) : undefined,
       ])
       return watchers === undefined ? recent : { bids: recent.bids, after: recent.after, watchers }

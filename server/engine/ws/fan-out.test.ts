@@ -14,6 +14,7 @@ import { FakeCarrier, type FakeSocket } from '../../testing/fake-carrier.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
 import { openAuction, sessionOn } from '../../testing/sessions.ts'
 import type { Identity } from '../auth/auth.ts'
+import { Merges } from '../auth/merges.ts'
 import { FanOut } from './fan-out.ts'
 import { waitingMessages } from './sections.ts'
 import type { SocketSession } from './socket-session.ts'
@@ -49,6 +50,7 @@ class Bench {
 
   constructor(sectionSockets = 128) {
     this.fanOut = new FanOut({
+      merges: new Merges(),
       cluster: this.cluster,
       clusterFor: () => this.cluster,
       clock: this.clock,

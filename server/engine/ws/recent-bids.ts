@@ -5,12 +5,10 @@
  */
 import { LRUCache } from 'lru-cache'
 import type { RecentActivity } from '../../../protocol/auctions/bid-entry.ts'
-import type { AuctionId } from '../../../protocol/ids.ts'
+import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { recentLotEventsMax } from '../../../protocol/limits.ts'
 import { type AuctionView, type Cluster, type PublicEvent, reads } from '../../../state-cluster/engine.ts'
 import { BidList } from '../auctions/bid-list.ts'
-import type { Identity } from '../auth/auth.ts'
-import { reaches } from '../auth/link-scope.ts'
 
 /** The events of all lots together. */
 const keptEvents = 60_000
@@ -45,7 +43,7 @@ export class RecentBids {
   async list(
     cluster: Pick<Cluster, 'read'>,
     { id: auctionId, relistedSeq = 0, seq }: AuctionView,
-    reader: Identity | undefined,
+    readerIds: readonly SubjectId[],
   ): Promise<RecentActivity> {
     let events = this.#events.get(auctionId)
     if (events === undefined || (events.at(-1)?.seq ?? 0) < seq) {
@@ -59,7 +57,7 @@ export class RecentBids {
     list.add(events.filter((event) => event.seq > relistedSeq && event.seq <= seq))
     const after = (events[0]?.seq ?? 1) - 1
     return {
-      bids: list.listEntries(reaches(reader, auctionId) ? reader?.subject : undefined),
+      bids: list.listEntries(readerIds),
       after: after > relistedSeq ? after : 0,
     }
   }

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import type { BidsBody } from '../../../../protocol/http/http-answers.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { PeopleImportedBody } from '../../../../protocol/office/guests.ts'
 import type { PeopleMergedBody } from '../../../../protocol/office/identity.ts'
@@ -163,6 +164,25 @@ test('PERSON4 a merge undoes the bidding between the two, keeps both phones, and
     expect((await venue.must(token, `/buyers/${id}/invoices`))['invoices']).toMatchObject([{ total: 2_000 }])
   await venue.operate('/tokens/revoke', { subject: one.id })
   expect(await statusOf(two.token)).toBe(401)
+})
+
+test('PERSON4 a bid under a merged id stays the person’s own in the history, and nobody else’s', async () => {
+  const one = await venue.register(ann, sale)
+  const two = await venue.register(ann, sale)
+  const rival = await venue.register({ name: 'Bob Example' }, sale)
+  const auctionId = sale.lots[0]
+  await venue.bid(two.token, auctionId, 5_000)
+  await merge(one.id, two.id)
+
+  for (const reader of [one, two, rival]) {
+    const { bids } = await venue.must<BidsBody>(reader.token, `/auctions/${auctionId}/bids`)
+    expect(bids.map(({ you }) => you?.amount)).toEqual([reader === rival ? undefined : 5_000])
+    const socket = await venue.house.client({ token: reader.token })
+    expect(await socket.ask({ type: 'subscribe', auctionId, wantsRecent: true })).toHaveProperty(
+      'recent.bids',
+      bids,
+    )
+  }
 })
 
 test('PERSON4 a merge replaces two issued invoices with one, and keeps a block', async () => {
