@@ -212,7 +212,7 @@ async function listBids(
     from = events.at(-1)?.seq ?? from
     isAtEnd = events.length < pageLimitMax
   }
-  const shown = list.listEntries(identity ? tokens.merges.listIds(identity.subject) : [], limit)
+  const shown = list.listEntries(tokens.merges, identity?.subject, limit)
   const last = shown.at(-1)
   const answer: BidsBody = {
     bids: shown,

@@ -18,7 +18,7 @@ import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import type { PriceSchedule } from '../../../protocol/auctions/price-schedule.ts'
 import type { BidEntry } from '../../../protocol/http/http-answers.ts'
-import type { AuctionId, RequestId, SubjectId } from '../../../protocol/ids.ts'
+import type { AuctionId, RequestId } from '../../../protocol/ids.ts'
 import type { FrameId } from '../../../protocol/socket/client-frames.ts'
 import type {
   PrivateEventFrame,
@@ -461,7 +461,7 @@ export function rejectedFrame(
 /**
  * Builds one entry of the public bid history. The bid's own bidder also gets the amount, kind and request id.
  */
-export function bidEntry(event: BidPlaced, readerIds: readonly SubjectId[]): BidEntry {
+export function bidEntry(event: BidPlaced, isOwn: boolean): BidEntry {
   return {
     seq: event.seq,
     epoch: event.epoch,
@@ -472,7 +472,7 @@ export function bidEntry(event: BidPlaced, readerIds: readonly SubjectId[]): Bid
     bidCount: event.bidCount,
     highBidder: event.highBidder,
     reserve: event.reserve,
-    ...(readerIds.includes(event.secret.bidderId)
+    ...(isOwn
       ? {
           you: {
             amount: event.secret.amount,

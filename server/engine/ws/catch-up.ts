@@ -150,10 +150,10 @@ export class CatchUp {
   async #readRecent(session: SocketSession, view: AuctionView): Promise<RecentActivity | undefined> {
     const { clusterFor, countWatchers, merges } = this.#context
     const { identity } = session
-    const readerIds = identity && reaches(identity, view.id) ? merges.listIds(identity.subject) : []
+    const reader = reaches(identity, view.id) ? identity?.subject : undefined
     try {
       const [recent, watchers] = await Promise.all([
-        this.#recentBids.list(clusterFor(session.holder), view, readerIds),
+        this.#recentBids.list(clusterFor(session.holder), view, merges, reader),
         showsWatchers(view) ? countWatchers?.(view.id) : undefined,
       ])
       return watchers === undefined ? recent : { bids: recent.bids, after: recent.after, watchers }

@@ -9,6 +9,7 @@ import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { recentLotEventsMax } from '../../../protocol/limits.ts'
 import { type AuctionView, type Cluster, type PublicEvent, reads } from '../../../state-cluster/engine.ts'
 import { BidList } from '../auctions/bid-list.ts'
+import type { Merges } from '../auth/merges.ts'
 
 /** The events of all lots together. */
 const keptEvents = 60_000
@@ -43,7 +44,8 @@ export class RecentBids {
   async list(
     cluster: Pick<Cluster, 'read'>,
     { id: auctionId, relistedSeq = 0, seq }: AuctionView,
-    readerIds: readonly SubjectId[],
+    merges: Merges,
+    reader: SubjectId | undefined,
   ): Promise<RecentActivity> {
     let events = this.#events.get(auctionId)
     if (events === undefined || (events.at(-1)?.seq ?? 0) < seq) {
@@ -57,7 +59,7 @@ export class RecentBids {
     list.add(events.filter((event) => event.seq > relistedSeq && event.seq <= seq))
     const after = (events[0]?.seq ?? 1) - 1
     return {
-      bids: list.listEntries(readerIds),
+      bids: list.listEntries(merges, reader),
       after: after > relistedSeq ? after : 0,
     }
   }
