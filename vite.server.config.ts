@@ -43,7 +43,7 @@ export default defineConfig({
         main: 'cmd/main.ts',
         'pdf-worker': 'lib/pdf/worker.ts',
         'member-replica': 'deployment/members/replica-main.ts',
-        // The package's entry points for Node. Those for browsers are built by scripts/build-client.mjs.
+        // The package's entry points for Node. Those for browsers are built by scripts/build/build-client.mjs.
         'node-client': 'clients/node/index.ts',
         webhooks: 'clients/node/webhooks.ts',
         'test-server': 'cmd/test-server.ts',

@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { covers, longestFirst, unitFolders } from './scripts/test-suites.mjs'
+import { covers, longestFirst, unitFolders } from './scripts/runner/test-suites.mjs'
 
 /** A timeout that only catches hung tests, so it allows for a very busy machine. */
 const patienceMs = 240_000

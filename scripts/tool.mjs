@@ -4,44 +4,59 @@ import { delimiter, join, resolve } from 'node:path'
 
 /** The command and the description of each tool. npm puts node_modules/.bin on the PATH. */
 const tools = {
-  audit: ['tsx scripts/audit.ts', 'run npm audit on the packages that ship, bundled ones included'],
-  'aws:check': ['tsx scripts/aws-check.ts', 'apply the AWS module to moto, and run Martillo on it'],
+  audit: [
+    'tsx scripts/dependencies/audit.ts',
+    'run npm audit on the packages that ship, bundled ones included',
+  ],
+  'aws:check': ['tsx scripts/aws/aws-check.ts', 'apply the AWS module to moto, and run Martillo on it'],
   'bench:report': ['tsx bench/performance/main.ts', 'regenerate the performance page from bench/results'],
-  'client:package': ['tsx scripts/client-package.ts', 'pack the JavaScript client as martillo-client'],
+  'client:package': ['tsx scripts/build/client-package.ts', 'pack the JavaScript client as martillo-client'],
   docs: ['vitepress build docs', 'build the documentation site'],
-  'docs:pictures': ['tsx scripts/docs-pictures.ts', 'retake the screenshots in docs/pictures'],
-  documents: ['tsx scripts/documents.ts', 'regenerate the API schemas, and the settings and metrics pages'],
-  download: ['tsx scripts/download.ts', 'build the download that includes Node'],
+  'docs:pictures': ['tsx scripts/web/docs-pictures.ts', 'retake the screenshots in docs/pictures'],
+  documents: [
+    'tsx scripts/documents/documents.ts',
+    'regenerate the API schemas, and the settings and metrics pages',
+  ],
+  download: ['tsx scripts/download/download.ts', 'build the download that includes Node'],
   'exchange:fuzz': [
-    'node scripts/bundled.mjs scripts/exchange-fuzz.ts',
+    'node scripts/build/bundled.mjs scripts/exchange/exchange-fuzz.ts',
     'compare the order book with its reference model',
   ],
   experiments: ['tsx bench/experiments/main.ts', 'measure how consumers and servers scale'],
   format: ['biome check --write .', 'format the code and apply safe lint fixes'],
-  'interface:fuzz': ['tsx scripts/interface-fuzz.ts', 'check the HTTP API against its OpenAPI document'],
-  jmeter: ['tsx scripts/jmeter.ts', 'run the JMeter plan against a local cluster'],
-  lock: ['node scripts/complete-lock.mjs', 'check and complete package-lock.json after npm install'],
+  'interface:fuzz': ['tsx scripts/fuzz/interface-fuzz.ts', 'check the HTTP API against its OpenAPI document'],
+  jmeter: ['tsx scripts/aws/jmeter.ts', 'run the JMeter plan against a local cluster'],
+  lock: [
+    'node scripts/dependencies/complete-lock.mjs',
+    'check and complete package-lock.json after npm install',
+  ],
   'pulsar:fetch': [
     'mvn --batch-mode --quiet --file tests/support/pulsar/pom.xml --global-settings tests/support/pulsar/settings.xml -DoutputDirectory=../../../node_modules/.cache/pulsar org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies',
     'download the Pulsar broker for tests (needs Maven, and Java 17 or later)',
   ],
   'release:keep': [
-    'tsx scripts/release-keep.ts',
+    'tsx scripts/release/release-keep.ts',
     'keep this build as a fixture for upgrade tests, or cut a release',
   ],
-  'schemas:check': ['tsx scripts/schemas-check.ts', 'check the Protobuf schemas for breaking changes'],
+  'schemas:check': [
+    'tsx scripts/release/schemas-check.ts',
+    'check the Protobuf schemas for breaking changes',
+  ],
   'sqs:conformance': [
-    'tsx scripts/sqs-conformance.ts',
+    'tsx scripts/aws/sqs-conformance.ts',
     'check an SQS endpoint for the behaviour that Martillo needs',
   ],
   unused: ['knip', 'find unused files, exports and packages'],
-  'uws:check': ['tsx scripts/uws-check.ts', "compare the binaries of uWebSockets.js with the author's"],
-  'web:demo': ['tsx scripts/web-demo.ts', 'run a server with sample data for work on the pages'],
-  'web:hot': ['tsx scripts/web-hot.ts', 'measure a lot page under a stream of bids'],
-  'web:lighthouse': ['tsx scripts/web-lighthouse.ts', 'run Lighthouse on the pages'],
-  'web:scroll': ['tsx scripts/web-scroll.ts', 'measure scrolling in a large catalogue'],
-  'web:shots': ['tsx scripts/web-shots.ts', 'take a screenshot of every page'],
-  'web:size': ['tsx scripts/web-size.ts', 'measure the first load'],
+  'uws:check': [
+    'tsx scripts/download/uws-check-command.ts',
+    "compare the binaries of uWebSockets.js with the author's",
+  ],
+  'web:demo': ['tsx scripts/web/web-demo.ts', 'run a server with sample data for work on the pages'],
+  'web:hot': ['tsx scripts/web/web-hot.ts', 'measure a lot page under a stream of bids'],
+  'web:lighthouse': ['tsx scripts/web/web-lighthouse.ts', 'run Lighthouse on the pages'],
+  'web:scroll': ['tsx scripts/web/web-scroll.ts', 'measure scrolling in a large catalogue'],
+  'web:shots': ['tsx scripts/web/web-shots.ts', 'take a screenshot of every page'],
+  'web:size': ['tsx scripts/web/web-size.ts', 'measure the first load'],
 }
 
 /** Large packages that one tool needs. They are installed when it runs, and not by `npm ci`. */

@@ -1,7 +1,7 @@
 /**
  * The entry point of the state cluster for the server's engine. Its `reads` has none of the office's.
  *
- * It names the file that declares each export, so that scripts/imports.test.ts can see that none is in machine/office/.
+ * It names the file that declares each export, so that scripts/lint/imports.test.ts can see that none is in machine/office/.
  *
  * Source: ARCHITECTURE.md, "The engine".
  */

@@ -49,7 +49,7 @@ jobs:
         with:
           node-version-file: .nvmrc
       - run: npm ci
-      - run: node scripts/smoke.mjs
+      - run: node scripts/release/smoke.mjs
       - run: npm run --silent tool -- download downloads
 
   simulator:

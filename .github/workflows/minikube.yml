@@ -5,7 +5,7 @@ on:
   schedule:
     - cron: "43 3 * * *"
   pull_request:
-    paths: [Dockerfile, "k8s/**", "scripts/k8s-*", "scripts/pod-chaos/**", .github/workflows/minikube.yml]
+    paths: [Dockerfile, "k8s/**", "scripts/k8s/k8s-*", "scripts/pod-chaos/**", .github/workflows/minikube.yml]
   workflow_dispatch:
 
 permissions:

@@ -211,7 +211,7 @@ jobs:
       # The smoke test loads uWebSockets.js, so it follows the check.
       - run: npm run --silent build
       - run: npm run --silent tool -- download downloads --check-uws
-      - run: node scripts/smoke.mjs
+      - run: node scripts/release/smoke.mjs
       - name: Attach the download to the release
         env:
           GH_TOKEN: ${{ github.token }}

@@ -2,7 +2,7 @@
  * The entry point of the client core: WebSocket sessions, HTTP calls and amounts.
  *
  * The core depends on no server code, so it runs wherever the interfaces in `ports.ts` can be implemented.
- * These exports are the public API of `martillo/client` and `martillo-client` (scripts/build-client.mjs).
+ * These exports are the public API of `martillo/client` and `martillo-client` (scripts/build/build-client.mjs).
  */
 
 export type { AuctionView, LotOutcome, Standing } from '../../protocol/auctions/auction-view.ts'

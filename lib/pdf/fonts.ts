@@ -10,7 +10,7 @@ interface Glyphs {
   readonly font: Font
 }
 
-/** scripts/build.mjs copies these fonts to dist/fonts. The sources read them from their package. */
+/** scripts/build/build.mjs copies these fonts to dist/fonts. The sources read them from their package. */
 const builtIn = { regular: 'DejaVuSans', bold: 'DejaVuSans-Bold', serif: 'DejaVuSerif' } as const
 const builtInFolder = new URL(
   import.meta.url.endsWith('.ts') ? '../../node_modules/dejavu-fonts-ttf/ttf/' : './fonts/',

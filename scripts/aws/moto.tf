@@ -1,4 +1,4 @@
-# Applies the module to moto, for scripts/aws-check.ts.
+# Applies the module to moto, for scripts/aws/aws-check.ts.
 variable "endpoint" {
   type = string
 }

@@ -1,7 +1,7 @@
 /**
  * Generates docs/reference/metrics.md by running the code that declares metrics against a recording registry.
  *
- * scripts/monitoring.test.ts compares the result with what running processes serve.
+ * scripts/monitoring/monitoring.test.ts compares the result with what running processes serve.
  */
 
 import { type RoleName, roleNames } from '../../cmd/roles.ts'

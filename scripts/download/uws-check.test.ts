@@ -37,7 +37,12 @@ it("accepts the author's binaries, wherever npm has put them", async () => {
 
 it('the command fails on a binary that differs', () => {
   write(`${nested}/uws.node`, 'changed')
-  const args = ['scripts/uws-check.ts', join(folder, 'app'), '--originals', join(folder, 'author')]
+  const args = [
+    'scripts/download/uws-check-command.ts',
+    join(folder, 'app'),
+    '--originals',
+    join(folder, 'author'),
+  ]
   const ran = spawnSync(process.execPath, ['--import', 'tsx', ...args], { cwd: root, encoding: 'utf8' })
   expect(ran).toMatchObject({ status: 1, stderr: expect.stringMatching(/win32-x64-24.uws.node differs/) })
 })

@@ -42,7 +42,7 @@ function nearestTests(root: string, file: string): readonly string[] {
 
 /** The checks of one file, the quickest first. */
 export function checksOf(root: string, file: string): readonly Check[] {
-  const driver = ['scripts/bundled.mjs', 'scripts/raft-fuzz.ts']
+  const driver = ['scripts/build/bundled.mjs', 'scripts/fuzz/raft-fuzz.ts']
   // Only what the changed file can reach is checked again.
   const incremental = ['--incremental', '--tsBuildInfoFile', 'types.tsbuildinfo']
   return [
@@ -50,7 +50,10 @@ export function checksOf(root: string, file: string): readonly Check[] {
     { name: 'types', args: ['node_modules/typescript/bin/tsc', '--noEmit', '-p', '.', ...incremental] },
     { name: 'driver', args: [...driver, '--seed', '1', '--steps', '20000'] },
     { name: 'driver, long', args: [...driver, '--seed', '2', '--steps', '150000'] },
-    { name: 'simulator', args: ['scripts/bundled.mjs', 'scripts/sim.ts', '--seeds', '3', '--minutes', '1'] },
+    {
+      name: 'simulator',
+      args: ['scripts/build/bundled.mjs', 'scripts/fuzz/sim.ts', '--seeds', '3', '--minutes', '1'],
+    },
     { name: 'unit tests', tests: ['state-cluster/raft', 'state-cluster/replica', 'state-cluster/storage'] },
   ]
 }

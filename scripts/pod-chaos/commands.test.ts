@@ -29,7 +29,7 @@ function run(script: string, args: readonly string[], minikubeVersion = 'v1.39.0
 
   const { status, stderr } = spawnSync(
     process.execPath,
-    ['--import', 'tsx', `scripts/${script}.ts`, ...args],
+    ['--import', 'tsx', `scripts/k8s/${script}.ts`, ...args],
     {
       cwd: root,
       env: { PATH: folder },

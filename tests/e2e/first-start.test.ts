@@ -29,6 +29,6 @@ test('EDGE1 it does the same where uWebSockets.js does not load, and warns of th
 })
 
 test('a bid from the command line outlasts a kill, and is in a restored backup', async () => {
-  const smoke = spawn(process.execPath, ['scripts/smoke.mjs', builtMain()], { cwd: root })
+  const smoke = spawn(process.execPath, ['scripts/release/smoke.mjs', builtMain()], { cwd: root })
   expect(succeeded(await collect(smoke).exit).stdout).toContain('the bid is in the restored backup')
 })

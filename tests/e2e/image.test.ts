@@ -34,7 +34,7 @@ function copyContext(): void {
 test('an image is built from the same sources as this build', () => {
   copyContext()
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
-  const { status, stderr } = spawnSync(process.execPath, ['scripts/build.mjs'], {
+  const { status, stderr } = spawnSync(process.execPath, ['scripts/build/build.mjs'], {
     cwd: folder,
     encoding: 'utf8',
   })

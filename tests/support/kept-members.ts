@@ -4,7 +4,7 @@
  *   members-killed    their data folders after SIGKILL. The third member died first, and lacks the last bids
  *   members-answers   `KeptMembers` as JSON
  *
- * scripts/keep-members.ts writes these parts beside the other parts of a release (tests/support/releases.ts).
+ * scripts/release/keep-members.ts writes these parts beside the other parts of a release (tests/support/releases.ts).
  */
 import type { KeptAnswers } from './kept-start.ts'
 import type { Machine, Members } from './members.ts'

@@ -7,7 +7,7 @@
  *   sale-day-continuous   the directory of its continuous backup
  *   sale-day-answers      `KeptSaleDay` as JSON
  *
- * scripts/keep-sale-day.ts writes these parts beside the other parts of a release (tests/support/releases.ts).
+ * scripts/release/keep-sale-day.ts writes these parts beside the other parts of a release (tests/support/releases.ts).
  */
 import type { KeptAnswers } from './kept-start.ts'
 import type { FakeStripe } from './stripe/fake-stripe.ts'

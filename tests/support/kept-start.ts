@@ -7,7 +7,7 @@
  *   start-backup    a backup of it
  *   start-answers   `KeptAnswers` as JSON
  *
- * scripts/keep-start.ts writes these parts beside the other parts of a release (tests/support/releases.ts).
+ * scripts/release/keep-start.ts writes these parts beside the other parts of a release (tests/support/releases.ts).
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

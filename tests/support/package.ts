@@ -35,7 +35,7 @@ async function packInto(folder: string): Promise<{ tarball: string; files: strin
   cpSync(dirname(dirname(builtMain())), copy, { recursive: true, filter: isNeeded })
   for (const name of manifest.bundleDependencies)
     cpSync(join(root, 'node_modules', name), join(copy, 'node_modules', name), { recursive: true })
-  writeFileSync(join(copy, 'scripts/prepare.mjs'), '')
+  writeFileSync(join(copy, 'scripts/build/prepare.mjs'), '')
   const [packed] = Object.values<{ filename: string; files: { path: string }[] }>(
     JSON.parse(await runProgram('npm', ['pack', '--json', '--pack-destination', folder], copy)),
   )

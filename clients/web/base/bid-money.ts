@@ -1,6 +1,6 @@
 /**
  * Formats the amounts of a lot's bidding. They take the lot and not its currency, so that a bid for one of several units never
- * appears without its total. scripts/bid-amounts.test.ts finds a bid that is formatted in another way.
+ * appears without its total. scripts/lint/bid-amounts.test.ts finds a bid that is formatted in another way.
  */
 import { computeLotTotal, type MultipliedLot } from '../../../protocol/auctions/multiplier.ts'
 import type { Amount } from '../../../protocol/money.ts'

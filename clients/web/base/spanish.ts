@@ -1,6 +1,6 @@
 /**
  * The Spanish translation of every text on the pages, keyed by the English text.
- * scripts/page-texts.test.ts checks that none is missing or unused and that the placeholders match.
+ * scripts/lint/page-texts.test.ts checks that none is missing or unused and that the placeholders match.
  */
 export const spanish: Readonly<Record<string, string>> = {
   ' Otherwise you forfeit {0}.': ' Si no, pierdes {0}.',

@@ -6,7 +6,7 @@
  * works at module level.
  *
  * User content is never translated. A text without a translation is shown in English, and fails
- * scripts/page-texts.test.ts.
+ * scripts/lint/page-texts.test.ts.
  */
 import { localStore } from './storage.ts'
 export const languages = ['en', 'es'] as const

@@ -1,4 +1,4 @@
-# Cases for `promtool test rules`. scripts/alerts.test.ts extracts rules.yaml from alerts.yaml and runs them.
+# Cases for `promtool test rules`. scripts/monitoring/alerts.test.ts extracts rules.yaml from alerts.yaml and runs them.
 rule_files: [rules.yaml]
 evaluation_interval: 1m
 tests:

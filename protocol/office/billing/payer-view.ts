@@ -2,7 +2,7 @@
  * The one view from which a payer is shown money: on pages and pay links, in mail and in PDFs.
  *
  * A write-off is the auction house's own affair and releases nobody, so in this view the debt is still due. Code that writes for a
- * payer takes `ForPayer` types, which only `toPayerView` returns. scripts/imports.test.ts lists the files that may do without.
+ * payer takes `ForPayer` types, which only `toPayerView` returns. scripts/lint/imports.test.ts lists the files that may do without.
  * Source: docs/internals/spec.md INVOICE20.
  */
 import { addCapped } from '../../money.ts'

@@ -1,0 +1,98 @@
+/**
+ * Tests the client's npm package as users get it: with package linters, and by running the examples in its
+ * README.
+ */
+import { spawn, spawnSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { builtinModules } from 'node:module'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { gzipSync } from 'node:zlib'
+import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core'
+import { publint } from 'publint'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { TestHouse } from '../../server/testing/test-server.ts'
+import { makeClientPackage, packed } from './client-package.ts'
+
+// Inside the project, where the examples find `ws`.
+const folder = mkdtempSync(fileURLToPath(new URL('../../.dist-client-', import.meta.url)))
+const own = join(folder, 'node_modules', 'martillo-client')
+beforeAll(async () => {
+  mkdirSync(own, { recursive: true })
+  await makeClientPackage(own)
+})
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+
+describe('CLIENT30 the package of the client', () => {
+  test('imports nothing and has less than 34 kB', () => {
+    const code = readFileSync(join(own, 'index.js'), 'utf8')
+    expect(gzipSync(code).length).toBeLessThan(34_000)
+    expect(code).not.toMatch(/\b(import|require)\s*[({*'"]/)
+    expect(builtinModules.filter((name) => code.includes(`"node:${name}"`))).toEqual([])
+  })
+
+  test('has no fault that publint or are-the-types-wrong know of', async () => {
+    expect((await publint({ pkgDir: own, strict: true, pack: 'npm' })).messages).toEqual([])
+    const archive = readFileSync(packed(own, folder))
+    const judged = await checkPackage(createPackageFromTarballData(new Uint8Array(archive)))
+    const problems = judged.types === false ? [{ kind: 'NoTypes' }] : judged.problems
+    // This is harmless, because Node 20.19 and later can `require` an ES module.
+    expect(problems.filter(({ kind }) => kind !== 'CJSResolvesToESM')).toEqual([])
+  })
+
+  test('the examples of its README pass a strict type check', () => {
+    const files = readExamples().map((code, at) => {
+      writeFileSync(join(folder, `example-${at}.mts`), code)
+      return `example-${at}.mts`
+    })
+    const compilerOptions = {
+      strict: true,
+      noEmit: true,
+      skipLibCheck: true,
+      module: 'nodenext',
+      types: ['node'],
+    }
+    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, files }))
+    const tsc = fileURLToPath(new URL('../../node_modules/.bin/tsc', import.meta.url))
+    expect(spawnSync(tsc, ['-p', folder], { encoding: 'utf8' })).toMatchObject({ stdout: '', status: 0 })
+  })
+
+  test('the examples of its README run as written', async () => {
+    const house = await TestHouse.open()
+    const examples = readExamples()
+    expect(examples).toHaveLength(4)
+    const auctionId = await house.createAuction()
+    const outcomes = ['open null 100', 'winning', "[ 'A clock' ]", 'A clock']
+    for (const [at, code] of examples.entries()) {
+      const file = join(folder, 'example.mjs')
+      const providing = "globalThis.WebSocket ??= (await import('ws')).WebSocket\n"
+      writeFileSync(file, providing + code.replace('http://127.0.0.1:8080', house.server.url))
+      expect(await firstLineOf(file, auctionId)).toBe(outcomes[at])
+    }
+    await house.close()
+  })
+})
+
+/** The README imports the client from the server's package. */
+function readExamples(): string[] {
+  const readme = readFileSync(join(own, 'README.md'), 'utf8')
+  return [...readme.matchAll(/```js\n([\s\S]*?)```/g)].map(([, code = '']) =>
+    code.replaceAll('martillo/client', 'martillo-client'),
+  )
+}
+
+/** Runs a program and returns its first line of output. */
+function firstLineOf(...args: string[]): Promise<string> {
+  const child = spawn(process.execPath, args, { cwd: folder })
+  return new Promise((resolve, reject) => {
+    let text = ''
+    const read = (chunk: Buffer): void => {
+      text += chunk.toString()
+      if (text.includes('\n')) child.kill()
+    }
+    child.stdout.on('data', read)
+    child.stderr.on('data', read)
+    child.on('error', reject)
+    child.on('close', () => resolve(text.split('\n')[0] ?? ''))
+  })
+}
