@@ -4,7 +4,9 @@
  * meaning. The order of the checks that yield them is the machine's. Source: docs/reference/protocol.md, "Rejection codes" and
  * "HTTP".
  */
+
 import { isShortOfAskingBid } from './auctions/formats.ts'
+import { hasOwn } from './values/built-ins.ts'
 
 export interface RejectionMeaning {
   /** Status of the HTTP answer. */
@@ -109,7 +111,7 @@ export type RejectionCode = keyof typeof rejections
 
 /** Whether a string is a rejection code of this version. */
 export function isRejectionCode(code: string): code is RejectionCode {
-  return Object.hasOwn(rejections, code)
+  return hasOwn(rejections, code)
 }
 
 /**

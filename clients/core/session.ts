@@ -573,7 +573,7 @@ export class Session {
   }
 
   #closedError(reason: SessionReason): ClientError {
-    const url = this.#connection.addresses.all.toSorted().join(', ')
+    const url = [...this.#connection.addresses.all].sort().join(', ')
     if (reason === 'unreachable') return new ClientError('unreachable', `no response from ${url}`)
     if (reason === 'not_a_house')
       return new ClientError('unexpected_answer', `the server at ${url} does not speak the Martillo protocol`)

@@ -8,7 +8,9 @@
  * meaning.
  * Source: docs/reference/protocol.md, "Formats"; docs/internals/spec.md FORMAT1 to FORMAT3.
  */
+
 import { type Amount, amountMax } from '../money.ts'
+import { hasOwn } from '../values/built-ins.ts'
 
 const dayMs = 86_400_000
 
@@ -159,7 +161,7 @@ export type OwnTerms = Readonly<Record<string, number | string>>
  * rising price.
  */
 export function factsOfFormat(name: string): FormatFacts {
-  return Object.hasOwn(auctionFormats, name)
+  return hasOwn(auctionFormats, name)
     ? auctionFormats[name as FormatName]
     : { direction: 'rising', words: name, terms: {} }
 }
@@ -214,7 +216,7 @@ export function rangeInWords(term: OwnTerm): string {
 export function ownTermsFault(format: string, given: OwnTerms = {}): string | undefined {
   const { terms } = factsOfFormat(format)
   for (const name of Object.keys(given))
-    if (!Object.hasOwn(terms, name)) {
+    if (!hasOwn(terms, name)) {
       const known = Object.keys(terms).join(', ')
       return `formatTerms.${name} must be left out: ${format} has ${known === '' ? 'no terms of its own' : `only ${known}`}`
     }

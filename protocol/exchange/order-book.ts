@@ -9,6 +9,7 @@
  */
 
 import type { ServerFrameOf } from '../socket/server-frames.ts'
+import { lastOf } from '../values/built-ins.ts'
 import type { BookEvent, BookPhase, Levels, Side } from './exchange.ts'
 import type { RestingOrder } from './exchange-answers.ts'
 
@@ -188,7 +189,7 @@ export class LevelBook {
       this.#bids = new PriceLevels('buy')
       this.#asks = new PriceLevels('sell')
       this.lastPrice = frame.lastPrice
-    } else this.lastPrice = frame.trades.at(-1)?.[0] ?? this.lastPrice
+    } else this.lastPrice = lastOf(frame.trades)?.[0] ?? this.lastPrice
     for (const [price, quantity] of frame.bids) this.#bids.set(price, quantity)
     for (const [price, quantity] of frame.asks) this.#asks.set(price, quantity)
     this.seq = frame.seq

@@ -6,6 +6,7 @@
  *
  * The web page loads this file at startup, so it must not import zod; the schema is in ignored-fields-schema.ts.
  */
+import { hasOwn } from '../values/built-ins.ts'
 
 /** These limits keep the response header below 4 KiB, the smallest default buffer of common proxies. */
 export const fieldsMax = 20
@@ -32,7 +33,7 @@ function collect(given: Fields, parsed: Fields, prefix: string, found: string[])
   for (const name of Object.keys(given)) {
     if (found.length === fieldsMax) return
     const value = given[name]
-    if (!Object.hasOwn(parsed, name)) {
+    if (!hasOwn(parsed, name)) {
       // A list may get shorter without losing anything: repeated tags are merged.
       if (value !== null && !Array.isArray(given))
         found.push((prefix + name).slice(0, pathLengthMax).replace(/\p{Cs}/gu, '\uFFFD'))

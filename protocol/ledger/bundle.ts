@@ -9,6 +9,7 @@
  * A bundle has exactly one valid encoding, so changing any byte makes its line fail.
  * Source: docs/internals/spec.md LEDGER9.
  */
+import { lastOf } from '../values/built-ins.ts'
 import { type Policy, type SignedCheckpoint, verifyCheckpoint } from './checkpoint.ts'
 import { type Entry, type OpenedEntry, verifyEntry } from './entry.ts'
 import {
@@ -95,7 +96,7 @@ export async function verifyBundle(
       isOver = true
       return writer.end()
     }
-    const head = checkpoints.at(-1) ?? invalid('an entry comes before its checkpoint')
+    const head = lastOf(checkpoints) ?? invalid('an entry comes before its checkpoint')
     entries.push(verifyEntry(crypto.sha256, head, { index, leaf, secrets, proof }))
     if (index <= lastIndex) invalid(`leaf ${index} is out of order`)
     lastIndex = index

@@ -115,7 +115,7 @@ export function parsePercent(text: string, decimalsMax: number): number | undefi
 /** Whether some hammer price could cost more under `after` than under `before`. It errs towards yes. */
 export function mayCostMore(before: Charges, after: Charges): boolean {
   const rateAt = ({ premium }: Charges, price: Amount): number =>
-    premium.findLast(({ from }) => from <= price)?.basisPoints ?? 0
+    premium.filter(({ from }) => from <= price).pop()?.basisPoints ?? 0
   const taxesMore =
     after.taxBasisPoints > before.taxBasisPoints ||
     (after.taxBasisPoints > 0 && after.taxOn !== before.taxOn && before.taxOn !== 'both')

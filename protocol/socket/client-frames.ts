@@ -6,6 +6,7 @@
  * refused. `json.ts` and `msgpack.ts` decode the bytes.
  * Source: docs/reference/websocket.md, spec WIRE1 to WIRE9.
  */
+
 import { z } from 'zod'
 import { bookDepth, bookId, marketId, orderRequests } from '../exchange/exchange.ts'
 import { findIgnoredFields } from '../http/ignored-fields.ts'
@@ -18,6 +19,7 @@ import {
   readPathLengthMax,
   resumedAuctionsMax,
 } from '../limits.ts'
+import { hasOwn } from '../values/built-ins.ts'
 import {
   ageMs,
   amount,
@@ -352,7 +354,7 @@ function compileSchema(type: ClientFrameType): z.ZodType<ClientFrame> {
 export function readClientFrame(value: unknown): FrameRead {
   if (!isRecord(value)) return { ok: false, code: 'not_an_object', message: 'a frame must be an object' }
   const type = value['type']
-  if (typeof type !== 'string' || !Object.hasOwn(clientFrames, type)) {
+  if (typeof type !== 'string' || !hasOwn(clientFrames, type)) {
     const known = Object.keys(clientFrames).join(', ')
     return { ok: false, code: 'unknown_type', message: `type must be one of ${known}`, ...replyOf(value) }
   }

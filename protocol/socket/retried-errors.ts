@@ -1,4 +1,5 @@
 /** The error codes after which a frame may be sent again. In a file of their own, they keep the titles out of a bidder's download. */
+import { hasOwn } from '../values/built-ins.ts'
 import type { FrameErrorCode, frameErrors } from './frame-errors.ts'
 
 type Retried = {
@@ -16,4 +17,4 @@ const retried: Readonly<Record<Retried, true>> = {
 }
 
 /** Whether a frame that got this error code may be retried. False for a code that this version does not know. */
-export const isRetried = (code: string): boolean => Object.hasOwn(retried, code)
+export const isRetried = (code: string): boolean => hasOwn(retried, code)

@@ -5,6 +5,7 @@
  * check this with `serverFrameFault`. A public event has the same bytes for every client.
  * Source: docs/reference/protocol.md, "WebSocket", spec WIRE10 to WIRE19.
  */
+
 import { z } from 'zod'
 import {
   allocations,
@@ -20,6 +21,7 @@ import { accountEvents, bookEvents, bookFrames } from '../exchange/exchange.ts'
 import { batchAnswers } from '../exchange/exchange-answers.ts'
 import { ignoredFields } from '../http/ignored-fields-schema.ts'
 import { actDetails } from '../office/act-details.ts'
+import { hasOwn } from '../values/built-ins.ts'
 import {
   amount,
   auctionId,
@@ -660,8 +662,7 @@ export type PrivateEventFrame = ServerFrameOf<PrivateEventType>
  */
 export function serverFrameFault(value: unknown): string | undefined {
   const type = (value as { readonly type?: unknown } | null)?.type
-  if (typeof type !== 'string' || !Object.hasOwn(serverFrames, type))
-    return 'type is not that of a server frame'
+  if (typeof type !== 'string' || !hasOwn(serverFrames, type)) return 'type is not that of a server frame'
   const read = serverFrames[type as ServerFrameType].safeParse(value)
   return read.success ? undefined : `${type}: ${firstFault(read.error).message}`
 }

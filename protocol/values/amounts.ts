@@ -6,7 +6,9 @@
  * The state machine reads fair market values with `parseAmount`, so a change to its results needs a numbered feature.
  * Source: docs/reference/protocol.md, "Values"; ISO 4217 for the digits; spec MONEY3, CLIENT15.
  */
+
 import { type Amount, amountMax, digitsOf } from '../money.ts'
+import { lastOf } from './built-ins.ts'
 
 /** How amounts are written in one place or language. */
 export interface AmountNotation {
@@ -47,7 +49,7 @@ export function parseAmount(
   const bare = withoutCurrency(plainDigits(text, notation), [currency, ...(notation.symbols ?? [])])
   if (!/^\d+(?:[.,' ٫٬]\d+)*$/.test(bare)) return noAmount
   const marks = bare.replace(/\d/g, '')
-  const last = marks.at(-1)
+  const last = lastOf(marks)
   if (last === undefined) return exactly(bare, '', currency)
   const at = bare.lastIndexOf(last)
   const head = bare.slice(0, at)

@@ -5,6 +5,7 @@
  * contact-fields.ts has the same checks as schemas. Source: RFC 5321 (lengths), RFC 6531, E.164.
  */
 
+import { lastOf } from './built-ins.ts'
 import { listPhones, preferMobile } from './phones.ts'
 import { visibleTextFault, withoutLayout } from './visible-text.ts'
 
@@ -58,7 +59,7 @@ function encodeDomain(domain: string): string | undefined {
   if (!domainCharacters.test(domain)) return undefined
   try {
     const labels = new URL(`http://${domain}`).hostname.split('.')
-    const isName = labels.length > 1 && /^[a-z]/.test(labels.at(-1) ?? '')
+    const isName = labels.length > 1 && /^[a-z]/.test(lastOf(labels) ?? '')
     return isName && labels.every((label) => domainLabel.test(label)) ? labels.join('.') : undefined
   } catch {
     return undefined

@@ -7,6 +7,7 @@
  * overrides, direction embeddings that are not closed, line separators, fillers, and tags outside a flag.
  * Source: Unicode UAX 9, UTR 36 and UTS 51; docs/internals/spec.md WIRE40, CLI40.
  */
+import { lastOf } from './built-ins.ts'
 
 const suspect = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\u2800]/u
 /** Format characters that are drawn, such as the signs before Arabic numbers. */
@@ -48,7 +49,7 @@ function findHidden(text: string): ReadonlyMap<number, string> {
       open.push(index)
       hidden.set(index, point)
     } else if (point === '\u202C' || point === '\u2069') {
-      if (closers[text[open.at(-1) ?? -1] ?? ''] === point) hidden.delete(open.pop() as number)
+      if (closers[text[lastOf(open) ?? -1] ?? ''] === point) hidden.delete(open.pop() as number)
       else hidden.set(index, point)
     } else if (!drawn.test(point) && !shaping.test(point) && withoutLayout(point) !== '')
       hidden.set(index, point)

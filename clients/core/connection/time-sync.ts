@@ -39,7 +39,7 @@ export class TimeSync {
     this.#samples.push({ roundTripMs, offsetMs })
     if (this.#samples.length > samplesMax) this.#samples.shift()
 
-    const best = this.#samples.toSorted((a, b) => a.roundTripMs - b.roundTripMs).slice(0, bestMax)
+    const best = [...this.#samples].sort((a, b) => a.roundTripMs - b.roundTripMs).slice(0, bestMax)
     const offsets = best.map((sample) => sample.offsetMs).sort((a, b) => a - b)
     this.#offsetMs = offsets[offsets.length >> 1]
   }

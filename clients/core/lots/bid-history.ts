@@ -46,5 +46,5 @@ export function listHistory(bids: readonly Bid[]): HistoryLine[] {
 
 /** Whether the price is below that of the last standing bid, as it is after two rivals are linked. */
 export function hasPriceFallen(bids: readonly Pick<Bid, 'price' | 'retracted'>[], price: Amount): boolean {
-  return price < (bids.filter(({ retracted }) => !retracted).at(-1)?.price ?? price)
+  return price < (bids.filter(({ retracted }) => !retracted).pop()?.price ?? price)
 }

@@ -1,5 +1,7 @@
 /** Tells the events that go to one bidder from all other frames. The table of schemas would bring zod into the bundle. */
+
 import type { PrivateEventFrame } from '../../../protocol/socket/server-frames.ts'
+import { hasOwn } from '../../../protocol/values/built-ins.ts'
 
 const privateTypes: Readonly<Record<PrivateEventFrame['type'], true>> = {
   outbid: true,
@@ -13,4 +15,4 @@ const privateTypes: Readonly<Record<PrivateEventFrame['type'], true>> = {
 }
 
 export const isPrivate = (frame: { readonly type: string }): frame is PrivateEventFrame =>
-  Object.hasOwn(privateTypes, frame.type)
+  hasOwn(privateTypes, frame.type)

@@ -10,6 +10,7 @@
  *   asking ──subscribed──▶ live ──gap, resync──▶ asking          (a new socket: asking)
  *          ──resumed────▶
  */
+
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { RecentActivity } from '../../../protocol/auctions/bid-entry.ts'
 import { type AuctionId, timelineOf } from '../../../protocol/ids.ts'
@@ -19,6 +20,7 @@ import type {
   PublicEventFrame,
   ServerFrameOf,
 } from '../../../protocol/socket/server-frames.ts'
+import { lastOf } from '../../../protocol/values/built-ins.ts'
 import { type Notify, visitEach } from '../listeners.ts'
 import { applyEvent, isEnded, outdatesView } from './auction-state.ts'
 import { OwnStanding } from './own-standing.ts'
@@ -300,7 +302,7 @@ export class Watch {
     }
 
     // A corrected result has the `seq` of the close, so its type tells it from the one before.
-    if (earlier.at(-1)?.type === type) return false
+    if (lastOf(earlier)?.type === type) return false
     if (!isLiveOnly) this.#ownEvents.set(seq, [...earlier, frame].slice(-ownEventsMax))
     if (this.#ownEvents.size > ownEventsMax) this.#ownEvents.delete(Math.min(...this.#ownEvents.keys()))
     return true
