@@ -21,7 +21,13 @@ import {
   temporaryFolder,
   until,
 } from '../../tests/support/processes.ts'
-import { keptReleases, packFolder, unpackRelease, writePart } from '../../tests/support/releases.ts'
+import {
+  isAtLeast,
+  keptReleases,
+  packFolder,
+  unpackRelease,
+  writePart,
+} from '../../tests/support/releases.ts'
 import { type Json, testCards } from '../../tests/support/stripe/account.ts'
 import { openCardSale } from '../../tests/support/stripe/card-sale.ts'
 import { FakeStripe } from '../../tests/support/stripe/fake-stripe.ts'
@@ -128,6 +134,35 @@ async function sendTexts(sender: LocalTwilio): Promise<string> {
   return sale
 }
 
+/** An open closing group with a lowered maximum, and multiplied lots that are open and invoiced. */
+async function holdTimedSale(): Promise<string> {
+  const closesAt = Date.now() + 86_400_000
+  const terms = { title: 'Farm sale', closesAt, extendsAlone: true, allowsLowerMaximum: true }
+  const { id: saleId } = await must('/sales', terms)
+  const sale = `/sales/${saleId}`
+  const lots = [
+    { lot: '1', title: 'Tractor', closingGroup: 'Tractor' },
+    { lot: '2', title: 'Wheel weights', closingGroup: 'Tractor', multiplier: 4 },
+    { lot: '3', title: 'Fence panels', multiplier: 20 },
+  ]
+  for (const lot of lots) await must(`${sale}/lots`, { ...lot, openingBid: 1_000 })
+
+  async function bidOnAll(name: string, amount: number): Promise<string> {
+    const token = await issueToken((await must('/people', { name, saleId }))['id'], 'bidder')
+    for (const { lot, multiplier } of lots)
+      await must('/bids', { auctionId: `${saleId}:${lot}`, amount, multiplier }, token)
+    return token
+  }
+  await bidOnAll('Una', 2_000)
+  const leader = await bidOnAll('Leo', 9_000)
+  await must(`/auctions/${saleId}:1/lower-maximum`, { amount: 5_000 }, leader)
+  await must(`/auctions/${saleId}:3/close`, {})
+  await must(`${sale}/invoices`, {})
+
+  reads.push(...lots.map(({ lot }) => `/auctions/${saleId}:${lot}`))
+  return sale
+}
+
 async function listReads(sales: readonly string[]): Promise<KeptRequest[]> {
   for (const sale of sales) {
     const lists = ['lots', 'paddles', 'deposits', 'purchases', 'invoices', 'offers', 'statements']
@@ -149,6 +184,7 @@ try {
   await player.setUp()
   const sales = [...player.books.map(({ path }) => path), await holdLiveSale(), await takeCards()]
   if (twilio) sales.push(await sendTexts(twilio))
+  if (isAtLeast(release.version, '0.9.0')) sales.push(await holdTimedSale())
   const { picture } = await createLot(house.url, house.operatorToken())
   for (let act = 0; act < 250; act++) await player.playOne()
   // The restart writes a checkpoint, so the later acts are only in the log.

@@ -102,6 +102,7 @@ async function keep(version: string): Promise<number> {
     'scripts/release/keep-start.ts',
     'scripts/release/keep-sale-day.ts',
     'scripts/release/keep-members.ts',
+    'scripts/release/keep-orders.ts',
   ]) {
     const args = ['--import', 'tsx', script, version]
     if (spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' }).status !== 0) return 1

@@ -63,6 +63,15 @@ describe('kept releases', () => {
       expect(refusalToKeep(version, kept)).toContain('is no version')
   })
 
+  test.each([
+    ['0.9.0-dev', '0.8.0'],
+    ['0.9.0', '0.8.0'],
+    ['0.9.1', '0.9.0'],
+    ['0.10.0-dev', '0.9.0'],
+  ])('COMPAT12: version %s is compared with release %s', (version, previous) => {
+    expect(lastRelease(version).version).toBe(previous)
+  })
+
   test('COMPAT5: docs/operating/compatibility.md names the formats of this build and all features', () => {
     const page = readFileSync(join(root, 'docs/operating/compatibility.md'), 'utf8')
     const table = [...page.matchAll(/^\| (\d+\.\d+\.\d+)\S* \|[^|]+\| (\d+) \| (\d+) \| (\d+) \| (.+) \|$/gm)]

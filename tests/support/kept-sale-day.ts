@@ -1,6 +1,6 @@
 /**
  * Release fixtures of a whole deployment, from 0.4.0 on: guests, drafts, live lots, invoices, cards, donations and a picture.
- * From 0.8.0 on, they also have texts and consent.
+ * From 0.8.0 on, they also have texts and consent, and from 0.9.0 on closing groups and multiplied lots.
  *
  *   sale-day-killed       the data directory after SIGKILL: a checkpoint, and log entries after it
  *   sale-day-archive      the archive that `martillo backup` wrote just before
@@ -10,6 +10,7 @@
  * scripts/release/keep-sale-day.ts writes these parts beside the other parts of a release (tests/support/releases.ts).
  */
 import type { KeptAnswers } from './kept-start.ts'
+import { isAtLeast } from './releases.ts'
 import type { FakeStripe } from './stripe/fake-stripe.ts'
 import type { LocalTwilio } from './twilio.ts'
 
@@ -17,8 +18,7 @@ export interface KeptSaleDay extends Pick<KeptAnswers, 'killedAtMs' | 'exchanges
   readonly picture: { readonly path: string; readonly base64: string }
 }
 
-export const hasTexts = (version: string): boolean =>
-  version.localeCompare('0.8.0', 'en', { numeric: true }) >= 0
+export const hasTexts = (version: string): boolean => isAtLeast(version, '0.8.0')
 
 /** The settings of the recording, and of the test. Payment links appear only with a Stripe key. */
 export const toSaleDaySettings = ({ key, url }: FakeStripe, twilio?: LocalTwilio): NodeJS.ProcessEnv => ({

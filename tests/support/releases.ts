@@ -47,7 +47,7 @@ export interface Release {
 /** File contents by path within dist/, sorted by path. */
 export type Build = ReadonlyMap<string, string>
 
-/** kept-start.ts, kept-sale-day.ts and kept-members.ts describe the parts that begin with their names. */
+/** kept-start.ts, kept-sale-day.ts, kept-members.ts and kept-orders.ts describe the parts that begin with their names. */
 type Part =
   | 'build'
   | 'folder'
@@ -56,6 +56,7 @@ type Part =
   | `start-${'stopped' | 'killed' | 'backup' | 'answers'}`
   | `sale-day-${'killed' | 'archive' | 'continuous' | 'answers'}`
   | `members-${'killed' | 'answers'}`
+  | `orders-${'stopped' | 'answers'}`
 
 const partFile = (version: string, part: Part): string => join(releasesFolder, version, `${part}.br`)
 
@@ -69,11 +70,16 @@ export function keptReleases(): readonly Release[] {
     .sort((a, b) => a.version.localeCompare(b.version, 'en', { numeric: true }))
 }
 
-/** Returns the latest release fixture, or the latest prerelease if nothing has been released. */
-export function lastRelease(): Release {
-  const kept = keptReleases()
-  const last = kept.findLast(({ version }) => !version.includes('-')) ?? kept.at(-1)
-  if (last === undefined) throw new Error('no release is kept: npm run tool -- release:keep')
+const ownVersion: string = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version
+
+/** Whether a release is `first` or a later one. A prerelease counts as the release that it leads to. */
+export const isAtLeast = (version: string, first: string): boolean =>
+  version.localeCompare(first.replace(/-.*/, ''), 'en', { numeric: true }) >= 0
+
+/** Returns the latest release before this checkout's version, so that a release's tag is never compared with itself. */
+export function lastRelease(before: string = ownVersion): Release {
+  const last = keptReleases().findLast(({ version }) => !version.includes('-') && !isAtLeast(version, before))
+  if (last === undefined) throw new Error(`no release before ${before} is kept: npm run tool -- release:keep`)
   return last
 }
 
@@ -94,6 +100,8 @@ export function refusalToKeep(
 export function writePart(version: string, part: Part, bytes: Uint8Array): void {
   const params = {
     [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS,
+    // The best quality would take minutes for PostgreSQL's files.
+    [constants.BROTLI_PARAM_QUALITY]: part === 'orders-stopped' ? 9 : constants.BROTLI_MAX_QUALITY,
     [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length,
   }
   writeFileSync(partFile(version, part), brotliCompressSync(bytes, { params }))

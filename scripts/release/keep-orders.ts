@@ -1,0 +1,133 @@
+/**
+ * Records the fixtures that tests/support/kept-orders.ts describes, with the build of a release from 0.9.0 on.
+ *
+ *   npx tsx scripts/release/keep-orders.ts 0.9.0
+ */
+import { chmodSync, readdirSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import {
+  askHouse,
+  type KeptLot,
+  type KeptOrders,
+  keptLots,
+  RecordingProviders,
+  toLotNumber,
+} from '../../tests/support/kept-orders.ts'
+import { removeFolder, startHouse, temporaryFolder, until } from '../../tests/support/processes.ts'
+import { keptReleases, packFolder, unpackRelease, writePart } from '../../tests/support/releases.ts'
+import type { Json } from '../../tests/support/stripe/account.ts'
+
+const release = keptReleases().find(({ version }) => version === process.argv[2])
+if (release === undefined) {
+  process.stderr.write('Usage: tsx scripts/release/keep-orders.ts VERSION\n')
+  process.exit(2)
+}
+
+const unusualStatuses: Readonly<Record<string, number>> = {
+  'charging taking': 202,
+  'shipping delivering': 202,
+  'refused delivering': 422,
+  'refused refunding': 422,
+}
+const providers = new RecordingProviders()
+providers.chooseStatus = ({ lot, want }) => unusualStatuses[`${lot} ${want}`] ?? 200
+
+const folder = temporaryFolder()
+// Under root, PostgreSQL runs as another user.
+chmodSync(folder, 0o755)
+const dataDir = join(folder, 'data')
+const main = unpackRelease(release, join(folder, 'build'))
+const house = await startHouse({ dataDir, main, env: await providers.listen() })
+
+const ask = (path: string, body?: object, token?: string): Promise<Json> => askHouse(house, path, body, token)
+const register = (name: string): Promise<Json> =>
+  ask('/buyers', { name, postalAddress: '1 Mill Lane, Exampleton' })
+const countParked = async (): Promise<number> => (await ask('/after-sale/parked'))['parked'].length
+
+const isAccepted = (path: string, body?: object): Promise<boolean> =>
+  ask(path, body).then(
+    () => true,
+    () => false,
+  )
+
+/** A mark is refused until its service has received the order. */
+const mark = (order: Json, status: string): Promise<void> =>
+  until(`the order is marked ${status}`, () =>
+    isAccepted(`/after-sale/orders/${order['id']}/mark`, { status }),
+  )
+
+async function untilOrder(auctionId: string, state: string): Promise<Json> {
+  const readOrder = async (): Promise<Json> =>
+    (await ask(`/after-sale/orders?auction=${auctionId}`))['orders'][0]
+  await until(`${auctionId} is ${state}`, async () => (await readOrder())?.['state'] === state)
+  return await readOrder()
+}
+
+/** Sells a lot for 100.00, and takes its order as far as the lot's name says. */
+async function playLot(saleId: string, lot: KeptLot): Promise<void> {
+  const buyer = await register(`Buyer of ${lot}`)
+  const units = lot === 'multiplied' ? { multiplier: 20 } : {}
+  const amount = 10_000 / (units.multiplier ?? 1)
+  const terms = {
+    lot: toLotNumber(lot),
+    title: `Lamp, ${lot}`,
+    openingBid: amount,
+    durationMs: 3_600_000,
+    ...units,
+  }
+  const { id: auctionId } = await ask(`/sales/${saleId}/lots`, terms)
+  await ask(`/sales/${saleId}/paddle`, {}, buyer['token'])
+  await ask('/bids', { auctionId, amount, ...units }, buyer['token'])
+  await ask(`/auctions/${auctionId}/close`, {})
+
+  const order = await untilOrder(auctionId, lot === 'charging' ? 'created' : 'paid')
+  const untilAsked = (want: string): Promise<unknown> =>
+    until(`a provider is ${want}`, () => providers.askedKeys.has(`${order['id']}/${want}`))
+  await untilAsked('taking')
+  if (lot === 'charging' || lot === 'packing') return
+
+  await mark(order, 'packed')
+  await untilAsked('delivering')
+  if (lot === 'shipping') return
+  if (lot === 'refused') return await mark(order, 'returned')
+
+  await untilOrder(auctionId, 'delivered')
+  if (lot === 'merged')
+    await ask(`/buyers/${(await register('Second record'))['id']}/merge`, { duplicateId: buyer['id'] })
+  if (lot === 'corrected')
+    await ask(`/purchases/${order['purchaseId']}/correction`, {
+      reason: 'Keyed wrongly',
+      price: 9_000,
+      reinvoice: true,
+    })
+}
+
+try {
+  await until('the services run', () => isAccepted('/after-sale/orders'))
+  const charges = { premium: [{ from: 0, basisPoints: 2_500 }], taxBasisPoints: 2_000, taxOn: 'premium' }
+  const { id: saleId } = await ask('/sales', { title: 'Lamps', charges })
+  await Promise.all(keptLots.map((lot) => playLot(saleId, lot)))
+  const parkedCount = release.version === '0.9.0' ? 3 : 1
+  await until('the orders are parked', async () => (await countParked()) >= parkedCount)
+
+  const { orders } = await ask('/after-sale/orders')
+  await house.stop()
+
+  const isKept = (name: string): boolean => !/^(lock|logs)|(server\.log|postmaster\.opts)$/.test(name)
+  const names = readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).filter(isKept)
+  const kept: KeptOrders = {
+    stoppedAtMs: Date.now(),
+    saleId,
+    directories: names.filter((name) => statSync(join(dataDir, name)).isDirectory()),
+    orders,
+    done: providers.done,
+    askedKeys: [...providers.askedKeys],
+  }
+  writePart(release.version, 'orders-stopped', packFolder(dataDir, isKept))
+  writePart(release.version, 'orders-answers', Buffer.from(JSON.stringify(kept)))
+  process.stderr.write(`${release.version}: ${orders.length} orders\n`)
+} finally {
+  await house.stop()
+  providers.close()
+  removeFolder(folder)
+}
