@@ -1,5 +1,5 @@
 /** The requests that the benchmark measures: what the pages ask for, and one for each read in the table of operations. */
-import type { AuctionsBody, StreamBody } from '../../protocol/http/http-answers.ts'
+import type { AuctionsBody } from '../../protocol/http/http-answers.ts'
 import type { SingleItemsBody } from '../../protocol/office/office-search.ts'
 import { type OperationId, operations } from '../../protocol/operations/index.ts'
 import type { Operation } from '../../protocol/operations/operation.ts'
@@ -52,11 +52,13 @@ async function searchPast(get: Get, filter: string): Promise<void> {
 
 async function readMyBids(get: Get): Promise<void> {
   await getAll(get, '/bids?limit=1000', `${own}/bills?settled=2`, `${own}/offers`, `${own}/invoices?recent=5`)
-  const { events } = await get<StreamBody>('/streams/account?last=100&limit=250')
-  const wins = events.flatMap(({ event }) => (event.type === 'won' ? event : []))
-  const sinceMs = wins.at(-21)?.serverTime
-  await get(`${own}/purchases?include=void&limit=1000&changedSince=${sinceMs ?? ''}`)
-  await getAll(get, ...wins.slice(-20).map(({ auctionId }) => `/auctions/${auctionId}`))
+  let after = ''
+  for (let left = 20; left > 0; ) {
+    const { auctions, next } = await get<AuctionsBody>(`/bids?status=ended&limit=${left}&after=${after}`)
+    if (next === undefined) return
+    left -= auctions.length
+    after = next
+  }
 }
 
 async function readOfficeHome(get: Get): Promise<void> {
@@ -95,8 +97,7 @@ export const pages: readonly Visit[] = [
         get,
         `/sales/${todayId}/first-screen`,
         '/bids?limit=1000',
-        `/streams/account?saleId=${todayId}&limit=250`,
-        `${own}/purchases?saleId=${todayId}&include=void&limit=1000`,
+        `/bids?status=won&saleId=${todayId}&limit=1000`,
       ),
   },
   { name: 'My bids, for a regular', reader: 'regular', read: readMyBids },

@@ -64,6 +64,7 @@ it('lists what closes next, where a bidder has a bid, and what it has won', asyn
   const won = await martillo('bids', '--as', 'ada', '--won')
   expect(won).toMatchObject({ code: 0, stderr: '' })
   expect(won.stdout).toMatch(new RegExp(`${soon} +[\\d.]+ EUR +\\S+ \\S+ +A clock\\n`))
+  expect((await martillo('bids', '--as', 'ada', '--ended')).stdout).toMatch(new RegExp(`${soon} +won `))
   const json = await martillo('bids', '--as', 'ada', '--won', '--json')
   expect(JSON.parse(json.stdout)).toMatchObject({ event: { type: 'won', auctionId: soon } })
 })

@@ -1,17 +1,17 @@
 /**
- * `martillo bids`: lists a bidder's bids in unfinished auctions, or the auctions that they have won.
+ * `martillo bids`: lists a bidder's bids in unfinished or ended auctions, or the auctions that they have won.
  *
  * Unlike `martillo bid`, it never registers a new bidder. Amounts are in each auction's own currency.
- * Source: docs/internals/spec.md LIST2, LIST3.
+ * Source: docs/internals/spec.md LIST2 to LIST4.
  */
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
-import type { AuctionView, Standing } from '../../protocol/auctions/auction-view.ts'
-import type { AuctionId } from '../../protocol/ids.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
-import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import { firstCursor } from '../../protocol/socket/streams.ts'
-import { formatAmount, type HouseHttp, ProblemError } from '../core/index.ts'
+import type { OwnBidsQuery } from '../core/http/http.ts'
+import { formatAmount, type HouseHttp } from '../core/index.ts'
+import { readOwnLots } from '../core/lots/read-own-lots.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
@@ -21,6 +21,7 @@ import { readInteger } from './values.ts'
 interface BidsOptions extends TargetOptions {
   readonly as?: string
   readonly won?: true
+  readonly ended?: true
   readonly after?: string
   readonly limit: string
 }
@@ -30,6 +31,7 @@ export function registerBidsVerb(program: Command, io: Io): void {
     program
       .command('bids')
       .description('list the unfinished auctions in which you have a bid')
+      .addOption(new Option('--ended', 'list the ended auctions instead, latest first').conflicts('won'))
       .option('--won', 'list the auctions you have won, oldest first')
       .option('--as <name>', 'show the bids of this named bidder')
       .option('--after <cursor>', 'continue from the cursor that an earlier list printed')
@@ -48,41 +50,33 @@ async function listBids(target: Target, options: BidsOptions, io: Io): Promise<v
       'no bidder with that name is stored here: place a bid with that name first, or use --token',
     )
   const http = target.http(known)
-  const list = options.won === true ? printWins : printOpen
-  const next = await list(http, { after: options.after, limit }, target.isJson, io)
+  const asked = { limit, ...(options.after !== undefined && { after: options.after }) }
+  const next = options.won
+    ? await (target.isJson ? printWinEvents : printWins)(http, asked, io)
+    : await printLots(http, { ...asked, ...(options.ended && { status: 'ended' }) }, target.isJson, io)
   if (next !== undefined) note(io, `more results are available: use --after ${next}`)
 }
 
 interface Asked {
-  readonly after: string | undefined
+  readonly after?: string
   readonly limit: number
 }
 
-/**
- * Prints the unfinished auctions in which the bidder has bid. Returns the next page's cursor if there may be
- * more.
- */
-async function printOpen(
+/** Prints a list, and returns the next page's cursor if there may be more. */
+async function printLots(
   http: HouseHttp,
-  asked: Asked,
+  query: OwnBidsQuery,
   isJson: boolean,
   io: Io,
 ): Promise<string | undefined> {
-  const views: AuctionView[] = []
-  let { after } = asked
-  do {
-    const limit = Math.min(pageLimitMax, asked.limit - views.length)
-    const page = await http.ownBids({ limit, ...(after !== undefined && { after }) })
-    views.push(...page.auctions)
-    after = page.next
-  } while (after !== undefined && views.length < asked.limit)
-  if (isJson) for (const view of views) printJson(io, view)
-  else if (views.length === 0) printLine(io, 'you have no bids in unfinished auctions')
-  else printLine(io, openText(views))
-  return after
+  const { auctions, next } = await readOwnLots(http, query)
+  if (isJson) for (const view of auctions) printJson(io, view)
+  else if (auctions.length > 0) printLine(io, lotsText(auctions))
+  else printLine(io, `you have no bids in ${query.status ?? 'unfinished'} auctions`)
+  return next
 }
 
-function openText(views: readonly AuctionView[]): string {
+function lotsText(views: readonly AuctionView[]): string {
   const nowMs = systemClock.nowMs()
   return table(
     [
@@ -93,73 +87,81 @@ function openText(views: readonly AuctionView[]): string {
       { title: 'STATUS' },
       { title: 'TITLE' },
     ],
-    views.map((view) => {
-      const money = (amount: number | null | undefined) =>
-        amount == null ? '-' : formatAmount(amount, view.currency)
-      const price = money(view.price)
-      const status = statusText(view, nowMs)
-      return [view.id, standingText(view.you), price, money(view.you?.maxBid), status, title(view)]
-    }),
+    views.map((view) => [
+      view.id,
+      standingText(view),
+      priceText(view),
+      bidText(view.you?.maxBid, view),
+      statusText(view, nowMs),
+      title(view),
+    ]),
   )
+}
+
+const bidText = (bid: number | null | undefined, view: AuctionView): string =>
+  bid == null ? '-' : formatAmount(bid, view.currency)
+
+/** A buyer reads their own total, which staff may have corrected. */
+function priceText(view: AuctionView): string {
+  const total = view.result?.cancelledTotal ?? (view.outcome?.type === 'won' ? view.outcome.total : undefined)
+  return total === undefined
+    ? bidText(view.hammerPrice ?? view.price, view)
+    : formatAmount(total, view.currency)
 }
 
 const title = (view: AuctionView): string => clip(plain(view.title), 60)
 
-/** While bids are sealed nobody leads. */
-const standingText = (you: Standing | undefined): string =>
-  you === undefined || you.status === 'none' ? 'sealed' : you.status
-
-async function printWins(
-  http: HouseHttp,
-  asked: Asked,
-  isJson: boolean,
-  io: Io,
-): Promise<string | undefined> {
-  const wins: Extract<StreamEventBody, { readonly type: 'won' }>[] = []
-  let after = asked.after ?? firstCursor
-  let isEnd = false
-  while (!isEnd && wins.length < asked.limit) {
-    const limit = Math.min(pageLimitMax, asked.limit - wins.length)
-    const page = await http.stream('account', { after, limit, type: 'won' })
-    for (const { cursor, event } of page.events) {
-      if (isJson) printJson(io, { cursor, event })
-      if (event.type === 'won') wins.push(event)
-    }
-    after = page.next
-    isEnd = page.isEnd
-  }
-  const rows = []
-  // A lot that was reopened or corrected can be won more than once, and only its last win counts.
-  for (const win of isJson ? [] : new Map(wins.map((one) => [one.auctionId, one])).values()) {
-    const row = await winRow(http, win)
-    if (row !== undefined) rows.push(row)
-  }
-  if (!isJson && rows.length === 0) printLine(io, 'nothing won yet')
-  else if (!isJson) {
-    const price = { title: 'PRICE', isRight: true }
-    printLine(io, table([{ title: 'AUCTION' }, price, { title: 'WON' }, { title: 'TITLE' }], rows))
-  }
-  return isEnd ? undefined : after
+function standingText({ outcome, result, you }: AuctionView): string {
+  if (result?.cancelledTotal !== undefined) return 'cancelled'
+  if (outcome !== undefined) return outcome.type === 'outbid' ? 'lost' : outcome.type
+  // While bids are sealed nobody leads.
+  return you === undefined || you.status === 'none' ? 'sealed' : you.status
 }
 
-/**
- * Returns `undefined` if the win no longer stands. If the auction's history was removed, its title and price
- * show as `-`.
- */
-async function winRow(
+/** The oldest win comes first, so the whole list is read. The cursor is the id of the last lot printed. */
+async function printWins(
   http: HouseHttp,
-  {
-    auctionId,
-    price,
-    serverTime,
-    total = price,
-  }: { auctionId: AuctionId; price: number; serverTime: number; total?: number },
-): Promise<readonly string[] | undefined> {
-  const view = await http.auction(auctionId).catch((error: unknown) => {
-    if (error instanceof ProblemError) return undefined
-    throw error
-  })
-  if (view !== undefined && view.you?.status !== 'won') return undefined
-  const amount = view === undefined ? '-' : formatAmount(total, view.currency)
-  return [auctionId, amount, momentText(serverTime), view === undefined ? '-' : title(view)]
+  { after = firstCursor, limit }: Asked,
+  io: Io,
+): Promise<string | undefined> {
+  const { auctions } = await readOwnLots(http, { status: 'won' })
+  const end = after === firstCursor ? auctions.length : auctions.findIndex(({ id }) => id === after)
+  if (end === -1) throw usageFailure('--after must be the cursor that the same command printed')
+
+  const wins = auctions
+    .slice(0, end)
+    .filter((view) => standingText(view) === 'won')
+    .reverse()
+  const rows = wins
+    .slice(0, limit)
+    .map((view) => [view.id, priceText(view), momentText(view.result?.at ?? view.closesAt), title(view)])
+  const columns = [
+    { title: 'AUCTION' },
+    { title: 'PRICE', isRight: true },
+    { title: 'WON' },
+    { title: 'TITLE' },
+  ]
+  printLine(io, rows.length === 0 ? 'nothing won yet' : table(columns, rows))
+  return wins.length > limit ? wins[limit - 1]?.id : undefined
+}
+
+/** With `--json`, scripts get the account's `won` events, each with a cursor from which to continue. */
+async function printWinEvents(
+  http: HouseHttp,
+  { after = firstCursor, limit }: Asked,
+  io: Io,
+): Promise<string | undefined> {
+  let next = after
+  for (let left = limit; left > 0; ) {
+    const page = await http.stream('account', {
+      after: next,
+      limit: Math.min(pageLimitMax, left),
+      type: 'won',
+    })
+    for (const { cursor, event } of page.events) printJson(io, { cursor, event })
+    if (page.isEnd) return undefined
+    left -= page.events.length
+    next = page.next
+  }
+  return next
 }

@@ -214,5 +214,14 @@ export const auctionView = z.strictObject({
     .describe(
       'How the lot has ended for the bidder who reads it. Absent for a sold lot in which they had no part',
     ),
+  result: z
+    .strictObject({
+      at: instantMs.describe("When the bidder's standing last changed"),
+      cancelledTotal: amount
+        .exactOptional()
+        .describe('The hammer price of their purchase, if it was voided or the lot was lost or broken'),
+    })
+    .exactOptional()
+    .describe('Included only in `GET /bids` with a `status`'),
 })
 export type AuctionView = z.infer<typeof auctionView>

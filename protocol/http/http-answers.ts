@@ -120,7 +120,14 @@ export const houseBody = z.strictObject({
 export type HouseBody = z.infer<typeof houseBody>
 
 /** 200 of GET /auctions and of GET /bids. In the latter, each auction has `you`. */
-export const auctionsBody = z.strictObject({ auctions: list(auctionView), next: nextPage })
+export const auctionsBody = z.strictObject({
+  auctions: list(auctionView),
+  next: nextPage,
+  status: z
+    .enum(['ended', 'won'])
+    .exactOptional()
+    .describe('`GET /bids` repeats its `status`, which servers up to release 0.9.0 ignore'),
+})
 export type AuctionsBody = z.infer<typeof auctionsBody>
 
 export type BidEntry = z.infer<typeof bidEntry>

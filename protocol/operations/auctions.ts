@@ -281,7 +281,8 @@ export const auctionOperations = {
   listOwnBids: {
     method: 'GET',
     path: '/bids',
-    summary: 'Lists the unfinished auctions in which the caller has bid, with their standing in each',
+    summary:
+      'Lists the unfinished or the ended auctions in which the caller has bid, with their standing in each',
     allow: ['bidder'],
     resource: 'none',
     permission: 'bids.place',

@@ -252,6 +252,7 @@ describe('the link on the wire', () => {
       auctions: { status: 'open' as const, tag: 'clocks', after: '17', limit: 20 },
       exportPage: { groupId: group(2), table: 'bids' as const, fromMs: 1, toMs: 2, limit: 3 },
       closing: { tag: 'clocks', after: '1700000000000.0.7', limit: 20 },
+      ownResults: { personIds: ['bob' as SubjectId], fromMs: 0, before: [17], limit: 20 },
       ownBids: { bidderId: 'bob' as SubjectId, after: '17', limit: 20 },
       standing: { auctionId: 'a1' as AuctionId, bidderId: 'bob' as SubjectId },
       events: { auctionId: 'a1' as AuctionId, afterSeq: 4, limit: 100 },

@@ -15,7 +15,7 @@ import { streamCodes } from './core/streams.ts'
 interface PastHistory {
   /** No event beyond `eventsMade` of the group. */
   eventsAfter(stream: StreamId, position: number, limit: number): readonly PlacedEvent[]
-  lastEvents(stream: StreamId, limit: number): readonly PlacedEvent[]
+  lastEvents(stream: StreamId, limit: number, upTo: number): readonly PlacedEvent[]
   /** The first stream key at or after `from`. That stream may hold only events that are not yet applied. */
   keyFrom(kind: number, from: string): string | undefined
 }
@@ -39,8 +39,13 @@ export class Past implements PastPort {
     return this.history.eventsAfter({ kind: streamCodes[kind], key }, position, limit)
   }
 
-  lastEvents(kind: keyof StreamKinds, key: string, limit: number): readonly PlacedEvent[] {
-    return this.history.lastEvents({ kind: streamCodes[kind], key }, limit)
+  lastEvents(
+    kind: keyof StreamKinds,
+    key: string,
+    limit: number,
+    upTo = Number.POSITIVE_INFINITY,
+  ): readonly PlacedEvent[] {
+    return this.history.lastEvents({ kind: streamCodes[kind], key }, limit, upTo)
   }
 
   keyFrom(kind: keyof StreamKinds, from: string): string | undefined {

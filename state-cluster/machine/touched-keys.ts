@@ -9,6 +9,8 @@ import type { State } from './state.ts'
 const keysPerEntry = 10_000
 
 function reportEvent(touched: TouchedKeys, event: StreamEvent): void {
+  if (event.type === 'auction_cancelled') touched.add(keys.withdrawals)
+
   const { audience } = streamRulesOf(event)
   // These events come with a change to a row or a book, which reports them.
   if (audience === 'all' || audience === 'house') return
@@ -16,6 +18,7 @@ function reportEvent(touched: TouchedKeys, event: StreamEvent): void {
   const key = keyOfEvent(event)
   touched.add(audience === 'subject' ? keys.bidsOf(key) : keys.stream(streamKindOf(event), key))
   if (event.type === 'won') touched.add(keys.winsOf(key))
+  if (event.type === 'lost') touched.add(keys.lossesOf(key))
 
   if (event.type !== 'act_done') return
   // The name of a lot, a record or a paddle starts with the id of its sale.

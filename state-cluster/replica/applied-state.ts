@@ -199,7 +199,8 @@ export class AppliedState {
         if (this.history.has(stream)) throw archiveNeeded
         return []
       },
-      lastEvents: (stream, limit) => this.history.last(stream, { upTo: this.#state.group.eventsMade, limit }),
+      lastEvents: (stream, limit, upTo) =>
+        this.history.last(stream, { upTo: Math.min(upTo, this.#state.group.eventsMade), limit }),
       keyFrom: (kind, from) => this.history.keyFrom(kind, from),
     })
     this.#disk = { reader: store, groupId }

@@ -212,7 +212,7 @@ test.runIf(here)(
     expect(paths).toContain(`/sales/${saleId}/paddle?brief=true`)
     // A regular customer's purchases and events in earlier sales are not read.
     // No lot has ended, so this sale's results are not read either.
-    const history = paths?.filter((path = '') => /purchases|streams/.test(path)) ?? []
+    const history = paths?.filter((path = '') => /purchases|streams|status=/.test(path)) ?? []
     expect(history).toHaveLength(1)
     for (const path of history) expect(path).toMatch(/saleId=|from=/)
     expect(requests.filter((url) => url.includes('/bids'))).toEqual([])

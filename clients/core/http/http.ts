@@ -89,6 +89,15 @@ export type ExpectedState = NonNullable<HttpRequestOf<'manageAuction'>['expect']
 /** The response to POST /bids: a `bid_accepted` frame without `replyTo`. */
 export type BidPlacedBody = Omit<ServerFrameOf<'bid_accepted'>, 'replyTo'>
 
+export interface OwnBidsQuery {
+  /** Lists ended lots, latest first. `saleId` and `from` (epoch ms) narrow that list. */
+  readonly status?: 'ended' | 'won'
+  readonly saleId?: SaleId
+  readonly from?: number
+  readonly after?: string
+  readonly limit?: number
+}
+
 /** Selects the events for one page of a stream. */
 export interface StreamQuery {
   /** The `next` or a `cursor` from an earlier page. Default: the start of the stream. */
@@ -446,8 +455,8 @@ export class HouseHttp extends HttpRequester {
     return callRoute(this, 'GET /auctions', { query })
   }
 
-  /** The unfinished auctions in which the caller has bid. Each includes the caller's standing as `you`. */
-  ownBids(query: { readonly after?: string; readonly limit?: number } = {}): Promise<AuctionsBody> {
+  /** The unfinished auctions in which the caller has bid, or the ended ones. Each includes the caller's standing as `you`. */
+  ownBids(query: OwnBidsQuery = {}): Promise<AuctionsBody> {
     return callRoute(this, 'GET /bids', { query })
   }
 

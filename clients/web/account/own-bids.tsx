@@ -1,7 +1,7 @@
 /**
  * Lists the lots that the reader has bid on or watches: running ones first, in order of closing, then the results.
  *
- * Source: docs/reference/protocol.md, "Streams"; docs/internals/spec.md LIST2.
+ * Source: docs/internals/spec.md LIST2, LIST4.
  */
 
 import { useSignal } from '@preact/signals'
@@ -13,21 +13,15 @@ import { addCapped } from '../../../protocol/money.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { PurchasesBody } from '../../../protocol/sales/sale-answers.ts'
 import { type HouseHttp, isEnded } from '../../core/index.ts'
+import { readOwnLots } from '../../core/lots/read-own-lots.ts'
 import { headline } from '../auction/auction-card.ts'
 import { LotTime } from '../auction/lot-card.tsx'
-import {
-  markInWords,
-  markOf,
-  markOutcome,
-  markView,
-  type OwnMark,
-  type OwnResult,
-  outdateMark,
-} from '../auction/own-mark.ts'
+import { markInWords, markOf, markResult, markView, type OwnMark, outdateMark } from '../auction/own-mark.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 import { bidMoney, describeLotTotal } from '../base/bid-money.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
+import { isShownHere } from '../base/rehearsal.ts'
 import { hashOf } from '../base/route.ts'
 import { staleAfterMs } from '../base/stale-mark.ts'
 import { t } from '../base/text.ts'
@@ -40,7 +34,6 @@ import { useSteadyRows } from '../base/ui/use-steady-rows.ts'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { isSecret } from '../base/words.ts'
 import { BidAgain } from '../notices/bid-again.tsx'
-import { readLatestResults } from './own-results.ts'
 import { useFollowedLots } from './use-followed-lots.ts'
 import './account.css'
 
@@ -48,9 +41,7 @@ const linesStep = 20
 const salesMax = 20
 
 interface LineProps {
-  readonly id: AuctionId
-  /** Absent while it loads, and for an auction that was removed. */
-  readonly auction: AuctionView | undefined
+  readonly auction: AuctionView
   readonly mark: OwnMark
   readonly price: number | null
   /** The price is that of a purchase, and not a bid for one of several units. */
@@ -63,7 +54,6 @@ interface LineProps {
 }
 
 function Line({
-  id,
   auction,
   mark,
   price,
@@ -73,29 +63,28 @@ function Line({
   isOnlyWatched,
   children,
 }: LineProps): JSX.Element {
+  const { id } = auction
   const number = lotOfId(id)?.number
   return (
-    <li data-row={id} data-sorted={auction?.status === 'open' || undefined}>
+    <li data-row={id} data-sorted={auction.status === 'open' || undefined}>
       <a class="my-bid" href={hashOf({ page: 'auction', id })}>
-        <Picture item={auction?.item} />
+        <Picture item={auction.item} />
         <span class="my-bid-what">
           <span class="my-bid-mark" data-own={mark.status}>
             {isOnlyWatched ? t`Watching` : markInWords(mark)}
           </span>
           <span class="my-bid-title">
             {number !== undefined && `${t`Lot ${number}`} · `}
-            <bdi>{auction?.title ?? t`An auction`}</bdi>
+            <bdi>{auction.title}</bdi>
           </span>
           <span class="hint">{note}</span>
-          {auction?.reserve === 'not_met' && !isEnded(auction) && (
+          {auction.reserve === 'not_met' && !isEnded(auction) && (
             <span class="hint">{t`Reserve not met`}</span>
           )}
         </span>
         <span class="my-bid-figures">
-          {auction !== undefined && price !== null && (
-            <Money amount={price} currency={auction.currency} flash />
-          )}
-          {auction?.multiplier && price !== null && !isTotal && (
+          {price !== null && <Money amount={price} currency={auction.currency} flash />}
+          {auction.multiplier && price !== null && !isTotal && (
             <span class="hint">{describeLotTotal(price, auction)}</span>
           )}
           <span class="hint">{time}</span>
@@ -132,7 +121,6 @@ function RunningLine({
   const note = maxBid !== undefined && t`Your bid: ${bidMoney(maxBid, auction)}`
   return (
     <Line
-      id={own.id}
       auction={auction}
       mark={mark}
       price={isOnlyWatched(auction) ? headline(auction, false).amount : auction.price}
@@ -147,47 +135,34 @@ function RunningLine({
   )
 }
 
-function ResultLine({ result }: { readonly result: OwnResult }): JSX.Element | null {
-  const { auctionId, status } = result
-  const { data: auction, error } = useLive((http) => http.auction(auctionId), [auctionId])
-  // The reader's events outlast their part in a lot, as when staff remove their bids or undo their link to a partner.
-  // Nobody has a standing in a withdrawn lot.
-  const needsStanding = status === 'won' || (status === 'outbid' && auction?.status !== 'cancelled')
-  if (needsStanding && auction?.you?.status === 'none') return null
-
-  const outcome = status === 'cancelled' ? undefined : auction?.outcome
-  // Only the lot's outcome says whether the reader, or anybody else, has won it.
-  const isAwaited = (status === 'won' || status === 'lost') && auction === undefined && error === undefined
-  // Only a running line knows that the reader is still outbid.
-  const eventMark: OwnMark = isAwaited || status === 'outbid' ? { status: 'none' } : result
-  const mark = outcome ? markOutcome(outcome) : eventMark
-  const price = outcome?.type === 'won' ? outcome.total : result.price
+function ResultLine({ lot }: { readonly lot: AuctionView }): JSX.Element {
+  const { outcome, result } = lot
+  const total = result?.cancelledTotal ?? (outcome?.type === 'won' ? outcome.total : undefined)
   return (
     <Line
-      id={auctionId}
-      auction={auction}
-      mark={mark}
-      price={price}
-      isTotal={mark.status === 'won' || status === 'won' || status === 'cancelled'}
+      auction={lot}
+      mark={markResult(lot)}
+      price={total ?? lot.hammerPrice ?? lot.price}
+      isTotal={total !== undefined}
     />
   )
 }
 
 /** The running lots in order of closing, the reader's results with the newest first, and the watched lots that have ended. */
-function useOwnBids(buyerId: string, count: number) {
-  const {
-    data: past,
-    error,
-    isLive,
-  } = useLive((http) => readLatestResults(http, buyerId, count), [buyerId, count])
+function useOwnBids(buyerId: string, limit: number) {
+  const { data, error, isLive } = useLive(
+    (http) => readOwnLots(http, { status: 'ended', limit }),
+    [buyerId, limit],
+  )
+  const past = data?.auctions.filter(({ id }) => isShownHere(id))
   const followed = useFollowedLots(past ?? [])
   const mayBeStale = useIsStale(isLive || past === undefined)
   if (past === undefined || followed === undefined) return { error }
 
   const ended = followed.filter((lot) => isEnded(lot) && isOnlyWatched(lot))
   const running = followed.filter((lot) => !ended.includes(lot))
-  const results = past.filter(({ auctionId }) => followed.every(({ id }) => id !== auctionId)).reverse()
-  return { data: { running, results, ended, mayBeStale } }
+  const results = past.filter((lot) => followed.every(({ id }) => id !== lot.id))
+  return { data: { running, results, ended, mayBeStale, hasMore: data?.next !== undefined } }
 }
 
 /** Ignores the moment for which a read is not live after each write. */
@@ -217,10 +192,10 @@ export function OwnBids({
   const list = useSteadyRows<HTMLOListElement>(isDefending.current)
   const lines = [
     ...running.map((own) => <RunningLine key={own.id} own={own} mayBeStale={mayBeStale} />),
-    ...results.map((result) => <ResultLine key={result.auctionId} result={result} />),
+    ...results.map((lot) => <ResultLine key={lot.id} lot={lot} />),
     ...ended.map((lot) => <RunningLine key={lot.id} own={lot} mayBeStale={mayBeStale} />),
   ]
-  const won = results.filter(({ auctionId, status }) => status === 'won' && lotOfId(auctionId))
+  const won = results.filter((lot) => markResult(lot).status === 'won' && lotOfId(lot.id))
   return (
     <>
       <section
@@ -232,7 +207,7 @@ export function OwnBids({
         <ol class="my-bids" ref={list} aria-labelledby="own-bids-title" hidden={lines.length === 0}>
           {lines.slice(0, count.value)}
         </ol>
-        {lines.length > count.value && (
+        {(lines.length > count.value || data?.hasMore) && (
           <button
             type="button"
             class="button button-wide"
@@ -246,7 +221,7 @@ export function OwnBids({
         </p>
         {data !== undefined && lines.length === 0 && <a class="button" href="#/">{t`Browse the lots`}</a>}
       </section>
-      {showsCosts && won.length > 0 && <Costs won={won.map(({ auctionId }) => auctionId)} />}
+      {showsCosts && won.length > 0 && <Costs won={won.map(({ id }) => id)} />}
     </>
   )
 }

@@ -1,16 +1,18 @@
 /** The reader's standing in every lot of a sale, for its filter "Your bids" and for cards that are not on the board yet. */
 import { computed, type ReadonlySignal, signal } from '@preact/signals'
+import type { AuctionsBody } from '../../../protocol/http/http-answers.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { CatalogueSummary } from '../../../protocol/sales/browsing.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { callRoute } from '../../core/api/call.ts'
-import type { HouseHttp } from '../../core/index.ts'
-import { markOf, type OwnMark, type OwnMarks, type OwnResult } from '../auction/own-mark.ts'
+import type { AuctionView, HouseHttp, LiveLoad } from '../../core/index.ts'
+import { readOwnLots } from '../../core/lots/read-own-lots.ts'
+import { markOf, markResult, type OwnMark, type OwnMarks } from '../auction/own-mark.ts'
 import { shareRunningBids } from '../auction/running-bids.ts'
 import { ifAbsent } from '../auction/sale-visit.ts'
 import type { App } from '../base/app.ts'
 import { followLive } from '../base/follow-live.ts'
 import { type Share, share } from '../base/shared.ts'
-import { readResults, readWins } from './own-results.ts'
 
 interface FollowedMarks {
   readonly marks: ReadonlySignal<OwnMarks>
@@ -34,19 +36,23 @@ function followMarks(app: App, saleId: SaleId): FollowedMarks {
   const { identity } = app
   const isBidder = identity?.roles.includes('bidder')
   const running = shareRunningBids(app)
-  const results = signal<readonly OwnResult[]>([])
-  const follow = (read: typeof readWins): (() => void) =>
+  const results = signal<readonly AuctionView[]>([])
+  const follow = (read: LiveLoad<AuctionsBody>): (() => void) =>
     followLive(
       app,
-      async (http) => {
-        const mayHaveAny = isBidder && (await readSummary(http, saleId)).over > 0
-        return mayHaveAny && identity ? await read(http, identity.id, { saleId }) : []
-      },
+      async (http) => (isBidder ? (await read(http)).auctions : []),
       (latest) => {
-        results.value = latest
+        results.value = latest.filter(({ id }) => lotOfId(id)?.saleId === saleId)
       },
     )
-  let stop = follow(readWins)
+
+  // The notices follow the recent wins anyway. Those include all of a sale whose first lot ends while this page is open.
+  let hasEarlierResults: boolean | undefined
+  let stop = follow(async (http) => {
+    hasEarlierResults ??= (await readSummary(http, saleId)).over > 0
+    const recent = hasEarlierResults ? undefined : await running.value.store.readRecentWins(http)
+    return recent && recent.next === undefined ? recent : readOwnLots(http, { status: 'won', saleId })
+  })
 
   const awaited = signal<readonly AuctionId[]>([])
   const stopAwaited = followLive(
@@ -57,11 +63,10 @@ function followMarks(app: App, saleId: SaleId): FollowedMarks {
     },
   )
 
-  // A result counts only once it is final. The running auctions have newer information on who is outbid.
   const marks = computed(() => {
     const all = new Map<AuctionId, OwnMark>()
     for (const id of awaited.value) all.set(id, { status: 'bid' })
-    for (const result of results.value) if (result.status !== 'outbid') all.set(result.auctionId, result)
+    for (const lot of results.value) all.set(lot.id, markResult(lot))
     for (const [id, auction] of running.value.auctions.value) all.set(id, markOf(auction))
     return all
   })
@@ -69,7 +74,7 @@ function followMarks(app: App, saleId: SaleId): FollowedMarks {
     marks,
     includeLosses() {
       const stopEarlier = stop
-      stop = follow(readResults)
+      stop = follow((http) => readOwnLots(http, { status: 'ended', saleId }))
       stopEarlier()
     },
     leave() {

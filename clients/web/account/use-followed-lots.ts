@@ -6,7 +6,6 @@ import { boardLotsMax } from '../../../protocol/limits.ts'
 import { type Board, isEnded } from '../../core/index.ts'
 import { shareWatchList } from '../auction/account-watch-list.ts'
 import { byRelevance } from '../auction/auction-card.ts'
-import type { OwnResult } from '../auction/own-mark.ts'
 import { openPageBoard } from '../auction/page-board.ts'
 import { shareRunningBids } from '../auction/running-bids.ts'
 import { isShownHere } from '../base/rehearsal.ts'
@@ -43,15 +42,13 @@ function useCards(board: Board, ids: readonly AuctionId[]): Cards {
 }
 
 /** In order of closing, without the lots that `results` settles. `undefined` until the whole list is known. */
-export function useFollowedLots(results: readonly OwnResult[]): readonly AuctionView[] | undefined {
+export function useFollowedLots(results: readonly AuctionView[]): readonly AuctionView[] | undefined {
   const app = useApp()
   const running = useShared(() => shareRunningBids(app))
   const watchList = useShared(() => shareWatchList(app))
   const own = running.auctions.value
   const watchedIds = watchList.ids.value.filter(isShownHere)
-  const settledIds = new Set(
-    results.filter(({ status }) => status !== 'outbid').map(({ auctionId }) => auctionId),
-  )
+  const settledIds = new Set(results.map(({ id }) => id))
 
   // A lot that has just closed keeps its line until its result has arrived.
   const seen = useRef(new Map<AuctionId, AuctionView>()).current

@@ -1,8 +1,6 @@
 import { expect, it } from 'vitest'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
-import type { AuctionId } from '../../../protocol/ids.ts'
-import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
-import { markCard, markInWords, markOf, markOn, noteResult, type OwnResult } from './own-mark.ts'
+import { markCard, markInWords, markOf, markOn } from './own-mark.ts'
 
 const view = (fields: Partial<AuctionView>) => fields as AuctionView
 
@@ -25,20 +23,6 @@ it('says that another bidder won only of a lot that was sold', () => {
   expect(markInWords(markOn(view({ status: 'passed' }), { status: 'lost' }))).toBe('Unsold')
   const outcome = { type: 'won', quantity: 13, total: 52_000 } as const
   expect(markInWords(markOn(view({ status: 'sold', outcome }), { status: 'won' }))).toBe('You won 13 units')
-})
-
-it('of each auction the last result counts, and comes last', () => {
-  const results = new Map<AuctionId, OwnResult>()
-  const say = (type: string, auctionId: string, price: number): void =>
-    noteResult(results, { type, auctionId, price, serverTime: price } as unknown as StreamEventBody)
-  say('outbid', 'a', 1)
-  say('outbid', 'b', 2)
-  say('won', 'a', 3)
-  say('auction_opened', 'c', 4)
-  expect([...results.values()]).toEqual([
-    { auctionId: 'b', status: 'outbid', price: 2, atMs: 2 },
-    { auctionId: 'a', status: 'won', price: 3, atMs: 3 },
-  ])
 })
 
 it('a card takes its standing from the view that has its price, and a cancelled purchase from the list', () => {

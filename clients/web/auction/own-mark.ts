@@ -3,10 +3,7 @@
 import type { AuctionView, LotOutcome } from '../../../protocol/auctions/auction-view.ts'
 import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { Amount } from '../../../protocol/money.ts'
-import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { isEnded } from '../../core/index.ts'
-import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
 import { winInWords } from '../base/words.ts'
 
@@ -49,6 +46,10 @@ export function markOutcome(outcome: LotOutcome): OwnMark {
 export const markView = (lot: AuctionView): OwnMark =>
   lot.outcome ? markOutcome(lot.outcome) : markOn(lot, markOf(lot))
 
+/** Returns the mark for an entry in the server's list of ended lots. */
+export const markResult = (lot: AuctionView): OwnMark =>
+  lot.result?.cancelledTotal === undefined ? markView(lot) : { status: 'cancelled' }
+
 /** A card's own view decides, if it has a standing. Only the list knows what became of a purchase after the close. */
 export function markCard(lot: AuctionView, listed: OwnMark | undefined): OwnMark {
   const fitted = markOn(lot, listed)
@@ -62,7 +63,8 @@ export function markCard(lot: AuctionView, listed: OwnMark | undefined): OwnMark
  * ended, or a result of a lot that is open again.
  */
 export function markOn(lot: AuctionView, mark = noMark): OwnMark {
-  if (isEnded(lot) !== ['won', 'lost', 'cancelled'].includes(mark.status)) return noMark
+  if (isEnded(lot) !== ['won', 'lost', 'unsold', 'withdrawn', 'cancelled'].includes(mark.status))
+    return noMark
   const outcome = mark.status === 'cancelled' ? undefined : (lot.outcome ?? findOutcome(lot, mark))
   return outcome === undefined || mark.status === 'none' ? mark : markOutcome(outcome)
 }
@@ -87,22 +89,3 @@ const words: Readonly<Record<OwnMark['status'], string>> = {
 
 export const markInWords = ({ quantity = 1, status }: OwnMark): string =>
   quantity > 1 ? winInWords(quantity) : words[status]
-
-export interface OwnResult {
-  readonly auctionId: AuctionId
-  readonly status: 'outbid' | 'won' | 'lost' | 'cancelled'
-  readonly price: Amount
-  readonly atMs: number
-}
-
-/** Updates `results` with one of the bidder's private events. Other events are ignored. */
-export function noteResult(results: Map<AuctionId, OwnResult>, event: StreamEventBody): void {
-  // A lot that was won is open again.
-  if (event.type === 'leading') results.delete(event.auctionId)
-  if (event.type !== 'outbid' && event.type !== 'won' && event.type !== 'lost') return
-  const { auctionId, price, serverTime: atMs, type: status } = event
-  if (!isShownHere(auctionId)) return
-  // Deleting first moves the entry to the end, which keeps the map in order of the latest event.
-  results.delete(auctionId)
-  results.set(auctionId, { auctionId, status, price, atMs })
-}

@@ -8,7 +8,7 @@ const boards = new WeakSet<Board>()
 export function openPageBoard(app: LotApp): Board {
   const board = openBoard(app.session)
   if (!boards.has(board) && app.identity?.roles.includes('bidder'))
-    board.followOwn(shareRunningBids(app).value.takeFromBoard)
+    board.followOwn(shareRunningBids(app).value.store.takeFromBoard)
   boards.add(board)
   return board
 }

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { OwnResult } from '../auction/own-mark.ts'
-import { applyPurchases, describePurchase } from './own-purchases.ts'
+import { describePurchase } from './own-purchases.ts'
 
 const id = 'gala:1' as AuctionId
 const hammer = { auctionId: id, price: 4_100, status: 'live', via: 'hammer' } as const
@@ -21,21 +20,4 @@ test.each([
 ] as const)('the standing after %s', (_, purchases, status, expected) => {
   const line = describePurchase(purchases, { status }, { id, currency: 'USD' })
   expect(line && `${line.title} ${line.text}`).toEqual(expected && expect.stringMatching(expected))
-})
-
-test.each([
-  ['won', [voided], { status: 'cancelled', price: 4_100 }],
-  ['won', [{ ...hammer, lost: true }], { status: 'cancelled', price: 4_100 }],
-  ['won', [voided, corrected], { status: 'won', price: 3_500 }],
-  ['lost', [corrected], { status: 'won', price: 3_500 }],
-  ['lost', [voided], { status: 'cancelled', price: 4_100 }],
-  ['lost', [{ ...voided, price: 1_600 }], { status: 'cancelled', price: 1_600 }],
-  ['outbid', [voided], { status: 'outbid', price: 4_100 }],
-] as const)('a result "%s" in a list follows the purchases (%#)', (status, purchases, expected) => {
-  const results = new Map<AuctionId, OwnResult>([[id, { auctionId: id, status, price: 4_100, atMs: 1 }]])
-  applyPurchases(
-    results,
-    purchases.map((one) => ({ ...one, at: 2 })),
-  )
-  expect(results.get(id)).toMatchObject(expected)
 })

@@ -1,12 +1,9 @@
 /** Reads the signed-in buyer's purchases, and tells them apart from the results of auctions, which corrections leave alone. */
 
-import { groupBy } from 'es-toolkit'
 import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
-import type { AuctionId } from '../../../protocol/ids.ts'
 import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/office/billing/purchases.ts'
 import { callRoute } from '../../core/api/call.ts'
 import type { HouseHttp } from '../../core/index.ts'
-import type { OwnResult } from '../auction/own-mark.ts'
 import type { StandingLine } from '../auction/standing.ts'
 import { allPages } from '../base/all-pages.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
@@ -18,22 +15,18 @@ import { t } from '../base/text.ts'
 export const hasInvoices = async (http: HouseHttp): Promise<boolean> =>
   isFeatureOn('invoices', await http.signInMethods())
 
-/** Returns the live and void purchases that the buyer won, of one auction, one sale or all. Empty while the feature is off. */
+/** Returns the live and void purchases that the buyer won in one auction. Empty while the feature is off. */
 export async function readOwnPurchases(
   http: HouseHttp,
   buyerId: string,
-  {
-    auctionId,
-    ...filter
-  }: { readonly auctionId?: string; readonly saleId?: string; readonly changedSince?: number },
+  auctionId: string,
 ): Promise<readonly PurchaseRecord[]> {
   if (!(await hasInvoices(http))) return []
-  const owner = auctionId === undefined ? 'buyers' : 'auctions'
   try {
     const pages = await allPages<string, PurchaseRecordsBody>((page) =>
-      callRoute(http, `GET /${owner}/:id/purchases`, {
-        id: auctionId ?? buyerId,
-        query: { ...page, ...filter, include: 'void' },
+      callRoute(http, 'GET /auctions/:id/purchases', {
+        id: auctionId,
+        query: { ...page, include: 'void' },
       }),
     )
     return pages
@@ -48,35 +41,14 @@ export async function readOwnPurchases(
 type Bought = Pick<PurchaseRecord, 'auctionId' | 'lost' | 'price' | 'status' | 'via'>
 
 /** Returns the price of what the buyer still holds of an auction: null if it was all cancelled, undefined if there was nothing. */
-export function findPurchasePrice(
-  purchases: readonly Bought[],
-  auctionId: string,
-): number | null | undefined {
+function findPurchasePrice(purchases: readonly Bought[], auctionId: string): number | null | undefined {
   const own = purchases.filter((one) => one.auctionId === auctionId)
   const live = own.filter(({ lost, status }) => status === 'live' && !lost)
   if (live.length > 0) return live.reduce((sum, { price }) => sum + price, 0)
   return own.length > 0 ? null : undefined
 }
 
-/** Updates the reader's results with what has happened to their purchases since the auctions ended. */
-export function applyPurchases(
-  results: Map<AuctionId, OwnResult>,
-  purchases: readonly (Bought & Pick<PurchaseRecord, 'at'>)[],
-): void {
-  for (const own of Object.values(groupBy(purchases, ({ auctionId }): string => auctionId))) {
-    const { at, auctionId, price: lastPrice } = own.at(-1) as (typeof own)[number]
-    const result = results.get(auctionId)
-    const price = findPurchasePrice(own, auctionId)
-    if (price == null) {
-      // A bidder who is outbid is in a reopened lot, which has no result yet.
-      // The price of a later result is another buyer's.
-      if (result !== undefined && result.status !== 'outbid')
-        results.set(auctionId, { ...result, status: 'cancelled', price: lastPrice })
-    } else if (!isAsHammered(own)) results.set(auctionId, { auctionId, status: 'won', price, atMs: at })
-  }
-}
-
-export const isAsHammered = (purchases: readonly Bought[]): boolean =>
+const isAsHammered = (purchases: readonly Bought[]): boolean =>
   purchases.every(
     ({ status, via }) => status === 'void' || ['hammer', 'buy_now', 'relisting', 'derived'].includes(via),
   )

@@ -51,7 +51,7 @@ function OwnPurchase({ auction, you, identity, onStanding }: LotPurchaseProps): 
   const { data } = useLive(async (http) => {
     if (!(await hasInvoices(http))) return undefined
     const [purchases, { offers }] = await Promise.all([
-      readOwnPurchases(http, identity.id, { auctionId: auction.id }),
+      readOwnPurchases(http, identity.id, auction.id),
       listBuyerOffers(http, identity.id),
     ])
     // Listing the invoices of a standalone auction issues them.

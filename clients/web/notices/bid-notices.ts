@@ -1,27 +1,18 @@
 /**
  * Tracks the lots on which the bidder is outbid or has won, and those that were corrected after its bid.
- *
- * Standings come from `running-bids.ts`. A win is read from the server, because staff may have corrected its purchase.
  */
 
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import type { HouseHttp } from '../../core/index.ts'
-import { readAccountEvents } from '../auction/account-events.ts'
 import { type RunningBids, shareRunningBids } from '../auction/running-bids.ts'
 import type { App } from '../base/app.ts'
-import { findAuction } from '../base/auction-lookup.ts'
 import { followLive } from '../base/follow-live.ts'
 import { houseUrlOf, routeOf } from '../base/route.ts'
 import { localStore } from '../base/storage.ts'
 import { announceWithdrawals } from './withdrawn-lots.ts'
 
-/** How far back a page that has just loaded looks for wins. */
-const recentWinMs = 7 * 86_400_000
-const hourMs = 3_600_000
-const winsMax = 50
 const rememberedDismissals = 500
 
 export interface BidNotice {
@@ -63,14 +54,6 @@ export function shownLot(): string | undefined {
   return route.page === 'auction' ? route.id : undefined
 }
 
-/** A lot that was lost or broken keeps its result, so only its purchase tells. A sale's catalogue shares this read. */
-async function isGone(http: HouseHttp, buyerId: string, auctionId: AuctionId): Promise<boolean> {
-  const saleId = lotOfId(auctionId)?.saleId
-  const { findPurchasePrice, readOwnPurchases } = await import('../invoices/own-purchases.ts')
-  const purchases = await readOwnPurchases(http, buyerId, saleId ? { saleId } : { auctionId })
-  return findPurchasePrice(purchases, auctionId) === null
-}
-
 export class BidNotices {
   /** Newest first. */
   readonly notices = signal<readonly BidNotice[]>([])
@@ -90,21 +73,15 @@ export class BidNotices {
       this.#update()
     }
     window.addEventListener('hashchange', navigated)
-    // A whole hour keeps the request the same across a reload, so the server can tell that nothing has changed.
-    const from = Math.floor((app.session.serverNowMs() - recentWinMs) / hourMs) * hourMs
     this.#ends = [
       () => running.release(0),
       () => window.removeEventListener('hashchange', navigated),
       running.value.auctions.subscribe(() => this.#update()),
       announceWithdrawals(app, running.value),
-      followLive(
-        app,
-        (http) => this.#readWins(http, app.identity?.id ?? '', from),
-        (wins) => {
-          this.#wins = wins
-          this.#update()
-        },
-      ),
+      followLive(app, running.value.store.readRecentWins, ({ auctions }) => {
+        this.#wins = auctions.filter(({ result }) => result?.cancelledTotal === undefined).reverse()
+        this.#update()
+      }),
     ]
   }
 
@@ -135,18 +112,6 @@ export class BidNotices {
     const own = [...this.#running.auctions.peek().values()]
     const corrections = new Map(own.flatMap(toCorrections).map((notice) => [notice.key, notice]))
     this.#show([...[...own, ...this.#wins].flatMap(toNotices), ...corrections.values()])
-  }
-
-  async #readWins(http: HouseHttp, buyerId: string, from: number): Promise<readonly AuctionView[]> {
-    const events = await readAccountEvents(http, { type: 'won', from })
-    const dismissed = this.#dismissed()
-    const ids = new Set(events.flatMap((event) => (event.type === 'won' ? event.auctionId : [])))
-    const unseen = [...ids].filter((id) => !dismissed.includes(`${id}/won`)).slice(-winsMax)
-
-    const auctions = await Promise.all(unseen.map((id) => findAuction(http, id)))
-    const won = auctions.flatMap((auction) => (auction?.you?.status === 'won' ? auction : []))
-    const gone = await Promise.all(won.map(({ id }) => isGone(http, buyerId, id)))
-    return won.filter((_, at) => !gone[at])
   }
 
   #show(current: readonly BidNotice[]): void {

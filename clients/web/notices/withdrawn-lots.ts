@@ -18,7 +18,8 @@ export function announceWithdrawals(app: App, running: RunningBids): () => void 
     // A lot that ends on time or is sold costs no request, because a whole room would make it together.
     for (const { closesAt, id, you } of before.values()) {
       const hasLeftEarly = !auctions.has(id) && closesAt > app.session.serverNowMs()
-      if (hasLeftEarly && !running.isSelling && you?.status === 'winning') announce(id).catch(sentenceFor)
+      if (hasLeftEarly && !running.store.isSelling && you?.status === 'winning')
+        announce(id).catch(sentenceFor)
     }
     before = auctions
   })

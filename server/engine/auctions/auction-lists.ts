@@ -3,20 +3,23 @@
  *
  * A page ends early, with a `next` cursor, before its entries exceed `pageBytesMax`. A client can list only
  * its own bids.
- * Source: docs/reference/protocol.md, "HTTP"; docs/internals/spec.md AUCTION5, LIST1, LIST2, HTTP18.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/internals/spec.md AUCTION5, LIST1, LIST2, LIST4, HTTP18.
  */
 
 import { detailsOf, thumbnailOf } from '../../../protocol/auctions/lot-details.ts'
 import { hasWords, searchTextOf } from '../../../protocol/auctions/search.ts'
 import type { AuctionsBody } from '../../../protocol/http/http-answers.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
 import { pageBytesMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type AuctionView, reads, type Standing } from '../../../state-cluster/engine.ts'
 import { ifUnsupported, isFeatureOn } from '../access/features.ts'
+import { findSale } from '../access/sale-access.ts'
+import type { Merges } from '../auth/merges.ts'
 import { wireView } from '../frames/frames.ts'
-import { jsonAnswer } from '../http/answers.ts'
+import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf, invalid } from '../http/call-parts.ts'
 import type { Call } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
@@ -103,13 +106,50 @@ export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auction
 }
 
 /** Lists the auctions in which the token's subject has bid. */
-export async function listOwnBids(call: Call<HttpQueryOf<'ownBids'>>): Promise<HttpAnswer> {
+export async function listOwnBids(call: Call<HttpQueryOf<'ownBids'>>, merges: Merges): Promise<HttpAnswer> {
   const { subject: bidderId } = identityOf(call)
+  if (call.query.status !== undefined) return listOwnResults(call, merges.listIds(bidderId))
+
   const page = await pageOf(call.query, async (one) => {
     const { auctions, ...rest } = await call.cluster.read(reads.ownBids, { ...one, bidderId })
     return { ...rest, auctions: auctions.map(({ auction, you }) => [brief(auction), you]) }
   })
   return jsonAnswer(200, page)
+}
+
+async function listOwnResults(
+  call: Call<HttpQueryOf<'ownBids'>>,
+  personIds: readonly SubjectId[],
+): Promise<HttpAnswer> {
+  const { after, from = 0, limit, saleId, status = 'ended' } = call.query
+  const before = after?.split('.') ?? []
+  const isCursor =
+    before.length === call.cluster.groups.length && before.every((part) => /^\d{1,15}$/.test(part))
+  if (after !== undefined && !isCursor) return invalid('after must be the `next` of a page')
+
+  const sale = saleId === undefined ? undefined : await findSale(call, saleId)
+  if (saleId !== undefined && sale === undefined) return problemAnswer('sale_not_found')
+
+  const page = await call.cluster
+    .read(reads.ownResults, {
+      personIds,
+      // A sale has no result from before its creation, so a regular's earlier history is not read.
+      fromMs: Math.max(from, sale?.madeMs ?? 0),
+      before: before.map(Number),
+      limit: Math.min(limit, listedAtOnce),
+      ...(sale && { saleId: sale.id }),
+      ...(status === 'won' && { onlyWins: true }),
+    })
+    .catch(ifUnsupported)
+  if (page === undefined)
+    return problemAnswer('not_found', { detail: 'ended lots are listed once the state nodes are upgraded' })
+
+  const auctions = page.results.map(({ atMs, auction, cancelledTotal, you }) => ({
+    ...wireView(pictured(auction), you),
+    result: { at: atMs, ...(cancelledTotal !== undefined && { cancelledTotal }) },
+  }))
+  const answer: AuctionsBody = { status, auctions, ...(page.next && { next: page.next.join('.') }) }
+  return jsonAnswer(200, answer)
 }
 
 const entriesOf = ({ auctions }: Found): AuctionsBody['auctions'] =>

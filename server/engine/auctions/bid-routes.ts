@@ -7,6 +7,7 @@ import type { Cluster } from '../../../state-cluster/engine.ts'
 import { ClusterError, reads } from '../../../state-cluster/engine.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
+import type { Merges } from '../auth/merges.ts'
 import { chargeForOldLot } from '../auth/old-lot-bids.ts'
 import { type BidRequest, buildBidCommand, type LoweringRequest } from '../frames/bid-commands.ts'
 import { isSealedBid, wireStanding } from '../frames/frames.ts'
@@ -26,6 +27,7 @@ export interface BidContext {
   readonly clock: Clock
   readonly cluster: Cluster
   readonly metrics: ServerMetrics
+  readonly tokens: { readonly merges: Merges }
   readonly bidChanged: (subject: string, auctionId: BidRequest['auctionId']) => void
 }
 
@@ -38,7 +40,7 @@ export function bidHandlers(context: BidContext) {
     withAuction(call, (auctionId) => bid(context, call, complete({ ...requestOf(call), auctionId })))
 
   return {
-    listOwnBids,
+    listOwnBids: (call) => listOwnBids(call, context.tokens.merges),
     placeBid: (call, body) => bid(context, call, { ...body, ...requestOf(call), type: 'place_bid' }),
     buyNow: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'buy_now' })),
     withdrawBid: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'withdraw_bid' })),

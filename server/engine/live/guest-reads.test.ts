@@ -69,6 +69,20 @@ test('BOARD8 bids run neither the wins nor the brief paddle of a guest, and a wi
   await paddle.findPush(`"won":${(await house.ask(`/auctions/${saleId}:1`)).body['hammerPrice']}`)
 })
 
+test('LIST4 bids run no list of results, and the close reaches the winner and the loser', async () => {
+  const wins = await follow(ana, '/bids?status=won&from=1')
+  const noWins = await follow(bo, '/bids?status=won&from=1')
+  const results = await follow(bo, '/bids?status=ended')
+
+  await bid(ana, 1_000)
+  expect([wins.isUntouched(), results.isUntouched()]).toEqual([true, true])
+
+  await send(`${sale}/close`, { reason: 'Time is up' })
+  await wins.findPush('"type":"won"')
+  await results.findPush('"type":"outbid"')
+  expect(noWins.isUntouched()).toBe(true)
+})
+
 test('BOARD8 a brief paddle follows its bids once it has a limit', async () => {
   const paddle = await follow(bo, `${sale}/paddle?brief=true`)
 

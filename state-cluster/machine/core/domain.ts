@@ -153,8 +153,13 @@ export interface PastPort {
     position: number,
     limit: number,
   ): readonly { readonly position: number; readonly event: StreamEvent }[]
-  /** The last `limit` events of a stream whose events have no `seq` of their own, in order. */
-  lastEvents(kind: keyof StreamKinds, key: string, limit: number): ReturnType<PastPort['eventsAfter']>
+  /** The last `limit` events of a stream whose events have no `seq` of their own, in order, up to a position. */
+  lastEvents(
+    kind: keyof StreamKinds,
+    key: string,
+    limit: number,
+    upTo?: number,
+  ): ReturnType<PastPort['eventsAfter']>
   /** The first stream key at or after `from`. Use it only in reads: replicas may differ in empty streams. */
   keyFrom(kind: keyof StreamKinds, from: string): string | undefined
 }

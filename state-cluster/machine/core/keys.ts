@@ -37,6 +37,8 @@ export const keys = {
   listings: 'listings',
   /** A correction of any lot or of any conditions of sale. */
   corrections: 'corrections',
+  /** The withdrawal of any lot. */
+  withdrawals: 'withdrawals',
   /** Any lot whose close a failure has moved. */
   movedCloses: 'moved',
 
@@ -63,6 +65,8 @@ export const keys = {
   bidsOf: (personId: string): Key => `bids ${personId}`,
   /** The `won` events of a person's account, which every guest's page follows. */
   winsOf: (personId: string): Key => `wins ${personId}`,
+  /** The `lost` events of a person's account. */
+  lossesOf: (personId: string): Key => `losses ${personId}`,
   /** Anybody's bids, hidden ones included. Use it only in reads for staff. */
   allBids: 'bids',
   paddlesOf: (personId: string): Key => `paddles-of ${personId}`,

@@ -37,6 +37,12 @@ export interface Office {
   correctTerms(state: DomainState, auction: Auction, terms: AuctionTerms): AuctionTerms
   /** The hammer prices that a person owes for a lot, or `undefined` if the bidding's result still stands. */
   findChangedPrice(state: DomainState, auction: Auction, personId: SubjectId): Amount | undefined
+  /** The hammer price of a person's last purchase of a lot, if they have bought it and are to get none of it. */
+  findCancelledTotal(
+    state: DomainState,
+    auction: Auction,
+    personIds: readonly SubjectId[],
+  ): Amount | undefined
   /** Whether the lot was sold by buy-now, from paper or through an offer, so that its close did not decide it. */
   isSoldOutright(state: DomainState, auction: Auction): boolean
 

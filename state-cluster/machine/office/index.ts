@@ -39,7 +39,13 @@ import { billingReads } from './billing/reads.ts'
 import { refuseReopening } from './billing/resale/admission.ts'
 import { resale } from './billing/resale/index.ts'
 import { withCorrectedUnits } from './billing/resale/lot-units.ts'
-import { findChangedPrice, isSoldOutright, withOutcome, withPurchases } from './billing/resale/outcome.ts'
+import {
+  findCancelledTotal,
+  findChangedPrice,
+  isSoldOutright,
+  withOutcome,
+  withPurchases,
+} from './billing/resale/outcome.ts'
 import { resaleReads } from './billing/resale/reads.ts'
 import { dropsUsedClass, withCorrectedClass } from './billing/tax/classes.ts'
 import { tax } from './billing/tax/index.ts'
@@ -131,6 +137,7 @@ export const office: Office = {
     return withCorrectedUnits(book, lot, withCorrectedClass(book, lot.id, terms))
   },
   findChangedPrice,
+  findCancelledTotal,
   isSoldOutright,
 
   refuseReopening,

@@ -33,7 +33,10 @@ export class MemoryHistory implements Omit<ReadSource, 'state'> {
       .filter((placed) => placed.position > position)
       .slice(0, limit)
 
-  lastEvents = (stream: StreamId, limit: number): readonly PlacedEvent[] => this.#of(stream).slice(-limit)
+  lastEvents = (stream: StreamId, limit: number, upTo: number): readonly PlacedEvent[] =>
+    this.#of(stream)
+      .filter(({ position }) => position <= upTo)
+      .slice(-limit)
 
   keyFrom = (kind: number, from: string): string | undefined =>
     [...this.#streams.keys()]

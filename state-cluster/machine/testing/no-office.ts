@@ -15,6 +15,7 @@ export const noOffice: Office = {
   correctStanding: (_state, _auction, _personId, standing) => standing,
   correctTerms: (_state, _auction, terms) => terms,
   findChangedPrice: nothing,
+  findCancelledTotal: nothing,
   isSoldOutright: never,
   refuseReopening: nothing,
   voidReopened: never,

@@ -107,9 +107,9 @@ class Api:
         """Sends an announcement to everyone following the sale."""
         return cast(models.AuctionView, await self._house.request("POST", path_of("auctions", id, "announce"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def list_own_bids(self, *, after: str | None = None, limit: int | None = None) -> models.AuctionsBody:
-        """Lists the unfinished auctions in which the caller has bid, with their standing in each."""
-        return cast(models.AuctionsBody, await self._house.request("GET", path_of("bids"), result="json", query={"after": after, "limit": limit}))
+    async def list_own_bids(self, *, status: Literal['ended', 'won'] | None = None, sale_id: str | None = None, from_: int | None = None, after: str | None = None, limit: int | None = None) -> models.AuctionsBody:
+        """Lists the unfinished or the ended auctions in which the caller has bid, with their standing in each."""
+        return cast(models.AuctionsBody, await self._house.request("GET", path_of("bids"), result="json", query={"status": status, "saleId": sale_id, "from": from_, "after": after, "limit": limit}))
 
     async def place_bid(self, body: models.PlaceBidRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.BidPlaced:
         """Places a bid, by the rules of place_bid."""

@@ -84,6 +84,11 @@ _AuctionView_outcome2 = TypedDict("_AuctionView_outcome2", {
     "type": "Literal['outbid', 'unsold', 'withdrawn']",
 })
 
+_AuctionView_result = TypedDict("_AuctionView_result", {
+    "at": "int",
+    "cancelledTotal": "NotRequired[int]",
+})
+
 AuctionView = TypedDict("AuctionView", {
     "id": "str",
     "title": "str",
@@ -132,12 +137,14 @@ AuctionView = TypedDict("AuctionView", {
     "draft": "NotRequired[Literal[True]]",
     "you": "NotRequired[_AuctionView_you]",
     "outcome": "NotRequired[_AuctionView_outcome1 | _AuctionView_outcome2]",
+    "result": "NotRequired[_AuctionView_result]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
 AuctionsBody = TypedDict("AuctionsBody", {
     "auctions": "list[AuctionView]",
     "next": "NotRequired[str]",
+    "status": "NotRequired[Literal['ended', 'won']]",
 })
 
 CreateAuctionRequest = TypedDict("CreateAuctionRequest", {
@@ -3361,6 +3368,7 @@ _ListLotPricesResponse_lots = TypedDict("_ListLotPricesResponse_lots", {
     "draft": "NotRequired[Literal[True]]",
     "you": "NotRequired[_AuctionView_you]",
     "outcome": "NotRequired[_AuctionView_outcome1 | _AuctionView_outcome2]",
+    "result": "NotRequired[_AuctionView_result]",
 })
 
 ListLotPricesResponse = TypedDict("ListLotPricesResponse", {
@@ -3409,6 +3417,7 @@ _ShowBoardResponse_cards = TypedDict("_ShowBoardResponse_cards", {
     "winner": "NotRequired[str | None]",
     "atClose": "NotRequired[_AuctionView_atClose]",
     "relistedAs": "NotRequired[str]",
+    "result": "NotRequired[_AuctionView_result]",
 })
 
 _ShowBoardResponse_rows = TypedDict("_ShowBoardResponse_rows", {
@@ -5063,6 +5072,7 @@ _StreamEvent12_auction = TypedDict("_StreamEvent12_auction", {
     "atClose": "NotRequired[_AuctionView_atClose]",
     "relistedAs": "NotRequired[str]",
     "draft": "NotRequired[Literal[True]]",
+    "result": "NotRequired[_AuctionView_result]",
 })
 
 _StreamEvent12 = TypedDict("_StreamEvent12", {

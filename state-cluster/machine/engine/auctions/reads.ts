@@ -27,6 +27,7 @@ import { isPrivate, streamCodes } from '../../core/streams.ts'
 import { closingPage } from './closing-page.ts'
 import { standing as standingCodec } from './events.ts'
 import { ownSinceEach as ownSinceEachOf, ownSince as ownSinceOf } from './own-events.ts'
+import { ownResults } from './own-results.ts'
 import { auctionPage, newestPage, ownPage } from './page.ts'
 import { archivedTexts, isSaleArchived } from './sales/archived-texts.ts'
 import { singleItems } from './single-items.ts'
@@ -308,6 +309,7 @@ export const auctionReads = {
   isSaleArchived,
   newestAuctions,
   ownBids,
+  ownResults,
   ownSince,
   ownSinceEach,
   singleItems,

@@ -28,6 +28,7 @@ import { findOwnRow } from '../../../engine/auctions/sales/party.ts'
 import type { AuctionView } from '../../../engine/auctions/view.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { bookIdOfAuction } from '../ids.ts'
+import { invoicesOf } from '../invoices/invoice.ts'
 import { resolveParty } from '../shared-bills.ts'
 import { countLotUnits } from './lot-units.ts'
 import { findWinningPurchase, listRelistings } from './offers.ts'
@@ -158,6 +159,22 @@ const listHeld = (book: Book, auctionId: Auction['id'], personId: SubjectId): Pu
   book
     .purchasesOfLot(auctionId)
     .filter((one) => resolveParty(book, personId).has(one.bidderId) && isLive(one))
+
+/** A lot that was lost or broken stays sold, but counts as cancelled for its buyer. */
+export function findCancelledTotal(
+  state: DomainState,
+  auction: Auction,
+  personIds: readonly SubjectId[],
+): number | undefined {
+  const book = findBookOfLot(state, auction)
+  if (book === undefined) return undefined
+
+  const parties = personIds.map((id) => resolveParty(book, id))
+  const own = book
+    .purchasesOfLot(auction.id)
+    .filter(({ bidderId }) => parties.some((party) => party.has(bidderId)))
+  return own.some((one) => isLive(one) && !invoicesOf(book).lost.has(one.id)) ? undefined : own.at(-1)?.price
+}
 
 /** Tells a buyer what they hold of a lot now that one of their purchases has changed: `won`, or else `lost`. */
 export function tellBuyer(context: ApplyContext, book: Book, purchase: Purchase): void {
