@@ -64,6 +64,43 @@ const listBidderFiles: Plugin = {
   },
 }
 
+interface ModuleGraph {
+  getModuleInfo(
+    id: string,
+  ): { readonly importers: readonly string[]; readonly dynamicImporters: readonly string[] } | null
+}
+
+/** Lists the targets of `import()` whose download includes a module. */
+function listLoaders(id: string, graph: ModuleGraph): string[] {
+  const dependents = new Set([id])
+  for (const dependent of dependents)
+    for (const importer of graph.getModuleInfo(dependent)?.importers ?? []) dependents.add(importer)
+
+  return [...dependents].filter((dependent) => graph.getModuleInfo(dependent)?.dynamicImporters.length)
+}
+
+/**
+ * The office's code is grouped by who else loads it, from the fewest readers to the most. A module goes to the last group that has
+ * one of its loaders, so the chunks import each other one way. Code that a guest needs for bidding fits none, and stays in small files.
+ */
+const officeChunks = [
+  { name: 'office', loaders: /clients\/(web\/office|spreadsheets)\// },
+  { name: 'staff-parts', loaders: /clients\/web\/(desk|staff)\// },
+  {
+    name: 'page-parts',
+    loaders: /clients\/web\/(proofs\/|trade\/|account\/account-page|lot\/(seller-controls|draft-preview))/,
+  },
+  { name: 'bill-parts', loaders: /clients\/web\/(invoices\/|orders\/|account\/bids-page|lot\/lot-purchase)/ },
+] as const
+
+function chooseOfficeChunk(id: string, graph: ModuleGraph): string | undefined {
+  const loaders = listLoaders(id, graph)
+  if (!loaders.some((loader) => loader.endsWith('/office/office.tsx'))) return undefined
+
+  const places = loaders.map((loader) => officeChunks.findIndex((chunk) => chunk.loaders.test(loader)))
+  return places.includes(-1) ? undefined : officeChunks[Math.max(...places)]?.name
+}
+
 export default defineConfig({
   root: 'clients/web',
   base: './',
@@ -105,6 +142,7 @@ export default defineConfig({
             },
             { name: 'bidder-pages', test: /web[\\/]bidder-pages\.ts$/, priority: 1 },
             { name: 'giving', test: /giving[\\/]giving\.tsx$/ },
+            { name: chooseOfficeChunk, debugName: 'office', includeDependenciesRecursively: false },
           ],
         },
       },
