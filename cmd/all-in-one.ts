@@ -53,10 +53,9 @@ export const allInOne = defineRole({
   name: 'house',
   sections,
   logLevel: 'warn',
+  checkConfig: (config) => checkDropped(sections, config.member.dropSettings),
   async start(options, sources) {
     const { clock, logger, config } = options
-    checkDropped(sections, config.member.dropSettings)
-
     const { started, stop } = await startServices({ clock, logger }, (start) =>
       startHouse(start, { ...options, sources }),
     )

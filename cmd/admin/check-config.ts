@@ -6,7 +6,7 @@
  *
  * Source: docs/internals/spec.md CONFIG5, CONFIG6.
  */
-import { describeConfig, loadConfig } from '../../lib/runtime/config.ts'
+import { describeConfig } from '../../lib/runtime/config.ts'
 import { knownVariables, type RoleName, roles } from '../roles.ts'
 import { print, type Shell } from './shell.ts'
 
@@ -16,14 +16,14 @@ export async function checkConfig(
   options: { readonly json?: true },
   shell: Shell,
 ): Promise<void> {
-  const { sections } = await roles[name].load()
-  const loaded = loadConfig(sections, {
+  const role = await roles[name].load()
+  const loaded = role.loadConfig({
     env: shell.io.env,
     origins: shell.origins,
     withoutOptions: true,
     known: await knownVariables(),
   })
-  for (const line of describeConfig(sections, loaded)) {
+  for (const line of describeConfig(role.sections, loaded)) {
     const { variable, value = '', doc, kind } = line
     const given = line.value === line.default ? '' : ` (default ${line.default ?? 'none'})`
     print(shell, options, { text: `${variable}=${value}${given}\n    ${doc} [${kind}]`, facts: line })

@@ -79,9 +79,9 @@ async function transportFindings({ io }: Shell): Promise<readonly Finding[]> {
 }
 
 async function settingsFinding({ io, origins }: Shell): Promise<Finding> {
-  const { sections } = await roles.start.load()
+  const role = await roles.start.load()
   try {
-    loadConfig(sections, { env: io.env, origins, withoutOptions: true, known: await knownVariables() })
+    role.loadConfig({ env: io.env, origins, withoutOptions: true, known: await knownVariables() })
     const count = Object.keys(io.env).filter((name) => name.startsWith('MARTILLO_')).length
     return { name: 'settings', state: 'well', text: `valid (MARTILLO_* variables set: ${count})` }
   } catch (error) {

@@ -48,6 +48,8 @@ export interface RunningRole {
 
 export interface Role {
   readonly sections: ConfigSections
+  /** Loads the settings with every check that a start makes. Throws ConfigError. */
+  loadConfig(sources: ConfigSources): LoadedConfig<ConfigSections>
   /** Loads the settings and starts the role. Rejects with ConfigError, or with the error of the service that failed to start. */
   start(sources: ConfigSources, parts: RoleParts): Promise<RunningRole>
   /** Formats the human-readable startup message. */
@@ -60,6 +62,8 @@ export interface RoleDeclaration<All extends ConfigSections> {
   readonly sections: All
   /** The default log level. */
   readonly logLevel: LogLevel
+  /** Checks what no single section can. Throws ConfigError. */
+  readonly checkConfig?: (config: LoadedConfig<All>) => void
   readonly start: (options: RoleOptions<LoadedConfig<All>>, sources: ConfigSources) => Promise<RunningRole>
   /** Formats the startup message. Default: one line that lists the facts. */
   readonly greeting?: (facts: RoleFacts) => string
@@ -68,11 +72,19 @@ export interface RoleDeclaration<All extends ConfigSections> {
 export function defineRole<const All extends ConfigSections>(declared: RoleDeclaration<All>): Role {
   const { name } = declared
   const sections = { ...declared.sections, logs: logsSection }
+
+  function loadChecked(sources: ConfigSources): LoadedConfig<typeof sections> {
+    const config = loadConfig(sections, sources)
+    declared.checkConfig?.(config)
+    return config
+  }
+
   return {
     sections,
+    loadConfig: loadChecked,
     greeting: declared.greeting ?? ((facts) => lineOf(name, facts)),
     async start(sources, parts) {
-      const config = loadConfig(sections, sources)
+      const config = loadChecked(sources)
       const settings: CommonSettings = Object.assign({}, ...Object.values(config))
       const { dataDir, logLevel: level = declared.logLevel } = settings
       const logs = await openLogs({

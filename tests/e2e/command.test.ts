@@ -203,6 +203,15 @@ describe('starting', () => {
     expect(stdout).toMatch(/MARTILLO_PORT/)
   })
 
+  test('MEMBERS20 check-config refuses to drop a setting that is not inherited, as a start does', async () => {
+    succeeded(await martillo(['check-config'], { MARTILLO_DROP_SETTINGS: 'MARTILLO_BACKUP_TO' }))
+    const refused = await martillo(['check-config'], { MARTILLO_DROP_SETTINGS: 'MARTILLO_PORT' })
+    expect(refused).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('must name inherited settings, not MARTILLO_PORT'),
+    })
+  })
+
   test('--config fills what the environment leaves unset or empty, and an invalid line is exit code 2', async () => {
     const file = join(dataDir, 'martillo.env')
     writeFileSync(file, '\uFEFFMARTILLO_REGISTRATION_OPEN=False\r\n  \r\nMARTILLO_PORT=1\r\n')

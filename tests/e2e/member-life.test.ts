@@ -216,6 +216,22 @@ test('MEMBERS1, MEMBERS5: after a power failure two members come back in any ord
   expect((await fourth.list()).members[1]).toMatchObject({ name: 'member-3', address: third.address })
 })
 
+test('MEMBERS20: a leader without the backup destination that another member has is reported as failing, not as off', async () => {
+  const readBackup = async () => Object((await second.ask('GET', '/house/backup')).body['continuous'])
+  // The others would inherit the destination only at their next start.
+  await fourth.stop()
+  await fourth.start({ env: { MARTILLO_BACKUP_TO: join(members.folder, 'backup') } })
+  await expect.poll(async () => (await readBackup()).state).toMatch(/good|failing/)
+
+  await fourth.stop()
+  await expect
+    .poll(readBackup)
+    .toMatchObject({ state: 'failing', problem: expect.stringContaining('leads, but has no destination') })
+
+  await fourth.start()
+  await untilSafe(fourth)
+})
+
 test('MEMBERS8: the cluster shrinks to one machine, which runs as a single server with everything', async () => {
   succeeded(await second.run('member', 'remove', 'member-2'))
   await until('the removed member has stopped', () => second.house.process.exitCode !== null)
