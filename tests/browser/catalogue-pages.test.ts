@@ -1,6 +1,6 @@
 /** An organiser prepares, publishes and corrects a catalogue in Chromium, by its visible labels. */
 import { readFileSync } from 'node:fs'
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { detailsOf } from '../../protocol/auctions/lot-details.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -8,14 +8,16 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findLink, openMore, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepSignedInPages } from '../support/signed-in-pages.ts'
 import { sampleLot, screens, tokenFor } from './views.ts'
 
 const here = hasChromium()
 const dataDir = temporaryFolder()
-const pageErrors: string[] = []
 let house: House
 let browser: Browser
 let http: ReturnType<typeof houseHttp>
+
+const openPage = keepSignedInPages(() => ({ browser, url: house.url }))
 
 beforeAll(async () => {
   if (!here) return
@@ -23,7 +25,6 @@ beforeAll(async () => {
   http = houseHttp(house.url, house.operatorToken())
   browser = await openChromium()
 })
-afterEach(() => expect(pageErrors.splice(0)).toEqual([]))
 afterAll(async () => {
   await browser?.close()
   await house?.stop()
@@ -31,14 +32,10 @@ afterAll(async () => {
 })
 
 async function open(address: string): Promise<Page> {
-  const page = await browser.newPage({ viewport: screens.desktop, timezoneId: 'Asia/Tokyo' })
-  page.setDefaultTimeout(60_000)
-  page.on('pageerror', (error) => pageErrors.push(String(error)))
-  page.on('console', (line) => line.text().includes('Content Security') && pageErrors.push(line.text()))
-  await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
-  await findLink(page, 'Office').waitFor()
-  await page.goto(`${house.url}/#/${address}`)
-  return page
+  return await openPage(house.operatorToken(), address, {
+    viewport: screens.desktop,
+    timezoneId: 'Asia/Tokyo',
+  })
 }
 
 const photo = (side: number) => ({

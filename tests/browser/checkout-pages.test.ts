@@ -1,5 +1,5 @@
 /** The checkout screen and the invoice pages in Chromium. The gala journey covers the main path and a server crash. */
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import {
   getInvoice,
   issueInvoices,
@@ -22,20 +22,21 @@ import {
 } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
+import { keepSignedInPages } from '../support/signed-in-pages.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
 describe.runIf(hasChromium())('checkout and invoices', () => {
   const dataDir = temporaryFolder()
-  const errors: Error[] = []
   let house: House
   let browser: Browser
   let http: ReturnType<typeof houseHttp>
+
+  const openPage = keepSignedInPages(() => ({ browser, url: house.url }))
 
   beforeAll(async () => {
     ;[house, browser] = await Promise.all([startHouse({ dataDir }), openChromium()])
     http = houseHttp(house.url, house.operatorToken())
   })
-  afterEach(() => expect(errors.splice(0)).toEqual([]))
   afterAll(async () => {
     await Promise.all([browser?.close(), house?.stop()])
     removeFolder(dataDir)
@@ -47,14 +48,7 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
     screen: keyof typeof screens,
     locale = 'en-US',
   ): Promise<Page> {
-    const page = await browser.newPage({ locale, viewport: screens[screen], reducedMotion: 'reduce' })
-    page.setDefaultTimeout(Number(process.env['TEST_JOURNEY_TIMEOUT_MS'] ?? 60_000))
-    page.on('pageerror', (error) => errors.push(error))
-    for (const hash of [`sign-in/${token}`, address]) {
-      await page.goto(`${house.url}/#/${hash}`)
-      await page.locator('.account-link').waitFor({ state: 'attached' })
-    }
-    return page
+    return await openPage(token, address, { locale, viewport: screens[screen], reducedMotion: 'reduce' })
   }
 
   async function inspect(page: Page, name: string): Promise<void> {

@@ -14,6 +14,7 @@ import {
 } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
+import { keepSignedInPages } from '../support/signed-in-pages.ts'
 import { testCards } from '../support/stripe/account.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'
 import { findingsOn, screens } from './views.ts'
@@ -23,6 +24,8 @@ const dataDir = temporaryFolder()
 let stripe: FakeStripe
 let house: House
 let browser: Browser
+
+const openPage = keepSignedInPages(() => ({ browser, url: house.url }))
 
 beforeAll(async () => {
   if (!here) return
@@ -45,12 +48,7 @@ async function open(
   address: string,
   viewport: { width: number; height: number },
 ): Promise<Page> {
-  const page = await browser.newPage({ locale: 'en-US', viewport, reducedMotion: 'reduce' })
-  page.setDefaultTimeout(60_000)
-  await page.goto(`${house.url}/#/sign-in/${token}`)
-  await page.waitForURL((url) => !url.hash.includes('sign-in'))
-  await page.goto(`${house.url}/#/${address}`)
-  return page
+  return await openPage(token, address, { locale: 'en-US', viewport, reducedMotion: 'reduce' })
 }
 
 async function link(office: Page): Promise<void> {

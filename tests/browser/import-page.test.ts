@@ -1,7 +1,7 @@
 /** An organiser imports spreadsheets and photos in Chromium, by the visible labels. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import { readLotViews } from '../../clients/spreadsheets/catalogue/sale-lots.ts'
 import { buildWorkbook, textRow } from '../../clients/spreadsheets/testing/workbook.ts'
@@ -11,24 +11,22 @@ import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { type House, removeFolder, root, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepSignedInPages } from '../support/signed-in-pages.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
 const here = hasChromium()
 const dataDir = temporaryFolder()
-const complaints: string[] = []
 let house: House
 let http: HouseHttp
 let browser: Browser
+
+const openPage = keepSignedInPages(() => ({ browser, url: house.url }))
 
 beforeAll(async () => {
   if (!here) return
   house = await startHouse({ dataDir })
   http = houseHttp(house.url, house.operatorToken())
   browser = await openChromium()
-})
-afterEach(async () => {
-  for (const context of browser?.contexts() ?? []) await context.close()
-  expect(complaints.splice(0)).toEqual([])
 })
 afterAll(async () => {
   await browser?.close()
@@ -37,16 +35,11 @@ afterAll(async () => {
 })
 
 async function openSale(id: SaleId, options: Parameters<Browser['newPage']>[0] = {}): Promise<Page> {
-  const page = await browser.newPage({ viewport: screens.desktop, reducedMotion: 'reduce', ...options })
-  page.setDefaultTimeout(60_000)
-  await page.addInitScript(
-    "addEventListener('securitypolicyviolation', (event) => reportError(new Error(event.violatedDirective)))",
-  )
-  page.on('pageerror', (error) => complaints.push(String(error)))
-  await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
-  await page.locator('.account-link', { hasNotText: /Sign in|Entrar/ }).waitFor()
-  await page.goto(`${house.url}/#/manage/${id}/catalogue`)
-  return page
+  return await openPage(house.operatorToken(), `manage/${id}/catalogue`, {
+    viewport: screens.desktop,
+    reducedMotion: 'reduce',
+    ...options,
+  })
 }
 
 type Within = Pick<Page, 'getByRole' | 'getByText'>

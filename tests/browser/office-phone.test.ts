@@ -1,6 +1,6 @@
 /** The office's frame and catalogue on a phone: what the first screen shows, and what one hand can do there. */
 import type { Locator } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { SaleId, SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -15,15 +15,17 @@ import {
   waitForText,
 } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepSignedInPages } from '../support/signed-in-pages.ts'
 import { addLots, findingsOn, sampleLot, screens, tokenFor } from './views.ts'
 
 const here = hasChromium()
 const dataDir = temporaryFolder()
 const saleTitle = 'The Twenty-Fifth Anniversary Midwinter Gala of the Friends of the Library'
-const pageErrors: string[] = []
 let house: House
 let browser: Browser
 let http: ReturnType<typeof houseHttp>
+
+const openPage = keepSignedInPages(() => ({ browser, url: house.url }))
 
 beforeAll(async () => {
   if (!here) return
@@ -31,7 +33,6 @@ beforeAll(async () => {
   http = houseHttp(house.url, house.operatorToken())
   browser = await openChromium()
 })
-afterEach(() => expect(pageErrors.splice(0)).toEqual([]))
 afterAll(async () => {
   await browser?.close()
   await house?.stop()
@@ -43,12 +44,8 @@ async function openSale(section: string, locale = 'en-US'): Promise<{ id: SaleId
   const { id } = await http.createSale({ title: saleTitle })
   await addLots(http, id, 12)
 
-  const page = await browser.newPage({ viewport: screens.phone, isMobile: true, hasTouch: true, locale })
-  page.setDefaultTimeout(60_000)
-  page.on('pageerror', (error) => pageErrors.push(String(error)))
-  await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
-  await page.locator('.toast').waitFor()
-  await page.goto(`${house.url}/#/manage/${id}/${section}`)
+  const phone = { viewport: screens.phone, isMobile: true, hasTouch: true, locale }
+  const page = await openPage(house.operatorToken(), `manage/${id}/${section}`, phone)
   await page.getByRole('heading', { name: saleTitle }).waitFor()
   return { id, page }
 }

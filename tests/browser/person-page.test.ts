@@ -1,5 +1,6 @@
 /** A volunteer on a phone finds a guest, and answers what she has won, what she owes, and whether her receipt was sent. */
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { memoize } from 'es-toolkit'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -16,6 +17,7 @@ import {
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
+import { keepSignedInPages } from '../support/signed-in-pages.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
 const names = [
@@ -29,7 +31,6 @@ const names = [
 
 describe.runIf(hasChromium())('the page of a person', () => {
   const dataDir = temporaryFolder()
-  const errors: Error[] = []
   const ids: string[] = []
   let mail: MailServer
   let house: House
@@ -40,6 +41,8 @@ describe.runIf(hasChromium())('the page of a person', () => {
   const send = (path: string, body: object) => http.send('POST', `/sales/${saleId}/${path}`, body)
   const bid = (lot: string, paddle: number, amount: number) =>
     http.send('POST', `/auctions/${lotIdOf(saleId, lot)}/floor-bid`, { paddle, amount })
+
+  const openPage = keepSignedInPages(() => ({ browser, url: house.url }))
 
   beforeAll(async () => {
     mail = await startMailServer()
@@ -63,7 +66,6 @@ describe.runIf(hasChromium())('the page of a person', () => {
     for (const job of ['cashier', 'door'])
       await http.send('PUT', `/sales/${saleId}/staff/${job}`, { jobs: [job] })
   })
-  afterEach(() => expect(errors.splice(0)).toEqual([]))
   afterAll(async () => {
     await browser?.close()
     await house?.stop()
@@ -71,16 +73,16 @@ describe.runIf(hasChromium())('the page of a person', () => {
     removeFolder(dataDir)
   })
 
+  const getStaffToken = memoize((job: string) => tokenFor(house, job, 'seller'))
+
   /** `job` is the id of a volunteer. Without it, the operator signs in. */
   async function openPhone(address: string, job?: string): Promise<Page> {
-    const token = job === undefined ? house.operatorToken() : await tokenFor(house, job, 'seller')
-    const page = await browser.newPage({ viewport: screens.phone, reducedMotion: 'reduce', locale: 'en-US' })
-    page.setDefaultTimeout(Number(process.env['TEST_JOURNEY_TIMEOUT_MS'] ?? 60_000))
-    page.on('pageerror', (error) => errors.push(error))
-    await page.goto(`${house.url}/#/sign-in/${token}`)
-    await waitForText(page, 'You are signed in.')
-    await page.goto(`${house.url}/#/${address}`)
-    return page
+    const token = job === undefined ? house.operatorToken() : await getStaffToken(job)
+    return await openPage(token, address, {
+      viewport: screens.phone,
+      reducedMotion: 'reduce',
+      locale: 'en-US',
+    })
   }
 
   const listNames = (page: Page) => findPanel(page, 'Guests').locator('td.cell-title').allTextContents()
@@ -100,7 +102,6 @@ describe.runIf(hasChromium())('the page of a person', () => {
     expect(y + height).toBeLessThanOrEqual(screens.phone.height)
     expect(await page.getByRole('searchbox').count()).toBe(1)
     expect(await findingsOn(page)).toEqual([])
-    await page.close()
   })
 
   test('a cashier says what a guest has won and owes, takes it, and sees her receipt', async () => {
@@ -131,7 +132,6 @@ describe.runIf(hasChromium())('the page of a person', () => {
     await waitForText(findPanel(page, 'Messages'), 'no failure is known')
     await keepScreenshot(page, 'person/paid', { fullPage: true })
     expect(await findingsOn(page)).toEqual([])
-    await page.close()
   })
 
   test('a receipt that the mail server refused is marked, also at the old address of the account', async () => {
@@ -142,7 +142,6 @@ describe.runIf(hasChromium())('the page of a person', () => {
     const page = await openPhone(`office/balances/${ids[3]}`, 'cashier')
     await page.getByRole('heading', { name: 'Di Prince' }).waitFor()
     await waitForText(findPanel(page, 'Messages'), 'Not delivered. Check the address')
-    await page.close()
   })
 
   test('a volunteer at the door checks a guest in, and sees no money', async () => {
@@ -154,7 +153,6 @@ describe.runIf(hasChromium())('the page of a person', () => {
     await waitForText(findPanel(page, 'Details'), 'Arrived')
     await waitForText(findPanel(page, 'Messages'), 'No invitation, invoice, receipt')
     expect(await page.locator('main').textContent()).not.toMatch(/\$|hamper|INV-/)
-    await page.close()
   })
 
   test('the figures’ lists of guests follow arrivals and bids without a reload', async () => {
@@ -167,7 +165,6 @@ describe.runIf(hasChromium())('the page of a person', () => {
     await expectNames(page, ['Ana Ruiz', 'Cy Young'])
     await bid('3', 6, 10_000)
     await expectNames(page, ['Ana Ruiz', 'Cy Young', 'Flo Rida'])
-    await page.close()
   })
 
   test('a pledge is cancelled, and a bidder without a record is approved and limited', async () => {
@@ -185,6 +182,5 @@ describe.runIf(hasChromium())('the page of a person', () => {
     await page.getByLabel('Bidding limit').fill('250')
     await findButton(page, 'Save').click()
     await waitForText(findPanel(page, 'Details'), '$250.00')
-    await page.close()
   })
 })

@@ -1,5 +1,5 @@
 /** Staff change a sale's results and settle with a consignor in Chromium. The saleroom journey covers the main path. */
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { apiOf } from '../../clients/core/api/index.ts'
 import { issueInvoices } from '../../clients/core/billing/invoices.ts'
 import { answerOffer, listSaleOffers, voidPurchase } from '../../clients/core/billing/resale.ts'
@@ -10,14 +10,16 @@ import { type Browser, hasChromium, openChromium, type Page } from '../support/b
 import { findButton, findPanel, findRow, submitDialog, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
+import { keepSignedInPages } from '../support/signed-in-pages.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
 const here = hasChromium()
 const dataDir = temporaryFolder()
-const pageErrors: string[] = []
 let house: House
 let browser: Browser
 let http: ReturnType<typeof houseHttp>
+
+const openPage = keepSignedInPages(() => ({ browser, url: house.url }))
 
 beforeAll(async () => {
   if (!here) return
@@ -25,7 +27,6 @@ beforeAll(async () => {
   http = houseHttp(house.url, house.operatorToken())
   browser = await openChromium()
 })
-afterEach(() => expect(pageErrors.splice(0)).toEqual([]))
 afterAll(async () => {
   await browser?.close()
   await house?.stop()
@@ -33,17 +34,8 @@ afterAll(async () => {
 })
 
 async function open(address: string, locale = 'en-US'): Promise<Page> {
-  const page = await browser.newPage({
-    locale,
-    viewport: locale === 'en-US' ? screens.desktop : screens.phone,
-    reducedMotion: 'reduce',
-  })
-  page.setDefaultTimeout(60_000)
-  page.on('pageerror', (error) => pageErrors.push(String(error)))
-  await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
-  await page.locator('a[href="#/office"]').waitFor({ state: 'attached' })
-  await page.goto(`${house.url}/#/${address}`)
-  return page
+  const viewport = locale === 'en-US' ? screens.desktop : screens.phone
+  return await openPage(house.operatorToken(), address, { locale, viewport, reducedMotion: 'reduce' })
 }
 
 async function expectAccessible(page: Page, name: string): Promise<void> {

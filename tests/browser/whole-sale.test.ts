@@ -1,5 +1,5 @@
 /** Staff correct a whole sale's times and rates in Chromium. */
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { issueInvoices } from '../../clients/core/billing/invoices.ts'
 import type { InvoicesBody } from '../../protocol/office/billing/invoices.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -8,14 +8,16 @@ import { type Browser, hasChromium, openChromium, type Page } from '../support/b
 import { findButton, findLink, findPanel, submitDialog, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
+import { keepSignedInPages } from '../support/signed-in-pages.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
 const here = hasChromium()
 const dataDir = temporaryFolder()
-const pageErrors: string[] = []
 let house: House
 let browser: Browser
 let http: ReturnType<typeof houseHttp>
+
+const openPage = keepSignedInPages(() => ({ browser, url: house.url }))
 
 beforeAll(async () => {
   if (!here) return
@@ -23,7 +25,6 @@ beforeAll(async () => {
   http = houseHttp(house.url, house.operatorToken())
   browser = await openChromium()
 })
-afterEach(() => expect(pageErrors.splice(0)).toEqual([]))
 afterAll(async () => {
   await browser?.close()
   await house?.stop()
@@ -41,11 +42,10 @@ async function openGala() {
     await guest.enterSale(id)
     await guest.placeBid({ auctionId: lotIdOf(id, lot), amount: 10_000 })
   }
-  const page = await browser.newPage({ viewport: screens.desktop, reducedMotion: 'reduce' })
-  page.on('pageerror', (error) => pageErrors.push(String(error)))
-  await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
-  await page.locator('a[href="#/office"]').waitFor({ state: 'attached' })
-  await page.goto(`${house.url}/#/manage/${id}`)
+  const page = await openPage(house.operatorToken(), `manage/${id}`, {
+    viewport: screens.desktop,
+    reducedMotion: 'reduce',
+  })
   await waitForText(page, 'Buyer’s premium 25%')
   return { closesAt, id, page }
 }
