@@ -49,7 +49,11 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: unitFolders.map((folder) => `${folder}**/*.test.ts`),
-          setupFiles: ['tests/support/avoid-midnight.ts', 'tests/support/seed-properties.ts'],
+          setupFiles: [
+            'tests/support/measure-cpu.ts',
+            'tests/support/avoid-midnight.ts',
+            'tests/support/seed-properties.ts',
+          ],
           testTimeout: patienceMs,
           hookTimeout: patienceMs,
           expect: { poll: { timeout: 60_000 } },
@@ -61,7 +65,11 @@ export default defineConfig({
           // The tests in server/engine/transport/ cover both transports in the project `unit`.
           include: ['server/**/{abuse,fan-out,gateway,http,page-routes,pages,streams}.test.ts'],
           env: { MARTILLO_TEST_CARRIER: 'node' },
-          setupFiles: ['tests/support/avoid-midnight.ts', 'tests/support/seed-properties.ts'],
+          setupFiles: [
+            'tests/support/measure-cpu.ts',
+            'tests/support/avoid-midnight.ts',
+            'tests/support/seed-properties.ts',
+          ],
           testTimeout: patienceMs,
           hookTimeout: patienceMs,
           expect: { poll: { timeout: 60_000 } },
@@ -72,7 +80,11 @@ export default defineConfig({
           name: 'e2e',
           include: ['tests/**/*.test.ts', '!tests/sim/**'],
           globalSetup: 'tests/support/run-folder.ts',
-          setupFiles: ['tests/support/avoid-midnight.ts', 'tests/support/screenshot-failures.ts'],
+          setupFiles: [
+            'tests/support/measure-cpu.ts',
+            'tests/support/avoid-midnight.ts',
+            'tests/support/screenshot-failures.ts',
+          ],
           env: { TEST_MIDNIGHT_MARGIN_MS: '240000' },
           testTimeout: 300_000,
           hookTimeout: 120_000,

@@ -9,7 +9,7 @@ function describe(file, name, error) {
 }
 
 export default class Reporter {
-  #report = { passed: 0, failures: [], skipped: [], durations: [] }
+  #report = { passed: 0, failures: [], skipped: [], durations: [], orphansCpuMs: 0 }
 
   #fail(file, name, error) {
     const text = describe(file, name, error)
@@ -33,9 +33,14 @@ export default class Reporter {
     }
     const { collectDuration, duration } = module.diagnostic()
     const ms = collectDuration + duration
-    this.#report.durations.push({ name: file, ms })
+    const { cpuMs = 0, orphansCpuMs = 0 } = module.meta()
+    this.#report.orphansCpuMs += orphansCpuMs
+    this.#report.durations.push({ name: file, ms, cpuMs })
     if (process.env.TEST_DURATIONS_FILE)
-      appendFileSync(process.env.TEST_DURATIONS_FILE, `${(ms / 1000).toFixed(1)}\t${file}\n`)
+      appendFileSync(
+        process.env.TEST_DURATIONS_FILE,
+        `${(ms / 1000).toFixed(1)}\t${(cpuMs / 1000).toFixed(1)}\t${file}\n`,
+      )
   }
 
   onTestRunEnd(_modules, unhandledErrors) {

@@ -102,6 +102,20 @@ const long = [
   'tests/sim/history.test.ts',
 ]
 
+/** These only read the source and the docs, so they run with the linter, and fail first. */
+const sourceChecks = [
+  'clients/web/base/newer-fields.test.ts',
+  'scripts/containers/compose.test.ts',
+  'scripts/dependencies/',
+  'scripts/documents/documents.test.ts',
+  'scripts/documents/limits.test.ts',
+  'scripts/fuzz/attack.test.ts',
+  'scripts/lint/',
+  'scripts/release/release.test.ts',
+  'scripts/release/schemas-check.test.ts',
+  'server/office/directory/resolved-person.test.ts',
+]
+
 /** The engine, whose unit tests are in `npm test`: what a bid passes through, from the client to the disk and out as a notification. */
 const engine = [
   'clients/core/',
@@ -206,6 +220,7 @@ const readSource = (file) => readFileSync(join(root, file), 'utf8')
 function chooseStep(file) {
   const isIn = (list) => list.some((entry) => covers(entry, file))
   if (isIn(peers) || isIn(long)) return 'peers'
+  if (isIn(sourceChecks)) return 'source'
 
   const source = readSource(file)
   const isQuick = (isIn(mainPaths) || (isIn(engine) && !isIn(notQuick))) && !canSkip.test(source)

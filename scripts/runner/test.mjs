@@ -13,6 +13,7 @@ import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
+import { readCpuMs } from './cpu-time.mjs'
 import { listFiles, listShortenedFiles } from './test-suites.mjs'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -26,13 +27,14 @@ const extraWorker = `--maxWorkers=${availableParallelism() + 1}`
 /** The slow files that share workers wait for timers and pages much of the time. */
 const twoExtraWorkers = `--maxWorkers=${availableParallelism() + 2}`
 
-/** A step is the arguments of a Node.js process, or of Vitest. Checks run concurrently, and other steps one at a time. */
+/** A step is the arguments of a Node.js process, or of Vitest. Checks run concurrently and first, and other steps one at a time. */
 const steps = {
   build: { node: ['scripts/build/build.mjs'] },
   types: { isCheck: true, node: ['scripts/lint/types.mjs'] },
   lint: { isCheck: true, node: [bin('@biomejs/biome/bin/biome'), 'check', '--error-on-warnings', '.'] },
   unused: { isCheck: true, node: [bin('knip/bin/knip.js'), '--cache'] },
   spec: { isCheck: true, node: [tsx, 'scripts/lint/spec-check.ts'] },
+  source: { isCheck: true, vitest: ['--project', 'unit', ...listFiles('source')] },
   'unit-shared': { vitest: ['--project', 'unit', '--no-isolate', ...listFiles('unit-shared')] },
   unit: { vitest: ['--project', 'unit', extraWorker, ...listFiles('unit')] },
   smoke: { vitest: ['--project', 'e2e', extraWorker, ...listFiles('smoke')] },
@@ -43,7 +45,8 @@ const steps = {
   schemathesis: { node: [tsx, 'scripts/fuzz/interface-fuzz.ts', '--examples', '5'] },
 }
 const quickSteps = ['build', 'unit-shared', 'unit', 'smoke']
-const slowSteps = ['types', 'lint', 'unused', 'spec', 'node-carrier', 'slow-shared', 'slow']
+const checkSteps = Object.keys(steps).filter((name) => steps[name].isCheck)
+const slowSteps = [...checkSteps, 'node-carrier', 'slow-shared', 'slow']
 const peerSteps = ['build', 'peers', 'schemathesis']
 
 const usage = `Usage: npm test [-- --only STEP]… [-- --skip STEP]…
@@ -53,15 +56,22 @@ const usage = `Usage: npm test [-- --only STEP]… [-- --skip STEP]…
 Steps of npm test:       ${quickSteps.join(', ')}
 Added by test:all:       ${slowSteps.join(', ')}
 Steps of test:peers:     ${peerSteps.join(', ')}
+"checks" stands for:     ${checkSteps.join(', ')}
 
-With TEST_DURATIONS_FILE=FILE, the seconds that each test file took are appended to FILE.`
+If a check fails, no later step runs.
+With TEST_DURATIONS_FILE=FILE, the seconds and CPU seconds of each test file are appended to FILE.`
+
+const expandChecks = (names) => names?.flatMap((name) => (name === 'checks' ? checkSteps : name))
 
 function chooseSteps() {
   const flag = { type: 'boolean' }
   const names = { type: 'string', multiple: true }
   const options = { all: flag, peers: flag, 'skip-quick': flag, help: flag, only: names, skip: names }
   try {
-    const { all, help, only, peers, skip = [], 'skip-quick': skipsQuick } = parseArgs({ options }).values
+    const { values } = parseArgs({ options })
+    const { all, help, peers, 'skip-quick': skipsQuick } = values
+    const only = expandChecks(values.only)
+    const skip = expandChecks(values.skip) ?? []
     if (help) {
       console.log(usage)
       process.exit(0)
@@ -86,6 +96,19 @@ const skipped = []
 const durations = []
 const stepLines = []
 
+let countedCpuMs = readCpuMs()
+
+/** A process's time is added to ours when it exits. So, just after a step, this is that step's time, even while others run. */
+function takeCpuMs() {
+  const sinceMs = readCpuMs() - countedCpuMs
+  countedCpuMs += sinceMs
+  return sinceMs
+}
+
+const formatSeconds = (ms) => `${(ms / 1000).toFixed(1)} s`
+const formatTimes = (ms, cpuMs) =>
+  cpuMs ? `${formatSeconds(ms)}, CPU ${formatSeconds(cpuMs)}` : formatSeconds(ms)
+
 /** Resolves with the exit code. */
 async function runNode(args, env = {}) {
   const stdio = ['ignore', 'inherit', 'inherit']
@@ -109,7 +132,11 @@ async function runVitest(name, args, env) {
   passed += report.passed
   skipped.push(...report.skipped)
   durations.push(...report.durations)
-  return { ok: code === 0 && report.durations.length > 0, reported: report.failures }
+  return {
+    ok: code === 0 && report.durations.length > 0,
+    reported: report.failures,
+    orphansCpuMs: report.orphansCpuMs,
+  }
 }
 
 async function runStep(name) {
@@ -118,10 +145,14 @@ async function runStep(name) {
   console.log(`\n== ${name}`)
   const code = node && (await runNode(node))
   if (code === skippedCode) return void skipped.push(`${name}: see its output above`)
-  const { ok, reported = [] } = vitest ? await runVitest(name, vitest, env) : { ok: code === 0 }
+  const {
+    ok,
+    orphansCpuMs = 0,
+    reported = [],
+  } = vitest ? await runVitest(name, vitest, env) : { ok: code === 0 }
   if (node && ok) passed++
   failures.push(...(ok || reported.length > 0 ? reported : [`${name}: see its output above`]))
-  const line = `${name}: ${ok ? 'ok' : 'FAILED'} in ${((Date.now() - started) / 1000).toFixed(1)} s`
+  const line = `${name}: ${ok ? 'ok' : 'FAILED'} in ${formatTimes(Date.now() - started, takeCpuMs() + orphansCpuMs)}`
   stepLines.push(line)
   console.log(`== ${line}`)
 }
@@ -132,8 +163,10 @@ function printSection(title, lines) {
 
 const checks = chosen.filter((name) => steps[name].isCheck)
 for (const name of chosen) {
-  if (name === checks[0]) await Promise.all(checks.map(runStep))
-  else if (!checks.includes(name)) await runStep(name)
+  if (name === checks[0]) {
+    await Promise.all(checks.map(runStep))
+    if (failures.length > 0) break
+  } else if (!checks.includes(name)) await runStep(name)
 }
 rmSync(scratch, { recursive: true, force: true })
 
@@ -145,7 +178,7 @@ const slowest = durations.sort((a, b) => b.ms - a.ms).slice(0, 20)
 printSection('steps', stepLines)
 printSection(
   'slowest files',
-  slowest.map(({ ms, name }) => `${(ms / 1000).toFixed(1).padStart(7)} s  ${name}`),
+  slowest.map(({ cpuMs, ms, name }) => `${formatTimes(ms, cpuMs).padStart(22)}  ${name}`),
 )
 printSection('skipped', skipped)
 printSection('failed', failures)

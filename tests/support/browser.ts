@@ -4,6 +4,8 @@
  */
 import { existsSync } from 'node:fs'
 import { type Browser, chromium, type Page } from 'playwright-core'
+import { orphans, readCpuMs } from '../../scripts/runner/cpu-time.mjs'
+import { cpuMicrosOfTree } from './process-tree.ts'
 import { hasTool } from './processes.ts'
 import { browsers } from './screenshots.ts'
 
@@ -57,6 +59,21 @@ function delayReplies(browser: Browser, delayMs: number): void {
   }
 }
 
+/** Chromium exits without waiting for the processes of its pages, so their CPU time is read just before. */
+async function countCpuAtClose(browser: Browser): Promise<void> {
+  const session = await browser.newBrowserCDPSession()
+  const { processInfo } = await session.send('SystemInfo.getProcessInfo')
+  await session.detach()
+  const pid = processInfo.find(({ type }) => type === 'browser')?.id
+  if (pid === undefined) return
+
+  const close = browser.close.bind(browser)
+  browser.close = (options) => {
+    if (browser.isConnected()) orphans.cpuMs += cpuMicrosOfTree(pid) / 1_000 - readCpuMs(pid) || 0
+    return close(options)
+  }
+}
+
 export const hasChromium = (): boolean => hasTool('chromium', executablePath ?? 'chromium', ['--version'])
 
 export async function openChromium(args: readonly string[] = []): Promise<Browser> {
@@ -73,6 +90,7 @@ export async function openChromium(args: readonly string[] = []): Promise<Browse
     ],
   })
   browsers.push(browser)
+  await countCpuAtClose(browser)
   const delayMs = Number(process.env['TEST_REPLY_DELAY_MS'] ?? 0)
   if (delayMs > 0) delayReplies(browser, delayMs)
   return browser

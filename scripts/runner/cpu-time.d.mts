@@ -1,0 +1,2 @@
+export function readCpuMs(pid?: number): number
+export const orphans: { cpuMs: number }
