@@ -34,7 +34,7 @@ const steps = {
   lint: { isCheck: true, node: [bin('@biomejs/biome/bin/biome'), 'check', '--error-on-warnings', '.'] },
   unused: { isCheck: true, node: [bin('knip/bin/knip.js'), '--cache'] },
   spec: { isCheck: true, node: [tsx, 'scripts/lint/spec-check.ts'] },
-  source: { isCheck: true, vitest: ['--project', 'unit', ...listFiles('source')] },
+  source: { isCheck: true, vitest: ['--project', 'unit', '--no-isolate', ...listFiles('source')] },
   'unit-shared': { vitest: ['--project', 'unit', '--no-isolate', ...listFiles('unit-shared')] },
   unit: { vitest: ['--project', 'unit', extraWorker, ...listFiles('unit')] },
   smoke: { vitest: ['--project', 'e2e', extraWorker, ...listFiles('smoke')] },
