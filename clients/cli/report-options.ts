@@ -153,9 +153,9 @@ export function readPlans(
   const plans = chosen.flatMap((report) =>
     [...new Set(options.format.split(','))].map((name) => {
       const format = named('format', formats, name)
-      if (format.isForStatements && report.statement === undefined)
+      if (format.isForStatements && (report.statement ?? report.listing) === undefined)
         throw usageFailure(
-          `${name} applies only to statements (${namesOf(reports.filter(({ statement }) => statement))})`,
+          `${name} applies only to statements (${namesOf(reports.filter(({ statement }) => statement))}) and to ${namesOf(reports.filter(({ listing }) => listing))}`,
         )
       if (report.terms?.includes('commissionBasisPoints') && options.commission === undefined)
         throw usageFailure(`${report.name} needs --commission, a percentage of the hammer price (0 for none)`)

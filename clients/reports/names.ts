@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import type { TableName } from '../../protocol/operating/export-tables.ts'
+import { exportTables, type TableName } from '../../protocol/operating/export-tables.ts'
 import { writeAtomically } from './files.ts'
 import { columnsOf, type Period } from './report.ts'
 import { type Job, type ReadPage, settleMs } from './rows.ts'
@@ -65,7 +65,7 @@ export async function findNameFeeds(
   folder: string,
 ): Promise<readonly Feed[]> {
   const { table } = report
-  if (table !== 'sales' && table !== 'bills' && table !== 'charges') return []
+  if (!('buyer' in exportTables[table])) return []
   const file = table === 'sales' ? label : `${label}-${table}`
   const feed = { source: people, address: join(folder, 'source-cache', 'names', `${file}.json`) }
   if (existsSync(feed.address)) return [feed]

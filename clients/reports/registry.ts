@@ -1,6 +1,7 @@
 /** Lists all reports, formats and sources, for the command line, the schedule and `verify`. */
 
 import { acts } from './contents/acts.ts'
+import { afterSale } from './contents/after-sale.ts'
 import { audit } from './contents/audit.ts'
 import { bids } from './contents/bids.ts'
 import { buyers } from './contents/buyers.ts'
@@ -22,6 +23,7 @@ export const reports: readonly Report[] = [
   buyers,
   sellers,
   deposits,
+  afterSale,
   orders,
   trades,
   acts,

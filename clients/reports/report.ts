@@ -44,6 +44,8 @@ export interface Report<Table extends TableName = TableName> {
   readonly terms?: readonly (keyof Terms)[]
   /** Set if it can be printed as one document per party. `party` names a column. */
   readonly statement?: { readonly title: string; readonly party: string }
+  /** Set if it can be printed as one list with these columns. A row's other values are printed below it. */
+  readonly listing?: { readonly title: string; readonly columns: readonly string[] }
   /** Further columns that only a printed statement has. Data files keep their columns. */
   readonly printed?: { readonly columns: readonly Column[]; cellsOf(record: TableRecord<Table>): Row }
   /** `undefined` leaves the record out. */

@@ -70,7 +70,7 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     ...checks,
     ...judgeDrill(backup?.drill),
     ...judgeClearing(clearing),
-    ...(failed.has('/house/servers') ? [clusterUnknown] : judgeCluster(servers?.cluster)),
+    ...(failed.has('/house/servers') ? [clusterUnknown] : judgeCluster(servers?.cluster, checks)),
     ...(open?.incidents ?? []).map(judgeIncident),
     ...(unfinished?.work ?? []).map(judgeWork),
     ...(unsent?.refunds ?? []).map(judgeUnsentRefund),
@@ -92,12 +92,15 @@ function judgeClearing(clearing: ClearingBody | undefined): readonly Finding[] {
   return [{ name: 'clearing', state: 'fault', text: describeClearing(clearing.balances) }]
 }
 
-function judgeCluster(view: ClusterView | undefined): readonly Finding[] {
+function judgeCluster(view: ClusterView | undefined, checks: readonly Finding[]): readonly Finding[] {
   if (view === undefined || (view.isOneProcess && view.commits !== false)) return []
   const { failovers, headline, summary, tiers } = describeCluster(view)
   const states = { healthy: 'well', degraded: 'warning', stopped: 'fault' } as const
+  // The cluster's verdict, "Everything is running", does not cover the after-sale services.
+  const isServiceDown = checks.some(({ name, state }) => name === 'after-sale' && state === 'fault')
+  const verdict = isServiceDown && view.status === 'healthy' ? 'Auctions are running' : headline
   const findings: Finding[] = [
-    { name: 'cluster', state: states[view.status], text: `${headline}. ${summary}` },
+    { name: 'cluster', state: states[view.status], text: `${verdict}. ${summary}` },
     ...(view.members ?? []).flatMap(({ name, problems }) =>
       problems.map((problem): Finding => ({ name, state: 'warning', text: describeProblem(problem).advice })),
     ),

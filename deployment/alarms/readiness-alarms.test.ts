@@ -90,3 +90,13 @@ test('HEALTH7: a held incident and work that does not finish are mailed, but not
     'Unfinished work: a problem needs your attention',
   ])
 })
+
+test('HEALTH7: parked orders and a dead service are mailed, and the second does not end the first', async () => {
+  const pass = await startServer(folderForTest())
+  const down = [report('after-sale', 'fault', 'services_down'), report('parked', 'warning', 'parked_unknown')]
+
+  expect(await pass(20, report('parked', 'fault', 'parked_orders'))).toEqual([
+    'Parked orders: a problem needs your attention',
+  ])
+  expect(await pass(20, ...down)).toEqual(['After-sale services: a problem needs your attention'])
+})

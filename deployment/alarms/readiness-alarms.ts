@@ -23,6 +23,8 @@ const subjects: Record<CheckName, Record<MailLanguage, string> & { readonly scop
   texts: { scope: 'deployment', en: 'Text messages', es: 'Mensajes de texto' },
   incident: { scope: 'deployment', en: 'Incident', es: 'Incidente' },
   unfinished: { scope: 'deployment', en: 'Unfinished work', es: 'Trabajo sin terminar' },
+  'after-sale': { scope: 'deployment', en: 'After-sale services', es: 'Servicios de posventa' },
+  parked: { scope: 'deployment', en: 'Parked orders', es: 'Pedidos detenidos' },
   certificate: { scope: 'machine', en: 'Certificate', es: 'Certificado' },
   clock: { scope: 'health', en: 'Clock', es: 'Reloj' },
   'disk space': { scope: 'health', en: 'Disk space', es: 'Espacio en disco' },
@@ -39,7 +41,13 @@ const words = {
 
 /** The other warnings describe a choice, such as having no cards. */
 const alarmingWarnings: readonly string[] = ['clock_off', 'disk_low']
-const undecided: readonly string[] = ['backup_starting', 'backup_unknown', 'disk_unknown']
+const undecided: readonly string[] = [
+  'backup_starting',
+  'backup_unknown',
+  'disk_unknown',
+  'services_starting',
+  'parked_unknown',
+]
 
 /** An alarm about mail either fails too, or gets through and so makes the check pass. */
 const isAlarming = ({ code, name, state }: Check): boolean =>

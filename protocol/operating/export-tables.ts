@@ -108,9 +108,34 @@ export const exportTables = {
     group: 'number',
     position: 'number',
   },
+  /** Each after-sale order with a step in the period, as it was at the period's end. `time` is when the order began. */
+  'after-sale': {
+    time: 'number',
+    order: 'string',
+    status: 'string',
+    auction: 'string',
+    seller: 'string',
+    buyer: 'string',
+    quantity: 'number',
+    currency: 'string',
+    /** For all units, with charges. */
+    total: 'number',
+    paidAt: 'number?',
+    /** When staff let the lot leave unpaid. */
+    releasedAt: 'number?',
+    packedAt: 'number?',
+    deliveredAt: 'number?',
+    collectedAt: 'number?',
+    withdrawnAt: 'number?',
+    failedAt: 'number?',
+    returnedAt: 'number?',
+    refundedAt: 'number?',
+  },
 } as const
 
 export type TableName = keyof typeof exportTables
+/** The tables that state nodes serve. */
+export type HistoryTableName = Exclude<TableName, 'after-sale'>
 export const tableNames = Object.keys(exportTables) as readonly TableName[]
 
 interface Values {
@@ -125,4 +150,10 @@ type Columns<Name extends TableName> = (typeof exportTables)[Name]
 /** One row by column name, with `undefined` for null. */
 export type TableRecord<Name extends TableName> = {
   readonly [Column in keyof Columns<Name>]: Values[Columns<Name>[Column] & keyof Values]
+}
+
+/** A part of the table `after-sale`, from the orders service. `next` is absent at the end. */
+export interface OrderRecordsPage {
+  readonly records: readonly TableRecord<'after-sale'>[]
+  readonly next?: number | undefined
 }

@@ -3,7 +3,18 @@ import { z } from 'zod'
 import { instantMs } from '../values/fields.ts'
 
 const readinessCheck = z.strictObject({
-  name: z.enum(['address', 'certificate', 'mail', 'Stripe', 'backup', 'clock', 'disk space', 'texts']),
+  name: z.enum([
+    'address',
+    'certificate',
+    'mail',
+    'Stripe',
+    'backup',
+    'clock',
+    'disk space',
+    'texts',
+    'after-sale',
+    'parked',
+  ]),
   state: z.enum(['well', 'warning', 'fault']),
   code: z
     .string()
@@ -19,3 +30,14 @@ export const readiness = z.strictObject({
   auctionTime: instantMs.describe('The time by which lots close'),
 })
 export type Readiness = z.infer<typeof readiness>
+
+export const orderServiceNames = ['orders', 'payments', 'distribution', 'delivery', 'reporting'] as const
+
+/** One after-sale service, as a server sees it. */
+export interface OrderServiceHealth {
+  readonly service: (typeof orderServiceNames)[number]
+  /** Why the service cannot work. */
+  readonly problem?: string
+  /** The number of its orders that wait for an operator. Absent if the service did not respond. */
+  readonly parked?: number
+}

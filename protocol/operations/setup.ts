@@ -18,7 +18,8 @@ export const setupOperations = {
   showReadiness: {
     method: 'GET',
     path: '/house/readiness',
-    summary: 'Checks the public address, certificate, mail, Stripe, backup, clock and disk space',
+    summary:
+      'Checks the public address, certificate, mail, Stripe, backup, clock, disk space and after-sale services',
     ...read,
     answer: readiness,
     live: { pollMs: 2_000 },

@@ -20,6 +20,7 @@ import {
   type Metrics,
 } from '../../lib/runtime/metrics.ts'
 import { serverMetrics } from '../../server/engine/metrics.ts'
+import { measureOrderServices } from '../../server/office/after-sale/health.ts'
 import { measureIntents } from '../../server/office/intents.ts'
 import { backlogGauges, deadLetterGauge, orderCounters } from '../../services/after-sale/after-sale.ts'
 import { notifierCounters } from '../../services/notifier/counters.ts'
@@ -83,6 +84,12 @@ const sources: readonly Source[] = [
       backlogGauges(metrics, {} as never),
       deadLetterGauge(metrics, unread),
     ],
+  },
+  {
+    topic: 'After-sale services',
+    servedBy: ['start', 'server'],
+    only: 'with after-sale services',
+    declare: measureOrderServices,
   },
   { topic: 'Logs and traces', servedBy: roleNames, declare: (metrics) => metrics.counter(logFailuresMetric) },
   {

@@ -9,6 +9,7 @@ import { reads } from '../../state-cluster/office.ts'
 import type { ServerConfig } from '../engine/config.ts'
 import { type Engine, type Feature, type Office, openFeatures } from '../engine/feature.ts'
 import type { Notifications } from '../engine/jobs/notification-routes.ts'
+import { watchOrderServices } from './after-sale/health.ts'
 import { afterSaleHandlers, type OrderDesk } from './after-sale/routes.ts'
 import { markConsignors } from './billing/bidding-consignors.ts'
 import { type Cards, createCards } from './billing/cards/cards.ts'
@@ -100,7 +101,7 @@ export const officeFeatures = [
   { routes: [pictureHandlers, reportHandlers, setupHandlers, readinessHandlers] },
   { routes: [unfinishedWorkHandlers], topics: unfinishedWorkTopics },
   { routes: [searchHandlers] },
-  { routes: [({ orderDesk }: OfficeContext) => afterSaleHandlers(orderDesk)] },
+  { routes: [({ orderDesk }: OfficeContext) => afterSaleHandlers(orderDesk)], jobs: watchOrderServices },
 ] as const satisfies readonly Feature<OfficeContext>[]
 
 export function openOffice(engine: Engine, options: OfficeOptions): Office & OfficeControls {

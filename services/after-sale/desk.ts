@@ -7,6 +7,7 @@ import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
 import { withDeadline } from '../../lib/runtime/services.ts'
 import type { StaffMark } from '../../protocol/office/after-sale.ts'
 import { type ConsumerName, type Running, serviceNames } from './after-sale.ts'
+import { collectHealth } from './health.ts'
 import { CallError } from './kit/http-client.ts'
 import type { Peer } from './kit/peers.ts'
 import { markOrder, serviceOfStep } from './marks.ts'
@@ -78,6 +79,8 @@ function deskOn(transport: Transport, clock: Clock) {
       const services = serviceNames.filter((_, at) => retried[at])
       return services.length === 0 ? undefined : { id, services }
     },
+    health: () => collectHealth((service) => ask(service, 'health', null), clock),
+    reportPage: (wanted: ArgsOf<'reportPage'>) => ask('orders', 'reportPage', wanted),
   }
 }
 

@@ -6,10 +6,12 @@
 import { z } from 'zod'
 import type { SaleOrderBody } from '../../protocol/office/after-sale.ts'
 import type { ConsumerName, Running } from './after-sale.ts'
+import { measureService } from './health.ts'
 import { RequestError } from './kit/http-server.ts'
 import type { Service } from './kit/service.ts'
 import { type OrderRow, readOrders, readStuck } from './kit/tables.ts'
 import { answerTask, taskAnswer } from './marks.ts'
+import { readOrderRecords, wantedRecords } from './orders/report.ts'
 import { answerOffer, offersOf } from './orders/unpaid.ts'
 import { explainWaits } from './orders/waits.ts'
 import type { OrderAccounting } from './payments/books.ts'
@@ -96,6 +98,8 @@ export const queries = {
       return { from, to, totals: await reporting.totals(from, to) }
     },
   ),
+  health: query([...choreographed, 'reporting'], z.null(), measureService),
+  reportPage: query(['orders'], wantedRecords, ({ reader }, wanted) => readOrderRecords(reader, wanted)),
 }
 
 async function latestOrders(

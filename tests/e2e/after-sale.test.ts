@@ -112,6 +112,16 @@ describe.skipIf(!hasPostgres)('after the sale', () => {
     expect(await verb('orders')).toContain(`${orders[0]?.id}  delivered (simulated)  5.00 USD`)
     expect(await verb('orders', orders[0]?.id ?? '')).toMatch(/tracking +trk-.*\n.*sales {2}SaleMade\n/s)
     expect(await verb('parked')).toBe('no parked orders\n')
+
+    const read = async (route: string) =>
+      (await call(house.url, 'GET', route, { token: house.operatorToken() })).body
+    expect(await read('/exports/after-sale?names=true')).toMatchObject({
+      rows: sold.map(() => expect.arrayContaining(['delivered', 500, 'Ada'])),
+    })
+    await expect
+      .poll(async () => JSON.stringify(await read('/house/readiness')))
+      .toContain('services_running')
+
     const { code, stderr } = await house.stop()
     expect(code).toBe(0)
     // A normal start and stop log nothing.

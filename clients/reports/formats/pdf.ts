@@ -1,5 +1,5 @@
 /**
- * Statements as PDF: one per party and currency, with totals.
+ * Statements as PDF: one per party and currency, with totals. A report with a `listing` is one list instead.
  *
  * The same rows always give the same bytes. So the file is dated at the end of its period, and it is not compressed.
  */
@@ -7,11 +7,15 @@ import { createHash } from 'node:crypto'
 import { renderPdf, type Sheet } from '../../../lib/pdf/index.ts'
 import { writeMissingGlyphs } from '../../../protocol/office/billing/documents.ts'
 import { formatLocalDate } from '../../../protocol/values/calendar.ts'
+import { formatLocalTime } from '../../../protocol/values/local-time.ts'
 import { decimalOf, scaled, scaleOf } from '../decimals.ts'
 import type { Batch, ReportFormat, Row } from '../report.ts'
 
 const readCell = ({ columns }: Batch, row: Row, name: string | undefined): string =>
   String(row[columns.findIndex((column) => column.name === name)] ?? '')
+
+const formatHeading = (name: string): string =>
+  name.replaceAll('_', ' ').replace(/^./, (first) => first.toUpperCase())
 
 /** The rows of each statement, by party and currency. */
 function groupRows(batch: Batch): readonly (readonly Row[])[] {
@@ -29,7 +33,7 @@ function composeHead({ period, report, terms }: Batch): Omit<Sheet, 'blocks' | '
   const { fromMs, toMs, timeZone = 'UTC' } = period
   const [from, last, end] = [fromMs, toMs - 1, toMs].map((atMs) => formatLocalDate(atMs, timeZone))
   return {
-    title: report.statement?.title ?? '',
+    title: (report.statement ?? report.listing)?.title ?? '',
     issuer: { name: '', details: [terms.issuer] },
     facts: [
       ['Date', end ?? ''],
@@ -46,7 +50,7 @@ function composeStatement(batch: Batch, rows: readonly Row[]): Sheet {
   const identity = [report.name, period.fromMs, period.toMs, party, currency].join()
   const number = createHash('sha256').update(identity).digest('hex').slice(0, 12).toUpperCase()
   const names = report.columns.filter(({ type }) => type === 'decimal').map(({ name }) => name)
-  const headings = names.map((name) => name.replace('_', ' ').replace(/^./, (first) => first.toUpperCase()))
+  const headings = names.map(formatHeading)
   const totals = names.map((name) => {
     const cells = rows.map((row) => readCell(batch, row, name))
     if (cells.includes('')) return 'unknown'
@@ -88,6 +92,35 @@ function composeStatement(batch: Batch, rows: readonly Row[]): Sheet {
   }
 }
 
+function composeListing(batch: Batch, names: readonly string[]): Sheet {
+  const { columns, period, rows } = batch
+  const others = columns.filter(({ name }) => !names.includes(name) && !name.endsWith('_source'))
+  const describe = (row: Row): string[] =>
+    others.flatMap(({ name, type }) => {
+      const text = readCell(batch, row, name)
+      if (text === '') return []
+      return `${formatHeading(name)}: ${type === 'time' ? formatLocalTime(Number(text), period.timeZone ?? 'UTC') : text}`
+    })
+
+  const head = composeHead(batch)
+  return {
+    ...head,
+    reference: head.title,
+    blocks: [
+      {
+        columns: names.map((name, at) => ({
+          heading: formatHeading(name),
+          kind: at === 0 ? 'text' : 'amount',
+        })),
+        rows: rows.map((row) => ({
+          cells: names.map((name) => readCell(batch, row, name)),
+          detail: describe(row).join(' · '),
+        })),
+      },
+    ],
+  }
+}
+
 export const pdf: ReportFormat = {
   name: 'pdf',
   extension: 'pdf',
@@ -95,7 +128,10 @@ export const pdf: ReportFormat = {
   isForStatements: true,
   async encode(batch) {
     const head = composeHead(batch)
-    const sheets = groupRows(batch).map((rows) => composeStatement(batch, rows))
+    const { listing } = batch.report
+    const sheets = listing
+      ? [composeListing(batch, listing.columns)]
+      : groupRows(batch).map((rows) => composeStatement(batch, rows))
     if (sheets.length === 0)
       sheets.push({ ...head, reference: head.title, blocks: [{ text: 'Nothing was sold in this period.' }] })
     const { bytes, missingGlyphs } = await renderPdf(sheets, {

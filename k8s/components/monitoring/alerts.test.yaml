@@ -291,6 +291,32 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="MartilloOrdersWaiting", alertstate="firing", severity="warning", namespace="prd", service="orders"}'
             value: 1
+  - name: an after-sale service is not working
+    interval: 1m
+    input_series:
+      - series: 'martillo_after_sale_down_ratio{namespace="prd",service="payments"}'
+        values: "1x30"
+      - series: 'martillo_after_sale_down_ratio{namespace="prd",service="orders"}'
+        values: "0x30"
+    promql_expr_test:
+      - expr: ALERTS{alertname="MartilloOrderServiceDown"}
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="MartilloOrderServiceDown", alertstate="firing", severity="warning", namespace="prd", service="payments"}'
+            value: 1
+  - name: after-sale orders are parked
+    interval: 1m
+    input_series:
+      - series: 'martillo_after_sale_parked_orders{namespace="prd",service="payments"}'
+        values: "1x30"
+      - series: 'martillo_after_sale_parked_orders{namespace="prd",service="orders"}'
+        values: "0x30"
+    promql_expr_test:
+      - expr: ALERTS{alertname="MartilloOrdersParked"}
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="MartilloOrdersParked", alertstate="firing", severity="warning", namespace="prd", service="payments"}'
+            value: 1
   - name: an after-sale event is a dead letter
     interval: 1m
     input_series:

@@ -195,6 +195,24 @@ spec:
           annotations:
             summary: "An after-sale service has work that is more than two minutes old."
             runbook: docs/operating/alerts.md#martilloorderswaiting
+        - alert: MartilloOrderServiceDown
+          expr: |-
+            max by (namespace, service) (martillo_after_sale_down_ratio) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "An after-sale service is not working."
+            runbook: docs/operating/alerts.md#martilloorderservicedown
+        - alert: MartilloOrdersParked
+          expr: |-
+            max by (namespace, service) (martillo_after_sale_parked_orders) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "After-sale orders are parked."
+            runbook: docs/operating/alerts.md#martilloordersparked
         - alert: MartilloOrderEventsDead
           expr: |-
             max by (namespace) (martillo_after_sale_dead_letters) > 0

@@ -24,6 +24,8 @@ import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
+import type { OrderRecordSource } from '../reports/order-export.ts'
+import type { OrderHealthSource } from './health.ts'
 import { nameBuyers } from './order-names.ts'
 import { refuseMark } from './policy.ts'
 
@@ -36,7 +38,7 @@ export interface WantedOrders {
 }
 
 /** The queries that the after-sale services answer. */
-export interface OrderDesk {
+export interface OrderDesk extends OrderHealthSource, OrderRecordSource {
   order(id: string): Promise<SaleOrderBody | undefined>
   orders(wanted: WantedOrders): Promise<readonly SaleOrderBody[]>
   parked(limit: number): Promise<ParkedOrdersBody['parked']>

@@ -9,7 +9,12 @@
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { exportTables, type TableName, tableNames } from '../../../protocol/operating/export-tables.ts'
+import {
+  exportTables,
+  type HistoryTableName,
+  type TableName,
+  tableNames,
+} from '../../../protocol/operating/export-tables.ts'
 import type { ExportBody, LogLinesBody, ReportRunsBody } from '../../../protocol/operating/reports.ts'
 import type { reportOperations } from '../../../protocol/operations/reports.ts'
 import { type Cluster, type ExportCursor, reads } from '../../../state-cluster/index.ts'
@@ -19,6 +24,7 @@ import type { Handlers } from '../../engine/http/route.ts'
 import type { ExportPace } from '../../engine/limits/export-pace.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readPeople } from '../directory/contacts.ts'
+import { type OrderRecordSource, readOrderPage, type TablePage } from './order-export.ts'
 
 /** Report runs that `/reports` lists. The oldest is dropped. */
 const reportRunsMax = 200
@@ -31,6 +37,7 @@ export interface ReportContext {
   readonly cluster: Cluster
   readonly clock: Clock
   readonly exportPace: ExportPace
+  readonly orderDesk?: () => OrderRecordSource | undefined
   /** Absent if this server has no access to logs. */
   readonly searchLogs?: SearchLogs | undefined
 }
@@ -100,10 +107,36 @@ async function appendNames(cluster: Cluster, columns: readonly string[], text: s
   )
 }
 
-async function exportPage(
-  { clock, cluster }: ReportContext,
-  table: TableName,
+async function readHistoryPage(
+  cluster: Cluster,
+  table: HistoryTableName,
   { after: cursor = '0', from: fromMs, to: toMs }: HttpQueryOf<'export'>,
+  limit: number,
+): Promise<TablePage> {
+  const { group, ...start } = readCursor(cursor)
+  const groupId = cluster.groups[group]
+  if (groupId === undefined) return { refusal: problemAnswer('cursor_unknown') }
+
+  const page = await cluster.read(reads.exportPage, { groupId, table, fromMs, toMs, limit, ...start })
+  if (page === undefined) return { refusal: problemAnswer('cursor_unknown') }
+  if (page.removedUntilMs !== undefined) {
+    const until = new Date(page.removedUntilMs).toISOString()
+    const detail = `history up to ${until} was removed: choose a later period, or restore a backup`
+    return { refusal: problemAnswer('history_removed', { detail }) }
+  }
+
+  const nextGroup = group + 1 < cluster.groups.length ? String(group + 1) : undefined
+  return {
+    rows: page.rows,
+    head: { group, timeline: page.timeline, position: page.head },
+    next: page.next === undefined ? nextGroup : writeCursor(group, page.next),
+  }
+}
+
+async function exportPage(
+  { clock, cluster, orderDesk }: ReportContext,
+  table: TableName,
+  query: HttpQueryOf<'export'>,
   {
     hasNames,
     limit,
@@ -111,24 +144,18 @@ async function exportPage(
   }: { readonly limit: number; readonly waitedMs: number; readonly hasNames: boolean },
 ): Promise<HttpAnswer> {
   const serverTime = Math.floor(clock.nowMs())
-  const { group, ...start } = readCursor(cursor)
-  const groupId = cluster.groups[group]
-  if (groupId === undefined) return problemAnswer('cursor_unknown')
-  const page = await cluster.read(reads.exportPage, { groupId, table, fromMs, toMs, limit, ...start })
-  if (page === undefined) return problemAnswer('cursor_unknown')
-  if (page.removedUntilMs !== undefined) {
-    const until = new Date(page.removedUntilMs).toISOString()
-    return problemAnswer('history_removed', {
-      detail: `history up to ${until} was removed: choose a later period, or restore a backup`,
-    })
-  }
-  const nextGroup = group + 1 < cluster.groups.length ? String(group + 1) : undefined
-  const next = page.next === undefined ? nextGroup : writeCursor(group, page.next)
+  const page =
+    table === 'after-sale'
+      ? await readOrderPage(orderDesk, query, limit)
+      : await readHistoryPage(cluster, table, query, limit)
+  if ('refusal' in page) return page.refusal
+
+  const { head, next } = page
   const columns = Object.keys(exportTables[table])
   const rows = hasNames ? await appendNames(cluster, columns, page.rows) : page.rows
   const answer = jsonAnswer(200, {
     columns: hasNames ? [...columns, ...listPartyColumns(columns).map((name) => `${name}Name`)] : columns,
-    head: { group, timeline: page.timeline, position: page.head },
+    head,
     ...(next !== undefined && { next }),
     waitedMs,
     serverTime,

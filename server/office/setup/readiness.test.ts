@@ -62,3 +62,20 @@ it('gives the other checks while the log of texts cannot be read', async () => {
   })
   expect(checks).toContainEqual(expect.objectContaining({ code: 'cards_off' }))
 })
+
+it.each([
+  [[{ service: 'orders', parked: 0 }], ['well orders', 'well ']],
+  [
+    [
+      { service: 'orders', parked: 1 },
+      { service: 'payments', parked: 2 },
+    ],
+    ['well orders, payments', 'fault 3'],
+  ],
+  [[{ service: 'payments', problem: 'no response' }], ['fault payments (no response)', 'warning ']],
+])('HEALTH7 judges the after-sale services %j', async (services, expected) => {
+  const orderDesk = () => ({ health: async () => services })
+  const checks = await readChecks({ orderDesk })
+  expect(checks.slice(-2).map(({ detail, state }) => `${state} ${detail}`)).toEqual(expected)
+  expect(await readChecks({ orderDesk, drill: { isOn: true } })).toHaveLength(checks.length - 2)
+})

@@ -14,6 +14,7 @@ import type { BackupContext } from '../../engine/deployment/backup-routes.ts'
 import { jsonAnswer } from '../../engine/http/answers.ts'
 import type { Handlers } from '../../engine/http/route.ts'
 import type { Notifications } from '../../engine/jobs/notification-routes.ts'
+import type { OrderHealthSource } from '../after-sale/health.ts'
 import { readMailProgress } from '../mail/progress.ts'
 import type { EmailSignIn } from '../people/sign-in/email-sign-in.ts'
 import { forecastTexts } from '../texts/forecast.ts'
@@ -36,6 +37,7 @@ export interface ReadinessContext extends Pick<BackupContext, 'clock' | 'drill' 
         readonly link: { findRefusal(): Promise<string | undefined> }
       }
     | undefined
+  readonly orderDesk?: () => OrderHealthSource | undefined
   readonly readAuctionTime: () => number
   readonly readFreeBytes?: ReadFreeBytes | undefined
   /** Says why the last attempt to renew the certificate failed, if it did. */
@@ -123,6 +125,16 @@ const results = {
     '{} GiB free: free some space, because the server refuses bids when the disk is nearly full',
   ],
   disk_unknown: ['disk space', 'warning', 'cannot be measured for {}'],
+  services_running: ['after-sale', 'well', 'running: {}'],
+  services_starting: ['after-sale', 'warning', 'not ready yet'],
+  services_down: ['after-sale', 'fault', 'not working: {}. Check the process and its database'],
+  parked_none: ['parked', 'well', 'no order is parked'],
+  parked_unknown: ['parked', 'warning', 'parked orders cannot be counted while a service is down'],
+  parked_orders: [
+    'parked',
+    'fault',
+    'orders that wait for a person: {}. List them with martillo after-sale parked',
+  ],
 } as const
 
 function report(code: keyof typeof results, detail = ''): ReadinessCheck {
@@ -138,7 +150,7 @@ export function readinessHandlers(context: ReadinessContext) {
 export function createReadinessCheck(context: ReadinessContext): () => Promise<Readiness> {
   const isOnDataDisk = createSameDiskCheck(context.config.dataDir, context.clock)
   return async () => {
-    const backup = await checkBackup(context, isOnDataDisk)
+    const [backup, orders] = await Promise.all([checkBackup(context, isOnDataDisk), checkOrders(context)])
     const { baseUrl } = context.mailLinks
     const auctionTime = Math.round(context.readAuctionTime())
     const checks = [
@@ -150,6 +162,7 @@ export function createReadinessCheck(context: ReadinessContext): () => Promise<R
       backup,
       checkClock(auctionTime - context.clock.nowMs()),
       checkDiskSpace(context.config.dataDir, context.readFreeBytes),
+      ...orders,
     ]
     return { checks, auctionTime }
   }
@@ -225,6 +238,23 @@ async function checkBackup(
   if (state === 'good' && location !== undefined && (await isOnDataDisk(location)))
     return report('backup_same_disk', location)
   return report(`backup_${state}`, state === 'good' ? new Date(checkedAt).toISOString() : problem)
+}
+
+/** The after-sale services are optional, and do not run in drill mode. */
+async function checkOrders({ drill, orderDesk }: ReadinessContext): Promise<ReadinessCheck[]> {
+  if (orderDesk === undefined || drill?.isOn === true) return []
+  const services = await orderDesk()?.health()
+  if (services === undefined) return [report('services_starting'), report('parked_unknown')]
+
+  const down = services.filter(({ problem }) => problem !== undefined)
+  const running =
+    down.length > 0
+      ? report('services_down', down.map(({ problem, service }) => `${service} (${problem})`).join('; '))
+      : report('services_running', services.map(({ service }) => service).join(', '))
+
+  const count = services.reduce((sum, { parked = 0 }) => sum + parked, 0)
+  if (count > 0) return [running, report('parked_orders', String(count))]
+  return [running, report(down.length > 0 ? 'parked_unknown' : 'parked_none')]
 }
 
 /** `offsetMs` is auction time less the time of the machine that checks. */

@@ -23,6 +23,8 @@ const names: Readonly<Record<ReadinessCheck['name'], string>> = {
   backup: t`Backup`,
   clock: t`Clock`,
   'disk space': t`Disk space`,
+  'after-sale': t`After-sale services`,
+  parked: t`Parked orders`,
 }
 const states = { well: t`In order`, warning: t`Take note`, fault: t`Failing` }
 
@@ -69,6 +71,12 @@ const sentences: Readonly<Record<string, (detail: string) => string>> = {
   disk_ample: (free) => t`${free} GiB are free.`,
   disk_low: (free) =>
     t`Only ${free} GiB are free. Free some space, because bidding stops when the disk is full.`,
+  services_running: (names) => t`These services are running: ${names}.`,
+  services_starting: () => t`The after-sale services are not ready yet.`,
+  services_down: (why) => t`An after-sale service is not working: ${why}`,
+  parked_none: () => t`No order is parked.`,
+  parked_unknown: () => t`Parked orders cannot be counted while a service is down.`,
+  parked_orders: (count) => t`Parked orders, which wait for a person: ${count}.`,
 }
 
 const describe = ({ code, detail, text }: ReadinessCheck): string => sentences[code]?.(detail) ?? text

@@ -6,7 +6,7 @@
  * Source: protocol/operating/export-tables.ts; docs/internals/spec.md REPORT5.
  */
 
-import type { TableName, TableRecord } from '../../../../protocol/operating/export-tables.ts'
+import type { HistoryTableName, TableRecord } from '../../../../protocol/operating/export-tables.ts'
 import { formatPercent } from '../../../../protocol/sales/charges.ts'
 import type { DomainState, StreamEvent, StreamKinds } from '../../core/domain.ts'
 import { countShownTax } from '../../engine/auctions/sales/charge-classes.ts'
@@ -15,7 +15,7 @@ import { bookIdOfAuction, bookIdOfRecord } from '../billing/ids.ts'
 import { invoicesOf } from '../billing/invoices/invoice.ts'
 import { addShares, noShare } from '../billing/invoices/shares.ts'
 
-export interface Table<Name extends TableName> {
+export interface Table<Name extends HistoryTableName> {
   readonly kind: keyof StreamKinds
   /** Streams that are scanned afterwards. The first kind then has one stream, whose key is empty. */
   readonly laterKind?: keyof StreamKinds
@@ -230,7 +230,7 @@ function actOf(
   return { time, act, object, role, actor, request, reason, group, position }
 }
 
-export const tables: { readonly [Name in TableName]: Table<Name> } = {
+export const tables: { readonly [Name in HistoryTableName]: Table<Name> } = {
   sales: { kind: 'sales', expires: false, recordOf: saleOf },
   bills: { kind: 'sales', expires: true, recordOf: billOf },
   charges: {

@@ -19,7 +19,7 @@ import {
   word,
 } from '../../../../lib/wire/codec.ts'
 import { type AuctionId, type GroupId, idLengthMax, timelineOf } from '../../../../protocol/ids.ts'
-import { exportTables, type TableName } from '../../../../protocol/operating/export-tables.ts'
+import { exportTables, type HistoryTableName } from '../../../../protocol/operating/export-tables.ts'
 import { isPractice } from '../../../../protocol/sales/practice.ts'
 import type { PlacedEvent } from '../../core/events.ts'
 import { keys } from '../../core/keys.ts'
@@ -44,7 +44,7 @@ export type ExportCursor = ValueOf<typeof cursor>
 
 const query = record('export', {
   groupId: count as Codec<GroupId>,
-  table: word<TableName>({
+  table: word<HistoryTableName>({
     sales: 1,
     bills: 2,
     bids: 3,

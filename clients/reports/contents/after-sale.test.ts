@@ -1,0 +1,49 @@
+import { parquetReadObjects } from 'hyparquet'
+import { extractText } from 'unpdf'
+import { expect, test } from 'vitest'
+import { readTable } from '../../spreadsheets/tables/read-table.ts'
+import { formats } from '../registry.ts'
+import { chunksOf } from '../rows.ts'
+import { afterSale } from './after-sale.ts'
+
+const period = { fromMs: Date.UTC(2026, 10), toMs: Date.UTC(2026, 11) }
+const record = {
+  time: period.fromMs,
+  order: 'order-1',
+  status: 'paid',
+  auction: 'farm:2',
+  seller: 'mill',
+  buyer: 'ann',
+  quantity: 20,
+  currency: 'USD',
+  total: 138_60,
+  paidAt: Date.UTC(2026, 10, 3, 9, 30),
+}
+const page = {
+  columns: Object.keys(record),
+  rows: [Object.values(record)],
+  head: { group: 0, timeline: 0, position: 0 },
+  waitedMs: 0,
+  serverTime: Date.UTC(2027, 0),
+}
+
+async function readBack(format: string, bytes: Uint8Array<ArrayBuffer>): Promise<string> {
+  if (format === 'pdf') return (await extractText(bytes, { mergePages: true })).text
+  if (format === 'xlsx')
+    return JSON.stringify(
+      (await readTable(bytes, { rowsMax: 10, isHeading: (text) => text === 'order' })).rows,
+    )
+  if (format !== 'parquet') return new TextDecoder().decode(bytes)
+
+  const rows = await parquetReadObjects({ file: bytes.buffer })
+  return JSON.stringify(rows, (_, value) => (typeof value === 'bigint' ? String(value) : value))
+}
+
+test.each(formats)('$name has the order, its total and the time of its payment', async (format) => {
+  const chunks: Uint8Array[] = []
+  const job = { report: afterSale, format, period, terms: {}, joins: [] }
+  for await (const { bytes } of chunksOf(job, async () => page)) chunks.push(bytes)
+
+  const text = await readBack(format.name, new Uint8Array(Buffer.concat(chunks)))
+  expect(text).toMatch(new RegExp(`order-1.*paid.*138\\.6.*(2026-11-03.09:30|${record.paidAt})`, 's'))
+})
