@@ -35,6 +35,7 @@ import { recordHeldWins } from './testing/held-wins.ts'
 import { playDepositRefunds, playInvoices, playMoneyCorrections } from './testing/invoices.ts'
 import { recordLinks } from './testing/links.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
+import { playLotTotals } from './testing/lot-totals.ts'
 import { recordMultipliers } from './testing/multipliers.ts'
 import { recordOwnRecords } from './testing/own-records.ts'
 import { recordPaddleSwap } from './testing/paddle-swap.ts'
@@ -783,6 +784,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-live': recordLiveSale,
   'v1-bid-corrections': () => recordLiveSale(true),
   'v1-multipliers': recordMultipliers,
+  'v1-lot-totals': () => playLotTotals().entries,
   'v1-incidents': incidents,
   'v1-shared-record': sharedRecord,
   'v1-staff-jobs': playStaffJobs,

@@ -1,5 +1,10 @@
-/** Lays out a catalogue with the headings that LiveAuctioneers imports. Reserves and consignors stay private. */
+/**
+ * Lays out a catalogue with the headings that LiveAuctioneers imports. Reserves and consignors stay private.
+ *
+ * The format has no multiplier, so every price is for the whole lot.
+ */
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
+import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { amountText } from '../../core/amounts.ts'
 import { readItem, type SaleLot, toText } from '../catalogue/lots.ts'
@@ -30,7 +35,7 @@ export function writeLiveAuctioneers(
   const places = Array.from({ length: imageCount }, (_, at) => at)
   const format = (amount: Amount): OutputCell => ({ decimal: amountText(amount, currency) })
   const rows = lots.map(
-    ({ description = '', estimate, images = [], item, lot, openingBid, title }): OutputCell[] => {
+    ({ description = '', estimate, images = [], item, lot, multiplier, openingBid, title }): OutputCell[] => {
       const text =
         typeof description === 'string' ? description : (description['en'] ?? Object.values(description)[0])
       const isLong = title.length > titleLengthMax
@@ -39,9 +44,9 @@ export function writeLiveAuctioneers(
       return [
         lot,
         isLong ? `${title.slice(0, titleLengthMax - 3).replace(/\s+\S*$|[\uD800-\uDBFF]$/, '')}...` : title,
-        [(isLong || !text) && title, text].filter(Boolean).join('\n'),
+        [(isLong || !text) && title, text, multiplier && `${multiplier} units, sold as one lot.`].filter(Boolean).join('\n'),
         ...(typeof estimate === 'object' ? [format(estimate.low), format(estimate.high)] : ['', '']),
-        format(openingBid),
+        format(computeLotTotal({ multiplier }, openingBid)),
         toText(condition),
         ...places.map((at) => images[at]?.url.replace(/^\//, `${origin}/`)),
       ]

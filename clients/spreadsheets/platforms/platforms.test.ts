@@ -194,6 +194,7 @@ test('the catalogue has the platform’s headings and limits, and nothing privat
       { ...lot, lot: '1', title: 'Desk', item },
       { ...lot, lot: '2', title },
       { ...lot, lot: '3', title: 'Urn', status: 'cancelled' },
+      { ...lot, lot: '4', title: 'Stools', item: { estimate: item.estimate }, openingBid: 300, multiplier: 20 },
     ],
     'GBP',
     'https://house.example',
@@ -202,6 +203,7 @@ test('the catalogue has the platform’s headings and limits, and nothing privat
     'LotNum,Title,Description,LowEst,HighEst,StartPrice,Condition,ImageFile.1',
     "1,Desk,'=Oak,80.00,120.00,50.00,Worn,https://house.example/pictures/a.jpg",
     `2,${title.slice(0, 95)}...,${title},,,50.00,,`,
+    '4,Stools,"Stools\n20 units, sold as one lot.",80.00,120.00,60.00,,',
     '',
   ])
   expect(warnings).toEqual({ estimate: ['2'], title: ['2'], number: [], images: [] })

@@ -1,6 +1,6 @@
 /** Compares one row of a platform's results with what the sale has recorded. */
 
-import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
+import { computeBidWithin, computeLotTotal, pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
@@ -15,6 +15,7 @@ import { areNamesakesOnePerson, checkGuest, orderedNameKey } from '../../../prot
 import { isSameTitle } from '../../../protocol/office/same-title.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 
 export const refuseRow = (detail: string): ResultOutcome => ({ outcome: 'refused', detail })
 
@@ -42,8 +43,21 @@ async function readLot(
     purchases,
     isWinHeld,
     live,
+    // Staff may have corrected the number of units since the lot closed.
+    multiplier: staffTerms.terms.multiplier === undefined ? 1 : (live?.quantity ?? auction.multiplier ?? 1),
     recorded: live && { price: live.price, ...(live.paddle !== undefined && { paddle: live.paddle }) },
     compared: { lotTitle, ...(differs.length > 0 && { differs }) },
+  }
+}
+
+/** A row's total as `enter_paper_result` takes it: a price for each unit, and what is left over. */
+export async function splitResult(cluster: Cluster, saleId: SaleId, row: PlatformResult) {
+  const { multiplier = 1 } = (await readLot(cluster, saleId, row)) ?? {}
+  const remainder = row.hammerPrice % multiplier
+  return {
+    amount: computeBidWithin({ multiplier }, row.hammerPrice),
+    ...pickMultiplier({ multiplier }),
+    ...(remainder > 0 && { remainder }),
   }
 }
 
@@ -84,14 +98,14 @@ export async function planResult(
   const { hammerPrice, lot, overrides } = row
   const found = await readLot(cluster, saleId, row)
   if (found === undefined) return refuseRow(`the sale has no published lot ${lot}`)
-  const { auction, compared, isWinHeld, live, purchases, recorded, staffTerms } = found
-  const { multiplier = 1 } = staffTerms.terms
+  const { auction, compared, isWinHeld, live, multiplier, purchases, recorded, staffTerms } = found
+  const needsUpgrade = hammerPrice % multiplier !== 0 && !(await isFeatureOn(cluster, 'lot_totals'))
   const refusal =
     (auction.status === 'cancelled' && 'the lot was withdrawn') ||
     (auction.format !== 'english' && 'only the result of an ascending auction can be imported') ||
     (results.filter((other) => other.lot === lot).length > 1 && 'the lot is listed twice') ||
     (hammerPrice === 0 && 'the hammer price must be more than zero') ||
-    (hammerPrice % multiplier !== 0 && `the hammer price must be the total for all ${multiplier} units`) ||
+    (needsUpgrade && `a total that ${multiplier} units do not divide needs the feature lot_totals: finish the upgrade`) ||
     (buyer.outcome === 'refused' && (buyer.detail ?? 'the buyer cannot be added'))
   if (refusal) return { ...compared, ...refuseRow(refusal) }
 
@@ -111,7 +125,7 @@ export async function planResult(
     (live !== undefined && 'sold') ||
     (purchases.length > 0 && 'cancelled') ||
     (auction.status !== 'passed' && staffTerms.hasBids && 'bidding') ||
-    (hammerPrice < computeLotTotal(staffTerms.terms, staffTerms.terms.reserve ?? 0) && 'reserve')
+    (hammerPrice < computeLotTotal({ multiplier }, staffTerms.terms.reserve ?? 0) && 'reserve')
   const kind = (!passesOn && recordedKind) || (compared.differs !== undefined && 'differs')
   if (!kind) return { ...about, outcome: 'sold' }
   const version = `${kind}.${auction.seq}.${purchases.length}`

@@ -4,7 +4,6 @@
  * Every step can be repeated without effect, so sending the file again finishes an interrupted import.
  */
 import pLimit from 'p-limit'
-import { splitLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { problems } from '../../../protocol/http/problems.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
@@ -30,7 +29,7 @@ import type { RefuseEdit } from '../directory/guest-updates.ts'
 import { importConcurrency } from '../directory/import-plan.ts'
 import { limitRegistration, type PeopleContext } from '../directory/routes.ts'
 import { enrolBuyers } from './buyers.ts'
-import { compareUnsold, findRecordedBuyer, planResult, refuseRow } from './plan-result.ts'
+import { compareUnsold, findRecordedBuyer, planResult, refuseRow, splitResult } from './plan-result.ts'
 
 const reason = 'Won on an outside platform'
 const unclearBuyer = 'several buyers in this file have this name, so this row is not added to their bills'
@@ -99,8 +98,6 @@ async function recordResult(
   const auctionId = lotIdOf(saleId, row.lot)
   const { holdsMail, premiumBasisPoints: basisPoints } = body
   const start = () => ({ ...actorOf(call), requestId: newRequestId(), auctionId, reason })
-  const { terms } = (await cluster.read(reads.staffTerms, { auctionId })) ?? {}
-  const { price: amount, ...units } = splitLotTotal(row.hammerPrice, terms?.multiplier)
   const commands: Command[] = []
   // The premium goes first, so that the buyer is never told another total.
   if (basisPoints !== undefined && outcome !== 'unchanged')
@@ -110,8 +107,7 @@ async function recordResult(
       type: 'enter_paper_result',
       ...start(),
       paddle,
-      amount,
-      ...units,
+      ...(await splitResult(cluster, saleId, row)),
       overrides: true,
       belowReserve: true,
       ...(holdsMail && { holdsWin: true }),

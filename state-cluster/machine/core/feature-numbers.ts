@@ -92,4 +92,6 @@ export const featureNumbers = {
   right_phone: 40,
   /** Lots extend alone or in groups, a lot can sell "times the money", a leader can lower a maximum, and winners get one summary. */
   timed_sales: 41,
+  /** A result from elsewhere can have a total that the lot's units do not divide. */
+  lot_totals: 43,
 } as const satisfies Readonly<Record<string, number>>

@@ -6,7 +6,7 @@
  * multiplier_mismatch · those of named-buyer.ts · reserve_not_met · bid_too_low · state_changed (paid for, or relisted).
  *
  * Invariant: the decision reads no maximum or absentee bid.
- * Source: docs/internals/spec.md LIVE9.
+ * Source: docs/internals/spec.md LIVE9, TIMES6.
  */
 
 import { added, count, mark, number, optional } from '../../../../lib/wire/codec.ts'
@@ -54,14 +54,17 @@ export const enterPaperResultCommand = declareStaffCommand('enter_paper_result',
   /** A new buyer is told only when the same result is entered without this. */
   holdsWin: added(mark),
   multiplier: added(count),
+  /** What the whole lot costs beyond `amount` for each unit. It is less than the number of units. */
+  remainder: added(count),
 }).as({
-  feature({ holdsWin, multiplier }) {
+  feature({ holdsWin, multiplier, remainder }) {
+    if (remainder !== undefined) return 'lot_totals'
     if (multiplier !== undefined) return 'timed_sales'
     return holdsWin ? 'outside_checks' : 'sale_day'
   },
   identity: ['auctionId', 'paddle', 'amount', 'belowReserve', 'overrides'],
   run(context, command) {
-    const { amount, belowReserve, paddle } = command
+    const { amount, belowReserve, paddle, remainder = 0 } = command
     return manageLot(context, command, (auction) => {
       if (!isAmount(amount)) return refuse('amount_invalid')
       if (auction.status === 'cancelled') return refuseByTime('auction_closed', auction)
@@ -69,15 +72,20 @@ export const enterPaperResultCommand = declareStaffCommand('enter_paper_result',
       const multiplier = countLotUnits(findBookOfLot(context.state, auction), auction)
       const unseen = refuseOtherMultiplier({ multiplier }, command.multiplier)
       if (unseen !== undefined) return unseen
-      if (amount > computeBidWithin(command, amountMax)) return refuse('amount_invalid')
+      if (remainder >= multiplier || amount > computeBidWithin(command, amountMax - remainder)) return refuse('amount_invalid')
 
       const buyerId = findHolder(context.state, auction, paddle)
       if (typeof buyerId !== 'string') return buyerId
       if (isBelowReserve(auction, amount) && !belowReserve) return refuse('reserve_not_met')
-      return (auction.hasEnded ? replaceResult : endOnPaper)(context, auction, buyerId, command)
+      if (auction.hasEnded) return replaceResult(context, auction, buyerId, command)
+      return (remainder === 0 ? endOnPaper : endWithRemainder)(context, auction, buyerId, command)
     })
   },
 })
+
+const defaultReason = 'Entered from paper'
+
+const computeTotal = (command: EnterPaperResult): Amount => computeLotTotal(command, command.amount) + (command.remainder ?? 0)
 
 /** Rejects a result that does not beat what Martillo has recorded. `holderId` is absent if the room leads without a paddle. */
 function refuseLower(
@@ -121,6 +129,32 @@ function endOnPaper(
   return undefined
 }
 
+/** A lot closes at a price for one unit, so its purchase is replaced by the exact total before the buyer is notified. */
+function endWithRemainder(context: ApplyContext, auction: Auction, buyerId: SubjectId, command: EnterPaperResult): Rejected | undefined {
+  if (!context.state.books.isReady) return refuseState('not_ready')
+  const { amount, holdsWin, multiplier: quantity, reason = defaultReason, subject: by } = command
+
+  // The replacement must not fail once the lot has closed, so the checks use the unit price rounded up.
+  const refusal =
+    refusePrice(context.state, auction, buyerId, amount + 1) ??
+    endOnPaper(context, auction, buyerId, { ...command, holdsWin: true })
+  if (refusal !== undefined) return refusal
+
+  const book = bookOf(context, auction)
+  const lot = factsOfLot(auction)
+  const bidderId = findBilledId(context, book, buyerId)
+  const price = computeTotal(command)
+  const purchase = resell(context, book, {
+    lot, via: 'paper', bidderId, price, quantity,
+    charges: chargesFor(book, lot, bidderId, price),
+    hasConsent: hasPayerConsent(book, auction, { bidderId, price, by }),
+    replaces: findWinningPurchase(book, auction.id)?.id,
+    by, reason,
+  })
+  if (!holdsWin) sendWinNotice(context, book, auction, purchase)
+  return undefined
+}
+
 /** A paddle may have bid under the id of a partner or of a merged record, but its purchases are its holder's. */
 const findBilledId = ({ state }: ApplyContext, book: Book, bidderId: SubjectId): SubjectId =>
   state.group.has('own_records') ? resolveParty(book, bidderId).billedId : bidderId
@@ -132,8 +166,8 @@ function replaceResult(
   command: EnterPaperResult,
 ): Rejected | undefined {
   if (!context.state.books.isReady) return refuseState('not_ready')
-  const { amount, multiplier: quantity, reason = 'Entered from paper', subject: by } = command
-  const price = computeLotTotal(command, amount)
+  const { amount, multiplier: quantity, reason = defaultReason, subject: by } = command
+  const price = computeTotal(command)
   const book = bookOf(context, auction)
   const bidderId = findBilledId(context, book, buyerId)
   const old = findWinningPurchase(book, auction.id)
