@@ -2,11 +2,13 @@
 
 import { formatAmount } from '../core/index.ts'
 import type { PlannedLot } from '../spreadsheets/catalogue/compare-lots.ts'
-import { findFlatStep, isObject, type LotTerms, toText } from '../spreadsheets/catalogue/lots.ts'
+import { findFlatStep, isObject, type LotTerms, type SaleLot, toText } from '../spreadsheets/catalogue/lots.ts'
 import type { Difference } from '../spreadsheets/catalogue/merge.ts'
-import type { Problem } from '../spreadsheets/catalogue/problems.ts'
+import { isUnitPrice, previewLots, unitPriceNames } from '../spreadsheets/catalogue/preview.ts'
+import { isDoubt, type Problem } from '../spreadsheets/catalogue/problems.ts'
 import { quote } from '../spreadsheets/tables/table.ts'
 import { type Io, note } from './io.ts'
+import { formatBid } from './multiplier.ts'
 import { plain } from './text.ts'
 
 /** Problems of one kind that are printed before the rest are only counted. */
@@ -26,18 +28,37 @@ const hints: Partial<Record<Problem['code'], string>> = {
   schedule_too_long: '--duration, --every',
 }
 
+const joinHint = '--join makes one mixed lot of these rows; if they are separate lots, --renumber adds a letter'
+
 export function printProblems(io: Io, file: string, problems: readonly Problem[]): void {
   const counts = new Map<string, number>()
-  for (const { answers, code, message, row } of problems) {
+  const firstToJoin = problems.find(({ mayJoin }) => mayJoin)
+  for (const problem of problems) {
+    const { answers, code, message, row } = problem
     const count = (counts.get(code) ?? 0) + 1
     counts.set(code, count)
-    const advice = answers ? `--row ${row}=${answers.slice(-10).join(' or =')}` : count === 1 && hints[code]
+    const usual = problem === firstToJoin ? joinHint : count === 1 && hints[code]
+    const advice = answers ? `--row ${row}=${answers.slice(-10).join(' or =')}` : usual
     const hint = advice ? ` (${advice})` : ''
-    if (count <= linesShown) note(io, `${file}: ${plain(message)}${hint}`)
+    if (count <= linesShown) note(io, `${file}: ${isDoubt(problem) ? 'warning: ' : ''}${plain(message)}${hint}`)
   }
   for (const [code, count] of counts)
     if (count > linesShown)
       note(io, `${file}: ${count - linesShown} more like these (${code.replaceAll('_', ' ')})`)
+}
+
+export function printPreview(io: Io, planned: readonly PlannedLot[], existing: readonly SaleLot[], currency: string): void {
+  const { groups, multiplied } = previewLots(planned, existing)
+  const nameLot = ({ lot, title }: LotTerms): string => `lot ${lot} ${quote(title)}`
+
+  for (const [name, lots] of groups) note(io, plain(`${quote(name)} closes together: ${lots.map(nameLot).join(', ')}`))
+  for (const lot of multiplied) {
+    const prices = unitPriceNames.flatMap((name) => {
+      const price = lot[name]
+      return price === undefined ? [] : `${amountNames[name]} ${formatBid(price, { ...lot, currency })}`
+    })
+    note(io, plain(`${nameLot(lot)}: ${prices.join('; ')}`))
+  }
 }
 
 const amountNames: Readonly<Record<string, string>> = {
@@ -47,13 +68,14 @@ const amountNames: Readonly<Record<string, string>> = {
   lotFee: 'fee',
 }
 
-function formatDifference({ after, before, field }: Difference, currency: string): string {
-  const format = (value: unknown): string => {
+function formatDifference({ after, before, field }: Difference, { stored, terms }: PlannedLot, currency: string): string {
+  const format = (value: unknown, lot = terms): string => {
     if (value === undefined) return 'none'
     if (field === 'closesAt') return new Date(value as number).toISOString()
+    if (isUnitPrice(field)) return formatBid(value as number, { ...lot, currency })
     if (Object.hasOwn(amountNames, field)) return formatAmount(value as number, currency)
     const step = field === 'increments' ? findFlatStep(value as LotTerms['increments']) : undefined
-    if (step !== undefined) return formatAmount(step, currency)
+    if (step !== undefined) return formatBid(step, { ...lot, currency })
     if (field === 'item.images') return `${(value as unknown[]).length}`
     if (field === 'item.estimate' && isObject(value))
       return [value['low'], value['high']]
@@ -67,7 +89,7 @@ function formatDifference({ after, before, field }: Difference, currency: string
       .replace('item.images', 'pictures')
       .replace(/^item\./, '')
       .replace('private.', 'private ')
-  const from = format(before)
+  const from = format(before, stored)
   const to = format(after)
   // Long texts are shortened, and pictures are counted.
   return from === to ? `${name} changed` : `${name} ${from} → ${to}`
@@ -98,8 +120,9 @@ export function formatOutcomes(lots: readonly PlannedLot[], currency: string, is
     const listed = lots.filter((lot) => lot.outcome === outcome)
     return listed.length === 0 ? [] : `${outcome}: ${formatNumbers(listed)}`
   })
-  for (const { code, detail = code, differences, lot, outcome, row } of lots) {
-    const text = differences.map((difference) => formatDifference(difference, currency)).join('; ')
+  for (const planned of lots) {
+    const { code, detail = code, differences, lot, outcome, row } = planned
+    const text = differences.map((difference) => formatDifference(difference, planned, currency)).join('; ')
     if (outcome === 'changed') lines.push(plain(`changed: lot ${lot} (row ${row}): ${text}`))
     if (outcome === 'refused')
       lines.push(plain(`cannot change: lot ${lot} (row ${row}): ${text || 'new'} (${detail})`))

@@ -30,6 +30,7 @@ export function registerCatalogues(sale: Command, io: Io): void {
       )
       .option('--public <column>', 'publish a column that looks private; repeatable', collect)
       .option('--private <column>', 'show a column only to staff; repeatable', collect)
+      .option('--join', 'make one mixed lot of the rows that have the same number and prices')
       .option('--renumber', 'add a letter to repeated lot numbers, so that a second 12 becomes 12A')
       .option(
         '--row <row=answer>',

@@ -291,3 +291,14 @@ it('CLI41 asks a person about each unknown column, and only once for a sale', as
   ])
   expect((await readViews(id))[0]?.item).toEqual({ wood: 'oak' })
 })
+
+it('offers to join a mixed lot, and previews groups, units and totals', async () => {
+  const id = await create({ closesAt: Date.now() + 86_400_000, extendsAlone: true })
+  const rows = '1,Panels,20,2,5,\n2,Posts,4,1,30,previous lot\n2,Rails,6,1,30,'
+  const file = save('farm.csv', `Lot,Title,Quantity,Lot Type,Opening,Closes with\n${rows}`)
+  expect(await sale('import', id, file)).toMatchObject({ code: 2, stderr: expect.stringContaining('--join') })
+
+  const { stderr } = await sale('import', id, file, '--join', '--dry-run')
+  expect(stderr).toContain('closes together: lot 1 "Panels", lot 2 "Posts; Rails"')
+  expect(stderr).toMatch(/lot 1 "Panels": opening bid 5\.00 USD each.*100\.00 USD/)
+})

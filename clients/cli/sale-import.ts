@@ -1,6 +1,7 @@
 /** `martillo sale import`. */
 
 import { systemClock } from '../../lib/runtime/clock.ts'
+import { computeLotTotal } from '../../protocol/auctions/multiplier.ts'
 import type { SaleBody } from '../../protocol/sales/sale-answers.ts'
 import type { HouseHttp } from '../core/index.ts'
 import { type CatalogueFile, readCatalogueFile } from '../spreadsheets/catalogue/catalogue-file.ts'
@@ -17,14 +18,14 @@ import type { SaleLot } from '../spreadsheets/catalogue/lots.ts'
 import { type Mapping, proposeMapping } from '../spreadsheets/catalogue/mapping.ts'
 import { canStartFromValue } from '../spreadsheets/catalogue/mapping-checks.ts'
 import { letterRepeats, withAnswers } from '../spreadsheets/catalogue/numbering.ts'
-import type { Problem } from '../spreadsheets/catalogue/problems.ts'
+import { isDoubt, type Problem } from '../spreadsheets/catalogue/problems.ts'
 import { type FileLots, findLikelyLots, readLots } from '../spreadsheets/catalogue/read-lots.ts'
 import { readLotViews, readSaleLots, toSaleLot } from '../spreadsheets/catalogue/sale-lots.ts'
 import { applyFixes } from '../spreadsheets/tables/fixes.ts'
 import { TableError, tableBytesMax } from '../spreadsheets/tables/table.ts'
 import { applyChoices, type ColumnOptions, formatColumns, listColumns } from './column-table.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
-import { countOutcomes, formatOutcomes, printProblems } from './import-report.ts'
+import { countOutcomes, formatOutcomes, printPreview, printProblems } from './import-report.ts'
 import { type Io, note } from './io.ts'
 import { checkPhoto, listPhotos, type PhotoFile, uploadPhoto } from './photo-folder.ts'
 import { ProgressLine } from './progress-line.ts'
@@ -32,10 +33,11 @@ import { type FixOptions, readFixes, skipInvalid } from './row-fixes.ts'
 import { isDenied, print, readSale } from './sale-shared.ts'
 import { Target, type TargetOptions } from './target.ts'
 import { readBytes } from './text-file.ts'
-import { settleUnknownColumns } from './unknown-columns.ts'
+import { askYesOrNo, settleUnknownColumns } from './unknown-columns.ts'
 import { readDuration, readInteger, readMoment, readSaleId } from './values.ts'
 
 export interface ImportOptions extends TargetOptions, ColumnOptions, FixOptions {
+  readonly join?: true
   readonly renumber?: true
   readonly row?: readonly string[]
   readonly valuePercent?: string
@@ -117,7 +119,10 @@ async function readRows(
   options: ImportOptions,
   io: Io,
 ): Promise<FileLots> {
-  const letters = options.renumber ? letterRepeats(file, readLots(file, mapping).errors) : []
+  const repeats = options.renumber ? readLots(file, mapping).errors : []
+  if (repeats.some(({ mayJoin }) => mayJoin))
+    note(io, 'warning: each renumbered row gets the full price; if the rows are one mixed lot, use --join')
+  const letters = letterRepeats(file, repeats)
   for (const [row, { cells = {} }] of letters) note(io, `row ${row} becomes lot ${Object.values(cells)[0]}`)
   const read = readLots(applyFixes(file, new Map(letters)), mapping)
   const lots = withAnswers(read.lots, new Map(options.row?.map(readAnswer)))
@@ -178,7 +183,7 @@ export async function importCatalogue(
     applyChoices(proposeMapping(catalogue, { currency, unknown, existing, sections, charges }), options)
   const proposals = { open: propose('public'), cautious: propose('private') }
   const chosen = await settleUnknownColumns(proposals, io, !isDryRun && !target.isJson)
-  const mapping = { ...chosen, ...readAmountOptions(options), sale }
+  const mapping = { ...chosen, ...readAmountOptions(options), sale, joinsRows: options.join === true }
   if (mapping.columns.length > 0) note(io, formatColumns(mapping))
 
   const notices: Problem[] = []
@@ -218,6 +223,7 @@ export async function importCatalogue(
     const comparison = await compareLots(read.lots, { charges, currency, existing, photos })
     report(comparison)
     lots = comparison.lots
+    printPreview(io, lots, existing, currency)
   } else {
     const planning = { defaults, existing, isQuick: !isDryRun, onProgress, photos, reason: options.reason }
     const plan = await planImport(staff, sale, read.lots, planning).finally(() => progress.end())
@@ -225,6 +231,9 @@ export async function importCatalogue(
       plan,
       [...listUploads(plan).values()].flatMap((photo) => checkPhoto(photo) ?? []),
     )
+    printPreview(io, plan.lots, existing, currency)
+    if (!isDryRun && !target.isJson) await confirmDoubts(io, notices)
+
     const upload = (photo: PhotoFile) => uploadPhoto(staff, photo)
     lots = isDryRun
       ? plan.lots
@@ -232,6 +241,13 @@ export async function importCatalogue(
   }
 
   printResult(target, io, { sale, lots, mapping, notices, isDryRun })
+}
+
+/** A script cannot be asked, so it gets only the warnings. */
+async function confirmDoubts(io: Io, notices: readonly Problem[]): Promise<void> {
+  if (io.prompt === undefined || !notices.some(isDoubt)) return
+  if (!(await askYesOrNo(io, 'Are the groups and units in these warnings right?')))
+    throw new CliFailure(exitCodes.refused, 'no lot was added or changed: correct the file, or use --cell')
 }
 
 interface Result {
@@ -251,13 +267,16 @@ function printResult(target: Target, io: Io, { isDryRun, lots, mapping, notices,
     added: !isDryRun,
     columns: listColumns(mapping),
     counts,
-    outcomes: lots.map(({ code, detail, differences, lot, outcome, row }) => ({
+    outcomes: lots.map(({ code, detail, differences, lot, outcome, row, terms }) => ({
       lot,
       row,
       outcome,
       differences,
       code,
       detail,
+      closingGroup: terms.closingGroup,
+      multiplier: terms.multiplier,
+      openingTotal: computeLotTotal(terms, terms.openingBid),
     })),
     notices,
   }

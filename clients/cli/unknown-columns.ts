@@ -4,6 +4,14 @@ import { CliFailure, exitCodes } from './failure.ts'
 import { type Io, inert, note } from './io.ts'
 import { clip, plain } from './text.ts'
 
+/** The answer is no where nobody can be asked. */
+export async function askYesOrNo(io: Io, question: string): Promise<boolean> {
+  if (io.prompt === undefined) return false
+  const answer = await io.prompt(inert(`${question} [y/N] `))
+  if (io.signal.aborted) throw new CliFailure(exitCodes.refused, 'interrupted: no lot was added or changed')
+  return /^y(es)?$/i.test(answer.trim())
+}
+
 /**
  * Asks about each filled column that `open` publishes and `cautious` does not. Where nobody can be asked, the column is
  * published with a warning, because scripts rely on that.
@@ -13,12 +21,7 @@ export async function settleUnknownColumns(
   io: Io,
   mayAsk: boolean,
 ): Promise<Mapping> {
-  async function confirm(question: string): Promise<boolean> {
-    if (!mayAsk || io.prompt === undefined) return false
-    const answer = await io.prompt(inert(`${question} [y/N] `))
-    if (io.signal.aborted) throw new CliFailure(exitCodes.refused, 'interrupted: no lot was added or changed')
-    return /^y(es)?$/i.test(answer.trim())
-  }
+  const confirm = async (question: string): Promise<boolean> => mayAsk && (await askYesOrNo(io, question))
 
   async function settle(column: MappedColumn, kept: MappedColumn): Promise<MappedColumn> {
     const name = `"${clip(plain(column.heading), 40)}"`

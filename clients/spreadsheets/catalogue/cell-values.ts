@@ -58,6 +58,11 @@ export class AmountReader {
     this.#signs = new RegExp(`(^|\\P{L})(?:(?:${signs.join('|')})(?!\\p{L}))+`, 'giu')
   }
 
+  /** The mark that separates thousands, if the file's amounts or the currency settle it. */
+  get groupMark(): DecimalMark | undefined {
+    return this.#digits === 0 && this.#marks.length === 0 ? undefined : this.#findGroupMark('')
+  }
+
   /** Whether a heading or a value has the sign or the code of another currency. */
   namesOtherCurrency(text: string): boolean {
     const rest = this.#removeSigns(text)

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { matchGroups } from './closing-groups.ts'
 import { matchHeading } from './headings.ts'
+import { readText } from './testing/read-text.ts'
 
 /** The rows are lots 1, 2, 3 and so on. `stored` has the groups of the sale's lots, by number. */
 function match(cells: readonly string[], stored: Record<string, string> = {}) {
@@ -37,6 +38,13 @@ test.each([
   ['Lots 1–3', '', ''],
   ['2 to 3', '', ''],
   ['2 3', '', ''],
+  ['', 'previous lot', 'Prev.'],
+  ['next', 'the lot below', ''],
+  ['', 'with lot no. 1', 'same as above'],
+  ['', 'Same as #1 (the gate)', 'ditto'],
+  ['', 'previous and next', ''],
+  ['items 1 through 3', '', ''],
+  ['', 'con el lote 1', 'lote anterior'],
 ])('the cells "%s", "%s" and "%s" join three lots', (...cells) => {
   expect(match([...cells, 'n/a'])).toEqual(['Group 1', 'Group 1', 'Group 1', null])
 })
@@ -65,7 +73,7 @@ test('a second import keeps the names, and can split or end a group', () => {
   ])
 })
 
-test.each(['99', 'Lot 99', '2-1', '1-99', '2026-01-02', '=1+1', 'x'.repeat(41)])(
+test.each(['99', 'Lot 99', 'with lot 99', 'next lot', '2-1', '1-99', '2026-01-02', '=1+1', 'x'.repeat(41)])(
   '"%s" is an error',
   (cell) => {
     expect(match(['', cell])).toEqual(['group_lot_unknown in row 3'])
@@ -74,4 +82,16 @@ test.each(['99', 'Lot 99', '2-1', '1-99', '2026-01-02', '=1+1', 'x'.repeat(41)])
 
 test('a group that is too large is reported once', () => {
   expect(match(Array(51).fill('All'))).toEqual(['group_too_large in row 2'])
+})
+
+test.each([
+  [['', 'field gate', '', ''], []],
+  [['Gates', 'Gates', '', 'previous'], []],
+  [['Gates', 'Gate', '', ''], ['1', '2']],
+  [['yes', 'yes', 'yes', ''], ['1, 2, 3']],
+  [['', 'its neighbour', '', 'its neighbour'], ['2, 4']],
+])('the cells %j raise doubts about the groups %j', async (cells, groups) => {
+  const rows = ['Field gate', 'Yard gate', 'Ram', 'Ewe'].map((title, at) => `${at + 1},${title},5,${cells[at]}`)
+  const { errors, notices } = await readText(['Lot,Title,Opening,Closes with', ...rows].join('\n'))
+  expect([...errors, ...notices]).toMatchObject(groups.map((detail) => ({ code: 'group_doubtful', detail })))
 })

@@ -1,16 +1,18 @@
 /**
  * Turns what staff write under "Closes with" into the names of closing groups, for the import and the editor.
  *
- * A cell names other lots, as in `12`, `12, 14` or `12-14`, or gives a group a name, such as `Gates`. Lots that are linked
+ * A cell names other lots, by number, place or title, or gives a group a name, such as `Gates`. Lots that are linked
  * in any way, also through others, form one group.
  */
+import { groupBy } from 'es-toolkit'
 import { closingGroupLengthMax, closingGroupLotsMax } from '../../../protocol/limits.ts'
 import { placeOfLot } from '../../../protocol/sales/lots.ts'
-import { meansNone, readLotNumber, splitList } from './cell-values.ts'
+import { meansNone } from './cell-values.ts'
+import { isLotReference, readLotList } from './lot-references.ts'
 import type { FileLot, SaleLot } from './lots.ts'
 import { cellProblem, type Problem } from './problems.ts'
 
-type KnownLot = Pick<SaleLot, 'closingGroup' | 'lot' | 'status'>
+type KnownLot = Pick<SaleLot, 'closingGroup' | 'lot' | 'status'> & { readonly title?: string }
 
 const causes = {
   group_lot_unknown:
@@ -24,25 +26,9 @@ interface ResolvedGroups {
   readonly faults: ReadonlyMap<string, keyof typeof causes>
 }
 
-/** The lots that a cell names, or `undefined` if it is no list of known lots. `numbers` is in catalogue order. */
-function readLotList(text: string, numbers: readonly string[]): string[] | undefined {
-  const findLot = (word: string): number => numbers.indexOf(readLotNumber(word) ?? '')
-  const parts = splitList(
-    text.replace(/^lote?s\b/i, '').replace(/(\d) (?=\d)/g, '$1,'),
-    /[,;&+/\n]| (?:and|y) /i,
-  )
-
-  const lists = parts.map((part) => {
-    const [, from = part, to = part] =
-      /^(.*?\d[a-z]?)(?: ?(?:\p{Pd}|\.\.) ?| (?:to|al?) )(.*\d[a-z]?)$/iu.exec(part) ?? []
-    return findLot(from) === -1 ? [] : numbers.slice(findLot(from), findLot(to) + 1)
-  })
-  return lists.length > 0 && lists.every((list) => list.length > 0) ? lists.flat() : undefined
-}
-
 /** `Lot 99` is a mistake if the sale has no such lot, but `G1` is a name. */
 const isName = (text: string): boolean =>
-  /^\p{L}/u.test(text) && !/^lote?s? ?#?\d/i.test(text) && text.length <= closingGroupLengthMax
+  /^\p{L}/u.test(text) && !isLotReference(text) && text.length <= closingGroupLengthMax
 
 /** Names are the same if they differ only in case, width or punctuation. */
 const foldName = (name: string): string =>
@@ -72,9 +58,24 @@ class LinkedLots {
 const sortLots = (numbers: Iterable<string>): string[] =>
   [...numbers].sort((x, y) => (placeOfLot(x) < placeOfLot(y) ? -1 : 1))
 
+type Titles = ReadonlyMap<string, string | undefined>
+
+/** The lot of each folded title, or `undefined` if several lots have it. */
+function indexTitles(titles: Titles): ReadonlyMap<string, string | undefined> {
+  const lots = new Map<string, string | undefined>()
+  for (const [lot, title = ''] of titles) {
+    const key = foldName(title)
+    if (key !== '') lots.set(key, lots.has(key) ? undefined : lot)
+  }
+  return lots
+}
+
 /** A lot without a cell stays in the group that it has. */
-function linkLots(cells: ReadonlyMap<string, string>, stored: ReadonlyMap<string, KnownLot>) {
+function linkLots(cells: ReadonlyMap<string, string>, stored: ReadonlyMap<string, KnownLot>, titles: Titles) {
   const numbers = sortLots(new Set([...stored.keys(), ...cells.keys()]))
+  // The editor has one cell, and shows the lots in catalogue order.
+  const inFile = cells.size > 1 ? [...cells.keys()] : numbers
+  const byTitle = indexTitles(titles)
   const storedNames = new Set([...stored.values()].map(({ closingGroup }) => closingGroup))
   const links = new LinkedLots()
   const faults = new Map<string, keyof typeof causes>()
@@ -87,13 +88,15 @@ function linkLots(cells: ReadonlyMap<string, string>, stored: ReadonlyMap<string
     const isStored = storedNames.has(text)
     if (!isStored && (text === '' || meansNone(text))) continue
 
-    const others = isStored ? undefined : readLotList(text, numbers)
+    const others = isStored ? undefined : readLotList(text, { lot, inCatalogue: numbers, inFile })
+    const titled = isStored ? undefined : byTitle.get(foldName(text))
     if (others !== undefined) for (const other of others) links.link(other, lot)
     else if (isStored || isName(text)) {
       const label = labels.get(foldName(text)) ?? { name: text, lot }
       labels.set(foldName(text), label)
-      links.link(lot, label.lot)
-    } else faults.set(lot, 'group_lot_unknown')
+      links.link(lot, titled ?? label.lot)
+    } else if (titled !== undefined) links.link(titled, lot)
+    else faults.set(lot, 'group_lot_unknown')
   }
   return { faults, labels: [...labels.values()], links }
 }
@@ -110,13 +113,15 @@ function chooseName(
   return name
 }
 
-/** `cells` has the text under "Closes with", by lot number. */
+/** `cells` has the text under "Closes with", and `newTitles` the titles that a file gives, both by lot number. */
 export function resolveGroups(
   cells: ReadonlyMap<string, string>,
   existing: readonly KnownLot[],
+  newTitles: Titles = new Map(),
 ): ResolvedGroups {
   const stored = new Map(existing.map((one) => [one.lot, one]))
-  const { faults, labels, links } = linkLots(cells, stored)
+  const titles = new Map([...existing.map(({ lot, title }) => [lot, title] as const), ...newTitles])
+  const { faults, labels, links } = linkLots(cells, stored, titles)
   const taken = new Set(labels.map(({ name }) => name))
   const given = new Map(labels.toReversed().map(({ lot, name }) => [links.listWith(lot), name]))
   const names = new Map<string, string | null>()
@@ -137,20 +142,54 @@ export function resolveGroups(
   return { faults, names }
 }
 
+/** Words that answer a question or point somewhere, instead of naming what the lots are. */
+const vagueName = /^(y|yes|s[ií]|x|true|false|ok|tb[acd]|linked|together)$|\b(previous|next|last|above|below|before|after|same|other|with|lote?s? \d+)\b/
+
+function findDoubt(name: string, lots: readonly string[], numbers: readonly string[]): string | undefined {
+  if (lots.length === 1) return 'a group that has no other lot'
+
+  const start = numbers.indexOf(lots[0] ?? '')
+  const areNeighbours = lots.every((lot, at) => numbers[start + at] === lot)
+  return areNeighbours && !vagueName.test(foldName(name)) ? undefined : `one group of lots ${lots.join(', ')}`
+}
+
+/** Any words can be a name, so a new name is questioned unless it clearly joins a run of lots. */
+function questionGroups(
+  rows: readonly FileLot[],
+  former: ReadonlyMap<string, string | undefined>,
+  names: ResolvedGroups['names'],
+): Problem[] {
+  const numbers = sortLots(new Set([...former.keys(), ...names.keys()]))
+  const lotsByName = groupBy(numbers, (lot) => `group ${names.get(lot) ?? ''}`)
+  const seen = new Set(former.values())
+
+  return rows.flatMap(({ closingGroup: value, lot, row }) => {
+    if (!value || value !== names.get(lot) || seen.has(value)) return []
+    seen.add(value)
+
+    const lots = lotsByName[`group ${value}`] ?? []
+    const doubt = findDoubt(value, lots, numbers)
+    if (doubt === undefined) return []
+    const cause = `under "Closes with" is read as the name of ${doubt}: if you mean another lot, write its number`
+    return cellProblem('group_doubtful', { row, value }, cause, lots.join(', '))
+  })
+}
+
 /** Gives the rows of a file their groups. A lot of the sale that a cell names, and that the file lacks, gets a row. */
 export function matchGroups(
   rows: readonly FileLot[],
   existing: readonly KnownLot[],
-): { lots: readonly FileLot[]; errors: Problem[] } {
+): { lots: readonly FileLot[]; errors: Problem[]; notices: Problem[] } {
   const first = rows.find(({ closingGroup }) => closingGroup !== undefined)
-  if (first === undefined) return { lots: rows, errors: [] }
+  if (first === undefined) return { lots: rows, errors: [], notices: [] }
 
   const former = new Map(existing.map(({ closingGroup, lot }) => [lot, closingGroup]))
   // A withdrawn row can be named, but joins nothing, and gives way to another row with its number.
   const cells = new Map(rows.map(({ lot }) => [lot, '']))
   for (const { lot, closingGroup = former.get(lot), isWithdrawn } of rows)
     if (!isWithdrawn) cells.set(lot, closingGroup ?? '')
-  const { faults, names } = resolveGroups(cells, existing)
+  const titles = rows.flatMap(({ lot, title }) => (title === undefined ? [] : [[lot, title] as const]))
+  const { faults, names } = resolveGroups(cells, existing, new Map(titles))
 
   const lots: FileLot[] = rows.map((row) => ({ ...row, closingGroup: names.get(row.lot) ?? null }))
   for (const [lot, closingGroup] of names) {
@@ -163,5 +202,5 @@ export function matchGroups(
     const code = faults.get(lot)
     return code === undefined ? [] : cellProblem(code, { row, value: cells.get(lot) }, causes[code])
   })
-  return { lots, errors }
+  return { lots, errors, notices: questionGroups(rows, former, names) }
 }

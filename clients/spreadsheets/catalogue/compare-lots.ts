@@ -152,7 +152,7 @@ export async function compareLots<File extends Photo>(
   return {
     lots: lots.sort((a, b) => (placeOfLot(a.lot) < placeOfLot(b.lot) ? -1 : 1)),
     errors,
-    notices: [...unmatched.map(reportUnmatchedPhoto), ...notices],
+    notices: [...unmatched.map(reportUnmatchedPhoto), ...grouped.notices, ...notices],
     absent,
     sources: new Map([...sourcesByName].map(([name, source]) => [source, files.get(name) as File])),
   }

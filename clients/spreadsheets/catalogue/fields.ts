@@ -103,6 +103,7 @@ const table = {
     headings: [
       'timesthemoney',
       'timesmoney|x(the)?money|bidmultiplier|multiplicadorde(la)?puja|pujaporunidad',
+      'lottype',
     ],
     exportHeading: 'times the money',
     stored: { place: 'terms', name: 'multiplier', type: 'units', max: multiplierMax },

@@ -7,7 +7,7 @@
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { type Column, cellAt, pickSamples, showDate } from '../tables/table.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
-import { AmountReader, type DecimalMark, meansWithdrawn, readLotNumber } from './cell-values.ts'
+import { AmountReader, type DecimalMark, meansNone, meansWithdrawn, readLotNumber } from './cell-values.ts'
 import { clockTime } from './closing-times.ts'
 import { amountFields, type Field, privateFields, repeatableFields, secretFields } from './fields.ts'
 import { headingKey, matchHeading, vagueRank } from './headings.ts'
@@ -19,7 +19,7 @@ import {
   type PrivateValue,
   privateValueFinder,
 } from './private-data.ts'
-import { isQuantityColumn, parseUnits } from './quantities.ts'
+import { findQuantityColumn, isCodeColumn, isQuantityColumn, parseUnits, readBidBasis } from './quantities.ts'
 import { matchSection } from './sections.ts'
 import { deriveTitle } from './titles.ts'
 
@@ -66,6 +66,8 @@ export interface Mapping {
   readonly valuePercent?: number
   /** Gives the day and the time zone of closing times, and the increments to which opening bids are rounded. */
   readonly sale?: Pick<SaleBody, 'closesAt' | 'increments' | 'mode' | 'sections' | 'timeZone'>
+  /** Makes one lot of the rows that share a number and agree on its terms. */
+  readonly joinsRows?: boolean
   /** Allows a file without titles or opening bids, which can only update lots. */
   readonly isUpdate?: boolean
 }
@@ -125,7 +127,7 @@ export function proposeMapping(file: CatalogueFile, options: MappingOptions): Ma
       !hasMultipliers &&
       known === undefined &&
       isQuantityColumn(column) &&
-      values.some((text) => (parseUnits(text) ?? 1) > 1)
+      values.some((text) => (parseUnits({ text }) || 1) !== 1)
     return { ...place, ...proposal, samples, ...(mayMultiply && { mayMultiply }), ...(found && { found }) }
   })
   return { currency, columns, isUpdate: existing.length > 0 }
@@ -209,8 +211,7 @@ function proposeFields(
       return []
     if (match.field === 'section' && !namesSections(column, match.rank, sections)) return []
     if (match.field === 'chargeclass' && !charges?.classes?.length) return []
-    // A column that earlier imports kept as a detail must not start to multiply bids.
-    if (match.field === 'timesthemoney' && (stored.isPublic(column) || stored.isPrivate(column))) return []
+    if (match.field === 'timesthemoney' && !givesMultipliers(column, columns, stored)) return []
     if (match.isPartial && !confirmsField(column, match.field)) return []
     const isNumbers = /^(item|articulo|tag)$/.test(column.key) && isMostly(column, readLotNumber)
     if (isNumbers) return [{ column, ...match, field: 'lot' as const, rank: vagueRank - 1 }]
@@ -241,6 +242,15 @@ function proposeFields(
   if (existing.length > 0 && !existing.some((lot) => texts.has(lot.title))) return
   proposals.set(description, { ...proposals.get(description), target: 'title' })
   if (title !== undefined) proposals.set(title, { target: 'skip', reason: 'repeated' })
+}
+
+function givesMultipliers(column: Scanned, columns: readonly Scanned[], stored: StoredNames): boolean {
+  // A column that earlier imports kept as a detail must not start to multiply bids.
+  if (stored.isPublic(column) || stored.isPrivate(column)) return false
+  if (!isCodeColumn(column)) return true
+
+  // "Lot Type" may also be a category.
+  return findQuantityColumn(columns) !== undefined && isMostly(column, (text) => !meansNone(text) && readBidBasis(column, text))
 }
 
 /** Whether the values are of the kind that the field holds. "Auction Title" often repeats the sale's name in every row. */

@@ -25,6 +25,8 @@ type ErrorCode =
   | 'cells_conflict'
   | 'time_invalid'
   | 'units_invalid'
+  | 'lot_type_unknown'
+  | 'quantity_missing'
   | 'section_unknown'
   | 'text_too_long'
   | 'text_hidden'
@@ -62,6 +64,12 @@ type NoticeCode =
   | 'photo_unmatched'
   | 'lots_withdrawn'
   | 'private_unsupported'
+  // `detail` is the lot's number.
+  | 'rows_joined'
+  // `detail` is the row's quantity.
+  | 'units_differ'
+  // `detail` lists the group's lots.
+  | 'group_doubtful'
 
 export interface Problem extends Notice<ErrorCode | NoticeCode | TableNoticeCode> {
   /** The heading of `column`, as the file has it. */
@@ -70,7 +78,12 @@ export interface Problem extends Notice<ErrorCode | NoticeCode | TableNoticeCode
   readonly detail?: string
   /** The values of `FileLot.answer` that the row can take. */
   readonly answers?: readonly string[]
+  /** For `lot_repeated`: `Mapping.joinsRows` would make one lot of the rows. */
+  readonly mayJoin?: true
 }
+
+/** A notice about something that is allowed, but more often a mistake that changes what bidders pay or when lots close. */
+export const isDoubt = ({ code }: Problem): boolean => code === 'units_differ' || code === 'group_doubtful'
 
 interface CellPlace {
   readonly row: number

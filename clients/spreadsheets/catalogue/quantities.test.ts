@@ -31,6 +31,12 @@ test.each([
   ['20.00', 20],
   ['x20', 20],
   ['20 ea.', 20],
+  ['1,200', 1_200],
+  ['1\u00a0200', 1_200],
+  ['1.200,00', 1_200],
+  ['1,200.0', 1_200],
+  ['1.2E+03', 1_200],
+  ['２０ bottles', 20],
   ['Yes', 12],
   ['X', 12],
   ['No', undefined],
@@ -41,7 +47,7 @@ test.each([
   expect([errors, lots[0]?.multiplier]).toEqual([[], multiplier])
 })
 
-test.each(['0', '2.5', '1.000', '-3', 'twenty', '1000001'])('"%s" is refused', async (cell) => {
+test.each(['0', '2.5', '20 kg', '2 dozen', '1.25E+01', '1,20', '-3', 'twenty', '1000001'])('"%s" is refused', async (cell) => {
   expect((await readCell(cell)).errors).toMatchObject([{ code: 'units_invalid', row: 2, column: 'E' }])
 })
 
@@ -65,4 +71,29 @@ test('a column that an earlier import kept as a fact does not begin to multiply'
 test('an opening bid that follows from the estimate is for one unit', async () => {
   const { lots } = await readText('Lot,Title,Low estimate,Times the money\n1,Panels,200,20')
   expect(lots).toMatchObject([{ openingBid: 5_00, multiplier: 20 }])
+})
+
+test.each([
+  ['USD', '5', '1.250', 'amount_ambiguous'],
+  ['USD', '5,50', '1.250', 1_250],
+  ['EUR', '5', '1.250', 1_250],
+  ['EUR', '5', '1.000', 'amount_ambiguous'],
+  ['EUR', '5', '20 kg', 'units_invalid'],
+])('in %s, beside the amount %s, the quantity %s gives %s in its own column', async (currency, amount, cell, result) => {
+  const { errors, lots } = await readText(`Lot;Title;Opening;Qty;Times the money\n1;Bricks;${amount};${cell};yes`, { currency })
+  expect(lots[0]?.multiplier ?? errors.find(({ column }) => column === 'D')?.code).toBe(result)
+})
+
+test('"Lot Type" has codes, unless it is a category', async () => {
+  const head = 'Lot,Title,Quantity,Lot Type,Opening\n'
+  const { errors, lots } = await readText(`${head}1,Chairs,6,1,60\n2,Panels,20,2,5\n3,Posts,9,3,5`)
+  expect(lots.map(({ multiplier }) => multiplier)).toEqual([undefined, 20])
+  expect(errors).toMatchObject([{ code: 'lot_type_unknown', row: 4 }])
+  expect((await readText(`${head}1,Chairs,6,Furniture,60`)).columns[3]?.target).toBe('public')
+})
+
+test('only a multiplier that differs from the quantity is questioned', async () => {
+  const findDoubt = async (cell: string) => (await readCell(cell)).notices.find(({ code }) => code === 'units_differ')
+  expect(await findDoubt('2')).toMatchObject({ row: 2, value: '2', detail: '12' })
+  for (const cell of ['12', 'yes', 'no']) expect(await findDoubt(cell)).toBeUndefined()
 })

@@ -31,7 +31,7 @@ import { type StoredField, storedFields } from './fields.ts'
 import { matchHeading } from './headings.ts'
 import { isObject } from './lots.ts'
 import { type MappedColumn, withoutPrefix } from './mapping.ts'
-import { readUnits } from './quantities.ts'
+import { readMultiplier } from './read-multiplier.ts'
 import { readAmount } from './read-prices.ts'
 import type { Draft, RowCursor } from './row-cursor.ts'
 import { matchSection } from './sections.ts'
@@ -179,32 +179,10 @@ function readTyped(
     case 'lines':
       return limitList(cursor, column, splitList(text, /\n/), max)
     case 'units':
-      return readMultiplier(cursor, column, text, max)
+      return readMultiplier(cursor, column)
     case 'text':
       return text
   }
-}
-
-function readMultiplier(
-  cursor: RowCursor,
-  column: MappedColumn,
-  text: string,
-  max: number,
-): number | null | undefined {
-  const units = readUnits(text, cursor.row, cursor.mapping.columns)
-  if (units === undefined || units < 1 || units > max)
-    return cursor.fail(
-      'units_invalid',
-      column,
-      `is not a number of units from 1 to ${max}: use digits only`,
-      max,
-    )
-  if (units === 1) return null
-
-  cursor.notices.push(
-    cursor.describeProblem('bids_multiplied', column, 'makes the winner pay the bid for each unit'),
-  )
-  return units
 }
 
 function readSection(cursor: RowCursor, column: MappedColumn, draft: Draft, text: string): void {

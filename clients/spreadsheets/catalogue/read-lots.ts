@@ -1,12 +1,13 @@
 /** Turns the rows of a catalogue into lots, by a mapping of its columns. Every filled cell is used, skipped by the mapping, or reported. */
 
-import { cellAt, type Row } from '../tables/table.ts'
+import { cellAt, quote, type Row } from '../tables/table.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
 import { meansWithdrawn } from './cell-values.ts'
 import { amountFields, type Field, privateFields } from './fields.ts'
 import { type FileLot, isObject, toText } from './lots.ts'
 import type { Mapping } from './mapping.ts'
 import { checkMapping } from './mapping-checks.ts'
+import { describeParts, findMixedLots, joinRows, type MixedLot } from './mixed-lots.ts'
 import { isOtherRow } from './other-rows.ts'
 import { cellProblem, groupNotices, type Problem } from './problems.ts'
 import { addPictures, isReadable, readCell } from './read-cell.ts'
@@ -70,13 +71,28 @@ class RowReader {
   /** The row of each lot number so far. */
   readonly #rows = new Map<string, number>()
   readonly #cursor: RowCursor
+  readonly #mixedLots: ReadonlyMap<Row, MixedLot>
 
   constructor(cursor: RowCursor) {
     this.#cursor = cursor
+    this.#mixedLots = findMixedLots(cursor)
   }
 
-  /** Returns `undefined` for a row that has errors or is not a lot. */
+  /** Returns `undefined` for a row that has errors, is not a lot, or was joined to an earlier row. */
   read(row: Row): FileLot | undefined {
+    const cursor = this.#cursor
+    const mixed = this.#mixedLots.get(row)
+    if (!cursor.mapping.joinsRows || mixed === undefined || mixed.conflict !== undefined) return this.#readRow(row)
+    if (row !== mixed.rows[0]) return undefined
+
+    const lot = this.#readRow(joinRows(cursor, mixed))
+    if (lot === undefined) return undefined
+    const message = `rows ${mixed.rows.map(({ number }) => number).join(', ')} are joined as lot ${lot.lot}`
+    cursor.skipped.push({ code: 'rows_joined', message, row: row.number, detail: lot.lot })
+    return describeParts(cursor, mixed, lot)
+  }
+
+  #readRow(row: Row): FileLot | undefined {
     this.#cursor.row = row
     const errorCount = this.#cursor.errors.length
     const lot = this.#cursor.file.json === undefined ? this.#readCells() : this.#readEntry()
@@ -84,18 +100,19 @@ class RowReader {
     if (lot.lot !== undefined && !lot.isWithdrawn) {
       const earlier = this.#rows.get(lot.lot)
       if (earlier === undefined) this.#rows.set(lot.lot, row.number)
-      else {
-        const place = {
-          row: row.number,
-          column: this.#cursor.byField.get('lot'),
-          value: this.#cursor.readText('lot') || lot.lot,
-        }
-        this.#cursor.errors.push(
-          cellProblem('lot_repeated', place, `is already the lot number of row ${earlier}`, earlier),
-        )
-      }
+      else this.#cursor.errors.push(this.#describeRepeat(lot.lot, earlier))
     }
     return this.#cursor.errors.length === errorCount ? ({ ...lot, row: row.number } as FileLot) : undefined
+  }
+
+  #describeRepeat(number: string, earlier: number): Problem {
+    const { byField, row } = this.#cursor
+    const place = { row: row.number, column: byField.get('lot'), value: this.#cursor.readText('lot') || number }
+    const mixed = this.#mixedLots.get(row)
+    const difference = mixed?.conflict ? `, and the rows differ under ${quote(mixed.conflict.heading)}` : ''
+
+    const problem = cellProblem('lot_repeated', place, `is already the lot number of row ${earlier}${difference}`, earlier)
+    return mixed !== undefined && mixed.conflict === undefined ? { ...problem, mayJoin: true } : problem
   }
 
   /** The schema has checked a JSON entry already. The mapping decides only which members of its `item` are public. */

@@ -88,7 +88,7 @@ export function checkPrices(cursor: RowCursor, draft: Draft): void {
     // An estimate and a value are for the whole lot, and the opening bid is for one unit.
     const units = draft.multiplier ?? 1
     const suggested =
-      low === undefined ? startFromValue(cursor, draft, units) : suggestOpening(cursor, low / units)
+      low === undefined ? startFromValue(cursor, draft, units) : suggestOpening(cursor, low, units)
     if (suggested !== undefined) draft.suggestedOpening = suggested
     else if (column !== undefined || !cursor.mapping.isUpdate) {
       const empty =
@@ -109,6 +109,8 @@ export function checkPrices(cursor: RowCursor, draft: Draft): void {
     failBelow(cursor, cursor.byField.get('buynow'), cursor.byField.get('reserve'))
 }
 
+const labelUnit = (units: number): string => (units === 1 ? '' : ` each, for ${units} units`)
+
 /** Rounds to the nearest bid on the lot's increments. */
 function startFromValue(cursor: RowCursor, { facts, increment }: Draft, units: number): Amount | undefined {
   const { currency, sale: { increments, mode } = {}, valuePercent } = cursor.mapping
@@ -122,16 +124,16 @@ function startFromValue(cursor: RowCursor, { facts, increment }: Draft, units: n
   const below = rungAtOrBelow(table, exact)
   const above = nextRung(table, exact)
   const amount = below > 0 && exact - below < above - exact ? below : Math.min(above, value)
-  const cause = `a new lot opens at ${valuePercent}% of its value, rounded to an increment: ${formatAmount(amount, currency)}`
+  const cause = `a new lot opens at ${valuePercent}% of its value, rounded to an increment: ${formatAmount(amount, currency)}${labelUnit(units)}`
   cursor.notices.push(cursor.describeProblem('opening_from_value', undefined, cause))
   return amount
 }
 
-function suggestOpening(cursor: RowCursor, low: Amount): Amount {
+function suggestOpening(cursor: RowCursor, low: Amount, units: number): Amount {
   const { currency, openingPercent = 50 } = cursor.mapping
   const unit = 10 ** digitsOf(currency)
-  const amount = Math.ceil((low * openingPercent) / 100 / unit) * unit
-  const cause = `has no opening bid, so a new lot opens at ${openingPercent}% of its low estimate: ${formatAmount(amount, currency)}`
+  const amount = Math.ceil(((low / units) * openingPercent) / 100 / unit) * unit
+  const cause = `has no opening bid, so a new lot opens at ${openingPercent}% of its low estimate: ${formatAmount(amount, currency)}${labelUnit(units)}`
   cursor.notices.push({
     ...cursor.describeProblem('opening_from_estimate', undefined, cause),
     message: `row ${cursor.row.number} ${cause}`,

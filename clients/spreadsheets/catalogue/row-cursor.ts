@@ -7,6 +7,7 @@ import { amountFields, type Field } from './fields.ts'
 import type { FileLot } from './lots.ts'
 import type { MappedColumn, Mapping } from './mapping.ts'
 import { cellProblem, type Problem } from './problems.ts'
+import { findQuantityColumn } from './quantities.ts'
 
 export type Draft = { -readonly [Name in keyof FileLot]?: FileLot[Name] } & {
   facts: Record<string, unknown>
@@ -22,6 +23,8 @@ export class RowCursor {
   readonly mapping: Mapping
   readonly columns: readonly MappedColumn[]
   readonly byField: ReadonlyMap<string, MappedColumn>
+  /** It counts even if it is not imported. */
+  readonly quantity: MappedColumn | undefined
   readonly amounts: AmountReader
   row: Row = { number: 0, cells: [] }
 
@@ -30,6 +33,7 @@ export class RowCursor {
     this.mapping = mapping
     this.columns = mapping.columns.filter(({ target }) => target !== 'skip' && target !== 'unset')
     this.byField = new Map(this.columns.map((column) => [column.target, column]))
+    this.quantity = findQuantityColumn(mapping.columns.filter(({ target }) => target !== 'timesthemoney'))
     const texts = this.columns
       .filter(({ target }) => target === 'value' || amountFields.includes(target as Field))
       .flatMap((column) => file.rows.map((row) => cellAt(row, column)))

@@ -5,6 +5,7 @@ import { completeBuyers } from '../../../protocol/office/platform-buyers.ts'
 import type { ListedLot, PlatformResult } from '../../../protocol/office/platform-results.ts'
 import { foldWords } from '../../../protocol/office/same-guest.ts'
 import { AmountReader, findDecimalMarks, readLotNumber } from '../catalogue/cell-values.ts'
+import { parseUnits } from '../catalogue/quantities.ts'
 import type { GuestColumn } from '../tables/guest-columns.ts'
 import { readGuests } from '../tables/guest-list.ts'
 import { cellError, checkRowLengths } from '../tables/named-columns.ts'
@@ -21,6 +22,7 @@ import {
 import { type Meaning, mayBeStandIn, readStatus, readStatusWord } from './result-words.ts'
 
 const rowsMax = 10_000
+const quantityMax = 999_999_999
 
 const meansSum = (text: string): boolean => /^(grand |sub ?)?total(s|es)?\b/i.test(text)
 
@@ -245,10 +247,11 @@ class ResultReader {
 
   #readQuantity(row: Row): Pick<PlatformResult, 'quantity'> {
     const [column] = this.#find(['quantity'])
-    const text = column === undefined ? '' : cellAt(row, column).text.normalize('NFKC')
-    if (column === undefined || text === '') return {}
-    if (!/^\d{1,9}([.,]00?)?$/.test(text)) throw cellError(row, column, 'is not a whole number')
-    return { quantity: Number.parseInt(text, 10) }
+    if (column === undefined || cellAt(row, column).text === '') return {}
+
+    const quantity = parseUnits(cellAt(row, column), this.#amounts.groupMark)
+    if (typeof quantity !== 'number' || quantity > quantityMax) throw cellError(row, column, 'is not a whole number')
+    return { quantity }
   }
 
   /** Only the name is needed for a sale, so any other detail that cannot be read is left out. */

@@ -10,6 +10,7 @@ interface Options {
   readonly currency?: string
   readonly unknown?: 'private' | 'public'
   readonly existing?: readonly SaleLot[]
+  readonly joinsRows?: boolean
   readonly photos?: readonly Photo[]
 }
 
@@ -19,7 +20,7 @@ export async function readText(content: string | Uint8Array, options: Options = 
     currency,
   })
   const mapping = proposeMapping(file, { currency, unknown, existing })
-  const read = readLots(file, mapping)
+  const read = readLots(file, { ...mapping, joinsRows: options.joinsRows === true })
   const compared = await compareLots(read.lots, { currency, existing, photos })
   return {
     columns: mapping.columns,

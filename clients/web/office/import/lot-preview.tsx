@@ -8,7 +8,7 @@ import type { PlannedLot } from '../../../spreadsheets/catalogue/compare-lots.ts
 import { listStoredIn, readStored } from '../../../spreadsheets/catalogue/fields.ts'
 import { findFlatStep, type LotTerms, readItem } from '../../../spreadsheets/catalogue/lots.ts'
 import { pendingUrl } from '../../../spreadsheets/catalogue/photos.ts'
-import { money } from '../../base/money-text.ts'
+import { bidMoney } from '../../base/bid-money.ts'
 import { t } from '../../base/text.ts'
 import { Terms } from '../../base/ui/terms.tsx'
 import { Description } from '../../lot/description.tsx'
@@ -34,7 +34,7 @@ export function LotPreview({ lots, currency, showsDonors }: LotPreviewProps): JS
     position.value = (at + by + lots.length) % lots.length
   }
   const amount = (value: number | undefined): string | undefined =>
-    value === undefined ? undefined : money(value, currency)
+    value === undefined ? undefined : bidMoney(value, { ...lot, currency })
   return (
     <section class="stack" aria-label={t`Preview of a lot`}>
       <h3>{t`Preview of a lot`}</h3>
@@ -90,7 +90,7 @@ function listPublicTerms(lot: LotTerms, currency: string): (readonly [name: stri
   // A lot has only the id of its section, which bidders do not see.
   return listStoredIn('terms')
     .filter((term) => !term.isSecret && term.field !== 'section' && readStored(lot, term) !== undefined)
-    .map((term) => [fieldNames[term.field], formatValue(term.name, readStored(lot, term), { currency })])
+    .map((term) => [fieldNames[term.field], formatValue(term.name, readStored(lot, term), { currency }, lot)])
 }
 
 function FilledTerms({

@@ -68,3 +68,17 @@ export function Questions({ answers, existing, problems }: QuestionsProps): JSX.
     </section>
   )
 }
+
+export function JoinQuestion({ isJoined }: { readonly isJoined: Signal<boolean> }): JSX.Element {
+  return (
+    <div class="office-warning">
+      <p>{t`Some rows have the same lot number and prices. If they are parts of one mixed lot, join them. As separate lots, each would get the full price.`}</p>
+      <label class="check">
+        <input type="checkbox" checked={isJoined.value} onChange={({ currentTarget }) => {
+            isJoined.value = currentTarget.checked
+          }} />
+        {t`Join rows with the same number`}
+      </label>
+    </div>
+  )
+}

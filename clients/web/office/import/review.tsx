@@ -304,7 +304,7 @@ function Changes({
                 lot.differences.length > 0 && (
                   <div class="import-differences office-reason">
                     {lot.differences.map((one) => (
-                      <p key={one.field}>{describeDifference(one, sale)}</p>
+                      <p key={one.field}>{describeDifference(one, lot, sale)}</p>
                     ))}
                     {lot.outcome === 'refused' && <p class="fault">{describeRefusal(lot)}</p>}
                   </div>

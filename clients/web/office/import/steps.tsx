@@ -24,7 +24,7 @@ import {
 } from '../../../spreadsheets/catalogue/mapping.ts'
 import { canStartFromValue } from '../../../spreadsheets/catalogue/mapping-checks.ts'
 import { letterRepeats, withAnswers } from '../../../spreadsheets/catalogue/numbering.ts'
-import type { Problem } from '../../../spreadsheets/catalogue/problems.ts'
+import { isDoubt, type Problem } from '../../../spreadsheets/catalogue/problems.ts'
 import { type FileLots, findLikelyLots, readLots } from '../../../spreadsheets/catalogue/read-lots.ts'
 import { readSaleLots } from '../../../spreadsheets/catalogue/sale-lots.ts'
 import { addFixes, applyFixes, type Fixes } from '../../../spreadsheets/tables/fixes.ts'
@@ -38,10 +38,11 @@ import { SelectField } from '../../staff/parts.tsx'
 import { Findings, readTableBytes } from '../findings.tsx'
 import { useColumnChoices } from './column-list.tsx'
 import { type AmountChoices, AmountOptions, type ColumnChoice, Columns } from './columns.tsx'
+import { GroupsAndUnits } from './groups-and-units.tsx'
 import { LotPreview } from './lot-preview.tsx'
 import { PhotoMatcher } from './photo-matcher.tsx'
 import { PhotoMatches, withoutContent } from './photos.tsx'
-import { type Answers, Questions } from './questions.tsx'
+import { type Answers, JoinQuestion, Questions } from './questions.tsx'
 import { type ImportProps, Review } from './review.tsx'
 import { RowFixes } from './row-fixes.tsx'
 import { describeProblem } from './words.ts'
@@ -162,6 +163,7 @@ function Mapped(props: WithLots & { readonly table: CatalogueFile }): JSX.Elemen
   const amounts = useSignal<AmountChoices>({})
   const showsDonors = useSignal<boolean | undefined>(undefined)
   const fixes = useSignal<Fixes>(new Map())
+  const joinsRows = useSignal(false)
   const answers: Answers = useSignal(new Map())
   const { columns, fixed, mapping, read } = useMemo(() => {
     const proposal = proposeMapping(applyFixes(table, fixes.value), {
@@ -177,17 +179,18 @@ function Mapped(props: WithLots & { readonly table: CatalogueFile }): JSX.Elemen
     const spare: MappedColumn[] = needsColumn
       ? [{ ...spareColumn(table, t`Opening bid`), target: 'opening', samples: [] }]
       : []
-    const mapping = { ...proposal, ...amounts.value, sale, columns: [...columns, ...spare] }
+    const mapping = { ...proposal, ...amounts.value, sale, joinsRows: joinsRows.value, columns: [...columns, ...spare] }
     const fixed = applyFixes({ ...table, columns: mapping.columns }, fixes.value)
     const read = readLots(fixed, mapping)
     return { columns, fixed, mapping, read: { ...read, lots: withAnswers(read.lots, answers.value) } }
-  }, [table, existing, sale.version, choices.version, amounts.value, fixes.value, answers.value])
+  }, [table, existing, sale.version, choices.version, amounts.value, fixes.value, joinsRows.value, answers.value])
   function addLetters(): void {
     fixes.value = addFixes(fixes.value, letterRepeats(fixed, read.errors))
   }
   const showFixes = (errors: readonly Problem[], notices: readonly Problem[]): JSX.Element => (
     <fieldset class="import-step stack" disabled={props.isBusy.value}>
       <Questions problems={[...errors, ...notices]} answers={answers} existing={existing} />
+      {(joinsRows.value || errors.some(({ mayJoin }) => mayJoin)) && <JoinQuestion isJoined={joinsRows} />}
       {table.json === undefined && (
         <RowFixes
           table={{ columns: mapping.columns, rows: table.rows }}
@@ -284,13 +287,15 @@ function Lots(props: LotsProps): JSX.Element {
             <Findings title={t`Skipped rows`} lines={notices.filter(isSkip).map(describeProblem)} />
             <Findings
               title={t`Please check`}
-              lines={notices.filter((notice) => !isSkip(notice) && !notice.answers).map(describeProblem)}
+              lines={notices.filter((notice) => !isSkip(notice) && !isDoubt(notice) && !notice.answers).map(describeProblem)}
             />
             {photos.length > 0 && (
               <fieldset class="import-step" disabled={props.isBusy.value}>
                 <PhotoMatcher comparison={comparison} photos={photos} chosenLots={chosenLots} />
               </fieldset>
             )}
+            <Findings isError title={t`Are these groups and units right?`} lines={notices.filter(isDoubt).map(describeProblem)} />
+            {mapping && <GroupsAndUnits lots={lots} existing={existing} currency={currency} />}
             <LotPreview lots={lots} currency={currency} showsDonors={props.showsDonors ?? sale.showsDonors} />
             {photos.length > 0 && shown.read.errors.length === 0 && <PhotoMatches {...comparison} />}
             {errors.length > general.length && (

@@ -15,6 +15,8 @@ import type { Difference } from '../../../spreadsheets/catalogue/merge.ts'
 import { pendingUrl } from '../../../spreadsheets/catalogue/photos.ts'
 import type { Problem } from '../../../spreadsheets/catalogue/problems.ts'
 import { TableError } from '../../../spreadsheets/tables/table.ts'
+import { isUnitPrice } from '../../../spreadsheets/catalogue/preview.ts'
+import { bidMoney } from '../../base/bid-money.ts'
 import { money } from '../../base/money-text.ts'
 import { language, t, translated } from '../../base/text.ts'
 import { momentInWords } from '../../base/words.ts'
@@ -98,6 +100,11 @@ const summaries: Readonly<Record<Code, string | ((detail: string, field: string)
   section_unknown: (titles) => t`Add this section to the sale first, or use one of these: ${titles}.`,
   time_invalid: t`Write the date and time as 2027-03-06 20:30.`,
   units_invalid: (max) => t`Enter a whole number from 1 to ${max}.`,
+  lot_type_unknown: t`Write 1 for one price, or 2 for times the money.`,
+  quantity_missing: t`This needs exactly one column of quantities.`,
+  units_differ: (quantity) => t`The bid is multiplied by this, but the quantity is ${quantity}. Check which is right.`,
+  group_doubtful: (lots) => t`This is read as the name of a group with these lots: ${lots}. If you mean another lot, write its number.`,
+  rows_joined: (lot) => t`The rows of lot ${lot} are joined.`,
   bids_multiplied: (rows) => t`The winner pays the bid for each unit. Rows affected: ${rows}.`,
   closes_read: (_, time) => t`This is read as ${time}.`,
   title_from_description: (rows) => t`The title is the beginning of the description. Rows affected: ${rows}.`,
@@ -130,12 +137,14 @@ export function formatValue(
   field: string,
   value: unknown,
   { currency, timeZone }: Pick<SaleBody, 'currency' | 'timeZone'>,
+  lot: LotTerms,
 ): string {
   if (value === undefined || (Array.isArray(value) && value.length === 0)) return t`none`
   if (field === 'closesAt') return momentInWords(Number(value), timeZone)
+  if (isUnitPrice(field)) return bidMoney(Number(value), { ...lot, currency })
   if (typeof value === 'number' && findTermField(field)?.type === 'amount') return money(value, currency)
   const step = field === 'increments' ? findFlatStep(value as LotTerms['increments']) : undefined
-  if (step !== undefined) return money(step, currency)
+  if (step !== undefined) return bidMoney(step, { ...lot, currency })
   if (Array.isArray(value))
     return field === 'item.images' ? String(value.length) : value.map(toText).join(', ')
   if (!isObject(value)) return toText(value)
@@ -155,11 +164,11 @@ function shorten(before: string, after: string): readonly string[] {
   )
 }
 
-export function describeDifference({ after, before, field }: Difference, sale: SaleBody): string {
+export function describeDifference({ after, before, field }: Difference, { stored, terms }: PlannedLot, sale: SaleBody): string {
   if (field === 'status') return t`Withdraw the lot`
   const key = findTermField(field)?.field ?? convertedTerms[field] ?? field.replace(/^(item|private)\./, '')
   const name = Object.hasOwn(fieldNames, key) ? fieldNames[key as Field] : key
-  const [from, to] = shorten(formatValue(field, before, sale), formatValue(field, after, sale))
+  const [from, to] = shorten(formatValue(field, before, sale, stored ?? terms), formatValue(field, after, sale, terms))
   const fresh =
     field === 'item.images' && Array.isArray(after) ? after.filter(({ url }) => url === pendingUrl) : []
   const remark = field.startsWith('private.') ? ` (${t`private`})` : ''
