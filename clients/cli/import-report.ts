@@ -2,7 +2,13 @@
 
 import { formatAmount } from '../core/index.ts'
 import type { PlannedLot } from '../spreadsheets/catalogue/compare-lots.ts'
-import { findFlatStep, isObject, type LotTerms, type SaleLot, toText } from '../spreadsheets/catalogue/lots.ts'
+import {
+  findFlatStep,
+  isObject,
+  type LotTerms,
+  type SaleLot,
+  toText,
+} from '../spreadsheets/catalogue/lots.ts'
 import type { Difference } from '../spreadsheets/catalogue/merge.ts'
 import { isUnitPrice, previewLots, unitPriceNames } from '../spreadsheets/catalogue/preview.ts'
 import { isDoubt, type Problem } from '../spreadsheets/catalogue/problems.ts'
@@ -28,7 +34,8 @@ const hints: Partial<Record<Problem['code'], string>> = {
   schedule_too_long: '--duration, --every',
 }
 
-const joinHint = '--join makes one mixed lot of these rows; if they are separate lots, --renumber adds a letter'
+const joinHint =
+  '--join makes one mixed lot of these rows; if they are separate lots, --renumber adds a letter'
 
 export function printProblems(io: Io, file: string, problems: readonly Problem[]): void {
   const counts = new Map<string, number>()
@@ -40,18 +47,25 @@ export function printProblems(io: Io, file: string, problems: readonly Problem[]
     const usual = problem === firstToJoin ? joinHint : count === 1 && hints[code]
     const advice = answers ? `--row ${row}=${answers.slice(-10).join(' or =')}` : usual
     const hint = advice ? ` (${advice})` : ''
-    if (count <= linesShown) note(io, `${file}: ${isDoubt(problem) ? 'warning: ' : ''}${plain(message)}${hint}`)
+    if (count <= linesShown)
+      note(io, `${file}: ${isDoubt(problem) ? 'warning: ' : ''}${plain(message)}${hint}`)
   }
   for (const [code, count] of counts)
     if (count > linesShown)
       note(io, `${file}: ${count - linesShown} more like these (${code.replaceAll('_', ' ')})`)
 }
 
-export function printPreview(io: Io, planned: readonly PlannedLot[], existing: readonly SaleLot[], currency: string): void {
+export function printPreview(
+  io: Io,
+  planned: readonly PlannedLot[],
+  existing: readonly SaleLot[],
+  currency: string,
+): void {
   const { groups, multiplied } = previewLots(planned, existing)
   const nameLot = ({ lot, title }: LotTerms): string => `lot ${lot} ${quote(title)}`
 
-  for (const [name, lots] of groups) note(io, plain(`${quote(name)} closes together: ${lots.map(nameLot).join(', ')}`))
+  for (const [name, lots] of groups)
+    note(io, plain(`${quote(name)} closes together: ${lots.map(nameLot).join(', ')}`))
   for (const lot of multiplied) {
     const prices = unitPriceNames.flatMap((name) => {
       const price = lot[name]
@@ -68,7 +82,11 @@ const amountNames: Readonly<Record<string, string>> = {
   lotFee: 'fee',
 }
 
-function formatDifference({ after, before, field }: Difference, { stored, terms }: PlannedLot, currency: string): string {
+function formatDifference(
+  { after, before, field }: Difference,
+  { stored, terms }: PlannedLot,
+  currency: string,
+): string {
   const format = (value: unknown, lot = terms): string => {
     if (value === undefined) return 'none'
     if (field === 'closesAt') return new Date(value as number).toISOString()

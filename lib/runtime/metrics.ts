@@ -60,7 +60,8 @@ const units = [
   'auctions',
   'entries',
   'items',
-  'letters', 'orders',
+  'letters',
+  'orders',
 ]
 const nameShape = /^martillo_[a-z][a-z0-9_]*$/
 const latencyBucketsSeconds = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10]

@@ -361,3 +361,25 @@ test.runIf(here)('a later guest list is mapped, corrected and previewed', async 
     { table: '4' },
   ])
 })
+
+test.runIf(here)('the preview joins a mixed lot, and shows groups, totals and doubts', async () => {
+  const { id } = await http.createSale({
+    title: 'Farm',
+    closesAt: Date.now() + 86_400_000,
+    extendsAlone: true,
+  })
+  const page = await openSale(id)
+  const file = csv(
+    'Lot,Title,Quantity,Lot Type,Opening,Closes with',
+    '1,Panels,20,2,5,',
+    '2,Posts,4,1,30,previous lot',
+    '2,Rails,6,1,30,',
+    '3,Ram,1,1,90,yes',
+  )
+  await page.getByLabel('Catalogue file').setInputFiles(file)
+  await page.getByLabel('Join rows with the same number').check()
+
+  await sees(page, 'Group 1: Lot 1 (Panels), Lot 2 (Posts; Rails)')
+  await sees(page, 'Opening bid: $5.00 each ($100.00 for 20)')
+  await sees(page, 'a group that has no other lot')
+})

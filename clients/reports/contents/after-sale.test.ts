@@ -1,6 +1,9 @@
-import { parquetReadObjects } from 'hyparquet'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { DuckDBInstance } from '@duckdb/node-api'
 import { extractText } from 'unpdf'
 import { expect, test } from 'vitest'
+import { folderForTest } from '../../../tests/support/backups.ts'
 import { readTable } from '../../spreadsheets/tables/read-table.ts'
 import { formats } from '../registry.ts'
 import { chunksOf } from '../rows.ts'
@@ -35,8 +38,13 @@ async function readBack(format: string, bytes: Uint8Array<ArrayBuffer>): Promise
     )
   if (format !== 'parquet') return new TextDecoder().decode(bytes)
 
-  const rows = await parquetReadObjects({ file: bytes.buffer })
-  return JSON.stringify(rows, (_, value) => (typeof value === 'bigint' ? String(value) : value))
+  const file = join(folderForTest(), 'orders.parquet')
+  writeFileSync(file, bytes)
+  const connection = await (await DuckDBInstance.create()).connect()
+  const found = await connection.runAndReadAll(
+    `select "order", status, total, epoch_ms(paid_at) from '${file}'`,
+  )
+  return JSON.stringify(found.getRowsJson())
 }
 
 test.each(formats)('$name has the order, its total and the time of its payment', async (format) => {
@@ -45,5 +53,6 @@ test.each(formats)('$name has the order, its total and the time of its payment',
   for await (const { bytes } of chunksOf(job, async () => page)) chunks.push(bytes)
 
   const text = await readBack(format.name, new Uint8Array(Buffer.concat(chunks)))
-  expect(text).toMatch(new RegExp(`order-1.*paid.*138\\.6.*(2026-11-03.09:30|${record.paidAt})`, 's'))
+  expect(text).toMatch(/order-1.*paid.*138\.6/s)
+  expect(text).toMatch(new RegExp(`2026-11-03.09:30|${record.paidAt}`))
 })

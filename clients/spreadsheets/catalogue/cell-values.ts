@@ -99,7 +99,7 @@ export class AmountReader {
       .trim()
       .replace(/[.,][-–]$/, '')
     // Scientific notation is read only if it shows every whole digit, because spreadsheets round the others away.
-    const [, decimals = '', exponent] = /^\d(?:\.(\d+))?E\+?(0?\d)$/i.exec(bare) ?? []
+    const [, decimals = '', exponent] = /^\d(?:\.(\d+))?E(\+?0?\d|-0?[12])$/i.exec(bare) ?? []
     if (Number(exponent) <= decimals.length) return this.#readFraction(String(Number(bare)))
     // More than three decimals come from a formula or from floating point, and cannot be a group of thousands.
     if (/^\d{1,11}[.,]\d{4,}$/.test(bare) || (kind === 'number' && /^\d{1,11}\.\d+$/.test(bare)))

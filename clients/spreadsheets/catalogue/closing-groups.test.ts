@@ -87,11 +87,16 @@ test('a group that is too large is reported once', () => {
 test.each([
   [['', 'field gate', '', ''], []],
   [['Gates', 'Gates', '', 'previous'], []],
-  [['Gates', 'Gate', '', ''], ['1', '2']],
+  [
+    ['Gates', 'Gate', '', ''],
+    ['1', '2'],
+  ],
   [['yes', 'yes', 'yes', ''], ['1, 2, 3']],
   [['', 'its neighbour', '', 'its neighbour'], ['2, 4']],
 ])('the cells %j raise doubts about the groups %j', async (cells, groups) => {
-  const rows = ['Field gate', 'Yard gate', 'Ram', 'Ewe'].map((title, at) => `${at + 1},${title},5,${cells[at]}`)
+  const rows = ['Field gate', 'Yard gate', 'Ram', 'Ewe'].map(
+    (title, at) => `${at + 1},${title},5,${cells[at]}`,
+  )
   const { errors, notices } = await readText(['Lot,Title,Opening,Closes with', ...rows].join('\n'))
   expect([...errors, ...notices]).toMatchObject(groups.map((detail) => ({ code: 'group_doubtful', detail })))
 })

@@ -143,7 +143,8 @@ export function resolveGroups(
 }
 
 /** Words that answer a question or point somewhere, instead of naming what the lots are. */
-const vagueName = /^(y|yes|s[ií]|x|true|false|ok|tb[acd]|linked|together)$|\b(previous|next|last|above|below|before|after|same|other|with|lote?s? \d+)\b/
+const vagueName =
+  /^(y|yes|s[ií]|x|true|false|ok|tb[acd]|linked|together)$|\b(previous|next|last|above|below|before|after|same|other|with|lote?s? \d+)\b/
 
 function findDoubt(name: string, lots: readonly string[], numbers: readonly string[]): string | undefined {
   if (lots.length === 1) return 'a group that has no other lot'

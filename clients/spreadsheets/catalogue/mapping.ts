@@ -250,7 +250,10 @@ function givesMultipliers(column: Scanned, columns: readonly Scanned[], stored: 
   if (!isCodeColumn(column)) return true
 
   // "Lot Type" may also be a category.
-  return findQuantityColumn(columns) !== undefined && isMostly(column, (text) => !meansNone(text) && readBidBasis(column, text))
+  return (
+    findQuantityColumn(columns) !== undefined &&
+    isMostly(column, (text) => !meansNone(text) && readBidBasis(column, text))
+  )
 }
 
 /** Whether the values are of the kind that the field holds. "Auction Title" often repeats the sale's name in every row. */

@@ -31,5 +31,10 @@ test('rows with different prices are not joined', async () => {
 test('only one row needs the price, and a title that is cut short loses no wine', async () => {
   const rows = Array.from({ length: 30 }, (_, at) => `1,Hill Red ${at},2018,1,${at === 0 ? 800 : ''},`)
   const { lots } = await readText(head + rows.join('\n'), { joinsRows })
-  expect(lots).toMatchObject([{ title: expect.stringMatching(/…$/), item: { qty: '30', description: expect.stringContaining('Red 29') } }])
+  expect(lots).toMatchObject([
+    {
+      title: expect.stringMatching(/…$/),
+      item: { qty: '30', description: expect.stringContaining('Red 29') },
+    },
+  ])
 })

@@ -17,7 +17,21 @@ import type { RowCursor } from './row-cursor.ts'
 
 /** The columns whose cells may differ, and what stands between them. */
 const separators: Partial<Record<Target, string>> = {
-  title: '; ', public: '; ', private: '; ', skip: '; ', unset: '; ', status: '; ', contact: '; ', cost: '; ', location: '; ', notes: '; ', tags: '; ', related: '; ', description: '\n\n', provenance: '\n', images: '\n',
+  title: '; ',
+  public: '; ',
+  private: '; ',
+  skip: '; ',
+  unset: '; ',
+  status: '; ',
+  contact: '; ',
+  cost: '; ',
+  location: '; ',
+  notes: '; ',
+  tags: '; ',
+  related: '; ',
+  description: '\n\n',
+  provenance: '\n',
+  images: '\n',
 }
 
 export interface MixedLot {
@@ -47,7 +61,8 @@ export function findMixedLots(cursor: RowCursor): ReadonlyMap<Row, MixedLot> {
 const listFilled = (rows: readonly Row[], column: MappedColumn): Cell[] =>
   rows.map((row) => cellAt(row, column)).filter(({ kind, text }) => text !== '' || kind === 'error')
 
-const listTexts = (rows: readonly Row[], column: MappedColumn): string[] => uniq(listFilled(rows, column).map(showDate))
+const listTexts = (rows: readonly Row[], column: MappedColumn): string[] =>
+  uniq(listFilled(rows, column).map(showDate))
 
 function canJoin({ amounts }: RowCursor, column: MappedColumn, rows: readonly Row[]): boolean {
   // "No; yes" would not keep a donor anonymous.
@@ -68,7 +83,8 @@ function joinCells({ amounts }: RowCursor, column: MappedColumn, rows: readonly 
 
   if (isQuantityColumn(column)) {
     const counts = cells.map((cell) => parseUnits(cell, amounts.groupMark))
-    if (!counts.every((count) => typeof count === 'number')) return { text: cells.map(({ text }) => text).join(' + ') }
+    if (!counts.every((count) => typeof count === 'number'))
+      return { text: cells.map(({ text }) => text).join(' + ') }
     return { text: String(counts.reduce((sum, count) => sum + count, 0)) }
   }
 
@@ -97,15 +113,25 @@ export function describeParts(cursor: RowCursor, { rows }: MixedLot, lot: FileLo
     (column) => isPublished(column) && !rows.some((row) => findWithheldField(column, row, cursor.mapping)),
   )
   const quantity = shown.find(isQuantityColumn)
-  const facts = shown.filter((column) => column.target === 'public' && column !== quantity && listTexts(rows, column).length > 1)
+  const facts = shown.filter(
+    (column) => column.target === 'public' && column !== quantity && listTexts(rows, column).length > 1,
+  )
 
   const lines = rows.map((row) => {
     const name = [quantity && cellAt(row, quantity).text, cellAt(row, title).text].filter(Boolean).join(' × ')
-    const details = facts.flatMap((column) => listTexts([row], column).map((text) => `${withoutPrefix(column.heading)}: ${text}`))
+    const details = facts.flatMap((column) =>
+      listTexts([row], column).map((text) => `${withoutPrefix(column.heading)}: ${text}`),
+    )
     return details.length === 0 ? name : `${name} (${details.join(', ')})`
   })
-  const parts = lines.filter(Boolean).map((line) => `- ${line}`).join('\n')
+  const parts = lines
+    .filter(Boolean)
+    .map((line) => `- ${line}`)
+    .join('\n')
 
-  const descriptions = Object.entries(lot.descriptions ?? { '': '' }).map(([language, text]) => [language, `${parts}\n\n${text}`.trim()])
+  const descriptions = Object.entries(lot.descriptions ?? { '': '' }).map(([language, text]) => [
+    language,
+    `${parts}\n\n${text}`.trim(),
+  ])
   return { ...lot, descriptions: Object.fromEntries(descriptions) }
 }

@@ -26,6 +26,8 @@ export function previewLots(planned: readonly PlannedLot[], existing: readonly S
   for (const lots of groups.values()) lots.sort((x, y) => (placeOfLot(x.lot) < placeOfLot(y.lot) ? -1 : 1))
 
   // A new lot that lacks its opening bid is listed among the errors.
-  const multiplied = inFile.filter(({ multiplier = 1, openingBid }) => multiplier > 1 && openingBid !== undefined)
+  const multiplied = inFile.filter(
+    ({ multiplier = 1, openingBid }) => multiplier > 1 && openingBid !== undefined,
+  )
   return { groups, multiplied }
 }

@@ -47,9 +47,12 @@ test.each([
   expect([errors, lots[0]?.multiplier]).toEqual([[], multiplier])
 })
 
-test.each(['0', '2.5', '20 kg', '2 dozen', '1.25E+01', '1,20', '-3', 'twenty', '1000001'])('"%s" is refused', async (cell) => {
-  expect((await readCell(cell)).errors).toMatchObject([{ code: 'units_invalid', row: 2, column: 'E' }])
-})
+test.each(['0', '2.5', '20 kg', '2 dozen', '1.25E+01', '1,20', '-3', 'twenty', '1000001'])(
+  '"%s" is refused',
+  async (cell) => {
+    expect((await readCell(cell)).errors).toMatchObject([{ code: 'units_invalid', row: 2, column: 'E' }])
+  },
+)
 
 test('an export changes nothing when it is imported again, and an empty cell removes the multiplier', async () => {
   const panels = { ...view, multiplier: 20 }
@@ -79,10 +82,16 @@ test.each([
   ['EUR', '5', '1.250', 1_250],
   ['EUR', '5', '1.000', 'amount_ambiguous'],
   ['EUR', '5', '20 kg', 'units_invalid'],
-])('in %s, beside the amount %s, the quantity %s gives %s in its own column', async (currency, amount, cell, result) => {
-  const { errors, lots } = await readText(`Lot;Title;Opening;Qty;Times the money\n1;Bricks;${amount};${cell};yes`, { currency })
-  expect(lots[0]?.multiplier ?? errors.find(({ column }) => column === 'D')?.code).toBe(result)
-})
+])(
+  'in %s, beside the amount %s, the quantity %s gives %s in its own column',
+  async (currency, amount, cell, result) => {
+    const { errors, lots } = await readText(
+      `Lot;Title;Opening;Qty;Times the money\n1;Bricks;${amount};${cell};yes`,
+      { currency },
+    )
+    expect(lots[0]?.multiplier ?? errors.find(({ column }) => column === 'D')?.code).toBe(result)
+  },
+)
 
 test('"Lot Type" has codes, unless it is a category', async () => {
   const head = 'Lot,Title,Quantity,Lot Type,Opening\n'
@@ -93,7 +102,13 @@ test('"Lot Type" has codes, unless it is a category', async () => {
 })
 
 test('only a multiplier that differs from the quantity is questioned', async () => {
-  const findDoubt = async (cell: string) => (await readCell(cell)).notices.find(({ code }) => code === 'units_differ')
+  const findDoubt = async (cell: string) =>
+    (await readCell(cell)).notices.find(({ code }) => code === 'units_differ')
   expect(await findDoubt('2')).toMatchObject({ row: 2, value: '2', detail: '12' })
   for (const cell of ['12', 'yes', 'no']) expect(await findDoubt(cell)).toBeUndefined()
+})
+
+test('a sheet in scientific notation keeps its units and their price', async () => {
+  const { lots } = await readText('Lot,Title,Quantity,Lot Type,Opening\n1,Bricks,1.200E+03,2E+00,5.0E-01')
+  expect(lots).toMatchObject([{ multiplier: 1_200, openingBid: 50 }])
 })

@@ -19,7 +19,9 @@ export const isQuantityColumn = ({ heading }: Column): boolean => quantityHeadin
 
 /** The file's only column of quantities. */
 export function findQuantityColumn<Found extends Column>(columns: readonly Found[]): Found | undefined {
-  const found = columns.filter(isQuantityColumn)
+  const all = columns.filter(isQuantityColumn)
+  // Beside a quantity of cases, the bottles are only a detail.
+  const found = all.length > 1 ? all.filter(({ heading }) => !/bottles/i.test(heading)) : all
   return found.length === 1 ? found[0] : undefined
 }
 
@@ -29,7 +31,10 @@ export function findQuantityColumn<Found extends Column>(columns: readonly Found
  * `groupMark` separates thousands in this file, if that is known. `1.250` is ambiguous where the point stands before
  * decimals, because it may be a weight.
  */
-export function parseUnits({ kind, text, unit = '' }: Cell, groupMark?: DecimalMark): number | 'ambiguous' | undefined {
+export function parseUnits(
+  { kind, text, unit = '' }: Cell,
+  groupMark?: DecimalMark,
+): number | 'ambiguous' | undefined {
   const bare = `${text} ${unit}`.normalize('NFKC').trim().replace(aroundNumber, '')
   const [, mark, lastGroup] = (kind === undefined && /^[1-9]\d{0,2}([.,])(\d{3})$/.exec(bare)) || []
   if (mark !== undefined) {
@@ -47,7 +52,8 @@ export function parseUnits({ kind, text, unit = '' }: Cell, groupMark?: DecimalM
 }
 
 /** Numbers under a heading such as Proxibid's "Lot Type" are codes, and never units. */
-export const isCodeColumn = ({ heading }: Column): boolean => /(type|code)$|^(lottype|tipo)/.test(headingKey(heading))
+export const isCodeColumn = ({ heading }: Column): boolean =>
+  /(type|code)$|^(lottype|tipo)/.test(headingKey(heading))
 
 /** Whether a cell says that bids are for `each` unit of the row's quantity, or for `all` together. */
 export function readBidBasis(column: Column, text: string): 'each' | 'all' | undefined {
@@ -55,7 +61,8 @@ export function readBidBasis(column: Column, text: string): 'each' | 'all' | und
 
   const word = text.normalize('NFKC').replace(/\.$/, '')
   if (/^(no?|false|falso|(all )?one money|per lot)$/i.test(word)) return 'all'
-  if (/^(y(es)?|s[ií]|[x×✓]|true|verdadero|each|times the money|per (unit|item|piece))$/i.test(word)) return 'each'
+  if (/^(y(es)?|s[ií]|[x×✓]|true|verdadero|each|times the money|per (unit|item|piece))$/i.test(word))
+    return 'each'
 
   const code = isCodeColumn(column) ? parseUnits({ text }) : undefined
   if (code === 1) return 'all'

@@ -82,7 +82,8 @@ class RowReader {
   read(row: Row): FileLot | undefined {
     const cursor = this.#cursor
     const mixed = this.#mixedLots.get(row)
-    if (!cursor.mapping.joinsRows || mixed === undefined || mixed.conflict !== undefined) return this.#readRow(row)
+    if (!cursor.mapping.joinsRows || mixed === undefined || mixed.conflict !== undefined)
+      return this.#readRow(row)
     if (row !== mixed.rows[0]) return undefined
 
     const lot = this.#readRow(joinRows(cursor, mixed))
@@ -107,11 +108,20 @@ class RowReader {
 
   #describeRepeat(number: string, earlier: number): Problem {
     const { byField, row } = this.#cursor
-    const place = { row: row.number, column: byField.get('lot'), value: this.#cursor.readText('lot') || number }
+    const place = {
+      row: row.number,
+      column: byField.get('lot'),
+      value: this.#cursor.readText('lot') || number,
+    }
     const mixed = this.#mixedLots.get(row)
     const difference = mixed?.conflict ? `, and the rows differ under ${quote(mixed.conflict.heading)}` : ''
 
-    const problem = cellProblem('lot_repeated', place, `is already the lot number of row ${earlier}${difference}`, earlier)
+    const problem = cellProblem(
+      'lot_repeated',
+      place,
+      `is already the lot number of row ${earlier}${difference}`,
+      earlier,
+    )
     return mixed !== undefined && mixed.conflict === undefined ? { ...problem, mayJoin: true } : problem
   }
 

@@ -44,7 +44,9 @@ export function writeLiveAuctioneers(
       return [
         lot,
         isLong ? `${title.slice(0, titleLengthMax - 3).replace(/\s+\S*$|[\uD800-\uDBFF]$/, '')}...` : title,
-        [(isLong || !text) && title, text, multiplier && `${multiplier} units, sold as one lot.`].filter(Boolean).join('\n'),
+        [(isLong || !text) && title, text, multiplier && `${multiplier} units, sold as one lot.`]
+          .filter(Boolean)
+          .join('\n'),
         ...(typeof estimate === 'object' ? [format(estimate.low), format(estimate.high)] : ['', '']),
         format(computeLotTotal({ multiplier }, openingBid)),
         toText(condition),

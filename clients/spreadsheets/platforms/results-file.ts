@@ -250,7 +250,8 @@ class ResultReader {
     if (column === undefined || cellAt(row, column).text === '') return {}
 
     const quantity = parseUnits(cellAt(row, column), this.#amounts.groupMark)
-    if (typeof quantity !== 'number' || quantity > quantityMax) throw cellError(row, column, 'is not a whole number')
+    if (typeof quantity !== 'number' || quantity > quantityMax)
+      throw cellError(row, column, 'is not a whole number')
     return { quantity }
   }
 

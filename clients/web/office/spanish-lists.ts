@@ -1,13 +1,17 @@
 /** Spanish for correcting and mapping an imported list. */
 export const spanish: Readonly<Record<string, string>> = {
   'Add and correct the details of known guests': 'Añadir y corregir los datos de los invitados conocidos',
-  'Write 1 for one price, or 2 for times the money.': 'Escriba 1 para un precio único, o 2 para pujas por unidad.',
+  'Write 1 for one price, or 2 for times the money.':
+    'Escriba 1 para un precio único, o 2 para pujas por unidad.',
   'This needs exactly one column of quantities.': 'Hace falta una sola columna de cantidades.',
-  'The bid is multiplied by this, but the quantity is {0}. Check which is right.': 'La puja se multiplica por este número, pero la cantidad es {0}. Compruebe cuál es el correcto.',
-  'This is read as the name of a group with these lots: {0}. If you mean another lot, write its number.': 'Se lee como el nombre de un grupo con estos lotes: {0}. Si se refiere a otro lote, escriba su número.',
+  'The bid is multiplied by this, but the quantity is {0}. Check which is right.':
+    'La puja se multiplica por este número, pero la cantidad es {0}. Compruebe cuál es el correcto.',
+  'This is read as the name of a group with these lots: {0}. If you mean another lot, write its number.':
+    'Se lee como el nombre de un grupo con estos lotes: {0}. Si se refiere a otro lote, escriba su número.',
   'The rows of lot {0} are joined.': 'Se unen las filas del lote {0}.',
   'Are these groups and units right?': '¿Son correctos estos grupos y unidades?',
-  'Some rows have the same lot number and prices. If they are parts of one mixed lot, join them. As separate lots, each would get the full price.': 'Algunas filas tienen el mismo número de lote y los mismos precios. Si son partes de un lote mixto, únalas. Como lotes separados, cada una tendría el precio completo.',
+  'Some rows have the same lot number and prices. If they are parts of one mixed lot, join them. As separate lots, each would get the full price.':
+    'Algunas filas tienen el mismo número de lote y los mismos precios. Si son partes de un lote mixto, únalas. Como lotes separados, cada una tendría el precio completo.',
   'Join rows with the same number': 'Unir las filas con el mismo número',
   'Groups that close together': 'Grupos que cierran juntos',
   'Lots with bids for one unit': 'Lotes con pujas por unidad',

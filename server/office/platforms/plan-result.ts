@@ -105,7 +105,8 @@ export async function planResult(
     (auction.format !== 'english' && 'only the result of an ascending auction can be imported') ||
     (results.filter((other) => other.lot === lot).length > 1 && 'the lot is listed twice') ||
     (hammerPrice === 0 && 'the hammer price must be more than zero') ||
-    (needsUpgrade && `a total that ${multiplier} units do not divide needs the feature lot_totals: finish the upgrade`) ||
+    (needsUpgrade &&
+      `a total that ${multiplier} units do not divide needs the feature lot_totals: finish the upgrade`) ||
     (buyer.outcome === 'refused' && (buyer.detail ?? 'the buyer cannot be added'))
   if (refusal) return { ...compared, ...refuseRow(refusal) }
 

@@ -7,7 +7,8 @@ beforeAll(async () => {
 })
 afterAll(() => house.close())
 
-const send = async (path: string, body?: object) => JSON.parse((await house.ask(path, { token: house.operatorToken, body })).text)
+const send = async (path: string, body?: object) =>
+  JSON.parse((await house.ask(path, { token: house.operatorToken, body })).text)
 
 test.each([
   ['an open lot', false, 100_00],
@@ -16,7 +17,13 @@ test.each([
 ])('TIMES6: %s takes an imported total that its units do not divide', async (_, hasEnded, hammerPrice) => {
   const charges = { premium: [{ from: 0, basisPoints: 2_000 }] }
   const sale = `/sales/${(await send('/sales', { title: 'Farm sale', charges })).id}`
-  const { id } = await send(`${sale}/lots`, { lot: '1', title: 'Chairs', openingBid: 5_00, multiplier: 12, durationMs: 600_000 })
+  const { id } = await send(`${sale}/lots`, {
+    lot: '1',
+    title: 'Chairs',
+    openingBid: 5_00,
+    multiplier: 12,
+    durationMs: 600_000,
+  })
   if (hasEnded) await send(`/auctions/${id}/close`, {})
 
   const readPurchases = async () => (await send(`${sale}/purchases`)).purchases

@@ -42,3 +42,17 @@ test('a refund is the last step, even if it overtook the return', () => {
     returnedAt: 60,
   })
 })
+
+test('a collection counts until it is undone', () => {
+  const path = ['SaleMade', 'PaymentTaken', 'LotCollected', 'CollectionUndone']
+  expect(report(path, 0, 35)).toMatchObject({ status: 'collected', collectedAt: 30 })
+  expect(report(path, 0, 45)).toMatchObject({ status: 'paid', collectedAt: undefined })
+})
+
+test('a later correction or merge does not change an earlier period', () => {
+  const path = ['SaleMade', 'SaleReplaced']
+  const corrected = { buyerId: 'ann-lee', quantity: 19, total: 117_00 }
+  const facts = { order: corrected, replaced: [{ untilMs: 20, order }] }
+  expect(report(path, 0, 20, facts)).toMatchObject({ buyer: 'ann', quantity: 20, total: 130_00 })
+  expect(report(path, 20, 30, facts)).toMatchObject({ buyer: 'ann-lee', quantity: 19, total: 117_00 })
+})

@@ -1131,7 +1131,7 @@ class Api:
         """A workbook of a sale's winners, donors and totals."""
         return cast(bytes, await self._house.request("GET", path_of("sales", id, "workbook"), result="bytes"))
 
-    async def export_table(self, table: Literal['sales', 'bills', 'charges', 'bids', 'sealed-bids', 'deposits', 'orders', 'trades', 'acts'], *, from_: int | None = None, to: int | None = None, after: str | None = None, names: Literal['true'] | None = None) -> models.ExportBody:
+    async def export_table(self, table: Literal['sales', 'bills', 'charges', 'bids', 'sealed-bids', 'deposits', 'orders', 'trades', 'acts', 'after-sale'], *, from_: int | None = None, to: int | None = None, after: str | None = None, names: Literal['true'] | None = None) -> models.ExportBody:
         """One page of the history of a period, as rows."""
         return cast(models.ExportBody, await self._house.request("GET", path_of("exports", table), result="json", query={"from": from_, "to": to, "after": after, "names": names}))
 
@@ -1316,7 +1316,7 @@ class Api:
         return cast(models.ListMembersResponse, await self._house.request("DELETE", path_of("members", id), result="json", key=idempotency_key, headers=headers))
 
     async def show_readiness(self) -> models.ShowReadinessResponse:
-        """Checks the public address, certificate, mail, Stripe, backup, clock and disk space."""
+        """Checks the public address, certificate, mail, Stripe, backup, clock, disk space and after-sale services."""
         return cast(models.ShowReadinessResponse, await self._house.request("GET", path_of("house", "readiness"), result="json"))
 
     async def show_setup(self) -> models.ShowSetupResponse:

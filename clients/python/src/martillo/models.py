@@ -5475,7 +5475,7 @@ InviteMemberResponse = TypedDict("InviteMemberResponse", {
 })
 
 _ShowReadinessResponse_checks = TypedDict("_ShowReadinessResponse_checks", {
-    "name": "Literal['address', 'certificate', 'mail', 'Stripe', 'backup', 'clock', 'disk space', 'texts']",
+    "name": "Literal['address', 'certificate', 'mail', 'Stripe', 'backup', 'clock', 'disk space', 'texts', 'after-sale', 'parked']",
     "state": "Literal['well', 'warning', 'fault']",
     "code": "str",
     "text": "str",

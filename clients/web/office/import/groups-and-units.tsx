@@ -26,8 +26,14 @@ export function GroupsAndUnits({ currency, existing, lots }: GroupsAndUnitsProps
 
   return (
     <>
-      <Findings title={t`Groups that close together`} lines={[...groups].map(([name, members]) => `${name}: ${members.map(nameLot).join(', ')}`)} />
-      <Findings title={t`Lots with bids for one unit`} lines={multiplied.map((lot) => [nameLot(lot), ...listPrices(lot)].join(' · '))} />
+      <Findings
+        title={t`Groups that close together`}
+        lines={[...groups].map(([name, members]) => `${name}: ${members.map(nameLot).join(', ')}`)}
+      />
+      <Findings
+        title={t`Lots with bids for one unit`}
+        lines={multiplied.map((lot) => [nameLot(lot), ...listPrices(lot)].join(' · '))}
+      />
     </>
   )
 }

@@ -74,9 +74,13 @@ export function JoinQuestion({ isJoined }: { readonly isJoined: Signal<boolean> 
     <div class="office-warning">
       <p>{t`Some rows have the same lot number and prices. If they are parts of one mixed lot, join them. As separate lots, each would get the full price.`}</p>
       <label class="check">
-        <input type="checkbox" checked={isJoined.value} onChange={({ currentTarget }) => {
+        <input
+          type="checkbox"
+          checked={isJoined.value}
+          onChange={({ currentTarget }) => {
             isJoined.value = currentTarget.checked
-          }} />
+          }}
+        />
         {t`Join rows with the same number`}
       </label>
     </div>

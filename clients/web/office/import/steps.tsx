@@ -179,11 +179,26 @@ function Mapped(props: WithLots & { readonly table: CatalogueFile }): JSX.Elemen
     const spare: MappedColumn[] = needsColumn
       ? [{ ...spareColumn(table, t`Opening bid`), target: 'opening', samples: [] }]
       : []
-    const mapping = { ...proposal, ...amounts.value, sale, joinsRows: joinsRows.value, columns: [...columns, ...spare] }
+    const mapping = {
+      ...proposal,
+      ...amounts.value,
+      sale,
+      joinsRows: joinsRows.value,
+      columns: [...columns, ...spare],
+    }
     const fixed = applyFixes({ ...table, columns: mapping.columns }, fixes.value)
     const read = readLots(fixed, mapping)
     return { columns, fixed, mapping, read: { ...read, lots: withAnswers(read.lots, answers.value) } }
-  }, [table, existing, sale.version, choices.version, amounts.value, fixes.value, joinsRows.value, answers.value])
+  }, [
+    table,
+    existing,
+    sale.version,
+    choices.version,
+    amounts.value,
+    fixes.value,
+    joinsRows.value,
+    answers.value,
+  ])
   function addLetters(): void {
     fixes.value = addFixes(fixes.value, letterRepeats(fixed, read.errors))
   }
@@ -287,14 +302,20 @@ function Lots(props: LotsProps): JSX.Element {
             <Findings title={t`Skipped rows`} lines={notices.filter(isSkip).map(describeProblem)} />
             <Findings
               title={t`Please check`}
-              lines={notices.filter((notice) => !isSkip(notice) && !isDoubt(notice) && !notice.answers).map(describeProblem)}
+              lines={notices
+                .filter((notice) => !isSkip(notice) && !isDoubt(notice) && !notice.answers)
+                .map(describeProblem)}
             />
             {photos.length > 0 && (
               <fieldset class="import-step" disabled={props.isBusy.value}>
                 <PhotoMatcher comparison={comparison} photos={photos} chosenLots={chosenLots} />
               </fieldset>
             )}
-            <Findings isError title={t`Are these groups and units right?`} lines={notices.filter(isDoubt).map(describeProblem)} />
+            <Findings
+              isError
+              title={t`Are these groups and units right?`}
+              lines={notices.filter(isDoubt).map(describeProblem)}
+            />
             {mapping && <GroupsAndUnits lots={lots} existing={existing} currency={currency} />}
             <LotPreview lots={lots} currency={currency} showsDonors={props.showsDonors ?? sale.showsDonors} />
             {photos.length > 0 && shown.read.errors.length === 0 && <PhotoMatches {...comparison} />}

@@ -13,9 +13,9 @@ import { findFlatStep, isObject, type LotTerms, toText } from '../../../spreadsh
 import type { MappedColumn } from '../../../spreadsheets/catalogue/mapping.ts'
 import type { Difference } from '../../../spreadsheets/catalogue/merge.ts'
 import { pendingUrl } from '../../../spreadsheets/catalogue/photos.ts'
+import { isUnitPrice } from '../../../spreadsheets/catalogue/preview.ts'
 import type { Problem } from '../../../spreadsheets/catalogue/problems.ts'
 import { TableError } from '../../../spreadsheets/tables/table.ts'
-import { isUnitPrice } from '../../../spreadsheets/catalogue/preview.ts'
 import { bidMoney } from '../../base/bid-money.ts'
 import { money } from '../../base/money-text.ts'
 import { language, t, translated } from '../../base/text.ts'
@@ -102,8 +102,10 @@ const summaries: Readonly<Record<Code, string | ((detail: string, field: string)
   units_invalid: (max) => t`Enter a whole number from 1 to ${max}.`,
   lot_type_unknown: t`Write 1 for one price, or 2 for times the money.`,
   quantity_missing: t`This needs exactly one column of quantities.`,
-  units_differ: (quantity) => t`The bid is multiplied by this, but the quantity is ${quantity}. Check which is right.`,
-  group_doubtful: (lots) => t`This is read as the name of a group with these lots: ${lots}. If you mean another lot, write its number.`,
+  units_differ: (quantity) =>
+    t`The bid is multiplied by this, but the quantity is ${quantity}. Check which is right.`,
+  group_doubtful: (lots) =>
+    t`This is read as the name of a group with these lots: ${lots}. If you mean another lot, write its number.`,
   rows_joined: (lot) => t`The rows of lot ${lot} are joined.`,
   bids_multiplied: (rows) => t`The winner pays the bid for each unit. Rows affected: ${rows}.`,
   closes_read: (_, time) => t`This is read as ${time}.`,
@@ -164,11 +166,18 @@ function shorten(before: string, after: string): readonly string[] {
   )
 }
 
-export function describeDifference({ after, before, field }: Difference, { stored, terms }: PlannedLot, sale: SaleBody): string {
+export function describeDifference(
+  { after, before, field }: Difference,
+  { stored, terms }: PlannedLot,
+  sale: SaleBody,
+): string {
   if (field === 'status') return t`Withdraw the lot`
   const key = findTermField(field)?.field ?? convertedTerms[field] ?? field.replace(/^(item|private)\./, '')
   const name = Object.hasOwn(fieldNames, key) ? fieldNames[key as Field] : key
-  const [from, to] = shorten(formatValue(field, before, sale, stored ?? terms), formatValue(field, after, sale, terms))
+  const [from, to] = shorten(
+    formatValue(field, before, sale, stored ?? terms),
+    formatValue(field, after, sale, terms),
+  )
   const fresh =
     field === 'item.images' && Array.isArray(after) ? after.filter(({ url }) => url === pendingUrl) : []
   const remark = field.startsWith('private.') ? ` (${t`private`})` : ''

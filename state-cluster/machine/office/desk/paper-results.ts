@@ -72,7 +72,8 @@ export const enterPaperResultCommand = declareStaffCommand('enter_paper_result',
       const multiplier = countLotUnits(findBookOfLot(context.state, auction), auction)
       const unseen = refuseOtherMultiplier({ multiplier }, command.multiplier)
       if (unseen !== undefined) return unseen
-      if (remainder >= multiplier || amount > computeBidWithin(command, amountMax - remainder)) return refuse('amount_invalid')
+      if (remainder >= multiplier || amount > computeBidWithin(command, amountMax - remainder))
+        return refuse('amount_invalid')
 
       const buyerId = findHolder(context.state, auction, paddle)
       if (typeof buyerId !== 'string') return buyerId
@@ -85,7 +86,8 @@ export const enterPaperResultCommand = declareStaffCommand('enter_paper_result',
 
 const defaultReason = 'Entered from paper'
 
-const computeTotal = (command: EnterPaperResult): Amount => computeLotTotal(command, command.amount) + (command.remainder ?? 0)
+const computeTotal = (command: EnterPaperResult): Amount =>
+  computeLotTotal(command, command.amount) + (command.remainder ?? 0)
 
 /** Rejects a result that does not beat what Martillo has recorded. `holderId` is absent if the room leads without a paddle. */
 function refuseLower(
@@ -130,7 +132,12 @@ function endOnPaper(
 }
 
 /** A lot closes at a price for one unit, so its purchase is replaced by the exact total before the buyer is notified. */
-function endWithRemainder(context: ApplyContext, auction: Auction, buyerId: SubjectId, command: EnterPaperResult): Rejected | undefined {
+function endWithRemainder(
+  context: ApplyContext,
+  auction: Auction,
+  buyerId: SubjectId,
+  command: EnterPaperResult,
+): Rejected | undefined {
   if (!context.state.books.isReady) return refuseState('not_ready')
   const { amount, holdsWin, multiplier: quantity, reason = defaultReason, subject: by } = command
 
@@ -145,11 +152,16 @@ function endWithRemainder(context: ApplyContext, auction: Auction, buyerId: Subj
   const bidderId = findBilledId(context, book, buyerId)
   const price = computeTotal(command)
   const purchase = resell(context, book, {
-    lot, via: 'paper', bidderId, price, quantity,
+    lot,
+    via: 'paper',
+    bidderId,
+    price,
+    quantity,
     charges: chargesFor(book, lot, bidderId, price),
     hasConsent: hasPayerConsent(book, auction, { bidderId, price, by }),
     replaces: findWinningPurchase(book, auction.id)?.id,
-    by, reason,
+    by,
+    reason,
   })
   if (!holdsWin) sendWinNotice(context, book, auction, purchase)
   return undefined
