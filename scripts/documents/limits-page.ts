@@ -142,7 +142,6 @@ const userLimits = {
     'subjectLengthMax',
     'downloadsMax',
     'ownProofCallsMax',
-    'liveBytesPerClientMax',
     'pdfsPerCallerMax',
     'printedLettersMax',
     'signInCodeMsMax',

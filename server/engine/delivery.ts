@@ -12,6 +12,7 @@ import type { HouseTime } from './jobs/house-time.ts'
 import { countLocally, WatcherCounts } from './jobs/watcher-counts.ts'
 import { clientOf, type Holder } from './limits/budget.ts'
 import type { ReadQueue } from './limits/read-queue.ts'
+import { reportMiss } from './live/read-audit.ts'
 import type { ServerMetrics } from './metrics.ts'
 import type { EngineOptions } from './server-options.ts'
 import { BookFanOut } from './ws/books.ts'
@@ -100,6 +101,7 @@ export class Delivery {
   }
 
   #newBoards(clusterFor: FanOutContext['clusterFor']): Boards {
+    const { cluster, logger } = this.#options
     return new Boards({
       cluster: this.#parts.readQueue.clusterOf('/boards'),
       clusterFor,
@@ -108,6 +110,10 @@ export class Delivery {
       sweeps: this.#newSweeps(),
       isCutOff: () => this.#parts.cutOff.isCutOff,
       isBusy: () => !this.#parts.scheduler.mayRunNow(),
+      missed: (name) => {
+        if (!cluster.lacksKeys?.()) reportMiss(this.#parts.metrics, logger, name)
+      },
+      fault: this.#parts.faults.report,
       findSessions: (subject) => this.fanOut.findSessions(subject),
       readFailed: this.#readFailed,
     })

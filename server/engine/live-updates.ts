@@ -10,7 +10,7 @@
 import type { Scheduler } from '../../lib/runtime/scheduler.ts'
 import { type FeedBatch, keys } from '../../state-cluster/engine.ts'
 import { LiveReads, type LiveReadsContext } from './live/live-reads.ts'
-import { ReadAudit } from './live/read-audit.ts'
+import { ReadAudit, reportMiss } from './live/read-audit.ts'
 import { ReadRegistry, type RegistryContext } from './live/read-registry.ts'
 import { RunQueue } from './live/run-queue.ts'
 import type { EngineOptions } from './server-options.ts'
@@ -43,10 +43,7 @@ export class LiveUpdates {
       this.#hasMissedKeys = cluster.lacksKeys?.() === true
     })
 
-    const missed = (read: string): void => {
-      metrics.liveReadMisses.add(1)
-      logger.warn('live_read_missed', { read })
-    }
+    const missed = (read: string): void => reportMiss(metrics, logger, read)
     new ReadAudit({ registry, runs, hasKeys, missed }).start()
   }
 

@@ -55,7 +55,7 @@ export function serverMetrics(
     }),
     liveReadMisses: metrics.counter({
       name: 'martillo_server_live_read_misses_total',
-      help: 'Changes to live reads that only the slow audit found. Each is a bug, and reached its readers late',
+      help: 'Changes to live reads and boards that only the slow audit found. Each is a bug, and reached its readers late',
     }),
     frames: metrics.counter({ name: 'martillo_server_frames_total', help: 'Frames received' }),
     frameErrors: metrics.counter({

@@ -22,6 +22,7 @@ import { Budget, type Holder } from '../limits/budget.ts'
 import { Connections, openFilesMax } from '../limits/connections.ts'
 import { hopsOfForwarded, hopsOfList, plainAddress } from '../limits/forwarded.ts'
 import { ReachedLimits } from '../limits/reached-limits.ts'
+import { SocketMemory } from '../limits/socket-memory.ts'
 import type { HttpRequest } from '../transport/socket.ts'
 import { hasRole, type Identity } from './auth.ts'
 
@@ -37,6 +38,7 @@ const forwardingHeaders = [
 
 export class Admission {
   readonly reached = new ReachedLimits(systemClock)
+  readonly socketMemory = new SocketMemory(() => this.reached.note('--max-old-space-size'))
   readonly #config: ServerConfig
   readonly #requests: KeyedBuckets
   readonly #registrations: KeyedBuckets

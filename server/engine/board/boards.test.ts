@@ -1,9 +1,10 @@
 import { range } from 'es-toolkit'
-import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import { boardLotsMax, recentLotEventsMax, unansweredBoardsMax } from '../../../protocol/limits.ts'
 import { reads } from '../../../state-cluster/engine.ts'
 import { type Frame, TestHouse } from '../../testing/test-server.ts'
+import { Boards } from './boards.ts'
 
 let house: TestHouse
 let ana: string
@@ -23,6 +24,15 @@ const hasRows = (frame: Frame): boolean => frame['rows'] !== undefined
 async function bid(token: string, auctionId: string, amount: number): Promise<void> {
   const answer = await house.ask('/bids', { token, body: { auctionId, amount } })
   expect(answer.status, answer.text).toBe(201)
+}
+
+/** Returns the only lot of a new sale, and Ana's paddle. */
+async function createSaleLot(terms: object) {
+  const path = `/sales/${(await asStaff('/sales', { title: 'Spring', ...terms })).body['id']}`
+  const { id } = (await asStaff(`${path}/lots`, { lot: '1', title: 'A quilt', openingBid: 100 })).body
+  const { paddle } = (await asStaff(`${path}/paddles`, { bidderId: 'ana', status: 'approved' })).body
+  await asStaff(`${path}/paddles`, { bidderId: 'bo', status: 'approved' })
+  return { id: String(id), paddle }
 }
 
 it.each([false, true])(
@@ -183,16 +193,70 @@ it('BOARD3 a draft looks like a lot that does not exist, until it is published',
   await guest.find((frame) => 'standings' in frame)
 })
 
-it("BOARD3 a sealed bid changes nothing on a rival's board", async () => {
+it("BOARD3 no hidden command changes a rival's frames", async () => {
+  const [timed, live] = await Promise.all([
+    createSaleLot({ closesAt: Date.now() + 3_600_000, allowsLowerMaximum: true }),
+    createSaleLot({ mode: 'live' }),
+  ])
+  const english = await createLot()
   const sealed = await createLot({ format: 'sealed' })
-  const open = await createLot()
-  const rival = await house.client({ token: bo })
-  await rival.ask({ type: 'board', lots: [sealed, open] })
+  const committed = await createLot({ format: 'sealed', formatTerms: { revealForMs: 60_000, deposit: 100 } })
+  for (const id of [timed.id, live.id, english, sealed]) await bid(bo, id, 2_000)
+  for (const id of [timed.id, english]) await bid(ana, id, 90_000)
+  await house.ask(`/auctions/${committed}/commit-bid`, { token: bo, body: { commitment: 'b'.repeat(64) } })
+  // After a correction, the leader may withdraw the rest of a maximum.
+  const correction = { title: 'A copy', reason: 'Not an original' }
+  await house.ask(`/auctions/${english}`, { method: 'PATCH', token: house.operatorToken, body: correction })
 
-  await bid(ana, sealed, 900)
-  await bid(ana, open, 500)
-  await rival.find(hasRows)
-  expect(JSON.stringify(rival.all('tick'))).not.toContain(sealed)
+  const rival = await house.client({ token: bo })
+  const lots = [timed.id, live.id, english, sealed, committed]
+  for (const auctionId of lots) await rival.ask({ type: 'subscribe', auctionId, wantsRefresh: true })
+  await rival.ask({ type: 'board', lots })
+
+  const staff = house.operatorToken
+  for (const [token, path, body] of [
+    [ana, `/auctions/${timed.id}/lower-maximum`, { amount: 9_000 }],
+    [ana, `/auctions/${english}/withdraw-bid`, {}],
+    [ana, '/bids', { auctionId: sealed, amount: 9_000 }],
+    [ana, '/bids', { auctionId: sealed, amount: 9_500 }],
+    [ana, `/auctions/${sealed}/withdraw-bid`, {}],
+    [ana, `/auctions/${committed}/commit-bid`, { commitment: 'a'.repeat(64) }],
+    [ana, '/bids', { auctionId: live.id, amount: 9_000 }],
+    [ana, `/auctions/${live.id}/withdraw-bid`, {}],
+    [staff, `/auctions/${live.id}/written-bid`, { paddle: live.paddle, amount: 9_000 }],
+    [staff, `/auctions/${live.id}/withdraw-written-bid`, { paddle: live.paddle }],
+  ] as const) {
+    const seenCount = rival.frames.length
+    const answer = await house.ask(path, { token, body })
+    expect.soft(answer.status, `${path} ${answer.text}`).toBeLessThan(300)
+
+    // The response brings whatever the next tick would.
+    await rival.ask({ type: 'board', lots })
+    const news = rival.frames
+      .slice(seenCount)
+      .filter((frame) => lots.some((id) => JSON.stringify(frame).includes(id)))
+    expect.soft(news, path).toEqual([])
+  }
+})
+
+it.each([
+  ['board card', 'english'],
+  ['board standing', 'sealed'],
+])('FRESH11 the audit repairs and reports a %s that changed unannounced', async (name, format) => {
+  const id = await createLot({ format })
+  await bid(ana, id, 500)
+  const spies = [vi.spyOn(Boards.prototype, 'deliver'), vi.spyOn(Boards.prototype, 'doubt')]
+  for (const spy of spies) {
+    spy.mockImplementation(() => undefined)
+    onTestFinished(() => spy.mockRestore())
+  }
+  const guest = await house.client(format === 'sealed' ? { token: ana } : {})
+  await guest.ask({ type: 'board', lots: [id] })
+
+  await bid(ana, id, 900)
+  await guest.find(({ rows, standings, type }) => type === 'tick' && (rows ?? standings) !== undefined)
+  await expect(house.close()).rejects.toThrow(name)
+  house = await TestHouse.open()
 })
 
 it('BOARD3 too many lots or boards are refused', async () => {

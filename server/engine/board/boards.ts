@@ -27,13 +27,15 @@ import {
   type FeedBatch,
   findLotOfKey,
   isPrivate,
+  isPublic,
   keys,
+  type StreamEvent,
 } from '../../../state-cluster/engine.ts'
 import type { Holder } from '../limits/budget.ts'
-import { refuse } from '../ws/refuse.ts'
+import { noMemory, refuse } from '../ws/refuse.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import { type IncrementalTask, socketCost, type TaskScheduler } from '../ws/task-scheduler.ts'
-import { HeldLots, type Reader } from './held-lots.ts'
+import { type HeldLot, HeldLots, type Reader } from './held-lots.ts'
 import { SocketBoard } from './socket-board.ts'
 
 /** The boards that the sweep visits per second, until a tick takes `closingTickMs`. */
@@ -42,7 +44,7 @@ const tickMsMin = 100
 const stepMs = 50
 /** A board gets frequent ticks from this long before a close, which is before its client starts to expect them. */
 const nearCloseMs = 40_000
-/** Each step also has one lot and one bidder read again, for changes that older nodes do not report. A round takes at least this long. */
+/** Each step also has one lot and one bidder read again, to find changes that nothing announced. A round takes at least this long. */
 const auditMsMin = 3_000
 
 const bidsPrefix = keys.bidsOf('')
@@ -57,6 +59,9 @@ export interface BoardsContext {
   readonly isCutOff: () => boolean
   /** Whether work is waiting for the CPU. */
   readonly isBusy: () => boolean
+  /** Called when the audit finds a change that the feed should have announced. */
+  readonly missed: (name: string) => void
+  readonly fault: (error: unknown, where: string) => void
   readonly findSessions: (subject: string) => Iterable<SocketSession>
   readonly readFailed: (session: SocketSession, replyTo: FrameId | undefined, error: unknown) => void
 }
@@ -101,6 +106,7 @@ export class Boards {
   #visitsOwed = 0
   #tickMs = tickMsMin
   #isSweeping = false
+  #hasMissedKeys = false
   #cancelStep: CancelTimer | undefined
 
   constructor(context: BoardsContext) {
@@ -117,8 +123,15 @@ export class Boards {
     while (known?.busy) await known.busy
     if (!session.isOpen) return
 
+    if (!known?.hasAll(lots) && !session.memory.hasRoom()) return refuse(session, id, noMemory)
+
     const board =
-      known ?? new SocketBoard(session, this.lots, { shared: cluster, own: clusterFor(session.holder) })
+      known ??
+      new SocketBoard(session, this.lots, {
+        shared: cluster,
+        own: clusterFor(session.holder),
+        missed: this.#missedStanding,
+      })
     this.#boards.set(session, board)
     session.framesForTick ??= new Map()
     if (this.#cancelStep === undefined) this.#stepLater()
@@ -145,32 +158,42 @@ export class Boards {
 
   // ── Changes ──────────────────────────────────────────────────────────────────────────────────────────
 
-  deliver({ events, keys: touched = [] }: FeedBatch): void {
+  deliver({ events, keys: touched }: FeedBatch): void {
+    this.#hasMissedKeys ||= touched === undefined
     if (this.#boards.size === 0) return
 
-    for (const key of touched) this.#mark(key)
-
     // Events say which lot a bidder's change concerns. They also stand in for keys, which nodes of release 0.8.0 lack.
+    const explained = new Set<string>()
     for (const event of events) {
-      if (isPrivate(event)) {
-        this.doubt(event.bidderId, event.auctionId)
-        continue
-      }
-      if (event.type === 'bid_placed') this.doubt(event.secret.bidderId, event.auctionId)
-      if (event.type === 'sale_made') this.doubt(event.winnerId, event.auctionId)
-
-      const lot = 'auctionId' in event ? this.lots.all.get(event.auctionId as AuctionId) : undefined
-      if (lot === undefined) continue
-      lot.markOutdated()
-      if (event.type === 'bid_placed') lot.bidEvents += 1
-      else if (event.type !== 'auction_extended') lot.otherEvents += 1
+      if (isPrivate(event)) this.doubt(event.bidderId, event.auctionId)
+      else this.#markEvent(event)
+      if (isPublic(event)) explained.add(event.auctionId)
     }
+
+    for (const key of touched ?? []) this.#markKey(key, explained)
   }
 
-  #mark(key: string): void {
+  #markEvent(event: StreamEvent): void {
+    if (event.type === 'bid_placed') this.doubt(event.secret.bidderId, event.auctionId)
+    if (event.type === 'sale_made') this.doubt(event.winnerId, event.auctionId)
+
+    const lot = 'auctionId' in event ? this.lots.all.get(event.auctionId as AuctionId) : undefined
+    if (lot === undefined) return
+    lot.markOutdated()
+
+    if (!isPublic(event)) lot.quietChanges += 1
+    else if (event.type === 'bid_placed') lot.bidEvents += 1
+    else if (event.type !== 'auction_extended') lot.otherEvents += 1
+  }
+
+  /** `explained` has the lots whose public events say how they have changed. */
+  #markKey(key: string, explained: ReadonlySet<string>): void {
     const auctionId = findLotOfKey(key)
-    if (auctionId !== undefined) this.lots.all.get(auctionId as AuctionId)?.markOutdated()
-    else if (key.startsWith(bidsPrefix))
+    const lot = auctionId === undefined ? undefined : this.lots.all.get(auctionId as AuctionId)
+    if (lot !== undefined) {
+      lot.markOutdated()
+      if (!explained.has(lot.id)) lot.quietChanges += 1
+    } else if (key.startsWith(bidsPrefix))
       for (const board of this.#findBoards(key.slice(bidsPrefix.length))) board.doubt()
     else if (key.startsWith(paddlesPrefix)) this.doubt(key.slice(paddlesPrefix.length))
     else if (key === keys.corrections) for (const board of this.#boards.values()) board.doubt()
@@ -193,6 +216,24 @@ export class Boards {
   markAllOutdated(): void {
     for (const lot of this.lots.all.values()) lot.markOutdated()
     for (const board of this.#boards.values()) board.doubtResults()
+  }
+
+  // ── The audit ────────────────────────────────────────────────────────────────────────────────────────
+
+  async #auditLot(lot: HeldLot): Promise<void> {
+    const { cluster, fault } = this.#context
+    try {
+      // A lot that has left all boards gets no marks.
+      if ((await lot.audit(cluster)) && lot.holderCount > 0) this.#reportMiss('board card')
+    } catch (error) {
+      if (!(error instanceof ClusterError)) fault(error, 'board audit')
+    }
+  }
+
+  readonly #missedStanding = (): void => this.#reportMiss('board standing')
+
+  #reportMiss(name: string): void {
+    if (!this.#hasMissedKeys) this.#context.missed(name)
   }
 
   // ── The sweep ────────────────────────────────────────────────────────────────────────────────────────
@@ -218,8 +259,8 @@ export class Boards {
     this.#visitsOwed = Math.min(size, this.#visitsOwed + (size * (nowMs - sinceMs)) / this.#tickMs)
 
     const lot = this.#auditedLots.take(nowMs)
-    if (lot?.isRunning) lot.markOutdated()
-    this.#auditedBoards.take(nowMs)?.doubt()
+    if (lot?.isRunning && lot.isCurrent) void this.#auditLot(lot)
+    this.#auditedBoards.take(nowMs)?.audit()
 
     if (this.#isSweeping || this.#visitsOwed < 1) return
     this.#isSweeping = true

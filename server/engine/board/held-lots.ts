@@ -7,6 +7,7 @@
 import { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { type AuctionView, type Cluster, reads } from '../../../state-cluster/engine.ts'
+import { type ClientMemory, memoryCosts } from '../limits/socket-memory.ts'
 import { EncodedCard } from './cards.ts'
 
 export type Reader = Pick<Cluster, 'read'>
@@ -21,15 +22,30 @@ export class HeldLot {
   card: EncodedCard | undefined
   /** Counts the events that can take the lead away. */
   bidEvents = 0
-  /** Counts the events that can change the standing of any of its bidders, such as a close or a correction. */
+  /** Counts the public events that can change the standing of any of its bidders, such as a close or a correction. */
   otherEvents = 0
+  /** Counts the changes without a public event. They may be secret, so they send only standings that differ. */
+  quietChanges = 0
+  readonly #payer: ClientMemory
+  #chargedBytes = 0
+  #markCount = 0
   readonly #read = new SharedRead(() => this.#readView())
   #reader: Reader | undefined
   #reading: Promise<void> | undefined
   #isOutdated = true
 
-  constructor(id: AuctionId) {
+  constructor(id: AuctionId, payer: ClientMemory) {
     this.id = id
+    this.#payer = payer
+  }
+
+  /** Charges the lot's present size to the client that first held it, or nothing once nobody holds it. */
+  updateCharge(): void {
+    const bytes = this.holderCount === 0 ? 0 : memoryCosts.sharedLot + 2 * (this.view?.item?.length ?? 0)
+    if (bytes === this.#chargedBytes) return
+    this.#payer.release(this.#chargedBytes)
+    this.#payer.charge(bytes)
+    this.#chargedBytes = bytes
   }
 
   get isCurrent(): boolean {
@@ -44,6 +60,18 @@ export class HeldLot {
 
   markOutdated(): void {
     this.#isOutdated = true
+    this.#markCount += 1
+  }
+
+  /** Reads a current lot again. Resolves with whether its card had changed unannounced. Rejects with `ClusterError`. */
+  async audit(reader: Reader): Promise<boolean> {
+    const { card } = this
+    const markCount = this.#markCount
+    this.#isOutdated = true
+    await this.update(reader)
+
+    const movesByClock = this.view?.schedule !== undefined
+    return this.card !== card && this.#markCount === markCount && !movesByClock
   }
 
   /** Resolves once the lot shows every change that was marked before the call. Rejects with `ClusterError`. */
@@ -67,6 +95,7 @@ export class HeldLot {
   async #readView(): Promise<void> {
     this.view = await this.#reader?.read(reads.auction, { auctionId: this.id })
     this.card = this.view && (this.card?.update(this.view) ?? new EncodedCard(this.view))
+    this.updateCharge()
   }
 }
 
@@ -86,17 +115,21 @@ export class HeldLots {
     return isKnown ? lot.view : undefined
   }
 
-  hold(id: AuctionId): HeldLot {
-    const lot = this.#lots.get(id) ?? new HeldLot(id)
+  hold(id: AuctionId, payer: ClientMemory): HeldLot {
+    const lot = this.#lots.get(id) ?? new HeldLot(id, payer)
     this.#lots.set(id, lot)
     lot.holderCount += 1
     this.holdCount += 1
+    lot.updateCharge()
+    payer.charge(memoryCosts.card)
     return lot
   }
 
-  release(lot: HeldLot): void {
+  release(lot: HeldLot, payer: ClientMemory): void {
     lot.holderCount -= 1
     this.holdCount -= 1
+    lot.updateCharge()
+    payer.release(memoryCosts.card)
     if (lot.holderCount === 0) this.#lots.delete(lot.id)
   }
 }

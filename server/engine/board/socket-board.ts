@@ -10,6 +10,7 @@ import type { AuctionId } from '../../../protocol/ids.ts'
 import { writeJson } from '../../../protocol/socket/json.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import { reaches } from '../auth/link-scope.ts'
+import { memoryCosts } from '../limits/socket-memory.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import type { EncodedCard } from './cards.ts'
 import type { HeldLot, HeldLots, Reader } from './held-lots.ts'
@@ -26,13 +27,19 @@ interface Slot {
   /** The lot's counts when the standing was last read. */
   bidEvents: number
   otherEvents: number
+  quietChanges: number
 }
+
+/** The slots whose standings are read, each with whether its standing is sent even if it is the same. */
+type Doubts = ReadonlyMap<Slot, boolean>
 
 export interface BoardReaders {
   /** For running lots, on which other sockets wait too. */
   readonly shared: Reader
   /** For everything whose cost this client chooses. */
   readonly own: Reader
+  /** Called for a standing that had changed unannounced. */
+  readonly missed: () => void
 }
 
 const hasStake = ({ you }: BoardStanding): boolean => you.status !== 'none' || Object.keys(you).length > 1
@@ -44,9 +51,20 @@ function encodeFacts(stake: BoardStanding | undefined): string | undefined {
   return writeJson([you, stake.outcome])
 }
 
-function isInDoubt({ bidEvents, isInDoubt, lot, otherEvents, stake }: Slot): boolean {
+/** Only the reader's own acts and public events count, because a repeated standing shows that something has happened. */
+function mustResend({ bidEvents, isInDoubt, lot, otherEvents, stake }: Slot): boolean {
   if (isInDoubt || stake === undefined) return isInDoubt
   return lot.otherEvents !== otherEvents || (lot.bidEvents !== bidEvents && stake.you.status === 'winning')
+}
+
+function isInDoubt(slot: Slot): boolean {
+  if (mustResend(slot)) return true
+  const { bidEvents, lot, quietChanges, stake } = slot
+  if (stake === undefined) return false
+
+  // In other formats, a rival's bid can change the rank or the units of somebody who does not lead.
+  const mayHaveMoved = lot.bidEvents !== bidEvents && lot.view?.format !== 'english'
+  return mayHaveMoved || lot.quietChanges !== quietChanges
 }
 
 const writeList = (name: string, entries: readonly string[]): string =>
@@ -64,6 +82,7 @@ export class SocketBoard {
   readonly #slots = new Map<AuctionId, Slot>()
   #ownIds: readonly AuctionId[] | null | undefined
   #needsStandings = true
+  #isAuditDue = false
   #isOwnUnsent = false
   readonly #unsentStandings: string[] = []
   #hasEnded = false
@@ -73,6 +92,11 @@ export class SocketBoard {
     this.bidder = hasRole(session.identity, 'bidder') ? session.identity : undefined
     this.#lots = lots
     this.#readers = readers
+    session.memory.charge(memoryCosts.board)
+  }
+
+  hasAll(ids: readonly AuctionId[]): boolean {
+    return ids.every((id) => this.#slots.has(id))
   }
 
   get size(): number {
@@ -90,6 +114,12 @@ export class SocketBoard {
     this.#hasEnded = true
     this.#ownIds = undefined
     this.show([])
+    this.session.memory.release(memoryCosts.board)
+  }
+
+  /** Has the running bids read again, although nothing has announced a change. */
+  audit(): void {
+    this.#isAuditDue = true
   }
 
   /** Has the bidder's running bids read again, and their standing in the lot `id`, whatever its status. */
@@ -117,21 +147,27 @@ export class SocketBoard {
     const isBidder = this.bidder !== undefined
     for (const slot of this.#slots.values())
       if (!slot.lot.isCurrent || (isBidder && isInDoubt(slot))) return false
-    return !(isBidder && this.#needsStandings)
+    return !(isBidder && (this.#needsStandings || this.#isAuditDue))
   }
 
   /** Reads whatever may have changed. Rejects with `ClusterError`, and may then be called again. */
   async update(): Promise<void> {
     const { bidder } = this
+    if (bidder === undefined) return await this.#updateLots()
+
     // Doubts are taken before any read, so that an event during the reads raises a new one.
-    const doubted = new Set(bidder && [...this.#slots.values()].filter(isInDoubt))
-    if (bidder === undefined || (doubted.size === 0 && !this.#needsStandings)) return await this.#updateLots()
+    const doubted = new Map<Slot, boolean>()
+    for (const slot of this.#slots.values()) if (isInDoubt(slot)) doubted.set(slot, mustResend(slot))
+    const expectsChange = doubted.size > 0 || this.#needsStandings
+    if (!expectsChange && !this.#isAuditDue) return await this.#updateLots()
 
     this.#needsStandings = false
+    this.#isAuditDue = false
     for (const slot of this.#slots.values()) {
       slot.isInDoubt = false
       slot.bidEvents = slot.lot.bidEvents
       slot.otherEvents = slot.lot.otherEvents
+      slot.quietChanges = slot.lot.quietChanges
     }
 
     try {
@@ -139,12 +175,22 @@ export class SocketBoard {
       if (this.#hasEnded) return
       this.#holdOwn(own)
       await this.#updateLots()
-      await this.#updateStandings(bidder, own, doubted)
+      const changed = await this.#updateStandings(bidder, own, doubted)
+      if (!expectsChange && changed.some((slot) => this.#isUnannounced(slot))) this.#readers.missed()
     } catch (error) {
       this.#needsStandings = true
-      for (const slot of doubted) slot.isInDoubt = true
+      for (const [slot, isResent] of doubted) {
+        slot.isInDoubt ||= isResent
+        slot.quietChanges = -1
+      }
       throw error
     }
+  }
+
+  /** A write during the reads explains a changed standing, and so does time for a rank. */
+  #isUnannounced({ bidEvents, lot, otherEvents, quietChanges, stake }: Slot): boolean {
+    if (this.#needsStandings || !this.session.isOpen || stake?.you.rank !== undefined) return false
+    return lot.bidEvents === bidEvents && lot.otherEvents === otherEvents && lot.quietChanges === quietChanges
   }
 
   /** Returns the fields of `BoardChanges` as JSON, each after a comma, and counts them as sent. Empty if nothing has changed. */
@@ -183,14 +229,15 @@ export class SocketBoard {
 
   #openSlot(id: AuctionId): Slot {
     const slot = this.#slots.get(id) ?? {
-      lot: this.#lots.hold(id),
+      lot: this.#lots.hold(id, this.session.memory),
       sentCard: null,
       stake: undefined,
       isInDoubt: true,
       bidEvents: 0,
       otherEvents: 0,
+      quietChanges: 0,
     }
-    this.#slots.set(id, slot)
+    this.#slots.set(slot.lot.id, slot)
     return slot
   }
 
@@ -198,7 +245,7 @@ export class SocketBoard {
     for (const [id, { lot }] of this.#slots) {
       if (lot.shownBy.has(this.session) || this.#ownIds?.includes(id)) continue
       this.#slots.delete(id)
-      this.#lots.release(lot)
+      this.#lots.release(lot, this.session.memory)
     }
   }
 
@@ -220,7 +267,8 @@ export class SocketBoard {
     await Promise.all(updates)
   }
 
-  async #updateStandings(bidder: Identity, own: OwnLots, doubted: ReadonlySet<Slot>): Promise<void> {
+  /** Resolves with the slots whose standings have changed. */
+  async #updateStandings(bidder: Identity, own: OwnLots, doubted: Doubts): Promise<Slot[]> {
     const slots: Slot[] = []
     const reads: (BoardStanding | Promise<BoardStanding>)[] = []
     for (const slot of this.#slots.values()) {
@@ -236,12 +284,15 @@ export class SocketBoard {
       reads.push(own?.get(id) ?? readStanding(this.#readers.own, bidder, view))
     }
 
+    const changed: Slot[] = []
     for (const [at, standing] of (await Promise.all(reads)).entries()) {
       const slot = slots[at] as Slot
       const stake = hasStake(standing) ? standing : undefined
-      if (doubted.has(slot) || encodeFacts(stake) !== encodeFacts(slot.stake))
-        this.#unsentStandings.push(writeJson(standing))
+      const hasChanged = encodeFacts(stake) !== encodeFacts(slot.stake)
+      if (hasChanged) changed.push(slot)
+      if (hasChanged || doubted.get(slot)) this.#unsentStandings.push(writeJson(standing))
       slot.stake = stake
     }
+    return changed
   }
 }

@@ -6,6 +6,7 @@ import { ManualClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { jsonSubprotocol } from '../../../protocol/socket/subprotocols.ts'
 import { ClusterError, type FeedBatch } from '../../../state-cluster/engine.ts'
+import { unlimitedMemory } from '../limits/socket-memory.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import { TaskScheduler } from '../ws/task-scheduler.ts'
 import { Boards } from './boards.ts'
@@ -16,7 +17,14 @@ const id = 'clock' as AuctionId
 function createGuest() {
   const frames: unknown[] = []
   const sendJson = (text: string): number => frames.push(JSON.parse(text))
-  return { frames, sendJson, isOpen: true, hasUnread: false, subprotocol: jsonSubprotocol }
+  return {
+    frames,
+    sendJson,
+    memory: unlimitedMemory,
+    isOpen: true,
+    hasUnread: false,
+    subprotocol: jsonSubprotocol,
+  }
 }
 
 async function openRoom(size: number, closesInMs: number) {
@@ -37,6 +45,8 @@ async function openRoom(size: number, closesInMs: number) {
     sweeps: new TaskScheduler(queueMicrotask),
     isCutOff: () => state.isCutOff,
     isBusy: () => state.isBusy,
+    missed: () => expect.unreachable(),
+    fault: () => expect.unreachable(),
     findSessions: () => [],
     readFailed: () => expect.unreachable(),
   })

@@ -18,6 +18,7 @@ const kinds = {
   MARTILLO_SOCKETS_PER_ADDRESS_MAX: 'socket',
   MARTILLO_SOCKETS_MAX: 'socket',
   MARTILLO_SUBSCRIPTIONS_MAX: 'socket',
+  '--max-old-space-size': 'socket',
   'ulimit -n': 'socket',
 } as const satisfies Readonly<Record<string, ReachedLimit['kind']>>
 

@@ -6,6 +6,7 @@
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Dependencies } from '../dependencies.ts'
+import type { ClientMemory } from '../limits/socket-memory.ts'
 import type { ReadResponse } from '../ws/read-frames.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import type { ReadPlan } from './audience.ts'
@@ -29,6 +30,8 @@ export interface ReadDefinition {
   /** The operation or the kind of topic, for logs. */
   readonly name: string
   readonly plan: ReadPlan
+  /** The client that opened the read. */
+  readonly payer: ClientMemory
   /** Computes the response in the turns of `session`. */
   compute(session: SocketSession, dependencies: Dependencies): Promise<ReadResponse>
 }
@@ -51,6 +54,8 @@ export class LiveRead {
   /** The version of the last response, unless that was a failure. */
   version: string | undefined
   status = 0
+  /** What its payer has been charged. */
+  chargedBytes = 0
   /** An estimate of one run's time. */
   costMs = 0.25
   #kept: { readonly result: RunResult; readonly beganMs: number } | undefined

@@ -11,10 +11,11 @@ import type { ClientFrameOf, FrameId } from '../../../protocol/socket/client-fra
 import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import type { Admission } from '../auth/admission.ts'
 import type { Http, Match } from '../http/http.ts'
-import { Budget, clientOf } from '../limits/budget.ts'
+import { clientOf } from '../limits/budget.ts'
+import { memoryCosts } from '../limits/socket-memory.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { describeResponse, isReadable, notReadable } from '../ws/read-frames.ts'
-import { type FrameError, refuse } from '../ws/refuse.ts'
+import { type FrameError, noMemory, refuse } from '../ws/refuse.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import { type IncrementalTask, socketCost, type TaskScheduler } from '../ws/task-scheduler.ts'
 import { planRead } from './audience.ts'
@@ -24,10 +25,6 @@ import { ReadSender, type SenderContext } from './read-sender.ts'
 import { Reader } from './reader.ts'
 import type { Lateness, RunQueue } from './run-queue.ts'
 
-/** Bytes for one client's live reads and their unsent responses (`limit_exceeded`, or a response with status 503). */
-const liveBytesPerClientMax = 32 * 1024 * 1024
-/** Bytes for the live reads of all clients, except operators. */
-const liveBytesMax = 256 * 1024 * 1024
 /** First responses and synced reads that one socket may wait for (`overloaded`). */
 const awaitedReadsMax = 4 * liveReadsPerSocketMax
 
@@ -40,14 +37,14 @@ const checkLatenessMs = 100
 /** While the same lanes stay late, only newcomers lack the mark, so all sockets are visited less often. */
 const sameLatenessMs = 500
 
-const estimateBytes = (path: string): number => 1_024 + 4 * path.length
+const estimateBytes = (path: string): number => memoryCosts.reader + 2 * path.length
 
 const tooManyAwaited: FrameError = {
   code: 'overloaded',
   message: `a socket waits for at most ${awaitedReadsMax} reads`,
 }
 
-export interface LiveReadsContext extends Omit<SenderContext, 'memory'> {
+export interface LiveReadsContext extends SenderContext {
   readonly http: Pick<Http, 'findGet' | 'answerLive'>
   readonly registry: ReadRegistry
   readonly runs: RunQueue
@@ -68,7 +65,7 @@ interface LiveSocket {
 }
 
 export class LiveReads {
-  readonly #context: LiveReadsContext & SenderContext
+  readonly #context: LiveReadsContext
   readonly #registry: ReadRegistry
   readonly #sockets = new Map<SocketSession, LiveSocket>()
   #isAnyBehind = false
@@ -76,8 +73,7 @@ export class LiveReads {
   #announced = { lanes: '', atMs: 0 }
 
   constructor(context: LiveReadsContext) {
-    const memory = new Budget({ perHolderMax: liveBytesPerClientMax, totalMax: liveBytesMax })
-    this.#context = { ...context, memory }
+    this.#context = context
     this.#registry = context.registry
     context.registry.repeat(checkLatenessMs, () => this.#checkLateness())
   }
@@ -148,13 +144,9 @@ export class LiveReads {
     return socket
   }
 
-  /** Reserves the memory of a new reader, or returns why it is refused. */
-  #admit(
-    session: SocketSession,
-    socket: LiveSocket,
-    { id, path }: ClientFrameOf<'read'>,
-  ): FrameError | undefined {
-    const { admission, clock, memory, metrics } = this.#context
+  /** Returns why a new reader is refused. */
+  #admit(session: SocketSession, socket: LiveSocket, { id }: ClientFrameOf<'read'>): FrameError | undefined {
+    const { admission, clock, metrics } = this.#context
     if (socket.readers.has(id)) return { code: 'field_invalid', message: 'id is that of another live read' }
     if (socket.readers.size >= liveReadsPerSocketMax)
       return { code: 'limit_exceeded', message: `a socket has at most ${liveReadsPerSocketMax} live reads` }
@@ -166,11 +158,7 @@ export class LiveReads {
       return { code: 'rate_limited', message: 'too many requests; slow down', retryAfterMs }
     }
 
-    if (memory.hold(session.holder, estimateBytes(path))) return undefined
-    return {
-      code: 'limit_exceeded',
-      message: 'no memory is left for live reads of this client: end some, or use HTTP',
-    }
+    return session.memory.hasRoom() ? undefined : { code: 'limit_exceeded', message: noMemory.message }
   }
 
   #register(session: SocketSession, socket: LiveSocket, frame: ClientFrameOf<'read'>, match: Match): Reader {
@@ -184,6 +172,7 @@ export class LiveReads {
       key: identity === undefined ? path : owner + path,
       name: match.route.id,
       plan,
+      payer: session.memory,
       async compute({ address, holder, host }, dependencies) {
         // A response that all guests share must not depend on the header of one.
         const caller = { address, holder, host: identity === undefined ? '' : host, identity }
@@ -194,6 +183,7 @@ export class LiveReads {
     const reader = new Reader(session, frame, read, this.#send)
     read.readers.add(reader)
     socket.readers.set(id, reader)
+    session.memory.charge(estimateBytes(path))
     return reader
   }
 
@@ -202,7 +192,7 @@ export class LiveReads {
     const mayReturn =
       hasLostSocket && read.definition.plan.audience === 'account' && path.length <= keptPathLength
     this.#sockets.get(session)?.readers.delete(id)
-    this.#context.memory.release(session.holder, estimateBytes(path))
+    session.memory.release(estimateBytes(path))
     this.#registry.leave(read, reader, mayReturn)
   }
 

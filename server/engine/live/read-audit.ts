@@ -2,6 +2,9 @@
  * Runs unchanged live reads again, slowly and in turn, to find a change that no key announced. Such a change is a bug in
  * the keys. Its readers get the new response, late. Source: docs/internals/spec.md FRESH11.
  */
+
+import type { ServerMetrics } from '../metrics.ts'
+import type { EngineOptions } from '../server-options.ts'
 import type { LiveRead } from './live-read.ts'
 import type { ReadRegistry } from './read-registry.ts'
 import type { RunQueue } from './run-queue.ts'
@@ -16,6 +19,12 @@ interface AuditContext {
   /** Whether the feed announces changes at all. */
   readonly hasKeys: () => boolean
   readonly missed: (name: string) => void
+}
+
+/** Counts and logs a miss of this audit or of the boards'. Tests fail on this line of the log. */
+export function reportMiss(metrics: ServerMetrics, logger: EngineOptions['logger'], read: string): void {
+  metrics.liveReadMisses.add(1)
+  logger.warn('live_read_missed', { read })
 }
 
 export class ReadAudit {

@@ -3,6 +3,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { WorkQueue } from '../../../lib/runtime/scheduler.ts'
 import type { Dependencies } from '../dependencies.ts'
+import { unlimitedMemory } from '../limits/socket-memory.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import { TaskScheduler } from '../ws/task-scheduler.ts'
 import type { Subscriber } from './live-read.ts'
@@ -50,6 +51,7 @@ async function follow(
   const read = registry.open({
     key: 'read',
     name: 'showText',
+    payer: unlimitedMemory,
     plan: { audience: 'account', lane, identity: undefined },
     async compute(_, dependencies) {
       const { status, text } = source

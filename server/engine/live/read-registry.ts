@@ -16,6 +16,7 @@ import { type Key, keys } from '../../../state-cluster/engine.ts'
 import { Dependencies } from '../dependencies.ts'
 import { clusterFault, problemAnswer } from '../http/answers.ts'
 import { clientOf } from '../limits/budget.ts'
+import { memoryCosts } from '../limits/socket-memory.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { describeResponse, type ReadResponse } from '../ws/read-frames.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
@@ -54,6 +55,17 @@ function* offerEach(readers: readonly Subscriber[], result: RunResult): Incremen
     reader.offer(result)
     yield socketCost + Math.min(result.body.length, readBodyLengthMax) / lengthPerFrame
   }
+}
+
+/** A read of a long list depends on a key for each item. */
+const estimateBytes = ({ definition }: LiveRead, keyCount: number): number =>
+  memoryCosts.sharedRead + 2 * definition.key.length + memoryCosts.key * keyCount
+
+function setCharge(read: LiveRead, bytes: number): void {
+  if (bytes === read.chargedBytes) return
+  read.definition.payer.release(read.chargedBytes)
+  read.definition.payer.charge(bytes)
+  read.chargedBytes = bytes
 }
 
 export class ReadRegistry {
@@ -99,6 +111,7 @@ export class ReadRegistry {
     const read = this.#reads.get(definition.key) ?? new LiveRead(definition, clock, this.#execute)
     this.#reads.set(definition.key, read)
     this.#kept.delete(read)
+    if (read.chargedBytes === 0) setCharge(read, estimateBytes(read, 0))
     if (this.#cancelTick === undefined) this.#scheduleTick(clock.monotonicMs())
     return read
   }
@@ -107,8 +120,8 @@ export class ReadRegistry {
     read.readers.delete(reader)
     if (read.readers.size > 0) return
 
-    if (mayReturn && this.isCurrent(read) && this.#kept.size < keptCount)
-      this.#kept.add(read, this.#tick + countTicks(keptMs))
+    const hasRoom = this.#kept.size < keptCount && read.definition.payer.isPlentiful()
+    if (mayReturn && hasRoom && this.isCurrent(read)) this.#kept.add(read, this.#tick + countTicks(keptMs))
     else this.#drop(read)
   }
 
@@ -198,6 +211,7 @@ export class ReadRegistry {
 
   #follow(read: LiveRead, { checks, keys: used, validForMs }: Dependencies): void {
     this.#index.set(read, used)
+    setCharge(read, estimateBytes(read, used.size))
 
     // A run may have served one reader only, so an earlier expiry or a changed value still counts for the others.
     if (Number.isFinite(validForMs)) this.#expiring.add(read, this.#tick + countTicks(validForMs))
@@ -226,6 +240,7 @@ export class ReadRegistry {
     if (this.#reads.get(key) !== read) return
 
     this.#reads.delete(key)
+    setCharge(read, 0)
     for (const holder of [this.#index, this.#checks, this.#expiring, this.#marked, this.#kept])
       holder.delete(read)
     if (this.#reads.size === 0) this.stop()

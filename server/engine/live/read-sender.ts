@@ -10,7 +10,7 @@ import { readBodyLengthMax } from '../../../protocol/limits.ts'
 import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import type { Tokens } from '../auth/auth.ts'
 import { problemAnswer } from '../http/answers.ts'
-import { type Budget, clientOf } from '../limits/budget.ts'
+import { clientOf } from '../limits/budget.ts'
 import { describeResponse, type ReadResponse } from '../ws/read-frames.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import type { Reader } from './reader.ts'
@@ -25,7 +25,6 @@ export interface SenderContext {
   readonly clock: Clock
   readonly tokens: Pick<Tokens, 'isOver'>
   readonly queue: WorkQueue
-  readonly memory: Budget
 }
 
 /** A part never ends within a surrogate pair, because UTF-8 cannot encode half of one. */
@@ -54,7 +53,10 @@ export class ReadSender {
 
     if (reader.waiting === undefined) this.#sendInTurn(reader)
     else this.#release(reader.waiting)
-    const isHeld = this.#context.memory.hold(this.#session.holder, result.body.length)
+
+    const { memory } = this.#session
+    const isHeld = memory.hasRoom(result.body.length)
+    if (isHeld) memory.charge(result.body.length)
     reader.waiting = isHeld ? result : overloaded
     return isHeld
   }
@@ -121,7 +123,7 @@ export class ReadSender {
   }
 
   #release(response: ReadResponse): void {
-    if (response !== overloaded) this.#context.memory.release(this.#session.holder, response.body.length)
+    if (response !== overloaded) this.#session.memory.release(response.body.length)
   }
 
   #hasRoom(): boolean {

@@ -10,12 +10,13 @@ import { type EncodedFrame, encodeServerFrame } from '../../../protocol/socket/e
 import type { Cluster, Key, StreamEvent } from '../../../state-cluster/engine.ts'
 import type { Tokens } from '../auth/auth.ts'
 import { clientOf } from '../limits/budget.ts'
+import { memoryCosts } from '../limits/socket-memory.ts'
 import { findAudience } from '../live/audience.ts'
 import { KeyIndex } from '../live/key-index.ts'
 import { isFailure, type LiveRead, type RunResult, type Subscriber } from '../live/live-read.ts'
 import type { ReadRegistry } from '../live/read-registry.ts'
 import { describeResponse } from '../ws/read-frames.ts'
-import { refuse } from '../ws/refuse.ts'
+import { noMemory, refuse } from '../ws/refuse.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import { listPublicBids } from './engine-topics.ts'
 import type { Reading, Source, TopicSet } from './topic-set.ts'
@@ -63,6 +64,10 @@ export class Topics {
       refuse(session, replyTo, { code: 'limit_exceeded', message })
       return
     }
+    if (!own.has(name) && !session.memory.hasRoom()) {
+      refuse(session, replyTo, noMemory)
+      return
+    }
 
     // A repeated frame gets the value again, and keeps the count.
     const listener = this.#addListener(session, name, source)
@@ -84,6 +89,7 @@ export class Topics {
     const { read } = listener
     this.#bySession.get(session)?.delete(name)
     session.framesForTick?.delete(name)
+    session.memory.release(memoryCosts.reader)
     this.#context.registry.leave(read, listener)
     if (read.readers.size > 0) return
     this.#counters.delete(read)
@@ -113,6 +119,7 @@ export class Topics {
     const read = registry.open({
       key: identity === undefined ? `topic ${name}` : `topic-of ${session.id} ${name}`,
       name: `topic ${kind}`,
+      payer: session.memory,
       plan: { audience, lane: audience, identity },
       compute: async ({ holder }, dependencies) => {
         const cluster = dependencies.record(clusterFor(clientOf(holder)))
@@ -163,6 +170,7 @@ export class Topics {
       },
     }
     read.readers.add(listener)
+    session.memory.charge(memoryCosts.reader)
     return listener
   }
 

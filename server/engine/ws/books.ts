@@ -27,6 +27,7 @@ import {
   reads,
 } from '../../../state-cluster/engine.ts'
 import { bookEventBody, isBookEvent, placeOf, restingOrder } from '../frames/exchange-frames.ts'
+import { memoryCosts } from '../limits/socket-memory.ts'
 import { refuse } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
 import { type IncrementalTask, socketCost, type TaskScheduler } from './task-scheduler.ts'
@@ -149,7 +150,8 @@ export class BookFanOut {
     // Send pending changes to the existing watchers first.
     this.#publish(watched)
     const before = watched.watchers.get(session)
-    if (before !== undefined) forgetDepth(watched, before.depth)
+    if (before === undefined) session.memory.charge(memoryCosts.follower)
+    else forgetDepth(watched, before.depth)
     const watcher = {
       depth,
       asked: [...(before?.asked ?? []), replyTo],
@@ -173,6 +175,7 @@ export class BookFanOut {
     const watcher = watched?.watchers.get(session)
     if (watched === undefined || watcher === undefined) return false
     session.books.delete(bookId)
+    session.memory.release(memoryCosts.follower)
     watched.watchers.delete(session)
     forgetDepth(watched, watcher.depth)
     if (watched.watchers.size === 0) watched.unwatchedMs = this.#context.monotonicMs()
@@ -327,7 +330,7 @@ export class BookFanOut {
   #refuse({ id, watchers }: Watched): void {
     this.#books.delete(id)
     for (const [session, { asked }] of watchers) {
-      session.books.delete(id)
+      if (session.books.delete(id)) session.memory.release(memoryCosts.follower)
       for (const replyTo of asked)
         refuse(session, replyTo, { code: 'book_not_found', message: 'there is no such book' })
     }

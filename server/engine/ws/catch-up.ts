@@ -269,8 +269,11 @@ export class CatchUp {
     const isConfirmed = !cluster.confirmReads || (await cluster.confirmReads([cluster.groupOf(auctionId)]))
     const view = findHeldView?.(auctionId) ?? (await cluster.read(reads.auction, { auctionId }))
     if (view !== undefined) tail.read(view, [])
-    topic.lastSnapshot = { view, isConfirmed, beganMs }
-    return topic.lastSnapshot
+
+    // Only an open lot's snapshot is shared. Keeping the others would let a client hold the archive in memory.
+    const snapshot = { view, isConfirmed, beganMs }
+    topic.lastSnapshot = view?.status === 'open' ? snapshot : undefined
+    return snapshot
   }
 
   #standing(session: SocketSession, auctionId: AuctionId): Promise<Standing> | undefined {
@@ -371,7 +374,7 @@ function hasEnded(subscription: Subscription): boolean {
 function findFreshSnapshot({ session, topic }: Subscription): Snapshot | undefined {
   const snapshot = topic.lastSnapshot
   if (!snapshot?.isConfirmed || snapshot.beganMs <= session.heardMs) return undefined
-  return snapshot.view?.status === 'open' && snapshot.view.seq >= topic.lastSeq ? snapshot : undefined
+  return snapshot.view !== undefined && snapshot.view.seq >= topic.lastSeq ? snapshot : undefined
 }
 
 export function before({ epoch, seq }: Position): Position {

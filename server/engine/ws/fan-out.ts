@@ -26,6 +26,7 @@ import {
 } from '../../../state-cluster/engine.ts'
 import { reaches } from '../auth/link-scope.ts'
 import { privateEventFrame } from '../frames/frames.ts'
+import { type ClientMemory, memoryCosts } from '../limits/socket-memory.ts'
 import { before, CatchUp, type CatchUpContext, see, tailEvent } from './catch-up.ts'
 import { EventTail } from './event-tail.ts'
 import { RecentBids } from './recent-bids.ts'
@@ -147,12 +148,13 @@ export class FanOut {
   }
 
   /** Returns the auction's topic, and creates it for the first subscriber. */
-  #openTopic(auctionId: AuctionId): Topic {
+  #openTopic(auctionId: AuctionId, payer: ClientMemory): Topic {
     const known = this.#topics.get(auctionId)
     if (known !== undefined) return known
 
     const topic: Topic = {
       auctionId,
+      payer,
       subscriptions: new Set(),
       joiners: new Set(),
       audiences: new Map(),
@@ -163,12 +165,13 @@ export class FanOut {
       lastSnapshot: undefined,
       reading: undefined,
     }
+    payer.charge(memoryCosts.sharedLot)
     this.#topics.set(auctionId, topic)
     return topic
   }
 
   #begin(session: SocketSession, auctionId: AuctionId, isQuiet: boolean): Subscription {
-    const topic = this.#openTopic(auctionId)
+    const topic = this.#openTopic(auctionId, session.memory)
     const subscription: Subscription = {
       session,
       topic,
@@ -183,6 +186,7 @@ export class FanOut {
     topic.subscriptions.add(subscription)
     topic.joiners.add(subscription)
     session.subscriptions.set(auctionId, subscription)
+    session.memory.charge(memoryCosts.watch)
     this.#subscriptionCount += 1
     return subscription
   }
@@ -196,7 +200,11 @@ export class FanOut {
     topic.subscriptions.delete(subscription)
     session.subscriptions.delete(topic.auctionId)
     this.#subscriptionCount -= 1
-    if (topic.subscriptions.size === 0) this.#topics.delete(topic.auctionId)
+    session.memory.release(memoryCosts.watch)
+    if (topic.subscriptions.size > 0) return
+
+    this.#topics.delete(topic.auctionId)
+    topic.payer.release(memoryCosts.sharedLot)
   }
 
   // ── Publishing ───────────────────────────────────────────────────────────────────────────────────────

@@ -35,7 +35,7 @@ import type { Answer, CommandContext, Commands } from './commands.ts'
 import type { FanOut } from './fan-out.ts'
 import type { Orders } from './orders.ts'
 import { answerRead } from './read-frames.ts'
-import { type FrameError, refuse, tooBusy } from './refuse.ts'
+import { type FrameError, noMemory, refuse, tooBusy } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
 import type { StreamReaders } from './stream-readers.ts'
 
@@ -182,6 +182,8 @@ function subscribe(
     admission.reached.note('MARTILLO_SUBSCRIPTIONS_MAX')
     return refuse(session, id, tooManySubscriptions)
   }
+  if (isNew && !session.memory.hasRoom()) return refuse(session, id, noMemory)
+
   return inTurn(session, auctionId, () =>
     fanOut.subscribe(session, id, auctionId, since, { isQuiet, wantsRecent }),
   )
@@ -264,7 +266,8 @@ function exchangeHandlers(
         if (!session.books.has(bookId) && session.books.size >= booksPerSocketMax) {
           const message = `a socket watches at most ${booksPerSocketMax} books`
           refuse(session, id, { code: 'limit_exceeded', message })
-        } else if (session.isOpen) books.subscribe(session, id, bookId, depth, isConfirmed)
+        } else if (!session.books.has(bookId) && !session.memory.hasRoom()) refuse(session, id, noMemory)
+        else if (session.isOpen) books.subscribe(session, id, bookId, depth, isConfirmed)
       }
       return inTurn(
         session,
@@ -305,6 +308,8 @@ async function followStream(
   const stream = streamOf(cluster, read, session.identity)
   if (!streams.follows(session, name) && streams.countOf(session) >= streamsPerSocketMax)
     return decline('limit_exceeded', `a socket follows at most ${streamsPerSocketMax} streams`)
+  if (!streams.follows(session, name) && !session.memory.hasRoom()) return refuse(session, id, noMemory)
+
   const after = since === undefined ? undefined : placesOf(stream, since)
   if (since !== undefined && after === undefined) return decline('cursor_unknown', cursorUnknown)
   return await streams.follow(session, id, {

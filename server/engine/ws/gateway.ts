@@ -242,6 +242,7 @@ export class Gateway {
       return
     }
 
+    session.memory = this.#context.admission.socketMemory.openShare(session.holder)
     this.#sessions.add(session)
     this.#noteArrival(session)
     this.#open.add()

@@ -55,3 +55,8 @@ export function runGuarded(
     context.fault(error, where)
   }
 }
+
+export const noMemory: FrameError = {
+  code: 'overloaded',
+  message: 'this server has no memory for more subscriptions of this client: end some, or use HTTP',
+}

@@ -18,6 +18,7 @@ import { type ServerFrame, serverFrames } from '../../../protocol/socket/server-
 import { jsonSubprotocol, type Subprotocol } from '../../../protocol/socket/subprotocols.ts'
 import type { Identity, TokenCheck } from '../auth/auth.ts'
 import type { Holder } from '../limits/budget.ts'
+import { type ClientMemory, unlimitedMemory } from '../limits/socket-memory.ts'
 import type { Socket } from '../transport/socket.ts'
 import type { Section } from './sections.ts'
 import type { SubscriptionOf } from './subscription.ts'
@@ -59,6 +60,8 @@ export class SocketSession {
   readonly host: string
   /** The client that is charged for the session's memory and traffic. */
   holder: Holder
+  /** Set when the session is admitted, before it can hold anything. */
+  memory: ClientMemory = unlimitedMemory
   readonly asksAuthority: boolean
   readonly check: TokenCheck | Promise<TokenCheck> | undefined
   /** The token's identity; absent until the token was checked. */
@@ -97,6 +100,8 @@ export class SocketSession {
   #socket: Socket | undefined
   #queue: (string | Uint8Array)[] = []
   #queuedBytes = 0
+  /** The queued bytes that the last flush left over, which are charged to `memory`. */
+  #unsentBytes = 0
   #isFlushDue = false
   /** A response that goes before the next frame. */
   #acknowledgement: EncodedFrame | undefined
@@ -150,8 +155,20 @@ export class SocketSession {
   /** Releases the socket and the queued frames after the connection has closed. */
   detach(): void {
     this.#socket = undefined
+    this.#dropQueue()
+  }
+
+  #dropQueue(): void {
     this.#queue = []
     this.#queuedBytes = 0
+    this.#chargeUnsent()
+  }
+
+  #chargeUnsent(): void {
+    if (this.#unsentBytes === this.#queuedBytes) return
+    this.memory.release(this.#unsentBytes)
+    this.#unsentBytes = this.#queuedBytes
+    this.memory.charge(this.#unsentBytes)
   }
 
   get isOpen(): boolean {
@@ -256,7 +273,7 @@ export class SocketSession {
     return this.subprotocol === jsonSubprotocol ? frame.json() : frame.msgpack()
   }
 
-  /** Sends the queued frames that fit the socket. Closes the session if the rest exceeds `queuedBytesMax`. */
+  /** Sends the queued frames that fit the socket. Closes the session if the rest is too much to keep. */
   flush(): void {
     const socket = this.#socket
     if (socket === undefined || this.#queue.length === 0) return
@@ -265,7 +282,10 @@ export class SocketSession {
       const sent = this.#sendRest(socket)
       for (const message of this.#queue.splice(0, sent)) this.#queuedBytes -= message.length
     })
-    if (this.#queuedBytes > this.#context.queuedBytesMax) this.close(4413)
+
+    this.#chargeUnsent()
+    if (this.#queuedBytes === 0) return
+    if (this.#queuedBytes > this.#context.queuedBytesMax || this.memory.isOverdrawn()) this.close(4413)
   }
 
   /** Call when the send buffer has drained. Continues a pending close or flush. `nowMs` is monotonic. */
@@ -296,8 +316,7 @@ export class SocketSession {
     // reorder the events of the others. The client resumes.
     if (this.#closing === undefined) socket.cork(() => this.#sendRest(socket))
     this.#closing = code
-    this.#queue = []
-    this.#queuedBytes = 0
+    this.#dropQueue()
     if (socket.bufferedBytes <= this.#context.bufferedBytesMax) socket.end(code, closeCodes[code].reason)
     else this.#context.closing(this)
   }

@@ -26,6 +26,7 @@ import {
 } from '../../../state-cluster/engine.ts'
 import { streamEventBody } from '../frames/frames.ts'
 import type { Holder } from '../limits/budget.ts'
+import { memoryCosts } from '../limits/socket-memory.ts'
 import {
   cursorUnknown,
   endOf,
@@ -404,6 +405,8 @@ export class StreamReaders {
     const own = this.#bySession.get(session)
     if (own === undefined) this.#bySession.set(session, new Map([[name, follower]]))
     else own.set(name, follower)
+    session.memory.charge(memoryCosts.follower)
+
     const key = keyOf(follower)
     const audience = this.#byStream.get(key) ?? {
       followers: new Set(),
@@ -422,7 +425,7 @@ export class StreamReaders {
     const { name, session } = follower
     follower.stage = 'ended'
     const own = this.#bySession.get(session)
-    own?.delete(name)
+    if (own?.delete(name)) session.memory.release(memoryCosts.follower)
     if (own?.size === 0) this.#bySession.delete(session)
     const key = keyOf(follower)
     const followers = this.#byStream.get(key)?.followers

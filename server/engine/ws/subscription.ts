@@ -8,6 +8,7 @@
 import type { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { AuctionView, OwnSince, Position, PrivateEvent } from '../../../state-cluster/engine.ts'
+import type { ClientMemory } from '../limits/socket-memory.ts'
 import type { EventTail } from './event-tail.ts'
 import type { Section } from './sections.ts'
 
@@ -58,6 +59,8 @@ export interface Snapshot {
 /** An auction that at least one session is subscribed to. */
 export interface TopicOf<Session> {
   readonly auctionId: AuctionId
+  /** The client that opened the topic. */
+  readonly payer: ClientMemory
   readonly subscriptions: Set<SubscriptionOf<Session>>
   /** The subscriptions that are neither live nor lagging, and follow the feed here. */
   readonly joiners: Set<SubscriptionOf<Session>>

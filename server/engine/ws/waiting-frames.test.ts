@@ -2,6 +2,7 @@ import { setImmediate as settle } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { Scheduler } from '../../../lib/runtime/scheduler.ts'
+import { unlimitedMemory } from '../limits/socket-memory.ts'
 import type { SocketSession } from './socket-session.ts'
 import {
   ownWaitingFramesMax,
@@ -37,6 +38,7 @@ class Scene {
     const session = {
       id,
       close,
+      memory: unlimitedMemory,
       isOpen: true,
       holder: { key: 'venue' },
     } as unknown as SocketSession

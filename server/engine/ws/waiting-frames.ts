@@ -78,20 +78,26 @@ export class WaitingFrames<Frame> {
       return
     }
 
-    if (!this.#hasRoom(ownCount)) {
+    if (!this.#hasRoom(ownCount) || session.memory.isOverdrawn()) {
       session.close(1013)
       return
     }
 
     const bytes = Math.max(size, frameBytesMin)
     this.#bytes += bytes
+    session.memory.charge(bytes)
     this.#waiting.add(session, { frame, bytes, receivedAtMs: session.receivedAtMs })
     if (ownCount === 0) this.#schedule(session)
   }
 
   /** Discards the frames of an ended session. */
   leave(session: SocketSession): void {
-    for (const { bytes } of this.#waiting.delete(session)) this.#bytes -= bytes
+    for (const { bytes } of this.#waiting.delete(session)) this.#release(session, bytes)
+  }
+
+  #release(session: SocketSession, bytes: number): void {
+    this.#bytes -= bytes
+    session.memory.release(bytes)
   }
 
   #hasRoom(ownCount: number): boolean {
@@ -114,7 +120,7 @@ export class WaitingFrames<Frame> {
         const next = this.#waiting.take(session)
         if (next === undefined) return
         bytes += next.bytes
-        this.#bytes -= next.bytes
+        this.#release(session, next.bytes)
 
         session.receivedAtMs = next.receivedAtMs
         if (session.isOpen) this.#handle(session, next.frame)
