@@ -7,6 +7,22 @@ export type OrderStepName = (typeof orderSteps)[number]
 export const orderMarks = ['paid', 'packed', 'delivered', 'failed', 'returned', 'refunded'] as const
 export type OrderMark = (typeof orderMarks)[number]
 
+/** Why the books keep a sold lot back. `unmatched`: a payment that the books cannot match to a purchase may be for it. */
+export const lotHolds = ['unpaid', 'written_off', 'credited', 'lost', 'unmatched'] as const
+export type LotHold = (typeof lotHolds)[number]
+
+export const holdReasons: Readonly<Record<LotHold, string>> = {
+  unpaid: 'the lot is not paid in full',
+  written_off: 'the debt for the lot was written off',
+  credited: 'the lot was credited in full, so nobody has paid for it',
+  lost: 'the lot is lost or broken',
+  unmatched: 'an unmatched payment may be for this lot',
+}
+
+/** What an order that has not ended waits for. `person`: staff must decide something. */
+export const orderWaits = [...orderSteps, 'person'] as const
+export type OrderWait = (typeof orderWaits)[number]
+
 export interface AwaitedMark {
   /** The step whose provider must act. */
   readonly step: OrderStepName
@@ -28,6 +44,7 @@ export function findAwaitedMark(order: Progress): AwaitedMark | undefined {
     case 'created':
       return { step: 'payment', mark: 'paid', canFail: true }
     case 'paid':
+    case 'released':
       return { step: 'packing', mark: 'packed', canFail: true }
     case 'prepared':
       return { step: 'delivery', mark: 'delivered', canFail: true }

@@ -400,6 +400,8 @@ describe('the link on the wire', () => {
       cardsOn: { groupId: group(0) },
       cardsNotLive: { groupId: group(0), after: '' },
       cardsOfPerson: { groupId: group(0), personId: 'bob' as SubjectId },
+      soldLot: { bookId: 'spring', purchaseId: 'spring:p1', withPosition: true },
+      changedLots: { groupId: group(0), after: 0 },
       purchaseStanding: { bookId: 'spring', purchaseId: 'spring:p1' },
       undecidedPayments: { groupId: group(0), after: '' },
       paymentProblems: { groupId: group(0), bookId: 'spring', after: 'spring/bob' },

@@ -436,6 +436,8 @@ describe('entries', () => {
       note_text: 807,
       note_texted: 808,
       note_reply: 809,
+      record_shipment: 832,
+      release_purchase: 833,
       check_in: 576,
       approve_pledge: 577,
       cover_card_fee: 578,

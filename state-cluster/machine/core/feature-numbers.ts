@@ -92,6 +92,8 @@ export const featureNumbers = {
   right_phone: 40,
   /** Lots extend alone or in groups, a lot can sell "times the money", a leader can lower a maximum, and winners get one summary. */
   timed_sales: 41,
+  /** The books record deliveries and releases, a prepayment follows a merge, and a payment that was marked on an order can be undone. */
+  lot_handovers: 42,
   /** A result from elsewhere can have a total that the lot's units do not divide. */
   lot_totals: 43,
 } as const satisfies Readonly<Record<string, number>>

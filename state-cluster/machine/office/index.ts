@@ -26,6 +26,8 @@ import { givingReads } from './billing/giving/reads.ts'
 import { trendReads } from './billing/giving/trend-reads.ts'
 import { guests } from './billing/guests/index.ts'
 import { guestReads } from './billing/guests/reads.ts'
+import { handovers } from './billing/handovers/index.ts'
+import { handoverReads } from './billing/handovers/reads.ts'
 import { billing } from './billing/index.ts'
 import { invoices } from './billing/invoices/index.ts'
 import { invoiceReads } from './billing/invoices/reads.ts'
@@ -90,6 +92,7 @@ export const officeDomains: readonly Domain[] = [
   desk,
   rates,
   texts,
+  handovers,
 ]
 
 export const officeReads = {
@@ -115,6 +118,7 @@ export const officeReads = {
   ...marketplaceReads,
   ...textReads,
   ...exemptionReads,
+  ...handoverReads,
 }
 
 export const office: Office = {

@@ -341,6 +341,7 @@ export class BillingStream {
       .map((payerId) => ({ payerId, ...this.some(0.8, { recipient: { name: this.text() } }) }))
     const issue = { type: 'issue_invoices', groupId: 0, keepMs: random.below(30_000), payers }
     const line = { type: 'add_invoice_line', payerId: this.person(), description: this.text() }
+    const purchaseId = this.recall(book, 'purchase_recorded')
     const priced = { amount: this.amount(), isTaxable: random.chance(0.5) }
     return random.pick<Fields>([
       issue,
@@ -353,6 +354,8 @@ export class BillingStream {
       { ...payment, kind: 'refund', amount: random.pick([held, this.amount()]) },
       { type: 'issue_credit_note', invoiceId, reason: this.text(), lineIds },
       { type: 'issue_credit_note', invoiceId, reason: this.text(), amount: this.amount() },
+      { type: 'release_purchase', purchaseId, isReleased: random.chance(0.7) },
+      { type: 'record_shipment', purchaseId, status: random.pick(['with_carrier', 'delivered', 'failed']) },
       {
         type: 'record_collection',
         invoiceId,

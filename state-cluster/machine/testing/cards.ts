@@ -89,6 +89,30 @@ export function playCards(): EntryTuple[] {
   return room.entries
 }
 
+/** Uses every command and event of the feature `lot_handovers`. */
+export function playHandovers(): EntryTuple[] {
+  const room = new CardRoom()
+  const reason = 'A slip'
+  const { id: purchaseId, total: amount } = room.sell('1', 'ann')
+  room.paid({}, 'staff-1', { purchaseId, amount, payerId: 'ann', provider: 'staff', method: 'cheque' })
+  room.tell('record_shipment', { purchaseId, status: 'with_carrier' })
+  for (const number of ['2', '3', '4'])
+    room.onBook('release_purchase', { purchaseId: room.sell(number, 'bob').id, isReleased: true, reason })
+  room.onBook('merge_paddles', { from: 1, into: 2, reason })
+
+  const { id: invoiceId, payments } = room.invoice('bob')
+  room.onBook('record_collection', { invoiceId, isCollected: true })
+  room.tell('record_shipment', { purchaseId, status: 'delivered' })
+  room.onBook('undo_payment', {
+    invoiceId,
+    paymentId: payments[0]?.id,
+    cause: 'bounced',
+    reason,
+    uncollects: true,
+  })
+  return room.entries
+}
+
 /** Uses every command and event of the feature `traced_money`. */
 export function playTracedMoney(): EntryTuple[] {
   const premium = [{ from: 0, basisPoints: 2_000 }]
@@ -129,6 +153,6 @@ export function playTracedMoney(): EntryTuple[] {
 }
 
 export const cardCommands = (): Command[] =>
-  [...playCards(), ...playTracedMoney()]
+  [...playCards(), ...playTracedMoney(), ...playHandovers()]
     .flatMap((entry) => decodeEntry(entry).commands)
     .filter((command) => 'bookId' in command)

@@ -40,7 +40,7 @@ function listParties(book: Book, id: string): readonly SubjectId[] {
 }
 
 /** Adds the parties to the event's records, everybody who shares a bill or an account with them, and their invoices. */
-function resolveChange({ books }: DomainState, change: BookChange): BookChange {
+export function resolveChange({ books }: DomainState, change: BookChange): BookChange {
   if (change.personIds.length + change.recordIds.length === 0) return change
 
   const book = books.getAny(change.bookId)
@@ -76,7 +76,7 @@ const repeatsSale = (event: BookEvent | undefined): boolean =>
   event?.type === 'book_described' && event.kind === 'sale'
 
 /** Joins the changes of one kind in each book, so that a payer with many events is resolved once. */
-function joinChanges(changes: readonly BookChange[]): BookChange[] {
+export function joinChanges(changes: readonly BookChange[]): BookChange[] {
   const joined = new Map<string, BookChange & { personIds: SubjectId[]; recordIds: string[] }>()
   for (const change of changes) {
     const kind = `${change.bookId} ${change.isCheckout} ${change.changesPaddles}`

@@ -12,7 +12,7 @@ import { type Book, isLive, type Purchase } from '../book.ts'
 import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
 import { sumGross } from '../invoices/shares.ts'
 import { nameLot } from './lots.ts'
-import { cardsOf, heldOf, type Payment } from './records.ts'
+import { cardsOf, heldOf, type Payer, type Payment } from './records.ts'
 import { listHeldPayments, listHolders } from './whereabouts.ts'
 
 export const lotOf = ({ auctionId, bookId }: Pick<Purchase, 'auctionId' | 'bookId'>): string =>
@@ -27,6 +27,20 @@ export const invoiceOf = (book: Book, purchaseId: string): Invoice | undefined =
 /** The purchases on an invoice, including void ones. */
 export const purchasesOn = (book: Book, { lines }: Invoice): Purchase[] =>
   lines.flatMap(({ id }) => book.purchase(id) ?? [])
+
+/** The card records of everybody who has been billed for these purchases. */
+export function listPayers(book: Book, purchaseIds: readonly string[]): Payer[] {
+  const payerIds = new Set(purchaseIds.flatMap((id) => book.purchase(id)?.payerId ?? []))
+  return [...payerIds].flatMap((payerId) => cardsOf(book).byPayer.get(payerId) ?? [])
+}
+
+/** The providers' payments for a purchase by itself, and for the others of its lineage. */
+export function listLotPayments(book: Book, purchaseId: string): Payment[] {
+  const { purchaseIds } = invoicesOf(book).lineages.get(purchaseId)
+  return listPayers(book, purchaseIds).flatMap(({ payments }) =>
+    payments.filter(({ recorded }) => purchaseIds.includes(recorded.purchaseId ?? '')),
+  )
+}
 
 interface Cover {
   /** The amount paid towards each purchase, invoiced or not, by purchase id. */

@@ -93,12 +93,25 @@ export const problemResolved = bookEvent('problem_resolved', 307, {
   reason: optional(text()),
 }).concerns({ people: ['payerId'], records: ['invoiceId'] })
 
+/** A merge or a link has given the lot of a prepayment to `payerId`, and the money goes with it. */
+export const prepaymentMoved = bookEvent('prepayment_moved', 308, {
+  paymentId: recordId,
+  fromId: id<SubjectId>(),
+  payerId: id<SubjectId>(),
+}).concerns({ people: ['fromId', 'payerId'] })
+
 export type AttemptRecorded = VariantOf<typeof attemptRecorded>
 export type ProviderPaymentRecorded = VariantOf<typeof providerPaymentRecorded>
 export type ReturnRecorded = VariantOf<typeof returnRecorded>
 export type ProblemResolved = VariantOf<typeof problemResolved>
 
-export const cardEvents = [attemptRecorded, providerPaymentRecorded, returnRecorded, problemResolved] as const
+export const cardEvents = [
+  attemptRecorded,
+  providerPaymentRecorded,
+  returnRecorded,
+  problemResolved,
+  prepaymentMoved,
+] as const
 
 declare module '../../../core/domain.ts' {
   interface BookEventTypes extends ByType<typeof cardEvents> {}

@@ -20,8 +20,8 @@ import { payWrittenOff, settleAccount, writePayment } from '../invoices/settle.t
 import { haveSharedBill, resolveParty } from '../shared-bills.ts'
 import { updateAttempt } from './charge.ts'
 import { findFeature, person, positive, reference, target } from './commands.ts'
-import { invoiceOf, isPrepayment, livePurchasesOf, lotOf } from './cover.ts'
-import { providerPaymentRecorded } from './events.ts'
+import { invoiceOf, isPrepayment, listLotPayments, livePurchasesOf, lotOf } from './cover.ts'
+import { prepaymentMoved, providerPaymentRecorded } from './events.ts'
 import { packedLotsLength, unpackLots } from './lots.ts'
 import { type Attempt, cardsOf, isUndecided, type Payment } from './records.ts'
 import { invoiceFor, packLotsFor, viewProviderPayment } from './views.ts'
@@ -107,6 +107,9 @@ function writeProviderPayment(context: ApplyContext, book: Book, command: Record
   if (attempt !== undefined) updateAttempt(context, book, attempt, { status: 'succeeded', reference })
   const invoice = match && !isAdopted ? invoiceFor(book, match) : undefined
   if (invoice !== undefined) putOnInvoice(context, book, payment, invoice)
+  // The payer may have been merged while the provider was deciding.
+  if (match?.purchaseId !== undefined && movePrepayments(context, book, match.purchaseId))
+    applyPrepayments(context, book, payment.recorded.payerId)
   applyPrepayments(context, book, payerId)
   if (invoice !== undefined && attempt?.last.isWholeBill && book.hasOnePosition)
     payWrittenOff(context, book, invoice)
@@ -153,6 +156,20 @@ function findPayingPartner(book: Book, { recorded: { payerId, reference } }: Pay
   const isPartner =
     resolveParty(book, payerId).hasPartner(by) || (book.hasOnePosition && haveSharedBill(book, payerId, by))
   return isPartner ? by : undefined
+}
+
+/** Gives the prepayments of a lot to the account that has the lot now. Returns whether any has moved. */
+export function movePrepayments(context: ApplyContext, book: Book, purchaseId: string): boolean {
+  if (!context.state.group.has('lot_handovers')) return false
+  const { id, payerId } = book.purchase(invoicesOf(book).lineages.findLatestId(purchaseId)) as Purchase
+  const leftBehind = listLotPayments(book, id).filter(
+    (one) => isPrepayment(one) && one.recorded.payerId !== payerId,
+  )
+
+  for (const { recorded } of leftBehind)
+    book.write(context, prepaymentMoved, { paymentId: recorded.id, fromId: recorded.payerId, payerId })
+  cardsOf(book)
+  return leftBehind.length > 0
 }
 
 /** Puts each prepayment on the invoice that has its lot, and then settles the payer's invoices with credit and deposit. */

@@ -256,6 +256,8 @@ export function watchPayers({ books, cardPayers }: DomainState, events: readonly
       event.type === 'purchase_voided'
         ? (book.purchase(event.purchaseId) ?? {})
         : (event as { payerId?: SubjectId })
+    if (event.type === 'prepayment_moved')
+      cardPayers.set(book.id, event.fromId, { isWatched: needsWatching(book, event.fromId) })
     const key = `${book.id}/${payerId}`
     if (payerId === undefined || seen.has(key)) continue
     seen.add(key)

@@ -18,7 +18,8 @@ export interface Attempt {
 }
 
 export interface Payment {
-  readonly recorded: ProviderPaymentRecorded
+  /** Its `payerId` changes when the payment follows its lot to another account. */
+  recorded: ProviderPaymentRecorded
   readonly lots: ReadonlySet<string>
   readonly returns: Return[]
   /** The amount less refunds and lost disputes. */
@@ -26,6 +27,8 @@ export interface Payment {
   /** The invoice that it is on. */
   invoiceId: string | undefined
   isUnmatched: boolean
+  /** Staff marked it on an order, and it has bounced or was a mistake. */
+  isUndone?: true
 }
 
 /** A refund or a dispute. */
@@ -78,6 +81,8 @@ export class CardRecords {
   fold(event: BookEvent): void {
     if (event.type === 'attempt_recorded') this.addAttempt(event)
     else if (event.type === 'provider_payment_recorded') this.addPayment(event)
+    else if (event.type === 'prepayment_moved') this.move(event.paymentId, event.payerId)
+    else if (event.type === 'payment_undone') this.undo(event.paymentId, event.amount)
     else if (event.type === 'return_recorded') {
       // News of an open dispute needs another look.
       if (event.status === 'open') this.dismissals.delete(event.id)
@@ -118,6 +123,21 @@ export class CardRecords {
     if (isUnmatched) this.unmatched.add(payment)
     if (adopts === undefined) this.movements.push(recorded)
     else this.putOn(payment, invoiceId as string, adopts)
+  }
+
+  private move(paymentId: string, payerId: SubjectId): void {
+    const payment = this.payments.get(paymentId) as Payment
+    const { payments } = this.open(payment.recorded.payerId)
+    payments.splice(payments.indexOf(payment), 1)
+    payment.recorded = { ...payment.recorded, payerId }
+    this.open(payerId).payments.push(payment)
+  }
+
+  private undo(recordId: string, amount: Amount): void {
+    const payment = this.payments.get(recordId)
+    if (payment === undefined) return
+    payment.net -= amount
+    payment.isUndone = true
   }
 
   private addReturn(last: ReturnRecorded): void {

@@ -12,6 +12,7 @@ import type { InvoiceStatus } from '../../../../../protocol/office/billing/invoi
 import { fail } from '../../../core/assert.ts'
 import type { BookEvent } from '../../../core/domain.ts'
 import type { Book, BookPart } from '../book.ts'
+import { Lineages } from '../handovers/lineages.ts'
 import type {
   CollectionRecorded,
   DepositKept,
@@ -27,6 +28,9 @@ import { addShares, noShare, type Share, sumNet, toShare } from './shares.ts'
 /** A lot's line is its purchase, and has the purchase's id. */
 export type LotLine = Extract<BookEvent, { type: 'purchase_recorded' }>
 export type Line = LotLine | InvoiceLineAdded
+
+/** When a lot was collected or delivered. */
+type HandOver = Pick<CollectionRecorded, 'atMs' | 'by'>
 
 export const isDiscount = (line: Line): line is InvoiceLineAdded & { readonly kind: 'discount' } =>
   line.type === 'invoice_line_added' && line.kind === 'discount'
@@ -110,7 +114,7 @@ export class Invoice extends Standing {
   /** The write-off of cancelled lines that no later invoice has inherited yet. */
   passedOn: Amount = 0
   /** By position, for the lots that the payer had collected under an earlier invoice. */
-  earlierHandOvers: Map<number, CollectionRecorded> | undefined = undefined
+  earlierHandOvers: Map<number, HandOver> | undefined = undefined
   /** By position, for the lines that have reductions. */
   private left: Map<number, Share> | undefined = undefined
 
@@ -129,7 +133,7 @@ export class Invoice extends Standing {
   }
 
   /** The record of when a lot was really handed over. A mark that was written with the invoice only repeats an earlier one. */
-  findHandOver(position: number, { collected }: Standing = this): CollectionRecorded | undefined {
+  findHandOver(position: number, { collected }: Standing = this): HandOver | undefined {
     const mark = collected.get(position)
     return mark?.atMs === this.issued.atMs ? (this.earlierHandOvers?.get(position) ?? mark) : mark
   }
@@ -229,8 +233,10 @@ export class Invoices {
   readonly lines = new Map<string, Line>()
   /** Where each invoiced purchase and extra line is. */
   readonly placements = new Map<string, { readonly invoice: Invoice; readonly position: number }>()
+  readonly lineages: Lineages = new Lineages((id) => this.lines.get(id) as LotLine)
 
   fold(event: BookEvent): void {
+    this.lineages.fold(event)
     switch (event.type) {
       case 'purchase_recorded':
         this.addPurchase(event)
@@ -283,8 +289,11 @@ export class Invoices {
     }
   }
 
-  /** Present if the payer already has the lot, under the purchase `from` or one that it corrects. */
-  findEarlierHandOver({ payerId, replaces }: LotLine, from = replaces): CollectionRecorded | undefined {
+  /** Present if the payer already has the lot: by delivery, or under the purchase `from` or one that it corrects. */
+  findEarlierHandOver({ id: purchaseId, payerId, replaces }: LotLine, from = replaces): HandOver | undefined {
+    const delivery = this.lineages.findDelivery(purchaseId)
+    if (delivery !== undefined) return delivery
+
     const family = this.byPayer.get(payerId)?.family ?? []
     for (let id = from; id !== undefined; ) {
       const earlier = this.lines.get(id) as LotLine | undefined
@@ -294,6 +303,14 @@ export class Invoices {
       id = earlier.replaces
     }
     return undefined
+  }
+
+  /** Whether the buyer has the lot. Until a replacement is invoiced, the mark is on an earlier invoice, which may be a partner's. */
+  isHandedOver(purchaseId: string): boolean {
+    if (this.lineages.findDelivery(purchaseId) !== undefined) return true
+    const invoicedId = this.lineages.get(purchaseId).purchaseIds.findLast((id) => this.placements.has(id))
+    const placed = this.placements.get(invoicedId ?? '')
+    return placed?.invoice.collected.has(placed.position) === true
   }
 
   private open(payerId: SubjectId): Account {

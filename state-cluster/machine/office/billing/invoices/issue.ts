@@ -161,6 +161,9 @@ export function writeInvoice(
     ? replaces.issued.dueAtMs
     : (inheritDueDate(book, predecessors, lines) ??
       (paymentDays && atMs + Math.min(paymentDays, 365) * 86_400_000))
+  const handedOver = purchases.map(
+    ({ id }) => state.group.has('lot_handovers') && invoicesOf(book).isHandedOver(id),
+  )
   const { invoiceId } = book.write(context, invoiceIssued, {
     ...number,
     groupId,
@@ -185,7 +188,7 @@ export function writeInvoice(
   const invoices = invoicesOf(book)
   const invoice = invoices.byId.get(invoiceId) as Invoice
   const taken = purchases.flatMap((purchase, position) =>
-    invoices.findEarlierHandOver(purchase) ? [position] : [],
+    handedOver[position] || invoices.findEarlierHandOver(purchase) ? [position] : [],
   )
   if (state.group.has('corrections')) assignDiscounts(context, book, invoice)
   if (replaces === undefined) writeCollection(context, book, invoice, taken, true, by)

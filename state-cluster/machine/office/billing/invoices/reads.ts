@@ -208,6 +208,7 @@ const takings = readOfGroup({
       .map((one) => (one.received ? { ...one, atMs: one.received.atMs } : one))
     const reported = movements
       .slice(after, next)
+      .filter(({ id }) => cardsOf(book).payments.get(id)?.isUndone !== true)
       .filter((one) => !movesNoMoney(one) && one.currency === book.header.currency)
       .map((one) => ({
         ...one,

@@ -21,7 +21,7 @@ import { measureWaiting } from '../cards/waiting.ts'
 import { isFromStripe } from '../cards/whereabouts.ts'
 import { refuseField } from '../resale/admission.ts'
 import { resolveParty } from '../shared-bills.ts'
-import { writeCollection } from './collect.ts'
+import { listCollectable, writeCollection } from './collect.ts'
 import { positive, type RecordPayment, tenderOptions } from './commands.ts'
 import { type PaymentRecorded, paymentMethod, signed } from './events.ts'
 import { fundsOf } from './funds.ts'
@@ -110,7 +110,10 @@ function findRepeat(
 /** Whether the money counts already, as a provider's payment or as this payer's deposit. */
 function isCounted(book: Book, payerId: SubjectId, { again, reference }: Request): boolean {
   if (reference === undefined || again) return false
-  const reported = cardsOf(book).byReference.get(reference) ?? []
+  const reported =
+    cardsOf(book)
+      .byReference.get(reference)
+      ?.filter(({ isUndone }) => !isUndone) ?? []
   return (
     reported.some(({ recorded }) => recorded.provider !== 'staff' || recorded.payerId === payerId) ||
     book.sale?.depositOf(reference)?.paddle.bidderId === payerId
@@ -211,10 +214,8 @@ export const payAccountCommand = declareBookCommand(
         command.collects &&
         invoices.every(({ balance, writtenOff }) => balance + writtenOff <= 0)
       )
-        for (const invoice of invoices) {
-          const waiting = invoice.listLiveLots().filter((position) => !invoice.collected.has(position))
-          writeCollection(context, book, invoice, waiting, true, command.subject)
-        }
+        for (const invoice of invoices)
+          writeCollection(context, book, invoice, listCollectable(book, invoice), true, command.subject)
       return reply
     })
   },

@@ -49,7 +49,7 @@ export const undoPaymentCommand = declareBookCommand('undo_payment', 263, {
   run(context, command) {
     const { cause, reason, subject: by } = command
     return withInvoice(context, command, (book, invoice) => {
-      const parts = findTender(book, invoice, command)
+      const parts = findTender(context, book, invoice, command)
       if ('ok' in parts) return parts
       const [first] = parts as [PaymentRecorded]
       const pooled = listPooledInvoices(book, first.payerId)
@@ -60,7 +60,8 @@ export const undoPaymentCommand = declareBookCommand('undo_payment', 263, {
       takeBackPayments(context, book, parts, { cause, reason, by })
       if (split !== undefined) {
         // The money stays in the till of the cashier who took it, on the day that it was taken.
-        const { atMs, kind, method, received = { atMs }, reference } = first
+        const { atMs } = cardsOf(book).payments.get(first.id)?.recorded ?? first
+        const { kind, method, received = { atMs }, reference } = first
         const paidBy = findMovedPayer(book, first, [...split.keys()])
         writeTender(
           context,
@@ -106,6 +107,7 @@ export function takeBackPayments(
 }
 
 function findTender(
+  { state }: ApplyContext,
   book: Book,
   invoice: Invoice,
   { cause, paymentId }: UndoPayment,
@@ -116,8 +118,12 @@ function findTender(
   if (payment === undefined || payment.method === 'credit' || payment.method === 'deposit')
     return refuseField('paymentId')
   if (findLegOfRecord(book, paymentId) !== undefined) return refuseField('transfer')
-  const parts = invoicesOf(book).tenders.get(payment.partOf ?? paymentId)
-  if (parts === undefined || parts.some(({ id }) => cardsOf(book).payments.has(id)))
+  // A payment that staff marked on an order is reported like a provider's, but no provider vouches for it.
+  const isMarked =
+    state.group.has('lot_handovers') &&
+    cardsOf(book).payments.get(payment.source ?? '')?.recorded.provider === 'staff'
+  const parts = isMarked ? [payment] : invoicesOf(book).tenders.get(payment.partOf ?? paymentId)
+  if (parts === undefined || (!isMarked && parts.some(({ id }) => cardsOf(book).payments.has(id))))
     return refuseField('provider')
   if (invoice.undone.has(paymentId)) return refuse('state_changed')
   const isPossible =

@@ -32,6 +32,8 @@ export const invoiceStatus = word({
 })
 export const paymentState = word({ unpaid: 0, paid: 1, credited: 2, written_off: 3, lost: 4 })
 
+export const handover = word({ released: 1, with_carrier: 2, delivered: 3 })
+
 export const lineView = message('invoice line', {
   id: text(),
   kind: word({ lot: 0, ...lineCodes }),
@@ -58,6 +60,7 @@ export const lineView = message('invoice line', {
   discounted: added(message('discounted parts', { premium: count, fee: count })),
   taxesFee: added(mark),
   lost: added(mark),
+  handover: added(handover),
 })
 export type LineView = ValueOf<typeof lineView>
 
@@ -124,6 +127,8 @@ const disputeView = message('dispute', {
 export const positionShape = { toAsk: count, toRefund: count, writtenOff: count, waiting: count }
 
 const disputeShape = { withheld: added(count), disputed: added(count) }
+
+export const payerPosition = message('position of a payer', { ...positionShape, ...disputeShape })
 
 const otherInvoice = message('other invoice', { id: text(), number: text() })
 
@@ -197,7 +202,7 @@ export const accountView = message('account', {
     }),
   ),
   /** State nodes of earlier releases leave it out. */
-  position: added(message('position of a payer', { ...positionShape, ...disputeShape })),
+  position: added(payerPosition),
   /** The part of `deposit` that the payer can no longer use. */
   depositToRefund: added(count),
   taxExemptLater: added(mark),

@@ -86,6 +86,11 @@ export function viewLine(line: Line, credited = false, collectedAt?: number): Li
   }
 }
 
+function viewHandover(book: Book, { id }: Line): Pick<LineView, 'handover'> {
+  const handover = invoicesOf(book).lineages.describe(id)
+  return handover === undefined ? {} : { handover }
+}
+
 function viewRemaining(invoice: Invoice, position: number): Pick<LineView, 'remaining'> {
   const line = invoice.lines[position] as Line
   if (invoice.reductions.length === 0 || isDiscount(line)) return {}
@@ -255,6 +260,7 @@ export function viewInvoice(state: DomainState, book: Book, invoice: Invoice, up
       Object.assign(
         viewLine(line, cancelled.has(at), invoice.findHandOver(at, standing)?.atMs),
         viewRemaining(invoice, at),
+        upTo === undefined && !cancelled.has(at) && viewHandover(book, line),
         invoicesOf(book).lost.has(line.id) && { lost: true as const },
       ),
     ),
@@ -283,7 +289,8 @@ export function viewAccount(
   const account = invoicesOf(book).byPayer.get(payerId)
   const paddle = book.paddleOf(payerId)
   if (account === undefined && paddle === undefined) return undefined
-  const waiting = account?.waiting().map((line) => viewLine(line)) ?? []
+  const waiting =
+    account?.waiting().map((line) => Object.assign(viewLine(line), viewHandover(book, line))) ?? []
   // A sealed or absentee bid must not show, because staff may not learn of it before the close.
   const stillBidding = (paddle?.party ?? [])
     .flatMap(({ claims }) => [...claims.keys()])

@@ -8,6 +8,7 @@ import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
+import { movePrepayments } from '../cards/pay.ts'
 import { carryDiscount } from '../invoices/carry.ts'
 import { inheritTerms } from '../invoices/inherit.ts'
 import { type NewPurchase, recordPurchase, voidPurchase } from '../purchases.ts'
@@ -60,7 +61,10 @@ export function resell(context: ApplyContext, book: Book, resale: Resale): Purch
   if (replaced !== undefined)
     voidPurchase(context, book, replaced, { by, reason, keepsLot, isMerge: resale.isMerge === true })
   const purchase = recordPurchase(context, book, resale)
-  if (replaced !== undefined && resale.isMerge) inheritTerms(context, book, replaced, purchase, by)
+  if (replaced !== undefined && resale.isMerge) {
+    inheritTerms(context, book, replaced, purchase, by)
+    movePrepayments(context, book, purchase.id)
+  }
   if (replaced !== undefined && (keepsLot || resale.isMerge)) carryDiscount(context, book, replaced, purchase)
   const isRepriced =
     replaced?.price !== price || (book.header.kind === 'sale' && replaced.quantity !== purchase.quantity)

@@ -1,0 +1,29 @@
+/** The events that say where a sold lot is, apart from its collection at the desk. */
+import { flag, id, optional, text, type VariantOf, word } from '../../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { ByType } from '../../../core/command.ts'
+import { bookEvent } from '../events.ts'
+import { recordId } from '../ids.ts'
+
+export const shipmentStatus = word({ with_carrier: 1, delivered: 2, failed: 3 })
+
+export const shipmentRecorded = bookEvent('shipment_recorded', 832, {
+  purchaseId: recordId,
+  status: shipmentStatus,
+}).concerns({ records: ['purchaseId'] })
+
+/** Staff let the lot leave although it is not paid, or take that back. */
+export const purchaseReleased = bookEvent('purchase_released', 833, {
+  purchaseId: recordId,
+  isReleased: flag,
+  by: id<SubjectId>(),
+  reason: optional(text()),
+}).concerns({ records: ['purchaseId'] })
+
+export type ShipmentRecorded = VariantOf<typeof shipmentRecorded>
+
+export const handoverEvents = [shipmentRecorded, purchaseReleased] as const
+
+declare module '../../../core/domain.ts' {
+  interface BookEventTypes extends ByType<typeof handoverEvents> {}
+}

@@ -1,0 +1,81 @@
+/**
+ * Follows a sold lot through the purchases that replace each other while its buyer stays the same.
+ *
+ * A correction, a merge and a link each void a purchase and record another. Shipments and releases belong to the whole lineage,
+ * so no replacement has to copy them. Lineages are folded from events that earlier releases wrote too.
+ * Source: docs/internals/spec.md AFTER33.
+ */
+import type { BookEvent } from '../../../core/domain.ts'
+import type { ShipmentRecorded } from './events.ts'
+
+type EventOf<Type> = Extract<BookEvent, { readonly type: Type }>
+
+interface Lineage {
+  /** Oldest first. Only the last purchase can be live. */
+  readonly purchaseIds: string[]
+  shipment: ShipmentRecorded | undefined
+  isReleased: boolean
+}
+
+export class Lineages {
+  /** Most purchases are never replaced, shipped or released, and have no entry. */
+  private readonly byPurchase = new Map<string, Lineage>()
+  private readonly findPurchase: (id: string) => EventOf<'purchase_recorded'>
+  private lastVoid: EventOf<'purchase_voided'> | undefined = undefined
+
+  constructor(findPurchase: (id: string) => EventOf<'purchase_recorded'>) {
+    this.findPurchase = findPurchase
+  }
+
+  get(purchaseId: string): Readonly<Lineage> {
+    return (
+      this.byPurchase.get(purchaseId) ?? { purchaseIds: [purchaseId], shipment: undefined, isReleased: false }
+    )
+  }
+
+  /** The purchase itself, unless another has taken its place. */
+  findLatestId(purchaseId: string): string {
+    return this.byPurchase.get(purchaseId)?.purchaseIds.at(-1) ?? purchaseId
+  }
+
+  findDelivery(purchaseId: string): ShipmentRecorded | undefined {
+    const shipment = this.byPurchase.get(purchaseId)?.shipment
+    return shipment?.status === 'delivered' ? shipment : undefined
+  }
+
+  /** The field `handover` of an invoice's line. */
+  describe(purchaseId: string): 'released' | 'with_carrier' | 'delivered' | undefined {
+    const { isReleased, shipment } = this.byPurchase.get(purchaseId) ?? {}
+    if (shipment !== undefined && shipment.status !== 'failed') return shipment.status
+    return isReleased ? 'released' : undefined
+  }
+
+  fold(event: BookEvent): void {
+    if (event.type === 'purchase_voided') this.lastVoid = event
+    else if (event.type === 'purchase_recorded' && this.keepsBuyer(event)) this.extend(event)
+    else if (event.type === 'purchase_moved') this.extend(this.findPurchase(event.purchaseId))
+    else if (event.type === 'shipment_recorded') this.open(event.purchaseId).shipment = event
+    else if (event.type === 'purchase_released') this.open(event.purchaseId).isReleased = event.isReleased
+  }
+
+  /** An offer can also replace a purchase that was voided earlier. That is a new sale, even to the same buyer. */
+  private keepsBuyer({ atMs, bidderId, reason, replaces }: EventOf<'purchase_recorded'>): boolean {
+    const { lastVoid } = this
+    if (replaces === undefined || lastVoid?.purchaseId !== replaces) return false
+    const isOneAct = lastVoid.atMs === atMs && lastVoid.reason === reason
+    return isOneAct && this.findPurchase(replaces).bidderId === bidderId
+  }
+
+  private extend({ id, replaces }: EventOf<'purchase_recorded'>): void {
+    const lineage = this.open(replaces as string)
+    lineage.purchaseIds.push(id)
+    this.byPurchase.set(id, lineage)
+    this.lastVoid = undefined
+  }
+
+  private open(purchaseId: string): Lineage {
+    const lineage = this.get(purchaseId)
+    this.byPurchase.set(purchaseId, lineage)
+    return lineage
+  }
+}
