@@ -56,7 +56,7 @@ interface Options extends Pick<RoleParts, 'clock' | 'metrics'> {
   readonly followed?: FollowedOrders
   /** For a process that has no `cluster`: asks the orders service. */
   readonly lookUpDeliveries?: LookUpDeliveries
-  /** The orders service, through which a separate payments process reaches the books. */
+  /** The orders service, through which the other services' processes reach the books. */
   readonly ordersPeer?: Peer | undefined
 }
 
@@ -196,7 +196,7 @@ function unpaidPolicy(
 }
 
 const readDeliveries = async (cluster: Cluster, buyerIds: readonly string[]) => {
-  const people = await cluster.read(reads.people, { ids: buyerIds as SubjectId[], withRetained: false })
+  const people = await cluster.read(reads.people, { ids: buyerIds as SubjectId[], withRetained: true })
   return buyerIds.map((id) => describeDelivery(people.find((person) => person.id === id)))
 }
 

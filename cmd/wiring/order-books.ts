@@ -4,12 +4,12 @@
  * Source: docs/internals/spec.md AFTER24.
  */
 import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
+import { describeDelivery } from '../../protocol/office/after-sale.ts'
 import { readCursor, writeCursor } from '../../protocol/socket/streams.ts'
 import {
   areCardsOn,
   beginCharge,
   beginRefund,
-  readPurchaseStanding,
   readPurchases,
   readPurpose,
   readSavedCards,
@@ -25,40 +25,30 @@ import {
   bookIdOfRecord,
   type Cluster,
   ClusterError,
-  type PurchaseView,
+  featureNameOf,
   reads,
+  type SoldLotView,
 } from '../../state-cluster/index.ts'
+import { type LotPurchase, readSoldLot, toAmendment } from './sold-lots.ts'
 
 export type NameOrder = (sale: Pick<Sale, 'auctionId' | 'buyerId' | 'epoch' | 'seq'>) => string
 
-const eventsPerPage = 1_000
-const ofOnePayer = [
-  'payment_recorded',
-  'payment_undone',
-  'credit_note_issued',
-  'provider_payment_recorded',
-  'invoice_issued',
-  'attempt_recorded',
-]
-const ofAnybody = ['purchase_voided', 'problem_resolved', 'return_recorded']
-
 /**
- * Finds an order's purchase. An older order has no purchase id, so it is matched by recomputing order ids
- * from the lot's purchases.
+ * Finds the id of the purchase with which an order began, since a restore may forget its replacements. An older order has no
+ * purchase id, so it is matched by recomputing order ids from the lot's purchases.
  */
-export async function findPurchase(
+export async function findFirstPurchaseId(
   cluster: Cluster,
   nameOrder: NameOrder,
   { order, orderId }: NamedOrder,
-): Promise<PurchaseView | undefined> {
-  const { purchaseId } = order
-  if (purchaseId !== undefined) return await cluster.read(reads.purchase, { purchaseId })
+): Promise<string | undefined> {
+  if (order.purchaseId !== undefined) return order.firstPurchaseId ?? order.purchaseId
   const auctionId = order.auctionId as AuctionId
   // Before sales existed, an ordinary auction could have an id like a lot's.
   for (const bookId of new Set([bookIdOfAuction(auctionId), auctionId])) {
     const purchases = await readPurchases(cluster, { bookId, auctionId })
     const found = purchases.find((one) => nameOrder({ ...one, buyerId: one.bidderId }) === orderId)
-    if (found !== undefined) return found
+    if (found !== undefined) return found.id
   }
   return undefined
 }
@@ -79,56 +69,106 @@ export async function readReadiness(cluster: Cluster): Promise<'off' | 'later' |
 
 async function readChanges(cluster: Cluster, cursor: string | undefined, isOn: boolean): Promise<Changes> {
   const places = [...((cursor && readCursor(cursor)) || [])]
-  const payerIds = new Set<string>()
-  let isGeneral = false
+  const pages = []
   for (const [at, groupId] of cluster.groups.entries()) {
     const place = places[at]
     const start = { groupId, kind: 'sales', key: '', limit: 1 } as const
     const { end = 0, timeline = 0 } = (await cluster.read(reads.stream, start)) ?? {}
     places[at] = { timeline, position: end }
     if (!isOn || place?.timeline !== timeline) continue
-    const wanted = {
-      groupId,
-      after: place.position,
-      types: [...ofOnePayer, ...ofAnybody],
-      limit: eventsPerPage,
-    }
-    const { events, next } = await cluster.read(reads.billingFeed, wanted)
-    places[at] = { timeline, position: next }
-    for (const { event } of events) {
-      if (ofAnybody.includes(event.type)) isGeneral = true
-      // An attempt that is still undecided releases nothing.
-      const isUndecided =
-        event.type === 'attempt_recorded' && ['begun', 'open', 'pending'].includes(event.status)
-      if ('payerId' in event && !isUndecided) payerIds.add(event.payerId)
-    }
+    const changed = await cluster.read(reads.changedLots, { groupId, after: place.position })
+    places[at] = { timeline, position: changed.next }
+    pages.push(changed)
   }
   const timelines = places.map(({ timeline }) => timeline)
   const timeline = timelines.some((one) => one !== 0) ? timelines.join(' ') : ''
-  return { cursor: writeCursor(places), timeline, isOn, payerIds: [...payerIds], isGeneral }
+  return {
+    cursor: writeCursor(places),
+    timeline,
+    isOn,
+    takesShipments: await isOnEverywhere(cluster, 'lot_handovers'),
+    lotIds: pages.flatMap(({ lotIds }) => lotIds),
+    payerIds: pages.flatMap(({ payerIds }) => payerIds),
+    isGeneral: pages.some(({ isGeneral }) => isGeneral),
+  }
 }
 
-async function readStanding(cluster: Cluster, purchase: PurchaseView | undefined): Promise<Standing> {
-  const standing = purchase && (await readPurchaseStanding(cluster, purchase.id))
-  if (purchase === undefined || standing === undefined) return { status: 'missing' }
-  const { bookId, id: purchaseId, payerId } = purchase
-  const { attempt, due, hasConsent, invoiceId, payments, status } = standing
-  const card = status === 'due' ? (await readSavedCards(cluster, bookId, [payerId])).get(payerId) : undefined
-  const invoice =
-    status === 'void' && invoiceId !== undefined
-      ? await cluster.read(reads.invoice, { bookId, invoiceId })
+async function isOnEverywhere(cluster: Cluster, feature: 'lot_handovers' | 'one_position'): Promise<boolean> {
+  const houses = await Promise.all(cluster.groups.map((groupId) => cluster.read(reads.house, { groupId })))
+  return houses.every(({ features }) => features.map(featureNameOf).includes(feature))
+}
+
+function nameStatus({ hold, refusal }: SoldLotView) {
+  if (refusal === 'void') return 'void'
+  if (hold === undefined) return 'paid'
+  return hold === 'unpaid' ? 'due' : 'parked'
+}
+
+async function describeStanding(
+  cluster: Cluster,
+  { order }: NamedOrder,
+  firstId: string,
+  lot: SoldLotView,
+): Promise<Standing> {
+  const { due, handover, hold, invoiceId, isHandedOver, isRefundDue, isReleased, position, purchases } = lot
+  const ids = purchases.map(({ id }) => id)
+  const firstAt = ids.indexOf(firstId)
+  const latest = purchases.at(-1) as LotPurchase
+  const { hasConsent, id: purchaseId, payerId } = latest
+  const amend = (purchase: LotPurchase) =>
+    purchase.id === (order.purchaseId ?? firstId) ? undefined : toAmendment(purchase, firstId)
+
+  const attempt = lot.attempts.at(-1)
+  const charged = purchases.slice(firstAt).find(({ id }) => id === attempt?.purchaseId)
+  const status = nameStatus(lot)
+  const card =
+    status === 'due'
+      ? (await readSavedCards(cluster, findBook(purchaseId), [payerId])).get(payerId)
       : undefined
-  const isRefundDue = (invoice?.balance ?? 0) < 0 || payments.some(({ spare }) => spare > 0)
+  const shipment = handover === undefined || handover === 'released' ? 'none' : handover
+
   return {
     status,
     purchaseId,
     payerId,
     due,
     hasConsent,
-    ...(attempt?.purchaseId === purchaseId && attempt.kind === 'charge' && { attempt }),
+    hold,
+    isHandedOver,
+    isRefundDue,
+    isReleased,
+    invoiceId,
+    position,
+    spare: lot.payments.reduce((sum, { spare }) => sum + spare, 0),
+    title: latest.title,
+    mayLeave: lot.refusal === undefined,
+    shipment: lot.takesShipments ? shipment : 'off',
+    amendment: amend(latest),
+    earlierIds: ids.slice(0, firstAt),
+    laterIds: ids.slice(firstAt + 1),
+    ...(charged && attempt?.kind === 'charge' && { attempt: { ...attempt, amendment: amend(charged) } }),
     ...(card && { card: { customerId: card.customerId, cardId: card.cardId, livemode: card.livemode } }),
-    ...(status === 'void' && { isRefundDue }),
   }
+}
+
+const findBook = (recordId: string): string => bookIdOfRecord(recordId) as string
+
+async function recordShipment(
+  cluster: Cluster,
+  { payerId, purchaseId, status }: Parameters<OrderAccounting['recordShipment']>[0],
+): Promise<void> {
+  if (status === 'with_carrier') {
+    const [buyer] = await cluster.read(reads.people, { ids: [payerId as SubjectId], withRetained: true })
+    if (describeDelivery(buyer).method === 'pick-up') return
+  }
+  const bookId = findBook(purchaseId)
+  const reply = await cluster.propose(cluster.groupOf(bookId as AuctionId), {
+    type: 'record_shipment',
+    bookId,
+    purchaseId,
+    status,
+  })
+  if (!reply.ok) throw new ClusterError('unavailable', `record_shipment got the reply ${reply.code}`)
 }
 
 export function connectBooks(cluster: Cluster, nameOrder: NameOrder): OrderAccounting {
@@ -139,7 +179,6 @@ export function connectBooks(cluster: Cluster, nameOrder: NameOrder): OrderAccou
     isReady = readiness === 'ready'
     return readiness
   }
-  const findBook = (recordId: string): string => bookIdOfRecord(recordId) as string
 
   return {
     readChanges: async ({ cursor }) => readChanges(cluster, cursor, (await checkReadiness()) === 'ready'),
@@ -147,25 +186,31 @@ export function connectBooks(cluster: Cluster, nameOrder: NameOrder): OrderAccou
     async readStanding(named) {
       const readiness = isReady ? 'ready' : await checkReadiness()
       if (readiness !== 'ready') return { status: readiness }
-      return await readStanding(cluster, await findPurchase(cluster, nameOrder, named))
+      const firstId = await findFirstPurchaseId(cluster, nameOrder, named)
+      const lot = firstId && (await readSoldLot(cluster, firstId, named.withPosition))
+      return firstId && lot ? await describeStanding(cluster, named, firstId, lot) : { status: 'missing' }
     },
 
-    beginCharge: (charge) => beginCharge(cluster, charge),
+    beginCharge: async ({ part, ...charge }) =>
+      beginCharge(cluster, {
+        ...charge,
+        part: (await isOnEverywhere(cluster, 'one_position')) ? part : undefined,
+      }),
     recordAttempt: (report) => recordAttempt(cluster, report),
 
     async recordPayment({ amount, attemptId, by, livemode, method, order, orderId, provider, reference }) {
       const auctionId = order.auctionId as AuctionId
-      const purchase = await findPurchase(cluster, nameOrder, { order, orderId })
-      const bookId = purchase?.bookId ?? bookIdOfAuction(auctionId)
+      const firstId = await findFirstPurchaseId(cluster, nameOrder, { order, orderId })
+      const { payments = [], purchases = [] } = (firstId && (await readSoldLot(cluster, firstId))) || {}
+      const own = purchases.slice(purchases.findIndex(({ id }) => id === firstId))
+      const purchase = own.find(({ id }) => id === order.purchaseId) ?? own[0]
+      const bookId = purchase ? findBook(purchase.id) : bookIdOfAuction(auctionId)
       const name = reference || `order ${orderId}`
-      if (amount === 0) {
-        const standing = purchase && (await readPurchaseStanding(cluster, purchase.id))
-        return standing?.payments.find((one) => one.reference === name)
-      }
+      if (amount === 0) return payments.find((one) => one.reference === name)
       const report = {
         bookId,
         purchaseId: purchase?.id,
-        payerId: order.buyerId as SubjectId,
+        payerId: (order.firstPurchaseId && purchase?.payerId) || (order.buyerId as SubjectId),
         lots: [auctionId],
         attemptId,
         provider,
@@ -176,7 +221,8 @@ export function connectBooks(cluster: Cluster, nameOrder: NameOrder): OrderAccou
         by: by as SubjectId | undefined,
       }
       const { payment } = await recordProviderPayment(cluster, { ...report, reference: name })
-      const isOthers = provider === 'http' && purchase && (payment.purchaseId ?? purchase.id) !== purchase.id
+      const isOthers =
+        provider === 'http' && purchase && own.every(({ id }) => id !== (payment.purchaseId ?? id))
       if (!isOthers) return payment
       // A generic provider need not give every payment its own id.
       return (await recordProviderPayment(cluster, { ...report, reference: `${name} (order ${orderId})` }))
@@ -201,5 +247,6 @@ export function connectBooks(cluster: Cluster, nameOrder: NameOrder): OrderAccou
     },
 
     voidPurchase: ({ purchaseId, reason }) => voidAsSeller(cluster, purchaseId, reason),
+    recordShipment: (report) => recordShipment(cluster, report),
   }
 }

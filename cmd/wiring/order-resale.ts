@@ -7,14 +7,14 @@ import {
   areCardsOn,
   offerSecondChance,
   readOffer,
-  readPurchaseStanding,
   relistUnpaid,
   sellToBidder,
   voidAsSeller,
 } from '../../server/index.ts'
 import type { BookOffer, Resale } from '../../services/after-sale/index.ts'
 import type { Cluster, OfferView } from '../../state-cluster/index.ts'
-import { findPurchase, type NameOrder, readReadiness } from './order-books.ts'
+import { findFirstPurchaseId, type NameOrder, readReadiness } from './order-books.ts'
+import { readSoldLot } from './sold-lots.ts'
 
 interface Options {
   readonly clock: Clock
@@ -46,14 +46,21 @@ export function connectResale(cluster: Cluster, nameOrder: NameOrder, options: O
     async findPurchase(named) {
       const readiness = await readReadiness(cluster)
       if (readiness !== 'ready') return readiness
-      const purchase = await findPurchase(cluster, nameOrder, named)
-      if (purchase === undefined) return undefined
-      const { id, payerId, voided } = purchase
+      const firstId = await findFirstPurchaseId(cluster, nameOrder, named)
+      const lot = firstId === undefined ? undefined : await readSoldLot(cluster, firstId)
+      const latest = lot?.purchases.at(-1)
+      if (lot === undefined || latest === undefined) return undefined
+      const { id, payerId } = latest
+      if (lot.refusal === 'void') return { id, status: 'gone' }
+      const isBehind = lot.purchases
+        .slice(0, -1)
+        .some((one) => one.id === (named.order.purchaseId ?? firstId))
+      if (isBehind || lot.hold === 'unmatched') return 'later'
       // Release 0.3.0 charged the supplier of a reverse auction, and that refusal says nothing about the real payer.
-      if (voided !== undefined || payerId !== named.order.buyerId) return { id, status: 'gone' }
-      const standing = (await areCardsOn(cluster)) ? await readPurchaseStanding(cluster, id) : undefined
-      if (standing?.status === 'parked') return 'later'
-      return { id, status: standing?.status === 'paid' ? 'paid' : 'due' }
+      if (payerId !== named.order.buyerId) return { id, status: 'gone' }
+      if (!(await areCardsOn(cluster))) return { id, status: 'due' }
+      if (lot.refusal === undefined || lot.hold === undefined) return { id, status: 'paid' }
+      return { id, status: lot.refusal === 'unpaid' ? 'due' : 'held' }
     },
     async offer(purchaseId) {
       if (expiresInMs === undefined) return undefined

@@ -11,8 +11,9 @@ import type { Logger } from '../../lib/runtime/logger.ts'
 import { chargesOn } from '../../protocol/sales/charges.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
 import { type Place, readCursor, writeCursor } from '../../protocol/socket/streams.ts'
-import type { Sale, SalesSource } from '../../services/after-sale/index.ts'
+import type { Amendment, Sale, SalesSource } from '../../services/after-sale/index.ts'
 import { type Cluster, reads, reopenedReason, type StreamEvent } from '../../state-cluster/index.ts'
+import { readSoldLot, toAmendment } from './sold-lots.ts'
 
 const eventsPerPage = 1_000
 
@@ -51,6 +52,13 @@ export function salesSource(cluster: Cluster, logger: Logger): SalesSource {
 
 type SaleEvent = Extract<StreamEvent, { readonly type: 'sale_made' | 'sale_undone' }>
 
+/** One command voids a purchase and records its replacement, so the books know both when the first event is read. */
+async function findReplacement(cluster: Cluster, purchaseId: string): Promise<Amendment | undefined> {
+  const { purchases = [] } = (await readSoldLot(cluster, purchaseId)) ?? {}
+  const next = purchases.find(({ replaces }) => replaces === purchaseId)
+  return next && toAmendment(next, purchases[0]?.id ?? purchaseId)
+}
+
 async function readSale(cluster: Cluster, event: SaleEvent): Promise<Sale> {
   const { atMs, auctionId, currency, epoch, hammerPrice, payeeId, payerId, purchaseId, sellerId, seq } = event
   const sale = {
@@ -69,9 +77,15 @@ async function readSale(cluster: Cluster, event: SaleEvent): Promise<Sale> {
   }
   if (event.type === 'sale_undone') {
     const purchase = purchaseId === undefined ? undefined : await cluster.read(reads.purchase, { purchaseId })
+    const replacement = purchase && (await findReplacement(cluster, purchase.id))
     // The reason that staff gave is not for the buyer.
     const isReopened = (purchase?.voided?.reason ?? reopenedReason) === reopenedReason
-    return { ...sale, kind: 'undone', reason: isReopened ? undefined : 'the purchase was voided' }
+    return {
+      ...sale,
+      kind: 'undone',
+      replacement,
+      reason: isReopened ? undefined : 'the purchase was voided',
+    }
   }
   const { fee, premium, tax } = event.charged ?? { premium: 0, tax: 0, fee: 0 }
   const isKnown = premium !== undefined && tax !== undefined && fee !== undefined

@@ -31,6 +31,7 @@ export const pageFeatures = [
   'one_position',
   'right_phone',
   'timed_sales',
+  'lot_handovers',
 ] as const
 export type PageFeature = (typeof pageFeatures)[number]
 
@@ -45,6 +46,7 @@ export const signInMethods = z.strictObject({
     .boolean()
     .exactOptional()
     .describe('Whether invoices can be paid by card. Absent without a Stripe key'),
+  orders: z.literal(true).exactOptional().describe('The after-sale services are on'),
   required: list(z.enum(contactFields)).describe('Contact details that registration requires'),
   organisation: z.strictObject({
     name: z.string().exactOptional(),

@@ -8,7 +8,8 @@ import { z } from 'zod'
 import { count, instantMs, line, list } from '../values/fields.ts'
 import { paymentProviders } from './billing/card-terms.ts'
 import { paymentMethods } from './billing/invoice-terms.ts'
-import { orderMarks, orderSteps } from './order-marks.ts'
+import { positionBody } from './billing/position.ts'
+import { lotHolds, orderMarks, orderSteps, orderWaits } from './order-marks.ts'
 
 /** Who carries out a step of an order. `simulated` moves neither money nor goods, and `staff` mark the step by hand. */
 const orderProvider = z.enum(paymentProviders)
@@ -40,7 +41,36 @@ export function describeDelivery(buyer?: {
 export const saleOrderBody = z.strictObject({
   id: z.string(),
   state: z.string(),
-  purchaseId: z.string().exactOptional().describe('The purchase that this order copies'),
+  purchaseId: z
+    .string()
+    .exactOptional()
+    .describe('The purchase that this order follows. It changes with a correction'),
+  waitsFor: z
+    .enum(orderWaits)
+    .exactOptional()
+    .describe('Absent once the order has ended. `person`: staff must decide something'),
+  hold: z
+    .enum(lotHolds)
+    .exactOptional()
+    .describe('Why the books do not let the lot leave. The order goes on when the reason has gone'),
+  parkedReason: z.string().exactOptional().describe('For operators: why the order needs a person'),
+  collected: z.literal(true).exactOptional().describe('The buyer collected the lot at the desk'),
+  released: z.literal(true).exactOptional().describe('Staff have allowed the lot to leave unpaid'),
+  withCarrier: z
+    .literal(true)
+    .exactOptional()
+    .describe('The carrier has been asked, and has not delivered yet'),
+  due: count
+    .exactOptional()
+    .describe(
+      'What is left to pay for this lot. Like the next four, it is absent while the books cannot be read, and a list may have it only for its first 100 open orders',
+    ),
+  refundDue: count
+    .exactOptional()
+    .describe("For an order that is being refunded: what is left of the order's own payment"),
+  title: z.string().exactOptional().describe('The title of the lot'),
+  position: positionBody.exactOptional().describe("The payer's position in the lot's sale"),
+  invoiceId: z.string().exactOptional().describe('Present once the lot is on an invoice'),
   commandId: z
     .string()
     .exactOptional()
@@ -108,7 +138,12 @@ export type StaffMark = OrderMarkRequest & { readonly id: string; readonly by: s
 export type MarkOutcome = { readonly order: SaleOrderBody } | { readonly conflict: string }
 
 /** 200 of GET /after-sale/orders, newest first. */
-export const saleOrdersBody = z.strictObject({ orders: list(saleOrderBody) })
+export const saleOrdersBody = z.strictObject({
+  orders: list(saleOrderBody),
+  servicesDown: list(z.string())
+    .exactOptional()
+    .describe('For operators, with `waitsFor`: the services that do not respond'),
+})
 export type SaleOrdersBody = z.infer<typeof saleOrdersBody>
 
 /** 200 of GET /after-sale/parked, longest stuck first. */

@@ -60,6 +60,7 @@ export const afterSaleOperations = {
     allowsOwn: true,
     audit: byDispatcher('Marked an order', {
       ...plain,
+      amounts: 'order',
       concerns: ['response.buyerId'],
       home: 'response.auctionId',
     }),

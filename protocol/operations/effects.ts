@@ -19,6 +19,8 @@ export type AmountsKind =
   | 'named-record'
   /** The same, for the record that the request creates. */
   | 'new-record'
+  /** The total of an after-sale order, if the mark moves its money. */
+  | 'order'
   | 'sale-invoiced'
   | 'sale-charged'
   /** The sum of a sale's deposits that are due back. */

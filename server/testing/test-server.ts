@@ -52,6 +52,7 @@ export interface HouseOptions {
   readonly mailer?: Mailer | undefined
   readonly webhookSecretOf?: (signer: string) => string
   readonly drill?: Drill
+  readonly orderDesk?: Parameters<typeof startServer>[0]['orderDesk']
   readonly webDir?: string
   readonly sitePoster?: SitePoster
 }
@@ -140,6 +141,7 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
       ...(options.sink === undefined ? {} : { sink: options.sink }),
       ...(options.webhookSecretOf === undefined ? {} : { webhookSecretOf: options.webhookSecretOf }),
       ...(options.notifications === undefined ? {} : { notifications: options.notifications }),
+      ...(options.orderDesk && { orderDesk: options.orderDesk }),
       ...(options.drill && { drill: options.drill }),
       ...(options.webDir === undefined ? {} : { webDir: options.webDir }),
     })

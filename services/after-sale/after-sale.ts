@@ -11,6 +11,9 @@ import { Loop } from '../../lib/runtime/loop.ts'
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import type { StartService } from '../../lib/runtime/services.ts'
 import type { OrderProvider } from '../../protocol/office/after-sale.ts'
+import type { OrderAccounting } from './books/books.ts'
+import { askedOrders, Gate } from './books/gate.ts'
+import { waitingLotsIndex } from './books/waker.ts'
 import type { Bus, Subscriptions } from './bus/bus.ts'
 import { directBus } from './bus/direct.ts'
 import type { LookUpDeliveries } from './deliveries.ts'
@@ -19,15 +22,17 @@ import { distribution } from './distribution/machine.ts'
 import { BuiltInParty } from './kit/built-in-party.ts'
 import type { Machine } from './kit/machine.ts'
 import type { Party, Reply, Request } from './kit/party.ts'
-import { Service } from './kit/service.ts'
+import { Service, type ServiceOptions } from './kit/service.ts'
 import { batchedOutbox, serviceTables, stagedTable } from './kit/tables.ts'
 import { bridgeTables, type SalesSource, sellerColumn, startBridge } from './orders/bridge.ts'
+import { checkerTables, checkSome, noteUnchecked } from './orders/checker.ts'
 import { commandsTable, handleCommand } from './orders/commands.ts'
-import { everyOrderListed } from './orders/listings.ts'
+import { withEarlierCorrections } from './orders/earlier-corrections.ts'
+import { everyOrderListed, laterPurchasesColumn } from './orders/listings.ts'
 import { orders } from './orders/machine.ts'
 import type { Resale } from './orders/resale.ts'
 import { bookOfferColumn, recordUnpaid, type UnpaidPolicy, unpaidTable } from './orders/unpaid.ts'
-import type { OrderAccounting } from './payments/books.ts'
+import { waitsTable } from './orders/waits.ts'
 import { Collector } from './payments/collector.ts'
 import { payments } from './payments/machine.ts'
 import { type PaymentProvider, wrapParty } from './payments/provider.ts'
@@ -59,7 +64,7 @@ export interface AfterSaleOptions {
   readonly isShared?: boolean
   /** The stream of sales. Required in the process that runs the orders service. */
   readonly source?: SalesSource | undefined
-  /** Without the books, payments charges every order and reports nothing. */
+  /** Without the books, every order is charged and sent, and nothing is reported. */
   readonly books?: OrderAccounting | undefined
   /** Takes the place of the party for payments. It needs `books`. */
   readonly stripe?: PaymentProvider | undefined
@@ -112,8 +117,12 @@ const ordersMigrations = [
   everyOrderListed,
   bookOfferColumn,
   commandsTable,
+  laterPurchasesColumn,
+  checkerTables,
+  waitsTable,
 ]
-const paymentsMigrations = [serviceTables, batchedOutbox, stagedTable, reportTables]
+const paymentsMigrations = [serviceTables, batchedOutbox, stagedTable, reportTables, waitingLotsIndex]
+const goodsMigrations = [serviceTables, batchedOutbox, stagedTable, waitingLotsIndex, askedOrders]
 
 /** Starts a part that has a `stop` method. */
 function run<Part extends { stop(): Promise<void> }>(
@@ -127,24 +136,15 @@ function run<Part extends { stop(): Promise<void> }>(
 /** Starts the services with `start`, which also stops them. Resolves with them by name. */
 export async function startAfterSale(start: StartService, options: AfterSaleOptions): Promise<Running> {
   const { askMs, cdcLagBytesMax, clock, logger, metrics, random, source, urlOf } = options
-  const { names = consumerNames, bus = directBus(names), parties = {}, unpaid = { offerMs: 0 } } = options
+  const { names = consumerNames, bus = directBus(names), unpaid = { offerMs: 0 } } = options
   const countOf = orderCounters(metrics)
   const running: Running = {}
+  let { books } = options
   if (names.includes('reporting'))
     running.reporting = await run(start, 'reporting', () => Reporting.start(urlOf('reporting'), bus))
   for (const machine of machines.filter(({ name }) => names.includes(name))) {
     const { name } = machine
-    const own =
-      name === 'orders'
-        ? { migrations: ordersMigrations, onPublish: recordUnpaid }
-        : {
-            party:
-              parties[name] ??
-              (options.providers?.[name] === 'simulated'
-                ? await startBuiltInParty(start, options)
-                : undefined),
-            provider: options.providers?.[name],
-          }
+    const own = await chooseOwnOptions(start, name, { ...options, books })
     running[name] = await run(start, name, () =>
       Service.start({
         machine,
@@ -158,19 +158,26 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
         onEvent: options.onEvent,
         count: countOf(name),
         ...own,
-        ...(name === 'payments' && followBooks(options, 'party' in own ? own.party : undefined)),
         ...(askMs !== undefined && { askMs }),
       }),
     )
+    // Orders starts first.
+    if (name === 'orders' && books !== undefined)
+      books = withEarlierCorrections(books, (running.orders as Service).reader)
   }
   const { orders } = running
-  if (orders !== undefined && options.books !== undefined) running.books = options.books
+  if (books !== undefined) running.books = books
   if (orders !== undefined && unpaid.resale !== undefined) running.resale = unpaid.resale
   const faultOf = (part: string) => (error: unknown) => logger.warn('after_sale_waits', { part, error })
   if (orders !== undefined && source !== undefined)
     await run(start, 'bridge', () =>
       startBridge({ source, orders, unpaid, clock, random, onFault: faultOf('sales') }),
     )
+  if (orders !== undefined && books !== undefined) {
+    const parts = { orders, books, clock }
+    const loop = { clock, random, idleMs: 250, turn: () => checkSome(parts), onFault: faultOf('books') }
+    await run(start, 'checker', () => new Loop(loop))
+  }
   // Without the books, payments would charge the order of a command like any other.
   if (orders !== undefined && options.books !== undefined)
     await run(start, 'commands', () => {
@@ -191,17 +198,37 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
   return running
 }
 
-/** The options that make the payments service follow the books. */
-function followBooks({ books, clock, providers, stripe }: AfterSaleOptions, party: Party | undefined) {
-  const tables = { migrations: paymentsMigrations, onPublish: noteUnreported }
-  if (books === undefined) return { migrations: paymentsMigrations }
-  const provider =
-    stripe ?? (party && wrapParty(providers?.payments === 'simulated' ? 'simulated' : 'http', party))
+/** A service's tables and its provider, and the way in which it follows the books. */
+async function chooseOwnOptions(
+  start: StartService,
+  name: ServiceName,
+  options: AfterSaleOptions,
+): Promise<Partial<ServiceOptions>> {
+  const { books, clock, parties, providers, stripe } = options
+  if (name === 'orders')
+    return {
+      migrations: ordersMigrations,
+      async onPublish(session, events, changedIds) {
+        await recordUnpaid(session, events)
+        if (books !== undefined) await noteUnchecked(session, changedIds)
+      },
+    }
+
+  const provider = providers?.[name]
+  const party =
+    parties?.[name] ?? (provider === 'simulated' ? await startBuiltInParty(start, options) : undefined)
+  const migrations = name === 'payments' ? paymentsMigrations : goodsMigrations
+  if (books === undefined) return { migrations, party, provider }
+  if (name !== 'payments')
+    return { migrations, party: new Gate(books, party, clock), provider: party ? provider : 'staff' }
+
+  const bank = stripe ?? (party && wrapParty(provider === 'simulated' ? 'simulated' : 'http', party))
   return {
-    ...tables,
-    party: new Collector(books, provider, clock),
-    provider: provider?.name ?? 'staff',
-  } as const
+    migrations,
+    onPublish: noteUnreported,
+    party: new Collector(books, bank, clock),
+    provider: bank?.name ?? 'staff',
+  }
 }
 
 /** Returns the function that refreshes the gauge. */

@@ -73,6 +73,19 @@ function deskOn(transport: Transport, clock: Clock) {
         .sort((a, b) => a.since - b.since)
         .slice(0, limit)
     },
+    /** The reasons of the parked orders by id, as far as the services respond. Never rejects. */
+    async survey() {
+      const reasons = new Map<string, string>()
+      const results = await Promise.allSettled(
+        serviceNames.map((service) =>
+          withDeadline({ work: ask(service, 'parked', 1_000), deadlineMs: 3_000, what: service, clock }),
+        ),
+      )
+      for (const result of results)
+        for (const { id, reason } of result.status === 'fulfilled' ? (result.value ?? []) : [])
+          if (reason !== undefined) reasons.set(id, reason)
+      return { reasons, servicesDown: serviceNames.filter((_, at) => results[at]?.status === 'rejected') }
+    },
     /** Resolves with undefined if the order is not parked anywhere. */
     async retry(id: string) {
       const retried = await Promise.all(serviceNames.map((service) => ask(service, 'retry', id)))

@@ -4,6 +4,7 @@ import { withDeadline } from '../../lib/runtime/services.ts'
 import type { OrderServiceHealth } from '../../protocol/operating/readiness.ts'
 import { type ConsumerName, consumerNames } from './after-sale.ts'
 import type { Service } from './kit/service.ts'
+import { countLateChanges } from './orders/waits.ts'
 import type { Reporting } from './reporting/reporting.ts'
 
 type OwnHealth = Omit<OrderServiceHealth, 'service'>
@@ -12,7 +13,7 @@ type OwnHealth = Omit<OrderServiceHealth, 'service'>
 const responseWaitMs = 3_000
 
 /** Rejects if the service's database is down. */
-export async function measureService(service: Service | Reporting): Promise<OwnHealth> {
+export async function measureService(service: Service | Reporting, isOrders: boolean): Promise<OwnHealth> {
   // Reporting holds no lock and parks nothing.
   if (!('isWriter' in service)) {
     await service.reader.rows('select 1')
@@ -22,7 +23,7 @@ export async function measureService(service: Service | Reporting): Promise<OwnH
   const [row] = await service.reader.rows<{ readonly parked: number }>(
     'select count(*)::int as parked from orders where parked is not null',
   )
-  const parked = row?.parked ?? 0
+  const parked = (row?.parked ?? 0) + (isOrders ? await countLateChanges(service.reader) : 0)
   return service.isWriter ? { parked } : { parked, problem: 'it cannot write to its database' }
 }
 

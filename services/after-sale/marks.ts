@@ -8,10 +8,18 @@ import { z } from 'zod'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { MarkOutcome, SaleOrderBody, StaffMark } from '../../protocol/office/after-sale.ts'
 import { paymentMethods } from '../../protocol/office/billing/invoice-terms.ts'
-import { type AwaitedMark, findAwaitedMark, hasEvent } from '../../protocol/office/order-marks.ts'
+import {
+  type AwaitedMark,
+  findAwaitedMark,
+  hasEvent,
+  holdReasons,
+} from '../../protocol/office/order-marks.ts'
+import type { OrderAccounting, Standing } from './books/books.ts'
+import { findObstacle, readStandingOf } from './books/gate.ts'
 import { creditStep } from './kit/party.ts'
 import type { Service } from './kit/service.ts'
-import { readOrders } from './kit/tables.ts'
+import { type OrderRow, readOrders } from './kit/tables.ts'
+import { reportPayment } from './payments/reports.ts'
 import type { Facts } from './schema/events.ts'
 
 export const serviceOfStep = { payment: 'payments', packing: 'distribution', delivery: 'delivery' } as const
@@ -42,7 +50,7 @@ export const taskAnswer = z.object({
   method: z.enum(paymentMethods).exactOptional(),
 })
 type TaskAnswer = z.infer<typeof taskAnswer>
-type TaskOutcome = 'committed' | 'has_provider' | 'on_invoice' | 'not_waiting'
+type TaskOutcome = 'committed' | 'has_provider' | 'on_invoice' | 'not_waiting' | { readonly conflict: string }
 
 function listFacts({
   by,
@@ -62,16 +70,60 @@ function listFacts({
   }
 }
 
+/** Why the books do not let staff mark this task as done. */
+function findConflict({ facts, state }: OrderRow, standing: Standing): string | undefined {
+  if (state === 'preparing' || state === 'delivering') {
+    const obstacle = facts.isAsked ? undefined : findObstacle(facts, standing)
+    return obstacle && `the lot may not leave, because ${obstacle}`
+  }
+  if (state !== 'taking' || !('purchaseId' in standing)) return undefined
+  const { hold = 'unpaid', status } = standing
+  if (status === 'void') return 'the purchase was voided'
+  return hold === 'unpaid' || hold === 'unmatched'
+    ? undefined
+    : `${holdReasons[hold]}: record a payment on the invoice`
+}
+
+/** A mark follows a corrected purchase, and `paid` means that the rest is paid. */
+function listBookFacts(state: string, standing: Standing): Facts {
+  if (!('purchaseId' in standing) || (state !== 'taking' && state !== 'preparing')) return {}
+  const { amendment, due } = standing
+  return { ...(amendment && { amendment }), ...(state === 'taking' && { paidAmount: due }) }
+}
+
 /** Runs in the service that has the task. */
-export async function answerTask(service: Service, answer: TaskAnswer): Promise<TaskOutcome> {
+export async function answerTask(
+  service: Service,
+  answer: TaskAnswer,
+  books: OrderAccounting | undefined,
+): Promise<TaskOutcome> {
   const { id: orderId, isDone, state } = answer
   const [row] = await readOrders(service.reader, [orderId])
   if (row?.state !== state) return 'not_waiting'
   if (state === 'refunding' && row.facts.isPaidElsewhere === true) return 'on_invoice'
+
+  const standing = await readStandingOf(books, row)
+  const conflict = findConflict(row, standing)
+  if (isDone && conflict !== undefined) return { conflict }
   // A provider that is still being asked might carry out the step a second time.
-  if (!service.isForStaff(row) && row.parked === null) return 'has_provider'
-  await service.answer({ orderId, state, answer: isDone ? 'done' : 'refused', facts: listFacts(answer) })
+  const isHeldBack = conflict !== undefined && row.facts.waitsFor === 'clearance'
+  if (!service.isForStaff(row) && row.parked === null && !isHeldBack) return 'has_provider'
+
+  const facts = { ...listFacts(answer), ...(isDone && listBookFacts(state, standing)) }
+  await service.answer({ orderId, state, answer: isDone ? 'done' : 'refused', facts })
+  if (books !== undefined && facts.paidAmount) await reportMarked(service, books, orderId, standing)
   return 'committed'
+}
+
+/** The payment would be reported shortly anyway, but staff may mark the next step before that. */
+async function reportMarked(
+  service: Service,
+  books: OrderAccounting,
+  orderId: string,
+  standing: Standing,
+): Promise<void> {
+  const [row] = await readOrders(service.reader, [orderId])
+  if (row?.facts.markedBy !== undefined) await reportPayment({ books, provider: undefined }, row, standing)
 }
 
 /** Whether the order already shows this mark. A step that somebody else carried out does not count. */
@@ -86,6 +138,13 @@ function isMarked(order: SaleOrderBody, { status, step }: StaffMark): boolean {
 
 function fits(awaited: AwaitedMark, { status, step = awaited.step }: StaffMark): boolean {
   return status === 'failed' ? awaited.canFail && step === awaited.step : status === awaited.mark
+}
+
+function describeRefusal(outcome: TaskOutcome, { step }: AwaitedMark): string | undefined {
+  if (outcome === 'has_provider')
+    return `a provider handles the ${step}, so it can be marked only if the order is parked`
+  if (outcome === 'on_invoice') return 'the buyer paid the invoice, so record the refund there'
+  return typeof outcome === 'object' ? outcome.conflict : undefined
 }
 
 interface Services {
@@ -106,21 +165,21 @@ export async function markOrder(
   for (; ; await sleep(clock, pollMs)) {
     const order = await services.readOrder(mark.id)
     if (order === undefined) return undefined
+    // After a bounce or a higher price, another mark would look like a repeat and record nothing.
+    if (!isCommitted && status === 'paid' && order.state !== 'created' && order.due)
+      return { conflict: 'the order is past its payment step, so record the payment on the invoice' }
     if (isMarked(order, wanted)) return { order }
     const awaited = findAwaitedMark(order)
-    if (awaited === undefined) return { conflict: `the order is already ${order.state}` }
+    if (awaited === undefined)
+      return { conflict: `the order is already ${order.collected ? 'collected' : order.state}` }
     if (!fits(awaited, wanted)) return { conflict: `the order is waiting to be ${awaited.mark}` }
     // If the order moves on meanwhile, `failed` must not hit the next step.
     wanted = { ...mark, step: awaited.step }
     if (!isCommitted) {
       const answer = { ...details, state: tasks[awaited.mark].state, isDone: status !== 'failed' }
       const outcome = await services.answerTask(serviceOfStep[awaited.step], answer)
-      if (outcome === 'has_provider')
-        return {
-          conflict: `a provider handles the ${awaited.step}, so it can be marked only if the order is parked`,
-        }
-      if (outcome === 'on_invoice')
-        return { conflict: 'the buyer paid the invoice, so record the refund there' }
+      const conflict = describeRefusal(outcome, awaited)
+      if (conflict !== undefined) return { conflict }
       isCommitted = outcome === 'committed'
     }
     if (clock.monotonicMs() < untilMs) continue

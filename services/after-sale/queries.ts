@@ -4,18 +4,16 @@
  * Arguments are validated here, whether they come from this process or over HTTP.
  */
 import { z } from 'zod'
-import type { SaleOrderBody } from '../../protocol/office/after-sale.ts'
+import { orderWaits } from '../../protocol/office/order-marks.ts'
 import type { ConsumerName, Running } from './after-sale.ts'
 import { measureService } from './health.ts'
 import { RequestError } from './kit/http-server.ts'
-import type { Service } from './kit/service.ts'
-import { type OrderRow, readOrders, readStuck } from './kit/tables.ts'
+import { readOrders, readStuck } from './kit/tables.ts'
 import { answerTask, taskAnswer } from './marks.ts'
 import { readOrderRecords, wantedRecords } from './orders/report.ts'
 import { answerOffer, offersOf } from './orders/unpaid.ts'
-import { explainWaits } from './orders/waits.ts'
-import type { OrderAccounting } from './payments/books.ts'
-import { readProviders } from './providers.ts'
+import { showOrders } from './orders/views.ts'
+import { dismissLateChange, listLateChanges } from './orders/waits.ts'
 import { sagaOf } from './sagas/observer.ts'
 
 const id = z.string().regex(/^[^\0]{1,256}$/)
@@ -25,6 +23,8 @@ const wantedOrders = z.object({
   buyer: id.exactOptional(),
   seller: id.exactOptional(),
   auction: id.exactOptional(),
+  waitsFor: z.enum(['anything', ...orderWaits]).exactOptional(),
+  parkedIds: z.array(id).max(10_000).readonly().exactOptional(),
 })
 const withProvider = ['payments', 'distribution', 'delivery'] as const
 const choreographed = ['orders', 'payments', 'distribution', 'delivery'] as const
@@ -54,10 +54,10 @@ export const queries = {
     ['orders'],
     id,
     async ({ reader }, orderId, _, { books }) =>
-      (await showOrders(await readOrders(reader, [orderId]), books))[0],
+      (await showOrders(reader, { id: orderId, limit: 1 }, books))[0],
   ),
-  orders: query(['orders'], wantedOrders, async (orders, wanted, _, { books }) =>
-    showOrders(await latestOrders(orders, wanted), books),
+  orders: query(['orders'], wantedOrders, ({ reader }, wanted, _, { books }) =>
+    showOrders(reader, wanted, books),
   ),
   offers: query(['orders'], z.object({ bidder: id, limit }), (orders, wanted, nowMs, { resale }) =>
     offersOf(orders, wanted, nowMs, resale),
@@ -67,22 +67,26 @@ export const queries = {
     z.object({ id, bidder: id, accept: z.boolean() }),
     (orders, answer, nowMs, { resale }) => answerOffer(orders, answer, nowMs, resale),
   ),
-  parked: query(choreographed, limit, async ({ reader }, count) =>
-    (await readStuck(reader, count)).map(({ changedMs, orderId, parked, state }) => ({
+  parked: query(choreographed, limit, async (service, count, _, { orders }) => {
+    const stuck = (await readStuck(service.reader, count)).map(({ changedMs, orderId, parked, state }) => ({
       id: orderId,
       state,
       ...(parked !== null && { reason: parked }),
       since: changedMs,
-    })),
-  ),
-  retry: query(choreographed, id, async (service, orderId) => {
+    }))
+    return service === orders ? [...stuck, ...(await listLateChanges(service.reader, count))] : stuck
+  }),
+  retry: query(choreographed, id, async (service, orderId, _, { orders }) => {
+    const isDismissed = service === orders && (await dismissLateChange(service.reader, orderId))
     const [row] = await readOrders(service.reader, [orderId])
-    if (row === undefined || row.parked === null) return false
+    if (row === undefined || row.parked === null) return isDismissed
     await service.retry(orderId)
     return true
   }),
   provider: query(withProvider, z.null(), async ({ provider }) => provider),
-  answerTask: query(withProvider, taskAnswer, answerTask),
+  answerTask: query(withProvider, taskAnswer, (service, answer, _, { books }) =>
+    answerTask(service, answer, books),
+  ),
   deliveries: (asked: Asked, buyerIds: string[]) =>
     query(
       ['orders'],
@@ -98,53 +102,8 @@ export const queries = {
       return { from, to, totals: await reporting.totals(from, to) }
     },
   ),
-  health: query([...choreographed, 'reporting'], z.null(), measureService),
+  health: query([...choreographed, 'reporting'], z.null(), (service, _args, _nowMs, { orders }) =>
+    measureService(service, service === orders),
+  ),
   reportPage: query(['orders'], wantedRecords, ({ reader }, wanted) => readOrderRecords(reader, wanted)),
-}
-
-async function latestOrders(
-  { reader }: Service,
-  { auction, buyer, limit, seller }: z.infer<typeof wantedOrders>,
-): Promise<readonly Shown[]> {
-  const wanted = Object.entries({ buyer_id: buyer, seller_id: seller, auction_id: auction }).filter(
-    ([, value]) => value !== undefined,
-  )
-  const filter = wanted.map(([column], at) => `${column} = $${at + 2}`).join(' and ')
-  return await reader.rows<Shown>(
-    `select order_id as "orderId", state, facts, path from purchases join orders using (order_id)
-     where ${filter || 'true'} order by number desc limit $1`,
-    [limit, ...wanted.map(([, value]) => value)],
-  )
-}
-
-async function showOrders(
-  rows: readonly Shown[],
-  books: OrderAccounting | undefined,
-): Promise<readonly SaleOrderBody[]> {
-  const reasons = await explainWaits(rows, books)
-  return rows.flatMap((row) => {
-    const body = bodyOf(row)
-    const unpaidReason = reasons.get(row.orderId)
-    return body === undefined ? [] : { ...body, ...(unpaidReason && { unpaidReason }) }
-  })
-}
-
-type Shown = Pick<OrderRow, 'orderId' | 'state' | 'facts' | 'path'>
-
-/** Undefined also for an order that was parked before it had any facts. */
-function bodyOf(row: Shown | undefined): SaleOrderBody | undefined {
-  if (row?.facts.order === undefined) return undefined
-  const { reason, trackingNumber } = row.facts
-  const { earlierOrderIds: _earlier, hammer, soldAtMs: _sold, ...rest } = row.facts.order
-  return {
-    id: row.orderId,
-    state: row.state,
-    ...rest,
-    hammerPrice: hammer,
-    ...(trackingNumber && { trackingNumber }),
-    providers: readProviders(row.orderId, row.facts),
-    ...(row.facts.paymentMode === 'test' && { testPayment: true, simulated: true }),
-    ...(reason !== undefined && { reason }),
-    path: row.path.map(([from, , event, at]) => ({ event, from, at })),
-  }
 }

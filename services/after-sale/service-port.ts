@@ -3,16 +3,16 @@
  *
  *   POST /SERVICE/events   a batch from the direct bus
  *   POST /SERVICE/QUERY    a question from a server (queries.ts)
- *   POST /books/CALL       a call from the payments service to orders (payments/books.ts)
+ *   POST /books/CALL       a call from another service to orders (books/books.ts)
  *
  * Invariant: nothing is read or changed without the shared token. Source: docs/internals/spec.md AFTER19.
  */
 import type { Running } from './after-sale.ts'
+import { bookCalls } from './books/books.ts'
 import type { Bus } from './bus/bus.ts'
 import { HttpBus } from './bus/http.ts'
 import { messageBytesMax } from './bus/message.ts'
 import { jsonOf, type Listener, type ListenOptions, listen, RequestError } from './kit/http-server.ts'
-import { bookCalls } from './payments/books.ts'
 import { queries } from './queries.ts'
 
 export function openServicePort(
@@ -29,7 +29,7 @@ export function openServicePort(
       const [, service = '', name = ''] = path.split('/')
       if (service === 'books') {
         const call = bookCalls.find((one) => one === name)
-        if (call === undefined || running.books === undefined)
+        if (call === undefined || running.orders === undefined || running.books === undefined)
           throw new RequestError(
             404,
             'no such call: check the address of orders in MARTILLO_AFTER_SALE_SERVICES',

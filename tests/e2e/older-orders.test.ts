@@ -68,6 +68,23 @@ test.each(versions)(
       await expect.poll(() => readOrders(lot)).toMatchObject([{ state: 'delivered', total: 13_000 }])
     await expect.poll(() => readOrders('refused')).toMatchObject([{ state: 'cancelled' }])
 
+    // The release parked each of these after its delivery, and began a second order.
+    for (const lot of ['merged', 'corrected'] as const) {
+      const [, first] = await readOrders(lot)
+      await ask(`/after-sale/orders/${first?.['id']}/retry`, {})
+      await expect
+        .poll(() => readOrders(lot))
+        .toMatchObject([
+          {
+            state: 'delivered',
+            due: 0,
+            path: expect.arrayContaining([expect.objectContaining({ event: 'PaymentTaken' })]),
+          },
+          { state: 'cancelled' },
+        ])
+    }
+    await expect.poll(() => ask('/after-sale/orders?waitsFor=anything')).toMatchObject({ orders: [] })
+
     for (const lot of keptLots)
       expect(listCalls(lot), lot).toMatchObject([
         { want: 'taking', total: 13_000 },

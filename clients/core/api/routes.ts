@@ -99,6 +99,7 @@ export const routes: Readonly<Record<string, Route>> = {
   getPaper: ['GET', '/sales/:id/papers/:kind', 'bytes'],
   correctPurchase: ['POST', '/purchases/:id/correction', 'json'],
   voidPurchase: ['POST', '/purchases/:id/void', 'json'],
+  releasePurchase: ['POST', '/purchases/:id/release', 'json'],
   showSecondChance: ['GET', '/purchases/:id/second-chance', 'json'],
   makeOffer: ['POST', '/auctions/:id/offers', 'json'],
   sellSecond: ['POST', '/auctions/:id/second', 'json'],

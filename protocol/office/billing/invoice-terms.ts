@@ -58,8 +58,14 @@ interface CollectedLine {
   readonly collectedAt?: number
   readonly credited?: unknown
   readonly lost?: unknown
+  readonly handover?: string
 }
 
 /** Whether a line of a bill is something that its buyer has yet to collect. */
-export const awaitsCollection = ({ collectedAt, credited, kind, lost }: CollectedLine): boolean =>
-  (kind === 'lot' || kind === 'item') && !credited && !collectedAt && !lost
+export const awaitsCollection = ({ collectedAt, credited, handover, kind, lost }: CollectedLine): boolean =>
+  (kind === 'lot' || kind === 'item') &&
+  !credited &&
+  !collectedAt &&
+  !lost &&
+  handover !== 'with_carrier' &&
+  handover !== 'delivered'

@@ -63,7 +63,11 @@ export const invoiceLineBody = z.strictObject({
   total: signed,
   value: amount.exactOptional().describe('The fair market value of the lot'),
   credited: z.boolean().describe('A credit note has cancelled this line'),
-  collectedAt: instantMs.exactOptional(),
+  collectedAt: instantMs.exactOptional().describe('When the lot was collected or delivered'),
+  handover: z
+    .enum(['released', 'with_carrier', 'delivered'])
+    .exactOptional()
+    .describe('From its after-sale order. `released`: staff have allowed the lot to leave unpaid'),
   chargeClass: appliedClass,
   premiumBasisPoints: count
     .exactOptional()

@@ -6,6 +6,7 @@
  * Source: docs/internals/spec.md INVOICE20.
  */
 import { addCapped } from '../../money.ts'
+import type { SaleOrderBody } from '../after-sale.ts'
 import type { CustomerEntry } from './customers.ts'
 import type { InvoiceBody } from './invoices.ts'
 import type { Position } from './position-terms.ts'
@@ -22,6 +23,18 @@ export function toPayerView<Shown extends InvoiceBody | Position | History>(reco
 export function toPayerView(record: InvoiceBody | Position | History): InvoiceBody | Position | History {
   if ('toAsk' in record) return restorePosition(record)
   return 'position' in record ? restoreInvoice(record) : restoreHistory(record)
+}
+
+/** An after-sale order whose debt is written off simply waits for its payment. */
+export function toPayerOrder(order: SaleOrderBody): SaleOrderBody {
+  const { hold, position } = order
+  return {
+    ...order,
+    ...(position && { position: restorePosition(position) }),
+    ...(hold === 'written_off' && { hold: 'unpaid', waitsFor: 'payment' }),
+    ...(hold === 'written_off' &&
+      position && { due: Math.min(order.total, addCapped(order.due ?? 0, position.writtenOff)) }),
+  }
 }
 
 const restorePosition = <Given extends Position>(position: Given): Given => ({

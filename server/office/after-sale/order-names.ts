@@ -2,10 +2,12 @@
 
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { describeDelivery, type SaleOrderBody } from '../../../protocol/office/after-sale.ts'
+import { toPayerOrder } from '../../../protocol/office/billing/payer-view.ts'
+import { may } from '../../engine/access/policy.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { readPeople } from '../directory/contacts.ts'
-import { isSettled } from '../directory/debts.ts'
+import { awaitsDelivery, isSettled } from '../directory/debts.ts'
 import { filterVisiblePeople } from '../directory/person-access.ts'
 
 export async function nameBuyers(call: Call, orders: readonly SaleOrderBody[]): Promise<SaleOrderBody[]> {
@@ -13,11 +15,13 @@ export async function nameBuyers(call: Call, orders: readonly SaleOrderBody[]): 
   const ids = orders.map(({ buyerId }) => buyerId as SubjectId)
   const visible = await filterVisiblePeople(call.cluster, reader, ids)
   const people = new Map((await readPeople(call.cluster, ids, true)).map((one) => [one.id, one]))
-  return orders.map((order) => {
+  const isStaff = ({ sellerId }: SaleOrderBody): boolean =>
+    may(reader, 'orders.manage') || sellerId === reader.subject
+  return orders.map((given) => {
+    const order = isStaff(given) ? given : toPayerOrder(given)
     const found = people.get(order.buyerId as SubjectId)
-    const person = found?.isRetained && isSettled(order) ? undefined : found
-    // Details that are kept only to collect a debt are not used for a delivery.
-    const delivery = describeDelivery(person?.isRetained ? undefined : person)
+    const person = found?.isRetained && isSettled(order) && !awaitsDelivery(order) ? undefined : found
+    const delivery = describeDelivery(person)
     if (person === undefined || !(person.id === reader.subject || visible.has(person.id)))
       return { ...order, delivery: { method: delivery.method } }
     const { name: buyerName, postalAddress: buyerAddress } = person

@@ -6,6 +6,7 @@
  * Source: docs/guides/after-sale.md; docs/internals/spec.md AFTER11.
  */
 
+import { pageLimitMax } from '../../../protocol/limits.ts'
 import type {
   MarkOutcome,
   OfferBody,
@@ -17,6 +18,7 @@ import type {
   SaleOrdersBody,
   StaffMark,
 } from '../../../protocol/office/after-sale.ts'
+import type { OrderWait } from '../../../protocol/office/order-marks.ts'
 import type { afterSaleOperations } from '../../../protocol/operations/after-sale.ts'
 import { may } from '../../engine/access/policy.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
@@ -35,6 +37,14 @@ export interface WantedOrders {
   readonly buyer?: string
   readonly seller?: string
   readonly auction?: string
+  readonly waitsFor?: OrderWait | 'anything'
+  readonly parkedIds?: readonly string[]
+}
+
+interface Survey {
+  /** Why each parked order needs a person, by id. */
+  readonly reasons: ReadonlyMap<string, string>
+  readonly servicesDown: readonly string[]
 }
 
 /** The queries that the after-sale services answer. */
@@ -42,6 +52,7 @@ export interface OrderDesk extends OrderHealthSource, OrderRecordSource {
   order(id: string): Promise<SaleOrderBody | undefined>
   orders(wanted: WantedOrders): Promise<readonly SaleOrderBody[]>
   parked(limit: number): Promise<ParkedOrdersBody['parked']>
+  survey(): Promise<Survey>
   saga(id: string): Promise<OrderSagaBody | undefined>
   totals(range: { readonly from?: number; readonly to?: number }): Promise<OrderTotalsBody | undefined>
   offers(wanted: { readonly bidder: string; readonly limit: number }): Promise<readonly OfferBody[]>
@@ -79,22 +90,7 @@ export function afterSaleHandlers(
       okOr(missing, id !== undefined && orderIdShape.test(id) ? await ask(found, id) : undefined),
     )
   return {
-    listSaleOrders: async (call) => {
-      const reader = identityOf(call)
-      // Unless the reader is an operator or the seller in question, it sees only its own purchases.
-      const isAllowed = may(reader, 'orders.manage') || call.query.seller === reader.subject
-      const wanted = isAllowed
-        ? [call.query]
-        : (await resolvePerson(call.cluster, reader.subject)).ids.map((buyer) => ({ ...call.query, buyer }))
-      return asked(async (found) =>
-        jsonAnswer(200, {
-          orders: await nameBuyers(
-            call,
-            (await Promise.all(wanted.map((one) => found.orders(one)))).flat().slice(0, call.query.limit),
-          ),
-        } satisfies SaleOrdersBody),
-      )
-    },
+    listSaleOrders: (call) => asked((found) => listOrders(found, call, call.query)),
     showSaleOrder: (call) =>
       byId(call.params['id'], 'there is no such order', async (found, id) => {
         const order = await found.order(id)
@@ -102,7 +98,7 @@ export function afterSaleHandlers(
         const person = await resolvePerson(call.cluster, reader.subject)
         const isParty = person.has(order?.buyerId) || order?.sellerId === reader.subject
         if (order === undefined || !(isParty || may(reader, 'orders.manage'))) return undefined
-        return (await nameBuyers(call, [order]))[0]
+        return (await nameBuyers(call, [addParking(order, await surveyFor(found, call))]))[0]
       }),
     markOrder: (call, mark) => asked((found) => markOrder(found, call, mark)),
     listParkedOrders: ({ query }) =>
@@ -126,6 +122,44 @@ export function afterSaleHandlers(
         found.answerOffer({ id, accept, bidder: identityOf(call).subject }),
       ),
   }
+}
+
+/** Only operators see why orders are parked. */
+const surveyFor = async (found: OrderDesk, call: Call): Promise<Survey | undefined> =>
+  may(identityOf(call), 'orders.manage') ? await found.survey() : undefined
+
+function addParking(order: SaleOrderBody, survey: Survey | undefined): SaleOrderBody {
+  const parkedReason = survey?.reasons.get(order.id)
+  return parkedReason === undefined ? order : { ...order, waitsFor: 'person', parkedReason }
+}
+
+async function listOrders(found: OrderDesk, call: Call, query: WantedOrders): Promise<HttpAnswer> {
+  const reader = identityOf(call)
+  const { limit, seller, waitsFor } = query
+  const survey = await surveyFor(found, call)
+
+  // Anybody but an operator or the seller in question sees only their own purchases. Those are filtered as their buyer sees them.
+  const wanted: WantedOrders[] =
+    survey !== undefined || seller === reader.subject
+      ? [{ ...query, ...(waitsFor && survey && { parkedIds: [...survey.reasons.keys()] }) }]
+      : (await resolvePerson(call.cluster, reader.subject)).ids.map((buyer) => ({
+          ...query,
+          buyer,
+          ...(waitsFor && { waitsFor: 'anything', limit: pageLimitMax }),
+        }))
+  const listed = (await Promise.all(wanted.map((one) => found.orders(one)))).flat()
+  const shown = await nameBuyers(
+    call,
+    listed.map((order) => addParking(order, survey)),
+  )
+  const isWanted = (order: SaleOrderBody): boolean =>
+    waitsFor === undefined ||
+    (waitsFor === 'anything' ? order.waitsFor !== undefined : order.waitsFor === waitsFor)
+
+  return jsonAnswer(200, {
+    orders: shown.filter(isWanted).slice(0, limit),
+    ...(waitsFor && survey && { servicesDown: survey.servicesDown }),
+  } satisfies SaleOrdersBody)
 }
 
 async function markOrder(

@@ -150,6 +150,10 @@ export const billingMeters: Omit<Meters, keyof typeof engineMeters> = {
       ...(await measureStatement(call, body['repriceSaleId'], id)),
     }
   }),
+  order: async (_, body) => async (response) => {
+    const movesMoney = body['status'] !== 'packed' && body['status'] !== 'delivered'
+    return [{ amounts: movesMoney ? listChanges({}, { total: Number(response['total']) }) : [] }]
+  },
   transfer: meterTransfer(false),
   'undone-transfer': meterTransfer(true),
   merge: async () => async (response) =>

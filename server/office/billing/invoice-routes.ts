@@ -288,7 +288,9 @@ async function recordCollection(
   if (!reply.ok)
     return refusalAnswer(reply, {
       terms_invalid: 'each purchase must be on this invoice',
-      state_changed: 'one of these purchases is void or lost, so its lot must not be handed over',
+      state_changed: collected
+        ? 'one of these purchases is void or lost, so its lot must not be handed over'
+        : 'one of these lots was delivered, which cannot be taken back',
     })
   const changed = await findInvoice(call, fields.invoiceId)
   return changed === undefined ? problemAnswer('invoice_not_found') : jsonAnswer(200, changed.invoice)

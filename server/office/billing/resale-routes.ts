@@ -78,6 +78,7 @@ export function resaleHandlers(context: ResaleContext) {
       } as const
       return changeAnswer(await proposeToBook(call, command), true)
     },
+    releasePurchase,
     mergePaddles: async (call, { dryRun, ...body }, book) => {
       if (dryRun) {
         const preview = await previewJoin(call, book, body)
@@ -391,4 +392,20 @@ async function listBuyerOffers(
 ): Promise<HttpAnswer> {
   if (!isId(person.id)) return problemAnswer('not_found')
   return jsonAnswer(200, { offers: await readOffersTo(call.cluster, person, clock.nowMs()) })
+}
+
+async function releasePurchase(
+  call: Call,
+  { released = true, ...why }: HttpBodyOf<'releasePurchase'>,
+  book: BillingBookView,
+): Promise<HttpAnswer> {
+  if (!(await isFeatureOn(call.cluster, 'lot_handovers'))) return featureOffAnswer('lot_handovers')
+  const purchaseId = idOf(call)
+  const reply = await sendToBook(call, book, 'release_purchase', { purchaseId, isReleased: released, ...why })
+  if (!reply.ok && reply.code === 'state_changed')
+    return problemAnswer('state_changed', { detail: 'the purchase is void or corrected, or its lot is lost' })
+  if (!reply.ok) return resaleRefusal(reply)
+
+  const purchase = await call.cluster.read(reads.purchase, { purchaseId })
+  return jsonAnswer(200, { purchaseId, bidderId: purchase?.bidderId, released })
 }

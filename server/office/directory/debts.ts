@@ -1,8 +1,9 @@
 /**
  * Decides whether a person owes anything, which is what delays an erasure.
  *
- * The books decide: a purchase is owed until its invoice is settled, or its after-sale order is paid or cancelled. Until the books
- * are ready, a lot of a sale counts unless such an order settles it, and an auction outside a sale counts only through its order.
+ * The books decide: a purchase is owed until its invoice is settled, or its after-sale order is cancelled. An order that has yet to
+ * reach the person's address counts too. Until the books are ready,
+ * a lot of a sale counts unless its order is paid or cancelled, and an auction outside a sale counts only through its order.
  */
 
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
@@ -88,9 +89,28 @@ async function findDebtsOfRecord(
   const owed = isReady
     ? await findInBooks(cluster, buyerId, orders)
     : { sales: findInPaddles(paddles, orders) }
-  const unpaid = { ...owed, orders: orders.filter((order) => !isSettled(order)).map(({ id }) => id) }
+  const open = new Set([
+    ...orders.filter((order) => !isSettled(order)),
+    ...(await listParcels(cluster, buyerId, read ?? [])),
+  ])
+  const unpaid = { ...owed, orders: Array.from(open, ({ id }) => id) }
   const mayWin = paddles.some(({ paddle }) => paddle.exposure > paddle.won)
   return { unpaid, mayOwe: hasUnpaid({ unpaid }) || mayWin || read === undefined }
+}
+
+export const awaitsDelivery = ({ state }: SaleOrderBody): boolean =>
+  ['paid', 'released', 'prepared'].includes(state)
+
+/** The orders that still need the buyer's postal address. */
+async function listParcels(
+  cluster: Cluster,
+  buyerId: SubjectId,
+  orders: readonly SaleOrderBody[],
+): Promise<SaleOrderBody[]> {
+  const waiting = orders.filter(awaitsDelivery)
+  if (waiting.length === 0) return []
+  const [buyer] = await cluster.read(reads.people, { ids: [buyerId], withRetained: true })
+  return buyer?.postalAddress ? waiting : []
 }
 
 async function findInBooks(
@@ -98,7 +118,10 @@ async function findInBooks(
   personId: SubjectId,
   orders: readonly SaleOrderBody[],
 ): Promise<Omit<Debts['unpaid'], 'orders'>> {
-  const settled = new Set<string>(orders.filter(isSettled).map(({ auctionId }) => auctionId))
+  // A payment can bounce, so a paid order counts only if it is older than the books.
+  const isOver = (order: SaleOrderBody): boolean =>
+    order.purchaseId === undefined ? isSettled(order) : order.state === 'cancelled'
+  const settled = new Set<string>(orders.filter(isOver).map(({ auctionId }) => auctionId))
   const debts: Debt[] = []
   for (const groupId of cluster.groups) {
     const pages = iteratePages((after: number = 0) =>
@@ -126,7 +149,11 @@ function findInPaddles(paddles: readonly HeldPaddle[], orders: readonly SaleOrde
 }
 
 export function isSettled({ path, state }: SaleOrderBody): boolean {
-  return state === 'cancelled' || path.some(({ event }) => event === 'PaymentTaken')
+  return (
+    state === 'cancelled' ||
+    state === 'delivered' ||
+    path.some(({ event }) => event === 'PaymentTaken' || event === 'PaymentDeferred')
+  )
 }
 
 /** The person's paddles in the published sales of all groups. */

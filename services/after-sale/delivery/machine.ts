@@ -5,7 +5,7 @@
  *    │                      └─refused→ failed
  *    └─OrderWithdrawn→ withdrawn ─OrderPrepared→ failed
  *
- * A parcel is never recalled from the carrier. A withdrawal that arrives after the handover is ignored.
+ * A parcel is never recalled from the carrier. A withdrawal fails the order only if the carrier has not been asked (books/gate.ts).
  */
 import { defineMachine } from '../kit/machine.ts'
 
@@ -18,7 +18,7 @@ export const delivery = defineMachine({
     },
     OrderWithdrawn: {
       new: { to: 'withdrawn' },
-      delivering: 'ignored',
+      delivering: { to: 'delivering' },
       delivered: 'ignored',
       failed: 'ignored',
     },

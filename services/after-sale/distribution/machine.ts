@@ -5,23 +5,25 @@
  *    │                     └─refused→ failed
  *    └─OrderWithdrawn→ withdrawn ─PaymentTaken→ failed
  *
- * If an order is withdrawn before its payment arrives, this service starts the compensation. A later
+ * If an order is withdrawn before the warehouse is asked, this service starts the compensation. A later
  * withdrawal is handled by the delivery service.
  */
 import { defineMachine } from '../kit/machine.ts'
 
 const packed = 'ignored'
+const begin = {
+  new: { to: 'preparing' },
+  withdrawn: { to: 'failed', says: 'PreparationFailed' },
+} as const
 
 export const distribution = defineMachine({
   name: 'distribution',
   hears: {
-    PaymentTaken: {
-      new: { to: 'preparing' },
-      withdrawn: { to: 'failed', says: 'PreparationFailed' },
-    },
+    PaymentTaken: begin,
+    PaymentDeferred: begin,
     OrderWithdrawn: {
       new: { to: 'withdrawn' },
-      preparing: packed,
+      preparing: { to: 'preparing' },
       prepared: packed,
       failed: packed,
       unpreparing: packed,

@@ -119,14 +119,14 @@ export class Batch {
     const row = this.#rows.get(orderId)
     if (row?.state !== state || row.parked !== null) return
     if (answer === 'unknown') {
+      learn(row, facts, this.#nowMs)
       if (heard !== undefined && heard < row.path.length && row.dueMs !== null) {
-        this.#change(row, { dueMs: this.#nowMs, facts: { ...row.facts, ...facts } })
+        this.#change(row, { dueMs: this.#nowMs })
         return
       }
       this.#change(row, {
         attempts: attempts ?? row.attempts + 1,
         dueMs: againMs ?? null,
-        facts: { ...row.facts, ...facts },
       })
       if (againMs === undefined)
         this.#park(row, parks ?? `no answer after ${row.attempts} attempts in state ${state}`)
@@ -139,7 +139,7 @@ export class Batch {
     }
     const { waitsFor: _, ...known } = row.facts
     row.facts = known
-    this.#step(row, step, facts)
+    this.#step(row, step, facts, this.#nowMs)
     this.#release(row)
   }
 
@@ -235,12 +235,14 @@ export class Batch {
     if (row.parked !== null) return false
     try {
       const { facts, type } = contentOf(event)
+      // An earlier release parks an order for a type that it does not know, even one that is not for this service.
+      if (!(type in this.#machine.hears)) return true
       const cell = onEvent(this.#machine, row.state, type, (other) =>
         row.path.some((one) => one[2] === other),
       )
       if (cell === undefined) throw new UnreadableEvent(`${type} is not valid in state ${row.state}`)
       if (cell === 'early') return false
-      if (cell !== 'ignored') this.#step(row, cell, facts)
+      if (cell !== 'ignored') this.#step(row, cell, facts, atMs)
       row.path = [...row.path, [source, number, type, atMs]]
       this.#changed.add(row)
       return true
@@ -251,11 +253,8 @@ export class Batch {
     }
   }
 
-  #step(row: OrderRow, { parks, says, to }: Step<string>, news: Facts): void {
-    // Several times faster than two spreads on Node 20.
-    const facts: { -readonly [Name in keyof Facts]: Facts[Name] } = Object.assign({}, row.facts, news)
-    // The terms of an order never change.
-    if (row.facts.order !== undefined) facts.order = row.facts.order
+  #step(row: OrderRow, { parks, says, to }: Step<string>, news: Facts, atMs: number): void {
+    learn(row, news, atMs)
     const hasTask = this.#machine.tasks[to] !== undefined
     const number = row.said + 1
     if (says !== undefined)
@@ -265,12 +264,11 @@ export class Batch {
         number,
         type: fullType(says),
         atMs: this.#nowMs,
-        data: encodeFacts(says, facts),
+        data: encodeFacts(says, row.facts),
         decoded: undefined,
       })
     if (says !== undefined) row.said = number
     row.state = to
-    row.facts = facts
     row.attempts = 0
     row.dueMs = hasTask ? this.#nowMs : null
     if (parks !== undefined) this.#park(row, parks)
@@ -286,6 +284,24 @@ export class Batch {
     Object.assign(row, changes)
     this.#changed.add(row)
   }
+}
+
+/** Adds news to an order's facts. Its terms change only through an amendment, since other services' copies may be older. */
+function learn(row: OrderRow, news: Facts, atMs: number): void {
+  const { order, replaced = [] } = row.facts
+  // Several times faster than two spreads on Node 20.
+  const facts: { -readonly [Name in keyof Facts]: Facts[Name] } = Object.assign({}, row.facts, news)
+  if (order !== undefined) facts.order = order
+  row.facts = facts
+  if (order === undefined || news.amendment === undefined) return
+
+  const { amendment, ...kept } = facts
+  row.facts = {
+    ...kept,
+    order: { ...order, ...amendment },
+    replaced: [...replaced, { untilMs: atMs, order }],
+  }
+  row.orderJson = undefined
 }
 
 /** Throws UnreadableEvent. */

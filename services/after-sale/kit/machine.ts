@@ -35,10 +35,19 @@ export interface Task<State extends string> {
   readonly done: Step<State>
   /** If absent, a refusal parks the order, because only an operator can resolve it. */
   readonly refused?: Step<State>
+  /** The order goes on although the task was not carried out. */
+  readonly deferred?: Step<State>
 }
 
-/** Internal events that the orders service derives from auction results and from commands. */
-export const ownTypes = ['SaleMade', 'SaleUndone', 'CommandRejected'] as const
+/** Internal events that the orders service derives from auction results, the books and commands. */
+export const ownTypes = [
+  'SaleMade',
+  'SaleReplaced',
+  'SaleUndone',
+  'LotCollected',
+  'CollectionUndone',
+  'CommandRejected',
+] as const
 export type OwnType = (typeof ownTypes)[number]
 
 export interface Machine<State extends string = string> {
@@ -53,7 +62,7 @@ export interface Machine<State extends string = string> {
   readonly tasks: { readonly [Now in State]?: Task<State> }
 }
 
-export type Answer = 'done' | 'refused'
+export type Answer = 'done' | 'refused' | 'deferred'
 
 /**
  * Type-checks a transition table, then erases its state names so that the shared code need not be generic.

@@ -25,6 +25,7 @@ export interface Request {
 
 export type Reply =
   | { readonly answer: 'done'; readonly facts: Facts }
+  | { readonly answer: 'deferred'; readonly facts: Facts }
   | { readonly answer: 'refused'; readonly reason: string }
   /** The outcome is not known yet, so the request must be retried. */
   | { readonly answer: 'unknown' }
@@ -36,6 +37,8 @@ export type Reply =
 export interface Host extends Share {
   readonly reader: Pick<Session, 'rows'>
   wake(orderIds: readonly string[]): Promise<void>
+  /** Commits facts about tasks that stay due. */
+  note(notes: readonly Pick<Request, 'orderId' | 'state' | 'facts'>[]): Promise<void>
 }
 
 /**

@@ -24,7 +24,7 @@ import type { Machine } from './machine.ts'
 import type { Migration } from './migrations.ts'
 import { OrderStore, type Store } from './order-store.ts'
 import { notify, Partitions, type Share } from './partitions.ts'
-import { creditStep, type Party, type Reply, type Request } from './party.ts'
+import { creditStep, type Host, type Party, type Reply, type Request } from './party.ts'
 import { Relay } from './relay.ts'
 import type { Session } from './session.ts'
 import { CreatedElsewhere, SharedStore } from './shared-store.ts'
@@ -44,8 +44,12 @@ export interface ServiceOptions {
   readonly provider?: OrderProvider | undefined
   /** If set, the relay reads the write-ahead log, and may lag by this many bytes. */
   readonly cdcLagBytesMax?: number | undefined
-  /** Writes more in the transaction that publishes these events. */
-  readonly onPublish?: (session: Session, events: readonly Envelope[]) => Promise<void>
+  /** Writes more in the transaction that publishes these events, and changes these orders. */
+  readonly onPublish?: (
+    session: Session,
+    events: readonly Envelope[],
+    changedIds: readonly string[],
+  ) => Promise<void>
   /** All migrations, for a service that has tables of its own. */
   readonly migrations?: readonly Migration[]
   readonly clock: Clock
@@ -380,7 +384,7 @@ export class Service {
         for (const { event, reason } of aside) batch.setAside(event, reason)
         await also?.(session)
         const saved = await batch.save(session, store)
-        await onPublish?.(session, saved.said)
+        await onPublish?.(session, saved.said, saved.changed)
         if (store.isShared && saved.outbox !== undefined) await notify(session, 'outbox')
         if (store.isShared && saved.due.length > 0) await notify(session, 'due')
         return saved
@@ -460,7 +464,15 @@ export class Service {
    */
   async #ask(party: Party, share: Share): Promise<boolean> {
     const { askMs = 10_000, clock } = this.#options
-    const host = { ...share, reader: this.#reader, wake: (ids: readonly string[]) => this.wake(ids) }
+    const host: Host = {
+      ...share,
+      reader: this.#reader,
+      wake: (ids) => this.wake(ids),
+      note: (notes) =>
+        this.#submit({
+          answers: notes.map((note) => ({ ...note, answer: 'unknown', againMs: clock.nowMs(), attempts: 0 })),
+        }),
+    }
     if ((await party.prepare?.(host)) === false) return true
     const rows = await this.#nextDue(party.requestsMax ?? itemsMax, share)
     if (rows.length === 0 || !share.isHeld()) return false
@@ -520,6 +532,7 @@ export class Service {
         answer: 'done',
         facts: Object.assign(creditStep(state, this.provider), reply.facts),
       }
+    if (reply.answer === 'deferred') return { orderId, state, ...reply }
     if (reply.answer === 'refused')
       return { orderId, state, answer: 'refused', facts: { reason: reply.reason } }
     if (reply.answer === 'parked')
@@ -527,8 +540,10 @@ export class Service {
     if (reply.answer === 'unknown' && attempts >= attemptsMax) return { orderId, state, answer: 'unknown' }
     const againMs = clock.nowMs() + Math.ceil(backoffMs(askAgain, attempts + 1, random))
     if (reply.answer === 'unknown') return { orderId, state, answer: 'unknown', againMs }
-    // Only a mark, an event or a change in the books ends a wait for staff, and each of them wakes the order.
-    const sleeps = this.isForStaff(row) && ['payment', 'refund'].includes(reply.facts.waitsFor ?? '')
+    // Only a mark, an event or a change in the books ends these waits, and each of them wakes the order.
+    const { waitsFor = '' } = reply.facts
+    const sleeps =
+      waitsFor === 'clearance' || (this.isForStaff(row) && ['payment', 'refund', 'mark'].includes(waitsFor))
     return {
       orderId,
       state,

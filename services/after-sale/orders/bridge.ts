@@ -2,7 +2,8 @@
  * Turns auction sales into orders.
  *
  * The bridge reads the `sales` stream with a cursor, which is saved in the transaction that creates the
- * orders. Every sale creates exactly one order, even if a page is read twice. Auctions never wait for the
+ * orders. Every sale creates exactly one order, even if a page is read twice. A purchase that replaces
+ * another of the same person amends that order instead. Auctions never wait for the
  * bridge: after an outage of any length, it resumes from its cursor.
  * Source: docs/reference/protocol.md, "Streams" and "Sales".
  */
@@ -14,8 +15,8 @@ import { DatabaseError } from '../kit/database.ts'
 import type { Migration } from '../kit/migrations.ts'
 import type { Service } from '../kit/service.ts'
 import type { Session } from '../kit/session.ts'
-import type { Envelope, Facts, Order } from '../schema/events.ts'
-import { addListings, type Listing, readListings, toListing } from './listings.ts'
+import type { Amendment, Envelope, Facts, Order } from '../schema/events.ts'
+import { addListings, amendListings, hasPurchase, type Listing, readListings, toListing } from './listings.ts'
 import { advanceUnpaid, findOfferOrderId, type UnpaidPolicy, withdrawOffers } from './unpaid.ts'
 
 export interface Sale {
@@ -33,6 +34,8 @@ export interface Sale {
   readonly payerId?: string | undefined
   readonly payeeId?: string | undefined
   readonly purchaseId?: string | undefined
+  /** For `undone`: the same person keeps the lot under these terms. Their `made` follows. */
+  readonly replacement?: Amendment | undefined
   /** Why the sale was undone. Default: the lot was opened again. */
   readonly reason?: string | undefined
   readonly currency: string
@@ -87,7 +90,7 @@ export function startBridge(options: {
 }): Loop {
   const { clock, onFault, orders, random, source, unpaid } = options
   const findKnownId = async (sale: Sale, ofLot: readonly Listing[]): Promise<string | undefined> =>
-    ofLot.find(({ purchaseId }) => purchaseId !== null && purchaseId === sale.purchaseId)?.orderId ??
+    ofLot.find((one) => hasPurchase(one, sale.purchaseId))?.orderId ??
     (await findOfferOrderId(orders, unpaid, sale, ofLot))
   const readSales = async (): Promise<boolean> => {
     const [place] = await orders.reader.rows<{ readonly cursor: string }>('select cursor from bridge')
@@ -95,9 +98,20 @@ export function startBridge(options: {
     if (cursor === place?.cursor) return false
     const listings = await readListings(orders.reader, sales)
     const added: Listing[] = []
+    const amended: Listing[] = []
     const events: Envelope[] = []
     for (const sale of sales) {
       const ofLot = listings.get(sale.auctionId) ?? []
+      if (sale.replacement !== undefined) {
+        const changes = amendOrders(sale, sale.replacement, ofLot)
+        listings.set(
+          sale.auctionId,
+          ofLot.map((one) => changes.get(one)?.listing ?? one),
+        )
+        amended.push(...Array.from(changes.values(), ({ listing }) => listing))
+        events.push(...Array.from(changes.values(), ({ event }) => event))
+        continue
+      }
       if (sale.kind === 'undone') {
         const facts = { reason: sale.reason ?? 'the lot was opened again' }
         for (const { orderId } of findUndone(sale, ofLot)) events.push(toEvent(orderId, sale, facts))
@@ -116,6 +130,7 @@ export function startBridge(options: {
     await orders.receive([...events, ...(await withdrawOffers(orders, events))], async (session) => {
       await moveCursor(session, place?.cursor, cursor)
       await addListings(session, added)
+      await amendListings(session, amended)
     })
     if (sales.length >= pacing.pageMin)
       for (let waits = 0; waits < pacing.waitsMax && orders.ordersInFlight > pacing.inFlightMax; waits++)
@@ -152,12 +167,33 @@ export function orderIdOf({
 
 /** There are none if the undone sale is older than this database, and two if its first order was refused and then paid. */
 function findUndone({ atMs, buyerId, purchaseId, seq }: Sale, ofLot: readonly Listing[]): readonly Listing[] {
-  const named = ofLot.filter((one) => one.purchaseId !== null && one.purchaseId === purchaseId)
+  const named = ofLot.filter((one) => hasPurchase(one, purchaseId))
   // After a restore the stream is read again, so later sales of the lot may already be listed.
   const isEarlier = (one: Listing): boolean =>
     one.seq === null ? (one.soldAtMs ?? 0) <= atMs : one.seq < seq
   const unnamed = ofLot.filter((one) => one.purchaseId === null && one.winnerId === buyerId && isEarlier(one))
   return named.length > 0 ? named : unnamed.slice(-1)
+}
+
+/** Returns the event and the new listing for each order of the replaced purchase. */
+function amendOrders(sale: Sale, replacement: Amendment, ofLot: readonly Listing[]) {
+  const { buyerId, purchaseId, sellerId } = replacement
+  const changes = new Map<Listing, { readonly event: Envelope; readonly listing: Listing }>()
+  // After a restore the stream is read again.
+  if (ofLot.some((one) => hasPurchase(one, purchaseId))) return changes
+
+  for (const old of findUndone(sale, ofLot)) {
+    const laterIds = [...old.laterIds, purchaseId]
+    const amendment = { ...replacement, firstPurchaseId: old.purchaseId ?? replacement.firstPurchaseId }
+    // SaleMade and SaleUndone have the numbers 1 and 2.
+    const event = {
+      ...toEvent(old.orderId, sale, { amendment }),
+      type: 'SaleReplaced',
+      number: 2 + laterIds.length,
+    }
+    changes.set(old, { event, listing: { ...old, buyerId, sellerId, laterIds } })
+  }
+  return changes
 }
 
 function toEvent(subject: string, { atMs, kind }: Sale, facts: Facts): Envelope {

@@ -19,9 +19,13 @@ export const everyOrderListed: Migration = `
   update purchases set sold_at_ms = (facts->'order'->>'soldAtMs')::bigint from orders
     where orders.order_id = purchases.order_id`
 
+export const laterPurchasesColumn: Migration = `alter table purchases add column later_ids text[] not null default '{}'`
+
 export interface Listing extends Pick<Order, 'auctionId' | 'buyerId' | 'sellerId'> {
   readonly orderId: string
+  /** The purchase with which the order began, and those that have replaced it. */
   readonly purchaseId: string | null
+  readonly laterIds: readonly string[]
   readonly winnerId: string
   readonly seq: number | null
   readonly soldAtMs: number | null
@@ -29,8 +33,21 @@ export interface Listing extends Pick<Order, 'auctionId' | 'buyerId' | 'sellerId
 
 export function toListing(orderId: string, order: Order): Listing {
   const { auctionId, buyerId, purchaseId = null, sellerId, soldAtMs } = order
-  return { orderId, auctionId, buyerId, sellerId, purchaseId, winnerId: buyerId, seq: null, soldAtMs }
+  return {
+    orderId,
+    auctionId,
+    buyerId,
+    sellerId,
+    purchaseId,
+    laterIds: [],
+    winnerId: buyerId,
+    seq: null,
+    soldAtMs,
+  }
 }
+
+export const hasPurchase = (listing: Listing, purchaseId: string | undefined): boolean =>
+  purchaseId !== undefined && (listing.purchaseId === purchaseId || listing.laterIds.includes(purchaseId))
 
 /** The orders of these lots, by auction id, oldest first. */
 export async function readListings(
@@ -41,7 +58,8 @@ export async function readListings(
   if (lots.length === 0) return byLot
   const rows = await database.rows<Listing>(
     `select order_id as "orderId", auction_id as "auctionId", buyer_id as "buyerId", seller_id as "sellerId",
-       purchase_id as "purchaseId", coalesce(winner_id, buyer_id) as "winnerId", seq, sold_at_ms as "soldAtMs"
+       purchase_id as "purchaseId", coalesce(winner_id, buyer_id) as "winnerId", seq, sold_at_ms as "soldAtMs",
+       later_ids as "laterIds"
      from purchases where auction_id = any($1::text[]) order by number`,
     [texts(lots, ({ auctionId }) => auctionId)],
   )
@@ -63,4 +81,12 @@ export async function addListings(session: Rows, listings: readonly Listing[]): 
       bigints(listings, ({ soldAtMs }) => soldAtMs),
     ],
   )
+}
+
+export async function amendListings(session: Rows, listings: readonly Listing[]): Promise<void> {
+  for (const { buyerId, laterIds, orderId, sellerId } of listings)
+    await session.rows(
+      'update purchases set buyer_id = $2, seller_id = $3, later_ids = $4 where order_id = $1',
+      [orderId, buyerId, sellerId, laterIds],
+    )
 }

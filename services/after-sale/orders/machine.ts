@@ -6,22 +6,38 @@
  *                     │                                         └→ returning ←──────┘ (OrderUnprepared)
  *                     └─PaymentRefused→ cancelled ←─PaymentRefunded─┘
  *
+ * A collected order keeps its state here, so that it can resume, and is shown as delivered (progress.ts).
  * A refused command gets a row in the state `rejected`, which is no order, so that it is answered only once.
  * Events from the three other services arrive on separate channels. An event that overtakes an earlier one is
  * deferred until the earlier one arrives.
  */
 import { defineMachine } from '../kit/machine.ts'
+import type { EventType } from '../schema/events.ts'
 
 /** Payments stops a charge that has not begun. Otherwise distribution or delivery fails the order, which leads to a refund. */
 const withdrawn = 'OrderWithdrawn'
 /** The buyer has the lot, so payments parks the order for an operator. */
 const recall = { to: 'delivered', says: 'OrderRecalled' } as const
 
+/** For news from the books, which leaves the order at its step. Nobody is told about an order that is cancelled. */
+const stay = (says: EventType) =>
+  ({
+    created: { to: 'created', says },
+    paid: { to: 'paid', says },
+    prepared: { to: 'prepared', says },
+    delivered: { to: 'delivered', says },
+    returning: { to: 'returning', says },
+    cancelled: { to: 'cancelled' },
+  }) as const
+
 export const orders = defineMachine({
   name: 'orders',
   hears: {
     SaleMade: { new: { to: 'created', says: 'OrderCreated' } },
     CommandRejected: { new: { to: 'rejected', says: 'OrderRejected' } },
+    SaleReplaced: stay('OrderAmended'),
+    LotCollected: stay('OrderCollected'),
+    CollectionUndone: stay('OrderResumed'),
     SaleUndone: {
       created: { to: 'created', says: withdrawn },
       paid: { to: 'paid', says: withdrawn },
@@ -31,6 +47,7 @@ export const orders = defineMachine({
       cancelled: 'ignored',
     },
     PaymentTaken: { created: { to: 'paid' } },
+    PaymentDeferred: { created: { to: 'paid' } },
     PaymentRefused: { created: { to: 'cancelled', says: 'OrderCancelled' } },
     OrderPrepared: { created: 'early', paid: { to: 'prepared' } },
     PreparationFailed: { created: 'early', paid: { to: 'returning' } },

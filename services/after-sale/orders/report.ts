@@ -8,7 +8,6 @@ import { z } from 'zod'
 import type { OrderRecordsPage, TableRecord } from '../../../protocol/operating/export-tables.ts'
 import type { Session } from '../kit/session.ts'
 import type { OrderRow } from '../kit/tables.ts'
-import type { Facts, Order } from '../schema/events.ts'
 
 export const wantedRecords = z.object({
   fromMs: z.int(),
@@ -51,8 +50,7 @@ export function describeOrder(
   }
 
   const time = times.get('created')
-  const { replaced }: Facts & { replaced?: readonly { untilMs: number; order: Order }[] } = facts
-  const { order } = replaced?.find(({ untilMs }) => untilMs >= toMs) ?? facts
+  const { order } = facts.replaced?.find(({ untilMs }) => untilMs >= toMs) ?? facts
   if (order === undefined || time === undefined || events.every(({ atMs }) => atMs < fromMs)) return undefined
 
   return {

@@ -1,6 +1,6 @@
 /** What the orders service asks of the books when a lot stays unpaid. Every call is safe to repeat. */
 import type { OfferBody } from '../../../protocol/office/after-sale.ts'
-import type { NamedOrder } from '../payments/books.ts'
+import type { NamedOrder } from '../books/books.ts'
 
 export interface BookOffer extends OfferBody {
   readonly bidderId: string
@@ -9,10 +9,15 @@ export interface BookOffer extends OfferBody {
 }
 
 export interface Resale {
-  /** `off` until invoices are switched on, and `later` while earlier sales are being turned into purchases. */
+  /**
+   * `off` until invoices are switched on, and `later` while the order or the books are catching up. A released lot counts as `paid`.
+   * A lot is `held` if staff have handed it over, written it off or credited it, and is then not sold again.
+   */
   findPurchase(
     named: NamedOrder,
-  ): Promise<{ readonly id: string; readonly status: 'due' | 'paid' | 'gone' } | 'off' | 'later' | undefined>
+  ): Promise<
+    { readonly id: string; readonly status: 'due' | 'paid' | 'held' | 'gone' } | 'off' | 'later' | undefined
+  >
   /** Resolves with undefined if second chances are off, or nobody may have one. */
   offer(purchaseId: string): Promise<BookOffer | undefined>
   /** Sells the lot to a bidder who accepted an offer that was made before invoices were switched on. */

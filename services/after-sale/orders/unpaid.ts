@@ -107,12 +107,12 @@ async function advance(orders: Orders, policy: UnpaidPolicy, lot: Due, nowMs: nu
   }
   if (purchase.status === 'paid') {
     // A refusal is final for its order, so the lot is sent out under a new one.
-    const { earlierOrderIds: _, ...terms } = order
+    const { earlierOrderIds: _earlier, firstPurchaseId: _first, ...terms } = order
     return await createOrder(orders, lot, deriveId(`paid ${lot.id}`), { ...terms, purchaseId: purchase.id })
   }
   const delayMs = Math.max(watchDelay.minMs, Math.ceil((nowMs - order.soldAtMs) * watchDelay.perAge))
   const watch = (state: string, maxMs: number) => move(orders, lot, state, nowMs + Math.min(delayMs, maxMs))
-  if (lot.state === 'closed') return await watch('closed', watchDelay.maxMs)
+  if (lot.state === 'closed' || purchase.status === 'held') return await watch(lot.state, watchDelay.maxMs)
   if (lot.state === 'offered' && lot.bookOfferId === null) return await move(orders, lot, 'expired', 0)
   const offer = await findOffer(resale, lot, purchase.id, order)
   if (offer !== undefined && lot.bookOfferId === null)

@@ -1,34 +1,77 @@
-/** Tells why orders are still unpaid. The books know, so the reasons are the same as on the invoice. */
-import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
-import type { OrderRow } from '../kit/tables.ts'
-import type { OrderAccounting, Standing } from '../payments/books.ts'
+/**
+ * The table of the orders that wait for something, as checker.ts last found them. The office's list reads it, so that list costs
+ * nothing for the orders that have ended.
+ */
+import type { ParkedOrdersBody } from '../../../protocol/office/after-sale.ts'
+import type { LotHold, OrderWait } from '../../../protocol/office/order-marks.ts'
+import type { Migration } from '../kit/migrations.ts'
+import type { Session } from '../kit/session.ts'
+import { type LateChange, lateChanges } from './progress.ts'
 
-type Reason = NonNullable<SaleOrderBody['unpaidReason']>
+type Rows = Pick<Session, 'rows'>
 
-/** A longer list gives reasons only for its newest orders, because each costs a read of the cluster. */
-const explainedMax = 100
+/** `late_since_ms` is null once staff have dismissed the late change. */
+export const waitsTable: Migration = `
+  create table waits (order_id text primary key, waits_for text, hold text, late_change text, late_since_ms bigint)`
 
-function explain(standing: Standing): Reason | undefined {
-  if (standing.status === 'parked') return 'parked'
-  if (standing.status !== 'due') return undefined
-  const status = standing.attempt?.status
-  if (status === 'declined' || status === 'needs_buyer' || status === 'no_card' || status === 'no_consent')
-    return status
-  return status === 'pending' ? status : undefined
+export interface KnownWait {
+  readonly orderId: string
+  readonly waitsFor?: OrderWait | undefined
+  readonly hold?: LotHold | undefined
+  readonly lateChange?: LateChange | undefined
 }
 
-/** By order id. Orders can be read while the cluster is down, and then have no reasons. */
-export async function explainWaits(
-  rows: readonly Pick<OrderRow, 'orderId' | 'state' | 'facts'>[],
-  books: OrderAccounting | undefined,
-): Promise<ReadonlyMap<string, Reason | undefined>> {
-  const reasons = new Map<string, Reason | undefined>()
-  const unpaid = rows.filter(({ state }) => state === 'created').slice(0, explainedMax)
-  await Promise.allSettled(
-    unpaid.map(async ({ facts: { order }, orderId }) => {
-      if (books && order && order.commandId === undefined)
-        reasons.set(orderId, explain(await books.readStanding({ orderId, order })))
-    }),
+export async function readWaits(
+  database: Rows,
+  ids: readonly string[],
+): Promise<ReadonlyMap<string, KnownWait>> {
+  const rows = await database.rows<{ readonly wait: KnownWait }>(
+    `select json_strip_nulls(json_build_object('orderId', order_id, 'hold', hold, 'lateChange', late_change)) as wait
+     from waits where order_id = any($1)`,
+    [ids],
   )
-  return reasons
+  return new Map(rows.map(({ wait }) => [wait.orderId, wait]))
+}
+
+export async function writeWaits(database: Rows, waits: readonly KnownWait[], nowMs: number): Promise<void> {
+  const hasEnded = ({ lateChange, waitsFor }: KnownWait): boolean => (waitsFor ?? lateChange) === undefined
+  await database.rows(
+    `with ended as (delete from waits where order_id = any($1))
+     insert into waits select *, case when "lateChange" is not null then $3::bigint end
+     from json_to_recordset($2) as given ("orderId" text, "waitsFor" text, hold text, "lateChange" text)
+     on conflict (order_id) do update set waits_for = excluded.waits_for, hold = excluded.hold, late_change = excluded.late_change,
+       late_since_ms = case when waits.late_change = excluded.late_change then waits.late_since_ms else excluded.late_since_ms end`,
+    [
+      waits.filter(hasEnded).map(({ orderId }) => orderId),
+      JSON.stringify(waits.filter((one) => !hasEnded(one))),
+      nowMs,
+    ],
+  )
+}
+
+/** Staff see these among the parked orders, although no event waits for them. */
+export async function listLateChanges(
+  database: Rows,
+  limit: number,
+): Promise<Omit<ParkedOrdersBody['parked'][number], 'service'>[]> {
+  const rows = await database.rows<{ id: string; state: string; change: LateChange; since: number }>(
+    `select order_id as id, state, late_change as change, late_since_ms as since from waits join orders using (order_id)
+     where late_since_ms is not null order by late_since_ms limit $1`,
+    [limit],
+  )
+  return rows.map(({ change, ...row }) => ({ ...row, reason: lateChanges[change] }))
+}
+
+export async function countLateChanges(database: Rows): Promise<number> {
+  const [row] = await database.rows<{ readonly count: number }>('select count(late_since_ms) from waits')
+  return row?.count ?? 0
+}
+
+/** Resolves with whether the order had one. */
+export async function dismissLateChange(database: Rows, orderId: string): Promise<boolean> {
+  const rows = await database.rows(
+    'update waits set late_since_ms = null where order_id = $1 and late_since_ms is not null returning 1',
+    [orderId],
+  )
+  return rows.length > 0
 }

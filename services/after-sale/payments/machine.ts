@@ -4,6 +4,7 @@
  *   new ─OrderCreated→ taking ─done→ taken ─PreparationFailed, OrderUnprepared→ refunding ─done→ refunded
  *                        └─refused→ refused
  *
+ * An order whose lot staff have released unpaid reaches `taken` too, with PaymentDeferred.
  * Every payment ends in a delivery or a refund. A refused refund parks the order for an operator, and so does
  * OrderRecalled before its refund.
  */
@@ -39,6 +40,7 @@ export const payments = defineMachine({
   tasks: {
     taking: {
       done: { to: 'taken', says: 'PaymentTaken' },
+      deferred: { to: 'taken', says: 'PaymentDeferred' },
       refused: { to: 'refused', says: 'PaymentRefused' },
     },
     refunding: { done: { to: 'refunded', says: 'PaymentRefunded' } },

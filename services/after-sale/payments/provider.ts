@@ -1,8 +1,8 @@
 /** The interface between the payments service and whoever moves money, and its implementation for the generic providers. */
 import type { OrderProvider } from '../../../protocol/office/after-sale.ts'
+import type { Attempt, Card, Keyed, OrderAccounting, RefundOutcome } from '../books/books.ts'
 import type { Party, Reply, Request } from '../kit/party.ts'
 import type { Order } from '../schema/events.ts'
-import type { Attempt, Card, Keyed, OrderAccounting, RefundOutcome } from './books.ts'
 
 export interface ChargeOutcome {
   /**

@@ -4,11 +4,13 @@
  * The provider refunds only what it took for this order. Staff refund anything else from the invoice, and the order is parked
  * until they have. Source: docs/internals/spec.md AFTER25.
  */
+
+import type { KeptPayment, PurchaseState, RefundOutcome } from '../books/books.ts'
+import { hasHeard, parkForBooks, unknown, waitFor } from '../books/replies.ts'
 import type { Reply } from '../kit/party.ts'
-import type { KeptPayment, RefundOutcome } from './books.ts'
 import type { PaymentProvider } from './provider.ts'
-import { findProviderName, reportPayment, undeliveredReason } from './reports.ts'
-import { hasHeard, parkForBooks, type Task, unknown, waitFor } from './task.ts'
+import { findProviderName, reportPayment, voidUndelivered } from './reports.ts'
+import { parkIfHandedOver, type Task } from './task.ts'
 
 /** Nothing is left for this order to refund. */
 const settled: Reply = { answer: 'done', facts: { isRefundInBooks: true, isMoneyKept: true } }
@@ -24,9 +26,9 @@ export async function refundPayment(task: Task): Promise<Reply> {
     return describe(await provider.refund(request, { amount: facts.paidAmount ?? order.total }))
   }
   let payment = await reportPayment(task, { orderId, facts }, standing)
-  // The buyer does not get the lot, so the invoice must not ask for it.
-  if (standing.status !== 'missing' && standing.status !== 'void' && standing.payerId === order.buyerId) {
-    await books.voidPurchase({ purchaseId: standing.purchaseId, reason: undeliveredReason })
+  const hindrance = standing.status === 'missing' ? undefined : findHindrance(task, standing, payment)
+  if (hindrance !== undefined) return hindrance
+  if (await voidUndelivered(books, order, standing)) {
     standing = await books.readStanding({ orderId, order })
     if (payment !== undefined) payment = await reportPayment(task, { orderId, facts }, standing)
   }
@@ -34,7 +36,20 @@ export async function refundPayment(task: Task): Promise<Reply> {
     return await refundOwn(task, provider, payment)
   const isDue = 'purchaseId' in standing ? standing.isRefundDue === true : (payment?.spare ?? 0) > 0
   if (!isDue) return settled
-  return provider === undefined && payment !== undefined ? waitFor('refund') : parkForStaff()
+  return provider === undefined && (payment?.net ?? 0) > 0 ? waitFor('refund') : parkForStaff()
+}
+
+/** No money goes back by itself while the buyer has the lot, or will get it under a later order. */
+function findHindrance(
+  task: Task,
+  standing: PurchaseState,
+  payment: KeptPayment | undefined,
+): Reply | undefined {
+  const hasBegun = payment?.returns.some(({ status }) => status === 'requested' || status === 'pending')
+  if (standing.isSuperseded && !hasBegun) return settled
+  if (standing.status === 'void') return parkIfHandedOver(task, standing)
+  // A warehouse or a carrier fails an order whose lot has gone from the desk. The sale stands.
+  return standing.isHandedOver ? waitFor('clearance') : undefined
 }
 
 const parkForStaff = (): Reply =>
@@ -48,7 +63,8 @@ async function refundOwn(task: Task, provider: PaymentProvider, payment: KeptPay
   const begin = (amount: number | undefined) =>
     books.beginRefund({ paymentId: payment.id, request: `${orderId}/${refundsFailed}`, amount })
   // Staff have dealt with a delivered lot, and may have settled part of it. Otherwise the whole payment goes back.
-  const isWhole = !hasHeard(request, 'OrderRecalled') && payment.net > 0
+  const hadLot = hasHeard(request, 'OrderRecalled') || request.facts.parkedFor?.includes('collected')
+  const isWhole = !hadLot && payment.net > 0
   let decision = isWhole ? await begin(payment.net) : undefined
   if (decision?.refund === undefined) {
     // A generic provider has never been asked for part of a payment.

@@ -5,13 +5,13 @@
  * restore. The books count a payment once, however often it is reported. Source: docs/internals/spec.md AFTER24, AFTER26.
  */
 import type { OrderProvider } from '../../../protocol/office/after-sale.ts'
+import type { KeptPayment, OrderAccounting, Standing } from '../books/books.ts'
 import type { Migration } from '../kit/migrations.ts'
 import { inPartitions } from '../kit/partitions.ts'
 import type { Host } from '../kit/party.ts'
 import type { Session } from '../kit/session.ts'
 import { type OrderRow, readOrders } from '../kit/tables.ts'
 import { type Envelope, type Facts, fullType, type Order } from '../schema/events.ts'
-import type { KeptPayment, Standing } from './books.ts'
 import type { Task } from './task.ts'
 
 type Rows = Pick<Session, 'rows'>
@@ -28,7 +28,6 @@ export const reportTables: Migration = `
   ${addAllPaid};
   create index orders_waiting on orders ((facts->'order'->>'buyerId')) where attempts > 0 or parked is not null`
 
-export const undeliveredReason = 'Automatic: the order could not be delivered'
 const reportsPerStep = 50
 const moneyEvents = [fullType('PaymentTaken'), fullType('PaymentRefunded')]
 
@@ -77,9 +76,27 @@ export async function reportPayment(
   if (provider === 'stripe' && paidAmount === undefined && reference !== undefined)
     amount = (await current?.cards?.readAmount(reference)) ?? amount
   // Staff mark that the rest is paid. If a cashier has recorded it too, it is the same money.
-  if (provider === 'staff' && (standing.status === 'due' || standing.status === 'paid')) amount = standing.due
+  if (provider === 'staff' && (standing.status === 'due' || standing.status === 'paid'))
+    amount = Math.min(amount, standing.due)
   const livemode = facts.paymentMode && facts.paymentMode === 'live'
   return await books.recordPayment({ orderId, order, provider, reference, amount, method, by, livemode })
+}
+
+/** The buyer does not get the lot, so the invoice must not ask for it. Resolves with whether it voided the purchase. */
+export async function voidUndelivered(
+  books: OrderAccounting,
+  order: Order,
+  standing: Standing,
+): Promise<boolean> {
+  // A lost lot is credited already, and its consignor stays owed.
+  if (!('purchaseId' in standing) || standing.status === 'void' || standing.hold === 'lost') return false
+  if (standing.payerId !== (standing.amendment ?? order).buyerId) return false
+
+  await books.voidPurchase({
+    purchaseId: standing.purchaseId,
+    reason: 'Automatic: the order could not be delivered',
+  })
+  return true
 }
 
 async function report(reporter: Reporter, row: OrderRow): Promise<void> {
@@ -92,12 +109,11 @@ async function report(reporter: Reporter, row: OrderRow): Promise<void> {
     throw new Error('the books take no reports yet')
   const payment = await reportPayment(reporter, row, standing)
   if (state !== 'refunded' || payment === undefined) return
-  if (standing.status !== 'missing' && standing.payerId === facts.order?.buyerId)
-    await books.voidPurchase({ purchaseId: standing.purchaseId, reason: undeliveredReason })
-  const isKnown = payment.returns.some(({ status }) => status !== 'failed')
-  if (isKnown || facts.isMoneyKept === true) return
+  await voidUndelivered(books, facts.order as Order, standing)
+  if (facts.isMoneyKept === true) return
   // A cashier may have recorded the refund that staff have marked.
   const isMarked = facts.refundId === `staff-${orderId}`
+  if (!isMarked && payment.returns.some(({ status }) => status !== 'failed')) return
   const amount = isMarked ? (await reportPayment(reporter, row, standing))?.spare : payment.net
   const reference = facts.refundId || `${orderId}/refunding`
   if (amount) await books.recordRefund({ paymentId: payment.id, status: 'succeeded', amount, reference })

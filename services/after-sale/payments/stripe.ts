@@ -13,9 +13,9 @@ import { findCharge, type RefundResult, RefundSender, sendCharge } from '../../.
 import { type PaymentRecorder, RestoreSearch } from '../../../lib/stripe/restore-search.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
+import type { OrderAccounting, RefundOutcome } from '../books/books.ts'
 import { CallError } from '../kit/http-client.ts'
 import type { Order } from '../schema/events.ts'
-import type { OrderAccounting, RefundOutcome } from './books.ts'
 import type { ChargeOutcome, PaymentProvider } from './provider.ts'
 
 const statuses = {

@@ -5,39 +5,64 @@
  * Source: docs/internals/spec.md AFTER24 to AFTER26.
  */
 import { isInDoubt, isLost, planRetry } from '../../../lib/stripe/recovery.ts'
+import type { Attempt, PurchaseState } from '../books/books.ts'
+import { hasHeard, parkForBooks, parkOnce, unknown, waitFor } from '../books/replies.ts'
 import type { Reply } from '../kit/party.ts'
 import type { OrderRow } from '../kit/tables.ts'
-import type { Facts, Order } from '../schema/events.ts'
-import type { Attempt, PurchaseState } from './books.ts'
+import type { Amendment, Facts, Order } from '../schema/events.ts'
 import type { ChargeOutcome, PaymentProvider } from './provider.ts'
-import { hasHeard, parkForBooks, parkOnce, type Task, unknown, waitFor } from './task.ts'
+import { parkIfHandedOver, type Task } from './task.ts'
 
 /** The time that an earlier order's withdrawal gets to arrive. */
 const withdrawalMs = 60_000
 
 const refuse = (reason: string): Reply => ({ answer: 'refused', reason })
-const paidElsewhere: Reply = { answer: 'done', facts: { isInBooks: true, isPaidElsewhere: true } }
+const onInvoice: Facts = { isInBooks: true, isPaidElsewhere: true }
+const paidElsewhere: Reply = { answer: 'done', facts: onInvoice }
 
 export async function takePayment(task: Task): Promise<Reply> {
-  const { books, order, orderId, provider, request } = task
+  const { books, order, orderId, provider } = task
   // The sender of a command cannot consent for the buyer.
   if (order.commandId !== undefined) return waitFor('payment')
   const standing = await books.readStanding({ orderId, order })
   if (standing.status === 'later') return waitFor('books')
   if (standing.status === 'off') return await takeWithoutBooks(task)
   if (standing.status === 'missing') return await takeWithoutPurchase(task)
-  const { attempt, status } = standing
+  const { attempt } = standing
   // An attempt that succeeded is this order's own payment, whose result a crash kept out of the service's database.
   if (provider !== undefined && attempt?.provider === provider.name)
     if (['begun', 'pending', 'succeeded'].includes(attempt.status))
-      return await resume(task, provider, standing, attempt)
+      return await withTerms(task, attempt.amendment, (amended) =>
+        resume(amended, provider, standing, attempt),
+      )
 
   const earlier = await followUnbookedCharge(task, standing)
-  if (earlier !== undefined) return earlier
+  return earlier ?? (await withTerms(task, standing.amendment, (amended) => decide(amended, standing)))
+}
+
+/** Runs a step under corrected terms. The order keeps them if the step moves it on. */
+async function withTerms(
+  task: Task,
+  amendment: Amendment | undefined,
+  run: (task: Task) => Promise<Reply>,
+): Promise<Reply> {
+  if (amendment === undefined) return await run(task)
+  const { request } = task
+  const order = { ...task.order, ...amendment }
+  const reply = await run({ ...task, order, request: { ...request, facts: { ...request.facts, order } } })
+  const movesOn = reply.answer === 'done' || reply.answer === 'deferred'
+  return movesOn ? { ...reply, facts: { ...reply.facts, amendment } } : reply
+}
+
+/** For an order that has no request in flight. */
+async function decide(task: Task, standing: PurchaseState): Promise<Reply> {
+  const { order, provider, request } = task
+  const { status } = standing
   if (status === 'void') {
     // Money that was paid in another way must still go back, and only a paid order can be refunded.
     if (standing.isRefundDue === true && hasHeard(request, 'OrderWithdrawn')) return paidElsewhere
-    return standing.isRefundDue === true ? unknown : refuse('the purchase was voided')
+    if (standing.isRefundDue === true) return unknown
+    return parkIfHandedOver(task, standing) ?? refuse('the purchase was voided')
   }
   if (standing.payerId !== order.buyerId)
     return (
@@ -50,13 +75,17 @@ export async function takePayment(task: Task): Promise<Reply> {
   const hindrance = await checkEarlierOrders(task)
   if (hindrance !== undefined) return hindrance
   if (status === 'paid') return paidElsewhere
-  if (status === 'parked') return parkSecondSale()
-  if (provider === undefined) return waitFor('payment')
+  if (standing.mayLeave) return { answer: 'deferred', facts: onInvoice }
+  if (status === 'parked') return standing.hold === 'unmatched' ? parkSecondSale() : waitFor('clearance')
+  // An earlier order of the same lot and person has been paid, so any difference is for the invoice.
+  if (provider === undefined || standing.wasPaidEarlier) return waitFor('payment')
   return await charge(task, provider, standing)
 }
 
 const parkSecondSale = (): Reply =>
-  parkForBooks('this lot already has a payment from before a restore. Settle it under payment problems')
+  parkForBooks(
+    'this lot already has a payment that the books cannot match to its purchase. Settle it under payment problems',
+  )
 
 /** An order from before the books may have been sent to the provider without a record. */
 async function followUnbookedCharge(task: Task, standing: PurchaseState): Promise<Reply | undefined> {
@@ -89,7 +118,7 @@ async function checkEarlierOrders(task: Task): Promise<Reply | undefined> {
     if (row.state === 'refused' || row.state === 'refunded') continue
     const fate = await findFate(task, row)
     if (fate === 'live') continue
-    if (fate === 'void' && hasHeard(row, 'OrderWithdrawn')) return waitFor('earlier_order')
+    if (fate === 'void' && isEnding(row)) return waitFor('earlier_order')
     if (fate === 'void' && !isLate) return unknown
     const had = row.state === 'taking' ? 'may have been charged' : 'was paid'
     const when = fate === 'void' ? 'before it was sold again' : 'before a restore'
@@ -102,6 +131,12 @@ async function checkEarlierOrders(task: Task): Promise<Reply | undefined> {
   }
   return undefined
 }
+
+/** An order that is parked for an undone sale hears of the withdrawal only after its retry. */
+const isEnding = (row: OrderRow): boolean =>
+  hasHeard(row, 'OrderWithdrawn') ||
+  hasHeard(row, 'OrderRecalled') ||
+  row.facts.parkedFor?.includes('collected') === true
 
 async function findFate(
   { books, order, timeline }: Task,
@@ -130,14 +165,14 @@ async function charge(task: Task, provider: PaymentProvider, standing: PurchaseS
   const card = standing.hasConsent ? await cards?.findCard(order, standing.card) : undefined
   if (problem === 'no_card' && card === undefined) return keepWaiting()
 
-  const begin = (hasLooked: boolean) => books.beginCharge({ purchaseId, provider: provider.name, hasLooked })
+  const begin = (hasLooked: boolean) =>
+    books.beginCharge({ purchaseId, provider: provider.name, hasLooked, part: standing.due })
   let decision = await begin(false)
   if (decision.outcome === 'look_first') {
     if ((await cards?.searchAfterRestore(order, task.timeline, books)) === false) return waitFor('bank')
     decision = await begin(true)
   }
   const { attempt, outcome } = decision
-  if (outcome === 'parked') return parkSecondSale()
   if (outcome === 'no_consent') return waitFor('consent')
   const isRetry = attempt !== undefined && attempt.id === last?.id && isInDoubt(attempt)
   if ((outcome === 'in_progress' && !isRetry) || outcome === 'taken_back') return waitFor('payment')
@@ -164,7 +199,8 @@ async function resume(
   const found = await provider.cards.findCharge(request, attempt)
   if (found !== undefined) return await conclude(task, provider, found, attempt)
   const plan = planRetry(attempt, nowMs)
-  if (plan === 'send' && standing.status === 'due' && standing.due === attempt.amount)
+  const isSameDebt = attempt.purchaseId === standing.purchaseId && attempt.amount === standing.due
+  if (plan === 'send' && standing.status === 'due' && isSameDebt)
     return await charge(task, provider, standing)
   // The next try begins a new attempt if the purchase is still due.
   if (isLost(attempt, nowMs)) await books.recordAttempt({ attemptId: attempt.id, status: 'cancelled' })

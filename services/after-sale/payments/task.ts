@@ -1,9 +1,10 @@
-/** What taking and refunding share: their context, and the replies that make an order wait. */
+/** What taking and refunding share. */
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { OrderAccounting, PurchaseState } from '../books/books.ts'
+import { hasHeard, parkOnce } from '../books/replies.ts'
 import type { Reply, Request } from '../kit/party.ts'
 import type { OrderRow } from '../kit/tables.ts'
-import type { Facts, Order, Wait } from '../schema/events.ts'
-import type { OrderAccounting } from './books.ts'
+import type { Order } from '../schema/events.ts'
 import type { PaymentProvider } from './provider.ts'
 
 export interface Task {
@@ -19,27 +20,14 @@ export interface Task {
   readOrders(ids: readonly string[]): Promise<readonly OrderRow[]>
 }
 
-export const unknown: Reply = { answer: 'unknown' }
-
-export const hasHeard = ({ path = [] }: Pick<Request, 'path'>, type: string): boolean =>
-  path.some(([, , heard]) => heard === type)
-
-/** The order is looked at again when the books change, and otherwise with growing delays. */
-export const waitFor = (waitsFor: Wait, facts: Facts = {}): Reply => ({
-  answer: 'waiting',
-  facts: { ...facts, waitsFor },
-})
-
-/** Parks the order until staff have settled something in the books. */
-export const parkForBooks = (reason: string): Reply => ({
-  answer: 'parked',
-  reason,
-  facts: { waitsFor: 'staff' },
-})
-
-/** Parks the order until an operator retries it. Returns undefined once that has happened. */
-export function parkOnce({ request }: Task, cause: string, reason: string): Reply | undefined {
-  const { parkedFor = [] } = request.facts
-  if (parkedFor.includes(cause)) return undefined
-  return { answer: 'parked', reason, facts: { waitsFor: 'retry', parkedFor: [...parkedFor, cause] } }
+/** Parks an order whose sale was undone while its buyer has the lot. Returns undefined once an operator has retried it. */
+export function parkIfHandedOver(task: Task, standing: PurchaseState): Reply | undefined {
+  // OrderRecalled has parked the order already.
+  if (!standing.isHandedOver || standing.isSuperseded || hasHeard(task.request, 'OrderRecalled'))
+    return undefined
+  return parkOnce(
+    task,
+    'collected',
+    'the sale was undone, but the lot was collected. Get the lot back or settle with the buyer, then retry to refund what is due',
+  )
 }

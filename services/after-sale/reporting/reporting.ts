@@ -11,7 +11,7 @@ import { Database, DatabaseError } from '../kit/database.ts'
 import type { Migration } from '../kit/migrations.ts'
 import { type Envelope, type Facts, factsIn, shortType, UnreadableEvent } from '../schema/events.ts'
 
-/** Only OrderCreated has `currency` and `total`. */
+/** Only OrderCreated and OrderAmended have `currency` and `total`. */
 const tables: Migration = `
   create table events (
     order_id text collate "C" not null,
@@ -54,14 +54,16 @@ export class Reporting {
   }
 
   /**
-   * For orders created from `from` up to but excluding `to` (epoch ms): how many reached each event, and their value.
+   * For orders created from `from` up to but excluding `to` (epoch ms): how many reached each event, and their latest value.
    * Orders with a test payment are left out.
    */
   async totals(from: number, to: number): Promise<OrderTotalsBody['totals']> {
     return await this.reader.rows(
-      `select created.currency, step.type as event, count(*) as orders, sum(created.total)::text as total
-       from events created join events step using (order_id)
-       where created.total is not null and created.at_ms >= $1 and created.at_ms < $2
+      `select created.currency, step.type as event, count(*) as orders, sum(latest.total)::text as total
+       from events created,
+         lateral (select distinct type from events where order_id = created.order_id) step,
+         lateral (select total from events where order_id = created.order_id and total is not null order by number desc limit 1) latest
+       where created.total is not null and created.type = 'OrderCreated' and created.at_ms >= $1 and created.at_ms < $2
          and not exists (select from events paid
            where paid.order_id = created.order_id and paid.type = 'PaymentTaken' and paid.detail like $3)
        group by 1, 2 order by 1, 3 desc, 2`,
@@ -77,7 +79,7 @@ export class Reporting {
   async #record(events: readonly Envelope[]): Promise<void> {
     const facts = events.map(factsOf)
     const orders = events.map(({ type }, at) =>
-      shortType(type) === 'OrderCreated' ? facts[at]?.order : undefined,
+      ['OrderCreated', 'OrderAmended'].includes(shortType(type) ?? '') ? facts[at]?.order : undefined,
     )
     await this.#writer.insertOnce(
       `insert into events select unnest($1::text[]), unnest($2::text[]), unnest($3::bigint[]), unnest($4::text[]),

@@ -11,9 +11,12 @@ import type { EventType, ServiceName } from '../schema/events.ts'
 type Stage = readonly [status: OrderSagaBody['status'], waitsFor?: ServiceName]
 
 /** In causal order, because the clocks of two services may disagree. */
-const stages: Readonly<Record<Exclude<EventType, 'OrderWithdrawn'>, Stage>> = {
+const stages: Readonly<
+  Record<Exclude<EventType, 'OrderWithdrawn' | 'OrderAmended' | 'OrderCollected' | 'OrderResumed'>, Stage>
+> = {
   OrderCreated: ['running', 'payments'],
   PaymentTaken: ['running', 'distribution'],
+  PaymentDeferred: ['running', 'distribution'],
   PaymentRefused: ['compensating', 'orders'],
   OrderPrepared: ['running', 'delivery'],
   PreparationFailed: ['compensating', 'payments'],
@@ -40,7 +43,10 @@ export async function sagaOf(
   )
   if (rows.length === 0) return undefined
   const reached = Object.entries(stages).findLast(([type]) => rows.some(({ event }) => event === type))
-  const [status, waitsFor] = reached?.[1] ?? stages.OrderCreated
+  const count = (type: EventType): number => rows.filter(({ event }) => event === type).length
+  const isUndone = count('OrderWithdrawn') + count('OrderRecalled') + count('OrderCancelled') > 0
+  const isCollected = count('OrderCollected') > count('OrderResumed') && !isUndone
+  const [status, waitsFor] = isCollected ? stages.OrderDelivered : (reached?.[1] ?? stages.OrderCreated)
   const steps = rows.map(({ detail, ...step }) => ({ ...step, ...(detail !== null && { detail }) }))
   return { id, status, ...(waitsFor && { waitsFor }), steps }
 }

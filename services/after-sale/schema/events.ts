@@ -29,6 +29,8 @@ export interface Order {
   readonly soldAtMs: number
   /** Absent for a sale from before invoices were switched on. */
   readonly purchaseId?: string
+  /** The purchase with which the order began, once another has replaced it. */
+  readonly firstPurchaseId?: string
   /** The orders of earlier sales of this lot, separated by spaces. */
   readonly earlierOrderIds?: string
   /** Only for an order that a command started. It has no auction and no purchase, and staff handle its money. */
@@ -36,9 +38,28 @@ export interface Order {
   readonly item?: string
 }
 
-/** What a payment or a refund waits for. With `staff` and `retry` the order is parked, and only `staff` ends by itself. */
+/** The terms that change when another purchase takes the place of the order's. */
+export type Amendment = Required<
+  Pick<
+    Order,
+    | 'purchaseId'
+    | 'firstPurchaseId'
+    | 'buyerId'
+    | 'sellerId'
+    | 'hammer'
+    | 'premium'
+    | 'tax'
+    | 'fee'
+    | 'total'
+    | 'quantity'
+  >
+>
+
+/** What a task waits for. With `staff` and `retry` the order is parked, and only `staff` ends by itself. */
 export type Wait =
   | 'books'
+  | 'clearance'
+  | 'mark'
   | 'payment'
   | 'refund'
   | 'consent'
@@ -49,8 +70,14 @@ export type Wait =
   | 'staff'
   | 'retry'
 
-/** The payments service keeps these to itself. */
-interface PaymentNotes {
+/** A service keeps these to itself. */
+interface Notes {
+  /** Only in news for an order. It is applied to `order`, and not stored. */
+  readonly amendment?: Amendment
+  /** The terms before each amendment. */
+  readonly replaced?: readonly { readonly untilMs: number; readonly order: Order }[]
+  /** The warehouse or the carrier may have the request, so it is retried whatever the books say. */
+  readonly isAsked?: true
   readonly waitsFor?: Wait
   /** The causes for which the order has been parked, and which a retry has therefore cleared. */
   readonly parkedFor?: readonly string[]
@@ -66,7 +93,7 @@ interface PaymentNotes {
 }
 
 /** A service's data about an order. The property names match the fields of the Protobuf messages. */
-export interface Facts extends PaymentNotes {
+export interface Facts extends Notes {
   readonly order?: Order
   /** Only for a rejected command. */
   readonly commandId?: string
@@ -88,11 +115,15 @@ export interface Facts extends PaymentNotes {
 
 const messages = {
   OrderCreated: v1.OrderCreatedSchema,
+  OrderAmended: v1.OrderAmendedSchema,
+  OrderCollected: v1.OrderCollectedSchema,
+  OrderResumed: v1.OrderResumedSchema,
   OrderRejected: v1.OrderRejectedSchema,
   OrderWithdrawn: v1.OrderWithdrawnSchema,
   OrderRecalled: v1.OrderRecalledSchema,
   OrderCancelled: v1.OrderCancelledSchema,
   PaymentTaken: v1.PaymentTakenSchema,
+  PaymentDeferred: v1.PaymentDeferredSchema,
   PaymentRefused: v1.PaymentRefusedSchema,
   PaymentRefunded: v1.PaymentRefundedSchema,
   OrderPrepared: v1.OrderPreparedSchema,
@@ -106,8 +137,8 @@ export type EventType = keyof typeof messages
 
 /** An event in transit. Its source, subject and number identify it, which is how duplicates are detected. */
 export interface Envelope {
-  /** The publishing service, or `sales` for an event that the bridge derived from an auction. */
-  readonly source: ServiceName | 'sales'
+  /** The publishing service, or `sales` or `books` for an event that the orders service derived from those. */
+  readonly source: ServiceName | 'sales' | 'books'
   /** The order id. */
   readonly subject: string
   /** 1 for the first event of this source about this order. */
@@ -168,7 +199,8 @@ export function decodeBatch(bytes: Uint8Array): readonly Envelope[] {
       throw new UnreadableEvent(`source must be one of ${publishers.join(', ')}`)
     if (subject === '' || subject.length > 128)
       throw new UnreadableEvent('subject must have 1 to 128 characters')
-    if (number < 1 || number > 1_000) throw new UnreadableEvent('number must be from 1 to 1000')
+    if (number < 1 || number >= 2 ** 31)
+      throw new UnreadableEvent('number must be at least 1, and below 2^31')
     if (!type.includes('.') || type.length > 200)
       throw new UnreadableEvent('type must be a full message name')
     if (data.length > 65_536) throw new UnreadableEvent('data must have at most 65536 bytes')

@@ -395,6 +395,10 @@ class Api:
         """Voids a purchase, which leaves its lot unsold."""
         return cast(models.PurchaseChangeBody, await self._house.request("POST", path_of("purchases", id, "void"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
+    async def release_purchase(self, id: str, body: models.ReleasePurchaseRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PurchaseReleaseBody:
+        """Lets the after-sale services send a lot that is not paid, or takes that back. The debt stays."""
+        return cast(models.PurchaseReleaseBody, await self._house.request("POST", path_of("purchases", id, "release"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
     async def show_second_chance(self, id: str) -> models.SecondChance:
         """Shows who would have won without the buyer of a purchase, and at what price."""
         return cast(models.SecondChance, await self._house.request("GET", path_of("purchases", id, "second-chance"), result="json"))
@@ -1067,9 +1071,9 @@ class Api:
         """Queues a statement for e-mail to its consignor."""
         return cast(models.InvitationQueued, await self._house.request("POST", path_of("sales", id, "statements", consignor_id, "send"), result="json", key=idempotency_key, headers=headers))
 
-    async def list_sale_orders(self, *, buyer: str | None = None, seller: str | None = None, auction: str | None = None, limit: int | None = None) -> models.SaleOrdersBody:
+    async def list_sale_orders(self, *, buyer: str | None = None, seller: str | None = None, auction: str | None = None, waits_for: Literal['anything', 'payment', 'packing', 'delivery', 'person'] | None = None, limit: int | None = None) -> models.SaleOrdersBody:
         """Lists orders, newest first. Operators see all; others see their purchases, or their sales with seller."""
-        return cast(models.SaleOrdersBody, await self._house.request("GET", path_of("after-sale", "orders"), result="json", query={"buyer": buyer, "seller": seller, "auction": auction, "limit": limit}))
+        return cast(models.SaleOrdersBody, await self._house.request("GET", path_of("after-sale", "orders"), result="json", query={"buyer": buyer, "seller": seller, "auction": auction, "waitsFor": waits_for, "limit": limit}))
 
     async def show_sale_order(self, id: str) -> models.SaleOrderBody:
         """Returns an order and its history to its buyer, its seller or an operator."""

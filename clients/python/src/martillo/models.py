@@ -1452,6 +1452,18 @@ VoidPurchaseRequest = TypedDict("VoidPurchaseRequest", {
     "reason": "str",
 })
 
+ReleasePurchaseRequest = TypedDict("ReleasePurchaseRequest", {
+    "released": "NotRequired[bool]",
+    "reason": "NotRequired[str]",
+})
+
+PurchaseReleaseBody = TypedDict("PurchaseReleaseBody", {
+    "purchaseId": "str",
+    "bidderId": "str",
+    "released": "bool",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
 _SecondChance1 = TypedDict("_SecondChance1", {
     "auctionId": "str",
     "bidderId": "str",
@@ -1988,6 +2000,7 @@ InvoiceLineBody = TypedDict("InvoiceLineBody", {
     "value": "NotRequired[int]",
     "credited": "bool",
     "collectedAt": "NotRequired[int]",
+    "handover": "NotRequired[Literal['released', 'with_carrier', 'delivered']]",
     "chargeClass": "NotRequired[_PurchaseBody_chargeClass]",
     "premiumBasisPoints": "NotRequired[int]",
     "discounted": "NotRequired[_InvoiceLineBody_discounted]",
@@ -2464,6 +2477,7 @@ ExtraLineBody = TypedDict("ExtraLineBody", {
     "value": "NotRequired[int]",
     "credited": "bool",
     "collectedAt": "NotRequired[int]",
+    "handover": "NotRequired[Literal['released', 'with_carrier', 'delivered']]",
     "chargeClass": "NotRequired[_PurchaseBody_chargeClass]",
     "premiumBasisPoints": "NotRequired[int]",
     "discounted": "NotRequired[_InvoiceLineBody_discounted]",
@@ -3269,6 +3283,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "textsPrivacyUrl": "NotRequired[str]",
     "textsTermsUrl": "NotRequired[str]",
     "cards": "NotRequired[bool]",
+    "orders": "NotRequired[Literal[True]]",
     "required": "list[Literal['email', 'phone', 'postalAddress']]",
     "organisation": "_SignInMethods_organisation",
     "publicUrl": "NotRequired[str]",
@@ -3276,7 +3291,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "replaced": "NotRequired[Literal[True]]",
     "upgradeWaits": "NotRequired[Literal[True]]",
     "featuresOn": "NotRequired[list[str]]",
-    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales']]]",
+    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers']]]",
 })
 
 _SearchLotsResponse_summary_sections = TypedDict("_SearchLotsResponse_summary_sections", {
@@ -4007,6 +4022,17 @@ SaleOrderBody = TypedDict("SaleOrderBody", {
     "id": "str",
     "state": "str",
     "purchaseId": "NotRequired[str]",
+    "waitsFor": "NotRequired[Literal['payment', 'packing', 'delivery', 'person']]",
+    "hold": "NotRequired[Literal['unpaid', 'written_off', 'credited', 'lost', 'unmatched']]",
+    "parkedReason": "NotRequired[str]",
+    "collected": "NotRequired[Literal[True]]",
+    "released": "NotRequired[Literal[True]]",
+    "withCarrier": "NotRequired[Literal[True]]",
+    "due": "NotRequired[int]",
+    "refundDue": "NotRequired[int]",
+    "title": "NotRequired[str]",
+    "position": "NotRequired[_CheckoutBody_buyers_position]",
+    "invoiceId": "NotRequired[str]",
     "commandId": "NotRequired[str]",
     "item": "NotRequired[str]",
     "unpaidReason": "NotRequired[Literal['pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'parked']]",
@@ -4279,6 +4305,7 @@ ShowLotDonorResponse = TypedDict("ShowLotDonorResponse", {
 
 SaleOrdersBody = TypedDict("SaleOrdersBody", {
     "orders": "list[SaleOrderBody]",
+    "servicesDown": "NotRequired[list[str]]",
 })
 
 MarkOrderRequest = TypedDict("MarkOrderRequest", {

@@ -56,7 +56,11 @@ const unlimited = Object.fromEntries(
 /** The after-sale services need PostgreSQL. This stand-in knows one order. */
 const order = { id: 'order', buyerId: 'buyer', sellerId: 'seller' }
 const orderDesk = new Proxy(
-  { order: async () => order, mark: async () => ({ order }) },
+  {
+    order: async () => order,
+    mark: async () => ({ order }),
+    survey: async () => ({ reasons: new Map(), servicesDown: [] }),
+  },
   { get: (known, name) => Reflect.get(known, name) ?? (async () => []) },
 ) as unknown as OrderDesk
 

@@ -7,6 +7,7 @@ import { isId, type SaleId, type SubjectId } from '../../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../../protocol/limits.ts'
 import type { PledgeBody } from '../../../../protocol/office/billing/giving.ts'
 import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
+import { toPayerOrder } from '../../../../protocol/office/billing/payer-view.ts'
 import type { PurchaseRecord } from '../../../../protocol/office/billing/purchases.ts'
 import type { BuyerExportBody, ErasuresBody } from '../../../../protocol/office/personal-data.ts'
 import {
@@ -75,7 +76,7 @@ async function exportBuyer(
     cluster.read(reads.block, { groupId: firstGroup(cluster), bidderId: id }),
     readPaddles(cluster, owner).then((all) => uniqBy(all, ({ sale }) => sale.id)),
     readBids(cluster, id, isOwn),
-    readOrders(sources, id),
+    readOrders(sources, id).then((all) => all?.map(toPayerOrder)),
   ])
   if (orders === undefined)
     return problemAnswer('unavailable', { detail: 'orders cannot be read right now: try again shortly' })

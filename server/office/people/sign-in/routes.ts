@@ -31,6 +31,8 @@ import { linkHandlers, redeemLink, signInCodeMsMax } from './sign-in-links.ts'
 const signInCodesMax = 100
 
 interface SignInContext {
+  /** Present if the after-sale services are on. */
+  readonly orderDesk?: unknown
   readonly config: ServerConfig
   readonly admission: Admission
   readonly clock: Clock
@@ -63,6 +65,7 @@ export function signInHandlers(context: SignInContext) {
         ...(context.config.stripeKey !== undefined && {
           cards: features.map(featureNameOf).includes('cards'),
         }),
+        ...(context.orderDesk !== undefined && { orders: true }),
         required,
         ...(context.config.publicUrl !== undefined && { publicUrl: context.config.publicUrl }),
         organisation: {

@@ -16,10 +16,10 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file martillo/aftersale/v1/events.proto.
  */
 export const file_martillo_aftersale_v1_events: GenFile = /*@__PURE__*/
-  fileDesc("CiJtYXJ0aWxsby9hZnRlcnNhbGUvdjEvZXZlbnRzLnByb3RvEhVtYXJ0aWxsby5hZnRlcnNhbGUudjEi5gIKBU9yZGVyEhIKCmF1Y3Rpb25faWQYASABKAkSEQoJc2VsbGVyX2lkGAIgASgJEhAKCGJ1eWVyX2lkGAMgASgJEhAKCGN1cnJlbmN5GAQgASgJEg4KBmhhbW1lchgFIAEoAxIPCgdwcmVtaXVtGAYgASgDEgsKA3RheBgHIAEoAxILCgNmZWUYCCABKAMSDQoFdG90YWwYCSABKAMSEAoIcXVhbnRpdHkYCiABKAMSEgoKc29sZF9hdF9tcxgLIAEoAxIYCgtwdXJjaGFzZV9pZBgMIAEoCUgAiAEBEh4KEWVhcmxpZXJfb3JkZXJfaWRzGA0gASgJSAGIAQESFwoKY29tbWFuZF9pZBgOIAEoCUgCiAEBEhEKBGl0ZW0YDyABKAlIA4gBAUIOCgxfcHVyY2hhc2VfaWRCFAoSX2VhcmxpZXJfb3JkZXJfaWRzQg0KC19jb21tYW5kX2lkQgcKBV9pdGVtIrIBCgtDcmVhdGVPcmRlchISCgpjb21tYW5kX2lkGAEgASgJEgwKBGl0ZW0YAiABKAkSEQoJc2VsbGVyX2lkGAMgASgJEhAKCGJ1eWVyX2lkGAQgASgJEhAKCGN1cnJlbmN5GAUgASgJEg0KBXByaWNlGAYgASgDEg8KB3ByZW1pdW0YByABKAMSCwoDdGF4GAggASgDEgsKA2ZlZRgJIAEoAxIQCghxdWFudGl0eRgKIAEoAyIzCg1PcmRlclJlamVjdGVkEhIKCmNvbW1hbmRfaWQYASABKAkSDgoGcmVhc29uGAIgASgJIjsKDE9yZGVyQ3JlYXRlZBIrCgVvcmRlchgBIAEoCzIcLm1hcnRpbGxvLmFmdGVyc2FsZS52MS5PcmRlciIgCg5PcmRlcldpdGhkcmF3bhIOCgZyZWFzb24YASABKAkiHwoNT3JkZXJSZWNhbGxlZBIOCgZyZWFzb24YASABKAkiIAoOT3JkZXJDYW5jZWxsZWQSDgoGcmVhc29uGAEgASgJIoUCCgxQYXltZW50VGFrZW4SKwoFb3JkZXIYASABKAsyHC5tYXJ0aWxsby5hZnRlcnNhbGUudjEuT3JkZXISEgoKcGF5bWVudF9pZBgCIAEoCRIdChBwYXltZW50X3Byb3ZpZGVyGAogASgJSACIAQESGwoOcGF5bWVudF9tZXRob2QYCyABKAlIAYgBARIWCgltYXJrZWRfYnkYDCABKAlIAogBARIZCgxwYXltZW50X21vZGUYDSABKAlIA4gBAUITChFfcGF5bWVudF9wcm92aWRlckIRCg9fcGF5bWVudF9tZXRob2RCDAoKX21hcmtlZF9ieUIPCg1fcGF5bWVudF9tb2RlIiAKDlBheW1lbnRSZWZ1c2VkEg4KBnJlYXNvbhgBIAEoCSIkCg9QYXltZW50UmVmdW5kZWQSEQoJcmVmdW5kX2lkGAEgASgJIoUBCg1PcmRlclByZXBhcmVkEisKBW9yZGVyGAEgASgLMhwubWFydGlsbG8uYWZ0ZXJzYWxlLnYxLk9yZGVyEhMKC3N0b2NrX3BsYWNlGAIgASgJEh0KEHBhY2tpbmdfcHJvdmlkZXIYCiABKAlIAIgBAUITChFfcGFja2luZ19wcm92aWRlciIjChFQcmVwYXJhdGlvbkZhaWxlZBIOCgZyZWFzb24YASABKAkiIQoPT3JkZXJVbnByZXBhcmVkEg4KBnJlYXNvbhgBIAEoCSJfCg5PcmRlckRlbGl2ZXJlZBIXCg90cmFja2luZ19udW1iZXIYASABKAkSHgoRZGVsaXZlcnlfcHJvdmlkZXIYCiABKAlIAIgBAUIUChJfZGVsaXZlcnlfcHJvdmlkZXIiIAoORGVsaXZlcnlGYWlsZWQSDgoGcmVhc29uGAEgASgJImMKBUV2ZW50Eg4KBnNvdXJjZRgBIAEoCRIPCgdzdWJqZWN0GAIgASgJEg4KBm51bWJlchgDIAEoAxIMCgR0eXBlGAQgASgJEg0KBWF0X21zGAUgASgDEgwKBGRhdGEYBiABKAwiOgoKRXZlbnRCYXRjaBIsCgZldmVudHMYASADKAsyHC5tYXJ0aWxsby5hZnRlcnNhbGUudjEuRXZlbnRiBnByb3RvMw");
+  fileDesc("CiJtYXJ0aWxsby9hZnRlcnNhbGUvdjEvZXZlbnRzLnByb3RvEhVtYXJ0aWxsby5hZnRlcnNhbGUudjEinAMKBU9yZGVyEhIKCmF1Y3Rpb25faWQYASABKAkSEQoJc2VsbGVyX2lkGAIgASgJEhAKCGJ1eWVyX2lkGAMgASgJEhAKCGN1cnJlbmN5GAQgASgJEg4KBmhhbW1lchgFIAEoAxIPCgdwcmVtaXVtGAYgASgDEgsKA3RheBgHIAEoAxILCgNmZWUYCCABKAMSDQoFdG90YWwYCSABKAMSEAoIcXVhbnRpdHkYCiABKAMSEgoKc29sZF9hdF9tcxgLIAEoAxIYCgtwdXJjaGFzZV9pZBgMIAEoCUgAiAEBEh4KEWVhcmxpZXJfb3JkZXJfaWRzGA0gASgJSAGIAQESFwoKY29tbWFuZF9pZBgOIAEoCUgCiAEBEhEKBGl0ZW0YDyABKAlIA4gBARIeChFmaXJzdF9wdXJjaGFzZV9pZBgQIAEoCUgEiAEBQg4KDF9wdXJjaGFzZV9pZEIUChJfZWFybGllcl9vcmRlcl9pZHNCDQoLX2NvbW1hbmRfaWRCBwoFX2l0ZW1CFAoSX2ZpcnN0X3B1cmNoYXNlX2lkIrIBCgtDcmVhdGVPcmRlchISCgpjb21tYW5kX2lkGAEgASgJEgwKBGl0ZW0YAiABKAkSEQoJc2VsbGVyX2lkGAMgASgJEhAKCGJ1eWVyX2lkGAQgASgJEhAKCGN1cnJlbmN5GAUgASgJEg0KBXByaWNlGAYgASgDEg8KB3ByZW1pdW0YByABKAMSCwoDdGF4GAggASgDEgsKA2ZlZRgJIAEoAxIQCghxdWFudGl0eRgKIAEoAyIzCg1PcmRlclJlamVjdGVkEhIKCmNvbW1hbmRfaWQYASABKAkSDgoGcmVhc29uGAIgASgJIjsKDE9yZGVyQ3JlYXRlZBIrCgVvcmRlchgBIAEoCzIcLm1hcnRpbGxvLmFmdGVyc2FsZS52MS5PcmRlciI7CgxPcmRlckFtZW5kZWQSKwoFb3JkZXIYASABKAsyHC5tYXJ0aWxsby5hZnRlcnNhbGUudjEuT3JkZXIiEAoOT3JkZXJDb2xsZWN0ZWQiDgoMT3JkZXJSZXN1bWVkIiAKDk9yZGVyV2l0aGRyYXduEg4KBnJlYXNvbhgBIAEoCSIfCg1PcmRlclJlY2FsbGVkEg4KBnJlYXNvbhgBIAEoCSIgCg5PcmRlckNhbmNlbGxlZBIOCgZyZWFzb24YASABKAkihQIKDFBheW1lbnRUYWtlbhIrCgVvcmRlchgBIAEoCzIcLm1hcnRpbGxvLmFmdGVyc2FsZS52MS5PcmRlchISCgpwYXltZW50X2lkGAIgASgJEh0KEHBheW1lbnRfcHJvdmlkZXIYCiABKAlIAIgBARIbCg5wYXltZW50X21ldGhvZBgLIAEoCUgBiAEBEhYKCW1hcmtlZF9ieRgMIAEoCUgCiAEBEhkKDHBheW1lbnRfbW9kZRgNIAEoCUgDiAEBQhMKEV9wYXltZW50X3Byb3ZpZGVyQhEKD19wYXltZW50X21ldGhvZEIMCgpfbWFya2VkX2J5Qg8KDV9wYXltZW50X21vZGUiPgoPUGF5bWVudERlZmVycmVkEisKBW9yZGVyGAEgASgLMhwubWFydGlsbG8uYWZ0ZXJzYWxlLnYxLk9yZGVyIiAKDlBheW1lbnRSZWZ1c2VkEg4KBnJlYXNvbhgBIAEoCSIkCg9QYXltZW50UmVmdW5kZWQSEQoJcmVmdW5kX2lkGAEgASgJIoUBCg1PcmRlclByZXBhcmVkEisKBW9yZGVyGAEgASgLMhwubWFydGlsbG8uYWZ0ZXJzYWxlLnYxLk9yZGVyEhMKC3N0b2NrX3BsYWNlGAIgASgJEh0KEHBhY2tpbmdfcHJvdmlkZXIYCiABKAlIAIgBAUITChFfcGFja2luZ19wcm92aWRlciIjChFQcmVwYXJhdGlvbkZhaWxlZBIOCgZyZWFzb24YASABKAkiIQoPT3JkZXJVbnByZXBhcmVkEg4KBnJlYXNvbhgBIAEoCSJfCg5PcmRlckRlbGl2ZXJlZBIXCg90cmFja2luZ19udW1iZXIYASABKAkSHgoRZGVsaXZlcnlfcHJvdmlkZXIYCiABKAlIAIgBAUIUChJfZGVsaXZlcnlfcHJvdmlkZXIiIAoORGVsaXZlcnlGYWlsZWQSDgoGcmVhc29uGAEgASgJImMKBUV2ZW50Eg4KBnNvdXJjZRgBIAEoCRIPCgdzdWJqZWN0GAIgASgJEg4KBm51bWJlchgDIAEoAxIMCgR0eXBlGAQgASgJEg0KBWF0X21zGAUgASgDEgwKBGRhdGEYBiABKAwiOgoKRXZlbnRCYXRjaBIsCgZldmVudHMYASADKAsyHC5tYXJ0aWxsby5hZnRlcnNhbGUudjEuRXZlbnRiBnByb3RvMw");
 
 /**
- * What was sold, to whom, and what it costs the buyer. Never changes after OrderCreated.
+ * What was sold, to whom, and what it costs the buyer. OrderAmended announces each change.
  *
  * @generated from message martillo.aftersale.v1.Order
  */
@@ -110,6 +110,13 @@ export type Order = Message<"martillo.aftersale.v1.Order"> & {
    * @generated from field: optional string item = 15;
    */
   item?: string | undefined;
+
+  /**
+   * The purchase with which the order began, once a correction has replaced it.
+   *
+   * @generated from field: optional string first_purchase_id = 16;
+   */
+  firstPurchaseId?: string | undefined;
 };
 
 /**
@@ -242,6 +249,56 @@ export const OrderCreatedSchema: GenMessage<OrderCreated> = /*@__PURE__*/
   messageDesc(file_martillo_aftersale_v1_events, 3);
 
 /**
+ * From orders: staff have corrected the purchase, or merged its buyer. The order goes on with these terms, and a difference in
+ * the total is settled on the invoice.
+ *
+ * @generated from message martillo.aftersale.v1.OrderAmended
+ */
+export type OrderAmended = Message<"martillo.aftersale.v1.OrderAmended"> & {
+  /**
+   * @generated from field: martillo.aftersale.v1.Order order = 1;
+   */
+  order?: Order | undefined;
+};
+
+/**
+ * Describes the message martillo.aftersale.v1.OrderAmended.
+ * Use `create(OrderAmendedSchema)` to create a new message.
+ */
+export const OrderAmendedSchema: GenMessage<OrderAmended> = /*@__PURE__*/
+  messageDesc(file_martillo_aftersale_v1_events, 4);
+
+/**
+ * From orders: the buyer has collected the lot at the desk, which completes the order.
+ *
+ * @generated from message martillo.aftersale.v1.OrderCollected
+ */
+export type OrderCollected = Message<"martillo.aftersale.v1.OrderCollected"> & {
+};
+
+/**
+ * Describes the message martillo.aftersale.v1.OrderCollected.
+ * Use `create(OrderCollectedSchema)` to create a new message.
+ */
+export const OrderCollectedSchema: GenMessage<OrderCollected> = /*@__PURE__*/
+  messageDesc(file_martillo_aftersale_v1_events, 5);
+
+/**
+ * From orders: the collection was a mistake, and the order goes on from where it was.
+ *
+ * @generated from message martillo.aftersale.v1.OrderResumed
+ */
+export type OrderResumed = Message<"martillo.aftersale.v1.OrderResumed"> & {
+};
+
+/**
+ * Describes the message martillo.aftersale.v1.OrderResumed.
+ * Use `create(OrderResumedSchema)` to create a new message.
+ */
+export const OrderResumedSchema: GenMessage<OrderResumed> = /*@__PURE__*/
+  messageDesc(file_martillo_aftersale_v1_events, 6);
+
+/**
  * From orders: the sale does not count any more. The service that has the order turns it around.
  *
  * @generated from message martillo.aftersale.v1.OrderWithdrawn
@@ -258,7 +315,7 @@ export type OrderWithdrawn = Message<"martillo.aftersale.v1.OrderWithdrawn"> & {
  * Use `create(OrderWithdrawnSchema)` to create a new message.
  */
 export const OrderWithdrawnSchema: GenMessage<OrderWithdrawn> = /*@__PURE__*/
-  messageDesc(file_martillo_aftersale_v1_events, 4);
+  messageDesc(file_martillo_aftersale_v1_events, 7);
 
 /**
  * From orders: the sale does not count any more, but the buyer has the lot. An operator must release the refund.
@@ -277,7 +334,7 @@ export type OrderRecalled = Message<"martillo.aftersale.v1.OrderRecalled"> & {
  * Use `create(OrderRecalledSchema)` to create a new message.
  */
 export const OrderRecalledSchema: GenMessage<OrderRecalled> = /*@__PURE__*/
-  messageDesc(file_martillo_aftersale_v1_events, 5);
+  messageDesc(file_martillo_aftersale_v1_events, 8);
 
 /**
  * From orders: the order is over, and the buyer has its money.
@@ -296,7 +353,7 @@ export type OrderCancelled = Message<"martillo.aftersale.v1.OrderCancelled"> & {
  * Use `create(OrderCancelledSchema)` to create a new message.
  */
 export const OrderCancelledSchema: GenMessage<OrderCancelled> = /*@__PURE__*/
-  messageDesc(file_martillo_aftersale_v1_events, 6);
+  messageDesc(file_martillo_aftersale_v1_events, 9);
 
 /**
  * From payments.
@@ -346,7 +403,26 @@ export type PaymentTaken = Message<"martillo.aftersale.v1.PaymentTaken"> & {
  * Use `create(PaymentTakenSchema)` to create a new message.
  */
 export const PaymentTakenSchema: GenMessage<PaymentTaken> = /*@__PURE__*/
-  messageDesc(file_martillo_aftersale_v1_events, 7);
+  messageDesc(file_martillo_aftersale_v1_events, 10);
+
+/**
+ * From payments, in place of PaymentTaken: staff have released the lot unpaid. The debt stays on the invoice.
+ *
+ * @generated from message martillo.aftersale.v1.PaymentDeferred
+ */
+export type PaymentDeferred = Message<"martillo.aftersale.v1.PaymentDeferred"> & {
+  /**
+   * @generated from field: martillo.aftersale.v1.Order order = 1;
+   */
+  order?: Order | undefined;
+};
+
+/**
+ * Describes the message martillo.aftersale.v1.PaymentDeferred.
+ * Use `create(PaymentDeferredSchema)` to create a new message.
+ */
+export const PaymentDeferredSchema: GenMessage<PaymentDeferred> = /*@__PURE__*/
+  messageDesc(file_martillo_aftersale_v1_events, 11);
 
 /**
  * From payments: no money was taken, and none will be.
@@ -365,7 +441,7 @@ export type PaymentRefused = Message<"martillo.aftersale.v1.PaymentRefused"> & {
  * Use `create(PaymentRefusedSchema)` to create a new message.
  */
 export const PaymentRefusedSchema: GenMessage<PaymentRefused> = /*@__PURE__*/
-  messageDesc(file_martillo_aftersale_v1_events, 8);
+  messageDesc(file_martillo_aftersale_v1_events, 12);
 
 /**
  * From payments: the whole total is back with the buyer.
@@ -384,7 +460,7 @@ export type PaymentRefunded = Message<"martillo.aftersale.v1.PaymentRefunded"> &
  * Use `create(PaymentRefundedSchema)` to create a new message.
  */
 export const PaymentRefundedSchema: GenMessage<PaymentRefunded> = /*@__PURE__*/
-  messageDesc(file_martillo_aftersale_v1_events, 9);
+  messageDesc(file_martillo_aftersale_v1_events, 13);
 
 /**
  * From distribution: the lot is packed, at this place of the stock.
@@ -415,7 +491,7 @@ export type OrderPrepared = Message<"martillo.aftersale.v1.OrderPrepared"> & {
  * Use `create(OrderPreparedSchema)` to create a new message.
  */
 export const OrderPreparedSchema: GenMessage<OrderPrepared> = /*@__PURE__*/
-  messageDesc(file_martillo_aftersale_v1_events, 10);
+  messageDesc(file_martillo_aftersale_v1_events, 14);
 
 /**
  * From distribution: it cannot be packed.
@@ -434,7 +510,7 @@ export type PreparationFailed = Message<"martillo.aftersale.v1.PreparationFailed
  * Use `create(PreparationFailedSchema)` to create a new message.
  */
 export const PreparationFailedSchema: GenMessage<PreparationFailed> = /*@__PURE__*/
-  messageDesc(file_martillo_aftersale_v1_events, 11);
+  messageDesc(file_martillo_aftersale_v1_events, 15);
 
 /**
  * From distribution: what was not delivered is back in the stock.
@@ -453,7 +529,7 @@ export type OrderUnprepared = Message<"martillo.aftersale.v1.OrderUnprepared"> &
  * Use `create(OrderUnpreparedSchema)` to create a new message.
  */
 export const OrderUnpreparedSchema: GenMessage<OrderUnprepared> = /*@__PURE__*/
-  messageDesc(file_martillo_aftersale_v1_events, 12);
+  messageDesc(file_martillo_aftersale_v1_events, 16);
 
 /**
  * From delivery: the buyer has it.
@@ -479,7 +555,7 @@ export type OrderDelivered = Message<"martillo.aftersale.v1.OrderDelivered"> & {
  * Use `create(OrderDeliveredSchema)` to create a new message.
  */
 export const OrderDeliveredSchema: GenMessage<OrderDelivered> = /*@__PURE__*/
-  messageDesc(file_martillo_aftersale_v1_events, 13);
+  messageDesc(file_martillo_aftersale_v1_events, 17);
 
 /**
  * From delivery: the buyer will not get it.
@@ -498,7 +574,7 @@ export type DeliveryFailed = Message<"martillo.aftersale.v1.DeliveryFailed"> & {
  * Use `create(DeliveryFailedSchema)` to create a new message.
  */
 export const DeliveryFailedSchema: GenMessage<DeliveryFailed> = /*@__PURE__*/
-  messageDesc(file_martillo_aftersale_v1_events, 14);
+  messageDesc(file_martillo_aftersale_v1_events, 18);
 
 /**
  * One event with its CloudEvents attributes. Source, subject and number together are its id.
@@ -550,7 +626,7 @@ export type Event = Message<"martillo.aftersale.v1.Event"> & {
  * Use `create(EventSchema)` to create a new message.
  */
 export const EventSchema: GenMessage<Event> = /*@__PURE__*/
-  messageDesc(file_martillo_aftersale_v1_events, 15);
+  messageDesc(file_martillo_aftersale_v1_events, 19);
 
 /**
  * The body of every message on the bus.
@@ -569,5 +645,5 @@ export type EventBatch = Message<"martillo.aftersale.v1.EventBatch"> & {
  * Use `create(EventBatchSchema)` to create a new message.
  */
 export const EventBatchSchema: GenMessage<EventBatch> = /*@__PURE__*/
-  messageDesc(file_martillo_aftersale_v1_events, 16);
+  messageDesc(file_martillo_aftersale_v1_events, 20);
 

@@ -1,14 +1,16 @@
 /**
  * What the after-sale services read from the books (purchases, invoices and payments) and report to them.
  *
- * Only the orders process is linked to the cluster, so a separate payments process calls these functions through its port.
+ * Only the orders process is linked to the cluster, so the other services call these functions through its port.
  * Arguments and results are plain JSON, and every call is safe to repeat. Source: docs/internals/spec.md AFTER24.
  */
 import type { OrderProvider } from '../../../protocol/office/after-sale.ts'
 import type { PaymentMethod } from '../../../protocol/office/billing/invoice-terms.ts'
+import type { Position } from '../../../protocol/office/billing/position-terms.ts'
+import type { LotHold } from '../../../protocol/office/order-marks.ts'
 import { CallError } from '../kit/http-client.ts'
 import type { Peer } from '../kit/peers.ts'
-import type { Order } from '../schema/events.ts'
+import type { Amendment, Order } from '../schema/events.ts'
 
 export type Metadata = Readonly<Record<string, string>>
 
@@ -32,10 +34,14 @@ export interface Attempt {
   readonly changedAtMs: number
   readonly reference?: string
   readonly payByMs?: number
+  readonly purchaseId?: string
+  /** The terms under which it began, if they are not the order's. A retry must send the same request. */
+  readonly amendment?: Amendment | undefined
 }
 
+/** The order's purchase, or the latest one that has taken its place. */
 export interface PurchaseState {
-  /** `parked`: the lot has a payment that the book cannot match to a purchase. */
+  /** `parked`: the lot is not paid, and nobody may be charged for it. `hold` says why. */
   readonly status: 'due' | 'paid' | 'void' | 'parked'
   readonly purchaseId: string
   readonly payerId: string
@@ -45,8 +51,30 @@ export interface PurchaseState {
   readonly attempt?: Attempt
   /** The card that is saved for the payer's paddle. */
   readonly card?: Card
-  /** Only for a void purchase: the payer has money to get back. */
+  /** Only for a void purchase or a lost lot: the payer has money to get back. */
   readonly isRefundDue?: boolean
+  /** Present if the order's terms are out of date. */
+  readonly amendment?: Amendment | undefined
+  /** The purchases of the same lot and person, from before and after the one with which the order began. */
+  readonly earlierIds: readonly string[]
+  readonly laterIds: readonly string[]
+  /** A later order has taken over the lot and its money (orders/earlier-corrections.ts). */
+  readonly isSuperseded?: boolean
+  /** An earlier order has left its payment to this one. */
+  readonly wasPaidEarlier?: boolean
+  readonly mayLeave: boolean
+  /** Why the lot does not count as paid, even if it is released or has left. */
+  readonly hold?: LotHold | undefined
+  readonly isReleased: boolean
+  /** The buyer has collected the lot, or it was delivered. */
+  readonly isHandedOver: boolean
+  /** `off` until the books record shipments. */
+  readonly shipment: 'off' | 'none' | 'with_carrier' | 'delivered'
+  /** The part of the orders' own payments that no purchase needs. */
+  readonly spare: number
+  readonly title: string
+  readonly invoiceId?: string | undefined
+  readonly position?: Position | undefined
 }
 
 /** `off`: the feature is not on yet. `later`: earlier sales are still being turned into purchases. */
@@ -76,7 +104,10 @@ export interface Changes {
   readonly timeline: string
   /** Whether the books take reports. */
   readonly isOn: boolean
-  /** The payers whose balances may have changed. */
+  readonly takesShipments: boolean
+  /** The lots whose standing may have changed. */
+  readonly lotIds: readonly string[]
+  /** Their payers, for a payments process of release 0.9.0. */
   readonly payerIds: readonly string[]
   /** Something changed that may release an order of any payer. */
   readonly isGeneral: boolean
@@ -109,11 +140,13 @@ export interface RefundOutcome {
 export interface OrderAccounting {
   /** Without a cursor, it starts at the present. */
   readChanges(wanted: { readonly cursor: string | undefined }): Promise<Changes>
-  readStanding(named: NamedOrder): Promise<Standing>
+  readStanding(named: NamedOrder & { readonly withPosition?: boolean }): Promise<Standing>
   beginCharge(charge: {
     readonly purchaseId: string
     readonly provider: Exclude<OrderProvider, 'staff'>
     readonly hasLooked: boolean
+    /** Asks for no more than this. */
+    readonly part?: number | undefined
   }): Promise<{ readonly outcome: string; readonly attempt?: (Attempt & Keyed) | undefined }>
   recordAttempt(report: {
     readonly attemptId: string
@@ -151,6 +184,12 @@ export interface OrderAccounting {
   ): Promise<void>
   /** Does nothing if the purchase is void already. */
   voidPurchase(voiding: { readonly purchaseId: string; readonly reason: string }): Promise<void>
+  /** A lot that its buyer will pick up never counts as being with the carrier. */
+  recordShipment(report: {
+    readonly purchaseId: string
+    readonly payerId: string
+    readonly status: 'with_carrier' | 'delivered' | 'failed'
+  }): Promise<void>
 }
 
 export const bookCalls = [
@@ -163,6 +202,7 @@ export const bookCalls = [
   'beginRefund',
   'recordRefund',
   'voidPurchase',
+  'recordShipment',
 ] as const satisfies readonly (keyof OrderAccounting)[]
 
 /** `client` calls the port of the orders service. */

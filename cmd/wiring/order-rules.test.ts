@@ -1,0 +1,340 @@
+/** Desk work on lots that have orders. All tests of one setup share its server and services, and each has its own sale. */
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { systemClock as clock } from '../../lib/runtime/clock.ts'
+import { silentLogger as logger } from '../../lib/runtime/logger.ts'
+import { createMetrics } from '../../lib/runtime/metrics.ts'
+import { startServices } from '../../lib/runtime/services.ts'
+import { MemoryCluster } from '../../server/testing/memory-cluster.ts'
+import { TestHouse } from '../../server/testing/test-server.ts'
+import { type Desk, localDesk, orderIdOf, startAfterSale } from '../../services/after-sale/index.ts'
+import { partyOf, type Reply } from '../../services/after-sale/kit/party.ts'
+import { hasPostgres, testPostgres } from '../../services/after-sale/testing/postgres.ts'
+import { newDatabases } from '../../services/after-sale/testing/run.ts'
+import { featureNumberOf, knownFeatures } from '../../state-cluster/index.ts'
+import { connectBooks } from './order-books.ts'
+import { salesSource } from './sales-source.ts'
+
+const patience = { timeout: 60_000, interval: 100 }
+const charges = { premium: [{ from: 0, basisPoints: 2_500 }], taxBasisPoints: 2_000, taxOn: 'premium' }
+const reason = 'A mistake'
+const stops: (() => Promise<unknown>)[] = []
+
+const until = (read: () => Promise<unknown>, expected: object) =>
+  vi.waitFor(async () => expect(await read()).toMatchObject(expected), patience)
+
+type Postgres = Awaited<ReturnType<typeof testPostgres>>
+type Warehouse = Awaited<ReturnType<typeof openWarehouse>>
+
+async function openWarehouse(postgres: Postgres, hasProviders: boolean, features = knownFeatures) {
+  const cluster = new MemoryCluster(clock)
+  cluster.state.group.features = features
+  let desk: Desk | undefined
+  const house = await TestHouse.openOn(cluster, { orderDesk: () => desk })
+
+  /** By lot and step. */
+  const replies = new Map<string, Reply>()
+  const asked = new Set<string>()
+  const done = new Map<string, { lot: string; act: string }>()
+  const party = partyOf(100, async ({ facts: { order }, key, state }) => {
+    const lot = order?.auctionId ?? ''
+    asked.add(`${lot} ${state}`)
+    const reply = replies.get(`${lot} ${state}`) ?? { answer: 'done', facts: {} }
+    if (reply.answer === 'done') done.set(key, { lot, act: `${state} ${order?.total}` })
+    return reply
+  })
+
+  const urls = await newDatabases(postgres)
+  const books = connectBooks(cluster, orderIdOf)
+  const outage = { isOn: false }
+  const { started: running, stop } = await startServices({ clock, logger }, (start) =>
+    startAfterSale(start, {
+      clock,
+      logger,
+      random: Math.random,
+      metrics: createMetrics({ withProcess: false }),
+      urlOf: (name) => urls[name],
+      source: salesSource(cluster, logger),
+      books: {
+        ...books,
+        async readStanding(named) {
+          if (!outage.isOn) return await books.readStanding(named)
+          throw new Error('the books are down')
+        },
+      },
+      parties: hasProviders ? { payments: party, distribution: party, delivery: party } : {},
+    }),
+  )
+  desk = localDesk(running, clock)
+  stops.push(stop, () => house.close())
+
+  const send = (path: string, body?: object, token = house.operatorToken) => house.ask(path, { token, body })
+  // biome-ignore lint/suspicious/noExplicitAny: responses are free JSON here
+  const ask = async (...request: Parameters<typeof send>): Promise<any> => {
+    const answer = await send(...request)
+    expect(answer.status, answer.text).toBeLessThan(300)
+    return answer.body
+  }
+  return { cluster, house, running, replies, asked, done, outage, send, ask }
+}
+
+const register = ({ ask }: Warehouse) => ask('/buyers', { name: 'Ann', postalAddress: '1 Main St' })
+
+/** Sells a lot for 130.00 with its charges. The provider of the step `stopAt` has its request, and does not decide until `resume`. */
+async function sell(warehouse: Warehouse, { stopAt = '', sale = '', number = '1' } = {}) {
+  const { ask, asked, done, replies, running, send } = warehouse
+  const buyer = await register(warehouse)
+  const saleId = sale || (await ask('/sales', { title: 'Clocks', charges })).id
+  const terms = { lot: number, title: 'A clock', openingBid: 10_000, durationMs: 3_600_000 }
+  const { id: lot } = await ask(`/sales/${saleId}/lots`, terms)
+  replies.set(`${lot} ${stopAt}`, { answer: 'unknown' })
+  await ask(`/sales/${saleId}/paddle`, {}, buyer.token)
+  await ask('/bids', { auctionId: lot, amount: 10_000 }, buyer.token)
+  await ask(`/auctions/${lot}/close`, {})
+
+  const orders = async () => (await ask(`/after-sale/orders?auction=${lot}`)).orders
+  const { id } = await vi.waitUntil(async () => (await orders())[0], patience)
+  if (stopAt !== '') await vi.waitUntil(() => asked.has(`${lot} ${stopAt}`), patience)
+  const invoice = async () => {
+    await ask(`/sales/${saleId}/invoices`, {})
+    return await ask(`/invoices/${(await orders())[0].invoiceId}`)
+  }
+  const onInvoice = async (path: string, body = {}) => ask(`/invoices/${(await invoice()).id}/${path}`, body)
+  const tryMark = (status: string) => send(`/after-sale/orders/${id}/mark`, { status, method: 'cheque' })
+
+  return {
+    id,
+    buyer,
+    saleId,
+    invoice,
+    onInvoice,
+    tryMark,
+    /** Also checks that the lot has no other order. */
+    reaches: (expected: object) => until(orders, [{ id, ...expected }]),
+    ends: () => vi.waitUntil(async () => (await orders())[0].waitsFor === undefined, patience),
+    acts: () => [...done.values()].filter((one) => one.lot === lot).map(({ act }) => act),
+    onPurchase: async (path: string, body = {}) =>
+      ask(`/purchases/${(await orders())[0].purchaseId}/${path}`, { reason, ...body }),
+    payRest: async () => onInvoice('payments', { amount: (await invoice()).balance, method: 'transfer' }),
+    bounce: async () =>
+      onInvoice(`payments/${(await invoice()).payments[0].id}/undo`, { reason, bounced: true }),
+    async mark(...statuses: string[]) {
+      for (const status of statuses) await until(() => tryMark(status), { status: 200 })
+    },
+    async resume(reply: Reply = { answer: 'done', facts: {} }) {
+      replies.set(`${lot} ${stopAt}`, reply)
+      for (const name of ['payments', 'distribution', 'delivery'] as const) await running[name]?.wake([id])
+    },
+    /** Resolves once a service has asked the books, and keeps the order back. */
+    isHeldBy: (service: 'payments' | 'delivery') =>
+      until(
+        async () => running[service]?.reader.rows('select facts from orders where order_id = $1', [id]),
+        [{ facts: { waitsFor: 'clearance' } }],
+      ),
+  }
+}
+
+describe.skipIf(!hasPostgres)('orders follow the desk', () => {
+  let automatic: Warehouse
+  let manual: Warehouse
+  beforeAll(async () => {
+    const postgres = await testPostgres()
+    const features = knownFeatures.filter((one) => one !== featureNumberOf('lot_handovers'))
+    automatic = await openWarehouse(postgres, true, features)
+    manual = await openWarehouse(postgres, false)
+  })
+  afterAll(async () => {
+    for (const stop of stops) await stop()
+  })
+  const delivered = { state: 'delivered' }
+  const once = ['taking 13000', 'preparing 13000', 'delivering 13000']
+
+  test('AFTER34 a higher price holds a lot even before the feature is on, and its delivery is recorded afterwards', async () => {
+    const sold = await sell(automatic, { stopAt: 'preparing' })
+    await sold.onPurchase('correction', { price: 11_000 })
+    await sold.resume()
+    await sold.isHeldBy('delivery')
+    await sold.reaches({ state: 'prepared', hold: 'unpaid', waitsFor: 'payment', total: 14_300, due: 1_300 })
+    await sold.payRest()
+    await sold.reaches(delivered)
+    expect(sold.acts()).toEqual(['taking 13000', 'preparing 13000', 'delivering 14300'])
+    await until(() => automatic.ask('/after-sale/totals'), {
+      totals: expect.arrayContaining([
+        expect.objectContaining({ event: 'OrderAmended', orders: 1, total: '14300' }),
+      ]),
+    })
+
+    automatic.cluster.state.group.features = knownFeatures
+    await until(sold.invoice, { lines: [{ handover: 'delivered', collectedAt: expect.any(Number) }] })
+  })
+
+  test('AFTER34 nothing leaves while the books cannot be read', async () => {
+    const { outage, running } = automatic
+    const sold = await sell(automatic, { stopAt: 'preparing' })
+    outage.isOn = true
+    await running.distribution?.answer({ orderId: sold.id, state: 'preparing', answer: 'done' })
+    await until(async () => running.delivery?.reader.rows('select from orders where attempts > 0'), [{}])
+    await sold.reaches({ state: 'prepared' })
+    expect(sold.acts()).toEqual(['taking 13000'])
+    outage.isOn = false
+    await sold.reaches(delivered)
+  })
+
+  describe.concurrent('with providers', () => {
+    test.each(['taking', 'preparing', 'delivering'])(
+      'AFTER33 two lower prices during %s move no money',
+      async (stopAt) => {
+        const sold = await sell(automatic, { stopAt })
+        await sold.onPurchase('correction', { price: 9_500 })
+        await sold.onPurchase('correction', { price: 9_000 })
+        await sold.resume()
+        await sold.reaches({ ...delivered, total: 11_700, due: 0, position: { toAsk: 0, toRefund: 1_300 } })
+        expect(sold.acts()).toHaveLength(3)
+        expect(sold.acts()).toEqual(expect.arrayContaining(['taking 13000', `${stopAt} 13000`]))
+      },
+    )
+
+    test.each(['taking', 'preparing', ''])(
+      'AFTER33 a merge during "%s" takes the order and its money along',
+      async (stopAt) => {
+        const sold = await sell(automatic, { stopAt })
+        if (stopAt === '') await sold.reaches(delivered)
+        const { id, token } = await register(automatic)
+        await automatic.ask(`/buyers/${id}/merge`, { duplicateId: sold.buyer.id })
+        await sold.resume()
+        await sold.reaches({ ...delivered, buyerId: id })
+        await until(sold.invoice, {
+          bidderId: id,
+          status: 'paid',
+          lines: [{ collectedAt: expect.any(Number) }],
+        })
+        await until(() => automatic.ask('/after-sale/orders', undefined, token), {
+          orders: [{ id: sold.id }],
+        })
+        expect(sold.acts()).toEqual(once)
+      },
+    )
+
+    test('AFTER33 a void after a correction refunds what was taken', async () => {
+      const sold = await sell(automatic, { stopAt: 'preparing' })
+      await sold.onPurchase('correction', { price: 11_000 })
+      await sold.onPurchase('void')
+      await sold.resume()
+      await sold.reaches({ state: 'cancelled' })
+      expect(sold.acts().filter((act) => !act.includes('preparing'))).toEqual([
+        'taking 13000',
+        'refunding 13000',
+      ])
+    })
+
+    test('AFTER35 a collection completes the order, and undoing it resumes the order', async () => {
+      const sold = await sell(automatic, { stopAt: 'preparing' })
+      await sold.onInvoice('collection')
+      await sold.resume()
+      await sold.isHeldBy('delivery')
+      await sold.reaches({ ...delivered, collected: true })
+      await until(() => automatic.ask(`/after-sale/orders/${sold.id}/saga`), { status: 'completed' })
+      await sold.onInvoice('collection', { collected: false })
+      await until(sold.invoice, { lines: [{ handover: 'delivered' }] })
+      expect(await sold.onInvoice('collection', { collected: false })).toMatchObject({
+        lines: [{ collectedAt: expect.any(Number) }],
+      })
+      expect(sold.acts()).toEqual(once)
+    })
+
+    test('AFTER35 a collected lot is refunded only after a void and a retry, even if the warehouse misses it', async () => {
+      const sold = await sell(automatic, { stopAt: 'preparing' })
+      await sold.onInvoice('collection')
+      await sold.resume({ answer: 'refused', reason: 'not on its shelf' })
+      await sold.isHeldBy('payments')
+      await sold.reaches({ ...delivered, collected: true })
+      await sold.onPurchase('void')
+      await sold.reaches({ waitsFor: 'person', parkedReason: expect.stringContaining('was collected') })
+      expect(sold.acts()).toEqual(['taking 13000'])
+      await automatic.ask(`/after-sale/orders/${sold.id}/retry`, {})
+      await sold.reaches({ state: 'cancelled' })
+      expect(sold.acts()).toEqual(['taking 13000', 'refunding 13000'])
+    })
+
+    test('AFTER35 AFTER36 a lot with the carrier is collected only by name, and staff are then told', async () => {
+      const sold = await sell(automatic, { stopAt: 'delivering' })
+      const [line] = (await sold.onInvoice('collection')).lines
+      expect([line.handover, line.collectedAt]).toEqual(['with_carrier', undefined])
+      await sold.onInvoice('collection', { purchaseIds: [line.id] })
+      await sold.reaches({ parkedReason: expect.stringContaining('Check with the carrier') })
+      await automatic.ask(`/after-sale/orders/${sold.id}/retry`, {})
+      await sold.ends()
+    })
+  })
+
+  describe.concurrent('with marks by staff', () => {
+    const refusal = (text: string) => ({ status: 409, body: { detail: expect.stringContaining(text) } })
+    const isListed = (id: string, waitsFor: string) =>
+      until(() => manual.ask(`/after-sale/orders?waitsFor=${waitsFor}`), {
+        orders: expect.arrayContaining([expect.objectContaining({ id })]),
+      })
+
+    test('AFTER34 AFTER36 a marked cheque bounces before packing, and its replacement after delivery', async () => {
+      const sold = await sell(manual)
+      await sold.mark('paid')
+      await isListed(sold.id, 'packing')
+      await sold.bounce()
+      await isListed(sold.id, 'payment')
+      await until(() => sold.tryMark('packed'), refusal('not paid in full'))
+      expect(await sold.tryMark('paid')).toMatchObject(refusal('on the invoice'))
+
+      await sold.payRest()
+      await sold.mark('packed', 'delivered')
+      await sold.bounce()
+      await isListed(sold.id, 'person')
+      await sold.reaches({ ...delivered, due: 13_000, parkedReason: expect.stringContaining('has left') })
+      await sold.payRest()
+      await sold.ends()
+    })
+
+    test('AFTER34 a write-off is named to staff alone, and a release sends the lot without calling it paid', async () => {
+      const sold = await sell(manual)
+      await sold.onInvoice('write-off', { reason })
+      await sold.reaches({ state: 'created', hold: 'written_off', waitsFor: 'person' })
+      const own = await manual.ask(`/after-sale/orders/${sold.id}`, undefined, sold.buyer.token)
+      expect(own).toMatchObject({ hold: 'unpaid', due: 13_000, position: { toAsk: 13_000, writtenOff: 0 } })
+
+      await sold.onPurchase('release')
+      await sold.reaches({ state: 'released', waitsFor: 'packing' })
+      await sold.onPurchase('correction', { price: 9_000 })
+      await sold.mark('packed')
+      await sold.onPurchase('release', { released: false })
+      await until(() => sold.tryMark('delivered'), refusal('written off'))
+    })
+
+    test('AFTER34 a refund of goodwill holds nothing back, but a full credit does', async () => {
+      const sold = await sell(manual)
+      await sold.payRest()
+      await sold.onInvoice('credit-notes', { reason, amount: 1_000 })
+      await sold.onInvoice('refunds', { amount: 1_000, method: 'cash' })
+      await sold.onPurchase('correction', { price: 9_999 })
+      await sold.mark('packed')
+      await sold.onInvoice('credit-notes', { reason, amount: (await sold.invoice()).total })
+      await sold.reaches({ state: 'prepared', hold: 'credited' })
+    })
+
+    test('AFTER33 a paid lot stays paid when a merge puts it on one invoice with an unpaid lot', async () => {
+      const paid = await sell(manual)
+      const unpaid = await sell(manual, { sale: paid.saleId, number: '2' })
+      await paid.payRest()
+      await manual.ask(`/buyers/${unpaid.buyer.id}/merge`, { duplicateId: paid.buyer.id })
+      expect(await paid.invoice()).toMatchObject({ total: 26_000, balance: 13_000 })
+      await paid.mark('packed', 'delivered')
+      await unpaid.reaches({ state: 'created', due: 13_000 })
+    })
+
+    test('AFTER32 an erasure waits until the parcel is delivered', async () => {
+      const sold = await sell(manual)
+      await sold.mark('paid')
+      await manual.house.ask(`/buyers/${sold.buyer.id}`, { method: 'DELETE', token: sold.buyer.token })
+      await sold.reaches({ delivery: { method: 'shipping', address: '1 Main St' } })
+      expect(await manual.ask('/erasures')).toMatchObject({ erasures: [{ unpaid: { orders: [sold.id] } }] })
+      await sold.mark('packed', 'delivered')
+      await until(() => manual.ask('/erasures'), { erasures: [] })
+    })
+  })
+})

@@ -1,0 +1,150 @@
+/**
+ * Asks the books before a lot is packed or sent. Every task of distribution and delivery passes here, with or without a provider.
+ *
+ * Asking is not a lock. Once a provider may have the request, it is retried to its end, and orders/checker.ts tells staff of a
+ * change that came too late. Source: docs/internals/spec.md AFTER34.
+ */
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import { holdReasons } from '../../../protocol/office/order-marks.ts'
+import { callsAtOnce } from '../kit/http-client.ts'
+import type { Migration } from '../kit/migrations.ts'
+import type { Host, Party, Reply, Request } from '../kit/party.ts'
+import type { Facts, Order } from '../schema/events.ts'
+import type { OrderAccounting, Standing } from './books.ts'
+import { hasHeard, parkOnce, unknown, waitFor } from './replies.ts'
+import { Waker } from './waker.ts'
+
+/** Up to release 0.9.0, only a request to a provider counted as an attempt. */
+export const askedOrders: Migration = `
+  update orders set facts = (facts::jsonb || '{"isAsked": true}')::json
+  where state in ('preparing', 'delivering') and attempts > 0`
+
+const forgotten = 'the sale is not in the restored state'
+
+/** The books know nothing of an order that a command started. */
+export async function readStandingOf(
+  books: OrderAccounting | undefined,
+  { facts: { order }, orderId }: Pick<Request, 'facts' | 'orderId'>,
+  withPosition = false,
+): Promise<Standing> {
+  if (books === undefined || order === undefined || order.commandId !== undefined) return { status: 'off' }
+  return await books.readStanding({ orderId, order, withPosition })
+}
+
+/** Why the lot must stay, or undefined if it may leave. Providers' tasks and staff's marks both ask this. */
+export function findObstacle({ order, parkedFor = [] }: Facts, standing: Standing): string | undefined {
+  if (standing.status === 'off') return undefined
+  if (standing.status === 'later') return 'earlier sales are still being entered in the books'
+  if (standing.status === 'missing')
+    return order?.purchaseId === undefined || parkedFor.includes('forgotten') ? undefined : forgotten
+
+  if (standing.mayLeave) return undefined
+  if (standing.status === 'void') return 'the purchase was voided'
+  return standing.isHandedOver ? 'the buyer already has the lot' : holdReasons[standing.hold ?? 'unpaid']
+}
+
+/** A task that goes to the provider. `news` must be committed first. */
+interface Cleared {
+  readonly request: Request
+  readonly news?: Facts
+}
+
+export class Gate implements Party {
+  readonly requestsMax: number
+  readonly #books: OrderAccounting
+  /** Undefined if staff mark the step. */
+  readonly #provider: Party | undefined
+  readonly #waker: Waker
+  /** Each round of tasks has its own. */
+  #host: Host | undefined
+
+  constructor(books: OrderAccounting, provider: Party | undefined, clock: Clock) {
+    this.#books = books
+    this.#provider = provider
+    this.#waker = new Waker(books, clock)
+    this.requestsMax = provider?.requestsMax ?? 2 * callsAtOnce
+  }
+
+  async prepare(host: Host): Promise<boolean> {
+    this.#host = host
+    await this.#waker.look(host)
+    return true
+  }
+
+  async ask(requests: readonly Request[]): Promise<readonly Reply[]> {
+    const host = this.#host as Host
+    const decisions = await Promise.all(requests.map((request) => this.#decide(request)))
+    const cleared = decisions.filter((decision) => 'request' in decision)
+
+    // After a timeout or a pause, a later round may have decided otherwise.
+    const isCurrent = this.#host === host && host.isHeld()
+    const replies = isCurrent && cleared.length > 0 ? await this.#send(host, cleared) : []
+    return decisions.map((one) => ('request' in one ? (replies[cleared.indexOf(one)] ?? unknown) : one))
+  }
+
+  async #decide(request: Request): Promise<Reply | Cleared> {
+    const { facts, state } = request
+    const isLeaving = state !== 'unpreparing'
+    if (isLeaving && !facts.isAsked && hasHeard(request, 'OrderWithdrawn'))
+      return { answer: 'refused', reason: facts.reason ?? 'the sale was undone' }
+    if (!isLeaving) return this.#provider ? { request } : waitFor('mark')
+
+    const standing = await this.#consultBooks(request)
+    const obstacle = facts.isAsked ? undefined : findObstacle(facts, standing)
+    if (obstacle === forgotten)
+      return (
+        parkOnce(
+          { request },
+          'forgotten',
+          `${forgotten}. Retry to send the lot all the same, or mark the order as failed`,
+        ) ?? unknown
+      )
+    if (obstacle !== undefined) return waitFor('clearance')
+    if (this.#provider === undefined) return waitFor('mark')
+    if (facts.isAsked) return { request }
+
+    const amendment = 'amendment' in standing ? standing.amendment : undefined
+    return { request, news: { isAsked: true, ...(amendment && { amendment }) } }
+  }
+
+  async #send(host: Host, cleared: readonly Cleared[]): Promise<readonly Reply[]> {
+    const notes = cleared.flatMap(({ news, request: { orderId, state } }) =>
+      news ? { orderId, state, facts: news } : [],
+    )
+    if (notes.length > 0) await host.note(notes)
+    return await (this.#provider as Party).ask(cleared.map(toProviderRequest))
+  }
+
+  /** The desk is warned of a shipment before the last look at the books, so that it cannot hand the lot over unawares. */
+  async #consultBooks(request: Request): Promise<Standing> {
+    const { facts, state } = request
+    const first = await readStandingOf(this.#books, request)
+    if (state !== 'delivering' || this.#provider === undefined || !('shipment' in first)) return first
+
+    const { payerId, purchaseId } = first
+    const record = (status: 'with_carrier' | 'failed') =>
+      this.#books.recordShipment({ purchaseId, payerId, status })
+    const isNews = first.shipment === 'none' && (facts.isAsked || first.mayLeave)
+    if (isNews) await record('with_carrier')
+    if (facts.isAsked) return first
+
+    const last = isNews ? await readStandingOf(this.#books, request) : first
+    if ('shipment' in last && last.shipment === 'with_carrier' && !last.mayLeave) await record('failed')
+    return last
+  }
+}
+
+/** Leaves out what the service has noted meanwhile, so that every retry has the same body. */
+function toProviderRequest({ news, request }: Cleared): Request {
+  const {
+    isAsked: _asked,
+    parkedFor: _parked,
+    replaced: _replaced,
+    waitsFor: _waits,
+    reason,
+    ...facts
+  } = request.facts
+  const order = { ...(facts.order as Order), ...news?.amendment }
+  const why = request.state === 'unpreparing' && reason !== undefined && { reason }
+  return { ...request, facts: { ...facts, order, ...why } }
+}
