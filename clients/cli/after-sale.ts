@@ -7,7 +7,15 @@
 import { Argument, type Command, Option } from 'commander'
 import type { OrderMarkRequest, SaleOrderBody } from '../../protocol/office/after-sale.ts'
 import { type PaymentMethod, paymentMethods } from '../../protocol/office/billing/invoice-terms.ts'
-import { findAwaitedMark, type OrderMark, orderMarks, orderSteps } from '../../protocol/office/order-marks.ts'
+import {
+  findAwaitedMark,
+  holdReasons,
+  type OrderMark,
+  type OrderWait,
+  orderMarks,
+  orderSteps,
+  orderWaits,
+} from '../../protocol/office/order-marks.ts'
 import { markOrder } from '../core/billing/orders.ts'
 import { formatAmount } from '../core/index.ts'
 import { type Io, printJson, printLine } from './io.ts'
@@ -18,6 +26,7 @@ interface OrdersOptions extends TargetOptions {
   readonly buyer?: string
   readonly seller?: string
   readonly auction?: string
+  readonly waitsFor?: OrderWait | 'anything'
 }
 
 interface MarkOptions extends TargetOptions {
@@ -36,7 +45,13 @@ export function registerAfterSaleVerbs(program: Command, io: Io): void {
       .description('list the latest orders, or show the progress of one order')
       .option('--buyer <id>', "only this buyer's orders")
       .option('--seller <id>', "only this seller's orders; sellers pass their own id to see what they sold")
-      .option('--auction <id>', 'only orders from this auction'),
+      .option('--auction <id>', 'only orders from this auction')
+      .addOption(
+        new Option('--waits-for <what>', 'only orders that wait for this, oldest first').choices([
+          'anything',
+          ...orderWaits,
+        ]),
+      ),
   )
     .addHelpText('after', '\nExample:\n  $ martillo after-sale orders --buyer ada')
     .action((id: string | undefined, options: OrdersOptions) =>
@@ -96,15 +111,27 @@ function buyerText({ buyerId, buyerName }: Pick<SaleOrderBody, 'buyerId' | 'buye
 
 const simulationNote = 'simulated: the simulated steps moved neither money nor goods'
 
-const formatState = ({ simulated, state }: SaleOrderBody): string =>
-  simulated ? `${state} (simulated)` : state
+/** Every new order is unpaid, which its state already says. */
+const findUnusualHold = ({ hold, state }: SaleOrderBody): SaleOrderBody['hold'] =>
+  state === 'created' && hold === 'unpaid' ? undefined : hold
+
+function formatState(order: SaleOrderBody): string {
+  const { collected, simulated, state } = order
+  const hold = findUnusualHold(order)
+  const text = hold === undefined ? (collected ? 'collected' : state) : `held: ${hold.replace('_', ' ')}`
+  return simulated ? `${text} (simulated)` : text
+}
 
 function listHandling(order: SaleOrderBody): (readonly [string, string])[] {
   const { delivery, providers, simulated, waitsForStaff } = order
   const rows: (readonly [string, string])[] = []
   if (delivery !== undefined)
     rows.push(['delivery', plain(delivery.address?.replaceAll('\n', ', ') ?? delivery.method)])
-  if (waitsForStaff) rows.push(['next', `staff mark it ${findAwaitedMark(order)?.mark}`])
+  if (order.due) rows.push(['due', formatAmount(order.due, order.currency)])
+  if (order.parkedReason) rows.push(['parked', plain(order.parkedReason)])
+  const hold = findUnusualHold(order)
+  if (hold !== undefined) rows.push(['held', holdReasons[hold]])
+  else if (waitsForStaff) rows.push(['next', `staff mark it ${findAwaitedMark(order)?.mark}`])
   if (order.testPayment) rows.push(['test payment', 'no money has moved'])
   if (simulated && Object.values(providers ?? {}).includes('simulated'))
     rows.push(['simulated', orderSteps.filter((step) => providers?.[step] === 'simulated').join(', ')])
@@ -137,12 +164,17 @@ function printOrder(target: Target, order: SaleOrderBody, io: Io): void {
   for (const { at, event, from } of path) printLine(io, `${momentText(at)}  ${from}  ${event}`)
 }
 
-async function listOrders(target: Target, { auction, buyer, seller }: OrdersOptions, io: Io): Promise<void> {
+async function listOrders(
+  target: Target,
+  { auction, buyer, seller, waitsFor }: OrdersOptions,
+  io: Io,
+): Promise<void> {
   const http = target.http(await target.requireManagingToken())
   const { orders } = await http.saleOrders({
     ...(buyer !== undefined && { buyer }),
     ...(seller !== undefined && { seller }),
     ...(auction !== undefined && { auction }),
+    ...(waitsFor !== undefined && { waitsFor }),
   })
   if (target.isJson) return printJson(io, { orders })
   const cells = (order: SaleOrderBody): string[] => [
@@ -153,7 +185,14 @@ async function listOrders(target: Target, { auction, buyer, seller }: OrdersOpti
     plain(order.item ?? order.auctionId),
   ]
   const columns = ['order', 'state', 'total', 'buyer', 'auction'].map((title) => ({ title }))
-  printLine(io, orders.length === 0 ? 'no orders yet' : table(columns, orders.map(cells)))
+  printLine(
+    io,
+    orders.length === 0
+      ? waitsFor
+        ? 'no such orders are waiting'
+        : 'no orders yet'
+      : table(columns, orders.map(cells)),
+  )
 }
 
 async function listParked(target: Target, io: Io): Promise<void> {

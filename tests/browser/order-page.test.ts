@@ -7,6 +7,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { issueInvoices } from '../../clients/core/billing/index.ts'
 import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -103,12 +104,10 @@ test.runIf(here)('AFTER14 a lot that is bought is delivered, on the page, within
   await ada.getByRole('link', { name: 'View order' }).click()
   await ada.getByRole('heading', { name: "A ship's clock" }).waitFor()
   await ada.getByText('MX-1').first().waitFor()
-  const bill = ada.locator('.bill-sheet')
-  await expect.poll(() => bill.isVisible()).toBe(false)
-  await ada.emulateMedia({ media: 'print' })
-  await bill.getByText(/^Paid on /).waitFor()
-  await bill.getByRole('heading', { name: "A ship's clock" }).waitFor()
-  await expect.poll(() => ada.getByRole('button', { name: 'Print invoice' }).isVisible()).toBe(false)
+  const pdf = ada.getByRole('button', { name: 'Invoice (PDF)' })
+  await issueInvoices(operator, { auctionId: id })
+  const [download] = await Promise.all([ada.waitForEvent('download'), pdf.click()])
+  expect(download.suggestedFilename()).toMatch(/\.pdf$/)
   expect(complaints).toEqual([])
 })
 

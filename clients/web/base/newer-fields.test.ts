@@ -26,6 +26,7 @@ const harmless = {
     'POST /people/import people.refusesTexts',
   ],
   'pages send it only after the server has offered it': [
+    'GET /after-sale/orders ?waitsFor',
     'GET /search ?after',
     'PATCH /buyers/{id} texts',
     'POST /buyers/{id}/invitation texts',

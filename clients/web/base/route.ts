@@ -43,6 +43,7 @@ const officeSections = [
   'cluster',
   'consignors',
   'balances',
+  'orders',
   'payments',
   'exports',
   'welcome',

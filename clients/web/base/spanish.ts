@@ -14,7 +14,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'No se puede leer {0} como imagen. Guárdala como JPEG e inténtalo de nuevo.',
   '{0} for a total of {1}': '{0} por un total de {1}',
   '{0} winning bid': '{0} puja ganadora',
-  '{0} has been paid.': 'Importe pagado: {0}.',
   '{0} held': '{0} retenido',
   '{0} in total, if you accept by {1}': '{0} en total, si aceptas antes del {1}',
   '{0} is awaiting approval': '{0} pendiente de aprobación',
@@ -159,8 +158,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Cancel this auction? The item will not be sold, and the auction cannot be reopened.':
     '¿Cancelar esta subasta? El artículo no se venderá y la subasta no se podrá reabrir.',
   Cancelled: 'Cancelado',
-  'Cancelled. Nothing is owed.': 'Cancelado. No se debe nada.',
-  'Cancelled. Refunded on {0}.': 'Cancelado. Reembolsado el {0}.',
   'Cannot reach the server': 'Sin conexión con el servidor',
   'This is not possible until the server’s upgrade is finished.':
     'Esto no es posible hasta que termine la actualización del servidor.',
@@ -383,7 +380,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Ni siquiera la casa de subastas puede ver tu puja. Ten este sitio abierto en este navegador al cierre para que se revele.',
   'Not imported: {0}.': 'No se importan: {0}.',
   'Not open yet': 'Aún no está abierta',
-  'Not paid yet.': 'Aún no está pagado.',
   'Not revealed': 'Sin revelar',
   'Not verified': 'Sin verificar',
   'Nothing has been sold yet.': 'Todavía no se ha vendido nada.',
@@ -396,7 +392,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Notifications are posted to the addresses you add here.':
     'Las notificaciones se envían a las direcciones que añadas aquí.',
   now: 'ahora',
-  Number: 'Número',
   'Offered until the first bid, or until the reserve is met.':
     'Se ofrece hasta la primera puja, o hasta alcanzar la reserva.',
   Office: 'Gestión',
@@ -451,7 +446,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Paddle {0}': 'Paleta {0}',
   'Paddle requests': 'Solicitudes de paleta',
   Paid: 'Pagado',
-  'Paid on {0}.': 'Pagado el {0}.',
   'Paid, packed and delivered.': 'Pagado, preparado y entregado.',
   'Withdraw this lot? It will not be sold.': '¿Retirar este lote? No se venderá.',
   'Pass: no bids': 'No adjudicar: sin pujas',
@@ -485,7 +479,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Price falls': 'El precio baja',
   'Price now': 'Precio ahora',
   'Price per unit': 'Precio por unidad',
-  'Print invoice': 'Imprimir la factura',
   Provenance: 'Procedencia',
   'Purchase confirmed. Your order will appear here shortly.':
     'Compra confirmada. Tu pedido aparecerá aquí en breve.',

@@ -74,16 +74,29 @@ interface LineRowProps {
   readonly children?: ComponentChildren
 }
 
+function describeHandover(
+  { collectedAt, handover }: InvoiceLineBody,
+  timeZone: string | undefined,
+): string | undefined {
+  const time = collectedAt !== undefined && momentInWords(collectedAt, timeZone)
+  if (time) return handover === 'delivered' ? t`Delivered ${time}` : t`Collected ${time}`
+  const words = {
+    delivered: t`Delivered`,
+    with_carrier: t`With the carrier`,
+    released: t`May leave before payment`,
+  }
+  return handover && words[handover]
+}
+
 export function LineRow({ line, currency, timeZone, children }: LineRowProps): JSX.Element {
-  const { collectedAt, credited, lost, remaining } = line
-  const collected = collectedAt !== undefined && t`Collected ${momentInWords(collectedAt, timeZone)}`
+  const { credited, lost, remaining } = line
   return (
     <AmountRow
       label={describeLine(line)}
       notes={[
         describeCharges(line, currency),
         remaining && !lost && t`${money(remaining.total, currency)} after credits and discounts`,
-        credited ? t`Credited` : lost ? t`Lost or broken` : collected,
+        credited ? t`Credited` : lost ? t`Lost or broken` : describeHandover(line, timeZone),
       ]}
       amount={formatSigned(line.total, currency)}
       tone={credited || lost ? 'void' : undefined}

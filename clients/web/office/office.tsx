@@ -40,6 +40,7 @@ import { SaleStaffPage, StaffPage } from './jobs/staff-page.tsx'
 import { LettersPage } from './letters/letters-page.tsx'
 import { LimitsNotice } from './limits-notice.tsx'
 import { MarketplacePage } from './marketplace/marketplace-page.tsx'
+import { OrdersPage } from './orders-page.tsx'
 import { OrganisationPage } from './organisation-page.tsx'
 import { OverviewPage } from './overview/overview-page.tsx'
 import { GuestsPage } from './people/guests-page.tsx'
@@ -68,6 +69,7 @@ const titles: Readonly<Record<string, string>> = {
   consignors: t`Consignors`,
   marketplace: t`Marketplace`,
   balances: t`Balances`,
+  orders: t`Orders`,
   exports: t`Exports`,
   invoice: t`Invoice`,
   payments: t`Payment problems`,
@@ -170,6 +172,8 @@ function Page({ route }: { readonly route: Route }): JSX.Element {
       return <MarketplacePage />
     case 'balances':
       return <BalancesPage />
+    case 'orders':
+      return <OrdersPage />
     case 'payments':
       return <ProblemsPage />
     case 'setup':

@@ -1,9 +1,9 @@
 /** The buttons with which operators and the seller move an order on, if its next step has no provider. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { OrderMarkRequest, SaleOrderBody } from '../../../protocol/office/after-sale.ts'
+import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { type PaymentMethod, paymentMethods } from '../../../protocol/office/billing/invoice-terms.ts'
-import { type AwaitedMark, findAwaitedMark } from '../../../protocol/office/order-marks.ts'
+import type { AwaitedMark } from '../../../protocol/office/order-marks.ts'
 import { markOrder } from '../../core/billing/orders.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -13,7 +13,7 @@ import { Form, TextField } from '../base/ui/form.tsx'
 import { SelectField } from '../base/ui/select-field.tsx'
 import { methodWords } from '../invoices/words.ts'
 
-const labels: Readonly<Record<AwaitedMark['mark'], string>> = {
+export const markLabels: Readonly<Record<AwaitedMark['mark'], string>> = {
   paid: t`Mark as paid`,
   packed: t`Mark as packed`,
   delivered: t`Mark as delivered`,
@@ -21,78 +21,85 @@ const labels: Readonly<Record<AwaitedMark['mark'], string>> = {
   refunded: t`Mark as refunded`,
 }
 
-interface MarkFormProps {
+export interface OrderActionProps {
   readonly order: SaleOrderBody
-  readonly awaited: AwaitedMark
+  /** Closes the dialog, if the action is in one. */
+  readonly onDone?: () => void
 }
 
-function MarkForm({ order, awaited: { canFail, mark, step } }: MarkFormProps): JSX.Element {
+export function MarkForm({ order, mark, onDone }: OrderActionProps & Pick<AwaitedMark, 'mark'>): JSX.Element {
   const app = useApp()
   const method = useSignal<PaymentMethod>('transfer')
   const tracking = useSignal('')
-  const reason = useSignal('')
-  const isFailing = useSignal(false)
-
-  async function send(request: OrderMarkRequest): Promise<void> {
-    await markOrder(app.http, order.id, request)
-  }
 
   async function markDone(): Promise<void> {
-    const total = money(order.total, order.currency)
-    const about = { person: order.buyerName ?? order.buyerId, amount: total }
+    const { buyerId, buyerName, currency, due, refundDue, total } = order
+    const amount = money((mark === 'paid' ? due : refundDue) ?? total, currency)
+    const about = { person: buyerName ?? buyerId, amount }
     // A mark cannot be taken back, and the next step's button appears in the same place.
     const questions = {
-      paid: { ...about, text: t`Has the buyer paid ${total}?` },
+      paid: { ...about, text: t`Has the buyer paid ${amount}?` },
       packed: t`Is the order packed?`,
       delivered: t`Does the buyer have the order?`,
       returned: t`Is the order back in stock?`,
-      refunded: { ...about, text: t`Have you returned ${total} to the buyer?` },
+      refunded: { ...about, text: t`Have you returned ${amount} to the buyer?` },
     }
-    if (!(await app.ask(questions[mark], labels[mark]))) return
+    // A dialog is a second step already, so it asks only about money.
+    const asks = onDone === undefined || typeof questions[mark] !== 'string'
+    if (asks && !(await app.ask(questions[mark], markLabels[mark]))) return
+
     const trackingNumber = tracking.value.trim()
-    await send({
+    await markOrder(app.http, order.id, {
       status: mark,
       ...(mark === 'paid' && { method: method.value }),
       ...(trackingNumber && { trackingNumber }),
     })
+    onDone?.()
   }
 
-  const failButton = (
-    <button
-      type="button"
-      class="button"
-      onClick={() => {
-        isFailing.value = true
-      }}
-    >{t`Mark as failed`}</button>
-  )
   return (
-    <section class="panel" aria-label={t`Next step`}>
-      <h2>{t`Next step`}</h2>
-      <Form submit={labels[mark]} onSubmit={markDone} buttons={canFail && failButton}>
-        {mark === 'paid' && (
-          <SelectField
-            label={t`Paid by`}
-            name="method"
-            value={method}
-            options={paymentMethods.map((one) => [one, methodWords[one]])}
-          />
-        )}
-        {mark === 'delivered' && order.delivery?.method !== 'pick-up' && (
-          <TextField label={t`Tracking number`} name="tracking" value={tracking} maxLength={200} optional />
-        )}
-      </Form>
-      {isFailing.value && (
-        <Dialog
-          title={t`Mark as failed`}
-          onClose={() => {
-            isFailing.value = false
-          }}
-        >
-          <Form
-            submit={t`Cancel the order`}
-            onSubmit={() => send({ status: 'failed', step, reason: reason.value.trim() })}
-          >
+    <Form submit={markLabels[mark]} onSubmit={markDone}>
+      {mark === 'paid' && (
+        <SelectField
+          label={t`Paid by`}
+          name="method"
+          value={method}
+          options={paymentMethods.map((one) => [one, methodWords[one]])}
+        />
+      )}
+      {mark === 'delivered' && order.delivery?.method !== 'pick-up' && (
+        <TextField label={t`Tracking number`} name="tracking" value={tracking} maxLength={200} optional />
+      )}
+    </Form>
+  )
+}
+
+export function FailButton({
+  order,
+  step,
+  onDone,
+}: OrderActionProps & Pick<AwaitedMark, 'step'>): JSX.Element {
+  const app = useApp()
+  const reason = useSignal('')
+  /** The dialog closes if the order moves on. */
+  const failing = useSignal<AwaitedMark['step'] | undefined>(undefined)
+  function open(): void {
+    failing.value = step
+  }
+  function close(): void {
+    failing.value = undefined
+  }
+  async function fail(): Promise<void> {
+    await markOrder(app.http, order.id, { status: 'failed', step, reason: reason.value.trim() })
+    onDone?.()
+  }
+
+  return (
+    <>
+      <button type="button" class="button" onClick={open}>{t`Mark as failed`}</button>
+      {failing.value === step && (
+        <Dialog title={t`Mark as failed`} onClose={close}>
+          <Form submit={t`Cancel the order`} onSubmit={fail}>
             <TextField
               label={t`What went wrong?`}
               name="reason"
@@ -104,15 +111,6 @@ function MarkForm({ order, awaited: { canFail, mark, step } }: MarkFormProps): J
           </Form>
         </Dialog>
       )}
-    </section>
+    </>
   )
-}
-
-export function OrderMarks({ order }: Omit<MarkFormProps, 'awaited'>): JSX.Element | null {
-  const { identity } = useApp()
-  const awaited = order.waitsForStaff && findAwaitedMark(order)
-  if (!awaited || identity === undefined) return null
-  const isSeller = identity.roles.includes('seller') && identity.id === order.sellerId
-  if (!isSeller && !identity.roles.includes('operator')) return null
-  return <MarkForm key={awaited.mark} order={order} awaited={awaited} />
 }

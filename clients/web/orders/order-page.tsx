@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact'
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
+import { buildPath } from '../../core/api/call.ts'
 import { findAuction } from '../base/auction-lookup.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
 import { hashOf } from '../base/route.ts'
@@ -9,12 +10,11 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Icon } from '../base/ui/icon.tsx'
 import { Picture } from '../base/ui/picture.tsx'
-import { Terms } from '../base/ui/terms.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
-import { momentInWords, sentenceOf } from '../base/words.ts'
-import { OrderMarks } from './order-marks.tsx'
-import { orderTerms, paymentInWords } from './order-steps.ts'
+import { sentenceOf } from '../base/words.ts'
+import { DownloadButton } from '../documents/download-button.tsx'
+import { NextAction } from './next-action.tsx'
 import { OrderView } from './order-view.tsx'
 import './orders.css'
 
@@ -51,45 +51,44 @@ export function OrderPage({ id }: { readonly id: string }): JSX.Element {
 }
 
 function Order({ order }: { readonly order: SaleOrderBody }): JSX.Element {
-  const { auctionId } = order
+  const { auctionId, invoiceId, item, sellerId, title = item } = order
+  const { id: readerId, roles = [] } = useApp().identity ?? {}
+  const isStaff = roles.includes('operator') || (roles.includes('seller') && readerId === sellerId)
   const auction = useLive((http) => findAuction(http, auctionId), [auctionId]).data
   return (
     <>
       <div class="page-head order-head">
         <Picture item={auction?.item} />
-        <h1>{auction?.title ?? t`An order`}</h1>
+        <h1>{auction?.title ?? title ?? t`An order`}</h1>
       </div>
       <section class="panel" aria-label={t`Order`}>
         <OrderView order={order} />
-        <div class="form-end">
-          <button type="button" class="button" onClick={() => window.print()}>{t`Print invoice`}</button>
+        <div class="order-actions">
+          {invoiceId !== undefined && (
+            <>
+              <a
+                class="button"
+                href={hashOf(
+                  isStaff
+                    ? { page: 'manage', id: invoiceId, section: 'invoice' }
+                    : { page: 'invoice', id: invoiceId },
+                )}
+              >{t`View invoice`}</a>
+              <DownloadButton
+                label={t`Invoice (PDF)`}
+                path={buildPath('/invoices/:id/pdf', { id: invoiceId })}
+              />
+            </>
+          )}
           <a class="button" href={hashOf({ page: 'auction', id: auctionId })}>{t`View auction`}</a>
         </div>
       </section>
-      <OrderMarks order={order} />
-      <BillSheet order={order} title={auction?.title ?? t`Auction ${auctionId}`} />
+      {isStaff && order.waitsFor !== undefined && (
+        <section class="panel" aria-label={t`Next step`}>
+          <h2>{t`Next step`}</h2>
+          <NextAction order={order} />
+        </section>
+      )}
     </>
-  )
-}
-
-/** The bill is always in the page but visible only in print, so that the browser can save it as a PDF. */
-function BillSheet({ order, title }: { readonly order: SaleOrderBody; readonly title: string }): JSX.Element {
-  const { buyerAddress, buyerId, buyerName, id, path, sellerId } = order
-  const sold = path.find(({ event }) => event === 'SaleMade')
-  return (
-    <section class="bill-sheet">
-      <h1>{t`Invoice`}</h1>
-      <Terms
-        rows={[
-          [t`Number`, id],
-          ...(sold === undefined ? [] : [[t`Sold`, momentInWords(sold.at)] as const]),
-          [t`Seller`, sellerId],
-          [t`Buyer`, [buyerName ?? buyerId, ...(buyerAddress?.split('\n') ?? [])].join(', ')],
-        ]}
-      />
-      <h2>{title}</h2>
-      <Terms rows={orderTerms(order)} />
-      <p>{paymentInWords(order)}</p>
-    </section>
   )
 }

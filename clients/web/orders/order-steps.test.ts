@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
-import { orderLine, orderTerms, paymentInWords, stepsOf } from './order-steps.ts'
+import { orderLine, orderTerms, stepsOf } from './order-steps.ts'
 
 function orderIn(
   state: string,
@@ -60,21 +60,25 @@ describe('AFTER14 the way of an order', () => {
 })
 
 describe('AFTER14 what is owed', () => {
-  it.each([
-    ['created', ['SaleMade'], /^Not paid yet/],
-    ['paid', ['SaleMade', 'PaymentTaken'], /^Paid on .*19[67]/],
-    ['returning', ['SaleMade', 'PaymentTaken', 'PreparationFailed'], /^Paid on/],
-    ['cancelled', ['SaleMade', 'PaymentTaken', 'PaymentRefunded'], /Refunded on .*19[67]/],
-    ['cancelled', ['SaleMade', 'PaymentRefused'], /Nothing is owed/],
-  ])('in state %s the bill says so', (state, events, words) => {
-    expect(paymentInWords(orderIn(state, events))).toMatch(words)
-  })
+  it.each(['created', 'prepared'])(
+    'in state %s is what the books ask for, and is not guessed without them',
+    (state) => {
+      const order = orderIn(state, ['SaleMade'], { purchaseId: 'clock:p1', hold: 'unpaid' })
+      const position = { toAsk: 800, toRefund: 0, writtenOff: 0, waiting: 0 }
+      expect(orderLine({ ...order, position })).toMatchObject({
+        title: 'Awaiting payment',
+        text: expect.stringContaining('€8.00 is due'),
+      })
+      expect(new Map(orderTerms({ ...order, position })).get('Amount due')).toBe('€8.00')
+      expect(new Map(orderTerms(order)).has('Amount due')).toBe(false)
+    },
+  )
 
   it.each([
     ['created', ['SaleMade'], '€12.50'],
     ['paid', ['SaleMade', 'PaymentTaken'], '€0.00'],
     ['cancelled', ['SaleMade', 'PaymentRefused'], '€0.00'],
-  ])('in state %s is the total or nothing', (state, events, owed) => {
+  ])('in state %s is the total or nothing, for an order without a purchase', (state, events, owed) => {
     expect(new Map(orderTerms(orderIn(state, events))).get('Amount due')).toBe(owed)
   })
 

@@ -11,7 +11,6 @@ import type { StandingLine } from '../auction/standing.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import type { TermRow } from '../base/ui/terms.tsx'
-import { momentInWords } from '../base/words.ts'
 
 export interface OrderStep {
   readonly text: string
@@ -22,7 +21,11 @@ export interface OrderStep {
 
 const happened: Readonly<Record<string, string>> = {
   SaleMade: t`Sold`,
+  SaleReplaced: t`Purchase corrected`,
   PaymentTaken: t`Paid`,
+  PaymentDeferred: t`Released unpaid`,
+  LotCollected: t`Collected`,
+  CollectionUndone: t`Marked as not collected`,
   OrderPrepared: t`Packed`,
   OrderDelivered: t`Delivered`,
   OrderUnprepared: t`Returned to stock`,
@@ -40,6 +43,7 @@ const failed: Readonly<Record<string, string>> = {
 const toCome: Readonly<Record<string, readonly string[]>> = {
   created: [t`Payment`, t`Packing`, t`Delivery`],
   paid: [t`Packing`, t`Delivery`],
+  released: [t`Packing`, t`Delivery`],
   prepared: [t`Delivery`],
   returning: [t`Refund`],
 }
@@ -82,24 +86,37 @@ export function stepsOf(order: SaleOrderBody): readonly OrderStep[] {
         : { text: fault, tone: 'failed', atMs }
     })
   const isTakenBack = state !== 'returning' && path.some(({ event }) => event === 'SaleUndone')
-  const next = isTakenBack && toCome[state] !== undefined ? [t`Return`] : (toCome[state] ?? [])
+  const paysAgain = order.hold === 'unpaid' && state !== 'created' ? [t`Payment`] : []
+  const next =
+    isTakenBack && toCome[state] !== undefined ? [t`Return`] : [...paysAgain, ...(toCome[state] ?? [])]
   return [...past, ...next.map((text, at): OrderStep => ({ text, tone: at === 0 ? 'now' : 'next' }))]
 }
 
 export const isEnded = ({ state }: SaleOrderBody): boolean => state === 'delivered' || state === 'cancelled'
 
 /** How an order stands, in a few words for a list. */
-export function orderInWords({ delivery, simulated, state, waitsForStaff }: SaleOrderBody): string {
+export function orderInWords({
+  collected,
+  delivery,
+  hold,
+  simulated,
+  state,
+  waitsForStaff,
+}: SaleOrderBody): string {
+  if (hold !== undefined)
+    return flagIf(simulated === true, hold === 'unpaid' ? t`Awaiting payment` : t`On hold`)
   const words: Readonly<Record<string, string>> = {
     created: t`Awaiting payment`,
     paid: t`Being packed`,
     prepared: t`On its way`,
-    delivered: t`Delivered`,
+    released: t`Being packed`,
+    delivered: collected ? t`Collected` : t`Delivered`,
     returning: t`Refund in progress`,
     cancelled: t`Cancelled`,
   }
   const waiting: Readonly<Record<string, string>> = {
     paid: t`Awaiting packing`,
+    released: t`Awaiting packing`,
     prepared: delivery?.method === 'pick-up' ? t`Ready for pick-up` : t`Awaiting delivery`,
     returning: t`Awaiting refund`,
   }
@@ -112,10 +129,24 @@ export function orderLine(order: SaleOrderBody): StandingLine {
   return notes.length === 0 ? line : { ...line, tone: 'plain', text: [line.text, ...notes].join(' ') }
 }
 
-function describeDue({ currency, total, unpaidReason, waitsForStaff }: SaleOrderBody): string {
-  const due = money(total, currency)
-  if (unpaidReason === 'parked')
+function describeDue(order: SaleOrderBody): string {
+  const { currency, hold, position, state, unpaidReason, waitsForStaff } = order
+  if (hold === 'unmatched' || unpaidReason === 'parked')
     return t`This lot may already be paid for. Please do not pay until the organiser has checked.`
+  if (hold === 'lost') return t`The lot is lost or broken, and has been credited.`
+  if (hold === 'credited')
+    return t`The lot has been credited in full. The organiser decides whether it is sent.`
+  if (hold === 'written_off') return t`The debt was written off, so the lot is not sent.`
+
+  const asked = findAsked(order)
+  if (asked === undefined) return t`The invoice shows what is due.`
+  if (asked === 0 && position?.waiting)
+    return t`${money(position.waiting, currency)} is under review by the organiser, and is not due now.`
+  if (asked === 0)
+    return hold ? t`Nothing is due. The order goes on when the invoice is issued.` : t`The lot is paid.`
+
+  const due = money(asked, currency)
+  if (state !== 'created') return t`${due} is due. The order goes on when the invoice is paid.`
   if (unpaidReason === 'pending') return t`${due} is due. The bank has not confirmed the payment yet.`
   if (unpaidReason !== undefined) return t`${due} is due. No card was charged, so please pay the invoice.`
   return waitsForStaff
@@ -123,16 +154,35 @@ function describeDue({ currency, total, unpaidReason, waitsForStaff }: SaleOrder
     : t`${due} is due. Payment is being requested.`
 }
 
+function describeHandedOver(order: SaleOrderBody): Pick<StandingLine, 'tone' | 'text'> {
+  const { collected, due, position, released } = order
+  if (hasEvent(order, 'SaleUndone'))
+    return { tone: 'bad', text: t`The sale was cancelled after the delivery.` }
+  if (due) return { tone: 'plain', text: t`The buyer has the lot, but it is not paid in full.` }
+  if (collected) return { tone: 'good', text: t`The lot was collected at the desk.` }
+
+  const mayBeUnpaid = released || position?.toAsk || position?.writtenOff
+  return {
+    tone: 'good',
+    text: mayBeUnpaid ? t`The lot was packed and delivered.` : t`Paid, packed and delivered.`,
+  }
+}
+
 function describeState(order: SaleOrderBody): StandingLine {
-  const { currency, path, reason, state, total, waitsForStaff } = order
+  const { hold, path, reason, released, state, waitsForStaff } = order
   const title = orderInWords(order)
   const why = reason === undefined ? '' : t`Reason: ${reason}.`
   const wasPaid = path.some(({ event }) => event === 'PaymentTaken')
+  if (hold !== undefined || state === 'created') return { tone: 'plain', title, text: describeDue(order) }
+
   switch (state) {
-    case 'created':
-      return { tone: 'plain', title, text: describeDue(order) }
     case 'paid':
-      return { tone: 'good', title, text: t`${money(total, currency)} has been paid.` }
+    case 'released':
+      return {
+        tone: 'good',
+        title,
+        text: released ? t`The organiser sends this lot without waiting for payment.` : t`The lot is paid.`,
+      }
     case 'prepared':
       return {
         tone: 'good',
@@ -142,9 +192,7 @@ function describeState(order: SaleOrderBody): StandingLine {
           : t`The order is with the carrier or is awaiting collection.`,
       }
     case 'delivered':
-      if (hasEvent(order, 'SaleUndone'))
-        return { tone: 'bad', title, text: t`The sale was cancelled after the delivery.` }
-      return { tone: 'good', title, text: t`Paid, packed and delivered.` }
+      return { title, ...describeHandedOver(order) }
     case 'returning':
       return { tone: 'bad', title, text: why }
     case 'cancelled':
@@ -158,30 +206,24 @@ function describeState(order: SaleOrderBody): StandingLine {
   }
 }
 
-/** What became of the money, as a sentence for the bill. */
-export function paymentInWords(order: SaleOrderBody): string {
-  const text = describePayment(order)
-  return isSimulated(order, 'payment') ? `${text} ${simulationNotes.payment}` : text
+export function describeDestination({ delivery }: SaleOrderBody): string | undefined {
+  if (delivery === undefined) return undefined
+  return delivery.method === 'pick-up'
+    ? t`Pick-up`
+    : (delivery.address?.replaceAll('\n', ', ') ?? t`To the buyer's address`)
 }
 
-function describePayment({ path, state }: SaleOrderBody): string {
-  const at = (wanted: string): string | undefined => {
-    const found = path.find(({ event }) => event === wanted)
-    return found && momentInWords(found.at)
-  }
-  const paid = at('PaymentTaken')
-  const returned = at('PaymentRefunded')
-  if (returned !== undefined) return t`Cancelled. Refunded on ${returned}.`
-  if (state === 'cancelled') return t`Cancelled. Nothing is owed.`
-  return paid === undefined ? t`Not paid yet.` : t`Paid on ${paid}.`
+/** The books say what is asked for. Only an order that they do not know has an amount of its own. */
+function findAsked({ position, purchaseId, state, total }: SaleOrderBody): number | undefined {
+  if (position !== undefined || purchaseId !== undefined) return position?.toAsk
+  return state === 'created' ? total : 0
 }
 
-/** What it costs, part by part, and what of that is owed. */
+/** The lot's charges, and the payer's position. */
 export function orderTerms(order: SaleOrderBody): readonly TermRow[] {
-  const { currency, fee, hammerPrice, premium, quantity, state, tax, total, trackingNumber } = order
-  const { address, method } = order.delivery ?? {}
-  const destination =
-    method === 'pick-up' ? t`Pick-up` : (address?.replaceAll('\n', ', ') ?? t`To the buyer's address`)
+  const { currency, fee, hammerPrice, position, premium, quantity, tax, total, trackingNumber } = order
+  const asked = findAsked(order)
+  const destination = order.collected ? undefined : describeDestination(order)
   const parts = [
     [t`Premium`, premium],
     [t`Tax`, tax],
@@ -192,8 +234,9 @@ export function orderTerms(order: SaleOrderBody): readonly TermRow[] {
     [t`Price`, money(hammerPrice, currency)],
     ...parts.flatMap(([name, amount]) => (amount > 0 ? [[name, money(amount, currency)] as const] : [])),
     [t`Total`, money(total, currency)],
-    [t`Amount due`, money(state === 'created' ? total : 0, currency)],
-    ...(method === undefined ? [] : [[t`Delivery`, destination] as const]),
+    ...(asked === undefined ? [] : [[t`Amount due`, money(asked, currency)] as const]),
+    ...(position?.toRefund ? [[t`Refund due`, money(position.toRefund, currency)] as const] : []),
+    ...(destination === undefined ? [] : [[t`Delivery`, destination] as const]),
     ...(trackingNumber === undefined
       ? []
       : [[t`Tracking number`, flagIf(isSimulated(order, 'delivery'), trackingNumber)] as const]),

@@ -9,7 +9,7 @@ import { isEnded, type OrderStep, orderLine, orderTerms, stepsOf } from './order
 import './orders.css'
 
 export function OrderView({ order }: { readonly order: SaleOrderBody }): JSX.Element {
-  const nowText = order.waitsForStaff ? t`waiting` : t`in progress`
+  const nowText = order.waitsForStaff || order.hold ? t`waiting` : t`in progress`
   return (
     <div class="order">
       <Banner line={orderLine(order)} />
@@ -19,6 +19,9 @@ export function OrderView({ order }: { readonly order: SaleOrderBody }): JSX.Ele
         ))}
       </ol>
       <Terms rows={orderTerms(order)} />
+      {(order.position?.toAsk ?? 0) > (order.due ?? 0) && (
+        <p class="hint">{t`The amount due is for the buyer’s whole bill in this sale.`}</p>
+      )}
       <p class="hint">{t`Order ${order.id}`}</p>
     </div>
   )

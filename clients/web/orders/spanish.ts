@@ -1,4 +1,4 @@
-/** Spanish for orders that staff mark, for simulated orders, and for delivery addresses. */
+/** Spanish for after-sale orders: their steps, their holds and the office's list. */
 export const spanish: Readonly<Record<string, string>> = {
   'Mark as paid': 'Marcar como pagado',
   'Mark as packed': 'Marcar como embalado',
@@ -37,4 +37,63 @@ export const spanish: Readonly<Record<string, string>> = {
   'Pick-up': 'Recogida',
   "To the buyer's address": 'A la dirección del comprador',
   waiting: 'en espera',
+  'Delivered {0}': 'Entregado el {0}',
+  'With the carrier': 'En manos del transportista',
+  'May leave before payment': 'Puede salir antes del pago',
+  Orders: 'Pedidos',
+  'Needs attention': 'Requiere atención',
+  'To pack': 'Por embalar',
+  'To deliver': 'Por entregar',
+  'The {0} service does not respond. Its orders wait, and go on when it is back.':
+    'El servicio {0} no responde. Sus pedidos esperan y continuarán cuando vuelva.',
+  'No orders are waiting.': 'No hay pedidos en espera.',
+  'The debt was written off. Record a payment, release the lot, or void the purchase.':
+    'La deuda se dio por incobrable. Registra un pago, autoriza la salida del lote o anula la compra.',
+  'The lot was credited in full. Release it, or void the purchase.':
+    'El lote se abonó por completo. Autoriza su salida o anula la compra.',
+  'The lot is lost or broken. Mark the order as failed.':
+    'El lote se ha perdido o roto. Marca el pedido como fallido.',
+  'An unmatched payment may be for this lot. Settle it under payment problems.':
+    'Un pago sin asignar puede ser de este lote. Resuélvelo en los problemas de pago.',
+  'The payment provider has not confirmed the payment yet.':
+    'El proveedor de pagos aún no ha confirmado el pago.',
+  'The card was declined.': 'La tarjeta fue rechazada.',
+  'The buyer must confirm the payment with their bank.': 'El comprador debe confirmar el pago con su banco.',
+  'The buyer has no saved card.': 'El comprador no tiene ninguna tarjeta guardada.',
+  'The buyer has not agreed to a charge.': 'El comprador no ha autorizado el cobro.',
+  '{0} is left to pay for this lot.': 'Importe pendiente de este lote: {0}.',
+  'It goes on when the invoice is paid.': 'Continuará cuando se pague la factura.',
+  'Released unpaid': 'Salida autorizada sin pago',
+  'Collect payment': 'Cobrar',
+  'Open the invoice': 'Abrir la factura',
+  Retry: 'Reintentar',
+  'Hold until paid': 'Retener hasta el pago',
+  'Release unpaid': 'Autorizar la salida sin pago',
+  'The lot will be sent although it is not paid. Any debt stays on the invoice.':
+    'El lote se enviará aunque no está pagado. Lo que se deba seguirá en la factura.',
+  'View invoice': 'Ver la factura',
+  'Purchase corrected': 'Compra corregida',
+  'Marked as not collected': 'Marcado como no recogido',
+  'The lot is lost or broken, and has been credited.': 'El lote se ha perdido o roto, y se ha abonado.',
+  'The lot has been credited in full. The organiser decides whether it is sent.':
+    'El lote se ha abonado por completo. La organización decidirá si se envía.',
+  'The debt was written off, so the lot is not sent.':
+    'La deuda se dio por incobrable, así que el lote no se envía.',
+  'The invoice shows what is due.': 'La factura muestra el importe pendiente.',
+  'Nothing is due. The order goes on when the invoice is issued.':
+    'No hay nada pendiente. El pedido continuará cuando se emita la factura.',
+  'The lot is paid.': 'El lote está pagado.',
+  '{0} is due. The order goes on when the invoice is paid.':
+    'Importe pendiente: {0}. El pedido continuará cuando se pague la factura.',
+  'The organiser sends this lot without waiting for payment.':
+    'La organización envía este lote sin esperar al pago.',
+  'The buyer has the lot, but it is not paid in full.':
+    'El comprador tiene el lote, pero no está pagado por completo.',
+  'The lot was collected at the desk.': 'El lote se recogió en el mostrador.',
+  'The lot was packed and delivered.': 'El lote se embaló y se entregó.',
+  'The amount due is for the buyer’s whole bill in this sale.':
+    'El importe pendiente es el de toda la cuenta del comprador en esta venta.',
+  'With the carrier: {0}. Cancel the delivery with the carrier before you hand it over.':
+    'En manos del transportista: {0}. Cancela el envío con el transportista antes de entregarlo.',
+  'Changed whether a lot may leave unpaid': 'Cambió si un lote puede salir sin pago',
 }

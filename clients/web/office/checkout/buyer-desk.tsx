@@ -32,6 +32,7 @@ import { PersonLink } from '../../staff/person-link.tsx'
 import { CardWarnings } from '../cards/charges.tsx'
 import { PayCodeDialog } from '../cards/pay-code.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
+import { CarrierWarning } from './carrier-warning.tsx'
 import { CorrectPaymentButton } from './correct-payment.tsx'
 import { DepositRefund, PartnerDeposits } from './deposit-refund.tsx'
 import { ExtraLineDialog } from './extra-line.tsx'
@@ -42,6 +43,7 @@ import { SharedBill } from './shared-bill.tsx'
 import {
   collectAll,
   hasUninvoiced,
+  listLines,
   listUncollected,
   nameBuyer,
   payInvoices,
@@ -164,6 +166,7 @@ function BuyerDesk({
           <p class="office-warning">{t`This buyer has bids on lots that are still open. Later wins go on a further invoice.`}</p>
         )}
         <DebtWarning personId={buyer.bidderId} debts={buyer.otherDebts} />
+        <CarrierWarning lines={listLines(buyer)} />
         <BillPosition buyer={buyer} currency={currency} onChange={refresh} />
         {children}
         <DepositRefund {...props} onRecorded={props.retake} />
@@ -280,7 +283,7 @@ function Payment(props: BuyerDeskProps): JSX.Element {
   }
 
   const canScan = hasCards && buyer.balance > 0
-  const hasLots = buyer.uninvoiced.purchases.length + buyer.invoices.flatMap(listUncollected).length > 0
+  const hasLots = listUncollected({ lines: listLines(buyer) }).length > 0
   return (
     <>
       {refusal.value && (

@@ -5,6 +5,7 @@ import type { JSX } from 'preact'
 import { invoiceTextLengthMax } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { InvoiceBody, PaymentBody } from '../../../../protocol/office/billing/invoices.ts'
 import { movePayment, searchCheckout, undoPayment } from '../../../core/billing/invoices.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -30,7 +31,13 @@ export function CorrectPaymentButton(
 ): JSX.Element | null {
   const { invoice, payment, onDone } = props
   const open = useOpenDialog()
-  if (payment.undone || payment.provider || payment.method === 'credit' || payment.method === 'deposit')
+  const isMarked = payment.provider === 'staff' && payment.kind === 'payment' && isFeatureOn('lot_handovers')
+  if (
+    payment.undone ||
+    (payment.provider && !isMarked) ||
+    payment.method === 'credit' ||
+    payment.method === 'deposit'
+  )
     return null
   if (payment.method === 'set_off') return <PersonLink id={invoice.bidderId}>{t`Open account`}</PersonLink>
 
@@ -66,7 +73,9 @@ function CorrectionDialog({ invoice, payment, onDone }: CorrectionProps): JSX.El
   const isMove = cause.value === 'moved'
   // After a bounce, the buyer really has the lots.
   const hasMarks =
-    isPayment && cause.value !== 'bounced' && lines.some(({ collectedAt = 0 }) => collectedAt >= at)
+    isPayment &&
+    cause.value !== 'bounced' &&
+    lines.some(({ collectedAt = 0, handover }) => collectedAt >= at && handover !== 'delivered')
 
   async function confirmBuyer(): Promise<InvoiceBody['bidderId'] | undefined> {
     const text = buyer.value.trim()

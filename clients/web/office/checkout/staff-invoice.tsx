@@ -34,6 +34,7 @@ import { CardWarnings, ChargeButton } from '../cards/charges.tsx'
 import { PayCodeDialog } from '../cards/pay-code.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
 import { confirmLocalLinks, useHasMail } from '../mail-sending.tsx'
+import { CarrierWarning, isWithCarrier, warnOfCarrier } from './carrier-warning.tsx'
 import { CorrectPaymentButton } from './correct-payment.tsx'
 import { CreditDialog, LostLotDialog, ReissueDialog } from './invoice-corrections.tsx'
 import { DisputedPaymentButton, MoneyDialog } from './money-dialog.tsx'
@@ -84,6 +85,10 @@ function useRowActions({ invoice }: InvoiceProps, open: (form: Opened) => () => 
   const app = useApp()
   const hasCards = useAreCardsOn()
   const { balance, id } = invoice
+  async function markCollected(line: InvoiceLineBody, collected: boolean): Promise<void> {
+    if (isWithCarrier(line) && !(await app.ask(warnOfCarrier([line]), t`Mark collected`))) return
+    await recordCollection(app.http, id, { purchaseIds: [line.id], collected })
+  }
   function lineActions(line: InvoiceLineBody): JSX.Element | false {
     const { collectedAt, credited, purchaseId } = line
     const collected = collectedAt === undefined
@@ -92,11 +97,11 @@ function useRowActions({ invoice }: InvoiceProps, open: (form: Opened) => () => 
 
     const buttons = (
       <>
-        {purchaseId !== undefined && (
+        {purchaseId !== undefined && line.handover !== 'delivered' && (
           <ActionButton
             {...small}
             label={collected ? t`Mark collected` : t`Mark not collected`}
-            onPress={() => recordCollection(app.http, id, { purchaseIds: [purchaseId], collected })}
+            onPress={() => markCollected(line, collected)}
           />
         )}
         {line.kind !== 'discount' && (
@@ -265,6 +270,7 @@ function Invoice({ invoice }: InvoiceProps): JSX.Element {
           <Balance {...invoice} />
           <ReservedCredit invoice={invoice} />
           <DebtWarning personId={invoice.bidderId} debts={invoice.otherDebts} />
+          <CarrierWarning lines={invoice.lines} />
           <CardWarnings invoice={invoice} />
           {hasMail && invoice.paid > 0 && invoice.email === undefined && (
             <p class="hint">{t`This invoice has no e-mail address, so its receipt may not have been sent. You can print it.`}</p>

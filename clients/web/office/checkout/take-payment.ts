@@ -1,6 +1,7 @@
 /** Takes a buyer's payment at the checkout desk, and hands over their lots. */
 
 import type { RequestId } from '../../../../protocol/ids.ts'
+import { awaitsCollection } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type {
   AccountPaymentRequest,
   CheckoutBuyerBody,
@@ -29,11 +30,15 @@ export function nameBuyer({ bidderId, name, paddle }: CheckoutBuyerBody): string
 export const hasUninvoiced = ({ uninvoiced }: CheckoutBuyerBody): boolean =>
   uninvoiced.purchases.length + uninvoiced.lines.length > 0
 
-/** Lists the purchases on an invoice that have not been handed over. */
-export const listUncollected = ({ lines }: InvoiceBody): string[] =>
-  lines.flatMap(({ collectedAt, credited, lost, purchaseId }) =>
-    purchaseId === undefined || credited || lost || collectedAt !== undefined ? [] : [purchaseId],
-  )
+/** A buyer's lines, invoiced or not. */
+export const listLines = ({ invoices, uninvoiced }: CheckoutBuyerBody): InvoiceBody['lines'] => [
+  ...invoices.flatMap(({ lines }) => lines),
+  ...uninvoiced.purchases,
+]
+
+/** Lists the purchases that wait at the desk. */
+export const listUncollected = ({ lines }: Pick<InvoiceBody, 'lines'>): string[] =>
+  lines.filter(awaitsCollection).flatMap(({ purchaseId }) => purchaseId ?? [])
 
 /** Returns the invoices that received money. The server refuses the payment if another desk has changed the invoices `seen`. */
 export async function payInvoices(

@@ -30,6 +30,7 @@ const entries: readonly (readonly [label: string, pages: readonly (readonly [Pag
       ['marketplace'],
     ],
   ],
+  [t`Orders`, [['orders', t`Orders`]]],
   [t`Staff`, [['staff', t`Staff`]]],
   [
     t`Settings`,
@@ -62,6 +63,7 @@ function useIsOffered(current: string): (name: PageName) => boolean {
     async (http) => asksForConsignors && (await apiOf(http).listConsignors()).consignors.length > 0,
     [asksForConsignors],
   ).data
+  const hasOrders = useLive((http) => http.signInMethods()).data?.orders === true
   const offered: Partial<Record<PageName, boolean | undefined>> = {
     office: true,
     people: !identity?.jobsOnly && holds('paddles.admit'),
@@ -71,6 +73,7 @@ function useIsOffered(current: string): (name: PageName) => boolean {
     staff: holds('sale.staff'),
   }
   return (name) => {
+    if (name === 'orders') return hasOrders && (isOperator || mayCreateSales(identity))
     if (name === 'consignors' && isCharity() && !hasConsignors && name !== current) return false
     return isOperator || offered[name] === true
   }

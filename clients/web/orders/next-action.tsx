@@ -1,0 +1,153 @@
+/** Tells staff why an order waits, and offers what they can do about it. The order's page and the office's list share it. */
+import type { JSX } from 'preact'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
+import { type AwaitedMark, findAwaitedMark } from '../../../protocol/office/order-marks.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { callRoute } from '../../core/api/call.ts'
+import { isFeatureOn } from '../base/features.ts'
+import { money } from '../base/money-text.ts'
+import { hashOf, type Route } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { useApp } from '../base/ui/app-context.ts'
+import { ActionButton } from '../base/ui/form.tsx'
+import { FailButton, MarkForm, markLabels, type OrderActionProps } from './order-marks.tsx'
+import { describeDestination, orderInWords } from './order-steps.ts'
+import './orders.css'
+
+const holdTexts = {
+  written_off: t`The debt was written off. Record a payment, release the lot, or void the purchase.`,
+  credited: t`The lot was credited in full. Release it, or void the purchase.`,
+  lost: t`The lot is lost or broken. Mark the order as failed.`,
+  unmatched: t`An unmatched payment may be for this lot. Settle it under payment problems.`,
+}
+
+const cardTexts = {
+  pending: t`The payment provider has not confirmed the payment yet.`,
+  declined: t`The card was declined.`,
+  needs_buyer: t`The buyer must confirm the payment with their bank.`,
+  no_card: t`The buyer has no saved card.`,
+  no_consent: t`The buyer has not agreed to a charge.`,
+  parked: '',
+}
+
+export function explainWait(order: SaleOrderBody): string {
+  const { currency, due, hold, parkedReason, reason, state, unpaidReason, waitsFor, waitsForStaff } = order
+  if (parkedReason !== undefined) return `${parkedReason.charAt(0).toUpperCase()}${parkedReason.slice(1)}.`
+  if (hold !== undefined && hold !== 'unpaid') return holdTexts[hold]
+  if (waitsFor === 'payment')
+    return [
+      due && t`${money(due, currency)} is left to pay for this lot.`,
+      unpaidReason && cardTexts[unpaidReason],
+      state !== 'created' && t`It goes on when the invoice is paid.`,
+    ]
+      .filter(Boolean)
+      .join(' ')
+  if (waitsFor === 'person') return t`Reason: ${reason ?? ''}.`
+  return [
+    !waitsForStaff && orderInWords(order),
+    state === 'released' && t`Released unpaid`,
+    describeDestination(order),
+  ]
+    .filter(Boolean)
+    .join(' · ')
+}
+
+/** The mark that staff can make now. Only the order's first payment and its refund are marked, and other money goes on the invoice. */
+function findOpenMark(order: SaleOrderBody): AwaitedMark | undefined {
+  const { hold, refundDue, state, waitsForStaff } = order
+  const awaited = findAwaitedMark(order)
+  if (awaited?.mark === 'refunded' && refundDue === 0) return undefined
+  const isFree = hold === undefined || (hold === 'unpaid' && state === 'created')
+  return waitsForStaff && isFree ? awaited : undefined
+}
+
+/** Undefined while a provider is at work. */
+export function nameNextAction(order: SaleOrderBody): string | undefined {
+  if (order.parkedReason !== undefined) return t`Resolve`
+  const awaited = findOpenMark(order)
+  if (awaited !== undefined) return markLabels[awaited.mark]
+  if (order.hold === undefined) return undefined
+  return order.hold === 'unpaid' ? t`Collect payment` : t`Resolve`
+}
+
+function findBill({ auctionId, hold, invoiceId }: SaleOrderBody): readonly [label: string, to: Route] {
+  if (hold === 'unmatched') return [t`Payment problems`, { page: 'office', section: 'payments' }]
+  if (invoiceId !== undefined)
+    return [t`Open the invoice`, { page: 'manage', id: invoiceId, section: 'invoice' }]
+  const saleId = lotOfId(auctionId as AuctionId)?.saleId
+  return saleId === undefined
+    ? [t`Auction`, { page: 'auction', id: auctionId }]
+    : [t`Checkout`, { page: 'manage', id: saleId, section: 'checkout' }]
+}
+
+export function NextAction(props: OrderActionProps): JSX.Element {
+  const { order } = props
+  const { commandId, hold, parkedReason } = order
+  const mark = findOpenMark(order)
+  const awaited = findAwaitedMark(order)
+  const isStuck =
+    parkedReason !== undefined || (hold !== undefined && order.state !== 'created') || hold === 'lost'
+  const [billLabel, bill] = findBill(order)
+
+  return (
+    <div class="order">
+      <p>{explainWait(order)}</p>
+      {mark && <MarkForm key={mark.mark} {...props} mark={mark.mark} />}
+      <div class="order-actions">
+        {commandId === undefined && (
+          <a class="button" href={hashOf(bill)} onClick={props.onDone}>
+            {billLabel}
+          </a>
+        )}
+        {parkedReason !== undefined && <RetryButton {...props} />}
+        <ReleaseButton {...props} />
+        {awaited?.canFail && (mark || isStuck) && !order.withCarrier && (
+          <FailButton {...props} step={awaited.step} />
+        )}
+      </div>
+    </div>
+  )
+}
+
+function RetryButton({ order, onDone }: OrderActionProps): JSX.Element {
+  const app = useApp()
+  async function retry(): Promise<void> {
+    // A retry can start a refund.
+    const about = { person: order.buyerName ?? order.buyerId, amount: money(order.total, order.currency) }
+    if (!(await app.ask({ ...about, text: explainWait(order) }, t`Retry`))) return
+    await app.http.retryOrder(order.id)
+    onDone?.()
+  }
+  return <ActionButton label={t`Retry`} onPress={retry} />
+}
+
+function ReleaseButton({ order, onDone }: OrderActionProps): JSX.Element | null {
+  const app = useApp()
+  const {
+    buyerId,
+    buyerName,
+    currency,
+    due,
+    hold,
+    purchaseId: id,
+    released,
+    state,
+    total,
+    withCarrier,
+  } = order
+  const canChange = released
+    ? ['paid', 'released', 'prepared'].includes(state) && !withCarrier
+    : hold !== undefined && hold !== 'lost'
+  if (id === undefined || !canChange || !isFeatureOn('lot_handovers')) return null
+
+  const label = released ? t`Hold until paid` : t`Release unpaid`
+  const change = async (): Promise<void> => {
+    const text = t`The lot will be sent although it is not paid. Any debt stays on the invoice.`
+    const question = { person: buyerName ?? buyerId, amount: money(due || total, currency), text }
+    if (!released && !(await app.ask(question, label))) return
+    await callRoute(app.http, 'POST /purchases/:id/release', { id, body: { released: !released } })
+    onDone?.()
+  }
+  return <ActionButton label={label} onPress={change} />
+}
