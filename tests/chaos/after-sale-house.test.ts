@@ -4,6 +4,7 @@
 import { expect, test } from 'vitest'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
 import { testSeed as seed } from '../support/seed.ts'
+import { afterSaleDesk } from './after-sale-desk.ts'
 import { afterSaleHouse } from './after-sale-house.ts'
 import { describeReport, optionsOfTest } from './drill.ts'
 
@@ -18,5 +19,14 @@ test.skipIf(!hasPostgres)(
     expect(delivered + cancelled, all).toBe(800)
     // Faults met orders, and refusals turned some around.
     expect(Math.min(askedAgain, cancelled, invoices, secondChances), all).toBeGreaterThan(0)
+  },
+)
+
+test.skipIf(!hasPostgres)(
+  `AFTER15 no lot leaves twice while staff work and services are killed (seed ${seed})`,
+  async () => {
+    const report = await afterSaleDesk.run({ ...optionsOfTest(seed), orders: 250 })
+    expect(report.missed, describeReport(report)).toEqual([])
+    expect(report.counts).toMatchObject({ orders: 250, deskWork: 25, charges: 250 })
   },
 )

@@ -1,5 +1,6 @@
 /** The list of all chaos tests that `npm run chaos` can run. */
 import { afterSale } from './after-sale.ts'
+import { afterSaleDesk } from './after-sale-desk.ts'
 import { afterSaleHouse } from './after-sale-house.ts'
 import { books } from './books.ts'
 import { clockSkew } from './clock-skew.ts'
@@ -29,6 +30,7 @@ export const drills: readonly Drill[] = [
   outside,
   notifications,
   afterSale,
+  afterSaleDesk,
   afterSaleHouse,
   firstOrder,
   providerHang,

@@ -14,7 +14,6 @@ export type PartyName = (typeof partyNames)[number]
 
 /** What each can refuse, and how it says so. What turns an order around is never refused. */
 const refusals: Readonly<Record<string, number>> = { taking: 402, preparing: 409, delivering: 422 }
-const refusedShare = 0.03
 /** Of those that are asked for the first time. */
 const notYetShare = 0.05
 
@@ -25,7 +24,7 @@ export const refusedBuyer = 'broke'
 interface Asked {
   readonly want: string
   readonly orderId: string
-  readonly order: { readonly total: number; readonly buyerId: string }
+  readonly order: { readonly total: number; readonly buyerId: string; readonly auctionId: string }
 }
 
 export interface Parties {
@@ -36,7 +35,11 @@ export interface Parties {
   close(): void
 }
 
-export async function openParties(random: Random): Promise<Parties> {
+/** `holds` keeps a request undecided for as long as it returns true. */
+export async function openParties(
+  random: Random,
+  { refusedShare = 0.03, holds = (_: Asked): boolean => false } = {},
+): Promise<Parties> {
   const decided = new Map<string, number>()
   const acts: Act[] = []
   let repeats = 0
@@ -47,7 +50,7 @@ export async function openParties(random: Random): Promise<Parties> {
       repeats++
       return known
     }
-    if (random.chance(notYetShare)) return 202
+    if (holds({ order, orderId, want }) || random.chance(notYetShare)) return 202
     const refusal = refusals[want]
     const isRefused =
       order.buyerId === refusedBuyer ||
