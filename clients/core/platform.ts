@@ -5,6 +5,7 @@
  * Source: WinterTC minimum common API.
  */
 
+import { Demand } from './connection/demand.ts'
 import type { TokenSource } from './connection/tokens.ts'
 import { type WebSocketClass, webSocketTransport } from './connection/websocket-transport.ts'
 import { ClientError, ProblemError } from './errors.ts'
@@ -20,7 +21,8 @@ import type { SessionOptions } from './session-types.ts'
 /** The globals that the client uses. */
 interface Globals {
   readonly WebSocket?: WebSocketClass
-  readonly crypto: { getRandomValues(bytes: Uint8Array): Uint8Array }
+  readonly document?: unknown
+  readonly crypto?: { getRandomValues?(bytes: Uint8Array): Uint8Array }
   readonly console: { warn(message: string): void }
   readonly performance: { now(): number }
   readonly fetch: (url: string, request: object) => ReturnType<Fetch>
@@ -39,7 +41,14 @@ export const platformClock: Clock = {
   },
 }
 
-export const randomBytes: RandomBytes = (count) => globals.crypto.getRandomValues(new Uint8Array(count))
+/** `Math.random` cannot stand in, because these bytes hide sealed bids and make keys that nobody may guess. */
+export const randomBytes: RandomBytes = (count) => {
+  if (globals.crypto?.getRandomValues === undefined)
+    throw new Error(
+      'this platform has no crypto.getRandomValues: in React Native, import react-native-get-random-values first',
+    )
+  return globals.crypto.getRandomValues(new Uint8Array(count))
+}
 
 /**
  * Creates a version 4 UUID (122 random bits), a format that the server recognises as random.
@@ -54,6 +63,15 @@ export const newId: NewId = () => {
 }
 
 const platformFetch: Fetch = (url, request) => globals.fetch(url, { ...request, credentials: 'omit' })
+
+/**
+ * A framework such as Next.js keeps responses whatever their headers say. A browser obeys the headers, so it keeps its
+ * cache for the responses that never change.
+ */
+const uncachedFetch: Fetch = (url, request) => {
+  const uncached = { ...request, cache: 'no-store' }
+  return platformFetch(url, globals.document === undefined ? uncached : request)
+}
 
 /**
  * Creates a transport from the given WebSocket class, or the global one. Throws `ClientError` if there is
@@ -81,19 +99,24 @@ export interface ConnectHttpOptions {
 
 export interface ConnectOptions
   extends ConnectHttpOptions,
-    Partial<Omit<SessionOptions, 'clock' | 'newId' | 'random' | 'token' | 'transport' | 'url'>> {
+    Partial<Omit<SessionOptions, 'clock' | 'Demand' | 'newId' | 'random' | 'token' | 'transport' | 'url'>> {
   /**
    * A token, or a function that returns or fetches one, as in `SessionOptions`. Without a token, the client can only
    * watch.
    */
   readonly token?: string | TokenSource
+  /**
+   * Connects only while somebody subscribes, waits in `opened` or bids, and for a second afterwards. A component can then
+   * create the session while it renders, and need not close it. Default: false.
+   */
+  readonly lazy?: boolean
   /** Default: the platform's. On Node 20, the package `martillo-client` needs the class from `ws`. */
   readonly WebSocket?: WebSocketClass
 }
 
 export interface Connected {
   /**
-   * For bids, watches and streams. It connects immediately and keeps reconnecting until `close` is called.
+   * For bids, watches and streams. Unless it is `lazy`, it connects immediately and keeps reconnecting until `close` is called.
    */
   readonly session: Session
   /** All other requests. They go to the session's server. */
@@ -104,7 +127,7 @@ export interface Connected {
 
 function commonOptions(url: string, token: ConnectOptions['token']) {
   const given = typeof token === 'string' ? () => token : token
-  return { ...platform, url, ...(given === undefined ? {} : { token: given }) }
+  return { ...platform, fetch: uncachedFetch, url, ...(given === undefined ? {} : { token: given }) }
 }
 
 /** The server accepts unknown fields, so a misspelled `reserve` would otherwise list a lot without one, unnoticed. */
@@ -136,12 +159,16 @@ async function explainRefusal(url: string, token: string | undefined): Promise<s
 export function connect(url: string, { token, WebSocket, ...options }: ConnectOptions = {}): Connected {
   const common = commonOptions(url, token)
   const session = new Session({
-    fallback: httpFallback(platform),
+    fallback: httpFallback({ ...platform, fetch: uncachedFetch }),
     batches: true,
     explainRefusal,
     ...options,
     ...common,
-    transport: platformTransport(WebSocket),
+    ...(options.lazy && { Demand }),
+    // A server that only renders a component needs no WebSocket.
+    transport: options.lazy
+      ? { open: (...socket) => platformTransport(WebSocket).open(...socket) }
+      : platformTransport(WebSocket),
   })
   const live = new LiveStore({
     ...common,
@@ -161,6 +188,6 @@ export function connectHttp(
   token?: ConnectOptions['token'],
   options: ConnectHttpOptions & Pick<HouseHttpOptions, 'repeatsMax' | 'unreachableRepeatsMax'> = {},
 ): HouseHttp {
-  const failover = new Failover({ ...platform, url, otherUrls: options.otherUrls })
+  const failover = new Failover({ ...platform, fetch: uncachedFetch, url, otherUrls: options.otherUrls })
   return new HouseHttp({ ...options, ...commonOptions(url, token), failover, ...chooseWarnings(options) })
 }

@@ -3,6 +3,7 @@
  *
  * Every state change has a reason from a fixed list, so that a page or a log can explain it.
  */
+
 import type { AuctionView, Standing } from '../../protocol/auctions/auction-view.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import type { Amount } from '../../protocol/money.ts'
@@ -16,6 +17,7 @@ import type {
 import type { BidKind } from '../../protocol/values/fields.ts'
 import type { BackoffOptions } from './connection/backoff.ts'
 import type { Codec } from './connection/codec.ts'
+import type { Demand } from './connection/demand.ts'
 import type { TokenSource } from './connection/tokens.ts'
 import type { Clock, NewId, Random, Transport } from './ports.ts'
 
@@ -58,6 +60,8 @@ export interface SessionOptions {
    * Default: false, but `connect` switches it on.
    */
   readonly batches?: boolean
+  /** Makes the session lazy. `connect` passes it for its option `lazy`, so that pages without it load less code. */
+  readonly Demand?: typeof Demand
   /** Default: JSON. */
   readonly codec?: Codec
   readonly backoff?: BackoffOptions
@@ -81,7 +85,9 @@ export interface SessionOptions {
 }
 
 export type SessionReason =
-  /** The first connection is being made. */
+  /** Nobody needs this lazy session, so it has no socket. */
+  | 'idle'
+  /** The first connection is being made, or the first since the session was idle. */
   | 'first'
   /** The server's `hello` frame arrived. */
   | 'hello'

@@ -7,11 +7,13 @@
  *
  * Source: docs/reference/websocket.md; spec CLIENT1 to CLIENT20, CLIENT46 to CLIENT54.
  */
+
 import type { AuctionId, RequestId, SubjectId } from '../../protocol/ids.ts'
 import type { PublicEventFrame, ServerFrame, ServerFrameOf } from '../../protocol/socket/server-frames.ts'
 import type { TopicKind, TopicValues } from '../../protocol/socket/topics.ts'
 import type { BoardPart, Channel } from './connection/channel.ts'
 import { Connection } from './connection/connection.ts'
+import type { Demand } from './connection/demand.ts'
 import { FrameBatcher } from './connection/frame-batcher.ts'
 import { type BidFrame, type OrderFrame, PendingRequests } from './connection/pending-requests.ts'
 import { ClientError } from './errors.ts'
@@ -24,6 +26,7 @@ import type { LotWatch } from './lots/lot-watch.ts'
 import { isPrivate } from './lots/private-events.ts'
 import { Subscriptions } from './lots/subscriptions.ts'
 import type { CurrentListener, WatchListener } from './lots/watch.ts'
+import { Opaque } from './opaque.ts'
 import type { HttpResponse } from './ports.ts'
 import type {
   BidOutcome,
@@ -70,12 +73,14 @@ type FeedFrame = Extract<
 /** The frames that `Connection` has already handled. */
 type ConnectionFrameType = 'hello' | 'time' | 'server_status' | 'drain'
 
-export class Session {
+export class Session extends Opaque {
   /** For `LiveStore`, which applications use instead. */
   readonly readFrames: ReadFrames
   readonly #options: SessionOptions
   readonly #notify: Notify
   readonly #connection: Connection
+  /** Only a lazy session has one. */
+  readonly #demand: Demand | undefined
   readonly #batcher: FrameBatcher
   readonly #reads: SocketReads
   readonly #bids: PendingRequests
@@ -88,6 +93,7 @@ export class Session {
   #board: BoardPart | undefined
 
   constructor(options: SessionOptions) {
+    super()
     this.#options = options
     this.#notify = createNotify(options.onListenerError)
 
@@ -123,6 +129,8 @@ export class Session {
       onEnded: (reason) => this.#onEnded(reason),
     })
 
+    this.#demand = options.Demand && new options.Demand(this.#connection, options.clock)
+
     const { later, nextFrameId, send } = this.#connection
     const socket: Channel = {
       random: options.random,
@@ -139,7 +147,11 @@ export class Session {
     this.#channel = channel
     this.#reads = new SocketReads(channel)
     this.readFrames = new ReadFrames(channel)
-    this.#subscriptions = new Subscriptions(channel, () => this.#connection.hello?.canRefresh === true)
+    this.#subscriptions = new Subscriptions(
+      channel,
+      () => this.#connection.hello?.canRefresh === true,
+      (stop) => this.hold(stop),
+    )
     this.#streams = new Streams(channel)
     this.#books = new BookWatches(channel)
     this.#topics = new Topics(channel)
@@ -147,7 +159,8 @@ export class Session {
     this.on('state', (state) => this.#explainToLots(state))
 
     // Connect last, when every part that receives frames exists.
-    this.#connection.connect()
+    if (this.#demand) this.#connection.suspend()
+    else this.#connection.connect()
   }
 
   // ── State and events ─────────────────────────────────────────────────────────────────────────────────
@@ -196,7 +209,7 @@ export class Session {
     return this.#bids.size
   }
 
-  /** Adds an event listener. Returns a function that removes it. */
+  /** Adds an event listener. Returns a function that removes it. Only `private` keeps a lazy session connected. */
   on<Name extends keyof SessionEvents>(
     name: Name,
     listener: (event: SessionEvents[Name]) => void,
@@ -204,9 +217,8 @@ export class Session {
     const listeners = this.#listeners.get(name) ?? new Set()
     this.#listeners.set(name, listeners)
     listeners.add(listener as (event: never) => void)
-    return () => {
-      listeners.delete(listener as (event: never) => void)
-    }
+    const remove = (): void => void listeners.delete(listener as (event: never) => void)
+    return name === 'private' ? this.hold(remove) : remove
   }
 
   #emit<Name extends keyof SessionEvents>(name: Name, event: SessionEvents[Name]): void {
@@ -221,7 +233,7 @@ export class Session {
 
   /** Resolves once the session is open; rejects with `ClientError` when it has closed permanently. */
   opened(): Promise<void> {
-    return new Promise((resolve, reject) => {
+    const opening = new Promise<void>((resolve, reject) => {
       const settle = (state: SessionState): boolean => {
         if (state.name === 'open') resolve()
         else if (state.name === 'closed') reject(this.#closedError(state.reason))
@@ -232,6 +244,7 @@ export class Session {
         if (settle(state)) end()
       })
     })
+    return this.#holdUntil(opening)
   }
 
   // ── Watching ─────────────────────────────────────────────────────────────────────────────────────────
@@ -279,7 +292,7 @@ export class Session {
    * are delivered. `brief` leaves out most of a sale's lot events when many come together.
    */
   follow(stream: string, listener: FollowListener, since?: string, { brief = false } = {}): () => void {
-    return this.#streams.follow(stream, listener, since, brief)
+    return this.hold(this.#streams.follow(stream, listener, since, brief))
   }
 
   /** Gets a topic's value now, after each change and on each new socket, until the returned function is called. */
@@ -288,7 +301,7 @@ export class Session {
     id: string,
     listener: TopicListener<TopicValues[Kind]>,
   ): () => void {
-    return this.#topics.listen(`${kind}/${id}`, listener)
+    return this.hold(this.#topics.listen(`${kind}/${id}`, listener))
   }
 
   /**
@@ -301,7 +314,7 @@ export class Session {
 
   /** Watches the best levels of a book until the returned function is called. */
   watchBook(bookId: string, depth: BookDepth, listener: (event: BookWatchEvent) => void): () => void {
-    return this.#books.watch(bookId, depth, listener)
+    return this.hold(this.#books.watch(bookId, depth, listener))
   }
 
   // ── Bids and orders ──────────────────────────────────────────────────────────────────────────────────
@@ -363,7 +376,9 @@ export class Session {
     if (this.state.name === 'closed') return Promise.reject(this.#closedError(this.state.reason))
     const id = this.#connection.nextFrameId()
     this.#connection.hurry()
-    return this.#bids.place(id, { ...request, id } as OrderFrame)
+    // A trading session can have its orders cancelled when the socket closes.
+    if (request.type === 'open_session') this.#demand?.hold()
+    return this.#holdUntil(this.#bids.place(id, { ...request, id } as OrderFrame))
   }
 
   /** Sends a bid of any kind. Every retry carries the same request id, so the bid counts once. */
@@ -380,10 +395,19 @@ export class Session {
     const outcome = this.#bids.place(id, frame)
 
     this.#emit('bid', { frame, outcome, auction: this.#subscriptions.viewOf(frame.auctionId) })
-    return outcome
+    return this.#holdUntil(outcome)
   }
 
   // ── The connection ───────────────────────────────────────────────────────────────────────────────────
+
+  /** For the library's stores. Keeps a lazy session connected until the returned function is called, which also calls `stop`. */
+  hold(stop: () => void): () => void {
+    return this.#demand?.hold(stop) ?? stop
+  }
+
+  #holdUntil<Result>(work: Promise<Result>): Promise<Result> {
+    return this.#demand ? work.finally(this.#demand.hold()) : work
+  }
 
   /** Ends the session permanently; unanswered bids are rejected. */
   close(): void {
@@ -563,7 +587,8 @@ export class Session {
   /** Without this, a page could not tell a refused token from a slow connection. */
   #explainToLots({ error: cause, name, reason }: SessionState): void {
     let error: ClientError | undefined
-    if (name === 'closed' && reason !== 'owner') error = this.#closedError(reason)
+    // React's StrictMode goes on using a session that an effect's clean-up has closed.
+    if (name === 'closed' && (reason !== 'owner' || this.#demand)) error = this.#closedError(reason)
     else if (reason === 'token_unavailable') {
       const detail = cause instanceof Error ? `: ${cause.message}` : ''
       error = new ClientError('unreachable', `the token could not be fetched${detail}`, { cause })

@@ -8,6 +8,8 @@
  *   connecting ──hello──▶ open ──lost, drain, heartbeat──▶ reconnecting ──hello──▶ open
  *        └────── close(), token, unreachable ──▶ closed (permanently)
  *
+ * A lazy session that nobody needs rests in `connecting` or `reconnecting`, with the reason `idle`.
+ *
  * Source: docs/reference/websocket.md; spec CLIENT1 to CLIENT20, CLIENT46 to CLIENT49.
  */
 import type { ClientFrame } from '../../../protocol/socket/client-frames.ts'
@@ -193,6 +195,7 @@ export class Connection {
     if (name === 'closed') return
     const isBack = isOnline && !this.#isOnline
     this.#isOnline = isOnline
+    if (reason === 'idle') return
 
     if (!isOnline) this.#setLive(false)
     else if (this.isLive || this.isCutOff || (this.heartbeat.hasSlept && !isBack)) this.heartbeat.probeNow()
@@ -209,6 +212,22 @@ export class Connection {
     this.#abandon(reason === 'owner' ? 'done' : reason)
     this.#enter({ name: 'closed', reason })
     this.#owner.onEnded(reason)
+  }
+
+  /** Ends every socket, attempt and timer until `wake`. */
+  suspend(): void {
+    this.#dialer.cancel()
+    this.#abandon('done')
+    this.#backoff.reset()
+    this.#failures = 0
+    this.#isSpread = false
+    this.#enterRetry({ reason: 'idle' })
+  }
+
+  wake(): void {
+    if (this.state.reason !== 'idle') return
+    this.#enterRetry({ reason: 'first' })
+    this.connect()
   }
 
   // Connecting.

@@ -5,8 +5,10 @@
  * that is better off than its own. A slow operation or a general outage therefore moves nobody.
  * Source: spec CLIENT60.
  */
+
 import { cutOffHeader } from '../../../protocol/http/server-status.ts'
 import { Addresses, toHttpBase } from '../connection/addresses.ts'
+import { Opaque } from '../opaque.ts'
 import type { Clock, Fetch, HttpRequest, Random } from '../ports.ts'
 
 const ownTimeoutMs = 2_000
@@ -28,7 +30,7 @@ interface FailoverOptions {
   readonly random: Random
 }
 
-export class Failover {
+export class Failover extends Opaque {
   readonly #options: FailoverOptions
   readonly #addresses: Addresses
   readonly #listeners = new Set<(url: string) => void>()
@@ -36,6 +38,7 @@ export class Failover {
   #reviewing: Promise<void> | undefined
 
   constructor(options: FailoverOptions) {
+    super()
     const { otherUrls = [], random, url } = options
     this.#options = options
     this.#addresses = new Addresses([url, ...otherUrls].map(toHttpBase), random)

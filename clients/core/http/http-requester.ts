@@ -8,6 +8,7 @@
  * An error response throws `ProblemError`, and a missing or unreadable response throws `ClientError`.
  * Source: docs/internals/spec.md CLIENT14.
  */
+
 import { staleHeader } from '../../../protocol/http/consistency.ts'
 import { ignoredFieldsHeader, readIgnoredFields } from '../../../protocol/http/ignored-fields.ts'
 import type { Problem } from '../../../protocol/http/problems.ts'
@@ -21,6 +22,7 @@ import { Backoff, defaultBackoff } from '../connection/backoff.ts'
 import { overdueMs } from '../connection/pending-requests.ts'
 import { type TokenSource, Tokens } from '../connection/tokens.ts'
 import { ClientError, ProblemError } from '../errors.ts'
+import { Opaque } from '../opaque.ts'
 import type { Clock, Fetch, HttpRequest, HttpResponse, NewId, Random } from '../ports.ts'
 import type { Session } from '../session.ts'
 import type { Failover } from './failover.ts'
@@ -113,13 +115,14 @@ interface Received {
 /** A standard global, which the types of the language alone do not have. */
 declare const AbortController: new () => { readonly signal: unknown; abort(): void }
 
-export class HttpRequester {
+export class HttpRequester extends Opaque {
   readonly #options: HouseHttpOptions
   readonly #tokens: Tokens
   /** Whether the copy of an overdue bid is in flight. One at a time cannot add much to an overload. */
   #isCopying = false
 
   constructor(options: HouseHttpOptions) {
+    super()
     this.#options = options
     this.#tokens = new Tokens(options.token, options.clock)
   }
@@ -252,6 +255,8 @@ export class HttpRequester {
       const base = this.#base
       let cause: unknown
       const received = await this.#ask(path, request, sentMs).catch((error: unknown) => {
+        // Next.js stops prerendering a page by throwing such an error from `fetch`, and must get it back unchanged.
+        if (error instanceof Error && 'digest' in error) throw error
         cause = error
         return undefined
       })

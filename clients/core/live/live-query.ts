@@ -2,8 +2,10 @@
  * The result of a function that reads over HTTP, as a store for user interfaces. The function runs again whenever one of its
  * responses changes. Like `LotWatch`, a query fits React's `useSyncExternalStore` as it is.
  */
+
 import type { HouseHttp } from '../http/http.ts'
 import { type Notify, visitEach } from '../listeners.ts'
+import { Opaque } from '../opaque.ts'
 import type { Answer, LiveRead } from './live-read.ts'
 
 export interface LiveSnapshot<Data> {
@@ -31,7 +33,7 @@ type Run = Map<LiveRead, Answer | undefined>
 
 const unloaded = Object.freeze({ data: undefined, error: undefined, isLive: false })
 
-export class LiveQuery<Data> {
+export class LiveQuery<Data> extends Opaque {
   readonly #load: LiveLoad<Data>
   readonly #context: QueryContext
   readonly #subscribers = new Set<{ readonly onChange: () => void }>()
@@ -41,6 +43,7 @@ export class LiveQuery<Data> {
 
   /** Use `LiveStore.query`. */
   constructor(load: LiveLoad<Data>, context: QueryContext) {
+    super()
     this.#load = load
     this.#context = context
   }

@@ -11,6 +11,7 @@ import { ClientError } from '../errors.ts'
 import { HouseHttp } from '../http/http.ts'
 import type { HouseHttpOptions } from '../http/http-requester.ts'
 import { createNotify, type Notify, visitEach } from '../listeners.ts'
+import { Opaque } from '../opaque.ts'
 import type { Session } from '../session.ts'
 import { type LiveLoad, LiveQuery } from './live-query.ts'
 import { LiveRead, type ReadContext } from './live-read.ts'
@@ -33,7 +34,7 @@ export interface LiveQueryOptions {
   readonly waitsForSocket?: boolean
 }
 
-export class LiveStore {
+export class LiveStore extends Opaque {
   /** A client whose writes return once the store shows their effect. */
   readonly http: HouseHttp
   /** For a run of writes, such as a clerk's keys. Each returns immediately, and the store catches up behind it. */
@@ -47,11 +48,13 @@ export class LiveStore {
   /** The reads that wait for the next sync. One is in flight at a time, because the server runs each of its reads. */
   readonly #unsynced = new Set<LiveRead>()
   #syncing: Promise<void> = Promise.resolve()
+  #stopListening: (() => void) | undefined
   #isPaused = false
   #isUpdateDue = false
   #cancelSweep: (() => void) | undefined
 
   constructor(options: LiveStoreOptions) {
+    super()
     const { clock, random, session } = options
     this.#options = options
     this.#notify = createNotify(options.onListenerError)
@@ -74,7 +77,6 @@ export class LiveStore {
       const sync = (): Promise<void> => this.#syncBids(frame.auctionId)
       void outcome.then(sync, sync)
     })
-    session.on('private', ({ auctionId }) => session.readFrames.isAvailable || this.#syncBids(auctionId))
   }
 
   /** Creates a query, which does nothing until it has a subscriber. Each JSON GET on the function's `http` stays live. */
@@ -86,6 +88,7 @@ export class LiveStore {
       onChange: () => {
         if (query.hasSubscribers) this.#queries.add(query)
         else this.#queries.delete(query)
+        this.#listenWhileQueried()
         this.#updateSoon()
         this.#sweepSoon()
       },
@@ -115,6 +118,20 @@ export class LiveStore {
   sync(): Promise<void> {
     this.#sweep()
     return this.#sync([...this.#reads.values()])
+  }
+
+  /** This listener also keeps a lazy session connected. */
+  #listenWhileQueried(): void {
+    const { session } = this.#options
+    if (this.#queries.size > 0) {
+      this.#stopListening ??= session.on(
+        'private',
+        ({ auctionId }) => session.readFrames.isAvailable || this.#syncBids(auctionId),
+      )
+      return
+    }
+    this.#stopListening?.()
+    this.#stopListening = undefined
   }
 
   #findRead(path: string, mayWait: boolean): LiveRead {

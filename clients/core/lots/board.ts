@@ -6,6 +6,7 @@
  *
  * Source: docs/reference/websocket.md, "Boards"; spec BOARD.
  */
+
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
 import { boardLotsMax } from '../../../protocol/limits.ts'
@@ -14,6 +15,7 @@ import type { ServerFrame, ServerFrameOf } from '../../../protocol/socket/server
 import type { BoardPart, Channel } from '../connection/channel.ts'
 import type { ClientError } from '../errors.ts'
 import { visitEach } from '../listeners.ts'
+import { Opaque } from '../opaque.ts'
 import type { Session } from '../session.ts'
 import { isEnded, isNearClose } from './auction-state.ts'
 import { BoardCards } from './board-cards.ts'
@@ -47,7 +49,7 @@ interface Shown {
 export const openBoard = (session: Session): Board =>
   session.attachBoard((channel) => new SessionBoard(session, channel))
 
-class SessionBoard implements Board, BoardPart {
+class SessionBoard extends Opaque implements Board, BoardPart {
   readonly #session: Session
   readonly #channel: Channel
   readonly #cards = new BoardCards()
@@ -64,6 +66,7 @@ class SessionBoard implements Board, BoardPart {
   #error: ClientError | undefined
 
   constructor(session: Session, channel: Channel) {
+    super()
     this.#session = session
     this.#channel = channel
     session.on('live', () => this.#tell([]))
@@ -74,7 +77,7 @@ class SessionBoard implements Board, BoardPart {
     const store: LotWatch =
       this.#shown.get(id)?.store ??
       new LotWatch(
-        (watcher) => this.#show(id, store, watcher),
+        (watcher) => this.#session.hold(this.#show(id, store, watcher)),
         () => this.#isCurrent(id),
         this.#channel.notify,
       )
@@ -84,7 +87,7 @@ class SessionBoard implements Board, BoardPart {
   followOwn(listener: OwnListener): () => void {
     this.#ownListeners.add(listener)
     this.#channel.notify(listener, this.#listOwn())
-    return () => void this.#ownListeners.delete(listener)
+    return this.#session.hold(() => void this.#ownListeners.delete(listener))
   }
 
   get isResuming(): boolean {

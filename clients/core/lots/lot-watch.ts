@@ -9,6 +9,7 @@ import type { AuctionView, LotOutcome } from '../../../protocol/auctions/auction
 import type { FrameErrorCode } from '../../../protocol/socket/frame-errors.ts'
 import type { ClientError } from '../errors.ts'
 import { type Notify, visitEach } from '../listeners.ts'
+import { Opaque } from '../opaque.ts'
 import type { WatchEvent, Watcher } from './watch.ts'
 
 /**
@@ -49,7 +50,7 @@ export function findStanding({ outcome, you }: AuctionView): LotStanding {
 
 type StartWatch = (watcher: Watcher) => () => void
 
-export class LotWatch {
+export class LotWatch extends Opaque {
   readonly #start: StartWatch
   readonly #isCurrent: () => boolean
   readonly #notify: Notify
@@ -59,6 +60,7 @@ export class LotWatch {
 
   /** Use `session.lot`. */
   constructor(start: StartWatch, isCurrent: () => boolean, notify: Notify) {
+    super()
     this.#start = start
     this.#isCurrent = isCurrent
     this.#notify = notify

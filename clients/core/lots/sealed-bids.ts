@@ -7,11 +7,13 @@
  * computes the commitment.
  * Source: docs/reference/protocol.md, "Commitments"; docs/internals/spec.md COMMIT8.
  */
+
 import { commitmentOf, isNonce, nonceBytes } from '../../../protocol/auctions/commitments.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { type Amount, isAmount } from '../../../protocol/money.ts'
 import { ClientError } from '../errors.ts'
 import type { HouseHttp } from '../http/http.ts'
+import { Opaque } from '../opaque.ts'
 import type { Keep, RandomBytes } from '../ports.ts'
 import type { Session } from '../session.ts'
 import type { BidOutcome, SeenVersions } from '../session-types.ts'
@@ -22,7 +24,8 @@ interface Opening {
 }
 
 interface SealedBidsOptions {
-  readonly session: Pick<Session, 'commitBid' | 'revealBid' | 'subject'>
+  readonly session: Pick<Session, 'commitBid' | 'revealBid' | 'subject'> &
+    Partial<Pick<Session, 'opened' | 'state'>>
   /** Must use the bidder's token. */
   readonly http: Pick<HouseHttp, 'auction'>
   /** Each bid stores a few hundred bytes, which are never removed. */
@@ -36,10 +39,11 @@ interface SealedBidsOptions {
  */
 type Revealed = BidOutcome | { readonly type: 'nothing_hidden' | 'not_kept' }
 
-export class SealedBids {
+export class SealedBids extends Opaque {
   readonly #options: SealedBidsOptions
 
   constructor(options: SealedBidsOptions) {
+    super()
     this.#options = options
   }
 
@@ -49,6 +53,7 @@ export class SealedBids {
    */
   async commit(auctionId: AuctionId, amount: Amount, seen: SeenVersions = {}): Promise<BidOutcome> {
     const { keep, randomBytes, session } = this.#options
+    if (session.state?.reason === 'idle') await session.opened?.()
     const bidder = session.subject
     if (bidder === undefined)
       throw new ClientError(

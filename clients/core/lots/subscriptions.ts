@@ -43,10 +43,14 @@ export const unasked = 'poll'
 /** With more stores than this, those without a subscriber are forgotten. */
 const lotsKept = 2_000
 
+/** See `Session.hold`. */
+type Hold = (stop: () => void) => () => void
+
 export class Subscriptions {
   readonly #options: Channel
   /** Whether the server can send `refresh` frames. */
   readonly #canRefresh: () => boolean
+  readonly #hold: Hold
   readonly #lots = new Map<AuctionId, LotWatch>()
   /** Watches with a timer that will read their standing again. */
   readonly #refreshing = new Set<Watch>()
@@ -62,9 +66,10 @@ export class Subscriptions {
   #resuming: { readonly id: number; readonly entries: readonly number[] } | undefined
   #error: ClientError | undefined
 
-  constructor(options: Channel, canRefresh: () => boolean) {
+  constructor(options: Channel, canRefresh: () => boolean, hold: Hold) {
     this.#options = options
     this.#canRefresh = canRefresh
+    this.#hold = hold
   }
 
   lot(auctionId: AuctionId): LotWatch {
@@ -97,11 +102,11 @@ export class Subscriptions {
       this.#enqueue(watch)
     } else watch.add(watcher)
     const watched = watch
-    return () => {
+    return this.#hold(() => {
       if (!watched.remove(watcher) || this.#watches.get(auctionId) !== watched) return
       this.#watches.delete(auctionId)
       this.#options.send({ type: 'unsubscribe', id: this.#options.nextFrameId(), auctionId })
-    }
+    })
   }
 
   viewOf(auctionId: AuctionId): AuctionView | undefined {

@@ -21,7 +21,8 @@ async function fetchToken(): Promise<string | undefined> {
   return await response.text()
 }
 
-const { session } = connect(martilloUrl, { token: fetchToken })
+// A lazy session has a socket only while a component shows a lot, so nothing has to close it.
+const { session } = connect(martilloUrl, { token: fetchToken, lazy: true })
 
 function useLot(id: string): LotSnapshot {
   const lot = session.lot(id)
