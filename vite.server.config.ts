@@ -43,10 +43,7 @@ export default defineConfig({
         main: 'cmd/main.ts',
         'pdf-worker': 'lib/pdf/worker.ts',
         'member-replica': 'deployment/members/replica-main.ts',
-        // The package's entry points for Node. Those for browsers are built by scripts/build/build-client.mjs.
-        'node-client': 'clients/node/index.ts',
-        webhooks: 'clients/node/webhooks.ts',
-        'test-server': 'cmd/test-server.ts',
+        // The process that `martillo/testing` starts. scripts/build/build-client.mjs builds what applications import.
         'test-server-main': 'cmd/test-server-main.ts',
       },
       // These only pass on exports. Without this, a command that imports one name would load the code of all.

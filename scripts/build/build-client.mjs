@@ -4,9 +4,10 @@
  */
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { builtinModules } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { build } from 'vite'
+import { build, esmExternalRequirePlugin } from 'vite'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -18,12 +19,25 @@ export const clientEntries = {
   'live.js': 'clients/core/live-sales.ts',
 }
 
+/** These are only in the server's package, in the folder above the others. */
+const nodeEntries = {
+  'node-client.js': 'clients/node/index.ts',
+  'webhooks.js': 'clients/node/webhooks.ts',
+  'test-server.js': 'cmd/test-server.ts',
+}
+
 /**
  * Jest cannot load an ES module by default, so each entry point has a copy in CommonJS. The packages' `module-sync`
  * condition keeps Node's own `require` on the ES module, so that a program has only one copy of each class.
  * @type {(file: string) => string}
  */
 export const nameCommonJs = (file) => file.replace(/\.js$/, '.cjs')
+
+/** @type {(file: string) => { format: string, entryFileNames: string }[]} */
+const listOutputs = (file) => [
+  { format: 'es', entryFileNames: file },
+  { format: 'cjs', entryFileNames: nameCommonJs(file) },
+]
 
 /**
  * Writes the client and its guide into `folder`, and the types of its entry points and of `nodeSources` into its subfolder `types`.
@@ -37,6 +51,7 @@ export async function buildClient(folder, nodeSources = []) {
       logLevel: 'warn',
       publicDir: false,
       build: {
+        // Keeps private fields, which iOS 15 has. client-package.test.ts checks the syntax, and the compiler the built-ins.
         target: 'es2022',
         outDir: folder,
         emptyOutDir: false,
@@ -44,42 +59,39 @@ export async function buildClient(folder, nodeSources = []) {
         rolldownOptions: {
           input,
           preserveEntrySignatures: 'strict',
-          output: [
-            { format: 'es', entryFileNames },
-            { format: 'cjs', entryFileNames: nameCommonJs(entryFileNames) },
-          ],
+          output: listOutputs(entryFileNames),
         },
       },
     })
   writeTypes(folder, nodeSources)
   copyFileSync(join(root, 'clients/core/README.md'), join(folder, 'README.md'))
-  if (nodeSources.length > 0) await buildNodeCommonJs(join(folder, '..'))
+  if (nodeSources.length === 0) return
+
+  for (const [file, input] of Object.entries(nodeEntries))
+    for (const output of listOutputs(file)) await buildForNode(join(folder, '..'), input, output)
 }
 
 /**
- * Writes the CommonJS copies of the entry points for Node, beside the ES modules of vite.server.config.ts.
- * @type {(outDir: string) => Promise<unknown>}
+ * Builds an entry point for Node so that an application can bundle it again, in either format. Its ES module may therefore
+ * use neither `require`, which a bundled ES module lacks, nor `createRequire(import.meta.url)`, which fails in CommonJS.
+ * @type {(outDir: string, input: string, output: { format: string, entryFileNames: string }) => Promise<unknown>}
  */
-function buildNodeCommonJs(outDir) {
+function buildForNode(outDir, input, output) {
   return build({
     root,
     configFile: false,
     logLevel: 'warn',
     publicDir: false,
     ssr: { noExternal: true },
+    plugins: output.format === 'es' ? [esmExternalRequirePlugin({ external: builtinModules })] : [],
+    // Leaves out the optional native helpers of `ws`.
+    define: { 'process.env.WS_NO_BUFFER_UTIL': 'true', 'process.env.WS_NO_UTF_8_VALIDATE': 'true' },
     build: {
       ssr: true,
       target: 'node20.19',
       outDir,
       emptyOutDir: false,
-      rolldownOptions: {
-        input: {
-          'node-client': 'clients/node/index.ts',
-          webhooks: 'clients/node/webhooks.ts',
-          'test-server': 'cmd/test-server.ts',
-        },
-        output: { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames: '[name]-[hash].cjs' },
-      },
+      rolldownOptions: { input, output: { ...output, polyfillRequire: false } },
     },
   })
 }

@@ -12,6 +12,7 @@ import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/co
 import { publint } from 'publint'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { TestHouse } from '../../server/testing/test-server.ts'
+import { clientEntries } from './build-client.mjs'
 import { makeClientPackage, packed } from './client-package.ts'
 
 // Inside the project, where the examples find `ws`.
@@ -29,6 +30,14 @@ describe('CLIENT30 the package of the client', () => {
     expect(gzipSync(code).length).toBeLessThan(34_000)
     expect(code).not.toMatch(/\b(import|require)\s*[({*'"]/)
     expect(builtinModules.filter((name) => code.includes(`"node:${name}"`))).toEqual([])
+  })
+
+  test('uses only JavaScript that iOS 15 and Chrome 100 have', () => {
+    const files = Object.keys(clientEntries).map((name) => join(own, name))
+    const browsers = '--browserslistQuery=ios_saf 15.0-15.1, chrome 100'
+    const args = ['checkBrowser', ...files, '--module', '--checkFeatures', browsers]
+    const { status, stderr, stdout } = spawnSync('node_modules/.bin/es-check', args, { encoding: 'utf8' })
+    expect(status, stdout + stderr).toBe(0)
   })
 
   test('has no fault that publint or are-the-types-wrong know of', async () => {
