@@ -58,6 +58,18 @@ test.runIf(here)('whole_sale.py gets from catalogue to statement with generated 
   expect(text).toContain('170.00')
 })
 
+test.runIf(here)(
+  'CLIENT65 coroutines run in order, may bid and close, and have their exceptions logged',
+  async () => {
+    const token = readFileSync(join(dataDir, 'operator.token'), 'utf8').trim()
+    const args = [join(root, 'tests/e2e/python_callbacks.py'), house?.url ?? '', token]
+    const env = { PYTHONPATH: join(root, 'clients/python/src') }
+    const { stderr, stdout } = await promisify(execFile)(python, args, { env })
+    expect(stdout).toBe('open\noutbid\nwinning\nclosed\n')
+    expect(stderr).toMatch(/the shop is down.*a callback failed.*ValueError: a slip\n$/s)
+  },
+)
+
 test.runIf(hasMypy)("the examples of the client's README pass a strict type check", async () => {
   const readme = readFileSync(join(root, 'clients/python/README.md'), 'utf8')
   const files = [...readme.matchAll(/```python\n([^`]*)```/g)].map(([, code = ''], at) => {

@@ -10,6 +10,7 @@ Source: docs/internals/spec.md CLIENT14, CLIENT50, CLIENT60.
 from __future__ import annotations
 
 import asyncio
+import inspect
 import json
 import logging
 import random
@@ -71,7 +72,7 @@ class House:
         other_urls: Sequence[str] = (),
         timeout_s: float = TIMEOUT_S,
         session: Session | None = None,
-        on_possibly_stale: Callable[[], None] | None = None,
+        on_possibly_stale: Callable[[], object] | None = None,
     ) -> None:
         """An attempt fails when the server has sent nothing for `timeout_s` seconds.
 
@@ -153,7 +154,7 @@ class House:
                 status, text, pause_s, headers = await (
                     self._failover.supervise(attempt) if can_move and is_repeatable else attempt
                 )
-                self._take_headers(headers, base)
+                await self._take_headers(headers, base)
                 # A proxy responds with 502 or 504 when the server dies. The server's own errors are problems.
                 is_lost = status in (502, 504) and _read_problem(text) is None
                 if is_lost or status == 503 or "Possibly-Stale" in headers:
@@ -177,11 +178,13 @@ class House:
             if is_write:
                 request.add_header("Idempotency-Age", _format_age(began_ms))
 
-    def _take_headers(self, headers: Message, base: str) -> None:
+    async def _take_headers(self, headers: Message, base: str) -> None:
         if self._session is None:
             self._failover.learn(_split_list(headers, "Other-Urls"), base)
         if "Possibly-Stale" in headers and self._on_possibly_stale is not None:
-            self._on_possibly_stale()
+            result = self._on_possibly_stale()
+            if inspect.isawaitable(result) and not asyncio.isfuture(result):
+                await result
 
         ignored = set(map(unquote, _split_list(headers, "Ignored-Fields"))) - self._reported_fields
         if ignored:

@@ -10,25 +10,28 @@ tries a second one. Source: docs/internals/spec.md CLIENT1 to CLIENT23, CLIENT45
 from __future__ import annotations
 
 import asyncio
+import inspect
 import logging
 import random
 import re
 import time
 import uuid
-from collections.abc import Callable, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from .addresses import Addresses
 from .bids import ClientError, PendingBids
+from .callbacks import Callbacks
 from .codes import PRIVATE_EVENTS, PUBLIC_EVENTS, RETRIED_ERRORS
 from .line import Line
 from .spare import Spare
 from .standing import find_standing, has_stake
 from .timing import TOP_S, Backoff, HouseClock, monotonic_ms
-from .watches import Frame, Subscription, Watch, notify
+from .watches import Frame, Subscription, Watch
 
 HELLO_S = 10.0
+TOKEN_S = 10.0
 # The time for a socket to open, if there are other servers or no time to lose. It grows after every third failure.
 OPEN_S = 2.0
 ATTEMPTS_PER_TIMEOUT = 3
@@ -50,7 +53,7 @@ QUIET_CHECKS_MAX = 3
 UNANSWERED_CHECKS_MAX = 4
 UNANSWERED_CHECKS_WITH_BID_MAX = 2
 
-Token = str | Callable[[], str | None] | None
+Token = str | Callable[[], str | None | Awaitable[str | None]] | None
 
 
 @dataclass(frozen=True)
@@ -72,8 +75,8 @@ class Session:
         token: Token = None,
         other_urls: Sequence[str] = (),
         bid_patience_s: float = 60.0,
-        on_state: Callable[[State], None] | None = None,
-        on_private: Callable[[Frame], None] | None = None,
+        on_state: Callable[[State], object] | None = None,
+        on_private: Callable[[Frame], object] | None = None,
     ) -> None:
         """`on_private` gets each of this bidder's private events (outbid, won, lost) once, watched or not."""
         self._addresses = Addresses([url, *other_urls])
@@ -83,6 +86,8 @@ class Session:
         # Whether frames are arriving from a server that is not cut off.
         self.is_live = False
         self._token = token
+        self._fetching: asyncio.Task[None] | None = None
+        self._callbacks = Callbacks()
         self._on_state = on_state
         self._on_private = on_private
         self.state = State("connecting", "first")
@@ -129,10 +134,11 @@ class Session:
             raise self._closed()
 
     async def close(self) -> None:
-        """Ends the session permanently; unanswered bids fail."""
+        """Ends the session permanently; unanswered bids fail. Waits for the callbacks of earlier events."""
         if self.state.name != "closed":
             self._end("owner")
         await asyncio.gather(*self._tasks, return_exceptions=True)
+        await self._callbacks.finish()
 
     @property
     def other_urls(self) -> list[str]:
@@ -143,12 +149,12 @@ class Session:
         """Returns the estimated server time in epoch milliseconds."""
         return self._clock.now_ms()
 
-    def watch(self, auction_id: str, *, on_current: Callable[[bool], None] | None = None) -> Watch:
+    def watch(self, auction_id: str, *, on_current: Callable[[bool], object] | None = None) -> Watch:
         """Starts watching an auction. Iterating over the result gives a snapshot, then events.
 
         `on_current` is called with False when the view may be out of date, and with True when it has caught up.
         """
-        watch = Watch(auction_id, on_current)
+        watch = Watch(auction_id, on_current, self._callbacks)
         known = self._watches.get(auction_id)
         subscription = self._watches[auction_id] = known or Subscription(auction_id)
         subscription.set_live(self.is_live)
@@ -205,10 +211,33 @@ class Session:
 
     def _connect(self) -> None:
         self._is_spread = False
-        if not self._read_token():
-            self._lose("token_unavailable")
+        try:
+            token = self._token() if callable(self._token) else self._token
+        except Exception:
+            self._retry_token()
             return
-        token = self._last_token
+
+        if inspect.isawaitable(token):
+            self._fetching = asyncio.create_task(self._fetch_token(token))
+        else:
+            self._connect_with(token)
+
+    async def _fetch_token(self, pending: Awaitable[str | None]) -> None:
+        try:
+            token = await asyncio.wait_for(pending, TOKEN_S)
+            # Before Python 3.12, `wait_for` can swallow the cancellation by `_end`.
+            if self.state.name != "closed":
+                self._connect_with(token)
+        except Exception:
+            self._retry_token()
+
+    def _retry_token(self) -> None:
+        logging.getLogger("martillo").exception("the token could not be read")
+        if self.state.name != "closed":
+            self._lose("token_unavailable")
+
+    def _connect_with(self, token: str | None) -> None:
+        self._last_token = token
         if token is not None and not re.fullmatch(r"[\w.~+-]*", token, re.ASCII):
             # No handshake could carry it.
             self._later(0, lambda: self._end("token"))
@@ -216,20 +245,22 @@ class Session:
         self._received_ms = monotonic_ms()
         self._line = self._dial(self._attempt_url, token, self._failures)
 
-    def _read_token(self) -> bool:
-        """Updates `_last_token`. Returns False if the application's function has failed."""
-        try:
-            self._last_token = self._token() if callable(self._token) else self._token
-        except Exception:
-            logging.getLogger("martillo").exception("the token could not be read")
-            return False
-        return True
-
     def _dial_spare(self, failures: int) -> Line:
         if failures == 0:
             self._addresses.postpone(self.url)
-        self._read_token()
-        return self._dial(self._addresses.take(), self._last_token, failures)
+        return self._dial(self._addresses.take(), self._read_spare_token(), failures)
+
+    def _read_spare_token(self) -> str | None:
+        """The spare cannot wait for the application. Without a token at hand, it takes that of the open connection."""
+        try:
+            token = self._token() if callable(self._token) else self._token
+            if inspect.iscoroutine(token):
+                token.close()
+            elif not inspect.isawaitable(token):
+                self._last_token = token
+        except Exception:
+            logging.getLogger("martillo").exception("the token could not be read")
+        return self._last_token
 
     def _dial(self, url: str, token: str | None, failures: int) -> Line:
         """Opens a socket, for the session itself or as its spare."""
@@ -340,6 +371,8 @@ class Session:
         self._set_live(False)
 
     def _end(self, reason: str) -> None:
+        if self._fetching is not None:
+            self._fetching.cancel()
         self._is_spread = False
         self._abandon()
         for watch in self._watches.values():
@@ -360,7 +393,7 @@ class Session:
         self.state = state
         if state.name in ("open", "closed"):
             self._is_first.set()
-        notify(self._on_state, state)
+        self._callbacks.notify(self._on_state, state)
 
     def _closed(self) -> ClientError:
         return ClientError("closed", f"the session is closed ({self.state.reason})")
@@ -458,7 +491,7 @@ class Session:
                 if has_stake((other.auction or {}).get("you")):
                     self._refresh(other, None)
         if is_new:
-            notify(self._on_private, frame)
+            self._callbacks.notify(self._on_private, frame)
 
     def _on_accepted(self, frame: Frame) -> None:
         watch = self._watches.get(frame["auctionId"])

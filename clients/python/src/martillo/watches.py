@@ -8,12 +8,12 @@ Source: docs/internals/spec.md CLIENT10 to CLIENT12, CLIENT16, CLIENT22, CLIENT2
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections import deque
 from collections.abc import AsyncIterator, Callable
 from dataclasses import dataclass
 from typing import Any
 
+from .callbacks import Callbacks
 from .standing import OwnStanding, find_standing, is_ended
 
 Frame = dict[str, Any]
@@ -147,26 +147,20 @@ def _ended(view: Frame, event: Frame) -> Frame:
     return {"status": status, "askingBid": asking, "buyNow": None, "hammerPrice": None, "winner": None}
 
 
-def notify(callback: Callable[[Any], None] | None, value: Any) -> None:
-    """Calls the application, and logs what it raises, so that the session and other callbacks go on."""
-    try:
-        if callback is not None:
-            callback(value)
-    except Exception:
-        logging.getLogger("martillo").exception("a callback failed")
-
-
 class Watch:
     """One reader of an auction. Iterate over it, or read `auction`, the latest view, and `standing`.
 
     `is_current` is false while that view may be out of date: the server is silent or cut off, or events are missing.
     """
 
-    def __init__(self, auction_id: str, on_current: Callable[[bool], None] | None = None) -> None:
+    def __init__(
+        self, auction_id: str, on_current: Callable[[bool], object] | None = None, callbacks: Callbacks | None = None
+    ) -> None:
         self.auction_id = auction_id
         self.auction: Frame | None = None
         self.is_current = True
         self._on_current = on_current
+        self._callbacks = callbacks or Callbacks()
         self._unread: deque[Watched] = deque()
         self._news = asyncio.Event()
         self._has_ended = False
@@ -188,7 +182,7 @@ class Watch:
     def set_current(self, is_current: bool) -> None:
         if is_current != self.is_current:
             self.is_current = is_current
-            notify(self._on_current, is_current)
+            self._callbacks.notify(self._on_current, is_current)
 
     def tell(self, watched: Watched) -> None:
         if not isinstance(watched, Refused):
