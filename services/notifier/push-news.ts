@@ -8,7 +8,8 @@ import type { NotificationData, PushNote } from '../../protocol/auctions/notific
 import type { BuyerSource } from './recipients.ts'
 import type { PostResult } from './webhook.ts'
 
-export type PushData = Partial<NotificationData & { readonly push: PushNote }>
+/** `atMs` is the time of the event that the message reports. */
+export type PushData = Partial<NotificationData & { readonly push: PushNote; readonly atMs: number }>
 
 const obsolete: PostResult = {
   ok: false,

@@ -4,6 +4,8 @@ import { loadConfig } from '../../lib/runtime/config.ts'
 import { pushAddressOf } from '../../protocol/auctions/web-push.ts'
 import { notifierConfig } from './config.ts'
 import { pushKeyOf, withPush } from './push.ts'
+import { chooseTopic, chooseTtlSeconds } from './push-delivery.ts'
+import type { PushData } from './push-news.ts'
 import type { Post } from './webhook.ts'
 
 const keys = {
@@ -90,4 +92,27 @@ it('PUSH3 a site with HTTPS needs no setting, and its key depends only on the we
   )
   expect(pushKeyOf(notifier, key, { publicUrl: 'http://auction.example' })).toBeUndefined()
   expect(await sentTo('https://web.push.apple.com/a', {}, keys, { push: { site } })).toHaveLength(1)
+})
+
+const outbidOn = (lot: object) =>
+  ({ kind: 'OUTBID', auction: { id: 'a1', status: 'open', ...lot } }) as PushData
+
+it.each([
+  ['web.push.apple.com', true],
+  ['updates.push.services.mozilla.com', true],
+  ['fcm.googleapis.com', false],
+  ['jmt17.google.com', false],
+  ['db5.notify.windows.com', false],
+])('PUSH5 whether %s gets a topic: %s', (host, getsTopic) => {
+  expect(chooseTopic({ endpoint: `https://${host}/1`, keys }, outbidOn({})) !== undefined).toBe(getsTopic)
+})
+
+it.each([
+  [{ closesAt: 3 * 86_400_000 }, 3 * 86_400],
+  [{ closesAt: 90 * 86_400_000 }, 28 * 86_400],
+  [{ closesAt: 5_000 }, 600],
+  [{ closesAt: 0, status: 'paused' }, 86_400],
+  [{ closesAt: 90 * 86_400_000, live: true }, 600],
+])('PUSH5 "outbid" on the lot %o lives for %i seconds', (lot, seconds) => {
+  expect(chooseTtlSeconds(outbidOn(lot), 0)).toBe(seconds)
 })

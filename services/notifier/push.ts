@@ -5,17 +5,16 @@
  * Invariant: the keys of a subscription are never sent anywhere, and the service sees only ciphertext.
  * Source: RFC 8030, RFC 8291, RFC 8292; docs/internals/spec.md PUSH1.
  */
-import { createECDH, createHash, createHmac } from 'node:crypto'
+import { createECDH, createHmac } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import { type Subscription, subscriptionOf } from '../../protocol/auctions/web-push.ts'
 import type { NotifierConfig } from './config.ts'
+import { chooseTopic, chooseTtlSeconds } from './push-delivery.ts'
 import { type PushData, sendIfNews } from './push-news.ts'
 import type { BuyerSource } from './recipients.ts'
 import type { WebhookKey } from './secret.ts'
 import type { Post, PostResult, WebhookPoster } from './webhook.ts'
 
-/** How long the service keeps a message for a browser that is offline. A standing can change with any bid. */
-const ttlSeconds = { standing: 600, other: 86_400 }
 /** Apple asks senders to renew a VAPID token at most once an hour. RFC 8292 allows a lifetime of 24 hours. */
 const tokenLifetimeMs = 12 * 3_600_000
 const tokenReuseMs = tokenLifetimeMs / 2
@@ -72,15 +71,12 @@ function markExpired(result: PostResult): PostResult {
 /** Another program may have put the message on the queue. */
 function readData({ body }: Post): PushData {
   try {
-    return (JSON.parse(body) as { readonly data?: PushData }).data ?? {}
+    const { data, time } = JSON.parse(body) as { readonly data?: PushData; readonly time?: string }
+    return { ...data, ...(time && { atMs: Date.parse(time) }) }
   } catch {
     return {}
   }
 }
-
-/** A message replaces one with the same topic that still waits at the service. The secret hides the lot from the service. */
-const deriveTopic = ({ keys }: Subscription, auctionId: string): string =>
-  createHash('sha256').update(`${keys.auth} ${auctionId}`).digest('hex').slice(0, 32)
 
 /** Wraps a poster so that it encrypts posts to push subscriptions. */
 export function withPush(
@@ -119,7 +115,7 @@ export function withPush(
   ): Promise<Post> {
     const { generateRequestDetails } = await import('web-push')
     // A push message holds 4 kB, less than an auction's view.
-    const { auction, kind, push } = data
+    const { atMs, auction, kind, push } = data
     const message = JSON.stringify({
       kind,
       auctionId: auction?.id,
@@ -127,11 +123,14 @@ export function withPush(
       heading: push?.heading,
       text: push?.text,
       path: push?.path,
+      at: atMs,
+      sentAt: nowMs(),
     })
+    const topic = chooseTopic(subscription, data)
     const { body, headers } = generateRequestDetails(subscription, message, {
       headers: { Authorization: await authorize(new URL(subscription.endpoint).origin, contact) },
-      TTL: kind === 'OUTBID' || push?.says?.told === 'leading' ? ttlSeconds.standing : ttlSeconds.other,
-      ...(auction && { topic: deriveTopic(subscription, auction.id) }),
+      TTL: chooseTtlSeconds(data, nowMs()),
+      ...(topic && { topic }),
       urgency: 'high',
     })
     return { ...post, endpoint: subscription.endpoint, encrypted: { body, headers } }

@@ -90,7 +90,7 @@ async function subscribe(applicationServerKey: string): Promise<Subscription> {
     await Notification.requestPermission()
     // A leftover subscription may belong to another account.
     await (await subscribed())?.unsubscribe()
-    const texts = new URLSearchParams(titles)
+    const texts = new URLSearchParams({ ...titles, language: document.documentElement.lang })
     const { pushManager } = await navigator.serviceWorker.register(`./push-worker.js?${texts}`)
     await navigator.serviceWorker.ready
     return (

@@ -84,7 +84,7 @@ it('PUSH4 "outbid" is not retried once the bidder leads again', async () => {
   expect(await listHeadings(ann)).toEqual([])
 })
 
-it('PUSH4 "outbid" waits ten minutes at the push service, where a win replaces it', async () => {
+it('PUSH5 a win outlives "outbid" at the push service, and both have their times', async () => {
   const { ann, ben, lotId } = await openLot()
   await site.bid(lotId, [ann, ben])
   await site.drain()
@@ -92,8 +92,9 @@ it('PUSH4 "outbid" waits ten minutes at the push service, where a win replaces i
   await site.operate(`/auctions/${lotId}/close`, {})
 
   const [outbid, win] = await listPushed(ann)
-  expect(outbid?.headers).toMatchObject({ ttl: '600', topic: expect.any(String) })
-  expect(win?.headers).toMatchObject({ ttl: '86400', topic: outbid?.headers['topic'] })
+  expect(outbid).toMatchObject({ at: expect.any(Number), sentAt: expect.any(Number) })
+  expect(Number(win?.headers['ttl'])).toBeGreaterThan(Number(outbid?.headers['ttl']))
+  expect(outbid?.headers).not.toHaveProperty('topic')
 })
 
 it('PUSH4 a win is taken back from the browser of a paddle that was joined to another', async () => {
