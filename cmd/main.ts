@@ -16,6 +16,7 @@ import { isatty } from 'node:tty'
 import { inspect } from 'node:util'
 import { exitCodes, run } from '../clients/cli/index.ts'
 import { readVersion } from '../deployment/process/installation.ts'
+import { listServiceLinks } from '../deployment/process/service-links.ts'
 import { runInBackground } from '../lib/runtime/background.ts'
 import { limitHeapGrowth } from '../lib/runtime/heap-growth.ts'
 import { keepNextTickFast } from '../lib/runtime/next-tick.ts'
@@ -26,6 +27,9 @@ import { roleNames } from './roles.ts'
 
 // The AWS SDK's warning about Node versions is for maintainers, not for users.
 process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true'
+
+// Removed here, so that no command or child process takes them for settings.
+for (const name of listServiceLinks(process.env)) delete process.env[name]
 
 keepNextTickFast()
 

@@ -18,6 +18,7 @@ import {
 } from '../../lib/runtime/config.ts'
 import type { Logger, LogLevel } from '../../lib/runtime/logger.ts'
 import type { Metrics } from '../../lib/runtime/metrics.ts'
+import { isLoopback } from '../../lib/runtime/networks.ts'
 import type { StartProgress } from '../../state-cluster/index.ts'
 import { warnOfLowDisk } from './disk-warning.ts'
 import { type LogPlaces, logsSection, openLogs } from './logs.ts'
@@ -100,16 +101,19 @@ export function defineRole<const All extends ConfigSections>(declared: RoleDecla
         sources,
       )
       logs.started()
+      if (name === 'house' || name === 'server') warnOfHostPort(sources, settings, logs.logger)
       const endWarnings = dataDir === undefined ? undefined : warnOfLowDisk(dataDir, parts.clock, logs.logger)
       return { facts: running.facts, stop: () => running.stop().finally(endWarnings).finally(logs.close) }
     },
   }
 }
 
-/** Settings that the logs need, from whichever sections a role has. */
+/** Settings that the logs and warnings need, from whichever sections a role has. */
 interface CommonSettings extends ConfigOf<typeof logsSection.settings> {
   readonly logLevel?: LogLevel
   readonly dataDir?: string
+  readonly host?: string
+  readonly port?: number
   readonly nodeId?: number
   readonly serverId?: string
   readonly monitorId?: string
@@ -125,4 +129,18 @@ function processName(role: string, { monitorId, nodeId, serverId }: CommonSettin
 function lineOf(name: string, facts: RoleFacts): string {
   const words = Object.entries(facts).map(([fact, value]) => `${fact} ${value}`)
   return `martillo ${name}: ${words.join(', ')}\n`
+}
+
+/** Hosting platforms send requests to `PORT`. It is not a setting, because a site beside the server may use it too. */
+function warnOfHostPort({ env }: ConfigSources, { host = '', port }: CommonSettings, logger: Logger): void {
+  const { PORT: wanted = '' } = env
+  if (!/^[1-9]\d*$/.test(wanted)) return
+
+  const needed: string[] = []
+  if (Number(wanted) !== port) needed.push(`MARTILLO_PORT=${wanted}`)
+  if (isLoopback(host)) needed.push('MARTILLO_HOST=0.0.0.0')
+  if (needed.length === 0) return
+
+  const remedy = `PORT is ${wanted}, but the server listens elsewhere: on a hosting platform, set ${needed.join(' and ')}`
+  logger.warn('host_port_unused', { host, port, remedy })
 }

@@ -22,7 +22,7 @@ const founder = { MARTILLO_JOIN: 'false' }
 
 /** Mistakes to try on the second state node, while it is stopped. */
 const ofState: readonly Wrong[] = [
-  { says: 'is not a setting', env: { MARTILLO_STATE_1_PORT: 'tcp://10.96.0.7:7000' }, code: 2 },
+  { says: 'is not a setting', env: { MARTILLO_PROT: '7000' }, code: 2 },
   { says: 'has a secret of', env: { MARTILLO_CLUSTER_SECRET_FILE: '/etc/hostname' } },
   { says: 'cannot write to /data', data: 'read-only' },
   { says: 'are left for /data/state', data: { sizeMb: 50, isFull: true } },

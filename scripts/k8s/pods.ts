@@ -38,7 +38,7 @@ function securityFaults(pod: PodSpec): readonly string[] {
   const faults: string[] = []
   if (pod.enableServiceLinks !== false)
     faults.push(
-      'enableServiceLinks is not false: variables such as MARTILLO_SERVER_PORT end every role at its start',
+      'enableServiceLinks is not false: variables such as MARTILLO_SERVER_PORT stop release 0.9.0 and earlier',
     )
   if (pod.automountServiceAccountToken !== false)
     faults.push('it gets a token for the API server, and needs none')
