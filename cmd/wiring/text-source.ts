@@ -1,5 +1,6 @@
 /** Lets the notifier's text channel use the replicated state. */
-import type { GroupId } from '../../protocol/ids.ts'
+import { readPages } from '../../lib/runtime/read-pages.ts'
+import type { GroupId, SubjectId } from '../../protocol/ids.ts'
 import type { TextSource } from '../../services/notifier/index.ts'
 import { type Cluster, featureNameOf, reads } from '../../state-cluster/index.ts'
 
@@ -7,6 +8,12 @@ export function createTextSource(cluster: Cluster): TextSource {
   return {
     // A separate notifier loads the server's code only when it first needs it.
     openLedger: async () => (await import('../../server/index.ts')).createTextLedger(cluster),
+    async listOpenTexts() {
+      const pages = await readPages((after?: SubjectId) =>
+        cluster.read(reads.openTexts, after ? { after } : {}),
+      )
+      return pages.flatMap(({ texts }) => texts)
+    },
     readHistory: (buyerId) => cluster.read(reads.textHistory, { buyerId }),
     async noteHistory(buyerId, history, sent) {
       const groupId = cluster.groups[0] as GroupId

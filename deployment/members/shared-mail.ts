@@ -67,6 +67,7 @@ export class DeliverersMail {
   readonly #notifier: RunningNotifier
   /** By the message's body. */
   readonly #retries = new Map<string, Promise<PostResult>>()
+  #wasDelivering = false
 
   constructor(member: Member, deliverer: Deliverer, notifier: RunningNotifier) {
     this.#member = member
@@ -79,7 +80,11 @@ export class DeliverersMail {
   /** Never rejects. */
   async refresh(options: CallOptions): Promise<void> {
     const { name } = this.#deliverer
-    if (name === this.#member.name) {
+    const isDelivering = name === this.#member.name
+    if (isDelivering && !this.#wasDelivering) this.#notifier.adoptOpenTexts()
+    this.#wasDelivering = isDelivering
+
+    if (isDelivering) {
       this.progress = undefined
       return
     }

@@ -15,8 +15,8 @@ import type { StripeAdapter } from '../../lib/stripe/adapter.ts'
 import { StripeCallError } from '../../lib/stripe/errors.ts'
 import { findUnknownCountry, parseMobile } from '../../lib/texts/numbers.ts'
 import { findTextAccount, type TextConfig } from '../../lib/texts/settings.ts'
-import { postText, readText } from '../../lib/texts/twilio.ts'
-import { textCauses } from '../../protocol/office/text-kinds.ts'
+import { findShownCause, postText, readText } from '../../lib/texts/twilio.ts'
+import { shownTextCauses } from '../../protocol/office/text-kinds.ts'
 import { isStorageLocation, SetupRefusal } from '../../server/index.ts'
 import { describeError } from '../backup/backup-error.ts'
 import type { ObjectStore } from '../backup/object-store.ts'
@@ -95,8 +95,9 @@ export async function tryTexts(
   }
   if (outcome.failure === undefined) return
 
-  const { cause, errorCode } = outcome.failure
-  throw new SetupRefusal(textCauses[cause] + (errorCode ? ` Twilio's error code is ${errorCode}.` : ''))
+  const { errorCode } = outcome.failure
+  const reason = shownTextCauses[findShownCause(outcome.failure)]
+  throw new SetupRefusal(reason + (errorCode ? ` Twilio's error code is ${errorCode}.` : ''))
 }
 
 export async function tryStripe<Result>(

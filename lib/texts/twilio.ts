@@ -5,25 +5,34 @@ import { request as requestHttps } from 'node:https'
 import { json } from 'node:stream/consumers'
 import { deburr } from 'es-toolkit'
 import { z } from 'zod'
-import { replyLength, type TextCause, textIdLength } from '../../protocol/office/text-kinds.ts'
+import {
+  replyLength,
+  type ShownTextCause,
+  type TextCause,
+  textIdLength,
+} from '../../protocol/office/text-kinds.ts'
 import { judgeReach } from '../runtime/reach.ts'
 import type { TextAccount } from './settings.ts'
 
 /** Shorter than a client waits, so that the person who asked for a text sees the reason. */
 const timeoutMs = 6_000
 
+/** A carrier's daily cap. Another attempt on the same day would fail too. */
+const capCodes = [30023, 30027]
+
 const errorCodes: Partial<Record<TextCause, readonly number[]>> = {
   credentials: [20003, 20005, 30002],
   sender: [20404, 21212, 21603, 21606, 21659, 21660, 21661, 21701, 21703, 21704],
   unregistered: [30032, 30034],
   trial: [21608],
-  unavailable: [20429, 21611, 30017, 30022, 30023],
+  unavailable: [20429, 21611, 30017, 30022],
   country: [21408],
   number: [21211, 21614, 30005, 30006],
   stopped: [21610],
   unreachable: [30003],
   filtered: [30004, 30007],
   expired: [30001, 30036],
+  other: capCodes,
 }
 
 export interface TextFailure {
@@ -59,6 +68,9 @@ function explainCode(errorCode: number | null | undefined, otherwise: TextCause 
   const causes = Object.keys(errorCodes) as TextCause[]
   return { cause: causes.find((cause) => errorCodes[cause]?.includes(errorCode)) ?? otherwise, errorCode }
 }
+
+export const findShownCause = ({ cause, errorCode = 0 }: TextFailure): ShownTextCause =>
+  capCodes.includes(errorCode) ? 'carrier_cap' : cause
 
 const hasFailed = (status: unknown): boolean => status === 'failed' || status === 'undelivered'
 

@@ -37,6 +37,15 @@ export const textCauses = {
 
 export type TextCause = keyof typeof textCauses
 
+/** The causes that staff see. A carrier's cap is stored as `other`, and recognised by Twilio's code. */
+export const shownTextCauses = {
+  ...textCauses,
+  carrier_cap:
+    'A carrier’s daily cap for this sender is reached, so its customers get no texts until midnight Pacific Time. Reach them another way, and ask Twilio for a higher cap.',
+} as const
+
+export type ShownTextCause = keyof typeof shownTextCauses
+
 /** Whether the cause stops texts to everybody. */
 export const isGeneralCause = (cause: TextCause): boolean =>
   ['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit'].includes(cause)

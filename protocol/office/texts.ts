@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { language, phone } from '../values/contact-fields.ts'
 import { count, instantMs, list, subjectId } from '../values/fields.ts'
 import { typedCode } from './sign-in.ts'
-import { type TextCause, textCauses, textStates } from './text-kinds.ts'
+import { type ShownTextCause, shownTextCauses, type TextCause, textCauses, textStates } from './text-kinds.ts'
 
 const flag = z.boolean({ error: 'must be true or false' })
 const cause = z.enum(Object.keys(textCauses) as [TextCause, ...TextCause[]])
@@ -57,7 +57,7 @@ export type TextDetails = z.infer<z.ZodObject<typeof textDetails>>
 
 const failure = z.strictObject({
   at: instantMs,
-  cause,
+  cause: z.enum(Object.keys(shownTextCauses) as [ShownTextCause, ...ShownTextCause[]]),
   reason: z.string().describe('The cause in English, and what to do about it'),
   errorCode: count.exactOptional().describe("Twilio's own code"),
   buyerId: subjectId.exactOptional(),
@@ -73,6 +73,9 @@ const forecast = z.strictObject({
   segments: count,
   perDayNeeded: count.exactOptional().describe('Present if the daily limit is lower than this'),
   perSecondNeeded: count.exactOptional().describe("Present if the sender's rate is lower than this"),
+  carrierCap: count
+    .exactOptional()
+    .describe("T-Mobile's daily segments for a small US sender. Present if the sale needs more"),
 })
 export type TextForecast = z.infer<typeof forecast>
 
@@ -87,7 +90,11 @@ export const textStatus = z.strictObject({
     .strictObject({ alerts: share, codes: share, newCodes: share })
     .exactOptional()
     .describe('The texts of the last 24 hours'),
-  problem: failure.exactOptional().describe('A failure that concerns everybody, until a text gets through'),
+  problem: failure
+    .exactOptional()
+    .describe(
+      "A failure that concerns everybody, until a text gets through, or a carrier's daily cap, until it ends",
+    ),
   failures: list(failure).describe('The latest 100, newest first'),
   replies: list(z.strictObject({ at: instantMs, text: z.string(), buyerId: subjectId, name: z.string() }))
     .exactOptional()

@@ -114,6 +114,8 @@ export interface RunningNotifier {
   sendMail(body: string, endpoint?: string): Promise<PostResult>
   listRetriedMail(): readonly RetriedMail[]
   countPutBackMail(): number
+  /** Call when this member has taken over the delivery. */
+  adoptOpenTexts(): void
   /** Call when another member has taken over the delivery. */
   forgetRetriedMail(): void
   /** The dead-letter file. Absent with a queue. */
@@ -195,6 +197,7 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
     },
     listRetriedMail: () => mail.listRetried(),
     countPutBackMail: () => mail.countPutBack(),
+    adoptOpenTexts: () => texts.adoptOpenTexts(),
     forgetRetriedMail: () => mail.forget(),
     deadLetters: started.deadLetters,
     copyAttempts: attempts.copy,

@@ -282,6 +282,7 @@ describe('the link on the wire', () => {
       isErased: { groupId: group(2), buyerId: 'bob' as SubjectId },
       textHistory: { buyerId: 'bob' as SubjectId },
       textLog: {},
+      openTexts: { after: 'bob' as SubjectId },
       numberCandidates: { number: '+12025550143' },
       announcedWins: { bookId: 'gala', buyerId: 'bob' as SubjectId },
       mailHistory: { buyerId: 'bob' as SubjectId },

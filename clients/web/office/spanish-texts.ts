@@ -75,6 +75,10 @@ export const spanish: Readonly<Record<string, string>> = {
     'Los avisos de pujas superadas pueden agotarse antes del cierre. Sube el límite diario de SMS a {0}.',
   'Texts may be minutes late. Ask Twilio for a sender that carries {0} segments per second.':
     'Los SMS pueden tardar minutos. Pide a Twilio un remitente que envíe {0} segmentos por segundo.',
+  'A carrier’s daily cap for this sender is reached, so its customers get no texts until midnight Pacific Time. Reach them another way, and ask Twilio for a higher cap.':
+    'Se ha alcanzado el tope diario de una operadora para este remitente, y sus clientes no recibirán SMS hasta la medianoche, hora del Pacífico. Avísales de otra forma y pide a Twilio un tope mayor.',
+  'In the United States, T-Mobile has a daily cap of {0} segments for a small registered sender. Check your own cap at Twilio.':
+    'En Estados Unidos, T-Mobile tiene un tope diario de {0} segmentos para un remitente registrado pequeño. Consulta el tuyo en Twilio.',
   'Latest reply: “{0}”': 'Última respuesta: «{0}»',
   'Latest reply': 'Última respuesta',
   'Replies from guests': 'Respuestas de los invitados',

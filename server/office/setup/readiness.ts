@@ -6,7 +6,8 @@ import { readSmallFile } from '../../../lib/runtime/bounded-file.ts'
 import { measureFreeSpace, type ReadFreeBytes } from '../../../lib/runtime/free-space.ts'
 import { judgeReach } from '../../../lib/runtime/reach.ts'
 import { isLiveKey } from '../../../lib/stripe/settings.ts'
-import { textCauses } from '../../../protocol/office/text-kinds.ts'
+import { findShownCause } from '../../../lib/texts/twilio.ts'
+import { shownTextCauses } from '../../../protocol/office/text-kinds.ts'
 import type { Readiness, ReadinessCheck } from '../../../protocol/operating/readiness.ts'
 import { type Cluster, ClusterError, reads } from '../../../state-cluster/index.ts'
 import type { ServerConfig } from '../../engine/config.ts'
@@ -18,6 +19,7 @@ import type { OrderHealthSource } from '../after-sale/health.ts'
 import { readMailProgress } from '../mail/progress.ts'
 import type { EmailSignIn } from '../people/sign-in/email-sign-in.ts'
 import { forecastTexts } from '../texts/forecast.ts'
+import { findTextProblem } from '../texts/problem.ts'
 import type { Texts } from '../texts/texts.ts'
 import { createSameDiskCheck } from './same-disk.ts'
 import type { OfficeSetup } from './setup-routes.ts'
@@ -202,10 +204,10 @@ function checkMail({ emailSignIn, mailer, notifications }: ReadinessContext): Re
 async function checkTexts({ clock, cluster, texts }: ReadinessContext): Promise<ReadinessCheck[]> {
   const account = await texts.readAccount()
   if (account === undefined) return []
-  const { problem } = await cluster.read(reads.textLog, {})
+  const problem = findTextProblem(await cluster.read(reads.textLog, {}), clock.nowMs())
+  const cause = problem && findShownCause(problem)
   // The pages translate the cause by its name.
-  if (problem !== undefined)
-    return [{ ...report('texts_failing', textCauses[problem.cause]), detail: problem.cause }]
+  if (cause !== undefined) return [{ ...report('texts_failing', shownTextCauses[cause]), detail: cause }]
 
   const { perDayNeeded, perSecondNeeded } = (await forecastTexts(cluster, clock.nowMs(), account)) ?? {}
   if (perDayNeeded !== undefined) return [report('texts_limit_low', String(perDayNeeded))]

@@ -7,13 +7,15 @@ import { isPractice } from '../../../protocol/sales/practice.ts'
 import type { Cluster, SaleView } from '../../../state-cluster/index.ts'
 import { readAllSales } from '../directory/all-sales.ts'
 
-type Limits = Pick<TextAccount, 'perDay' | 'perSecond'>
+type Limits = Pick<TextAccount, 'perDay' | 'perSecond'> & Partial<Pick<TextAccount, 'countries'>>
 
 const dayMs = 86_400_000
 const outbidTextsPerGuest = 4
 /** The share of the guests who are outbid in the busiest minute. */
 const outbidAtPeak = 1 / 3
 const secondsToTellWinners = 300
+/** The segments per day that T-Mobile takes from a small registered sender in the United States. */
+const carrierCap = 2_000
 
 export function estimateTexts(
   guests: number,
@@ -31,12 +33,15 @@ export function estimateTexts(
   const perSecondNeeded = Math.ceil(
     Math.max((guests * outbidAtPeak) / 60, (wins.texts * wins.segmentsEach) / secondsToTellWinners),
   )
+  const segments = sumBy(all, ({ segmentsEach, texts }) => texts * segmentsEach)
+  const mayReachCap = segments > carrierCap && (limits.countries?.includes('US') ?? true)
   return {
     guests,
     texts: sumBy(all, ({ texts }) => texts),
-    segments: sumBy(all, ({ segmentsEach, texts }) => texts * segmentsEach),
+    segments,
     ...(perDayNeeded > limits.perDay && { perDayNeeded }),
     ...(perSecondNeeded > limits.perSecond && { perSecondNeeded }),
+    ...(mayReachCap && { carrierCap }),
   }
 }
 

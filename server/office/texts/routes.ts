@@ -2,8 +2,8 @@
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { divideDailyLimit } from '../../../lib/texts/send.ts'
-import { findWebhookUrl, isSigned, readEvent } from '../../../lib/texts/twilio.ts'
-import { textCauses } from '../../../protocol/office/text-kinds.ts'
+import { findShownCause, findWebhookUrl, isSigned, readEvent } from '../../../lib/texts/twilio.ts'
+import { shownTextCauses } from '../../../protocol/office/text-kinds.ts'
 import type { TextStatus } from '../../../protocol/office/texts.ts'
 import { reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
@@ -13,6 +13,7 @@ import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readPeople } from '../directory/contacts.ts'
 import { forecastTexts } from './forecast.ts'
+import { findTextProblem } from './problem.ts'
 import { createTextLedger, type Texts, textsNotSetUp } from './texts.ts'
 
 /** Far more than the longest reply with all of its fields. */
@@ -36,22 +37,21 @@ async function readStatus({ clock, mailLinks, texts }: TextContext, { cluster }:
   const forecast = await forecastTexts(cluster, clock.nowMs(), account)
   if (account === undefined) return { configured: false, failures: [], ...(forecast && { forecast }) }
 
-  const { failures, problem, repliedIds = [], sent } = await cluster.read(reads.textLog, {})
+  const log = await cluster.read(reads.textLog, {})
+  const { failures, repliedIds = [], sent } = log
+  const problem = findTextProblem(log, clock.nowMs())
   const people = await readPeople(
     cluster,
     failures.flatMap(({ buyerId }) => buyerId ?? []),
   )
-  function describe({
-    atMs,
-    buyerId,
-    cause,
-    errorCode,
-  }: (typeof failures)[number]): TextStatus['failures'][number] {
+  function describe(failure: (typeof failures)[number]): TextStatus['failures'][number] {
+    const { atMs, buyerId, errorCode } = failure
+    const cause = findShownCause(failure)
     const person = people.find(({ id, isRetained }) => id === buyerId && !isRetained)
     return {
       at: atMs,
       cause,
-      reason: textCauses[cause],
+      reason: shownTextCauses[cause],
       ...(errorCode !== undefined && { errorCode }),
       ...(person && { buyerId: person.id, name: person.name }),
     }

@@ -4,6 +4,7 @@ import type { EmailCodeCheckedBody } from '../../../protocol/office/identity.ts'
 import { reads } from '../../../state-cluster/index.ts'
 import { until } from '../../../tests/support/processes.ts'
 import { estimateTexts } from './forecast.ts'
+import { findTextProblem } from './problem.ts'
 import { type Guest, TextingSite } from './testing/texting-site.ts'
 
 const site = new TextingSite()
@@ -467,7 +468,10 @@ it('SMS4 the underbidder hears of a reopening, and a couple hears of its second 
 })
 
 it('SMS11 a gala of 400 guests fits the default limits, and lower ones get a warning', () => {
-  expect(estimateTexts(400, 150)).toEqual({ guests: 400, texts: 2_550, segments: 3_100 })
+  expect(estimateTexts(400, 150)).toEqual({ guests: 400, texts: 2_550, segments: 3_100, carrierCap: 2_000 })
+  expect(
+    estimateTexts(400, 150, { perDay: 5_000, perSecond: 3, countries: ['ES'] }).carrierCap,
+  ).toBeUndefined()
   expect(estimateTexts(400, 150, { perDay: 3_000, perSecond: 1 })).toMatchObject({
     perDayNeeded: 4_100,
     perSecondNeeded: 3,
@@ -551,4 +555,42 @@ it('SMS5 limits outlast a restart, strangers use up only their own share, and ro
     shares: { alerts: { used: 3, limit: 7 }, codes: { used: 1, limit: 2 }, newCodes: { used: 1, limit: 1 } },
     failures: [{ cause: 'number_limit', name: 'Ana' }, { cause: 'code_limit' }],
   })
+})
+
+it('SMS9 the next process asks about a win whose report was missed, and sends it again', async () => {
+  const small = new TextingSite()
+  await small.open(1)
+  onTestFinished(() => small.close())
+  const { ana, lot } = await openContest(undefined, small)
+  await small.bid(lot, [ana])
+  small.twilio.mishap = (to) =>
+    to === '' ? { status: 200, body: { sid: 'SM1', status: 'sent' } } : undefined
+  await small.operate(`/auctions/${lot}/close`, {})
+  await small.drain()
+  await small.stop()
+
+  const reports = [{ status: 200, body: { sid: 'SM1', status: 'undelivered', error_code: 30022 } }]
+  small.twilio.mishap = (to) => (to === '' ? reports.pop() : undefined)
+  await small.open(1)
+  await expect.poll(() => small.listTexts(ana)).toEqual(Array(2).fill(expect.stringContaining('You won')))
+})
+
+it('SMS12 staff see a daily cap at its first report, also after a text to another carrier arrives', async () => {
+  const { ana } = await winLot()
+  await failNext(ana, 30023)
+  await site.twilio.report(await site.twilio.next((await winLot()).ana.phone), 'delivered')
+
+  const cap = { cause: 'carrier_cap', errorCode: 30023, reason: expect.stringContaining('daily cap') }
+  expect(await listFailures(ana)).toMatchObject([cap])
+  expect((await site.readStatus()).problem).toMatchObject(cap)
+  expect((await site.operate('/house/readiness'))['checks']).toContainEqual(
+    expect.objectContaining({ code: 'texts_failing', detail: 'carrier_cap' }),
+  )
+  expect(await site.listTexts(ana)).toHaveLength(1)
+})
+
+it('SMS12 a cap ends at midnight Pacific Time', () => {
+  const failure = { cause: 'other', errorCode: 30023, atMs: Date.parse('2027-03-06T15:00-08:00') } as const
+  const findAt = (time: string) => findTextProblem({ failures: [failure] }, Date.parse(time))
+  expect(['2027-03-06T23:59-08:00', '2027-03-07T00:00-08:00'].map(findAt)).toEqual([failure, undefined])
 })

@@ -84,15 +84,26 @@ export class TextChannel {
   readonly #uncertain = new LRUCache<string, Uncertain>({ max: uncertainRemembered })
 
   constructor(parts: ChannelParts) {
+    const { clock, drill, sources, twilio = twilioApi } = parts
     this.#parts = parts
-    this.#queue = new SenderQueue(parts.clock)
-    this.#poller = new ReportPoller(parts.clock)
+    this.#queue = new SenderQueue(clock)
+    this.#poller = new ReportPoller({
+      clock,
+      source: () => sources()?.texts,
+      ask: (textId) => (this.#account && !drill?.isOn ? twilio.readText(this.#account, textId) : undefined),
+    })
     this.change(parts.config)
   }
 
   change(config: TextConfig): void {
     this.#account = findTextAccount(config)
     this.#queue.setRate(this.#account?.perSecond ?? 1)
+    this.adoptOpenTexts()
+  }
+
+  /** Asks Twilio about the texts that an earlier process has left open. */
+  adoptOpenTexts(): void {
+    if (this.#account !== undefined) void this.#poller.adopt()
   }
 
   /** Turns away the waiting texts, so that a shutdown waits only for those in flight. */
@@ -211,14 +222,7 @@ export class TextChannel {
 
     const textId = outcome.sid
     await source.noteHistory(buyerId, history, { ...summary, textId }).catch(() => undefined)
-    if (textId !== '')
-      this.#poller.follow({
-        buyerId,
-        number: to,
-        textId,
-        source,
-        ask: () => twilio.readText(account, textId),
-      })
+    if (textId !== '') this.#poller.follow({ buyerId, number: to, textId })
     return { ok: true, status: 201 }
   }
 

@@ -32,7 +32,16 @@ export interface PhoneState {
   readonly backlogMs?: number
 }
 
+/** A text on which no carrier has reported yet. */
+export interface OpenText {
+  readonly buyerId: SubjectId
+  readonly number: string
+  readonly textId: string
+}
+
 export interface TextSource {
+  /** Lists those of the last day, whichever process sent them. */
+  listOpenTexts(): Promise<readonly OpenText[]>
   openLedger(): Promise<TextLedger>
   readHistory(buyerId: SubjectId): Promise<PhoneState>
   noteHistory(buyerId: SubjectId, history: TextHistory, sent: AcceptedText): Promise<void>

@@ -4226,7 +4226,7 @@ _TextStatus_shares = TypedDict("_TextStatus_shares", {
 
 _TextStatus_problem = TypedDict("_TextStatus_problem", {
     "at": "int",
-    "cause": "Literal['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit', 'code_limit', 'number_limit', 'country', 'number', 'stopped', 'unreachable', 'filtered', 'expired', 'other']",
+    "cause": "Literal['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit', 'code_limit', 'number_limit', 'country', 'number', 'stopped', 'unreachable', 'filtered', 'expired', 'other', 'carrier_cap']",
     "reason": "str",
     "errorCode": "NotRequired[int]",
     "buyerId": "NotRequired[str]",
@@ -4247,6 +4247,7 @@ _TextStatus_forecast = TypedDict("_TextStatus_forecast", {
     "segments": "int",
     "perDayNeeded": "NotRequired[int]",
     "perSecondNeeded": "NotRequired[int]",
+    "carrierCap": "NotRequired[int]",
 })
 
 TextStatus = TypedDict("TextStatus", {

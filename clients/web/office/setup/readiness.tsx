@@ -1,7 +1,7 @@
 /** The page "Ready for guests?", and the banner that shows its failing checks elsewhere in the office. */
 
 import type { JSX } from 'preact'
-import type { TextCause } from '../../../../protocol/office/text-kinds.ts'
+import type { ShownTextCause } from '../../../../protocol/office/text-kinds.ts'
 import type { Readiness, ReadinessCheck } from '../../../../protocol/operating/readiness.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
@@ -48,7 +48,7 @@ const sentences: Readonly<Record<string, (detail: string) => string>> = {
   texts_on: (from) => t`Texts are sent from ${from}.`,
   texts_limit_low: warnOfTextLimit,
   texts_rate_low: warnOfTextRate,
-  texts_failing: (cause) => t`Texts are not arriving. ${textCauseWords[cause as TextCause]}`,
+  texts_failing: (cause) => t`Texts are not arriving. ${textCauseWords[cause as ShownTextCause]}`,
   cards_live: () => t`Stripe is in live mode: cards are charged.`,
   cards_test: () => t`Stripe is in test mode: no money moves.`,
   cards_off: () => t`Guests cannot pay by card.`,

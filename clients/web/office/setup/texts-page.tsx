@@ -163,12 +163,15 @@ function Forecast(): JSX.Element | false {
   const forecast = useLive((http) => apiOf(http).showTexts()).data?.forecast
   if (forecast === undefined) return false
 
-  const { guests, perDayNeeded, perSecondNeeded, saleTitle, segments, texts } = forecast
+  const { carrierCap, guests, perDayNeeded, perSecondNeeded, saleTitle, segments, texts } = forecast
   return (
     <Panel title={t`Texts that you will need`}>
       <p>{t`Guests of ${saleTitle}: ${guests}. If all agree to texts, expect about ${texts} texts with ${segments} segments. Twilio charges for each segment.`}</p>
       {perDayNeeded && <p class="fault">{warnOfTextLimit(perDayNeeded)}</p>}
       {perSecondNeeded && <p class="fault">{warnOfTextRate(perSecondNeeded)}</p>}
+      {carrierCap && (
+        <p>{t`In the United States, T-Mobile has a daily cap of ${carrierCap} segments for a small registered sender. Check your own cap at Twilio.`}</p>
+      )}
     </Panel>
   )
 }

@@ -15,6 +15,7 @@ import { dayMs, failureCodec } from './text-log.ts'
 const buyerId = id<SubjectId>()
 const scope = () => 'first' as const
 const candidatesPerRead = 200
+const peoplePerRead = 500
 
 /** The records that a number may sign in to, each with its number as stored. The server parses those. */
 const numberCandidates = readOfGroup({
@@ -70,6 +71,35 @@ const textHistory = readOfGroup({
   },
 })
 
+/** A page of the last day's texts on which no carrier has reported yet. */
+const openTexts = readOfGroup({
+  code: 804,
+  args: record('open texts', { after: optional(buyerId) }),
+  answer: message('open texts', {
+    texts: list(message('open text', { buyerId, number: numberCodec, textId: text() })),
+    next: optional(buyerId),
+  }),
+  scope,
+  dependsOn: () => [keys.people, keys.texts, keys.moment],
+  run({ state: { buyers, group, textLog: log } }, { after }) {
+    const texts: { buyerId: SubjectId; number: string; textId: string }[] = []
+    if (log.countSent('alerts', group.lastAtMs) === 0) return { texts }
+
+    let last = after
+    for (let scanned = 0; scanned < peoplePerRead; scanned++) {
+      last = buyers.ids.firstAfter(last)
+      if (last === undefined) break
+
+      const { mobile, sentTexts = [] } = buyers.get(last) ?? {}
+      for (const { atMs, state, textId } of sentTexts) {
+        const isOpen = state === 'accepted' && textId !== '' && atMs > group.lastAtMs - dayMs
+        if (isOpen && mobile) texts.push({ buyerId: last, number: mobile.number, textId })
+      }
+    }
+    return { texts, ...(last && { next: last }) }
+  },
+})
+
 const textLog = readOfGroup({
   code: 802,
   args: record('text log', {}),
@@ -109,4 +139,4 @@ const announcedWins = readOfGroup({
   },
 })
 
-export const textReads = { announcedWins, numberCandidates, textHistory, textLog }
+export const textReads = { announcedWins, numberCandidates, openTexts, textHistory, textLog }
