@@ -1,17 +1,21 @@
 /** Connects a lazy session while somebody needs it. Source: spec CLIENT63. */
 import type { Clock } from '../ports.ts'
-import type { Connection } from './connection.ts'
 
 /** A component that mounts again, or the next of several bids, keeps the socket. */
 const lingerMs = 1_000
 
+interface Suspendable {
+  suspend(): void
+  wake(): void
+}
+
 export class Demand {
-  readonly #connection: Connection
+  readonly #connection: Suspendable
   readonly #clock: Clock
   readonly #holds = new Set<() => void>()
   #cancelTimer: (() => void) | undefined
 
-  constructor(connection: Connection, clock: Clock) {
+  constructor(connection: Suspendable, clock: Clock) {
     this.#connection = connection
     this.#clock = clock
   }
