@@ -8,6 +8,17 @@
 /** Minor units (cents): an integer, 0 to 2^53−1. */
 export type Amount = number
 
+declare const covers: unique symbol
+
+/**
+ * An amount of a lot's bidding, which is for one unit if the lot has a multiplier. The mark exists only in the types, and is
+ * optional: any number fits a `UnitPrice` or a `Total`, but neither fits the other.
+ */
+export type UnitPrice = Amount & { readonly [covers]?: 'one unit' }
+
+/** An amount that can be shown without its lot. */
+export type Total = Amount & { readonly [covers]?: 'all units' }
+
 export const amountMax: Amount = Number.MAX_SAFE_INTEGER
 
 /**

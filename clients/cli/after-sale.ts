@@ -17,7 +17,7 @@ import {
   orderWaits,
 } from '../../protocol/office/order-marks.ts'
 import { markOrder } from '../core/billing/orders.ts'
-import { formatAmount } from '../core/index.ts'
+import { formatAmount } from './amounts.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { bidderText, facts, momentText, plain, table } from './text.ts'

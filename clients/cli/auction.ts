@@ -6,6 +6,7 @@ import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { auctionStatuses } from '../../protocol/auctions/auction-statuses.ts'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import { asBidOn } from '../../protocol/auctions/lot-prices.ts'
 import type { AuctionsQuery } from '../../protocol/http/http-queries.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
@@ -14,9 +15,9 @@ import {
   amountText,
   askingBidAt,
   type ExpectedState,
-  formatAmount,
   type HouseHttp,
 } from '../core/index.ts'
+import { formatBid } from './amounts.ts'
 import { registerEditVerb } from './auction-edit.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
@@ -217,8 +218,8 @@ async function listAuctions(target: Target, options: ListOptions, io: Io): Promi
       ],
       views.map((view) => [
         view.id,
-        view.price === null ? '-' : formatAmount(view.price, view.currency),
-        formatAmount(askingBidAt(view, nowMs), view.currency),
+        view.price === null ? '-' : formatBid(view.price, view),
+        formatBid(askingBidAt(view, nowMs), asBidOn(view)),
         String(view.bidCount),
         statusText(view, nowMs),
         clip(plain(view.title), 60),

@@ -15,17 +15,17 @@ import { callRoute } from '../core/api/call.ts'
 import {
   amountText,
   type BidOutcome,
-  formatAmount,
   type HouseHttp,
   isEnded,
   SealedBids,
   type Session,
   viewAt,
 } from '../core/index.ts'
+import { formatBid } from './amounts.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { folderKeep, keepFolder } from './folder-keep.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
-import { confirmMultiplier, formatBid, type MultiplierOptions, multiplierOption } from './multiplier.ts'
+import { confirmMultiplier, type MultiplierOptions, multiplierOption } from './multiplier.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { momentText } from './text.ts'
 import { readAmount, readAuctionId, readInteger } from './values.ts'
@@ -127,7 +127,7 @@ function registerBid(program: Command, io: Io): void {
           if (upTo !== undefined && schedule !== undefined) {
             if (inMinorUnits < schedule.floor)
               throw usageFailure(
-                `the price will not fall below ${formatAmount(schedule.floor, currency)}: raise --up-to`,
+                `the price will not fall below ${formatBid(schedule.floor, view)}: raise --up-to`,
               )
             await untilPrice(session, auctionId, inMinorUnits, io)
           }
@@ -328,9 +328,9 @@ function printOutcome(target: Target, view: AuctionView, outcome: Outcome, io: I
 }
 
 function sealedText(view: AuctionView, { commitment, maxBid, rank }: Standing): string {
-  const { currency, id, status } = view
+  const { id, status } = view
   if (rank !== undefined && maxBid !== undefined)
-    return `accepted: your bid of ${formatAmount(maxBid, currency)} is now ranked ${rank}`
+    return `accepted: your bid of ${formatBid(maxBid, view)} is now ranked ${rank}`
   if (commitment !== undefined)
     return `committed: your bid stays secret until you reveal it after the close (martillo reveal-bid ${id})`
   if (maxBid === undefined) return 'withdrawn'
@@ -348,7 +348,7 @@ function refusalText(
   const asking = askingBid === undefined ? '' : `; the asking bid is ${formatBid(askingBid, view)}`
   const next = (): string => {
     if (isShortOfAskingBid(code) && askingBid !== undefined)
-      return ` (try: martillo bid ${view.id} ${amountText(askingBid, view.currency)})`
+      return ` (try: martillo bid ${view.id} ${amountText(askingBid, view.currency)}${view.multiplier ? ` --multiplier ${view.multiplier}` : ''})`
     const saleId = lotOfId(view.id)?.saleId
     if (code === 'not_admitted' && saleId !== undefined)
       return ` (request a paddle, or see whether yours is approved: martillo sale enter ${saleId})`

@@ -7,11 +7,13 @@
 import { type Command, Option } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import { asBidOn, type PricedLot } from '../../protocol/auctions/lot-prices.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import { firstCursor } from '../../protocol/socket/streams.ts'
 import type { OwnBidsQuery } from '../core/http/http.ts'
-import { formatAmount, type HouseHttp } from '../core/index.ts'
+import type { HouseHttp } from '../core/index.ts'
 import { readOwnLots } from '../core/lots/read-own-lots.ts'
+import { formatAmount, formatBid } from './amounts.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
@@ -91,15 +93,15 @@ function lotsText(views: readonly AuctionView[]): string {
       view.id,
       standingText(view),
       priceText(view),
-      bidText(view.you?.maxBid, view),
+      bidText(view.you?.maxBid, asBidOn(view)),
       statusText(view, nowMs),
       title(view),
     ]),
   )
 }
 
-const bidText = (bid: number | null | undefined, view: AuctionView): string =>
-  bid == null ? '-' : formatAmount(bid, view.currency)
+const bidText = (bid: number | null | undefined, lot: PricedLot): string =>
+  bid == null ? '-' : formatBid(bid, lot)
 
 /** A buyer reads their own total, which staff may have corrected. */
 function priceText(view: AuctionView): string {

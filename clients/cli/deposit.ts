@@ -8,7 +8,7 @@
 import type { Command } from 'commander'
 import type { SubjectId } from '../../protocol/ids.ts'
 import type { DepositsBody, PaddleBody, SaleBody } from '../../protocol/sales/sale-answers.ts'
-import { formatAmount } from '../core/index.ts'
+import { formatAmount } from './amounts.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'

@@ -1,6 +1,5 @@
 /** Prints what `martillo sale import` found in a file, and what it did or would do with each lot. */
 
-import { formatAmount } from '../core/index.ts'
 import type { PlannedLot } from '../spreadsheets/catalogue/compare-lots.ts'
 import {
   findFlatStep,
@@ -13,6 +12,7 @@ import type { Difference } from '../spreadsheets/catalogue/merge.ts'
 import { isUnitPrice, previewLots, unitPriceNames } from '../spreadsheets/catalogue/preview.ts'
 import { isDoubt, type Problem } from '../spreadsheets/catalogue/problems.ts'
 import { quote } from '../spreadsheets/tables/table.ts'
+import { formatAmount } from './amounts.ts'
 import { type Io, note } from './io.ts'
 import { formatBid } from './multiplier.ts'
 import { plain } from './text.ts'

@@ -22,7 +22,8 @@ import {
   recordPayment,
   recordRefund,
 } from '../core/billing/invoices.ts'
-import { formatAmount, type HouseHttp } from '../core/index.ts'
+import type { HouseHttp } from '../core/index.ts'
+import { formatAmount } from './amounts.ts'
 import { collect } from './buyer.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'

@@ -10,8 +10,9 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net'
 import type { Command } from 'commander'
 import { Webhook } from 'standardwebhooks'
+import { asBidOn } from '../../protocol/auctions/lot-prices.ts'
 import { type NotificationEvent, notificationKinds } from '../../protocol/auctions/notifications.ts'
-import { formatAmount } from '../core/index.ts'
+import { formatAmount, formatBid } from './amounts.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { plain } from './text.ts'
@@ -164,7 +165,10 @@ async function passOn(forward: string, request: IncomingMessage, body: string, i
 export function describeNotification({ data }: NotificationEvent): string {
   const { auction, auctions = [], kind, price } = data
   const about = auction === undefined ? auctions.map(({ title }) => title).join(', ') : auction.title
+  // Only a winner's notification has the total.
   const at =
-    price === undefined || auction === undefined ? '' : ` at ${formatAmount(price, auction.currency)}`
+    price === undefined || auction === undefined
+      ? ''
+      : ` at ${kind === 'WON_AUCTION' ? formatAmount(price, auction.currency) : formatBid(price, asBidOn(auction))}`
   return `${kind}  ${notificationKinds[kind] ?? ''}: ${plain(about)}${at}`
 }

@@ -2,12 +2,18 @@
 
 import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
+import { readPages } from '../../lib/runtime/read-pages.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import { asBidOn, type PricedLot } from '../../protocol/auctions/lot-prices.ts'
+import type { UnitPrice } from '../../protocol/money.ts'
 import type { DeskBody, WrittenBid } from '../../protocol/sales/live-sales.ts'
+import { lotOfId } from '../../protocol/sales/lots.ts'
 import { type Api, apiOf, type Input, type Output } from '../core/api/index.ts'
-import { formatAmount } from '../core/index.ts'
+import type { HouseHttp, SaleId } from '../core/index.ts'
 import { listWrittenBids, readDesk } from '../core/live-sales.ts'
+import { formatBid } from './amounts.ts'
 import { type Io, printJson, printLine } from './io.ts'
-import { confirmMultiplier, formatBid, type MultiplierOptions, multiplierOption } from './multiplier.ts'
+import { confirmMultiplier, type MultiplierOptions, multiplierOption } from './multiplier.ts'
 import { print } from './sale-shared.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { auctionText, facts, plain, statusText, table } from './text.ts'
@@ -178,7 +184,7 @@ export function registerWrittenBids(sale: Command, io: Io): void {
   ).action(async (id: string, options: TargetOptions) => {
     const target = new Target(options, io)
     const http = target.http(await target.requireManagingToken())
-    const { currency, id: saleId } = await http.sale(readSaleId(id))
+    const { id: saleId } = await http.sale(readSaleId(id))
     const bids: WrittenBid[] = []
     let after: string | undefined
     do {
@@ -187,11 +193,24 @@ export function registerWrittenBids(sale: Command, io: Io): void {
       after = page.next
     } while (after !== undefined)
     if (target.isJson) for (const bid of bids) printJson(io, bid)
-    else printLine(io, bids.length === 0 ? 'no written or telephone bids' : writtenText(bids, currency))
+    else
+      printLine(
+        io,
+        bids.length === 0 ? 'no written or telephone bids' : writtenText(bids, await readLots(http, saleId)),
+      )
   })
 }
 
-function writtenText(bids: readonly WrittenBid[], currency: string): string {
+async function readLots(http: HouseHttp, saleId: SaleId): Promise<AuctionView[]> {
+  const pages = await readPages((after?: string) => http.lots(saleId, after === undefined ? {} : { after }))
+  return pages.flatMap(({ lots }) => lots)
+}
+
+function writtenText(bids: readonly WrittenBid[], lots: readonly AuctionView[]): string {
+  const byNumber = new Map(lots.map((view) => [lotOfId(view.id)?.number, asBidOn(view)]))
+  const describe = (amount: UnitPrice | undefined, lot: PricedLot | undefined): string =>
+    amount === undefined || lot === undefined ? '-' : formatBid(amount, lot)
+
   return table(
     [
       { title: 'LOT', isRight: true },
@@ -205,7 +224,7 @@ function writtenText(bids: readonly WrittenBid[], currency: string): string {
       lot,
       String(paddle),
       kind,
-      amount === undefined ? '-' : formatAmount(amount, currency),
+      describe(amount, byNumber.get(lot)),
       plain(phone),
       plain(name),
     ]),
@@ -228,5 +247,5 @@ function deskText({ auction, current, reserve, soldBelowReserve, writtenBids }: 
     ['current bid', bid === undefined ? 'none' : plain(bid.filter(Boolean).join(', '))],
     ['asking bid', money(auction.askingBid)],
   ])
-  return writtenBids.length === 0 ? summary : `${summary}\n${writtenText(writtenBids, auction.currency)}`
+  return writtenBids.length === 0 ? summary : `${summary}\n${writtenText(writtenBids, [auction])}`
 }

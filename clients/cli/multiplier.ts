@@ -1,7 +1,7 @@
-/** Bids on lots that are sold "times the money": the option that confirms the multiplier, and how amounts are printed. */
+/** Bids on lots that are sold "times the money": the option that confirms the multiplier. */
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
-import { computeLotTotal, multiplierMax, pickMultiplier } from '../../protocol/auctions/multiplier.ts'
-import { formatAmount } from '../core/index.ts'
+import { multiplierMax, pickMultiplier } from '../../protocol/auctions/multiplier.ts'
+import { formatBid } from './amounts.ts'
 import { usageFailure } from './failure.ts'
 import { readInteger } from './values.ts'
 
@@ -17,13 +17,6 @@ export const multiplierOption = [
 ] as const
 
 export const readMultiplier = (text: string): number => readInteger('--multiplier', text, 1, multiplierMax)
-
-/** As `5.00 USD each (100.00 USD for 20)`, or only the amount for an ordinary lot. */
-export function formatBid(amount: number, lot: Lot): string {
-  const each = formatAmount(amount, lot.currency)
-  if (lot.multiplier === undefined) return each
-  return `${each} each (${formatAmount(computeLotTotal(lot, amount), lot.currency)} for ${lot.multiplier})`
-}
 
 /** Returns the field for a bid. The user must type the number, so that an existing script cannot bid unawares. */
 export function confirmMultiplier(

@@ -13,7 +13,7 @@ import { detailsOf, type OpenedEntry } from '../../protocol/ledger/entry.ts'
 import { ProofError } from '../../protocol/ledger/primitives.ts'
 import { listDescriptions, type Promised, readItem, versionOf } from '../../protocol/ledger/promised.ts'
 import type { VerifiedStatement } from '../../protocol/ledger/statement.ts'
-import { formatAmount } from '../core/index.ts'
+import { formatAmount } from './amounts.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { plain, table } from './text.ts'
 

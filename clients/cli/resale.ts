@@ -3,7 +3,7 @@
  * `martillo offer list | accept | decline | withdraw`, and `martillo sale merge-paddles | exempt`.
  */
 import type { Command } from 'commander'
-import { multiplierMax } from '../../protocol/auctions/multiplier.ts'
+import { computeLotTotal, multiplierMax } from '../../protocol/auctions/multiplier.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { paddleNumberMax } from '../../protocol/limits.ts'
 import type {
@@ -14,9 +14,10 @@ import type {
 import { apiOf } from '../core/api/index.ts'
 import { listAuctionPurchases } from '../core/billing/purchases.ts'
 import * as resale from '../core/billing/resale.ts'
-import { formatAmount, type HouseHttp } from '../core/index.ts'
+import type { HouseHttp } from '../core/index.ts'
+import { formatAmount, formatBid } from './amounts.ts'
 import { usageFailure } from './failure.ts'
-import { type Io, printJson, printLine } from './io.ts'
+import { type Io, note, printJson, printLine } from './io.ts'
 import { print } from './sale-shared.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { bidderText, clip, facts, momentText, plain, table } from './text.ts'
@@ -111,7 +112,7 @@ export function registerResaleVerbs(program: Command, sale: Command, lot: Comman
 
   const offerLot = lot
     .command('offer <id> <amount>')
-    .description('offer an unsold lot or auction to one bidder')
+    .description('offer an unsold lot or auction to one bidder; the amount is for all its units')
     .option('--paddle <number>', 'who gets the offer')
     .option('--bidder <id>', 'who gets the offer, instead of --paddle')
     .option('--quantity <units>', 'the number of units, for which the amount is the total')
@@ -208,7 +209,7 @@ function readCharges(text: string, currency: string): { premium: number; tax: nu
 async function correctLot(session: Session, id = ''): Promise<void> {
   const { http, io, options, target } = session
   const { charges, price, reason = '' } = options
-  const { currency, id: purchaseId } = await findPurchase(session, id)
+  const { currency, id: purchaseId, quantity } = await findPurchase(session, id)
   const change = await resale.correctPurchase(http, purchaseId, {
     reason,
     ...pickBuyer(options),
@@ -220,6 +221,28 @@ async function correctLot(session: Session, id = ''): Promise<void> {
     ...(options.value !== undefined && { value: readAmount(options.value, currency) }),
   })
   print(target, io, change, formatChange)
+  if (price !== undefined)
+    await warnBelowReserve(session, id, {
+      price: readAmount(price, currency),
+      quantity: Number(options.quantity ?? quantity),
+    })
+}
+
+/** The sale has been recorded by now, so a reserve that cannot be read is no failure. */
+async function warnBelowReserve(
+  { http, io }: Session,
+  id: string,
+  { price, quantity }: Pick<Deal, 'price' | 'quantity'>,
+): Promise<void> {
+  const terms = await http.auctionTerms(id).catch(() => undefined)
+  if (terms?.reserve === undefined || terms.format === 'reverse') return
+
+  const lot = { currency: terms.currency, multiplier: quantity }
+  if (price < computeLotTotal(lot, terms.reserve))
+    note(
+      io,
+      `warning: ${formatAmount(price, lot.currency)} in all is below the reserve of ${formatBid(terms.reserve, lot)}`,
+    )
 }
 
 async function voidLot(session: Session, id = ''): Promise<void> {
@@ -251,7 +274,8 @@ async function showSecondChance(session: Session, id = ''): Promise<void> {
   print(target, io, await resale.makeOffer(http, auctionId, offer), formatOffer)
 }
 
-async function makeOffer({ http, io, options, target }: Session, id = '', amount = ''): Promise<void> {
+async function makeOffer(session: Session, id = '', amount = ''): Promise<void> {
+  const { http, io, options, target } = session
   const { accepted, quantity } = options
   const { currency } = await http.auction(readAuctionId(id))
   const offer = await resale.makeOffer(http, id, {
@@ -265,6 +289,7 @@ async function makeOffer({ http, io, options, target }: Session, id = '', amount
     ...(accepted && { accepted }),
   })
   print(target, io, offer, formatOffer)
+  await warnBelowReserve(session, id, offer)
 }
 
 async function relistLot(session: Session, id = ''): Promise<void> {

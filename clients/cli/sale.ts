@@ -11,8 +11,8 @@ import { billOf, formatPercent } from '../../protocol/sales/charges.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../protocol/sales/sale-answers.ts'
 import { formatLocalTime } from '../../protocol/values/local-time.ts'
-import { formatAmount } from '../core/index.ts'
 import { acceptConditions } from '../core/live-sales.ts'
+import { formatAmount, formatBid } from './amounts.ts'
 import { paddleText, registerDepositVerbs } from './deposit.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
@@ -179,7 +179,7 @@ function printLots(io: Io, lots: readonly AuctionView[], zone: string | undefine
   const nowMs = systemClock.nowMs()
   const rows = lots.map((lot) => [
     lotOfId(lot.id)?.number ?? lot.id,
-    formatAmount(lot.price ?? lot.openingBid, lot.currency),
+    formatBid(lot.price ?? lot.openingBid, lot),
     lot.draft ? 'draft' : statusText(lot, nowMs),
     ...(zone === undefined ? [] : [lot.live ? '-' : formatLocalTime(lot.closesAt, zone)]),
     clip(plain(lot.title), 60),

@@ -4,10 +4,12 @@
  * Each event is printed once, even across reconnects. To resume later, pass the last cursor to `--after`.
  */
 import type { Command } from 'commander'
+import { asBidOn, type PricedLot } from '../../protocol/auctions/lot-prices.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import { firstCursor, readStreamName } from '../../protocol/socket/streams.ts'
-import { type FollowEvent, formatAmount } from '../core/index.ts'
+import type { FollowEvent } from '../core/index.ts'
+import { formatAmount } from './amounts.ts'
 import { type ExchangeEvent, exchangeEventText, isExchangeEvent } from './exchange-text.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
@@ -98,11 +100,11 @@ async function follow(target: Target, { after, name, printer, token }: Following
   }
 }
 
-/** Prints events. Events do not name their currency, so it is looked up from the auction or book. */
+/** Prints events. Events do not name their currency or units, so those are looked up from the auction or book. */
 class Printer {
   readonly #target: Target
   readonly #io: Io
-  readonly #currencies = new Map<AuctionId, string>()
+  readonly #lots = new Map<AuctionId, PricedLot>()
   /** The quote asset of each book, by book id. */
   readonly #quotes = new Map<string, string>()
 
@@ -165,10 +167,11 @@ class Printer {
       case 'reveal_due':
       case 'terms_corrected':
       case 'leading':
-        return `${at}  ${event.auctionId}: ${ownEventText(event, await this.#currencyOf(event.auctionId))}`
+        return `${at}  ${event.auctionId}: ${ownEventText(event, await this.#findLot(event.auctionId))}`
       default:
         if (isExchangeEvent(event)) return `${at}  ${exchangeEventText(event, await this.#quoteOf(event))}`
-        return eventText(event, await this.#currencyOf(event.auctionId))
+        if (event.type === 'auction_edited') this.#lots.delete(event.auctionId)
+        return eventText(event, await this.#findLot(event.auctionId))
     }
   }
 
@@ -181,11 +184,11 @@ class Printer {
     return quote
   }
 
-  async #currencyOf(auctionId: AuctionId): Promise<string> {
-    const known = this.#currencies.get(auctionId)
+  async #findLot(auctionId: AuctionId): Promise<PricedLot> {
+    const known = this.#lots.get(auctionId)
     if (known !== undefined) return known
-    const { currency } = await this.#target.http().auction(auctionId)
-    this.#currencies.set(auctionId, currency)
-    return currency
+    const lot = asBidOn(await this.#target.http().auction(auctionId))
+    this.#lots.set(auctionId, lot)
+    return lot
   }
 }

@@ -12,7 +12,7 @@ describe('RANK3 and RANK4: an auction in which bidders see ranks, in a terminal'
       { type: 'offer_made', ...event, bidder: 'bidder-4', price: 35_750, rank: 1 },
       { type: 'outbid', ...event, price: 900, you: { status: 'outbid' } },
     ]
-    expect(heard.map((one) => ownEventText(one, 'EUR'))).toEqual([
+    expect(heard.map((one) => ownEventText(one, { currency: 'EUR' }))).toEqual([
       'ranked 2',
       'offered 357.50 EUR by bidder-4, ranked 1',
       'outbid at 9.00 EUR',

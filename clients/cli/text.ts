@@ -3,12 +3,13 @@
  * user-supplied text, such as titles and aliases, so that it cannot control the terminal.
  */
 import type { AuctionView, Standing } from '../../protocol/auctions/auction-view.ts'
+import { asBidOn, type PricedLot } from '../../protocol/auctions/lot-prices.ts'
 import type { PriceSchedule } from '../../protocol/auctions/price-schedule.ts'
 import { noDeadlineMs, uncalledAtMs } from '../../protocol/sales/sale-modes.ts'
 import type { PrivateEventFrame, PublicEventFrame } from '../../protocol/socket/server-frames.ts'
 import { withHiddenReplaced } from '../../protocol/values/visible-text.ts'
-import { askingBidAt, findStanding, formatAmount } from '../core/index.ts'
-import { formatBid } from './multiplier.ts'
+import { askingBidAt, findStanding } from '../core/index.ts'
+import { formatAmount, formatBid } from './amounts.ts'
 
 /** Puts text on one line, without control or invisible characters. */
 export function plain(text: string): string {
@@ -116,7 +117,7 @@ const reserveWords = { none: 'none', not_met: 'not met', met: 'met' } as const
 
 /** Formats an auction's public details, one per line. */
 export function auctionText(view: AuctionView, nowMs: number): string {
-  const money = (amount: number): string => formatBid(amount, view)
+  const money = (amount: number): string => formatBid(amount, asBidOn(view))
   const you = view.you && ownText(view.you, money)
   return facts([
     ['auction', view.id],
@@ -124,7 +125,9 @@ export function auctionText(view: AuctionView, nowMs: number): string {
     ['status', statusText(view, nowMs)],
     [
       'price',
-      view.price === null ? 'no bid yet' : `${money(view.price)} by ${plain(view.highBidder ?? '?')}`,
+      view.price === null
+        ? 'no bid yet'
+        : `${formatBid(view.price, view)} by ${plain(view.highBidder ?? '?')}`,
     ],
     ['asking bid', money(askingBidAt(view, nowMs))],
     ...(view.schedule === undefined || view.status !== 'open'
@@ -151,12 +154,11 @@ export function auctionText(view: AuctionView, nowMs: number): string {
 }
 
 /**
- * Describes a bidder's private event, such as `outbid at 12.50`. Without a currency, amounts are in minor
+ * Describes a bidder's private event, such as `outbid at 12.50`. Without the lot, amounts are in minor
  * units.
  */
-export function ownEventText(event: PrivateEventFrame, currency: string | undefined): string {
-  const money = (amount: number): string =>
-    currency === undefined ? String(amount) : formatAmount(amount, currency)
+export function ownEventText(event: PrivateEventFrame, lot: PricedLot | undefined): string {
+  const money = (amount: number): string => (lot === undefined ? String(amount) : formatBid(amount, lot))
   switch (event.type) {
     case 'reveal_due':
       return `bids are closed; reveal yours until ${momentText(event.closesAt)}`
@@ -166,8 +168,12 @@ export function ownEventText(event: PrivateEventFrame, currency: string | undefi
       return `ranked ${event.you.rank}`
     case 'offer_made':
       return `offered ${money(event.price)} by ${plain(event.bidder)}, ranked ${event.rank}`
-    case 'outbid':
     case 'won':
+      // Staff may have corrected the units or the total since the bidding.
+      return lot?.multiplier && event.total !== undefined
+        ? `won ${event.quantity} for ${formatAmount(event.total, lot.currency)}`
+        : `won at ${money(event.price)}`
+    case 'outbid':
     case 'lost':
     case 'leading':
       return `${event.type} at ${money(event.price)}`
@@ -177,11 +183,13 @@ export function ownEventText(event: PrivateEventFrame, currency: string | undefi
 /** Says whether the reader leads, was outbid or has won. Returns `undefined` for a reader without a bid. */
 export function standingText(view: AuctionView): string | undefined {
   const { allocations, currency, outcome, price, you } = view
-  const at = price === null ? '' : ` at ${formatAmount(price, currency)}`
+  const at = price === null ? '' : ` at ${formatBid(price, view)}`
   if (outcome?.type === 'won') {
     const total = formatAmount(outcome.total, currency)
     const units = `${outcome.quantity} ${outcome.quantity === 1 ? 'unit' : 'units'}`
-    return allocations === undefined ? `won at ${total}` : `won ${units} for ${total}`
+    return allocations === undefined && outcome.quantity === 1
+      ? `won at ${total}`
+      : `won ${units} for ${total}`
   }
   if (outcome?.type === 'outbid') return `lost${at}`
   if (outcome !== undefined)
@@ -200,8 +208,8 @@ function ownText({ maxBid, rank, status }: Standing, money: (amount: number) => 
 }
 
 /** Describes a public event in one line. */
-export function eventText(event: PublicEventFrame, currency: string): string {
-  const money = (amount: number): string => formatAmount(amount, currency)
+export function eventText(event: PublicEventFrame, lot: PricedLot): string {
+  const money = (amount: number): string => formatBid(amount, lot)
   const what = (): string => {
     switch (event.type) {
       case 'bid_placed': {
@@ -224,7 +232,7 @@ export function eventText(event: PublicEventFrame, currency: string): string {
         const { bidCount, forfeited = 0, unrevealed } = event
         const opened = `${bidCount} sealed ${bidCount === 1 ? 'bid' : 'bids'} opened`
         if (unrevealed === undefined) return opened
-        return `${opened}, ${unrevealed} not revealed${forfeited === 0 ? '' : ` (forfeits ${money(forfeited)})`}`
+        return `${opened}, ${unrevealed} not revealed${forfeited === 0 ? '' : ` (forfeits ${formatAmount(forfeited, lot.currency)})`}`
       }
       case 'auction_sold':
         return `sold to ${plain(event.winner)} for ${money(event.hammerPrice)}`

@@ -8,8 +8,8 @@
 import widthOf from 'string-width'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import { isEnded, viewAt } from '../core/index.ts'
+import { formatBid } from './amounts.ts'
 import type { Io } from './io.ts'
-import { formatBid } from './multiplier.ts'
 import { durationText, plain } from './text.ts'
 
 export const sparkLength = 12

@@ -7,6 +7,7 @@
 
 import type { Command } from 'commander'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import { asBidOn, type PricedLot } from '../../protocol/auctions/lot-prices.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { findStanding, isEnded, type Session, type SessionState, type WatchEvent } from '../core/index.ts'
 import { CliFailure, exitCodes } from './failure.ts'
@@ -119,7 +120,7 @@ interface Watching {
 }
 
 function lineDisplay({ ids, io, session, target }: Watching): Display {
-  const currencies = new Map<AuctionId, string>()
+  const lots = new Map<AuctionId, PricedLot>()
   const stale = new Set<AuctionId>()
   const staleTimers = new Map<AuctionId, NodeJS.Timeout>()
   const toldStandings = new Map<AuctionId, string>()
@@ -133,7 +134,7 @@ function lineDisplay({ ids, io, session, target }: Watching): Display {
     // In text, the watch's standing says what these events say.
     const isStanding = 'you' in frame && frame.type !== 'ranked'
     if (ids.includes(frame.auctionId) && (target.isJson || !isStanding))
-      print(frame, () => `you: ${ownEventText(frame, currencies.get(frame.auctionId))}`)
+      print(frame, () => `you: ${ownEventText(frame, lots.get(frame.auctionId))}`)
   })
   const printStanding = (auction: AuctionView): void => {
     const standing = auction.outcome ? JSON.stringify(auction.outcome) : findStanding(auction)
@@ -146,9 +147,9 @@ function lineDisplay({ ids, io, session, target }: Watching): Display {
   }
   return {
     seen(event) {
-      const { currency, id } = event.auction
-      currencies.set(id, currency)
-      if (event.type === 'event') print(event.event, () => eventText(event.event, currency))
+      const lot = asBidOn(event.auction)
+      lots.set(event.auction.id, lot)
+      if (event.type === 'event') print(event.event, () => eventText(event.event, lot))
       else if (target.isJson || !event.isRefresh) printSnapshot(target, event, session.serverNowMs(), io)
       printStanding(event.auction)
     },

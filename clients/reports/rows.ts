@@ -181,9 +181,8 @@ function recordsOf(table: TableName, page: ExportBody): readonly TableRecord<Tab
     for (const { at, isOptional, isText, name } of fields) {
       const value = row?.[at]
       const isValid = isText ? typeof value === 'string' : Number.isSafeInteger(value)
-      // An older server lacks the columns that were added since.
-      if (!isValid && !(isOptional && (value === null || at === -1)))
-        throw badData(`a row without a valid ${name}`)
+      // An older server or state node lacks the columns that were added since.
+      if (!isValid && !(isOptional && value == null)) throw badData(`a row without a valid ${name}`)
       record[name] = value ?? undefined
     }
     return record as TableRecord<TableName>

@@ -19,6 +19,7 @@ import {
   quantity,
   softClose,
   subjectId,
+  unitPrice,
 } from '../values/fields.ts'
 import { auctionStatuses } from './auction-statuses.ts'
 
@@ -32,7 +33,7 @@ export type ReserveStatus = z.infer<typeof reserveStatus>
 /** A bidder's own standing. `maxBid` is its hidden maximum in minor units, which nobody else may see. */
 export const standing = z.strictObject({
   status: z.enum(['winning', 'outbid', 'won', 'lost', 'none']),
-  maxBid: amount.exactOptional(),
+  maxBid: unitPrice.exactOptional(),
   bids: z
     .array(z.strictObject({ amount, quantity }))
     .exactOptional()
@@ -111,13 +112,13 @@ export const auctionView = z.strictObject({
   format: z.string(),
   currency,
   status: auctionStatus,
-  openingBid: amount,
-  price: amount.nullable().describe('Null before the first bid'),
-  askingBid: amount,
+  openingBid: unitPrice,
+  price: unitPrice.nullable().describe('Null before the first bid'),
+  askingBid: unitPrice,
   bidCount: count,
   highBidder: z.string().nullable().describe('Alias of the high bidder; null before the first bid'),
   reserve: reserveStatus,
-  buyNow: amount.nullable().describe('Null if buy-now is not offered, or no longer offered'),
+  buyNow: unitPrice.nullable().describe('Null if buy-now is not offered, or no longer offered'),
   increments: increments.exactOptional(),
   bidsOnLadder: z
     .literal(true)
@@ -174,7 +175,7 @@ export const auctionView = z.strictObject({
   epoch: count.describe('Ownership epoch'),
   owner: z.string().describe('Server that conducts the auction'),
   sellerId: subjectId,
-  hammerPrice: amount
+  hammerPrice: unitPrice
     .nullable()
     .exactOptional()
     .describe('Absent until the auction ends; null if it did not sell'),
@@ -189,7 +190,7 @@ export const auctionView = z.strictObject({
   atClose: z
     .strictObject({
       winner: z.string().nullable(),
-      hammerPrice: amount.nullable(),
+      hammerPrice: unitPrice.nullable(),
       multiplier: count.exactOptional(),
     })
     .exactOptional()
@@ -198,7 +199,7 @@ export const auctionView = z.strictObject({
     ),
   relistedAs: auctionId.exactOptional().describe('The new auction, if the unsold lot was listed again'),
   ranking: z
-    .array(z.strictObject({ bidder: z.string(), amount }))
+    .array(z.strictObject({ bidder: z.string(), amount: unitPrice }))
     .exactOptional()
     .describe(
       'Rank-only auctions: all bids, best first. Visible to the seller and operators, and to everyone ' +

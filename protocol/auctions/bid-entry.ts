@@ -1,6 +1,6 @@
 /** A lot's public history of bids, as HTTP pages and snapshots carry it. */
 import { z } from 'zod'
-import { amount, bidKind, count, instantMs, requestId } from '../values/fields.ts'
+import { amount, bidKind, count, instantMs, requestId, unitPrice } from '../values/fields.ts'
 import { reserveStatus } from './auction-view.ts'
 
 /** One accepted bid of the public history. */
@@ -9,8 +9,8 @@ export const bidEntry = z.strictObject({
   epoch: count,
   serverTime: instantMs,
   bidder: z.string().describe('Alias of the bidder'),
-  price: amount,
-  askingBid: amount,
+  price: unitPrice,
+  askingBid: unitPrice,
   bidCount: count,
   highBidder: z.string().describe('Alias of the high bidder after this bid'),
   reserve: reserveStatus,

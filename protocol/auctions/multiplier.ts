@@ -7,7 +7,7 @@
  *
  * Source: docs/internals/spec.md TIMES1 to TIMES6.
  */
-import { type Amount, amountMax } from '../money.ts'
+import { type Amount, amountMax, type Total, type UnitPrice } from '../money.ts'
 
 export const multiplierMax = 1_000_000
 
@@ -17,11 +17,11 @@ export interface MultipliedLot {
 }
 
 /** What the whole lot costs at a bid for one unit. The result stops at the largest amount. */
-export const computeLotTotal = ({ multiplier = 1 }: MultipliedLot, bid: Amount): Amount =>
+export const computeLotTotal = ({ multiplier = 1 }: MultipliedLot, bid: UnitPrice): Total =>
   Math.min(bid * multiplier, amountMax)
 
 /** The highest bid at which the whole lot costs no more than `total`. */
-export const computeBidWithin = ({ multiplier = 1 }: MultipliedLot, total: Amount): Amount =>
+export const computeBidWithin = ({ multiplier = 1 }: MultipliedLot, total: Total): UnitPrice =>
   (total - (total % multiplier)) / multiplier
 
 /** The field with which a bid confirms the multiplier. Use it only where the bidder has seen the total. */

@@ -39,7 +39,9 @@ const facts = {
   seq: count.exactOptional().describe('The event that caused the notification, if any'),
   price: amount
     .exactOptional()
-    .describe('The price at that event: the bid, the sale price, or the price that outbid the buyer'),
+    .describe(
+      'The price at that event: the bid, the sale price, or the price that outbid the buyer. With `auction.multiplier`, it is for one unit, except in WON_AUCTION',
+    ),
   auctions: list(auctionView)
     .exactOptional()
     .describe(

@@ -7,7 +7,7 @@ import { z } from 'zod'
 import type { Amount } from '../money.ts'
 import { type DuplicateBody, duplicatesBody } from '../office/guests.ts'
 import { type RejectionCode, rejections } from '../rejection-codes.ts'
-import { amount, instantMs } from '../values/fields.ts'
+import { instantMs, unitPrice } from '../values/fields.ts'
 
 export interface ProblemMeaning {
   readonly status: number
@@ -86,7 +86,7 @@ export const problemBody = (codes: readonly ProblemCode[]) =>
       .string()
       .exactOptional()
       .describe('Details of this occurrence, such as the field and the expected value'),
-    askingBid: amount
+    askingBid: unitPrice
       .exactOptional()
       .describe('For a rejected bid: the amount that would have been accepted'),
     closesAt: instantMs.exactOptional(),

@@ -7,7 +7,7 @@
 import { z } from 'zod'
 import { auctionView } from '../auctions/auction-view.ts'
 import { saleBody } from '../sales/sale-answers.ts'
-import { amount, count, currency, instantMs, list } from '../values/fields.ts'
+import { count, currency, instantMs, list, unitPrice } from '../values/fields.ts'
 
 const texts = list(z.string())
 
@@ -61,8 +61,8 @@ export const versionsBody = z.strictObject({
       title: z.string(),
       item: auctionView.shape.item,
       currency,
-      openingBid: amount,
-      buyNow: amount.exactOptional(),
+      openingBid: unitPrice,
+      buyNow: unitPrice.exactOptional(),
       multiplier: count.exactOptional(),
     }),
   ),

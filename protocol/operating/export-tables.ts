@@ -34,6 +34,9 @@ const bills = {
   commission: 'number?',
 } as const
 
+/** Set if the bid is for one of this many units. */
+const units = { multiplier: 'number?' } as const
+
 export const exportTables = {
   /** `buyer` is the winner, who is the payee in a reverse auction. */
   sales: { ...deal, ...purchase },
@@ -50,6 +53,7 @@ export const exportTables = {
     currency: 'string',
     price: 'number?',
     request: 'string?',
+    ...units,
   },
   'sealed-bids': {
     time: 'number',
@@ -60,6 +64,7 @@ export const exportTables = {
     currency: 'string',
     amount: 'number',
     offers: 'string?',
+    ...units,
   },
   deposits: {
     time: 'number',

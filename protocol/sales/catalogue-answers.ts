@@ -16,6 +16,7 @@ import {
   list,
   softClose,
   subjectId,
+  unitPrice,
 } from '../values/fields.ts'
 
 /** 200 of GET /auctions/:id/terms. */
@@ -23,13 +24,13 @@ export const staffTermsBody = z.strictObject({
   lot: z.string().exactOptional().describe('Absent if the auction is not a lot of a sale'),
   title: z.string(),
   tags: z.array(z.string()),
-  openingBid: amount,
+  openingBid: unitPrice,
   currency,
   durationMs: count.exactOptional().describe("Absent if the lot follows the sale's schedule"),
   opensAt: instantMs.exactOptional(),
-  reserve: amount.exactOptional().describe('Only for the seller and operators'),
+  reserve: unitPrice.exactOptional().describe('Only for the seller and operators'),
   reserveVisibility: z.enum(['status', 'hidden']).exactOptional(),
-  buyNow: amount.exactOptional(),
+  buyNow: unitPrice.exactOptional(),
   multiplier: count.exactOptional(),
   increments: increments.exactOptional(),
   bidsOnLadder: z.boolean().exactOptional(),

@@ -19,6 +19,7 @@ import {
   namedSubject,
   seenMultiplier,
   subjectId,
+  unitPrice,
 } from '../values/fields.ts'
 import { bidSources } from './sale-modes.ts'
 
@@ -115,7 +116,7 @@ export const writtenBid = z.strictObject({
   title: z.string(),
   ...holder,
   kind: writtenKind,
-  amount: amount.exactOptional(),
+  amount: unitPrice.exactOptional(),
   enteredBy: subjectId,
   at: instantMs,
 })
@@ -131,11 +132,11 @@ export type WrittenBidsBody = z.infer<typeof writtenBidsBody>
 /** 200 of GET /auctions/:id/desk. The picture and the estimate are in `auction.item`. */
 export const deskBody = z.strictObject({
   auction: auctionView,
-  reserve: amount.exactOptional(),
+  reserve: unitPrice.exactOptional(),
   current: z
     .strictObject(holder)
     .exactPartial()
-    .extend({ amount, source: z.enum(bidSources) })
+    .extend({ amount: unitPrice, source: z.enum(bidSources) })
     .exactOptional()
     .describe('The leading or winning bid. It has no `paddle` while the room leads without one'),
   writtenBids: list(writtenBid),

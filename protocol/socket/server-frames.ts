@@ -34,6 +34,7 @@ import {
   requestId,
   saleId,
   subjectId,
+  unitPrice,
 } from '../values/fields.ts'
 import type { FrameId } from './client-frames.ts'
 import { type FrameErrorCode, frameErrors } from './frame-errors.ts'
@@ -62,7 +63,7 @@ const event = { auctionId, seq: count, epoch: count, serverTime: instantMs }
  * The fields of an event for one bidder. It reuses the `seq` of the public event that caused it, so the
  * public sequence has no gaps.
  */
-const privateEvent = { ...event, price: amount, askingBid: amount.exactOptional(), you: standing }
+const privateEvent = { ...event, price: unitPrice, askingBid: unitPrice.exactOptional(), you: standing }
 
 /** Set on events that start, stop or change the falling price of a Dutch auction. */
 const schedule = priceSchedule.exactOptional()
@@ -72,8 +73,8 @@ export const publicEvents = {
     .strictObject({
       type: z.literal('bid_placed'),
       ...event,
-      price: amount,
-      askingBid: amount,
+      price: unitPrice,
+      askingBid: unitPrice,
       bidCount: count,
       highBidder: z.string(),
       bidder: z.string(),
@@ -120,7 +121,7 @@ export const publicEvents = {
   auction_sold: z.strictObject({
     type: z.literal('auction_sold'),
     ...event,
-    hammerPrice: amount,
+    hammerPrice: unitPrice,
     winner: z.string(),
     allocations: allocations.exactOptional(),
     onPaper: z.literal(true).exactOptional(),
@@ -129,13 +130,13 @@ export const publicEvents = {
     .strictObject({
       type: z.literal('bid_retracted'),
       ...event,
-      price: amount.exactOptional(),
-      askingBid: amount,
+      price: unitPrice.exactOptional(),
+      askingBid: unitPrice,
       bidCount: count,
       highBidder: z.string().exactOptional(),
       bidder: z.string(),
       reserve: reserveStatus,
-      buyNow: amount.exactOptional(),
+      buyNow: unitPrice.exactOptional(),
       seqs: z
         .array(count)
         .exactOptional()
@@ -143,17 +144,17 @@ export const publicEvents = {
     })
     .describe('Staff struck out one or more bids. If `price` is absent, no bid remains'),
   asking_bid_set: z
-    .strictObject({ type: z.literal('asking_bid_set'), ...event, askingBid: amount })
+    .strictObject({ type: z.literal('asking_bid_set'), ...event, askingBid: unitPrice })
     .describe('The auctioneer set the asking bid of a lot, until the next bid'),
   lot_reopened: z
     .strictObject({
       type: z.literal('lot_reopened'),
       ...event,
       closesAt: instantMs,
-      askingBid: amount,
-      buyNow: amount.exactOptional(),
+      askingBid: unitPrice,
+      buyNow: unitPrice.exactOptional(),
       restored: z
-        .strictObject({ price: amount.nullable(), highBidder: z.string().nullable() })
+        .strictObject({ price: unitPrice.nullable(), highBidder: z.string().nullable() })
         .exactOptional()
         .describe('Who leads again, if the buyer was named at the hammer or on paper'),
     })
@@ -212,7 +213,7 @@ export const privateEvents = {
       type: z.literal('offer_made'),
       ...event,
       bidder: z.string(),
-      price: amount,
+      price: unitPrice,
       rank: count,
     })
     .describe('Sent to the seller of a rank-only auction: `bidder` offers `price`, which ranks `rank`'),
@@ -230,7 +231,7 @@ const saleEvents = {
     lot: z.string(),
     seq: count.describe("Sequence number of the lot's event that reports this"),
     status: auctionStatus,
-    hammerPrice: amount.exactOptional(),
+    hammerPrice: unitPrice.exactOptional(),
   }),
   sale_edited: z
     .strictObject({
@@ -505,8 +506,8 @@ export const serverFrames = {
     requestId,
     auctionId,
     seq: count,
-    price: amount,
-    askingBid: amount,
+    price: unitPrice,
+    askingBid: unitPrice,
     you: standing,
   }),
   bid_rejected: z.strictObject({
@@ -515,7 +516,7 @@ export const serverFrames = {
     requestId,
     auctionId,
     code: rejectionCode,
-    askingBid: amount.exactOptional(),
+    askingBid: unitPrice.exactOptional(),
     closesAt: instantMs.exactOptional(),
   }),
   time: z

@@ -26,6 +26,7 @@ import {
   incrementBandsMax,
   incrementTableFault,
   stepBasisPointsMax,
+  type UnitPrice,
 } from '../money.ts'
 import { type RejectionCode, rejections } from '../rejection-codes.ts'
 import { chargesFault, classNameLengthMax, isTaxRate, marginGoods, taxBases } from '../sales/charges.ts'
@@ -101,6 +102,8 @@ export const requestId = shaped<RequestId>(
 
 /** Minor units, 0 to 2^53−1. */
 export const amount: z.ZodType<Amount, Amount> = integer(0, amountMax, 'minor units')
+/** An `amount` of a lot's bidding, in a response. */
+export const unitPrice: z.ZodType<UnitPrice, Amount> = amount
 /** Epoch milliseconds in the years 2000 to 9999. The range catches times that were given in another unit. */
 export const timestampMs = integer(
   limits.timestampMsMin,
@@ -255,11 +258,11 @@ export const lotNumber = z.string({ error: lotNumberError }).regex(lotNumberShap
 
 /** The falling price of a Dutch auction (`price-schedule.ts`). */
 export const priceSchedule: z.ZodType<PriceSchedule, PriceSchedule> = z.strictObject({
-  price: amount,
+  price: unitPrice,
   nextAt: instantMs,
-  step: amount,
+  step: unitPrice,
   stepMs: integer(1, limits.durationMsMax, 'milliseconds'),
-  floor: amount,
+  floor: unitPrice,
 })
 
 /**

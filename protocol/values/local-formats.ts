@@ -1,12 +1,12 @@
 /** Amounts and times as people read them in e-mail and documents. */
-import { digitsOf } from '../money.ts'
+import { digitsOf, type Total } from '../money.ts'
 
 /** Returns a function that writes minor units exactly, with or without the currency's symbol. */
 export function createAmountFormat(
   currency: string,
   language: string,
   style: 'currency' | 'decimal',
-): (amount: number | bigint) => string {
+): (amount: Total | bigint) => string {
   const digits = digitsOf(currency)
   const options = { style, currency, minimumFractionDigits: digits, maximumFractionDigits: digits }
   const format = new Intl.NumberFormat(language, options)
@@ -14,7 +14,7 @@ export function createAmountFormat(
   return (amount) => format.format(`${amount}E-${digits}` as Intl.StringNumericLiteral)
 }
 
-export function formatMoney(amount: number, currency: string, language: string): string {
+export function formatMoney(amount: Total, currency: string, language: string): string {
   return createAmountFormat(currency, language, 'currency')(amount)
 }
 

@@ -1,13 +1,23 @@
 /** An auction house sells twenty panels "each" in Chromium, to a dealer who has a limit and pays no tax. */
+import { extractText } from 'unpdf'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { apiOf } from '../../clients/core/api/index.ts'
 import { issueInvoices } from '../../clients/core/billing/invoices.ts'
 import type { SaleId } from '../../protocol/ids.ts'
+import { paperKinds } from '../../protocol/office/billing/giving-terms.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, submitDialog, toCsvFile, waitForText } from '../support/journey.ts'
-import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { type MailServer, startMailServer } from '../support/mail-server.ts'
+import {
+  type House,
+  martillo,
+  removeFolder,
+  startHouse,
+  succeeded,
+  temporaryFolder,
+} from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 import { screens, tokenFor } from './views.ts'
 
@@ -17,6 +27,7 @@ let house: House
 let browser: Browser
 let http: ReturnType<typeof houseHttp>
 let page: Page
+let mail: MailServer
 
 async function signIn(
   token: string,
@@ -31,7 +42,8 @@ async function signIn(
 
 beforeAll(async () => {
   if (!here) return
-  house = await startHouse({ dataDir })
+  mail = await startMailServer(0, { hideSTARTTLS: true })
+  house = await startHouse({ dataDir, env: mail.env })
   http = houseHttp(house.url, house.operatorToken())
   browser = await openChromium()
   page = await signIn(house.operatorToken())
@@ -39,6 +51,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await browser?.close()
   await house?.stop()
+  await mail?.close()
   removeFolder(dataDir)
 })
 
@@ -130,3 +143,108 @@ test.runIf(here)('a week later the clerk sells more to the dealer, who is still 
   await findButton(page, 'Stop exempting later sales').click()
   await waitForText(page, 'The exemption is for this sale only.')
 })
+
+/** Every price for one chair is from 7.00 to 9.99, and no total is. */
+const anyPrice = /(?<![\d:.,])([789]|1[4-9]\d)\.\d\d(?!\d)/
+const bareUnitPrice = /.{0,40}(?<![\d:.,]|20\D{0,8}× \$?)[789]\.\d\d(?!\d|( USD)?\s+each).{0,20}/g
+
+function expectLabels(place: string, text: string): void {
+  expect.soft(text.match(bareUnitPrice), place).toBeNull()
+}
+
+async function checkPages(tab: Page, paths: readonly string[]): Promise<void> {
+  for (const path of paths) {
+    await tab.goto(`${house.url}/#/verify`)
+    await expect.poll(() => tab.locator('main').innerText()).not.toMatch(anyPrice)
+    await tab.goto(`${house.url}/#/${path}`)
+    await expect.poll(() => tab.locator('main').innerText(), { message: path }).toMatch(anyPrice)
+    expectLabels(path, await tab.locator('body').innerText())
+    await keepScreenshot(tab, `multiplier/chairs-${path.replace(/\/[^/]*\/?/, '-')}`)
+  }
+}
+
+async function checkPdf(path: string): Promise<void> {
+  const response = await fetch(house.url + path, {
+    headers: { authorization: `Bearer ${house.operatorToken()}` },
+  })
+  expect(response.status, path).toBe(200)
+  expectLabels(
+    path,
+    (await extractText(new Uint8Array(await response.arrayBuffer()), { mergePages: true })).text,
+  )
+}
+
+async function checkCommands(token: string, commands: readonly string[]): Promise<void> {
+  for (const command of commands) {
+    const { stdout } = succeeded(
+      await martillo(command.split(' '), { MARTILLO_URL: house.url, MARTILLO_TOKEN: token }),
+    )
+    expect(stdout, command).toMatch(anyPrice)
+    expectLabels(command, stdout)
+  }
+}
+
+test.runIf(here)(
+  'TIMES7 nothing that names twenty chairs shows the price of one without saying so',
+  async () => {
+    await http.send('POST', '/house', { organisationName: 'Mill Rooms' })
+    const cleo = await http.send<{ id: string }>('POST', '/consignors', {
+      name: 'Cleo',
+      commission: { bands: [] },
+    })
+    const { id } = await http.createSale({
+      title: 'An estate',
+      mode: 'silent',
+      closesAt: Date.now() + 86_400_000,
+    })
+    const terms = {
+      title: 'Chairs',
+      openingBid: 7_11,
+      reserve: 7_53,
+      multiplier: 20,
+      private: { consignor: 'Cleo' },
+    }
+    const { id: lot } = await http.createLot(id, { ...terms, lot: '1', increments: [{ from: 0, step: 7 }] })
+    await checkPages(page, [`projector/${id}`])
+
+    async function bidAs(name: string, amount: number): Promise<string> {
+      const person = await http.send<{ id: string }>('POST', '/people', {
+        name,
+        email: `${name}@example.org`,
+        saleId: id,
+      })
+      const token = await tokenFor(house, person.id, 'bidder')
+      await houseHttp(house.url, token).placeBid({ auctionId: lot, amount, multiplier: 20 })
+      return token
+    }
+    const loser = await bidAs('di', 8_12)
+    const winner = await bidAs('ed', 9_13)
+    const phone = await signIn(loser, screens.phone)
+    await checkPages(phone, [`sale/${id}`, `auction/${lot}`, 'bids', `receipt/${lot}`])
+    await checkPages(page, [`manage/${id}/catalogue`, `edit/${lot}`, `desk/${id}`, `room/${id}`])
+    await checkCommands(loser, ['bids', 'auction list', `auction show ${lot}`])
+    for (const kind of paperKinds) await checkPdf(`/sales/${id}/papers/${kind}`)
+    await mail.next('di@example.org', /outbid/i)
+
+    await http.manage(lot, 'close')
+    const { invoices } = await issueInvoices(http, id)
+    await checkPdf(`/invoices/${invoices[0]?.id}/pdf`)
+    await checkPdf(`/sales/${id}/statements/${cleo.id}/pdf`)
+    await checkPages(phone, [`auction/${lot}`, 'bids'])
+    await checkPages(page, [`invoice/${invoices[0]?.id}`, `manage/${id}/results`])
+    await checkCommands(winner, ['stream account', `stream auction/${lot}`, `sale lots ${id}`])
+    await mail.next('ed@example.org', /won|invoice/i)
+    for (const { subject, text } of mail.messages) expectLabels(subject, `${subject}\n${text}`)
+
+    await findButton(page, 'Change lot 1').click()
+    for (const action of ['correct', 'underbidder', 'second']) {
+      await page.getByLabel('What do you want').selectOption('cancel')
+      await waitForText(page, 'The buyer no longer owes')
+      await page.getByLabel('What do you want').selectOption(action)
+      await page.getByLabel('for all 20').fill('9')
+      await waitForText(page, '$0.45 each ($9.00 for 20)')
+      await look(page, 'This is below the reserve of $7.53 each ($150.60 for 20).', action)
+    }
+  },
+  300_000,
+)

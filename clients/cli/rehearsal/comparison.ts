@@ -4,7 +4,7 @@
  * Both sides cover the same auctions. An unsold auction counts as a price of zero.
  */
 import { addCapped } from '../../../protocol/money.ts'
-import { formatAmount } from '../../core/index.ts'
+import { formatAmount } from '../amounts.ts'
 import { clip, plain, table } from '../text.ts'
 import type { AuctionResult } from './rehearsal.ts'
 

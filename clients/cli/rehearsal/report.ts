@@ -3,7 +3,8 @@
  *
  * The summary counts every auction in the sale. An auction that did not run counts as unexplained.
  */
-import { formatAmount } from '../../core/index.ts'
+
+import { formatAmount } from '../amounts.ts'
 import { clip, plain, table } from '../text.ts'
 import type { RecordedAuction } from './recorded-sale.ts'
 import type { AuctionResult } from './rehearsal.ts'

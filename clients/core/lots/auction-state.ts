@@ -7,7 +7,7 @@
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { nextFallAfter, type PriceSchedule, priceAt } from '../../../protocol/auctions/price-schedule.ts'
 import { correctionsMax } from '../../../protocol/limits.ts'
-import type { Amount } from '../../../protocol/money.ts'
+import type { UnitPrice } from '../../../protocol/money.ts'
 import type { PublicEventFrame } from '../../../protocol/socket/server-frames.ts'
 
 /** A lot is about to close from this long before its deadline. */
@@ -19,7 +19,7 @@ const unsold = { buyNow: null, hammerPrice: null, winner: null } as const
  * The asking bid at a given server time (epoch ms). A descending price drops without events, so it is
  * computed from the schedule, in the same way as on the server.
  */
-export function askingBidAt({ askingBid, schedule, status }: AuctionView, atMs: number): Amount {
+export function askingBidAt({ askingBid, schedule, status }: AuctionView, atMs: number): UnitPrice {
   return schedule === undefined || status !== 'open' ? askingBid : priceAt(schedule, atMs)
 }
 

@@ -21,6 +21,7 @@ export const bids: Report<'bids'> = {
     currency: 'text',
     price: 'decimal',
     request: 'text',
+    multiplier: 'integer',
   }),
   rowOf: (one) => [
     one.time,
@@ -32,5 +33,6 @@ export const bids: Report<'bids'> = {
     one.currency,
     decimalOf(one.price, one.currency),
     one.request,
+    one.multiplier,
   ],
 }

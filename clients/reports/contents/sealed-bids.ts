@@ -20,9 +20,10 @@ export const sealedBids: Report<'sealed-bids'> = {
     currency: 'text',
     amount: 'decimal',
     offers: 'text',
+    multiplier: 'integer',
   }),
-  rowOf({ alias, amount, auction, bidder, currency, offers, order, time }) {
+  rowOf({ alias, amount, auction, bidder, currency, multiplier, offers, order, time }) {
     const inUnits = offers?.replace(/@(\d+)/g, (_, price) => `@${decimalOf(Number(price), currency)}`)
-    return [time, auction, order, bidder, alias, currency, decimalOf(amount, currency), inUnits]
+    return [time, auction, order, bidder, alias, currency, decimalOf(amount, currency), inUnits, multiplier]
   },
 }

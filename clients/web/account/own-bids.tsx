@@ -9,7 +9,7 @@ import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
-import { addCapped } from '../../../protocol/money.ts'
+import { addCapped, type Total, type UnitPrice } from '../../../protocol/money.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { PurchasesBody } from '../../../protocol/sales/sale-answers.ts'
 import { type HouseHttp, isEnded } from '../../core/index.ts'
@@ -27,7 +27,7 @@ import { staleAfterMs } from '../base/stale-mark.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Loaded } from '../base/ui/load.tsx'
-import { Money } from '../base/ui/money.tsx'
+import { LotPrice, Money } from '../base/ui/money.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { useSteadyRows } from '../base/ui/use-steady-rows.ts'
@@ -43,9 +43,9 @@ const salesMax = 20
 interface LineProps {
   readonly auction: AuctionView
   readonly mark: OwnMark
-  readonly price: number | null
-  /** The price is that of a purchase, and not a bid for one of several units. */
-  readonly isTotal?: boolean
+  readonly price: UnitPrice | null
+  /** The price of the reader's purchase, which is shown instead. */
+  readonly total?: Total | undefined
   readonly note?: string | false
   readonly time?: JSX.Element
   /** The reader has no bid on the lot. */
@@ -53,18 +53,11 @@ interface LineProps {
   readonly children?: ComponentChildren
 }
 
-function Line({
-  auction,
-  mark,
-  price,
-  isTotal,
-  note,
-  time,
-  isOnlyWatched,
-  children,
-}: LineProps): JSX.Element {
+function Line({ auction, mark, price, total, note, time, isOnlyWatched, children }: LineProps): JSX.Element {
   const { id } = auction
   const number = lotOfId(id)?.number
+  const bid = total === undefined ? price : null
+  const forAll = bid !== null && describeLotTotal(bid, auction)
   return (
     <li data-row={id} data-sorted={auction.status === 'open' || undefined}>
       <a class="my-bid" href={hashOf({ page: 'auction', id })}>
@@ -83,10 +76,9 @@ function Line({
           )}
         </span>
         <span class="my-bid-figures">
-          {price !== null && <Money amount={price} currency={auction.currency} flash />}
-          {auction.multiplier && price !== null && !isTotal && (
-            <span class="hint">{describeLotTotal(price, auction)}</span>
-          )}
+          {total !== undefined && <Money amount={total} currency={auction.currency} flash />}
+          {bid !== null && <LotPrice amount={bid} lot={auction} flash />}
+          {forAll && <span class="hint">{forAll}</span>}
           <span class="hint">{time}</span>
         </span>
       </a>
@@ -138,14 +130,7 @@ function RunningLine({
 function ResultLine({ lot }: { readonly lot: AuctionView }): JSX.Element {
   const { outcome, result } = lot
   const total = result?.cancelledTotal ?? (outcome?.type === 'won' ? outcome.total : undefined)
-  return (
-    <Line
-      auction={lot}
-      mark={markResult(lot)}
-      price={total ?? lot.hammerPrice ?? lot.price}
-      isTotal={total !== undefined}
-    />
-  )
+  return <Line auction={lot} mark={markResult(lot)} price={lot.hammerPrice ?? lot.price} total={total} />
 }
 
 /** The running lots in order of closing, the reader's results with the newest first, and the watched lots that have ended. */

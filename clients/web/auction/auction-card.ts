@@ -1,5 +1,6 @@
 /** The words and the order of auctions on cards and in lists. Pure. */
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { UnitPrice } from '../../../protocol/money.ts'
 import { isEnded } from '../../core/index.ts'
 import { labelBid } from '../base/bid-money.ts'
 import { t } from '../base/text.ts'
@@ -20,7 +21,7 @@ export function statusInWords(status: AuctionView['status'], isLot = true): stri
 
 interface Headline {
   readonly label: string
-  readonly amount: number
+  readonly amount: UnitPrice
 }
 
 /** Returns the main amount to show for an auction, with its label. */

@@ -11,7 +11,7 @@ import { t } from '../base/text.ts'
 import { useApp, useLotApp } from '../base/ui/app-context.ts'
 import { Countdown } from '../base/ui/countdown.tsx'
 import { Icon } from '../base/ui/icon.tsx'
-import { Money } from '../base/ui/money.tsx'
+import { LotPrice } from '../base/ui/money.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useShared } from '../base/ui/use-shared.ts'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
@@ -74,7 +74,7 @@ export function LotCard({ lot, isStale = false, mark, isDraft }: LotCardProps): 
           {label}
           {lot.status === 'open' && lot.reserve === 'not_met' && ` · ${t`Reserve not met`}`}
         </span>
-        <Money class="lot-card-price" amount={amount} currency={lot.currency} short flash />
+        <LotPrice class="lot-card-price" amount={amount} lot={lot} short flash />
         <span class="lot-card-foot">
           <span>{describeInterest(lot)}</span>
           {isOutdated ? <span>{t`Out of date`}</span> : hasTime && <LotTime lot={lot} />}

@@ -1,31 +1,26 @@
-/**
- * Formats the amounts of a lot's bidding. They take the lot and not its currency, so that a bid for one of several units never
- * appears without its total. scripts/lint/bid-amounts.test.ts finds a bid that is formatted in another way.
- */
-import { computeLotTotal, type MultipliedLot } from '../../../protocol/auctions/multiplier.ts'
-import type { Amount } from '../../../protocol/money.ts'
+/** A lot's prices in the page's language. protocol/auctions/lot-prices.ts describes each form. */
+import { type PricedLot, type PriceWords, pricesOf } from '../../../protocol/auctions/lot-prices.ts'
+import type { MultipliedLot } from '../../../protocol/auctions/multiplier.ts'
+import type { UnitPrice } from '../../../protocol/money.ts'
 import { money, shortMoney } from './money-text.ts'
 import { type MoneyText, t } from './text.ts'
 
-export interface PricedLot extends MultipliedLot {
-  readonly currency: string
+const words: PriceWords<MoneyText> = {
+  each: (price) => t`${price} each`,
+  forAll: (total, units) => t`${total} for ${units}`,
 }
 
-/** As `$100 for 20`. Returns `undefined` for a lot without a multiplier. */
-export const describeLotTotal = (bid: Amount, lot: PricedLot, format = shortMoney): MoneyText | undefined =>
-  lot.multiplier === undefined
-    ? undefined
-    : t`${format(computeLotTotal(lot, bid), lot.currency)} for ${lot.multiplier}`
+export const bidMoney = (bid: UnitPrice, lot: PricedLot, format = money): MoneyText =>
+  pricesOf(lot, format, words).full(bid)
 
-/** As `$5.00`, or `$5.00 each ($100.00 for 20)`. */
-export function bidMoney(bid: Amount, lot: PricedLot, format = money): MoneyText {
-  const each = format(bid, lot.currency)
-  const total = describeLotTotal(bid, lot, format)
-  return total === undefined ? each : t`${each} each (${total})`
-}
+export const shortBidMoney = (bid: UnitPrice, lot: PricedLot): MoneyText => bidMoney(bid, lot, shortMoney)
 
-export const shortBidMoney = (bid: Amount, lot: PricedLot): MoneyText => bidMoney(bid, lot, shortMoney)
+export const unitMoney = (bid: UnitPrice, lot: PricedLot, format = money): MoneyText =>
+  pricesOf(lot, format, words).brief(bid)
 
-/** The label of a price that stands alone. */
-export const labelBid = (label: string, { multiplier }: MultipliedLot): string =>
-  multiplier === undefined ? label : t`${label} (each of ${multiplier})`
+export const describeLotTotal = (bid: UnitPrice, lot: PricedLot): MoneyText | undefined =>
+  pricesOf(lot, shortMoney, words).total(bid)
+
+/** Adds the number of units to the label of a price. */
+export const labelBid = (label: string, { multiplier = 1 }: MultipliedLot): string =>
+  multiplier === 1 ? label : t`${label} (each of ${multiplier})`

@@ -6,7 +6,7 @@
  * browser's own table.
  * Source: spec MONEY3, MONEY4.
  */
-import { type Amount, digitsOf } from '../../../protocol/money.ts'
+import { type Amount, digitsOf, type Total } from '../../../protocol/money.ts'
 import { type AmountNotation, amountFault, amountText, parseAmount } from '../../core/amounts.ts'
 import { type MoneyText, locale as pageLocale } from './text.ts'
 
@@ -59,14 +59,14 @@ function notationOf(currency: string, locale: string | undefined): AmountNotatio
 }
 
 /** As `€1,234.50`; in the browser's language unless another is named. */
-export function money(amount: Amount, currency: string, locale = pageLocale): MoneyText {
+export function money(amount: Total, currency: string, locale = pageLocale): MoneyText {
   return formatOf(currency, locale).format(
     amountText(amount, currency) as Intl.StringNumericLiteral,
   ) as MoneyText
 }
 
 /** Like `money`, but drops a zero fraction, as in `€1,234`. For buttons and chart axes. */
-export function shortMoney(amount: Amount, currency: string, locale = pageLocale): MoneyText {
+export function shortMoney(amount: Total, currency: string, locale = pageLocale): MoneyText {
   const text = amountText(amount, currency)
   if (!/\.0+$/.test(text)) return money(amount, currency, locale)
   const parts = formatOf(currency, locale).formatToParts(text as Intl.StringNumericLiteral)

@@ -7,19 +7,20 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { asBidOn } from '../../../protocol/auctions/lot-prices.ts'
 import { isEnded } from '../../core/index.ts'
 import { restartLot } from '../../core/live-sales.ts'
 import { Announcements } from '../auction/announcements.tsx'
 import { statusInWords } from '../auction/auction-card.ts'
 import { numberOf } from '../auction/sale-lots.ts'
-import { describeLotTotal, labelBid } from '../base/bid-money.ts'
+import { describeLotTotal, labelBid, unitMoney } from '../base/bid-money.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Countdown } from '../base/ui/countdown.tsx'
 import { ActionButton } from '../base/ui/form.tsx'
-import { Money } from '../base/ui/money.tsx'
+import { LotPrice } from '../base/ui/money.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { isRunning } from '../staff/desk-model.ts'
 import {
@@ -155,7 +156,7 @@ function LotFacts({
   lot,
   details: { desk, error, history, holders },
 }: LotProps & Pick<ConsoleProps, 'rostrum'>): JSX.Element {
-  const short = (amount: number): string => shortMoney(amount, lot.currency)
+  const short = (amount: number): string => unitMoney(amount, asBidOn(lot), shortMoney)
   const reserveWords = { none: t`None`, met: t`Reserve met`, not_met: t`Reserve not met` }[lot.reserve]
   return (
     <section class="panel desk-lot" aria-label={t`This lot`}>
@@ -211,7 +212,7 @@ function Figures({
   details: { desk },
   leader,
 }: LotProps & { readonly leader?: string | undefined }): JSX.Element {
-  const { currency, highBidder, price, status } = lot
+  const { highBidder, price, status } = lot
   const isNamed = highBidder !== 'room' && highBidder !== 'telephone'
   // The details arrive after the price, and must not label it with the source of an earlier bid.
   const isCurrent = desk?.auction.price === price && desk.auction.highBidder === highBidder
@@ -225,11 +226,7 @@ function Figures({
           {labelBid(price === null && status === 'open' ? t`Current bid` : label, lot)}
         </p>
         <p class="desk-price">
-          {price === null && status === 'open' ? (
-            '–'
-          ) : (
-            <Money amount={amount} currency={currency} short flash />
-          )}
+          {price === null && status === 'open' ? '–' : <LotPrice amount={amount} lot={lot} short flash />}
         </p>
         {lot.multiplier && price !== null && <p class="desk-label">{describeLotTotal(price, lot)}</p>}
         <p class="desk-leader">
@@ -247,7 +244,7 @@ function Figures({
           <>
             <p class="desk-label">{labelBid(t`Asking`, lot)}</p>
             <p class="desk-price desk-asking">
-              <Money amount={lot.askingBid} currency={currency} short />
+              <LotPrice amount={lot.askingBid} lot={lot} short />
             </p>
             {lot.multiplier && <p class="desk-label">{describeLotTotal(lot.askingBid, lot)}</p>}
           </>

@@ -10,11 +10,12 @@ import { apiOf } from '../../core/api/index.ts'
 import { isEnded } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { findSection } from '../auction/sale-words.ts'
-import { shortBidMoney } from '../base/bid-money.ts'
+import { labelBid, shortBidMoney, unitMoney } from '../base/bid-money.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Button, type WhyDisabled } from '../base/ui/button.tsx'
+import { describeTypedPrice } from '../base/ui/lot-price-field.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import type { Stake } from '../base/ui/use-tap-guard.ts'
 import { sentences } from '../base/words.ts'
@@ -78,7 +79,7 @@ export function Controls(props: ControlsProps): JSX.Element {
     room: t`Room bid`,
     telephone: t`Telephone bid`,
     ask: t`Ask for…`,
-    less: lower === undefined ? t`Ask for less` : t`Ask for ${shortMoney(lower, lot.currency)}`,
+    less: lower === undefined ? t`Ask for less` : t`Ask for ${unitMoney(lower, lot, shortMoney)}`,
     warn: t`Fair warning`,
     undo: isEnded(lot) ? t`Reopen lot ${numberOf(lot)}` : t`Retract the last bid`,
     hammer: describeHammer(lot, leader),
@@ -129,7 +130,7 @@ export function Controls(props: ControlsProps): JSX.Element {
 
 function labelEntry(lot: AuctionView, prompt: Prompt | undefined): string {
   if (prompt === undefined) return lot.live ? t`Amount or paddle` : t`Paddle or amount`
-  if (prompt.kind === 'ask') return t`Amount to ask for`
+  if (prompt.kind === 'ask') return labelBid(t`Amount to ask for`, lot)
   if (prompt.kind === 'bidder') return t`Paddle that bids ${shortBidMoney(prompt.amount, lot)}`
   return t`Buyer’s paddle at ${shortBidMoney(prompt.lot.price ?? 0, lot)}`
 }
@@ -186,6 +187,7 @@ function Entry({ saleId, rostrum, clerk, lot, reserve }: ControlsProps): JSX.Ele
         </p>
         <p role="status">
           <bdi>{holder}</bdi>
+          {prompt?.kind === 'ask' && describeTypedPrice(entry, lot, 'each')}
         </p>
         {clerk.held.value === lot.id && <p class="hint">{t`Online bids are held. Escape releases them.`}</p>}
         {queue.length > 1 && <p class="hint">{t`Sending: ${spellKeys(queue.slice(0, 24))}`}</p>}

@@ -56,6 +56,7 @@ export function PaperResults({ sale, rostrum, results }: ResultsProps): JSX.Elem
           rostrum={rostrum}
           submit={t`Record the sale`}
           amountLabel={t`Hammer price`}
+          sells
           onEntry={enter}
         />
       </Panel>

@@ -14,7 +14,7 @@ import { hashOf, houseUrlOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Loaded } from '../base/ui/load.tsx'
-import { Money } from '../base/ui/money.tsx'
+import { LotPrice, Money } from '../base/ui/money.tsx'
 import { QrCode } from '../base/ui/qr-code.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
 import { momentInWords } from '../base/words.ts'
@@ -150,10 +150,10 @@ function LotsWithoutBids({ progress }: { readonly progress: ProgressBody }): JSX
         {t`Lots without a bid`} <span class="projector-count">{withoutBids}</span>
       </h2>
       <ul>
-        {lots.slice(from, from + lotsPerTurn).map(({ id, lot, openingBid, title }) => (
+        {lots.slice(from, from + lotsPerTurn).map(({ id, lot, multiplier, openingBid, title }) => (
           <li key={id}>
             <span class="projector-number">{t`Lot ${lot}`}</span>
-            <Money amount={openingBid} currency={currency} short />
+            <LotPrice amount={openingBid} lot={{ currency, multiplier }} short />
             <bdi>{title}</bdi>
           </li>
         ))}

@@ -17,7 +17,7 @@ import { maySell } from '../base/identity.ts'
 import { locale, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Countdown } from '../base/ui/countdown.tsx'
-import { Money } from '../base/ui/money.tsx'
+import { LotPrice } from '../base/ui/money.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
 import { sentenceOf } from '../base/words.ts'
@@ -94,7 +94,7 @@ function RoomLot({ saleId, rostrum, lot }: RoomLotProps): JSX.Element {
         <div class="room-figures" data-status={status}>
           <p class="room-label">{isUnsold ? '\u00a0' : labelBid(label, lot)}</p>
           <p class="room-price">
-            {isUnsold ? statusInWords(status) : <Money amount={amount} currency={currency} short flash />}
+            {isUnsold ? statusInWords(status) : <LotPrice amount={amount} lot={lot} short flash />}
           </p>
           <p class="room-label">{!isUnsold && convert(amount, currency)}</p>
           {lot.multiplier && !isUnsold && <p class="room-label">{describeLotTotal(amount, lot)}</p>}

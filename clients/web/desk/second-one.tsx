@@ -17,14 +17,8 @@ import { useSnapshot } from '../base/ui/use-snapshot.ts'
 import { useOpenDialog } from '../staff/dialog-host.tsx'
 import { useCreateOnce } from '../staff/edits.ts'
 import { PersonLink } from '../staff/person-link.tsx'
-import {
-  AmountField,
-  HolderField,
-  LotName,
-  RowButton,
-  requireAmount,
-  requirePaddle,
-} from '../staff/settlement-parts.tsx'
+import { SalePriceField } from '../staff/sale-price-field.tsx'
+import { HolderField, LotName, RowButton, requireAmount, requirePaddle } from '../staff/settlement-parts.tsx'
 import { Table } from '../staff/table.tsx'
 import { formatAmountField } from '../staff/typed-values.ts'
 
@@ -149,7 +143,14 @@ function SecondForm({
           : t`No underbidder is known. Enter the buyer and the price.`}
       </p>
       <HolderField saleId={sale.id} label={t`Paddle number`} name="paddle" value={paddle} />
-      <AmountField label={t`Price`} name="price" value={price} />
+      <SalePriceField
+        label={t`Price`}
+        means="all"
+        auctionId={lotIdOf(sale.id, lot)}
+        currency={currency}
+        name="price"
+        value={price}
+      />
       <Checkbox label={t`The buyer has already agreed`} checked={hasAgreed} />
     </Form>
   )

@@ -13,8 +13,9 @@ import { billWords } from '../auction/bill-words.ts'
 import { roomFor } from '../auction/paddle-words.ts'
 import { raises } from '../auction/raises.ts'
 import { bidMoney } from '../base/bid-money.ts'
-import { currencySymbol, plainAmount, shortMoney } from '../base/money-text.ts'
+import { currencySymbol, plainAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
+import { LotPrice } from '../base/ui/money.tsx'
 import { isFalling, wayInWords } from '../base/words.ts'
 import type { BidDraft } from './use-bid-draft.ts'
 
@@ -68,7 +69,7 @@ export function AmountEntry({ context, draft, input, isInvalid, onChange }: Amou
               onChange()
             }}
           >
-            {shortMoney(amount, currency)}
+            <LotPrice amount={amount} lot={auction} short />
           </button>
         ))}
       </fieldset>

@@ -9,12 +9,12 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { areBidsSealed } from '../../../protocol/auctions/formats.ts'
+import { asBidOn } from '../../../protocol/auctions/lot-prices.ts'
 import { isEnded } from '../../core/lots/auction-state.ts'
 import { type HistoryLine, hasPriceFallen, listHistory } from '../../core/lots/bid-history.ts'
 import { isOwnAlias, type LotState } from '../auction/lot-model.ts'
-import { labelBid } from '../base/bid-money.ts'
+import { labelBid, unitMoney } from '../base/bid-money.ts'
 import { ago } from '../base/countdown.ts'
-import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useTick } from '../base/ui/countdown.tsx'
 import { useModule } from '../base/ui/use-module.ts'
@@ -81,7 +81,7 @@ export function BidHistory({
         <span class="history-who">{isOwnAlias(state, bidder, seq) ? t`You` : aliasInWords(bidder)}</span>
         <span class="history-note">{retracted ? t`retracted` : notes[kind]}</span>
       </div>
-      <span class="history-price">{amount !== undefined && money(amount, auction.currency)}</span>
+      <span class="history-price">{amount !== undefined && unitMoney(amount, asBidOn(auction))}</span>
       <time class="history-when" dateTime={new Date(serverTime).toISOString()}>
         {ages[at]}
       </time>
@@ -89,7 +89,7 @@ export function BidHistory({
   ))
   return (
     <section class="lot-section" aria-labelledby="bids-title">
-      <h2 id="bids-title">{labelBid(t`Bids`, auction)}</h2>
+      <h2 id="bids-title">{labelBid(t`Bids`, asBidOn(auction))}</h2>
       {history.length === 0 && <p class="hint">{explainNoBids(state, auction)}</p>}
       {auction.format === 'english' && bidPrice != null && hasPriceFallen(bids, bidPrice) && (
         <p class="hint">{lowerings[bids.findLast(({ retracted }) => !retracted)?.repricedBy ?? 'result']}</p>

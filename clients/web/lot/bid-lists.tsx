@@ -3,6 +3,8 @@
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { showsRanks } from '../../../protocol/auctions/formats.ts'
+import { asBidOn } from '../../../protocol/auctions/lot-prices.ts'
+import { bidMoney } from '../base/bid-money.ts'
 import type { Identity } from '../base/identity.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -64,7 +66,7 @@ function mayReadRanking(
 }
 
 /** All bids of an auction in which bidders see only their own rank. */
-function Ranking({ auction: { currency, id } }: Pick<ListProps, 'auction'>): JSX.Element | null {
+function Ranking({ auction: { id } }: Pick<ListProps, 'auction'>): JSX.Element | null {
   const { data } = useLive((http) => http.auction(id), [id])
   if (!data?.ranking?.length) return null
   return (
@@ -72,7 +74,7 @@ function Ranking({ auction: { currency, id } }: Pick<ListProps, 'auction'>): JSX
       <h2 id="offers-title">{t`All bids, best first`}</h2>
       <ol class="offers">
         {data.ranking.map(({ amount, bidder }) => (
-          <li key={bidder}>{`${money(amount, currency)} · ${aliasInWords(bidder)}`}</li>
+          <li key={bidder}>{`${bidMoney(amount, asBidOn(data))} · ${aliasInWords(bidder)}`}</li>
         ))}
       </ol>
     </section>

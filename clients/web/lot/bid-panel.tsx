@@ -15,7 +15,7 @@ import { findSection } from '../auction/sale-words.ts'
 import { type StandingLine, standingOf } from '../auction/standing.ts'
 import { t } from '../base/text.ts'
 import { Button } from '../base/ui/button.tsx'
-import { Money } from '../base/ui/money.tsx'
+import { LotPrice } from '../base/ui/money.tsx'
 import { BidForm } from './bid-form.tsx'
 import { Clock, Price, PriceAnnouncer } from './figures.tsx'
 import type { HeldBid } from './held-bid.ts'
@@ -98,7 +98,7 @@ function Summary({ feed, auction }: { readonly feed: LotFeed; readonly auction: 
       <span data-own={status}>
         {status === 'winning' ? t`You lead at` : status === 'outbid' ? t`Outbid at` : label}
       </span>
-      <Money amount={amount} currency={auction.currency} short />
+      <LotPrice amount={amount} lot={auction} short />
     </>
   )
 }

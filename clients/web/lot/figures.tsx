@@ -11,13 +11,12 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isEnded } from '../../core/index.ts'
 import { headline, statusInWords } from '../auction/auction-card.ts'
-import { describeLotTotal } from '../base/bid-money.ts'
+import { bidMoney, describeLotTotal } from '../base/bid-money.ts'
 import { countdown } from '../base/countdown.ts'
-import { money } from '../base/money-text.ts'
 import { plural, t } from '../base/text.ts'
 import { useLotApp } from '../base/ui/app-context.ts'
 import { useTick } from '../base/ui/countdown.tsx'
-import { Money } from '../base/ui/money.tsx'
+import { LotPrice } from '../base/ui/money.tsx'
 import { aliasInWords, bidsInWords, momentInWords } from '../base/words.ts'
 
 const announceEveryMs = 3_000
@@ -46,7 +45,7 @@ export function Price({
     <div>
       <p class="figure-label">{label}</p>
       <p class="lot-price">
-        <Money amount={amount} currency={auction.currency} flash />
+        <LotPrice amount={amount} lot={auction} flash />
       </p>
       <p class="lot-high-bidder">{facts.filter(Boolean).join(' · ')}</p>
     </div>
@@ -127,7 +126,7 @@ export function PriceAnnouncer({ auction, isStale }: FigureProps): JSX.Element {
     const timer = window.setTimeout(() => {
       const { label, amount } = headline(auction, false)
       said.current = { seq: auction.seq, atMs: performance.now() }
-      text.value = `${label} ${money(amount, auction.currency)}. ${statusInWords(auction.status, lotOfId(auction.id) !== undefined)}.`
+      text.value = `${label} ${bidMoney(amount, auction)}. ${statusInWords(auction.status, lotOfId(auction.id) !== undefined)}.`
     }, waitMs)
     return () => window.clearTimeout(timer)
   }, [auction.seq, isStale])

@@ -1,11 +1,12 @@
 /** Lists the terms of an auction as names and values. A term that does not apply has no row. */
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { showsRanks } from '../../../protocol/auctions/formats.ts'
+import { asBidOn } from '../../../protocol/auctions/lot-prices.ts'
 import { chargesOn } from '../../../protocol/sales/charges.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { isEnded } from '../../core/index.ts'
 import { chargesInWords } from '../auction/bill-words.ts'
-import { bidMoney } from '../base/bid-money.ts'
+import { bidMoney, unitMoney } from '../base/bid-money.ts'
 import { countdown } from '../base/countdown.ts'
 import { money } from '../base/money-text.ts'
 import { plural, t } from '../base/text.ts'
@@ -17,7 +18,7 @@ export function listTerms(auction: AuctionView, sale?: SaleBody): TermRow[] {
   const { currency, extensions } = auction
   const rows: (TermRow | undefined)[] = [
     ...formatRows(auction),
-    [t`Opening bid`, bidMoney(auction.openingBid, auction)],
+    [t`Opening bid`, bidMoney(auction.openingBid, asBidOn(auction))],
     isEnded(auction) ? undefined : [t`Next bid from`, bidMoney(auction.askingBid, auction)],
     auction.buyNow === null ? undefined : [t`Buy now`, bidMoney(auction.buyNow, auction)],
     auction.lotFee === undefined ? undefined : [t`Fee per lot`, money(auction.lotFee, currency)],
@@ -43,13 +44,13 @@ function timeRows(auction: AuctionView, timeZone: string | undefined): (TermRow 
 }
 
 function formatRows(auction: AuctionView): TermRow[] {
-  const { currency, format, formatTerms, schedule } = auction
+  const { format, formatTerms, schedule } = auction
   if (schedule !== undefined) {
     const { floor, step, stepMs } = schedule
     return [
       [
         t`Price falls`,
-        t`By ${money(step, currency)} every ${stepMs / 1_000} s, down to ${money(floor, currency)}`,
+        t`By ${unitMoney(step, auction)} every ${stepMs / 1_000} s, down to ${bidMoney(floor, auction)}`,
       ],
     ]
   }

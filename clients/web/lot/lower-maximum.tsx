@@ -5,13 +5,14 @@ import type { AuctionView, Standing } from '../../../protocol/auctions/auction-v
 import { findLoweringEnd } from '../../../protocol/auctions/lowering.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { callRoute } from '../../core/api/call.ts'
-import { bidMoney, labelBid } from '../base/bid-money.ts'
+import { bidMoney } from '../base/bid-money.ts'
 import { plainAmount, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useTick } from '../base/ui/countdown.tsx'
 import { Dialog } from '../base/ui/dialog.tsx'
-import { FieldError, Form, TextField } from '../base/ui/form.tsx'
+import { FieldError, Form } from '../base/ui/form.tsx'
+import { LotPriceField } from '../base/ui/lot-price-field.tsx'
 
 interface LoweringProps {
   readonly auction: AuctionView
@@ -83,11 +84,12 @@ function LoweringDialog({
     <Dialog title={t`Lower my maximum`} onClose={onClose}>
       <p>{t`Your maximum is ${describe(maxBid)}. Your current bid of ${describe(price)} stands.`}</p>
       <Form submit={t`Lower it`} onSubmit={lower}>
-        <TextField
-          label={labelBid(t`New maximum`, auction)}
+        <LotPriceField
+          label={t`New maximum`}
+          lot={auction}
+          means="each"
           name="maximum"
           value={typed}
-          inputMode="decimal"
           hint={t`You can do this once for each lot. Staff will see that you did, but not the amounts.`}
         />
       </Form>

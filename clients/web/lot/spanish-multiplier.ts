@@ -1,11 +1,12 @@
 /** Spanish for lots that are sold "times the money". */
 export const spanish: Readonly<Record<string, string>> = {
   '{0} for {1}': '{0} por {1}',
-  '{0} each ({1})': '{0} por unidad ({1})',
+  '{0} each': '{0} por unidad',
+  'About {0}': 'Aproximadamente {0}',
   '{0} (each of {1})': '{0} (por unidad, son {1})',
   'The lot’s quantity has changed. Check the total, and bid again.':
     'La cantidad del lote ha cambiado. Revisa el total y vuelve a pujar.',
-  'Hammer price for all {0}': 'Precio de remate de las {0} unidades',
+  '{0} for all {1}': '{0} de las {1} unidades',
   'This lot has several units. This price would be for all of them':
     'Este lote tiene varias unidades. Este precio sería el de todas',
   'Enter a whole number from 1 to {0}.': 'Escribe un número entero de 1 a {0}.',

@@ -5,14 +5,15 @@
  */
 
 import type { JSX } from 'preact'
+import { asBidOn } from '../../../protocol/auctions/lot-prices.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { readPolicy } from '../../../protocol/ledger/checkpoint.ts'
 import { verifyText } from '../../../protocol/ledger/verify.ts'
 import { callRoute } from '../../core/api/call.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { ProblemError } from '../../core/index.ts'
+import { bidMoney } from '../base/bid-money.ts'
 import { InputError } from '../base/errors.ts'
-import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { Loaded } from '../base/ui/load.tsx'
@@ -35,13 +36,19 @@ const reasons: Readonly<Record<string, string>> = {
 /** Returns null if the bid has no receipt yet. */
 async function loadReceipts(http: HouseHttp, id: AuctionId) {
   try {
-    const { currency, title } = await http.auction(id)
+    const view = await http.auction(id)
     const { lost, receipt } = await callRoute(http, 'GET /auctions/:id/outcome', { id })
     const keys = trustedKeys.read() ?? (await callRoute(http, 'GET /ledger')).policy
     const policy = readPolicy(browserCrypto.sha256, keys)
     const verify = async (text: string) => ({ text, ...(await verifyText(browserCrypto, policy, text)) })
     const own = await verify(receipt)
-    return { currency, title, keys, own, rival: lost && { rule: lost.rule, ...(await verify(lost.receipt)) } }
+    return {
+      lot: asBidOn(view),
+      title: view.title,
+      keys,
+      own,
+      rival: lost && { rule: lost.rule, ...(await verify(lost.receipt)) },
+    }
   } catch (error) {
     if (error instanceof ProblemError && error.problem.code === 'not_found') return null
     throw new InputError(faultSentence(error))
@@ -69,11 +76,11 @@ export function ReceiptPage({ id }: { readonly id: AuctionId }): JSX.Element {
 
 type ReceiptsProps = NonNullable<Awaited<ReturnType<typeof loadReceipts>>> & { readonly id: AuctionId }
 
-function Receipts({ id, currency, keys, own, rival, title }: ReceiptsProps): JSX.Element {
+function Receipts({ id, lot, keys, own, rival, title }: ReceiptsProps): JSX.Element {
   const amount = own.entries[0]?.event['amount']
   const showReceipt = ({ entries, text }: typeof own, name: string): JSX.Element => (
     <>
-      <Timeline lines={entries} currency={currency} />
+      <Timeline lines={entries} lot={lot} />
       <div>
         <button type="button" class="button" onClick={() => download(`${id}-${name}.tlog-proof`, [text])}>
           {t`Save this receipt`}
@@ -88,7 +95,7 @@ function Receipts({ id, currency, keys, own, rival, title }: ReceiptsProps): JSX
       </p>
       <h2>{t`Your last bid`}</h2>
       {typeof amount === 'number' && (
-        <p>{t`This receipt proves that your bid of ${money(amount, currency)} was recorded.`}</p>
+        <p>{t`This receipt proves that your bid of ${bidMoney(amount, lot)} was recorded.`}</p>
       )}
       {showReceipt(own, 'bid')}
       {rival && (

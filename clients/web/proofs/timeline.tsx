@@ -5,8 +5,10 @@
  * Source: docs/internals/spec.md AUDIT3.
  */
 import type { ComponentChildren, JSX } from 'preact'
+import type { PricedLot } from '../../../protocol/auctions/lot-prices.ts'
 import { detailsOf, type OpenedEntry } from '../../../protocol/ledger/entry.ts'
 import { listDescriptions, type Promised, readItem, versionOf } from '../../../protocol/ledger/promised.ts'
+import { bidMoney } from '../base/bid-money.ts'
 import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -16,6 +18,8 @@ import { utc } from './parts.ts'
 import './proofs.css'
 
 const amounts = ['amount', 'price', 'askingBid', 'hammerPrice', 'openingBid', 'buyNow', 'reserve', 'total']
+/** The other events are those of the books, which hold totals. */
+const biddingEvents = /^(auction_|bid_|asking_|lot_(reopened|changed)|(outbid|leading|won|lost)$)/
 const ids = ['actor', 'object', 'auctionId', 'bidderId', 'sellerId', 'saleId', 'bookId']
 /** Longer timelines need `martillo audit`. */
 export const linesMax = 2_000
@@ -44,19 +48,20 @@ interface TimelineProps {
   readonly lines: readonly Line[]
   /** The id being audited. It is left out of the lines, and other ids become links. */
   readonly id?: string | undefined
-  readonly currency?: string | undefined
+  /** For lines that do not include the lot's terms. */
+  readonly lot?: PricedLot | undefined
 }
 
-export function Timeline({ lines, id, currency }: TimelineProps): JSX.Element {
-  const currencies = new Map(
-    lines.flatMap(({ event }) =>
-      'currency' in event ? [[event['auctionId'], String(event['currency'])] as const] : [],
-    ),
-  )
+export function Timeline({ lines, id, lot }: TimelineProps): JSX.Element {
+  const lots = new Map<unknown, PricedLot>()
+  for (const { event } of lines) {
+    const multiplier = Number(event['multiplier'] ?? lots.get(event['auctionId'])?.multiplier ?? 1)
+    if ('currency' in event) lots.set(event['auctionId'], { currency: String(event['currency']), multiplier })
+  }
   return (
     <ol class="panel proof-lines">
       {lines.slice(0, linesMax).map((line, at) => (
-        <Entry key={at} line={line} id={id} currency={currencies.get(line.event['auctionId']) ?? currency} />
+        <Entry key={at} line={line} id={id} lot={lot ?? lots.get(line.event['auctionId'])} />
       ))}
     </ol>
   )
@@ -64,14 +69,17 @@ export function Timeline({ lines, id, currency }: TimelineProps): JSX.Element {
 
 const formatValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value))
 
-function Entry({ line, id, currency }: Omit<TimelineProps, 'lines'> & { readonly line: Line }): JSX.Element {
+function Entry({ line, id, lot }: Omit<TimelineProps, 'lines'> & { readonly line: Line }): JSX.Element {
   const { event, fault, position } = line
   function showValue(name: string, value: unknown): ComponentChildren {
     if (id !== undefined && ids.includes(name))
       return <a href={hashOf({ page: 'audit', id: String(value).split('/')[0] ?? '' })}>{String(value)}</a>
     if (typeof value !== 'number') return formatValue(value)
     if (name === 'closesAt') return utc(value)
-    return amounts.includes(name) && currency !== undefined ? money(value, currency) : String(value)
+    if (lot === undefined || !amounts.includes(name)) return String(value)
+    return name !== 'total' && biddingEvents.test(event.type)
+      ? bidMoney(value, lot)
+      : money(value, lot.currency)
   }
   const isVerified = fault === undefined
   return (

@@ -14,7 +14,8 @@ import { SecondChanceForm } from './offer-forms.tsx'
 import { SelectField } from './parts.tsx'
 import { PersonLink } from './person-link.tsx'
 import { isLive } from './results.ts'
-import { AmountField, Figures, requireAmount, requireReason, WhyField } from './settlement-parts.tsx'
+import { SalePriceField } from './sale-price-field.tsx'
+import { Figures, requireAmount, requireReason, WhyField } from './settlement-parts.tsx'
 import { formatAmountField } from './typed-values.ts'
 
 interface AuctionPurchaseProps {
@@ -72,7 +73,17 @@ export function AuctionPurchaseDialog({ purchase, onClose }: AuctionPurchaseProp
         <SecondChanceForm purchase={purchase} onDone={onClose} />
       ) : (
         <Form submit={isCorrection ? t`Save correction` : t`Cancel the purchase`} onSubmit={save}>
-          {isCorrection && <AmountField label={t`Hammer price`} name="price" value={price} />}
+          {isCorrection && (
+            <SalePriceField
+              label={t`Hammer price`}
+              means="all"
+              auctionId={purchase.auctionId}
+              currency={currency}
+              quantity={purchase.quantity}
+              name="price"
+              value={price}
+            />
+          )}
           {!isCorrection && <p class="hint">{t`This cannot be undone.`}</p>}
           <WhyField value={why} />
         </Form>

@@ -3,6 +3,7 @@
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { readBidderName } from '../../../protocol/auctions/bidder-names.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
+import type { UnitPrice } from '../../../protocol/money.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { BidSource } from '../../../protocol/sales/sale-modes.ts'
 import { isEnded, ProblemError } from '../../core/index.ts'
@@ -49,7 +50,7 @@ export function describeHammer(lot: AuctionView, leader: string | undefined): st
 }
 
 /** The amount that a screen shows largest, and what it is. */
-export function describePrice(lot: AuctionView): { readonly label: string; readonly amount: number } {
+export function describePrice(lot: AuctionView): { readonly label: string; readonly amount: UnitPrice } {
   const { askingBid, price, schedule, status } = lot
   if (price === null)
     return { label: schedule === undefined ? t`Opening bid` : t`Price now`, amount: askingBid }

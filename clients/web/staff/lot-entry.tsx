@@ -4,14 +4,13 @@ import type { ComponentChildren, JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { ProblemError } from '../../core/index.ts'
-import { bidMoney, labelBid } from '../base/bid-money.ts'
 import { InputError } from '../base/errors.ts'
-import { typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { findLot } from './desk-model.ts'
 import { explainRefusal } from './desk-words.ts'
 import type { DeskProps } from './rostrum.ts'
+import { SalePriceField } from './sale-price-field.tsx'
 import { HolderField, requirePaddle } from './settlement-parts.tsx'
 import { readAmountField } from './typed-values.ts'
 
@@ -26,6 +25,8 @@ interface LotEntryFormProps extends DeskProps {
   readonly submit: string
   readonly amountLabel: string
   readonly amountHint?: string | undefined
+  /** The amount is a hammer price, and is compared with the reserve. */
+  readonly sells?: boolean
   /** One bidder's form lists several lots, so its paddle stays for the next entry. */
   readonly keepsPaddle?: boolean
   /** Resolves with a confirmation, or with nothing if the clerk went back. */
@@ -43,8 +44,6 @@ export function LotEntryForm(props: LotEntryFormProps): JSX.Element {
   const paddle = useSignal('')
   const amount = useSignal('')
   const lot = findLot(rostrum.all.value, number.value)
-  const typed = typedAmount(amount.value, sale.currency)
-  const total = lot?.multiplier && typed.ok && bidMoney(typed.amount, lot)
 
   async function submit(): Promise<string | undefined> {
     if (lot === undefined) throw new FieldError('lot', t`Enter the number of a lot in this sale.`)
@@ -74,12 +73,15 @@ export function LotEntryForm(props: LotEntryFormProps): JSX.Element {
       <div class="stack" ref={box}>
         <TextField label={t`Lot number`} name="lot" value={number} hint={lot?.title ?? '\u00a0'} />
         <HolderField saleId={sale.id} label={t`Paddle number`} name="paddle" value={paddle} />
-        <TextField
-          label={labelBid(props.amountLabel, lot ?? {})}
+        <SalePriceField
+          label={props.amountLabel}
           name="amount"
           value={amount}
-          inputMode="decimal"
-          hint={total || props.amountHint}
+          means="each"
+          auctionId={props.sells ? lot?.id : undefined}
+          currency={sale.currency}
+          quantity={lot?.multiplier ?? 1}
+          hint={props.amountHint}
         />
       </div>
     </Form>

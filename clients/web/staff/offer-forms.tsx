@@ -1,21 +1,21 @@
 /** The forms that find a new buyer for a lot: the underbidder, anyone after the sale, or a new auction. */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
-import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
 import type { NoSecondChance, OfferRequest } from '../../../protocol/office/billing/resale.ts'
 import { findSecondChance, makeOffer, relistAuction } from '../../core/billing/resale.ts'
-import { labelBid } from '../base/bid-money.ts'
-import { money, typedAmount } from '../base/money-text.ts'
+import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { type Bound, Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { Loaded } from '../base/ui/load.tsx'
+import { LotPriceField } from '../base/ui/lot-price-field.tsx'
 import { useSnapshot } from '../base/ui/use-snapshot.ts'
 import type { Catalogue, Lot } from './catalogue.ts'
 import { useCreateOnce } from './edits.ts'
 import { Name } from './parts.tsx'
 import { isLive, type RecordedPurchase } from './results.ts'
-import { AmountField, Figures, HolderField, requireAmount, requirePaddle } from './settlement-parts.tsx'
+import { SalePriceField } from './sale-price-field.tsx'
+import { Figures, HolderField, requireAmount, requirePaddle } from './settlement-parts.tsx'
 import { formatAmountField, readAmountField } from './typed-values.ts'
 
 const hourMs = 3_600_000
@@ -132,8 +132,12 @@ function UnderbidderForm({
           [t`Total`, money(found.total, found.currency)],
         ]}
       />
-      <AmountField
+      <SalePriceField
         label={t`Price to offer`}
+        means="all"
+        auctionId={found.auctionId}
+        currency={found.currency}
+        quantity={found.quantity}
         name="price"
         value={price}
         hint={t`The sale’s charges, if it has any, are added.`}
@@ -154,12 +158,6 @@ interface LotFormProps {
 export function AfterSaleForm({ catalogue: { sale }, lot, onDone }: LotFormProps): JSX.Element {
   const paddle = useSignal('')
   const price = useSignal('')
-  const { multiplier } = lot.terms
-  const reserve = computeLotTotal(lot.terms, lot.terms.reserve ?? 0)
-  const isBelowReserve = (): boolean => {
-    const read = typedAmount(price.value, sale.currency)
-    return read.ok && read.amount < reserve
-  }
   return (
     <OfferForm
       auctionId={lot.view.id}
@@ -170,15 +168,14 @@ export function AfterSaleForm({ catalogue: { sale }, lot, onDone }: LotFormProps
       onDone={onDone}
     >
       <HolderField saleId={sale.id} label={t`Paddle number`} name="paddle" value={paddle} />
-      <AmountField
-        label={multiplier === undefined ? t`Hammer price` : t`Hammer price for all ${multiplier}`}
+      <LotPriceField
+        label={t`Hammer price`}
         name="price"
         value={price}
-        hint={
-          isBelowReserve()
-            ? t`This is below the reserve of ${money(reserve, sale.currency)}.`
-            : t`The sale’s charges, if it has any, are added.`
-        }
+        means="all"
+        lot={lot.terms}
+        reserve={lot.terms.reserve}
+        hint={t`The sale’s charges, if it has any, are added.`}
       />
     </OfferForm>
   )
@@ -216,9 +213,22 @@ export function RelistForm({
           : t`The lot opens for bids again under a new number.`}{' '}
         {replaces !== undefined && t`This purchase is cancelled now.`} {t`This cannot be undone.`}
       </p>
-      <AmountField label={labelBid(t`Opening bid`, lot.terms)} name="openingBid" value={openingBid} />
+      <LotPriceField
+        label={t`Opening bid`}
+        lot={lot.terms}
+        means="each"
+        name="openingBid"
+        value={openingBid}
+      />
       {catalogue.showsReserves && (
-        <AmountField label={labelBid(t`Reserve`, lot.terms)} name="reserve" value={reserve} optional />
+        <LotPriceField
+          label={t`Reserve`}
+          lot={lot.terms}
+          means="each"
+          name="reserve"
+          value={reserve}
+          optional
+        />
       )}
       {!lot.view.live && (
         <TextField label={t`Hours of bidding`} name="hours" value={hours} inputMode="decimal" />

@@ -16,6 +16,7 @@ import {
   list,
   namedSubject,
   subjectId,
+  unitPrice,
 } from '../../values/fields.ts'
 import {
   appealLevelsMax,
@@ -125,7 +126,13 @@ export const progressBody = z.strictObject({
   lots: count,
   withoutBids: count.describe('Lots that can still get their first bid'),
   lotsWithoutBids: list(
-    z.strictObject({ id: auctionId, lot: text, title: text, openingBid: amount }),
+    z.strictObject({
+      id: auctionId,
+      lot: text,
+      title: text,
+      openingBid: unitPrice,
+      multiplier: count.exactOptional(),
+    }),
   ).describe(`The first ${lotsWithoutBidsMax} of them`),
   appeals: list(appealBody),
   lotCounts: z

@@ -89,6 +89,8 @@ export type LotEvent = LotFacts &
         readonly kind: 'outbid'
         readonly bidderId: SubjectId
         readonly price: Amount
+        /** Present if `price` is for one of this many units. */
+        readonly multiplier?: number
         readonly currency: string
       }
   )

@@ -4,13 +4,16 @@
  * Source: docs/internals/spec.md SELLER4, SELLER7.
  */
 import { xor } from 'es-toolkit'
-import type { GroupId } from '../../../protocol/ids.ts'
+import { asBidOn } from '../../../protocol/auctions/lot-prices.ts'
+import { type MultipliedLot, pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
+import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
 import {
   type LotEvent,
   lotEventKinds,
   moneyEventKinds,
   type SiteEvent,
 } from '../../../protocol/office/billing/marketplace.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type Cluster, type Command, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import type { Issuer } from '../billing/issue-invoices.ts'
@@ -84,9 +87,22 @@ async function readLotPage(
   // The server that added the webhook may have stopped before it had told every group.
   if (listLotKinds([webhook]).some((kind) => !kinds.includes(kind))) await alignLotFeeds(cluster)
 
+  const units = new Map<AuctionId, MultipliedLot>()
+  for (const { auctionId, kind } of events.map(({ event }) => event)) {
+    if (kind !== 'outbid' || lotOfId(auctionId) === undefined || units.has(auctionId)) continue
+    const lot = await cluster.read(reads.auction, { auctionId })
+    units.set(auctionId, lot === undefined ? {} : pickMultiplier(asBidOn(lot)))
+  }
+
   const described = events.map(({ event: { type: _, atMs: at, kind, ...facts }, position }) => ({
     position,
-    event: restoreUserIds({ id: nameEvent(groupId, position, at), kind, at, ...facts } as LotEvent),
+    event: restoreUserIds({
+      id: nameEvent(groupId, position, at),
+      kind,
+      at,
+      ...facts,
+      ...(kind === 'outbid' && units.get(facts.auctionId)),
+    } as LotEvent),
   }))
   return { events: described, next, isEnd }
 }

@@ -5,6 +5,7 @@ import type { Mail } from '../../../lib/mail/mailer.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
+import type { UnitPrice } from '../../../protocol/money.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { MailNotice, ToldClose } from '../../../protocol/office/mail.ts'
 import type { Charges } from '../../../protocol/sales/charges.ts'
@@ -40,7 +41,7 @@ export interface Lot {
   readonly title: string
   readonly currency: string
   readonly status: string
-  readonly price?: number
+  readonly price?: UnitPrice
   /** Whether the reserve is met, as everybody may see it. */
   readonly reserve?: string
   readonly closesAt: number
@@ -55,7 +56,7 @@ export interface Lot {
   readonly section?: string
   readonly lotFee?: number
   readonly multiplier?: number
-  readonly hammerPrice?: number
+  readonly hammerPrice?: UnitPrice
   readonly allocations?: readonly unknown[]
   /** The sum of all prices, if staff also sold the lot to a second buyer. */
   readonly hammerTotal?: number
@@ -71,7 +72,7 @@ export interface OwnBid {
   readonly auction: Lot
   readonly you: {
     readonly status: string
-    readonly maxBid?: number
+    readonly maxBid?: UnitPrice
     readonly held?: { readonly quantity: number; readonly total: number }
     readonly corrected?: { readonly version?: number; readonly mayWithdraw?: true; readonly isVoid?: true }
   }

@@ -8,13 +8,14 @@ import {
   type MailDraft,
   nameMail,
 } from '../../../lib/mail/layout.ts'
-import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
+import { pricesOf, priceWords } from '../../../protocol/auctions/lot-prices.ts'
+import type { UnitPrice } from '../../../protocol/money.ts'
 import { fillWording, hasGreeting, splitParagraphs } from '../../../protocol/office/billing/letter-terms.ts'
 import { writeCollection, writeNextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { MailNotice } from '../../../protocol/office/mail.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { listCloses } from '../../../protocol/sales/sale-modes.ts'
-import { formatMoney, formatTime } from '../../../protocol/values/local-formats.ts'
+import { createAmountFormat, formatMoney, formatTime } from '../../../protocol/values/local-formats.ts'
 import type { ClosingNews } from './closing.ts'
 import type { News } from './news.ts'
 import type { Lot, Organisation, Reader, Sale } from './source.ts'
@@ -33,7 +34,6 @@ const english = {
   lot: (number: string, title: string) => `Lot ${number}: ${title}`,
   lotNumber: (number: string) => `lot ${number}`,
   price: (amount: string) => `Current bid: ${amount}`,
-  each: (amount: string, total: string, units: number) => `${amount} each (${total} for ${units})`,
   reserveNotMet: 'The reserve has not been met.',
   closes: (time: string) => `Closes: ${time}`,
   more: (count: number) => `And ${count} more.`,
@@ -133,7 +133,6 @@ const spanish: typeof english = {
   lot: (number, title) => `Lote ${number}: ${title}`,
   lotNumber: (number) => `el lote ${number}`,
   price: (amount) => `Puja actual: ${amount}`,
-  each: (amount, total, units) => `${amount} por unidad (${total} por ${units})`,
   reserveNotMet: 'No se ha alcanzado el precio de reserva.',
   closes: (time) => `Cierre: ${time}`,
   more: (count) => `Y ${count} más.`,
@@ -228,13 +227,8 @@ const spanish: typeof english = {
     'Las condiciones de venta cambiaron después de tu puja. En la página de cada lote puedes retirar la parte de tu puja que aún no se haya utilizado.',
 }
 
-function formatBid(amount: number, lot: Lot, language: Language): string {
-  const { each } = language === 'es' ? spanish : english
-  const format = (minor: number): string => formatMoney(minor, lot.currency, language)
-  return lot.multiplier === undefined
-    ? format(amount)
-    : each(format(amount), format(computeLotTotal(lot, amount)), lot.multiplier)
-}
+const formatBid = (price: UnitPrice, lot: Lot, language: Language): string =>
+  pricesOf(lot, createAmountFormat(lot.currency, language, 'currency'), priceWords[language]).full(price)
 
 function describeBidding(lot: Lot, timeZone: string, language: Language): string[] {
   const words = language === 'es' ? spanish : english

@@ -10,6 +10,7 @@ import { isFeatureOn } from '../../base/features.ts'
 import { isCharity, isSaleroom } from '../../base/organisation.ts'
 import { t, translated } from '../../base/text.ts'
 import { type Bound, TextField } from '../../base/ui/form.tsx'
+import { LotPriceField } from '../../base/ui/lot-price-field.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { languageName } from '../../lot/lot-description.ts'
@@ -44,6 +45,22 @@ const bindText =
   )
 
 type EditedLot = Pick<LotFieldsProps, 'edits' | 'terms'>
+
+/** The fields follow the multiplier as it is typed. */
+function bindPrice({ edits: { bind }, terms: { currency } }: EditedLot) {
+  const units = bind('multiplier').value.trim()
+  const lot = { currency, multiplier: /^[1-9]\d*$/.test(units) ? Number(units) : 1 }
+  return (name: LotText, options: Options): JSX.Element => (
+    <LotPriceField
+      label={lotLabels[name]}
+      name={name}
+      value={bind(name)}
+      lot={lot}
+      means="each"
+      {...options}
+    />
+  )
+}
 
 /** A value that was typed before the first bid arrived stays editable, so that it can be put back. */
 function lockAfterBid({ edits, terms }: EditedLot, name: LotText): Options {
@@ -95,6 +112,7 @@ export function PublicFields({
   children,
 }: LotFieldsProps): JSX.Element {
   const text = bindText(edits)
+  const price = bindPrice({ edits, terms })
   const descriptions = edits.bind('descriptions')
   const amount = { inputMode: 'decimal', optional: true } as const
   const lock = (name: LotText): Options => lockAfterBid({ edits, terms }, name)
@@ -107,7 +125,7 @@ export function PublicFields({
     : t`Hidden from bidders. The item is not sold unless this price is reached.`
   const estimates = (
     <div class="field-pair">
-      {showsReserve && text('reserve', { ...amount, hint: reserveHint })}
+      {showsReserve && price('reserve', { optional: true, hint: reserveHint })}
       {text('low', amount)}
       {text('high', amount)}
       {formatLot(terms).estimateWords !== '' && text('estimateWords', { optional: true })}
@@ -118,7 +136,7 @@ export function PublicFields({
     <>
       {!isSaleroom() && estimates}
       {!isSaleroom() && otherAmounts}
-      {terms.format === 'english' && text('buyNow', { ...amount, ...lock('buyNow') })}
+      {terms.format === 'english' && price('buyNow', { optional: true, ...lock('buyNow') })}
       <PublicFacts terms={terms} edits={edits} />
     </>
   )
@@ -140,7 +158,7 @@ export function PublicFields({
       ))}
       <Section title={t`Amounts in ${terms.currency}`}>
         <div class="field-pair">
-          {text('openingBid', { inputMode: 'decimal', ...lock('openingBid') })}
+          {price('openingBid', lock('openingBid'))}
           {!isSaleroom() &&
             text('value', {
               optional: true,

@@ -8,6 +8,7 @@ import { isCharity, isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, type Bound, Checkbox, Form } from '../../base/ui/form.tsx'
+import { describeTypedPrice } from '../../base/ui/lot-price-field.tsx'
 import { askToDiscard } from '../../base/unsaved.ts'
 import type { Catalogue, Lot } from '../../staff/catalogue.ts'
 import { findChanges, isEmpty, useLeaveWarning } from '../../staff/edits.ts'
@@ -167,6 +168,8 @@ function Row({ row, columns, isOver, isSaving, onChange }: RowProps): JSX.Elemen
   )
   function cell(name: LotText): JSX.Element {
     const lock = name in changes ? undefined : explainLock(seen, name, isOver)
+    const isBid = name === 'openingBid' || name === 'reserve'
+    const figures = isBid && describeTypedPrice(changes[name] ?? stored[name], seen, 'each')
     const isWrong = error?.field === name
     return (
       <td key={name} data-label={lotLabels[name]} class={classOf(name)}>
@@ -188,6 +191,7 @@ function Row({ row, columns, isOver, isSaving, onChange }: RowProps): JSX.Elemen
               })
             }
           />
+          {figures && <p class="hint">{figures}</p>}
           {isWrong && message}
           {lock !== undefined && name === 'openingBid' && (
             <p class="hint">{isOver ? t`Ended` : t`Has bids`}</p>

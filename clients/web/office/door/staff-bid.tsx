@@ -5,6 +5,7 @@ import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import { pickMultiplier } from '../../../../protocol/auctions/multiplier.ts'
 import { isLotNumber, lotIdOf } from '../../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import type { HouseHttp } from '../../../core/index.ts'
 import { enterWrittenBid, placeFloorBid } from '../../../core/live-sales.ts'
 import { bidMoney } from '../../base/bid-money.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'
@@ -12,6 +13,8 @@ import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { LotPriceField } from '../../base/ui/lot-price-field.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { explainRefusal } from '../../staff/desk-words.ts'
 import { isRefusal } from '../../staff/lot-entry.tsx'
 import { readAmountField } from '../../staff/typed-values.ts'
@@ -29,6 +32,11 @@ export function StaffBidForm({
   const typedLot = useSignal('')
   const typedAmount = useSignal('')
   const isMaximum = useSignal(false)
+  async function findLot(http: HouseHttp): Promise<AuctionView | undefined> {
+    const number = typedLot.value.trim().toUpperCase()
+    return isLotNumber(number) ? await http.auction(lotIdOf(id, number)).catch(ifMissing) : undefined
+  }
+  const shownLot = useLive(findLot, [typedLot.value]).data
   async function leaveMaximum(lot: AuctionView): Promise<string | undefined> {
     const amount = readAmountField('amount', typedAmount.value, currency)
     if (amount === null) throw new FieldError('amount', t`Enter an amount.`)
@@ -57,8 +65,7 @@ export function StaffBidForm({
     return t`Paddle ${paddle} bids up to ${sum}.`
   }
   async function bid(): Promise<string | undefined> {
-    const number = typedLot.value.trim().toUpperCase()
-    const lot = isLotNumber(number) && (await app.http.auction(lotIdOf(id, number)).catch(ifMissing))
+    const lot = await findLot(app.http)
     if (!lot) throw new FieldError('lot', t`This sale has no lot with that number.`)
     if (isMaximum.value) return leaveMaximum(lot)
     const amount = readAmountField('amount', typedAmount.value, currency) ?? lot.askingBid
@@ -81,11 +88,12 @@ export function StaffBidForm({
   return (
     <Form submit={t`Place bid`} onSubmit={bid}>
       <TextField label={t`Lot number`} name="lot" value={typedLot} />
-      <TextField
+      <LotPriceField
         label={t`Amount`}
+        lot={shownLot ?? { currency }}
+        means="each"
         name="amount"
         value={typedAmount}
-        inputMode="decimal"
         optional={!isMaximum.value}
         hint={
           isMaximum.value

@@ -10,7 +10,7 @@ import { organisation } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { Countdown } from '../../base/ui/countdown.tsx'
-import { Money } from '../../base/ui/money.tsx'
+import { LotPrice } from '../../base/ui/money.tsx'
 import { type Live, useLive } from '../../base/ui/use-live.ts'
 import { useWatchedLot } from '../../base/ui/use-watched-lot.ts'
 import { bidsInWords, momentInWords } from '../../base/words.ts'
@@ -74,7 +74,7 @@ const showBids = (item: AuctionView): JSX.Element => <span>{bidsInWords(item)}</
 
 function showPrice(item: AuctionView): JSX.Element | false {
   const hasPrice = !isEnded(item) || item.status === 'sold'
-  return hasPrice && <Money amount={headline(item, false).amount} currency={item.currency} short flash />
+  return hasPrice && <LotPrice amount={headline(item, false).amount} lot={item} short flash />
 }
 
 function showStatus(item: AuctionView): JSX.Element {

@@ -4,6 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { multiplierMax } from '../../../../protocol/auctions/multiplier.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { isAmount } from '../../../../protocol/money.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { correctPurchase, mergePaddles, voidPurchase } from '../../../core/billing/resale.ts'
 import { InputError } from '../../base/errors.ts'
@@ -11,7 +12,7 @@ import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
-import { FieldError, Form } from '../../base/ui/form.tsx'
+import { type Bound, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { SecondOne } from '../../desk/second-one.tsx'
 import { ActPreview } from '../../staff/act-preview.tsx'
@@ -21,6 +22,7 @@ import { RelistForm, SecondChanceForm } from '../../staff/offer-forms.tsx'
 import { SelectField } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import type { RecordedPurchase } from '../../staff/results.ts'
+import { SalePriceField } from '../../staff/sale-price-field.tsx'
 import {
   AmountField,
   Figures,
@@ -32,7 +34,6 @@ import {
 } from '../../staff/settlement-parts.tsx'
 import { formatAmountField, readCountField } from '../../staff/typed-values.ts'
 import { ClassChoice } from '../catalogue/class-fields.tsx'
-import { UnitPriceFields } from './price-fields.tsx'
 
 interface PurchaseProps {
   readonly catalogue: Catalogue
@@ -102,6 +103,16 @@ function CorrectionForm({ catalogue: { lots, sale }, purchase, onClose }: Purcha
   const quantity = useSignal(String(oldUnits))
   const hasUnits =
     oldUnits > 1 || lots.some(({ view }) => view.id === purchase.auctionId && view.atClose?.multiplier)
+  const repricing: Bound<string> = {
+    get value() {
+      return quantity.value
+    },
+    set value(text) {
+      quantity.value = text
+      const total = Math.floor((purchase.hammerPrice * Number(text)) / oldUnits)
+      if (isAmount(total)) price.value = formatAmountField(total, sale.currency)
+    },
+  }
   const premium = useSignal('')
   const tax = useSignal('')
   const fee = useSignal('')
@@ -135,11 +146,16 @@ function CorrectionForm({ catalogue: { lots, sale }, purchase, onClose }: Purcha
         <p class="hint">{t`The corrected lot goes on a new invoice at once, with anything else of its buyer that is not invoiced yet.`}</p>
       )}
       <HolderField saleId={sale.id} label={t`Paddle number`} name="paddle" value={paddle} />
-      {hasUnits ? (
-        <UnitPriceFields purchase={purchase} currency={sale.currency} quantity={quantity} price={price} />
-      ) : (
-        <AmountField label={t`Hammer price`} name="price" value={price} />
-      )}
+      {hasUnits && <TextField label={t`Quantity`} name="quantity" value={repricing} inputMode="numeric" />}
+      <SalePriceField
+        label={t`Hammer price`}
+        name="price"
+        value={price}
+        means="all"
+        auctionId={purchase.auctionId}
+        currency={sale.currency}
+        quantity={/^[1-9]\d*$/.test(quantity.value) ? Number(quantity.value) : oldUnits}
+      />
       <ClassChoice charges={sale.charges} value={chargeClass} />
       {purchase.hasUnknownCharges && (
         <>

@@ -107,7 +107,7 @@ function UnsoldLots({
           [t`Last bid`, ({ view }) => view.price !== null && bidMoney(view.price, view), 'labelled', 'end'],
           catalogue.showsReserves && [
             t`Reserve`,
-            ({ terms: { reserve }, view }) => reserve !== undefined && bidMoney(reserve, view),
+            ({ terms }) => terms.reserve !== undefined && bidMoney(terms.reserve, terms),
             'labelled',
             'end',
           ],

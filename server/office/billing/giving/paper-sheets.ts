@@ -6,8 +6,9 @@
 import { upperFirst } from 'es-toolkit'
 import type { Column, Picture, Placard, Row, Sheet } from '../../../../lib/pdf/index.ts'
 import { detailsOf } from '../../../../protocol/auctions/lot-details.ts'
+import { asBidOn, type PricedLot, pricesOf, priceWords } from '../../../../protocol/auctions/lot-prices.ts'
 import { readFairValue } from '../../../../protocol/auctions/lot-value.ts'
-import { type Amount, amountMax, stepUp } from '../../../../protocol/money.ts'
+import { type Amount, amountMax, stepUp, type Total, type UnitPrice } from '../../../../protocol/money.ts'
 import type { StatementBody } from '../../../../protocol/office/billing/consignors.ts'
 import type { PaperKind } from '../../../../protocol/office/billing/giving-terms.ts'
 import { findCommissionTax } from '../../../../protocol/sales/charges.ts'
@@ -178,8 +179,11 @@ export class SalePapers {
     const rows = lots.map(({ number, reserve, view }): Row => {
       const rate = findCommissionTax(this.#sale.terms.charges, view.chargeClass)
       return {
-        cells: [number, view.title, this.#listEstimate(view)[0]?.[1] ?? '', this.#money(reserve)],
-        detail: rate === 0 ? '' : words.plusTax(paper.formatRate(rate)),
+        cells: [number, view.title, this.#listEstimate(view)[0]?.[1] ?? '', this.#price(reserve, view)],
+        detail: [
+          ...this.#listMultiplier(view).map((fact) => fact.join(' ')),
+          ...(rate === 0 ? [] : [words.plusTax(paper.formatRate(rate))]),
+        ].join(' · '),
       }
     })
     const columns: Column[] = [
@@ -237,7 +241,7 @@ export class SalePapers {
       Math.floor(view.title.length / titleLengthPerLine) -
       (restrictions === '' ? 0 : 1 + Math.ceil(restrictions.length / restrictionsLengthPerLine))
     for (let amount = view.askingBid; rows.length < lines; amount = stepUp(view, amount))
-      rows.push({ cells: [hasSteps && amount < amountMax ? this.#money(amount) : ''] })
+      rows.push({ cells: [hasSteps && amount < amountMax ? this.#price(amount, view) : ''] })
     const columns: Column[] = [
       ...(hasSteps ? [{ heading: words.lowestBid, kind: 'amount' } as const] : []),
       { heading: paddle, kind: 'label', box: 60 },
@@ -255,7 +259,7 @@ export class SalePapers {
       },
       facts: [
         ...this.#listPrices(view),
-        ...this.#listFact(words.currentBid, view.price),
+        ...this.#listFact(words.currentBid, this.#price(view.price, view)),
         ...this.#listClose(view),
       ],
       blocks: [
@@ -274,7 +278,7 @@ export class SalePapers {
       const facts = [
         ...this.#listMultiplier(view),
         ...this.#listEstimate(view),
-        ...this.#listFact(words.currentBid, hasEnded(status) ? undefined : price),
+        ...this.#listFact(words.currentBid, hasEnded(status) ? '' : this.#price(price, view)),
       ]
       const state = [
         ...(hasEnded(status) ? [words.statuses[status]] : []),
@@ -284,10 +288,15 @@ export class SalePapers {
       // The kind has a line of its own, so that no amount wraps away from its paddle.
       const bids = ranked.flatMap(({ amount, holder, kind }, at) => [
         ...(kind === ranked[at - 1]?.kind ? [] : [words.bidKinds[kind]]),
-        [`${common.paddle} ${holder.paddle}`, this.#money(amount)].filter(Boolean).join(' · '),
+        [`${common.paddle} ${holder.paddle}`, this.#price(amount, asBidOn(view))].filter(Boolean).join(' · '),
       ])
       return {
-        cells: [number, title, ...[openingBid, reserve, hammerPrice].map((amount) => this.#money(amount))],
+        cells: [
+          number,
+          title,
+          ...[openingBid, reserve].map((amount) => this.#price(amount, asBidOn(view))),
+          this.#price(hammerPrice, view),
+        ],
         detail: state.join(' · '),
         callout: bids.join('\n'),
       }
@@ -367,10 +376,10 @@ export class SalePapers {
     const { buyNow, currency, item, openingBid } = view
     return [
       ...this.#listMultiplier(view),
-      ...this.#listFact(words.openingBid, openingBid),
+      ...this.#listFact(words.openingBid, this.#price(openingBid, asBidOn(view))),
       ...this.#listEstimate(view),
-      ...this.#listFact(words.value, readFairValue(item, currency)),
-      ...this.#listFact(words.buyNow, buyNow),
+      ...this.#listFact(words.value, this.#money(readFairValue(item, currency))),
+      ...this.#listFact(words.buyNow, this.#price(buyNow, view)),
     ]
   }
 
@@ -397,12 +406,17 @@ export class SalePapers {
     return [[this.#words.estimate, text]]
   }
 
-  #listFact(label: string, amount: Amount | undefined): Fact[] {
-    return amount === undefined ? [] : [[label, this.#money(amount)]]
+  #listFact(label: string, text: string): Fact[] {
+    return text === '' ? [] : [[label, text]]
+  }
+
+  #price(price: UnitPrice | undefined, lot: PricedLot): string {
+    if (price === undefined) return ''
+    return pricesOf(lot, (amount) => this.#money(amount), priceWords[this.#paper.language]).brief(price)
   }
 
   /** Whole amounts have no decimals. */
-  #money(amount: Amount | undefined): string {
+  #money(amount: Total | undefined): string {
     if (amount === undefined) return ''
     const point = this.#paper.language === 'es' ? ',' : '\\.'
     return this.#format(amount).replace(new RegExp(`${point}0+(?!\\d)`), '')

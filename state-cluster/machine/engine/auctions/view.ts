@@ -9,6 +9,7 @@
 
 import {
   added,
+  type Codec,
   count,
   id,
   integer,
@@ -21,11 +22,14 @@ import {
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import type { UnitPrice } from '../../../../protocol/money.ts'
 import type { PrivateEvent } from '../../core/domain.ts'
 import { increments } from '../house/increments.ts'
 import { ownTerms, softClose } from './commands.ts'
 import { correction } from './edits/revision.ts'
 import { allocation, auctionStatus, reserveStatus, type Standing, schedule, standing } from './events.ts'
+
+const unitPrice: Codec<UnitPrice> = count
 
 /** `auction_edited` stores these fields in the history, so a new one must be `added` at the end. */
 export const viewShape = {
@@ -37,16 +41,16 @@ export const viewShape = {
   format: text(),
   currency: text(),
   status: auctionStatus,
-  openingBid: count,
+  openingBid: unitPrice,
   /** Absent before the first bid. */
-  price: optional(count),
-  askingBid: count,
+  price: optional(unitPrice),
+  askingBid: unitPrice,
   bidCount: count,
   /** Alias; absent before the first bid. */
   highBidder: optional(text()),
   reserve: reserveStatus,
   /** Present while it is offered. */
-  buyNow: optional(count),
+  buyNow: optional(unitPrice),
   increments,
   bidsOnLadder: optional(mark),
   softClose: optional(softClose),
@@ -57,7 +61,7 @@ export const viewShape = {
   epoch: count,
   owner: id<ServerId>(),
   sellerId: id<SubjectId>(),
-  hammerPrice: optional(count),
+  hammerPrice: optional(unitPrice),
   winner: optional(text()),
   formatTerms: added(ownTerms),
   /** The price schedule of a Dutch auction. It stays after the auction ends. */
@@ -77,7 +81,7 @@ export const viewShape = {
   atClose: added(
     record('result at the close', {
       winner: optional(text()),
-      hammerPrice: optional(count),
+      hammerPrice: optional(unitPrice),
       multiplier: added(count),
     }),
   ),

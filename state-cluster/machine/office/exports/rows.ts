@@ -149,6 +149,7 @@ function listAllowances(event: StreamEvent, { books }: DomainState): TableRecord
 function bidOf(event: StreamEvent, { auctions }: DomainState): TableRecord<'bids'> | undefined {
   if (event.type !== 'bid_placed' && event.type !== 'bid_retracted') return undefined
   const secret = event.type === 'bid_placed' ? event.secret : undefined
+  const terms = auctions.get(event.auctionId)?.terms
   return {
     time: event.atMs,
     what: secret === undefined ? 'retracted' : 'placed',
@@ -156,9 +157,10 @@ function bidOf(event: StreamEvent, { auctions }: DomainState): TableRecord<'bids
     seq: event.seq,
     bidder: secret?.bidderId,
     alias: event.bidder,
-    currency: auctions.get(event.auctionId)?.terms.currency ?? '',
+    currency: terms?.currency ?? '',
     price: event.price,
     request: secret?.requestId,
+    multiplier: terms?.multiplier,
   }
 }
 
@@ -166,15 +168,17 @@ function sealedBidOf(event: StreamEvent, { auctions }: DomainState): TableRecord
   if (event.type !== 'bid_unsealed') return undefined
   const { amount, atMs: time, auctionId: auction, bidder: alias, bidderId: bidder, order } = event
   const offers = event.offers.map(({ price, quantity }) => `${quantity}@${price}`).join(' ') || undefined
+  const terms = auctions.get(auction)?.terms
   return {
     time,
     auction,
     order,
     bidder,
     alias,
-    currency: auctions.get(auction)?.terms.currency ?? '',
+    currency: terms?.currency ?? '',
     amount,
     offers,
+    multiplier: terms?.multiplier,
   }
 }
 

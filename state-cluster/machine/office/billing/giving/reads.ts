@@ -17,6 +17,7 @@ import {
   type ValueOf,
   word,
 } from '../../../../../lib/wire/codec.ts'
+import { pickMultiplier } from '../../../../../protocol/auctions/multiplier.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
@@ -226,6 +227,7 @@ const lotWithoutBids = message('lot without bids', {
   lot: text(),
   title: text(),
   openingBid: count,
+  multiplier: added(count),
 })
 
 const lotCounts = message('counts of lots', {
@@ -279,9 +281,13 @@ const lotProgress = readOfGroup({
       if (lot?.hasEnded === false) unended.push(lot)
     }
 
-    const withoutBids = unended
-      .filter(awaitsFirstBid)
-      .map(({ id, terms }) => ({ id, lot: numberOf(id), title: terms.title, openingBid: terms.openingBid }))
+    const withoutBids = unended.filter(awaitsFirstBid).map(({ id, terms }) => ({
+      id,
+      lot: numberOf(id),
+      title: terms.title,
+      openingBid: terms.openingBid,
+      ...pickMultiplier(terms),
+    }))
     const last = ids[itemsPerPage - 1]
     const lots = ids.filter((id) => state.sales.draftOf(id) === undefined).length
     return {
