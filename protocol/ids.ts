@@ -19,6 +19,8 @@ export type AuctionId = Branded<string, 'AuctionId'>
 export type SaleId = Branded<string, 'SaleId'>
 /** The subject of a token (`sub`): a bidder, a seller, a buyer. */
 export type SubjectId = Branded<string, 'SubjectId'>
+/** The subject of a caller's token. It is no `SubjectId`, because a merged person has several (server/engine/auth/caller.ts). */
+export type TokenSubject = string & { readonly [brand]: 'TokenSubject' }
 /** Chosen by a client for one bid or one HTTP request; a retry carries the same one. */
 export type RequestId = Branded<string, 'RequestId'>
 /** A server process that conducts auctions. */

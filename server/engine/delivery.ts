@@ -23,7 +23,7 @@ import type { SocketSession } from './ws/socket-session.ts'
 import { StreamReaders } from './ws/stream-readers.ts'
 import { TaskScheduler } from './ws/task-scheduler.ts'
 
-interface ServerParts extends Pick<FanOutContext, 'merges' | 'publish'> {
+interface ServerParts extends Pick<FanOutContext, 'publish'> {
   readonly houseTime: HouseTime
   readonly readQueue: ReadQueue
   readonly scheduler: Scheduler
@@ -94,7 +94,6 @@ export class Delivery {
       readFailed: this.#readFailed,
       resynced: () => this.#parts.metrics.resyncs.add(1),
       findHeldView: (auctionId) => this.boards.lots.findView(auctionId),
-      merges: this.#parts.merges,
       countWatchers: (auctionId) => this.watchers.of(auctionId),
       standingChanged: (subject, auctionId) => this.boards.doubt(subject, auctionId),
     })

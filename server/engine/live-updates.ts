@@ -59,6 +59,11 @@ export class LiveUpdates {
     this.topics.count([keys.everything], [])
   }
 
+  /** This server may learn of a merge after the entries that join the paddles. Reads of bids and bills have this key. */
+  touchPerson(personId: string): void {
+    this.#registry.touch([keys.paddlesOf(personId)])
+  }
+
   stop(): void {
     this.#registry.stop()
   }

@@ -181,7 +181,6 @@ class Server<O extends Office> {
       cutOff: this.#cutOff,
       metrics: this.#metrics,
       faults: this.#faults,
-      merges: this.#tokens.merges,
       publish: (topic, message) => this.#listener?.edge.publish(topic, message),
     })
     this.#corrections = new Corrections(cluster, this.#delivery.fanOut, this.#faults.report)
@@ -189,6 +188,7 @@ class Server<O extends Office> {
     const engine = this.#describeParts()
     this.office = openOffice(engine)
     this.#revocations = this.#newRevocations()
+    this.#tokens.merges.listeners.add(({ intoId }) => this.#live.touchPerson(intoId))
     const { findStaffed } = this.office
     const own = openFeatures<EngineWithOffice>(engineFeatures, { ...engine, findStaffed })
     this.#jobs = [...own.jobs, ...this.office.jobs]

@@ -2,14 +2,14 @@ import { range } from 'es-toolkit'
 import { describe, expect, test } from 'vitest'
 import { ManualClock } from '../../lib/runtime/clock.ts'
 import { Scheduler } from '../../lib/runtime/scheduler.ts'
-import type { SubjectId } from '../../protocol/ids.ts'
 import { hashBidder } from '../../state-cluster/engine.ts'
 import type { Identity } from './auth/auth.ts'
+import { toTokenSubject } from './auth/caller.ts'
 import { Backlog } from './limits/backlog.ts'
 import { ServiceWatch, type SocketProgress } from './service-watch.ts'
 
 const identify = (name: string, issuedAtMs = 0): Identity => ({
-  subject: name as SubjectId,
+  subject: toTokenSubject(name),
   roles: ['bidder'],
   issuedAtMs,
   expiresAtMs: Number.MAX_SAFE_INTEGER,

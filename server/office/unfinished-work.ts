@@ -2,6 +2,7 @@
 import type { UnfinishedWorkBody } from '../../protocol/operating/incidents.ts'
 import { ClusterError, compact, reads } from '../../state-cluster/index.ts'
 import { ifUnsupported } from '../engine/access/features.ts'
+import { subjectOf } from '../engine/auth/caller.ts'
 import { expireAfter } from '../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer } from '../engine/http/answers.ts'
 import { identityOf } from '../engine/http/call-parts.ts'
@@ -35,7 +36,7 @@ export function unfinishedWorkHandlers({ intents }: { readonly intents: Intents 
 
   async function abandonWork(call: Call): Promise<HttpAnswer> {
     try {
-      if (!(await intents.abandon(call.params['id'] ?? '', identityOf(call).subject)))
+      if (!(await intents.abandon(call.params['id'] ?? '', subjectOf(identityOf(call)))))
         return problemAnswer('not_found', { detail: 'there is no such work' })
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error

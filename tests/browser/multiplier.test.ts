@@ -232,7 +232,7 @@ test.runIf(here)(
     await checkPdf(`/sales/${id}/statements/${cleo.id}/pdf`)
     await checkPages(phone, [`auction/${lot}`, 'bids'])
     await checkPages(page, [`invoice/${invoices[0]?.id}`, `manage/${id}/results`])
-    await checkCommands(winner, ['stream account', `stream auction/${lot}`, `sale lots ${id}`])
+    await checkCommands(winner, ['stream account', `stream auction/${lot}`, `sale show ${id}`])
     await mail.next('ed@example.org', /won|invoice/i)
     for (const { subject, text } of mail.messages) expectLabels(subject, `${subject}\n${text}`)
 

@@ -52,6 +52,11 @@ const harmless = {
     'POST /auctions/{id}/written-bid multiplier',
     'POST /purchases/{id}/correction quantity',
   ],
+  'the response repeats `status`, and without it the client asks for each lot': [
+    'GET /bids ?from',
+    'GET /bids ?saleId',
+    'GET /bids ?status',
+  ],
   'pages read the whole list from a server that names no features': [
     'GET /sales ?current',
     'GET /sales ?newest',

@@ -9,6 +9,7 @@ import { type AuctionId, isId, type SaleId } from '../../../protocol/ids.ts'
 import type { Operation, ResourceKind } from '../../../protocol/operations/operation.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { reads } from '../../../state-cluster/engine.ts'
+import { owns } from '../auth/caller.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { Call, Resources } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
@@ -104,7 +105,7 @@ export function decideOnOwner(
 ): Decision<undefined> {
   if (identity === undefined) return problemAnswer('token_missing')
   const ownerId = params['subject'] ?? params['id']
-  if (allowsOwn && identity.subject === ownerId) return { resource: undefined, isGranted: false, ownerId }
+  if (allowsOwn && owns(identity, ownerId)) return { resource: undefined, isGranted: false, ownerId }
   return may(identity, permission) ? { resource: undefined, isGranted: true, ownerId } : refusal()
 }
 

@@ -19,15 +19,13 @@ import type { Role } from '../../../protocol/socket/server-frames.ts'
 import type { StreamName } from '../../../protocol/socket/streams.ts'
 import type { Cluster, SaleView } from '../../../state-cluster/engine.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
+import { owns, subjectOf } from '../auth/caller.ts'
 
 /** The identity of the server itself, when it reads for a mail, a pay link or a job. It holds every permission. */
 export const theServer = Symbol('the server')
 
 /** `undefined` is an anonymous client, which holds only `public`. */
 export type Principal = Identity | typeof theServer | undefined
-
-export const subjectOf = (who: Principal): SubjectId | undefined =>
-  who === theServer ? undefined : who?.subject
 
 /** Something that has staff: a sale, its book, or a standalone auction. */
 export type Staffed = SaleView | StaffedBook | { readonly sellerId: SubjectId }
@@ -111,7 +109,9 @@ export function may(who: Principal, permission: Permission, within?: Staffed): b
   if (permission === 'token' || holders[permission]?.some((role) => hasRole(who, role))) return true
   if (hasRole(who, 'bookkeeper') && bookkeeperPermissions.includes(permission)) return true
   if (within !== undefined && isKeptByPlatform(permission, within)) return false
-  return within !== undefined && listPositions(who.subject, within).some((one) => grants[one].has(permission))
+  return (
+    within !== undefined && listPositions(subjectOf(who), within).some((one) => grants[one].has(permission))
+  )
 }
 
 /** Whether the caller is an operator or a bookkeeper, or has any position in the sale. Every position grants `sale.read`. */
@@ -127,6 +127,6 @@ export const seesAllPayers = (who: Principal): boolean => may(who, 'money.read')
 export function mayReadStream(who: Identity | undefined, { id, kind }: StreamName): boolean {
   if (kind === 'auction' || kind === 'sale' || kind === 'book') return true
   if (who === undefined) return false
-  const isOwn = kind === 'account' && (id === undefined || id === who.subject)
+  const isOwn = kind === 'account' && (id === undefined || owns(who, id))
   return isOwn || may(who, 'history.read')
 }

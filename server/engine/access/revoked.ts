@@ -9,6 +9,7 @@
 import type { GroupId, SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, featureNameOf, type RevokedTokens, reads } from '../../../state-cluster/engine.ts'
 import { endedSessionMessage, type Identity, isEndedSession } from '../auth/auth.ts'
+import { subjectOf } from '../auth/caller.ts'
 import { findNewestSerial, type Sponsor } from '../auth/sign-outs.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
@@ -41,7 +42,7 @@ function findCutoff(revoked: RevokedTokens, subject: SubjectId, isOwnLink = fals
 /** Whether a credential of this subject, issued at this time, is revoked. */
 export function isRevoked(
   revoked: RevokedTokens,
-  { subject, issuedAtMs }: { readonly subject: SubjectId; readonly issuedAtMs: number },
+  { subject, issuedAtMs }: { readonly subject: string; readonly issuedAtMs: number },
   isOwnLink = false,
 ): boolean {
   const untilMs = findCutoff(revoked, subject, isOwnLink)
@@ -73,7 +74,8 @@ export async function refuseEndedSession(
   cluster: Cluster,
   identity: Identity,
 ): Promise<HttpAnswer | undefined> {
-  const { subject: buyerId, way } = identity
+  const { way } = identity
+  const buyerId = subjectOf(identity)
   const person = way && (await cluster.read(reads.person, { buyerId }))
   const ended = person ?? { tokensValidAfterMs: await readTokensValidAfter(cluster, buyerId) }
   return isEndedSession(identity, ended)

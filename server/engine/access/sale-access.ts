@@ -5,6 +5,7 @@ import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type Cluster, reads, type SaleView, termsOfSection } from '../../../state-cluster/engine.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
+import { actsAs } from '../auth/caller.ts'
 import { wireView } from '../frames/frames.ts'
 import { isStaff, may } from './policy.ts'
 
@@ -60,6 +61,6 @@ export function pickStaffRole(
   identity: Identity,
   sale: SaleView,
 ): { readonly staffRole?: 'operator' | 'seller' } {
-  if (identity.subject === sale.sellerId || !isStaff(identity, sale)) return {}
+  if (actsAs(identity, sale.sellerId) || !isStaff(identity, sale)) return {}
   return { staffRole: hasRole(identity, 'operator') ? 'operator' : 'seller' }
 }

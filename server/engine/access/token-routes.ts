@@ -6,6 +6,7 @@ import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { decodeUserId, encodeUserId, isEncodedUserId } from '../../../protocol/user-ids.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
 import type { Identity, Tokens } from '../auth/auth.ts'
+import { subjectOf } from '../auth/caller.ts'
 import { isOutside, outsideSubject } from '../auth/outside.ts'
 import type { ServerConfig } from '../config.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
@@ -88,7 +89,8 @@ export function findRenewedSeconds(
  * there.
  */
 async function renewToken({ clock, cluster, tokens, config }: TokenContext, call: Call): Promise<HttpAnswer> {
-  const { subject, roles, issuedAtMs } = identityOf(call)
+  const { roles, issuedAtMs } = identityOf(call)
+  const subject = subjectOf(identityOf(call))
   const startedMs = clock.nowMs()
   if (isRevoked(await awaitRevoked(cluster), { subject, issuedAtMs })) return revokedAnswer()
   const ended = await refuseEndedSession(cluster, identityOf(call))
@@ -111,7 +113,8 @@ async function endOtherSessions(
   call: Call,
 ): Promise<HttpAnswer> {
   const caller = identityOf(call)
-  const { expiresAtMs, roles, subject } = caller
+  const { expiresAtMs, roles } = caller
+  const subject = subjectOf(caller)
   if (isRevoked(await awaitRevoked(cluster), caller)) return revokedAnswer()
   const refusal = await endSessions(cluster, subject, senderOf(call, undefined))
   if (refusal !== undefined) return refusal

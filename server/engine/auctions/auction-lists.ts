@@ -10,14 +10,13 @@ import { detailsOf, thumbnailOf } from '../../../protocol/auctions/lot-details.t
 import { hasWords, searchTextOf } from '../../../protocol/auctions/search.ts'
 import type { AuctionsBody } from '../../../protocol/http/http-answers.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
-import type { SubjectId } from '../../../protocol/ids.ts'
 import { pageBytesMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type AuctionView, reads, type Standing } from '../../../state-cluster/engine.ts'
 import { ifUnsupported, isFeatureOn } from '../access/features.ts'
 import { findSale } from '../access/sale-access.ts'
-import type { Merges } from '../auth/merges.ts'
+import { listOwnIds, subjectOf } from '../auth/caller.ts'
 import { wireView } from '../frames/frames.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf, invalid } from '../http/call-parts.ts'
@@ -106,10 +105,10 @@ export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auction
 }
 
 /** Lists the auctions in which the token's subject has bid. */
-export async function listOwnBids(call: Call<HttpQueryOf<'ownBids'>>, merges: Merges): Promise<HttpAnswer> {
-  const { subject: bidderId } = identityOf(call)
-  if (call.query.status !== undefined) return listOwnResults(call, merges.listIds(bidderId))
+export async function listOwnBids(call: Call<HttpQueryOf<'ownBids'>>): Promise<HttpAnswer> {
+  if (call.query.status !== undefined) return listOwnResults(call)
 
+  const bidderId = subjectOf(identityOf(call))
   const page = await pageOf(call.query, async (one) => {
     const { auctions, ...rest } = await call.cluster.read(reads.ownBids, { ...one, bidderId })
     return { ...rest, auctions: auctions.map(({ auction, you }) => [brief(auction), you]) }
@@ -117,10 +116,7 @@ export async function listOwnBids(call: Call<HttpQueryOf<'ownBids'>>, merges: Me
   return jsonAnswer(200, page)
 }
 
-async function listOwnResults(
-  call: Call<HttpQueryOf<'ownBids'>>,
-  personIds: readonly SubjectId[],
-): Promise<HttpAnswer> {
+async function listOwnResults(call: Call<HttpQueryOf<'ownBids'>>): Promise<HttpAnswer> {
   const { after, from = 0, limit, saleId, status = 'ended' } = call.query
   const before = after?.split('.') ?? []
   const isCursor =
@@ -132,7 +128,7 @@ async function listOwnResults(
 
   const page = await call.cluster
     .read(reads.ownResults, {
-      personIds,
+      personIds: listOwnIds(identityOf(call)),
       // A sale has no result from before its creation, so a regular's earlier history is not read.
       fromMs: Math.max(from, sale?.madeMs ?? 0),
       before: before.map(Number),

@@ -1,8 +1,7 @@
 import { dropRetracted, explainRepricing } from '../../../protocol/auctions/retractions.ts'
 import type { BidEntry } from '../../../protocol/http/http-answers.ts'
-import type { SubjectId } from '../../../protocol/ids.ts'
 import type { BidPlaced, PublicEvent } from '../../../state-cluster/engine.ts'
-import type { Merges } from '../auth/merges.ts'
+import { type Caller, owns } from '../auth/caller.ts'
 import { bidEntry } from '../frames/frames.ts'
 
 /** Gathers the bids among a lot's events, and notes what later events did to them. */
@@ -27,10 +26,10 @@ export class BidList {
     }
   }
 
-  /** The first `limit` bids, as the reader may see them. A bid under a merged id is its person's own. */
-  listEntries(merges: Merges, reader: SubjectId | undefined, limit?: number): BidEntry[] {
+  /** The first `limit` bids, as the reader may see them. */
+  listEntries(reader: Caller | undefined, limit?: number): BidEntry[] {
     return this.bids.slice(0, limit).map((event) => {
-      const entry = bidEntry(event, merges.resolve(event.secret.bidderId) === reader)
+      const entry = bidEntry(event, owns(reader, event.secret.bidderId))
       const repricedBy = this.#repriced.get(event.seq)
       if (this.#retracted.has(event.seq)) entry.retracted = true
       if (repricedBy !== undefined) entry.repricedBy = repricedBy

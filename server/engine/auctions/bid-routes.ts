@@ -7,7 +7,7 @@ import type { Cluster } from '../../../state-cluster/engine.ts'
 import { ClusterError, reads } from '../../../state-cluster/engine.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
-import type { Merges } from '../auth/merges.ts'
+import { subjectOf } from '../auth/caller.ts'
 import { chargeForOldLot } from '../auth/old-lot-bids.ts'
 import { type BidRequest, buildBidCommand, type LoweringRequest } from '../frames/bid-commands.ts'
 import { isSealedBid, wireStanding } from '../frames/frames.ts'
@@ -27,7 +27,6 @@ export interface BidContext {
   readonly clock: Clock
   readonly cluster: Cluster
   readonly metrics: ServerMetrics
-  readonly tokens: { readonly merges: Merges }
   readonly bidChanged: (subject: string, auctionId: BidRequest['auctionId']) => void
 }
 
@@ -40,7 +39,7 @@ export function bidHandlers(context: BidContext) {
     withAuction(call, (auctionId) => bid(context, call, complete({ ...requestOf(call), auctionId })))
 
   return {
-    listOwnBids: (call) => listOwnBids(call, context.tokens.merges),
+    listOwnBids,
     placeBid: (call, body) => bid(context, call, { ...body, ...requestOf(call), type: 'place_bid' }),
     buyNow: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'buy_now' })),
     withdrawBid: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'withdraw_bid' })),
@@ -67,7 +66,7 @@ async function bid(
   }
 
   const sinceMs = clock.monotonicMs()
-  const command = buildBidCommand(request, identity.subject, arrivals)
+  const command = buildBidCommand(request, subjectOf(identity), arrivals)
   const reply = await proposeCounted(context, cluster.groupOf(auctionId), command, call.span).catch(
     (error: unknown) => {
       if (error instanceof ClusterError && error.code === 'overloaded')
@@ -91,7 +90,7 @@ async function bid(
   }
 
   assert(reply.type === 'bid', 'the reply to a bid is a bid')
-  context.bidChanged(identity.subject, auctionId)
+  context.bidChanged(subjectOf(identity), auctionId)
   return jsonAnswer(201, {
     type: 'bid_accepted',
     requestId: call.requestId,

@@ -13,7 +13,7 @@ import { reads, termsFault } from '../../../state-cluster/engine.ts'
 import { missingAnswer, missingAuction } from '../access/missing-auction.ts'
 import { findPreview, pickStaffRole, readChanged } from '../access/sale-access.ts'
 import { hasRole } from '../auth/auth.ts'
-import type { Merges } from '../auth/merges.ts'
+import { subjectOf } from '../auth/caller.ts'
 import type { ServerConfig } from '../config.ts'
 import { wireView } from '../frames/frames.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
@@ -28,7 +28,6 @@ import { BidList } from './bid-list.ts'
 export interface AuctionContext {
   readonly config: ServerConfig
   readonly cluster: Cluster
-  readonly tokens: { readonly merges: Merges }
   /** Tells the conductor of a deadline that may be earlier than the ones it knows. */
   readonly bidChanged: (subject: string, auctionId: AuctionId) => void
   readonly paddleBidChanged: (saleId: SaleId, paddle: number) => void
@@ -125,7 +124,7 @@ export function auctionHandlers(context: AuctionContext) {
     listAuctions,
     createAuction: (call, body) => createAuction(context, call, body),
     showAuction: (call) => withAuction(call, (id) => showAuction(call, id)),
-    listBids: (call) => withAuction(call, (id) => listBids(context, call, id)),
+    listBids: (call) => withAuction(call, (id) => listBids(call, id)),
 
     closeAuction: manage('close_auction'),
     cancelAuction: manage('cancel_auction'),
@@ -141,11 +140,11 @@ export async function createAuction(
   context: AuctionContext,
   call: Call,
   body: Parameters<typeof buildTerms>[0],
-  auctionId: AuctionId = auctionIdOf(identityOf(call).subject, call.requestId),
+  auctionId: AuctionId = auctionIdOf(subjectOf(identityOf(call)), call.requestId),
   sale?: SaleView,
 ): Promise<HttpAnswer> {
   const { config, cluster } = context
-  const { subject } = identityOf(call)
+  const subject = subjectOf(identityOf(call))
   const terms = buildTerms(body, config.defaultCurrency)
   // Reject invalid terms before they reach the log. The state machine would reject them in any state.
   const fault = termsFault(terms)
@@ -177,12 +176,12 @@ async function showAuction({ cluster, identity }: Call, auctionId: AuctionId): P
   }
   const isBidder = identity !== undefined && hasRole(identity, 'bidder')
   const you = isBidder
-    ? await cluster.read(reads.standing, { auctionId, bidderId: identity.subject })
+    ? await cluster.read(reads.standing, { auctionId, bidderId: subjectOf(identity) })
     : undefined
   const ranking = showsRanks(view)
     ? await cluster.read(reads.ranking, {
         auctionId,
-        ...(identity !== undefined && { subject: identity.subject }),
+        ...(identity !== undefined && { subject: subjectOf(identity) }),
         operator: hasRole(identity, 'operator'),
       })
     : undefined
@@ -191,7 +190,6 @@ async function showAuction({ cluster, identity }: Call, auctionId: AuctionId): P
 
 /** Pages over the auction's events, so a page may have fewer bids than its limit, or none. */
 async function listBids(
-  { tokens }: AuctionContext,
   { cluster, identity, query: { after, limit } }: Call<HttpQueryOf<'bids'>>,
   auctionId: AuctionId,
 ): Promise<HttpAnswer> {
@@ -212,7 +210,7 @@ async function listBids(
     from = events.at(-1)?.seq ?? from
     isAtEnd = events.length < pageLimitMax
   }
-  const shown = list.listEntries(tokens.merges, identity?.subject, limit)
+  const shown = list.listEntries(identity, limit)
   const last = shown.at(-1)
   const answer: BidsBody = {
     bids: shown,

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { type ConfigError, loadConfig } from '../../../lib/runtime/config.ts'
-import type { SubjectId } from '../../../protocol/ids.ts'
 import { serverSection } from '../config.ts'
 import type { HttpRequest, KeptHeader } from '../transport/socket.ts'
 import { Admission } from './admission.ts'
 import type { Identity } from './auth.ts'
+import { toTokenSubject } from './caller.ts'
 
 function configWith(overrides: Record<string, unknown> = {}) {
   return loadConfig({ server: serverSection }, { env: {}, overrides }).server
@@ -26,14 +26,14 @@ function requestFrom(
 }
 
 const ann: Identity = {
-  subject: 'ann' as SubjectId,
+  subject: toTokenSubject('ann'),
   roles: ['bidder'],
   issuedAtMs: 0,
   isOwn: true,
   expiresAtMs: 9e15,
 }
 const operator: Identity = {
-  subject: 'operator' as SubjectId,
+  subject: toTokenSubject('operator'),
   roles: ['operator'],
   issuedAtMs: 0,
   isOwn: true,

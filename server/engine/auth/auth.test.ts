@@ -115,6 +115,7 @@ describe('tokens of the house', () => {
       ok: true,
       identity: {
         subject: 'ann',
+        listIds: expect.any(Function),
         roles: ['bidder', 'seller'],
         expiresAtMs,
         issuedAtMs: clock.nowMs(),

@@ -31,6 +31,7 @@ import { isId, type SubjectId } from '../../../protocol/ids.ts'
 import { tokenLengthMax } from '../../../protocol/limits.ts'
 import { type Role, roles } from '../../../protocol/socket/server-frames.ts'
 import { limits, type PersonView, type RevokedTokens } from '../../../state-cluster/engine.ts'
+import { type Caller, subjectOf, toTokenSubject } from './caller.ts'
 import { KeySource, type LoadKeys, type Published } from './key-source.ts'
 import type { LinkScope } from './link-scope.ts'
 import { Merges } from './merges.ts'
@@ -38,8 +39,7 @@ import { isOutside, outsideRoles, outsideSubject, type RoleMapping } from './out
 import { SignOuts, type Sponsor } from './sign-outs.ts'
 
 /** The subject and the roles of a verified token. */
-export interface Identity extends SessionLimits {
-  readonly subject: SubjectId
+export interface Identity extends Caller, SessionLimits {
   /** Distinct roles, in the protocol's order. A client without roles may only watch. */
   readonly roles: readonly Role[]
   readonly expiresAtMs: number
@@ -314,7 +314,8 @@ export class Tokens {
 
   #endOfSubject(identity: Identity): string | undefined {
     const { clock, toleranceSeconds } = this.#options
-    const { subject, issuedAtMs, expiresAtMs } = identity
+    const { issuedAtMs, expiresAtMs } = identity
+    const subject = subjectOf(identity)
     const untilMs = Math.min(expiresAtMs, this.#keyOf.get(identity)?.untilMs ?? expiresAtMs)
     if (clock.nowMs() >= untilMs + toleranceSeconds * 1000) return 'the token has expired'
     if (isEndedSession(identity, this.#ended.get(subject))) return endedSessionMessage
@@ -415,7 +416,11 @@ export class Tokens {
   #ownIdentity({ payload, key }: Exclude<Read, { refused: TokenCheck }>): Identity | undefined {
     const read = ownIdentity(payload)
     if (read === undefined || key === undefined) return undefined
-    const identity = { ...read, expiresAtMs: Math.min(read.expiresAtMs, key.untilMs) }
+    const identity = {
+      ...read,
+      ...this.merges.createCaller(subjectOf(read)),
+      expiresAtMs: Math.min(read.expiresAtMs, key.untilMs),
+    }
     this.#keyOf.set(identity, key)
     return identity
   }
@@ -496,7 +501,7 @@ export class Tokens {
     const subject = outsideSubject(payload.sub)
     if (subject === undefined || authority === undefined) return undefined
     const granted = outsideRoles(payload, authority.rolesClaim, authority.roles)
-    return { subject, ...datesOf(payload), roles: granted, isOwn: false }
+    return { ...this.merges.createCaller(subject), ...datesOf(payload), roles: granted, isOwn: false }
   }
 
   /**
@@ -555,12 +560,12 @@ export function bearerToken(header: string): string | undefined {
 }
 
 /** Whether this is the kind of token that registration gives, and not one of staff or of an identity provider. */
-export function isBuyerSession({ isOwn, roles: granted, subject }: Identity): boolean {
-  return isOwn && !isOutside(subject) && granted.every((role) => role === 'bidder')
+export function isBuyerSession(identity: Identity): boolean {
+  return isRenewable(identity) && identity.roles.every((role) => role === 'bidder')
 }
 
 /** An identity provider decides how long the sessions of its accounts last, so only it can renew or copy them. */
-export const isRenewable = ({ isOwn, subject }: Identity): boolean => isOwn && !isOutside(subject)
+export const isRenewable = (identity: Identity): boolean => identity.isOwn && !isOutside(subjectOf(identity))
 
 export const endedSessionMessage =
   "the token ended when the account's e-mail address or phone number was verified or corrected: sign in with a code"
@@ -685,7 +690,7 @@ function ownIdentity(payload: JWTPayload): Identity | undefined {
   const granted = Array.isArray(claimed) ? roles.filter((role) => claimed.includes(role)) : []
   const { jobsOnly, link, seen, sponsor, way } = payload as Partial<Identity>
   return {
-    subject: sub as SubjectId,
+    subject: toTokenSubject(sub),
     ...datesOf(payload),
     roles: granted,
     isOwn: true,

@@ -5,10 +5,10 @@
  * Source: docs/internals/spec.md PERSON4.
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
+import { type Caller, subjectOf, toTokenSubject } from './caller.ts'
 import type { LinkScope } from './link-scope.ts'
 
-interface Session {
-  readonly subject: SubjectId
+interface Session extends Caller {
   readonly issuedAtMs: number
   readonly link?: LinkScope | undefined
 }
@@ -23,7 +23,7 @@ export class Merges {
   readonly #byId = new Map<SubjectId, Merge>()
   readonly #byTarget = new Map<SubjectId, Set<SubjectId>>()
   /** Called for each merge that this server learns of, also at start-up. */
-  onAdded: ((merge: Merge) => void) | undefined
+  readonly listeners = new Set<(merge: Merge) => void>()
 
   get size(): number {
     return this.#byId.size
@@ -32,7 +32,7 @@ export class Merges {
   add(merge: Merge): void {
     this.#byId.set(merge.fromId, merge)
     this.#byTarget.set(merge.intoId, (this.#byTarget.get(merge.intoId) ?? new Set()).add(merge.fromId))
-    this.onAdded?.(merge)
+    for (const listener of this.listeners) listener(merge)
   }
 
   clear(): void {
@@ -52,14 +52,19 @@ export class Merges {
     return ids
   }
 
+  /** A token that has not followed the merge of its subject, such as a seller's, gains no other id. */
+  createCaller(id: SubjectId): Caller {
+    return { subject: toTokenSubject(id), listIds: () => (this.#byId.has(id) ? [id] : this.listIds(id)) }
+  }
+
   /** The session after the next merge of its subject, or `undefined` if the subject was not merged away. */
   follow<Given extends Session>(session: Given): Given | undefined {
-    const merge = this.#byId.get(session.subject)
+    const merge = this.#byId.get(subjectOf(session))
     if (merge === undefined) return undefined
     const { issuedAtMs, link } = session
     return {
       ...session,
-      subject: merge.intoId,
+      ...this.createCaller(merge.intoId),
       issuedAtMs: Math.max(issuedAtMs, merge.atMs),
       ...(link && { link: { ...link, sinceMs: Math.max(link.sinceMs, merge.atMs) } }),
     }

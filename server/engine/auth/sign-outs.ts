@@ -17,7 +17,7 @@ export interface Sponsor {
 }
 
 interface Session {
-  readonly subject: SubjectId
+  readonly subject: string
   readonly issuedAtMs: number
   readonly seen?: number
   readonly sponsor?: Sponsor | undefined

@@ -5,6 +5,7 @@ import { boardLotsMax } from '../../../protocol/limits.ts'
 import { writeJson } from '../../../protocol/socket/json.ts'
 import { type AuctionView, reads, type Standing } from '../../../state-cluster/engine.ts'
 import type { Identity } from '../auth/auth.ts'
+import { subjectOf } from '../auth/caller.ts'
 import { reaches } from '../auth/link-scope.ts'
 import { wireOwnPart } from '../frames/frames.ts'
 import type { Reader } from './held-lots.ts'
@@ -20,7 +21,7 @@ const buildStanding = (view: AuctionView, you: Standing): BoardStanding => ({
 
 export async function readOwnLots(reader: Reader, bidder: Identity): Promise<OwnLots> {
   const { auctions, next } = await reader.read(reads.ownBids, {
-    bidderId: bidder.subject,
+    bidderId: subjectOf(bidder),
     limit: boardLotsMax,
   })
   if (next !== undefined) return null
@@ -57,6 +58,6 @@ export async function readStanding(
 ): Promise<BoardStanding> {
   return buildStanding(
     view,
-    await reader.read(reads.standing, { auctionId: view.id, bidderId: bidder.subject }),
+    await reader.read(reads.standing, { auctionId: view.id, bidderId: subjectOf(bidder) }),
   )
 }

@@ -9,6 +9,7 @@ import type { Clock } from '../../../lib/runtime/clock.ts'
 import { type Drill, noDrill } from '../../../lib/runtime/drill.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { BackupHealth, BackupStatusBody } from '../../../protocol/operating/backup.ts'
+import { subjectOf } from '../auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Handlers } from '../http/route.ts'
@@ -81,7 +82,7 @@ export function backupHandlers({
         })
       if (downloads >= downloadsMax)
         return problemAnswer('overloaded', { detail: 'other backups are being downloaded: try again later' })
-      const { subject } = identityOf(call)
+      const subject = subjectOf(identityOf(call))
       downloads += 1
       try {
         const { body, extension } = await openBackup()

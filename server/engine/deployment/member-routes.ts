@@ -4,6 +4,7 @@ import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { ClusterView } from '../../../protocol/operating/cluster-view.ts'
 import type { InvitationBody, MembersBody } from '../../../protocol/operating/members.ts'
+import { subjectOf } from '../auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Handlers } from '../http/route.ts'
@@ -70,8 +71,8 @@ export function memberHandlers({ drill, members }: MemberContext) {
       )
     },
     inviteMember: (call, { ttlSeconds }) =>
-      change(201, (admin) => admin.invite(identityOf(call).subject, ttlSeconds)),
+      change(201, (admin) => admin.invite(subjectOf(identityOf(call)), ttlSeconds)),
     removeMember: (call) =>
-      change(200, (admin) => admin.remove(call.params['id'] ?? '', identityOf(call).subject)),
+      change(200, (admin) => admin.remove(call.params['id'] ?? '', subjectOf(identityOf(call)))),
   } satisfies Partial<Handlers>
 }

@@ -23,6 +23,7 @@ import type { Admitted } from '../access/guards.ts'
 import type { ActPart, Meter, OwedMeter } from '../access/meters.ts'
 import { firstGroup } from '../access/revoked.ts'
 import { hasRole } from '../auth/auth.ts'
+import { subjectOf } from '../auth/caller.ts'
 import { findHomeId } from '../auth/link-scope.ts'
 import { problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
@@ -61,7 +62,7 @@ function identify(
 ): { readonly key: string; readonly isNew: boolean } {
   const { query, request, requestId } = call
   const isDownload = request.method === 'GET' || answer.stream !== undefined
-  const parts = [identityOf(call).subject, request.path, id, ...(isDownload ? [] : [requestId, body])]
+  const parts = [subjectOf(identityOf(call)), request.path, id, ...(isDownload ? [] : [requestId, body])]
   return { key: hash('sha256', JSON.stringify(parts)), isNew: isDownload && !isLaterPage(query) }
 }
 
@@ -75,7 +76,7 @@ export class AuditLog {
 
   /** Runs the handler. Returns its response once the events are committed, and otherwise a problem that asks for a retry. */
   async record(act: Act, handle: () => Outcome): Promise<HttpAnswer> {
-    const actor = act.call.identity?.subject ?? ''
+    const actor = subjectOf(act.call.identity) ?? ''
     this.#running.add(actor, 1)
     if (this.#running.get(actor) > 1) this.#overlapping.add(actor)
 
@@ -110,7 +111,7 @@ export class AuditLog {
     try {
       const [first = { amounts: [] }, ...others] = (await readParts?.(response)) ?? []
       const owed = (await readOwed?.()) ?? []
-      const isOverlapped = this.#overlapping.has(identityOf(call).subject)
+      const isOverlapped = this.#overlapping.has(subjectOf(identityOf(call)))
       for (const part of [addOwed(first, owed, isOverlapped), ...others]) {
         if (!isWhole && part.amounts.length === 0) continue
         const { details, facts } = describe(act, response, part)
@@ -166,7 +167,7 @@ function describe(act: Act, response: Fields, part: ActPart): Description {
   return {
     facts: {
       act: audit.by === 'dispatcher' ? snakeCase(id) : amountsAct,
-      actor: identityOf(call).subject,
+      actor: subjectOf(identityOf(call)),
       ...(object !== undefined && { object }),
       ...(operation.method !== 'GET' && { request: call.requestId }),
     },

@@ -26,6 +26,7 @@ import {
   replyOf,
 } from '../../../state-cluster/engine.ts'
 import type { Admission } from '../auth/admission.ts'
+import { subjectOf } from '../auth/caller.ts'
 import {
   accountBody,
   batchAnswers,
@@ -199,7 +200,7 @@ async function showAccount({
   params,
   query: { after, limit },
 }: Call<HttpQueryOf<'numbered'>>): Promise<HttpAnswer> {
-  const { market: marketId, subject = identity?.subject } = params
+  const { market: marketId, subject = subjectOf(identity) } = params
   if (!isId(marketId) || !isId(subject)) return problemAnswer('account_not_found')
   const of = { marketId, subject: subject as SubjectId }
   const view = await cluster.read(reads.account, { ...of, after, limit })
@@ -221,7 +222,7 @@ async function order(
   const asked = request as OrderRequest
   const marketId = 'marketId' in asked ? asked.marketId : marketOf(asked.bookId)
   const groupId = cluster.groupOf(marketId as AuctionId)
-  const reply = await proposeCounted(context, groupId, orderCommand(identity.subject, request))
+  const reply = await proposeCounted(context, groupId, orderCommand(subjectOf(identity), request))
   admission.worked(identity, searchCost(asked.type, reply), clock.monotonicMs())
   metrics.orders.add(1, { outcome: reply.ok ? 'accepted' : reply.code })
   metrics.orderSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)
@@ -238,7 +239,7 @@ async function batch(context: ExchangeContext, call: Call, asked: OrderBatch): P
   if (refusal !== undefined) return refusal
   const sinceMs = clock.monotonicMs()
   const groupId = cluster.groupOf(marketOf(bookId) as AuctionId)
-  const commands = batchCommands(identity.subject, asked)
+  const commands = batchCommands(subjectOf(identity), asked)
   const bidders = commands.map(bidderOf)
   for (const bidder of bidders) backlog.add(bidder)
   let replies: readonly Reply[]

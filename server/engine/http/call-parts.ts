@@ -9,6 +9,7 @@ import type { Span } from '../../../lib/runtime/traces.ts'
 import type { Cluster, Command, Reply, Sender } from '../../../state-cluster/engine.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
+import { subjectOf } from '../auth/caller.ts'
 import type { ServerConfig } from '../config.ts'
 import { followNext } from '../following.ts'
 import type { Backlog } from '../limits/backlog.ts'
@@ -58,7 +59,7 @@ export function refusalNow(
   identity: Identity,
   count = 1,
 ): HttpAnswer | undefined {
-  if (backlog.isFullFor(identity.subject)) return problemAnswer('overloaded')
+  if (backlog.isFullFor(subjectOf(identity))) return problemAnswer('overloaded')
   const waitMs = admission.bid(identity, clock.monotonicMs(), count)
   if (waitMs === 0) return undefined
   metrics.rateLimited.add(1, { what: 'bid' })
@@ -93,14 +94,14 @@ export function identityOf(call: Call): Identity {
 /** The command fields that identify a member of staff, whom the state machine checks again. */
 export function actorOf(call: Call) {
   const identity = identityOf(call)
-  return { subject: identity.subject, ...requestOf(call), operator: hasRole(identity, 'operator') }
+  return { subject: subjectOf(identity), ...requestOf(call), operator: hasRole(identity, 'operator') }
 }
 
 /**
  * Identifies the sender of a command that has no subject field, for the audit event in the `house` stream.
  */
 export function senderOf(call: Call, reason: string | undefined): Sender {
-  const { subject } = identityOf(call)
+  const subject = subjectOf(identityOf(call))
   return { subject, request: call.requestId, ...(reason !== undefined && { reason }) }
 }
 

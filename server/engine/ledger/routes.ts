@@ -16,6 +16,7 @@ import { attachVersions } from '../../../protocol/ledger/promised.ts'
 import type { ledgerOperations } from '../../../protocol/operations/ledger.ts'
 import { type Cluster, type PlacedEvent, reads } from '../../../state-cluster/engine.ts'
 import { may } from '../access/policy.ts'
+import { owns, subjectOf } from '../auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
@@ -107,7 +108,7 @@ class LedgerRoutes {
     const placed =
       (await this.#prover.cluster.read(reads.eventAt, { auctionId, seq })) ??
       notFound('there is no such auction, or no such event in it')
-    const isOwn = call.identity !== undefined && bidderOf(placed.event) === call.identity.subject
+    const isOwn = owns(call.identity, bidderOf(placed.event))
     return plainAnswer(
       await this.#receiptOf(auctionId, placed, { disclose: isOwn ? disclose : 'none', versions }),
     )
@@ -117,7 +118,7 @@ class LedgerRoutes {
     const auctionId = idOf(call) as AuctionId
     const found = await this.#prover.cluster.read(reads.outcome, {
       auctionId,
-      bidderId: identityOf(call).subject,
+      bidderId: subjectOf(identityOf(call)),
     })
     const {
       decidedBy,

@@ -19,6 +19,7 @@ import { type Missing, missingAuction } from '../access/missing-auction.ts'
 import { may } from '../access/policy.ts'
 import { findSale } from '../access/sale-access.ts'
 import type { Identity } from '../auth/auth.ts'
+import { owns, subjectOf } from '../auth/caller.ts'
 import { type LinkScope, reaches } from '../auth/link-scope.ts'
 
 /** Reading this many events costs less than searching them, and takes one slot of the read queue. */
@@ -55,11 +56,11 @@ export function streamOf(
   if (kind === 'auction' || kind === 'sale' || kind === 'book')
     return { kind, key: id ?? '', groups: [cluster.groupOf(id as AuctionId)] }
   assert(reader !== undefined, 'a private stream is read with a token')
-  const isOwn = kind === 'account' && (id === undefined || id === reader.subject)
+  const isOwn = kind === 'account' && (id === undefined || owns(reader, id))
   const hidesOffers = !isOwn && !may(reader, 'people.manage')
   return {
     kind,
-    key: kind === 'account' ? (id ?? reader.subject) : '',
+    key: kind === 'account' ? (id ?? subjectOf(reader)) : '',
     groups: cluster.groups,
     hidesOffers,
     ...(reader.link && { link: reader.link }),

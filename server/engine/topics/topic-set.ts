@@ -10,6 +10,7 @@ import { listRoles } from '../../../protocol/operations/operation.ts'
 import type { TopicKind, TopicValues } from '../../../protocol/socket/topics.ts'
 import { type Cluster, ClusterError, type Key } from '../../../state-cluster/engine.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
+import { owns } from '../auth/caller.ts'
 import { newRequestId } from '../http/derived-ids.ts'
 import type { Call, Route } from '../http/route.ts'
 
@@ -69,5 +70,5 @@ export async function runOperation<Body>(
 export const countOwnChanges = (counts: (subject: string) => readonly Key[]): Source<number> => ({
   isPrivate: true,
   counts,
-  read: async ({ changes, id, identity }) => (id === identity?.subject ? changes : null),
+  read: async ({ changes, id, identity }) => (owns(identity, id) ? changes : null),
 })

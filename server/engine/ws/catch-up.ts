@@ -21,8 +21,8 @@ import {
 } from '../../../state-cluster/engine.ts'
 import { missingAuction } from '../access/missing-auction.ts'
 import { hasRole } from '../auth/auth.ts'
+import { subjectOf } from '../auth/caller.ts'
 import { reaches } from '../auth/link-scope.ts'
-import type { Merges } from '../auth/merges.ts'
 import { privateEventFrame, publicEventFrame, wireStanding } from '../frames/frames.ts'
 import { showsWatchers } from '../jobs/watcher-counts.ts'
 import type { Holder } from '../limits/budget.ts'
@@ -52,7 +52,6 @@ export interface CatchUpContext {
   readonly resynced: () => void
   /** A lot's current view, if a board has it in memory. */
   readonly findHeldView?: (auctionId: AuctionId) => AuctionView | undefined
-  readonly merges: Merges
   readonly countWatchers?: (auctionId: AuctionId) => Promise<number>
 }
 
@@ -148,12 +147,12 @@ export class CatchUp {
 
   /** A guest can bid without these, so a failed read only leaves them out. */
   async #readRecent(session: SocketSession, view: AuctionView): Promise<RecentActivity | undefined> {
-    const { clusterFor, countWatchers, merges } = this.#context
+    const { clusterFor, countWatchers } = this.#context
     const { identity } = session
-    const reader = reaches(identity, view.id) ? identity?.subject : undefined
+    const reader = reaches(identity, view.id) ? identity : undefined
     try {
       const [recent, watchers] = await Promise.all([
-        this.#recentBids.list(clusterFor(session.holder), view, merges, reader),
+        this.#recentBids.list(clusterFor(session.holder), view, reader),
         showsWatchers(view) ? countWatchers?.(view.id) : undefined,
       ])
       return watchers === undefined ? recent : { bids: recent.bids, after: recent.after, watchers }
@@ -192,7 +191,7 @@ export class CatchUp {
     const { identity } = session
     if (identity === undefined || !hasRole(identity, 'bidder') || !reaches(identity, auctionId))
       return undefined
-    return this.#ownReads.read(session.holder, identity.subject, { auctionId, fromSeq: seq })
+    return this.#ownReads.read(session.holder, subjectOf(identity), { auctionId, fromSeq: seq })
   }
 
   /** Keeps a bidder's missed private events, to be sent between the public events that they belong to. */
@@ -282,7 +281,7 @@ export class CatchUp {
       return undefined
     return this.#context
       .clusterFor(session.holder)
-      .read(reads.standing, { auctionId, bidderId: identity.subject })
+      .read(reads.standing, { auctionId, bidderId: subjectOf(identity) })
   }
 
   #replay(subscription: Subscription, events: readonly PublicEvent[]): void {

@@ -14,7 +14,7 @@ import { FakeCarrier, type FakeSocket } from '../../testing/fake-carrier.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
 import { openAuction, sessionOn } from '../../testing/sessions.ts'
 import type { Identity } from '../auth/auth.ts'
-import { Merges } from '../auth/merges.ts'
+import { toTokenSubject } from '../auth/caller.ts'
 import { FanOut } from './fan-out.ts'
 import { waitingMessages } from './sections.ts'
 import type { SocketSession } from './socket-session.ts'
@@ -50,7 +50,6 @@ class Bench {
 
   constructor(sectionSockets = 128) {
     this.fanOut = new FanOut({
-      merges: new Merges(),
       cluster: this.cluster,
       clusterFor: () => this.cluster,
       clock: this.clock,
@@ -249,7 +248,7 @@ describe('fan-out', () => {
     const a = await bench.auction('a')
     for (let count = 0; count < 600; count += 1) await bench.bid(a, count % 2 === 0 ? 'ann' : 'eve')
     const ann = {
-      subject: 'ann' as SubjectId,
+      subject: toTokenSubject('ann'),
       roles: ['bidder' as const],
       issuedAtMs: 0,
       expiresAtMs: 1e15,
@@ -290,7 +289,7 @@ describe('fan-out', () => {
       if (isOld && what.code === reads.ownSinceEach.code) throw new ClusterError('unsupported', 'too old')
       return await read(what, args)
     })
-    const ann = { subject: 'ann' as SubjectId, issuedAtMs: 0, expiresAtMs: 1e15, isOwn: true }
+    const ann = { subject: toTokenSubject('ann'), issuedAtMs: 0, expiresAtMs: 1e15, isOwn: true }
     for (let reconnects = 0; reconnects < 2; reconnects += 1) {
       const socket = bench.connect({ ...ann, roles: ['bidder'] })
       for (const id of ids) void bench.fanOut.subscribe(bench.sessionOf(socket), id, id, { epoch: 1, seq: 1 })
@@ -550,7 +549,7 @@ describe('fan-out', () => {
     const bench = new Bench()
     const a = await bench.auction('a')
     const identity: Identity = {
-      subject: 'ann' as SubjectId,
+      subject: toTokenSubject('ann'),
       roles: ['bidder'],
       issuedAtMs: 0,
       isOwn: true,

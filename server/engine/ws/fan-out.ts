@@ -24,6 +24,7 @@ import {
   type PrivateEvent,
   type PublicEvent,
 } from '../../../state-cluster/engine.ts'
+import { actsAs, subjectOf } from '../auth/caller.ts'
 import { reaches } from '../auth/link-scope.ts'
 import { privateEventFrame } from '../frames/frames.ts'
 import { type ClientMemory, memoryCosts } from '../limits/socket-memory.ts'
@@ -92,8 +93,8 @@ export class FanOut {
   enter(session: SocketSession): void {
     const { identity } = session
     if (identity === undefined) return
-    const sessions = this.#sessionsOf.get(identity.subject)
-    if (sessions === undefined) this.#sessionsOf.set(identity.subject, new Set([session]))
+    const sessions = this.#sessionsOf.get(subjectOf(identity))
+    if (sessions === undefined) this.#sessionsOf.set(subjectOf(identity), new Set([session]))
     else sessions.add(session)
   }
 
@@ -106,9 +107,9 @@ export class FanOut {
 
     const { identity } = session
     if (identity === undefined) return
-    const sessions = this.#sessionsOf.get(identity.subject)
+    const sessions = this.#sessionsOf.get(subjectOf(identity))
     sessions?.delete(session)
-    if (sessions?.size === 0) this.#sessionsOf.delete(identity.subject)
+    if (sessions?.size === 0) this.#sessionsOf.delete(subjectOf(identity))
   }
 
   findSessions(subject: string): Iterable<SocketSession> {
@@ -387,7 +388,7 @@ export class FanOut {
  * never need the transport's topic.
  */
 function mayGoWithReply({ fromSeq, session }: Subscription, event: PublicEvent): boolean {
-  const isOwn = event.type === 'bid_placed' && event.secret.bidderId === session.identity?.subject
+  const isOwn = event.type === 'bid_placed' && actsAs(session.identity, event.secret.bidderId)
   return isOwn && event.seq === fromSeq + 1 && session.commandCount > 0 && session.isKeepingUp
 }
 

@@ -22,6 +22,7 @@ import { mayReadStream } from '../access/policy.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
+import { subjectOf } from '../auth/caller.ts'
 import { reaches } from '../auth/link-scope.ts'
 import { type Following, followNext } from '../following.ts'
 import { buildBidCommand } from '../frames/bid-commands.ts'
@@ -221,7 +222,7 @@ function bidHandlers(
     respond(asked, outcome)
     const { frame, session } = asked
     if (typeof outcome !== 'string' && outcome.ok && session.identity !== undefined) {
-      context.fanOut.refreshes.afterBid(session.identity.subject, frame.auctionId, session)
+      context.fanOut.refreshes.afterBid(subjectOf(session.identity), frame.auctionId, session)
     }
   }
   const handle = (session: SocketSession, frame: BidFrame): void => bid(context, answer, session, frame)
@@ -353,7 +354,7 @@ function bid(context: FrameContext, answer: Answer<BidFrame>, session: SocketSes
   } else {
     const span = following.begin(frame.type, frame.traceparent)
     const groupId = cluster.groupOf(auctionId)
-    const command = buildBidCommand(frame, identity.subject, context.arrivals)
+    const command = buildBidCommand(frame, subjectOf(identity), context.arrivals)
     followNext(cluster, groupId, command, span)
     const added = cluster.add(groupId, command)
     commands.wait(session, frame, added, span === undefined ? answer : followed(answer, span))
@@ -384,7 +385,7 @@ function asTrader(
     return
   }
   const refusal = refusalOf(context, session, identity, count)
-  if (refusal === undefined) work(identity.subject)
+  if (refusal === undefined) work(subjectOf(identity))
   else refuse(session, id, refusal)
 }
 
@@ -396,7 +397,7 @@ function refusalOf(
   count = 1,
 ): FrameError | undefined {
   if (isEnding()) return { code: 'draining', message: frameErrors.draining.title }
-  if (backlog.isFullFor(identity.subject)) return tooBusy
+  if (backlog.isFullFor(subjectOf(identity))) return tooBusy
   const waitMs = admission.bid(identity, clock.monotonicMs(), count)
   if (waitMs > 0) {
     metrics.rateLimited.add(1, { what: 'bid' })

@@ -20,6 +20,7 @@ import { readMsgpack } from '../../../protocol/socket/msgpack.ts'
 import { protocolVersion, type ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import { jsonSubprotocol, msgpackSubprotocol, readOffer } from '../../../protocol/socket/subprotocols.ts'
 import { bearerToken, type TokenCheck, type Tokens } from '../auth/auth.ts'
+import { subjectOf } from '../auth/caller.ts'
 import { SocketTokens } from '../auth/socket-tokens.ts'
 import { problemAnswer, rateAnswer } from '../http/answers.ts'
 import { clientOf } from '../limits/budget.ts'
@@ -280,7 +281,7 @@ export class Gateway {
         canBatch: true,
         canReadLive: true,
         hasBoards: true,
-        ...(identity === undefined ? {} : { you: { id: identity.subject, roles: [...identity.roles] } }),
+        ...(identity === undefined ? {} : { you: { id: subjectOf(identity), roles: [...identity.roles] } }),
         ...(cutOff && { cutOff }),
         ...(otherUrls.length > 0 && { otherUrls }),
       }),

@@ -20,6 +20,7 @@ import {
   type Reply,
 } from '../../../state-cluster/engine.ts'
 import type { Admission } from '../auth/admission.ts'
+import { subjectOf } from '../auth/caller.ts'
 import {
   batchAnswers,
   batchCommands,
@@ -115,7 +116,7 @@ export class Orders {
     if (identity === undefined || tradingEpochs.size === 0) return
     const all = [...tradingEpochs]
     tradingEpochs.clear()
-    for (const [key, epoch] of all) void this.#end(identity.subject, key, epoch)
+    for (const [key, epoch] of all) void this.#end(subjectOf(identity), key, epoch)
   }
 
   async #end(subject: SubjectId, key: string, epoch: number): Promise<void> {

@@ -5,11 +5,11 @@
  */
 import { LRUCache } from 'lru-cache'
 import type { RecentActivity } from '../../../protocol/auctions/bid-entry.ts'
-import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
 import { recentLotEventsMax } from '../../../protocol/limits.ts'
 import { type AuctionView, type Cluster, type PublicEvent, reads } from '../../../state-cluster/engine.ts'
 import { BidList } from '../auctions/bid-list.ts'
-import type { Merges } from '../auth/merges.ts'
+import type { Caller } from '../auth/caller.ts'
 
 /** The events of all lots together. */
 const keptEvents = 60_000
@@ -44,8 +44,7 @@ export class RecentBids {
   async list(
     cluster: Pick<Cluster, 'read'>,
     { id: auctionId, relistedSeq = 0, seq }: AuctionView,
-    merges: Merges,
-    reader: SubjectId | undefined,
+    reader: Caller | undefined,
   ): Promise<RecentActivity> {
     let events = this.#events.get(auctionId)
     if (events === undefined || (events.at(-1)?.seq ?? 0) < seq) {
@@ -59,7 +58,7 @@ export class RecentBids {
     list.add(events.filter((event) => event.seq > relistedSeq && event.seq <= seq))
     const after = (events[0]?.seq ?? 1) - 1
     return {
-      bids: list.listEntries(merges, reader),
+      bids: list.listEntries(reader),
       after: after > relistedSeq ? after : 0,
     }
   }

@@ -21,11 +21,11 @@ import type {
 import type { OrderWait } from '../../../protocol/office/order-marks.ts'
 import type { afterSaleOperations } from '../../../protocol/operations/after-sale.ts'
 import { may } from '../../engine/access/policy.ts'
+import { actsAs, listOwnIds, owns, subjectOf } from '../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
-import { resolvePerson } from '../directory/resolved-person.ts'
 import type { OrderRecordSource } from '../reports/order-export.ts'
 import type { OrderHealthSource } from './health.ts'
 import { nameBuyers } from './order-names.ts'
@@ -95,8 +95,7 @@ export function afterSaleHandlers(
       byId(call.params['id'], 'there is no such order', async (found, id) => {
         const order = await found.order(id)
         const reader = identityOf(call)
-        const person = await resolvePerson(call.cluster, reader.subject)
-        const isParty = person.has(order?.buyerId) || order?.sellerId === reader.subject
+        const isParty = owns(reader, order?.buyerId) || actsAs(reader, order?.sellerId)
         if (order === undefined || !(isParty || may(reader, 'orders.manage'))) return undefined
         return (await nameBuyers(call, [addParking(order, await surveyFor(found, call))]))[0]
       }),
@@ -114,13 +113,21 @@ export function afterSaleHandlers(
         okOr('reporting is not enabled: see docs/guides/after-sale.md', await found.totals(query)),
       ),
     listOffers: (call) =>
-      asked(async (found) =>
-        jsonAnswer(200, { offers: await found.offers({ ...call.query, bidder: identityOf(call).subject }) }),
-      ),
+      asked(async (found) => {
+        const lists = await Promise.all(
+          listOwnIds(identityOf(call)).map((bidder) => found.offers({ ...call.query, bidder })),
+        )
+        const offers = lists.flat().sort((one, other) => other.expiresAt - one.expiresAt)
+        return jsonAnswer(200, { offers: offers.slice(0, call.query.limit) })
+      }),
     answerOffer: (call, { accept }) =>
-      byId(call.params['id'], 'you have no such offer', (found, id) =>
-        found.answerOffer({ id, accept, bidder: identityOf(call).subject }),
-      ),
+      byId(call.params['id'], 'you have no such offer', async (found, id) => {
+        for (const bidder of listOwnIds(identityOf(call))) {
+          const offer = await found.answerOffer({ id, accept, bidder })
+          if (offer !== undefined) return offer
+        }
+        return undefined
+      }),
   }
 }
 
@@ -140,9 +147,9 @@ async function listOrders(found: OrderDesk, call: Call, query: WantedOrders): Pr
 
   // Anybody but an operator or the seller in question sees only their own purchases. Those are filtered as their buyer sees them.
   const wanted: WantedOrders[] =
-    survey !== undefined || seller === reader.subject
+    survey !== undefined || actsAs(reader, seller)
       ? [{ ...query, ...(waitsFor && survey && { parkedIds: [...survey.reasons.keys()] }) }]
-      : (await resolvePerson(call.cluster, reader.subject)).ids.map((buyer) => ({
+      : listOwnIds(reader).map((buyer) => ({
           ...query,
           buyer,
           ...(waitsFor && { waitsFor: 'anything', limit: pageLimitMax }),
@@ -173,7 +180,7 @@ async function markOrder(
   if (order === undefined) return noOrder('there is no such order')
   const refusal = await refuseMark(call, order, mark.status)
   if (refusal !== undefined) return refusal
-  const outcome = await found.mark({ ...mark, id, by: staff.subject })
+  const outcome = await found.mark({ ...mark, id, by: subjectOf(staff) })
   if (outcome === undefined) return noOrder('there is no such order')
   if ('conflict' in outcome) return problemAnswer('state_changed', { detail: outcome.conflict })
   return okOr('there is no such order', (await nameBuyers(call, [outcome.order]))[0])

@@ -18,6 +18,7 @@ import {
   measureBands,
   type OwedMeter,
 } from '../../engine/access/meters.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -82,7 +83,7 @@ export const owedMeter: OwedMeter = async (call, bookId, { sellsAnyLot, voids })
   if (!(await isFeatureOn(cluster, 'one_answer'))) return undefined
   const wanted = {
     bookId,
-    actor: identityOf(call).subject,
+    actor: subjectOf(identityOf(call)),
     withPaper: voids === 'imported-lots',
     withHammers: sellsAnyLot === true,
   }

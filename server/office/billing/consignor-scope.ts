@@ -18,7 +18,7 @@ import {
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { isStaff, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
-import { resolvePerson } from '../directory/resolved-person.ts'
+import { actsAs, owns, subjectOf } from '../../engine/auth/caller.ts'
 import { readConsignors } from './consignor-register.ts'
 
 const limit = 500
@@ -38,15 +38,15 @@ export async function findScope(
   within?: BillingBookView,
 ): Promise<RegisterScope> {
   if (may(caller, 'statements.read')) return { mayAdd: true, includes: () => true }
-  const { subject } = caller
-  if (!(await cluster.read(reads.invitedStaff, {})).some(({ id }) => id === subject))
-    return { ownerId: subject, mayAdd: true, includes: ({ ownerId }) => ownerId === subject }
+  const subject = subjectOf(caller)
+  if (!(await cluster.read(reads.invitedStaff, {})).some(({ id }) => actsAs(caller, id)))
+    return { ownerId: subject, mayAdd: true, includes: ({ ownerId }) => actsAs(caller, ownerId) }
   if (!(await isFeatureOn(cluster, 'staff_jobs')))
-    return { mayAdd: true, includes: ({ ownerId = subject }) => ownerId === subject }
+    return { mayAdd: true, includes: ({ ownerId = subject }) => actsAs(caller, ownerId) }
 
   // The caller's own sales do not count, because any seller can create one and name any consignor in it.
   const assigned = (within ? [within] : await readSales(cluster)).filter(
-    (sale) => sale.sellerId !== subject && isStaff(caller, sale),
+    (sale) => !actsAs(caller, sale.sellerId) && isStaff(caller, sale),
   )
   const managed = assigned.filter((sale) => may(caller, 'statements.read', sale))
   const added = await readPages((after?: SubjectId) =>
@@ -76,14 +76,13 @@ export async function findHiddenConsignors(
   ids: readonly SubjectId[],
 ): Promise<ReadonlySet<SubjectId | undefined>> {
   const { isMarketplace, sellerId } = book
-  if (ids.length === 0 || (reader.subject !== sellerId && !isMarketplace)) return new Set()
-  const [scope, person, consignors] = await Promise.all([
+  if (ids.length === 0 || (!actsAs(reader, sellerId) && !isMarketplace)) return new Set()
+  const [scope, consignors] = await Promise.all([
     findScope(cluster, reader, book),
-    resolvePerson(cluster, reader.subject),
     readConsignors(cluster, [...new Set(ids)]),
   ])
   const hidden = consignors.filter(
-    (one) => !scope.includes(one) && !person.has(one.id) && ![one.id, one.ownerId].includes(sellerId),
+    (one) => !scope.includes(one) && !owns(reader, one.id) && ![one.id, one.ownerId].includes(sellerId),
   )
   return new Set(hidden.map(({ id }) => id))
 }

@@ -3,8 +3,8 @@ import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import { type BillingBookView, bookIdOfRecord } from '../../../state-cluster/index.ts'
 import { decide, type Guard, type Guards, idOf, noSale } from '../../engine/access/guards.ts'
 import { may } from '../../engine/access/policy.ts'
+import { owns } from '../../engine/auth/caller.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
-import { resolvePerson } from '../directory/resolved-person.ts'
 import { findBook, missingBookAnswer } from './find-book.ts'
 import { findInvoice } from './invoice-reader.ts'
 import { noStatement } from './statement-routes.ts'
@@ -43,12 +43,11 @@ export const billingGuards = {
   },
 
   async statement(call, operation) {
-    const { cluster, identity, params } = call
+    const { identity, params } = call
     const book = await findBook(call)
     if ('headers' in book) return book
     const ownerId = params['consignorId']
-    const caller = identity && (await resolvePerson(cluster, identity.subject))
-    const isOwner = caller?.has(ownerId) === true
+    const isOwner = owns(identity, ownerId)
     return decide(call, operation, book, book, { hidden: noStatement(), isOwner, ownerId })
   },
 

@@ -19,15 +19,9 @@ import {
   reads,
 } from '../../../state-cluster/index.ts'
 import { isFeatureOn, readUnlessUnsupported } from '../../engine/access/features.ts'
-import {
-  listPermissions,
-  may,
-  type Principal,
-  seesAllPayers,
-  subjectOf,
-  theServer,
-} from '../../engine/access/policy.ts'
+import { listPermissions, may, type Principal, seesAllPayers, theServer } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
+import { owns, subjectOf } from '../../engine/auth/caller.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { pickDetails, readPeople } from '../directory/contacts.ts'
 import { type ResolvedPerson, resolvePerson } from '../directory/resolved-person.ts'
@@ -260,7 +254,7 @@ export function disclose(
   details: RecipientBody | undefined,
 ): RecipientBody | undefined {
   const seesEveryone = seesAllPayers(identity)
-  if (seesEveryone || disclosure === 'contact' || subjectOf(identity) === bidderId) return details
+  if (seesEveryone || disclosure === 'contact' || owns(identity, bidderId)) return details
   return disclosure === 'name' && details?.name !== undefined ? { name: details.name } : undefined
 }
 

@@ -16,6 +16,7 @@ import type {
 import { type BillingBookView, bookIdOfRecord, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
+import { owns, subjectOf } from '../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf, invalid } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers, Resources } from '../../engine/http/route.ts'
@@ -79,7 +80,7 @@ async function issueAndList(
       detail: 'e-mail is not set up, so nothing was issued: leave out `send`, or set MARTILLO_SMTP_URL',
     })
   const { cluster } = call
-  const by = identityOf(call).subject
+  const by = subjectOf(identityOf(call))
   const issued = await issueInvoices({ cluster, config }, book.id, { by, payerId: bidderId })
   if (!issued.ok) return rejectionAnswer(issued)
   const refusal = send ? await mailInvoices({ cluster, config }, book.id, issued) : undefined
@@ -106,10 +107,10 @@ async function listOfBook(
   const { cluster, query } = call
   const identity = identityOf(call)
   if (!may(identity, 'money.read', book)) {
-    const own = { bookId: book.id, personId: identity.subject, after: 0, limit: 1 }
+    const own = { bookId: book.id, personId: subjectOf(identity), after: 0, limit: 1 }
     const [{ purchases }, accounts] = await Promise.all([
       cluster.read(reads.bookPurchases, own),
-      cluster.read(reads.payerAccounts, { bookId: book.id, payerIds: [identity.subject] }),
+      cluster.read(reads.payerAccounts, { bookId: book.id, payerIds: [subjectOf(identity)] }),
     ])
     if (purchases.length + accounts.length === 0) return missingBookAnswer(call)
   }
@@ -127,7 +128,7 @@ async function listOfBuyer(
   const { cluster, query } = call
   const identity = identityOf(call)
   const bidderId = person.id
-  const isOwn = person.has(identity.subject)
+  const isOwn = owns(identity, person.id)
   if (!isId(bidderId)) return problemAnswer('not_found')
 
   async function findShown(bookId: string): Promise<BillingBookView | undefined> {

@@ -9,7 +9,8 @@ import { memoize } from 'es-toolkit'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type BillingBookView, type Cluster, reads } from '../../../state-cluster/index.ts'
-import { may, type Principal, subjectOf } from '../../engine/access/policy.ts'
+import { may, type Principal } from '../../engine/access/policy.ts'
+import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { readHeldPaddles } from '../directory/account-use.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
 
@@ -79,4 +80,4 @@ export async function staffBookFor(
 export const isItemCashier = (
   who: Principal,
   { kind, staff = [] }: Partial<Pick<BillingBookView, 'kind' | 'staff'>>,
-): boolean => kind === 'auction' && staff.some(({ id }) => id === subjectOf(who))
+): boolean => kind === 'auction' && staff.some(({ id }) => actsAs(who, id))

@@ -13,6 +13,7 @@ import {
   reads,
 } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import { newRequestId } from '../../engine/http/derived-ids.ts'
@@ -64,7 +65,7 @@ export async function withNewInvoices(
       await issueReplacements(
         { cluster, config },
         bookId,
-        { payerId, by: identityOf(call).subject },
+        { payerId, by: subjectOf(identityOf(call)) },
         payerIds,
       )
   return reply
@@ -122,7 +123,7 @@ export async function endLinks(context: Context, call: Call, person: ResolvedPer
   const personId = person.id
   const { cluster } = call
   if (!(await isFeatureOn(cluster, 'one_account'))) return
-  const { subject } = identityOf(call)
+  const subject = subjectOf(identityOf(call))
   for (const { id: saleId } of await readJoinedSales(cluster, person)) {
     const { linkedTo, linkedWith = [] } =
       (await cluster.read(reads.paddle, { saleId, bidderId: personId })) ?? {}

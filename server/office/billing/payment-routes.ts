@@ -27,6 +27,7 @@ import {
 } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { theServer } from '../../engine/access/policy.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf, invalid } from '../../engine/http/call-parts.ts'
@@ -343,7 +344,7 @@ async function movePayment(
   // The desk issues an invoice when it takes a payment, so the right buyer may have none yet.
   if (toPayerId !== undefined && invoice.payments.some(({ id }) => id === call.params['paymentId']))
     await issueForPayment({ cluster: call.cluster, config }, book.id, {
-      by: identityOf(call).subject,
+      by: subjectOf(identityOf(call)),
       payerId: toPayerId,
     })
   return await undoPayment(transfers, call, found, {

@@ -8,6 +8,7 @@ import { isFeatureOn } from '../../engine/access/features.ts'
 import { findReserveEditFault } from '../../engine/access/hidden-reserve.ts'
 import { may, type Principal } from '../../engine/access/policy.ts'
 import { type Rules, refuseRole, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
+import { owns } from '../../engine/auth/caller.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Resources } from '../../engine/http/route.ts'
@@ -27,7 +28,7 @@ const alsoNeeded: Partial<Record<PaperKind, SalePermission>> = {
 
 /** The guard admits both owners of an invoice, but its payee has no business with the payer's card. */
 function refusePayee(call: Call, _: unknown, { book, invoice }: Resources['invoice']): Verdict {
-  const isPayer = [invoice.bidderId, ...(invoice.sharedWith ?? [])].includes(identityOf(call).subject)
+  const isPayer = [invoice.bidderId, ...(invoice.sharedWith ?? [])].some((id) => owns(call.identity, id))
   return isPayer || may(call.identity, 'payments.record', book)
     ? undefined
     : problemAnswer('invoice_not_found')
@@ -43,7 +44,7 @@ export const billingRules: Rules = {
   openCardCheckout: refusePayee,
   checkCardPayment: refusePayee,
   checkSavedCard: ({ identity }, { bidderId }, book) =>
-    bidderId === undefined || bidderId === identity?.subject || may(identity, 'paddles.read', book)
+    bidderId === undefined || owns(identity, bidderId) || may(identity, 'paddles.read', book)
       ? undefined
       : refuseStaff(),
   movePayment: ({ identity }, _, { book }) =>

@@ -13,6 +13,7 @@ import type { PurchasesBody } from '../../../protocol/sales/sale-answers.ts'
 import { type BillingBookView, type Cluster, type PurchaseView, reads } from '../../../state-cluster/index.ts'
 import { may } from '../../engine/access/policy.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
+import { owns, subjectOf } from '../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
@@ -48,7 +49,7 @@ async function listOfSale(sources: DebtSources, call: Call<HttpQueryOf<'purchase
   const { book } = await cluster.read(reads.billingBook, { bookId })
   if (book?.kind !== 'sale') return problemAnswer('sale_not_found')
   const isForStaff = may(identity, 'money.read', book)
-  const { subject } = identityOf(call)
+  const subject = subjectOf(identityOf(call))
   if (!isForStaff) {
     const own = book.isDraft ? undefined : await findOwnPaddle(cluster, book, subject)
     if (own === undefined && (book.isDraft || book.isRemoved)) return problemAnswer('sale_not_found')
@@ -98,7 +99,7 @@ async function listOfAuction(
   const seen = isForStaff
     ? all
     : all.filter(({ bidderId, sharedWith = [] }) =>
-        [bidderId, ...sharedWith].includes(identity?.subject as SubjectId),
+        [bidderId, ...sharedWith].some((id) => owns(identity, id)),
       )
   const exists = seen.length > 0 || (isForStaff && (await cluster.read(reads.auction, { auctionId })))
   if (!exists) return missingBookAnswer(call)
@@ -171,7 +172,7 @@ async function listFromLots(sources: DebtSources, call: Call<HttpQueryOf<'purcha
   const isHolder = may(call.identity, 'money.read', sale)
   const own = isHolder
     ? undefined
-    : await cluster.read(reads.paddle, { saleId: sale.id, bidderId: identityOf(call).subject })
+    : await cluster.read(reads.paddle, { saleId: sale.id, bidderId: subjectOf(identityOf(call)) })
   const paddle = isHolder ? asked : own?.paddle
   const refusal = isHolder ? undefined : refuseOtherPaddle(paddle, asked)
   if (refusal !== undefined) return refusal

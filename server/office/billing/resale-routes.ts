@@ -26,6 +26,7 @@ import {
   reads,
 } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf, invalid } from '../../engine/http/call-parts.ts'
@@ -195,7 +196,7 @@ async function invoiceReplacements(
   const { bookId, payerId } = moved
   const [account] = await cluster.read(reads.payerAccounts, { bookId, payerIds: [old.payerId] })
   if (account && isDue(account, voided))
-    await issueReplacements({ cluster, config }, bookId, { payerId, by: identityOf(call).subject }, [
+    await issueReplacements({ cluster, config }, bookId, { payerId, by: subjectOf(identityOf(call)) }, [
       old.payerId,
     ])
 }
@@ -229,7 +230,7 @@ export async function withTaxExemption(
     const payerId = exemption.bidderId
     const [account] = await cluster.read(reads.payerAccounts, { bookId: book.id, payerIds: [payerId] })
     if (account && (hasInvoiced(account, reply.voided) || hasReplacedOrder(account)))
-      await issueReplacements({ cluster, config }, book.id, { payerId, by: identityOf(call).subject })
+      await issueReplacements({ cluster, config }, book.id, { payerId, by: subjectOf(identityOf(call)) })
   }
   return then()
 }

@@ -16,6 +16,7 @@ import {
   type SaleView,
 } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
+import { owns, subjectOf } from '../../engine/auth/caller.ts'
 import { expireAfter } from '../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf, requestOf } from '../../engine/http/call-parts.ts'
@@ -48,13 +49,13 @@ export function selfCheckoutHandlers(context: Context) {
 
 function requestOwnBill(context: Context, call: Call, book: BillingBookView): BillRequest {
   const takesCards = findCards(context, book.id) !== undefined
-  return { cluster: call.cluster, book, guestId: identityOf(call).subject, takesCards }
+  return { cluster: call.cluster, book, guestId: subjectOf(identityOf(call)), takesCards }
 }
 
 async function listBills(context: Context, call: Call<HttpQueryOf<'bills'>>): Promise<HttpAnswer> {
   const { cluster, params } = call
-  const { subject } = identityOf(call)
-  if (params['id'] !== subject) return problemAnswer('not_found')
+  const subject = subjectOf(identityOf(call))
+  if (!owns(call.identity, params['id'])) return problemAnswer('not_found')
   if (!(await isFeatureOn(cluster, 'whole_gala'))) return featureOffAnswer('whole_gala')
 
   if (call.query.about !== undefined) {
@@ -107,7 +108,7 @@ function findEndMs({ madeMs, terms }: SaleView): number {
 /** A shared bill is charged only to the card of its payer, so a partner is offered none. */
 async function listCardSales(context: Context, call: Call, person: ResolvedPerson): Promise<CardSaleBody[]> {
   const { cluster } = call
-  const { subject: bidderId } = identityOf(call)
+  const bidderId = subjectOf(identityOf(call))
   if (context.cards === undefined || !(await areCardsOn(cluster))) return []
   const found: CardSaleBody[] = []
   for (const sale of await readJoinedSales(cluster, person)) {

@@ -15,6 +15,7 @@ import { formatMoney } from '../../../protocol/values/local-formats.ts'
 import { type BillingBookView, bookIdOfRecord, limits, type Rejected } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { theServer } from '../../engine/access/policy.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { BodyOf, Call, Handlers } from '../../engine/http/route.ts'
@@ -181,7 +182,7 @@ async function settle(call: Call, book: BillingBookView): Promise<HttpAnswer> {
     return problemAnswer('sale_not_over', {
       detail: `settle the sale when all its lots have ended (${openLots} to go)`,
     })
-  const by = identityOf(call).subject
+  const by = subjectOf(identityOf(call))
   const due = statements.filter(({ isChanged, settledAt }) => settledAt === undefined || isChanged)
   const series = (await isFeatureOn(call.cluster, 'customer_accounts')) && {
     groupId: call.cluster.groupOf(book.id as AuctionId),

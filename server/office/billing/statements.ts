@@ -28,6 +28,7 @@ import {
 } from '../../../state-cluster/index.ts'
 import { theServer } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
+import { owns } from '../../engine/auth/caller.ts'
 import { readBookRecords } from '../directory/account-use.ts'
 import { pickDetails, readPeople } from '../directory/contacts.ts'
 import type { ResolvedPerson } from '../directory/resolved-person.ts'
@@ -235,7 +236,7 @@ async function assemble(
         accounts.get(id) ?? { ...emptyAccount, consignorId: id },
         unsold.get(id) ?? [],
       ),
-      ...((isManaged || (viewer !== theServer && viewer.subject === id)) && details.get(id)),
+      ...((isManaged || owns(viewer, id)) && details.get(id)),
       name,
       ...(code !== undefined && { code }),
     }

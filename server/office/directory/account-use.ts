@@ -25,6 +25,7 @@ import {
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
+import { actsAs, subjectOf, toTokenSubject } from '../../engine/auth/caller.ts'
 import { type ResolvedPerson, resolvePerson } from './resolved-person.ts'
 
 const paddlesPerRead = 100
@@ -180,7 +181,7 @@ export async function mayHandOver(cluster: Cluster, staff: Identity, person: Per
   return (
     !hasSecrets &&
     books.every((book) => may(staff, 'payments.record', book)) &&
-    consignors.every(({ ownerId = person.addedBy }) => ownerId === staff.subject)
+    consignors.every(({ ownerId = person.addedBy }) => actsAs(staff, ownerId))
   )
 }
 
@@ -195,8 +196,9 @@ export async function mayTakeBack(
   staff: Identity,
   { addedBy, id }: PersonView,
 ): Promise<boolean> {
-  const isInvited = (await cluster.read(reads.invitedStaff, {})).some((one) => one.id === staff.subject)
-  if (!isInvited || addedBy === undefined || (await isUsedElsewhere(cluster, staff.subject, id))) return false
+  const isInvited = (await cluster.read(reads.invitedStaff, {})).some((one) => actsAs(staff, one.id))
+  if (!isInvited || addedBy === undefined || (await isUsedElsewhere(cluster, subjectOf(staff), id)))
+    return false
 
   const person = await resolvePerson(cluster, id)
   if ((await cluster.read(reads.consignors, { ids: person.ids })).length > 0) return false
@@ -228,7 +230,7 @@ export async function mayTakeBack(
 
 /** Stands for a seller who is not the caller, in questions to the policy. */
 export const describeSeller = (subject: SubjectId): Identity => ({
-  subject,
+  subject: toTokenSubject(subject),
   roles: ['seller'],
   expiresAtMs: 0,
   issuedAtMs: 0,

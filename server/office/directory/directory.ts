@@ -12,6 +12,7 @@ import {
 } from '../../../state-cluster/index.ts'
 import { may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
+import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { filterVisiblePeople } from './person-access.ts'
 import { findSellersEntries } from './sellers-entries.ts'
 import { describeTexts } from './text-details.ts'
@@ -113,14 +114,14 @@ export class Directory {
       this.caller,
       near.map(({ id }) => id),
     )
-    return near.filter(({ addedBy, id }) => joined.has(id) || addedBy === this.caller.subject)
+    return near.filter(({ addedBy, id }) => joined.has(id) || actsAs(this.caller, addedBy))
   }
 
   /** Keeps the people whom a new entry may be matched with unasked. Another seller's entry is not among them. */
   async keepMatchable(people: readonly PersonView[]): Promise<readonly PersonView[]> {
     const visible = await this.keepVisible(people)
     const entries = await findSellersEntries(this.cluster, visible)
-    const sellerIds = [this.caller.subject, this.sale?.sellerId]
+    const sellerIds = [subjectOf(this.caller), this.sale?.sellerId]
     return visible.filter(({ addedBy, id }) => !entries.has(id) || sellerIds.includes(addedBy))
   }
 

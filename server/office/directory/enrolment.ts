@@ -22,6 +22,7 @@ import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { Tokens } from '../../engine/auth/auth.ts'
+import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import type { Explained } from '../../engine/http/answers.ts'
 import { propose } from '../../engine/http/call-parts.ts'
@@ -67,7 +68,7 @@ export class Enrolment {
     const { caller, cluster, isOperator, sale } = directory
     if (!(await isFeatureOn(cluster, 'own_records'))) return new Enrolment(context, directory, {})
     const isStaff =
-      isOperator || (await cluster.read(reads.invitedStaff, {})).some(({ id }) => id === caller.subject)
+      isOperator || (await cluster.read(reads.invitedStaff, {})).some(({ id }) => actsAs(caller, id))
     return new Enrolment(context, directory, {
       rehearsalId: findPracticeSale(sale?.id),
       isIndependent: !isStaff,
@@ -77,7 +78,7 @@ export class Enrolment {
   /** Keyed, because ids are public and outlive an erasure: nobody must be able to test a name against one. */
   deriveId(purpose: string, content: unknown): SubjectId {
     const hash = this.#context.tokens.hashWithKey(JSON.stringify(['person', content]))
-    const id = buyerIdOf(this.#directory.caller.subject, purpose as RequestId, hash)
+    const id = buyerIdOf(subjectOf(this.#directory.caller), purpose as RequestId, hash)
     const { rehearsalId } = this.#origin
     return rehearsalId === undefined ? id : formatPracticeGuestId(rehearsalId, id)
   }
@@ -88,7 +89,7 @@ export class Enrolment {
     const { caller, isOperator } = this.#directory
     return propose(cluster, firstGroup(cluster), {
       type: 'register_buyer',
-      subject: caller.subject,
+      subject: subjectOf(caller),
       requestId: newRequestId(),
       serverId: config.serverId as ServerId,
       buyerId,
@@ -111,7 +112,7 @@ export class Enrolment {
     if (sale === undefined) return { ok: true, type: 'done' }
     return propose(cluster, cluster.groupOf(sale.id as string as AuctionId), {
       type: 'admit_bidder',
-      subject: caller.subject,
+      subject: subjectOf(caller),
       requestId: newRequestId(),
       operator: isOperator,
       saleId: sale.id,
@@ -247,7 +248,7 @@ export class Enrolment {
     const link = { bookId: sale.id, bidderId: step.person.id, intoId: holder.bidderId }
     const command = {
       type: 'link_paddles',
-      subject: caller.subject,
+      subject: subjectOf(caller),
       requestId: newRequestId(),
       operator,
       ...link,

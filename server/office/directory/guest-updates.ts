@@ -11,6 +11,7 @@ import { wantsTexts } from '../../../protocol/office/text-kinds.ts'
 import { belongsTo } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type Command, type PersonView, reads } from '../../../state-cluster/index.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import type { Directory, Person } from './directory.ts'
 import { refuseStep, type Step } from './import-plan.ts'
 
@@ -145,7 +146,7 @@ export function buildUpdate(
     buyerId: person.id,
     ...contact,
     ...(contact.email !== undefined && { vouchFor: contact.email, keepsVerified: true }),
-    ...(Object.keys(contact).length > 0 && !isOperator && { onlyIfAddedBy: caller.subject }),
+    ...(Object.keys(contact).length > 0 && !isOperator && { onlyIfAddedBy: subjectOf(caller) }),
     ...(Object.keys(seat).length > 0 && { seat: { ...seat, ...(sale && { saleId: sale.id }) } }),
   }
 }

@@ -5,6 +5,7 @@ import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, type Rejected, reads } from '../../../state-cluster/index.ts'
 import { may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
+import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { mayHandOver } from './account-use.ts'
 import { resolvePerson } from './resolved-person.ts'
 
@@ -24,11 +25,11 @@ async function includesCaller(
   caller: Identity,
   ids: readonly SubjectId[],
 ): Promise<boolean> {
-  const own = (await cluster.read(reads.invitedStaff, {})).find(({ id }) => id === caller.subject)?.email
+  const own = (await cluster.read(reads.invitedStaff, {})).find(({ id }) => actsAs(caller, id))?.email
   for (const buyerId of ids) {
     const person = await resolvePerson(cluster, buyerId)
     const { addresses } = await cluster.read(reads.family, { buyerId })
-    if (person.has(caller.subject) || addresses.includes(own?.toLowerCase() ?? '')) return true
+    if (person.has(subjectOf(caller)) || addresses.includes(own?.toLowerCase() ?? '')) return true
   }
   return false
 }
@@ -52,13 +53,13 @@ export async function refuseLinking(
   if (await includesCaller(cluster, caller, stakes.memberIds)) return { ...notAllowed, field: 'own' }
   if (may(caller, 'people.manage')) return undefined
   if (stakes.hasBids) return notAllowed
-  const isInvited = (await cluster.read(reads.invitedStaff, {})).some(({ id }) => id === caller.subject)
+  const isInvited = (await cluster.read(reads.invitedStaff, {})).some(({ id }) => actsAs(caller, id))
   // A link reaches one sale, and a guest who is told of it can have it undone before bidding. A merge is final.
   const isUndoable = isInvited && !isMerge && !stakes.hasUncheckedLots
   if (isUndoable && (await holdsMoney(cluster, caller, bookId))) return undefined
   for (const buyerId of stakes.memberIds) {
     const person = await cluster.read(reads.person, { buyerId })
-    if (person === undefined || !(isInvited || person.addedBy === caller.subject)) return notAllowed
+    if (person === undefined || !(isInvited || actsAs(caller, person.addedBy))) return notAllowed
     if (!(await mayHandOver(cluster, caller, person))) return isUndoable ? inUse : notAllowed
   }
   return undefined

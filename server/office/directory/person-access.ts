@@ -10,6 +10,7 @@ import { type Cluster, reads } from '../../../state-cluster/index.ts'
 import { readUnlessUnsupported } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
+import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { readPeople } from './contacts.ts'
 
 const idsPerRead = 1_000
@@ -24,7 +25,7 @@ export async function filterVisiblePeople(
   const visible = new Set<SubjectId>()
   if (!may(caller, 'people.read')) return visible
   for (let from = 0; from < personIds.length; from += idsPerRead) {
-    const query = { staffId: caller.subject, bidderIds: personIds.slice(from, from + idsPerRead) }
+    const query = { staffId: subjectOf(caller), bidderIds: personIds.slice(from, from + idsPerRead) }
     const found = await Promise.all(
       cluster.groups.map((groupId) =>
         readUnlessUnsupported(cluster.read(reads.joinedBidders, { groupId, ...query })),
@@ -33,7 +34,7 @@ export async function filterVisiblePeople(
     for (const id of found.flat()) visible.add(id)
     const others = query.bidderIds.filter((id) => !visible.has(id))
     for (const { addedBy, id } of await readPeople(cluster, others))
-      if (addedBy === caller.subject) visible.add(id)
+      if (actsAs(caller, addedBy)) visible.add(id)
   }
   return visible
 }

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { expect, expectTypeOf, it } from 'vitest'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { BillingParty } from '../../../state-cluster/machine/office/billing/shared-bills.ts'
+import { actsAs, owns } from '../../engine/auth/caller.ts'
 import { Merges } from '../../engine/auth/merges.ts'
 import { type ResolvedPerson, resolveCaller } from './resolved-person.ts'
 
@@ -43,6 +44,21 @@ it('PERSON4 every id in a chain of merges leads to the same person', () => {
   merges.add({ fromId: 'first', intoId: 'second', atMs: 1 })
   merges.add({ fromId: 'second', intoId: 'third', atMs: 2 })
   for (const id of ['first', 'second', 'third'])
-    expect(resolveCaller(merges, id).ids).toEqual(['third', 'second', 'first'])
-  expect(resolveCaller(merges, 'other').mergedIds).toEqual([])
+    expect(resolveCaller(merges.createCaller(merges.resolve(id))).ids).toEqual(['third', 'second', 'first'])
+  expect(resolveCaller(merges.createCaller('other')).mergedIds).toEqual([])
+})
+
+it("PERSON8 a caller owns the records of merged ids, and nobody compares the caller's raw id", () => {
+  const merges = new Merges()
+  const kept = merges.createCaller('kept')
+  const storedId = 'duplicate' as SubjectId
+  merges.add({ fromId: storedId, intoId: 'kept', atMs: 1 })
+
+  // @ts-expect-error A raw comparison must not compile.
+  expect(kept.subject === storedId).toBe(false)
+  expect([owns(kept, storedId), actsAs(kept, storedId), owns(kept, 'other')]).toEqual([true, false, false])
+  expect(owns(merges.createCaller(storedId), 'kept')).toBe(false)
+  expect(listFilesWith(/[=!]== subjectOf\(|subjectOf\(\S+\) [=!]==/)).toEqual([
+    'server/engine/auth/caller.ts',
+  ])
 })

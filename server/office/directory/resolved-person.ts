@@ -8,7 +8,7 @@ import { chunk } from 'es-toolkit'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
 import { readUnlessUnsupported } from '../../engine/access/features.ts'
-import type { Merges } from '../../engine/auth/merges.ts'
+import { type Caller, listOwnIds } from '../../engine/auth/caller.ts'
 
 const idsPerRead = 1_000
 
@@ -61,5 +61,4 @@ export async function resolvePerson(cluster: Pick<Cluster, 'read'>, id: SubjectI
 }
 
 /** Resolves a token's subject without a read, from the merges that the token was checked against. They can be a second old. */
-export const resolveCaller = (merges: Merges, subject: SubjectId): ResolvedPerson =>
-  new ResolvedPerson(merges.listIds(subject))
+export const resolveCaller = (caller: Caller): ResolvedPerson => new ResolvedPerson(listOwnIds(caller))

@@ -18,6 +18,7 @@ import {
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import { type Directory, type Entry, entriesPerRead, type Person, type Roster } from './directory.ts'
 
 /** Reads that one request makes before it returns a short page. */
@@ -144,7 +145,7 @@ async function readJoined(
 ): Promise<PeoplePage> {
   const wanted = {
     limit: entriesPerRead,
-    ...(!isOperator && { staffId: caller.subject }),
+    ...(!isOperator && { staffId: subjectOf(caller) }),
     ...(paddle !== undefined && { paddle }),
     ...(after && { after }),
   }

@@ -13,6 +13,7 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type PaddleView, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
+import { owns, subjectOf } from '../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
@@ -41,8 +42,9 @@ export function reachHandlers(channels: Channels) {
 
 async function showReach(channels: Channels, call: Call): Promise<HttpAnswer> {
   const { cluster, params } = call
-  const { link, subject } = identityOf(call)
-  if (params['id'] !== subject) return problemAnswer('not_found')
+  const { link } = identityOf(call)
+  const subject = subjectOf(identityOf(call))
+  if (!owns(call.identity, params['id'])) return problemAnswer('not_found')
 
   const [person] = await readPeople(cluster, [subject])
   const reach = await findReach(channels, cluster, person, { kind: 'OUTBID' })

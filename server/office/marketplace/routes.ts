@@ -18,6 +18,7 @@ import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf, invalid } from '../../engine/http/call-parts.ts'
 import { derive } from '../../engine/http/derived-ids.ts'
@@ -77,7 +78,7 @@ export function marketplaceHandlers(context: Context) {
       const { cluster, identity } = call
       const entries = await (may(identity, 'statements.read')
         ? readRegister(cluster)
-        : readConsignors(cluster, [identityOf(call).subject]))
+        : readConsignors(cluster, [subjectOf(identityOf(call))]))
       const sellers = entries.filter(({ id, inMarketplace }) => inMarketplace && id !== platformId)
       return jsonAnswer(200, {
         sellers: sellers.map(({ id, names: [name = id] }) => ({ id, name })).sort(compareNames),
@@ -136,7 +137,7 @@ async function readMoneyEvents(
   call: Call<HttpQueryOf<'moneyEvents'>>,
 ): Promise<HttpAnswer> {
   const { cluster, identity, query } = call
-  const only = may(identity, 'money.read') ? undefined : identityOf(call).subject
+  const only = may(identity, 'money.read') ? undefined : subjectOf(identityOf(call))
   const untilMs = clock.monotonicMs() + query.waitMs
   const places = placesOf(spanGroups(cluster), query.after)?.slice()
   const unknown = problemAnswer('cursor_unknown', { detail: cursorUnknown })

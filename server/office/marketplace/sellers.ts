@@ -6,6 +6,7 @@ import { platformId } from '../../../protocol/office/billing/marketplace-terms.t
 import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
+import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -42,9 +43,9 @@ export async function saveSeller(cluster: Cluster, id: SubjectId, name: string):
 export async function enrolSeller(call: Call): Promise<HttpAnswer | undefined> {
   const { cluster } = call
   const caller = identityOf(call)
-  const { subject } = caller
+  const subject = subjectOf(caller)
   if (hasRole(caller, 'operator') || (await readFee(cluster)) === null) return undefined
-  if ((await cluster.read(reads.invitedStaff, {})).some(({ id }) => id === subject)) return undefined
+  if ((await cluster.read(reads.invitedStaff, {})).some(({ id }) => actsAs(caller, id))) return undefined
   const [known] = await readConsignors(cluster, [subject])
   if (known?.inMarketplace) {
     await copyRegisterToAll(cluster)

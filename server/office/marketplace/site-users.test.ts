@@ -206,3 +206,34 @@ test.each(['bidderId', 'paidBy', 'withId'])('AUTH30 every request with %s takes 
     if (field !== undefined) expect(field.safeParse('auth0|1').data, operation).toBe('ext:_.auth0_7C_1')
   }
 })
+
+test('TIMES7 an outbid event and the export of bids say how many units the price is one of', async () => {
+  const url = 'https://site.invalid/units'
+  await ask('/marketplace/webhooks', { url, kinds: ['outbid'] })
+  const sale = `/sales/${(await ask('/sales', { title: 'A farm' })).body['id']}`
+  const terms = { lot: '1', title: 'Panels', openingBid: 500, multiplier: 20, durationMs: 3_600_000 }
+  const auctionId = String((await ask(`${sale}/lots`, terms)).body['id'])
+  for (const amount of [500, 900]) {
+    const token = await issue(`shop:${amount}`, 'A farmer')
+    await ask(`${sale}/paddle`, {}, token)
+    await ask('/bids', { auctionId, amount, kind: 'exact', multiplier: 20 }, token)
+  }
+
+  await expect
+    .poll(() => received.get(url), { timeout: 60_000 })
+    .toMatchObject([{ price: 900, multiplier: 20 }])
+  const groupId = house.cluster.groupOf(auctionId)
+  const { rows = '[]' } =
+    (await house.cluster.read(reads.exportPage, {
+      groupId,
+      table: 'bids',
+      fromMs: 0,
+      toMs: 1e14,
+      limit: 2_048,
+    })) ?? {}
+  expect(
+    JSON.parse(rows)
+      .findLast((row: unknown[]) => row.includes(auctionId))
+      .at(-1),
+  ).toBe(20)
+})

@@ -12,7 +12,7 @@ import { profileHandlers } from './buyers/profile-routes.ts'
 import { buyerHandlers } from './buyers/routes.ts'
 import { watchHandlers } from './buyers/watch-routes.ts'
 import { doorHandlers } from './door/routes.ts'
-import { createPersonGuards, findStoredId } from './guards.ts'
+import { findStoredId, personGuards } from './guards.ts'
 import { identityHandlers } from './identity/routes.ts'
 import { overviewHandlers } from './overview.ts'
 import { peoplePolicy } from './policy.ts'
@@ -36,7 +36,7 @@ export const people = {
   ],
   policy: (engine: Engine): Policy => ({
     rules: { ...peoplePolicy.rules, issueToken: (call, body) => registerNamedUser(engine, call, body) },
-    guards: createPersonGuards(engine.tokens.merges),
+    guards: personGuards,
     findStoredId,
   }),
   jobs: (context: Engine & Pick<DebtSources, 'orderDesk'> & { readonly emailSignIn: EmailSignIn }): Job[] => [

@@ -4,8 +4,8 @@ import { reads } from '../../../state-cluster/index.ts'
 import { decideOnOwner, type Guard, type Guards, notTheOwner } from '../../engine/access/guards.ts'
 import type { FindStoredId } from '../../engine/access/rules.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
-import type { Merges } from '../../engine/auth/merges.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { type ResolvedPerson, resolveCaller, resolvePerson } from '../directory/resolved-person.ts'
 
@@ -17,7 +17,7 @@ declare module '../../engine/http/route.ts' {
 }
 
 const guardPerson =
-  (merges: Merges, refusal: () => HttpAnswer): Guard<ResolvedPerson> =>
+  (refusal: () => HttpAnswer): Guard<ResolvedPerson> =>
   (call, operation) => {
     const decision = decideOnOwner(call, operation, refusal)
     if ('status' in decision) return decision
@@ -25,14 +25,14 @@ const guardPerson =
     // Thousands of guests read their own records at each reconnect, so that costs no further read.
     const { isGranted, ownerId = '' } = decision
     if (!isGranted && operation.method === 'GET')
-      return { ...decision, resource: resolveCaller(merges, ownerId) }
+      return { ...decision, resource: resolveCaller(identityOf(call)) }
     return resolvePerson(call.cluster, ownerId).then((resource) => ({ ...decision, resource }))
   }
 
-export const createPersonGuards = (merges: Merges): Partial<Guards> => ({
-  person: guardPerson(merges, notTheOwner),
-  'person-billing': guardPerson(merges, () => problemAnswer('not_found')),
-})
+export const personGuards: Partial<Guards> = {
+  person: guardPerson(notTheOwner),
+  'person-billing': guardPerson(() => problemAnswer('not_found')),
+}
 
 /**
  * An id that was merged away names its person. It stays as it is in a sale where it has a paddle, because that sale knows of the

@@ -17,6 +17,7 @@ import { refuseLink } from '../../engine/access/link-confinement.ts'
 import { may } from '../../engine/access/policy.ts'
 import { type Policy, refuseRole, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
 import { type Identity, isRenewable } from '../../engine/auth/auth.ts'
+import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { isOutside } from '../../engine/auth/outside.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
@@ -48,7 +49,7 @@ export const peoplePolicy: Policy = {
     createBuyerSignInLink: refuseBuyerLink,
     signOutStaff: (call, _, sale) => refuseSignOut(call, sale),
     createDeviceLink: (call) => (isRenewable(identityOf(call)) ? undefined : outsideAnswer()),
-    createOwnSignInLink: (call) => (isOutside(identityOf(call).subject) ? outsideAnswer() : undefined),
+    createOwnSignInLink: (call) => (isOutside(subjectOf(identityOf(call))) ? outsideAnswer() : undefined),
   },
 }
 
@@ -61,7 +62,7 @@ function refuseWithoutSale({ identity }: Call, _: unknown, sale: SaleView | unde
 async function refuseSignOut(call: Call, sale: SaleView | undefined): Promise<Verdict> {
   if (may(call.identity, 'staff.manage')) return undefined
   const staff = await call.cluster.read(reads.invitedStaff, {})
-  const isColleague = staff.some(({ id }) => id === identityOf(call).subject)
+  const isColleague = staff.some(({ id }) => actsAs(identityOf(call), id))
   const member = staff.find(
     ({ id, role }) => id === idOf(call) && (role === 'volunteer' || role === 'seller'),
   )
@@ -81,7 +82,7 @@ async function refuseLastingAccess(
   if (endpoint !== undefined && subscriptionOf(endpoint) === undefined)
     return refuseLink('cannot add a webhook')
   if (email === undefined && phone === undefined) return undefined
-  const person = await cluster.read(reads.person, { buyerId: identity.subject })
+  const person = await cluster.read(reads.person, { buyerId: subjectOf(identity) })
   if (person?.mobile?.status === 'verified' && (phone ?? person.phone) !== person.phone)
     return refuseLink('cannot change a confirmed number')
   const isChange = person !== undefined && email !== undefined && email !== (person.email ?? '')
@@ -92,7 +93,7 @@ async function refuseLastingAccess(
 
 export function findRelation(call: Call): Relation {
   if (may(call.identity, 'people.manage')) return 'operator'
-  return identityOf(call).subject === idOf(call) ? 'self' : 'seller'
+  return actsAs(identityOf(call), idOf(call)) ? 'self' : 'seller'
 }
 
 export async function refuseProfile(call: Call): Promise<Verdict> {
@@ -100,7 +101,7 @@ export async function refuseProfile(call: Call): Promise<Verdict> {
   const seller = identityOf(call)
   const buyerId = idOf(call) as SubjectId
   const person = isId(buyerId) ? await readPerson(call.cluster, buyerId) : undefined
-  if (person && (person.addedBy === seller.subject || (await maySeePerson(call.cluster, seller, buyerId))))
+  if (person && (actsAs(seller, person.addedBy) || (await maySeePerson(call.cluster, seller, buyerId))))
     return undefined
   return refuseRole(
     'a profile is only for the buyer, an operator, and the staff of a sale that the buyer joined',
@@ -128,8 +129,8 @@ export async function refuseEditBySeller(
     return refuseRole(
       'only the person or an operator can change the address of somebody who has signed in by e-mail, bid, saved a card or has money elsewhere, or give them a different name',
     )
-  const isManaged = person.addedBy === seller.subject && person.tokensValidAfterMs === 0
-  if (isManaged && !(await isUsedElsewhere(cluster, seller.subject, person.id))) return undefined
+  const isManaged = actsAs(seller, person.addedBy) && person.tokensValidAfterMs === 0
+  if (isManaged && !(await isUsedElsewhere(cluster, subjectOf(seller), person.id))) return undefined
   return refuseRole(
     'only the person or an operator can change these details: you can change a guest whom you added, until they sign in by e-mail or bid outside your sales',
   )
@@ -145,7 +146,7 @@ export async function refuseCorrection(
     person.addedBy === undefined ||
     person.tokensValidAfterMs > 0 ||
     (isHandover(person, changes) && !(await mayHandOver(call.cluster, identityOf(call), person))) ||
-    (await isUsedElsewhere(call.cluster, identityOf(call).subject, person.id))
+    (await isUsedElsewhere(call.cluster, subjectOf(identityOf(call)), person.id))
   return isClaimed
     ? refuseRole(
         'this account or its shared paddle is in use, so only the guest, an operator or staff who handle its money can change these details',
@@ -163,7 +164,7 @@ async function refuseBuyerLink(call: Call): Promise<Verdict> {
   if (!isId(buyerId) || (await cluster.read(reads.buyer, { buyerId })) === undefined) return unknown
   const caller = identityOf(call)
   if (!(await maySeePerson(cluster, caller, buyerId))) return unknown
-  if (!may(caller, 'people.manage') && (await needsOperator(cluster, caller.subject, buyerId)))
+  if (!may(caller, 'people.manage') && (await needsOperator(cluster, subjectOf(caller), buyerId)))
     return refuseRole(
       'this person uses their account, has money that you do not handle, or takes part outside your sales: ask them to sign in by e-mail, or ask an operator',
     )

@@ -15,6 +15,7 @@ import type { PictureStoredBody } from '../../../protocol/http/page-answers.ts'
 import { pictureBytesMax } from '../../../protocol/limits.ts'
 import type { Admission } from '../../engine/auth/admission.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rateAnswer } from '../../engine/http/answers.ts'
 import { identityOf, invalid } from '../../engine/http/call-parts.ts'
@@ -70,7 +71,7 @@ export function pictureHandlers(context: PictureContext) {
       const storedBytes = bytesOnDisk(Math.min(bytes.length, pictureBytesMax))
       const waitMs = hasRole(call.identity, 'operator')
         ? 0
-        : uploads.take(identityOf(call).subject, clock.monotonicMs(), storedBytes)
+        : uploads.take(subjectOf(identityOf(call)), clock.monotonicMs(), storedBytes)
       return waitMs > 0
         ? rateAnswer(waitMs)
         : withStore((store) => upload(store, bytes, findBaseUrl(context, call)))

@@ -18,6 +18,7 @@ import type {
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import { type Command, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import { type Explained, jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { actorOf, identityOf, propose } from '../../engine/http/call-parts.ts'
 import { newRequestId } from '../../engine/http/derived-ids.ts'
@@ -146,6 +147,6 @@ async function invoiceAgain(
         correctedIds.has(auctionId) && credited.some((line) => line.auctionId === auctionId),
     )
     if (needsInvoice)
-      await issueReplacements({ cluster, config }, bookId, { payerId, by: identityOf(call).subject })
+      await issueReplacements({ cluster, config }, bookId, { payerId, by: subjectOf(identityOf(call)) })
   }
 }

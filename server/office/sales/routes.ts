@@ -25,6 +25,7 @@ import {
 } from '../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { wireView } from '../../engine/frames/frames.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
@@ -106,7 +107,7 @@ async function createSale(
   call: Call,
   body: HttpBodyOf<'createSale'>,
 ): Promise<HttpAnswer> {
-  const { subject } = identityOf(call)
+  const subject = subjectOf(identityOf(call))
   const saleId = saleIdOf(subject, call.requestId)
   const { auctioneers, draft, needsApproval, title, ...others } = body
   const currency =
@@ -168,7 +169,7 @@ async function enterSale(
   call: Call,
   { conditionsVersion }: HttpBodyOf<'enterSale'>,
 ): Promise<HttpAnswer> {
-  const { subject } = identityOf(call)
+  const subject = subjectOf(identityOf(call))
   const saleId = call.params['id'] as SaleId
   if (!isId(saleId)) return problemAnswer('sale_not_found')
   // Before the feature is on, the bidder still gets a paddle. It then has no `accepted`.
@@ -310,7 +311,7 @@ async function showOwnPaddle(
   status = 200,
   { isBrief = false } = {},
 ): Promise<HttpAnswer> {
-  const paddle = await call.cluster.read(reads.paddle, { saleId, bidderId: identityOf(call).subject })
+  const paddle = await call.cluster.read(reads.paddle, { saleId, bidderId: subjectOf(identityOf(call)) })
   if (paddle === undefined)
     return problemAnswer('not_admitted', {
       detail: 'you have no paddle: request one with POST /sales/:id/paddle',

@@ -11,6 +11,7 @@ import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, ClusterError, reads, type SingleItem } from '../../../state-cluster/index.ts'
 import { isStaff, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import { wireView } from '../../engine/frames/frames.ts'
 
 const itemsPerRead = 250
@@ -78,7 +79,7 @@ export class SingleItems {
 
   async #findInGroup(query: ItemQuery, groupId: GroupId, start: number | undefined): Promise<GroupPage> {
     const { cluster, hasEnded, identity, limit, q = '' } = query
-    const own = may(identity, 'sale.read') ? {} : { sellerId: identity.subject }
+    const own = may(identity, 'sale.read') ? {} : { sellerId: subjectOf(identity) }
     const hasWords = matchWords(q)
     const ids: AuctionId[] = []
 

@@ -6,6 +6,7 @@ import type { Command, PersonView } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
+import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf, propose } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -41,8 +42,8 @@ export async function planConsent(
   wish: Wish,
 ): Promise<ConsentPlan> {
   const { id: buyerId, mobile } = person
-  const { subject } = identityOf(call)
-  const isOwn = subject === buyerId
+  const subject = subjectOf(identityOf(call))
+  const isOwn = actsAs(call.identity, buyerId)
   if (wish.texts === undefined) return {}
   if (!wish.texts) {
     const reason = isOwn ? 'own_choice' : 'by_staff'
@@ -84,7 +85,7 @@ async function mayVouch(call: Call, person: PersonView, { phone, recovers }: Wis
   if (recovers) return true
 
   const staff = identityOf(call)
-  return may(staff, 'people.manage') || !(await needsOperator(call.cluster, staff.subject, person.id))
+  return may(staff, 'people.manage') || !(await needsOperator(call.cluster, subjectOf(staff), person.id))
 }
 
 /** Resolves with the refusal, if there is one. */

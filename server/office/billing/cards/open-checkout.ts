@@ -3,6 +3,7 @@
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
+import { subjectOf } from '../../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
@@ -50,7 +51,7 @@ export function openCheckout(
   { collector, link }: Cards,
   call: Call,
   invoice: InvoiceBody,
-  { amount, backPath, paidBy = call.identity?.subject, wholeBill }: CheckoutOptions = {},
+  { amount, backPath, paidBy = subjectOf(call.identity), wholeBill }: CheckoutOptions = {},
 ): Promise<string> {
   const path = backPath ?? `${context.mailLinks.buildPayPath(invoice.id)}?check`
   return link.forRequest(async () => {

@@ -13,6 +13,7 @@ import type {
 import { formatMoney } from '../../../../protocol/values/local-formats.ts'
 import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
+import { subjectOf } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { identityOf, invalid } from '../../../engine/http/call-parts.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'
@@ -112,7 +113,7 @@ export async function refundThroughStripe(
   ]
   if (paymentId !== undefined && !ids.includes(paymentId))
     return problemAnswer('terms_invalid', { detail: 'paymentId must be the id of a payment on this invoice' })
-  const intentId = deriveIntentId('transfer', identityOf(call).subject, call.requestId)
+  const intentId = deriveIntentId('transfer', subjectOf(identityOf(call)), call.requestId)
   const begun = payments.some((one) => one.method === 'set_off')
     ? (await transfers.read(intentId))?.state
     : undefined
@@ -191,7 +192,7 @@ function planReturn(
   return {
     transferId: newRequestId(),
     personId,
-    by: identityOf(call).subject,
+    by: subjectOf(identityOf(call)),
     amount,
     digest: paymentId,
     tender: { method: 'set_off' },
@@ -212,7 +213,7 @@ async function sendRefund(
   { amount, reason, reference }: Wanted,
   { paymentId: payment, ...place }: Target & Pick<NewRefund, 'balance' | 'invoiceId'>,
 ): Promise<HttpAnswer | RefundDecision['outcome']> {
-  const by = identityOf(call).subject
+  const by = subjectOf(identityOf(call))
   const request = { ...place, payment, request: reference ?? call.requestId, amount, reason, by }
   const { outcome, refund: begun } = await beginRefund(call.cluster, request)
   if (begun === undefined) return outcome

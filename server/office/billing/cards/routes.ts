@@ -6,6 +6,7 @@ import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { CardCheckBody, ChargeOutcome, ChargesBody } from '../../../../protocol/office/billing/cards.ts'
 import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { type BillingBookView, reads } from '../../../../state-cluster/index.ts'
+import { subjectOf } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers, Resources } from '../../../engine/http/route.ts'
@@ -36,7 +37,7 @@ export function cardHandlers(context: CardContext) {
     bidderId: SubjectId | undefined,
     use: (cards: Cards, holder: { bookId: string; payerId: SubjectId }) => Promise<object>,
   ): Promise<HttpAnswer> => {
-    const payerId = bidderId ?? identityOf(call).subject
+    const payerId = bidderId ?? subjectOf(identityOf(call))
     if (book.kind !== 'sale') return problemAnswer('sale_not_found')
     if (
       (await call.cluster.read(reads.paddle, { saleId: book.id as SaleId, bidderId: payerId })) === undefined
@@ -114,7 +115,7 @@ async function charge(
   const running: Promise<void>[] = []
   let failure: unknown
   const begin = async (invoice: InvoiceBody, at: number): Promise<void> => {
-    const { outcome } = await collector.charge(invoice, identityOf(call).subject)
+    const { outcome } = await collector.charge(invoice, subjectOf(identityOf(call)))
     const keep = (result: ChargeOutcome): void => {
       outcomes[at] = result
     }

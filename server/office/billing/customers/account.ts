@@ -7,6 +7,7 @@ import type { RecipientBody } from '../../../../protocol/office/billing/invoices
 import { type AccountEntryView, type Cluster, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { seesAllPayers } from '../../../engine/access/policy.ts'
+import { owns } from '../../../engine/auth/caller.ts'
 import { problemAnswer } from '../../../engine/http/answers.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
 import type { Call } from '../../../engine/http/route.ts'
@@ -74,7 +75,7 @@ export async function findCustomer(call: Call): Promise<Customer | undefined> {
   if (!isId(params['id'])) return undefined
   const person = await resolvePerson(cluster, params['id'] as SubjectId)
   const personId = person.id
-  const isOwn = personId === identity.subject
+  const isOwn = owns(identity, personId)
   const isShown = (record: Placed): boolean => mayRead(identity, record) || (isOwn && !record.book.isDraft)
   const filterShown: Customer['filterShown'] = async (records) =>
     (await addItemCashier(call, records)).filter(isShown)

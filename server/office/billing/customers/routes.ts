@@ -10,6 +10,7 @@ import type {
 } from '../../../../protocol/office/billing/customers.ts'
 import { ClusterError, keys } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
+import { subjectOf } from '../../../engine/auth/caller.ts'
 import { dependOnDate, dependOnKeys } from '../../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
@@ -139,7 +140,7 @@ async function runTransfer(
   prepare: () => Promise<Prepared>,
 ): Promise<HttpAnswer> {
   const { call, customer, job } = visit
-  const by = identityOf(call).subject
+  const by = subjectOf(identityOf(call))
   const id = deriveIntentId('transfer', by, call.requestId)
   const digest = hash('sha256', JSON.stringify([call.request.path, body]))
   const known = (await job.read(id))?.state
@@ -190,7 +191,7 @@ async function prepareLegs(visit: Visit, wanted: Wanted, tender: Tender): Promis
   const uninvoiced = draft.paid.filter(({ kind }) => kind === 'uninvoiced')
   for (const { book, personId: payerId } of uninvoiced)
     await issueForPayment({ cluster: call.cluster, config: context.config }, book.id, {
-      by: identity.subject,
+      by: subjectOf(identity),
       payerId,
     })
   const items = uninvoiced.length === 0 ? customer.items : await rereadItems(visit)
@@ -261,7 +262,7 @@ async function prepareUndo(
   const undoing = { cause: bounced ? 'bounced' : 'mistake', reason } as const
   for (const { id, state } of await listPending(visit))
     if (state.transferId === transferId)
-      await job.abandon(id, (latest) => abandonTransfer(latest, identityOf(call).subject, undoing))
+      await job.abandon(id, (latest) => abandonTransfer(latest, subjectOf(identityOf(call)), undoing))
   return {
     transferId,
     amount: 0 - sumAmounts(parts.filter(({ amount }) => amount < 0)),

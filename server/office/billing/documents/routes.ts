@@ -10,6 +10,7 @@ import { type PayerInvoice, toPayerView } from '../../../../protocol/office/bill
 import { findMailObstacle } from '../../../../protocol/office/mail-kinds.ts'
 import { type BillingBookView, bookIdOfRecord, reads } from '../../../../state-cluster/index.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
+import { subjectOf } from '../../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { identityOf, propose } from '../../../engine/http/call-parts.ts'
@@ -63,7 +64,7 @@ export function documentHandlers(context: DocumentContext) {
       handle: (call: C, resource: Resource) => HttpAnswer | Promise<HttpAnswer>,
     ) =>
     async (call: C, _body: undefined, resource: Resource) => {
-      const { subject } = identityOf(call)
+      const subject = subjectOf(identityOf(call))
       const count = inProgress.get(subject) ?? 0
       if (count >= pdfsPerCallerMax || countWaitingPdfs() >= waitingPdfsMax)
         return problemAnswer('overloaded', {

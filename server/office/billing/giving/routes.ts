@@ -25,6 +25,7 @@ import {
 } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
+import { subjectOf } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
@@ -212,7 +213,7 @@ async function listPledges(
   const payerId =
     may(identity, 'money.read', book) || may(identity, 'pledges.enter', book)
       ? (query.bidderId as SubjectId | undefined)
-      : identity?.subject
+      : subjectOf(identity)
   const after = Number(query.after ?? 0)
   const page = await cluster.read(reads.pledges, {
     bookId: book.id,

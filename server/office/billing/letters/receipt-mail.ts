@@ -11,6 +11,7 @@ import type { MailNotice } from '../../../../protocol/office/mail.ts'
 import { formatMoney } from '../../../../protocol/values/local-formats.ts'
 import { theServer } from '../../../engine/access/policy.ts'
 import type { Identity } from '../../../engine/auth/auth.ts'
+import { toTokenSubject } from '../../../engine/auth/caller.ts'
 import { resolvePerson } from '../../directory/resolved-person.ts'
 import { findUncoveredSetOff, readLegs } from '../customers/origins.ts'
 import {
@@ -206,7 +207,7 @@ export async function writeOwnMoney(
 
   // Reading as the recipient keeps the attachment to what they could download.
   const identity: Identity = {
-    subject: person.id,
+    subject: toTokenSubject(person.id),
     roles: ['bidder'],
     expiresAtMs: 0,
     issuedAtMs: 0,

@@ -13,6 +13,7 @@ import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import type { BlocksBody } from '../../../../protocol/sales/sale-answers.ts'
 import { type Cluster, type Rejected, reads } from '../../../../state-cluster/index.ts'
+import { subjectOf } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { identityOf, invalid, propose, requestOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -44,7 +45,7 @@ async function blockBidder(
     return invalid('bidderId is a guest of a practice sale: block their paddle there instead')
   if (dryRun) return jsonAnswer(200, { bidderId, blocked, preview: await previewBlock(call, bidderId) })
 
-  const { subject } = identityOf(call)
+  const subject = subjectOf(identityOf(call))
   const reply = await propose(cluster, cluster.groups[0] ?? 0, {
     type: 'block_bidder',
     subject,

@@ -7,6 +7,7 @@ import { type Cluster, type PersonView, reads } from '../../../../state-cluster/
 import { isPeopleOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { type Identity, isBuyerSession, isEndedSession } from '../../../engine/auth/auth.ts'
+import { actsAs } from '../../../engine/auth/caller.ts'
 import { invalid } from '../../../engine/http/call-parts.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { describeTexts } from '../../directory/text-details.ts'
@@ -56,7 +57,13 @@ export function guardByToken(
   identity: Identity | undefined,
   person: PersonView | undefined,
 ): { readonly tokenIssuedAtMs?: number } {
-  if (person === undefined || identity?.subject !== person.id || !isBuyerSession(identity)) return {}
+  if (
+    person === undefined ||
+    identity === undefined ||
+    !actsAs(identity, person.id) ||
+    !isBuyerSession(identity)
+  )
+    return {}
   const mayHaveEnded =
     (person.email ?? person.mobile ?? person.isPhoneListed) !== undefined || person.tokensValidAfterMs > 0
   if (!mayHaveEnded) return {}

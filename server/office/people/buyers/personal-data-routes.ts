@@ -19,6 +19,7 @@ import {
 } from '../../../../state-cluster/index.ts'
 import { theServer } from '../../../engine/access/policy.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
+import { owns } from '../../../engine/auth/caller.ts'
 import { wireStanding } from '../../../engine/frames/frames.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { identityOf, propose } from '../../../engine/http/call-parts.ts'
@@ -67,7 +68,7 @@ async function exportBuyer(
   const { cluster } = sources
   const reader = identityOf(call)
   const { id } = owner
-  const isOwn = reader.subject === id
+  const isOwn = owns(reader, id)
   if (!isId(id)) return problemAnswer('not_found', { detail: 'there is no such buyer' })
   const [[person], buyer, watching = [], block, paddles, bids, orders] = await Promise.all([
     readPeople(cluster, [id], true),

@@ -9,6 +9,7 @@ import { type Cluster, type PersonView, reads } from '../../../../state-cluster/
 import { isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'
 import { firstGroup, revokedAnswer } from '../../../engine/access/revoked.ts'
 import { isEndedSession } from '../../../engine/auth/auth.ts'
+import { subjectOf } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { identityOf, invalid, propose } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -84,7 +85,7 @@ async function changeBuyer(
     buyerId,
     ...fields,
     ...(vouch && { vouchFor: changes.email ?? '' }),
-    ...(isEditBySeller && { onlyIfAddedBy: identity.subject }),
+    ...(isEditBySeller && { onlyIfAddedBy: subjectOf(identity) }),
     ...(access !== 'self' && (await listNewPhone(call.cluster, person, fields.phone))),
     ...guardByToken(identity, person),
   })

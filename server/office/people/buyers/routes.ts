@@ -14,6 +14,7 @@ import { may } from '../../../engine/access/policy.ts'
 import { firstGroup, isRevoked, readRevoked, revokedAnswer } from '../../../engine/access/revoked.ts'
 import type { Admission } from '../../../engine/auth/admission.ts'
 import { hasRole, type Identity, isEndedSession, type Tokens } from '../../../engine/auth/auth.ts'
+import { subjectOf } from '../../../engine/auth/caller.ts'
 import { isOutside } from '../../../engine/auth/outside.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import type { Engine } from '../../../engine/feature.ts'
@@ -68,7 +69,7 @@ const keyRefused = (detail: string): HttpAnswer => problemAnswer('duplicate_requ
 async function isInvited(cluster: Cluster, identity: Identity | undefined): Promise<boolean> {
   if (identity === undefined || !hasRole(identity, 'bidder')) return false
   if (!(await isFeatureOn(cluster, 'one_account'))) return true
-  return !(await cluster.read(reads.isErased, { groupId: firstGroup(cluster), buyerId: identity.subject }))
+  return !(await cluster.read(reads.isErased, { groupId: firstGroup(cluster), buyerId: subjectOf(identity) }))
 }
 
 /** An anonymous client or an operator registers a new buyer. A bidder's token updates its own entry. */
@@ -86,7 +87,7 @@ async function registerBuyer(
   if (limited !== undefined) return limited
   const unlisted = refuseUnlistedPush(context.notifications, body.endpoint)
   if (unlisted !== undefined) return unlisted
-  const subject = identity?.subject ?? strangerOf(requestId, admission.originOf(call.request))
+  const subject = subjectOf(identity) ?? strangerOf(requestId, admission.originOf(call.request))
   const isOwn = hasRole(identity, 'bidder') && !isOperator
   const interests = body.interests.toSorted()
   const { name, endpoint, interests: _interests, sale, ...given } = body
@@ -175,7 +176,7 @@ async function removeBuyer(context: BuyerContext, call: Call, person: ResolvedPe
  */
 function ttlOf({ config, clock }: BuyerContext, identity: Identity | undefined, isOwn: boolean): number {
   if (identity === undefined) return config.tokenTtlSeconds
-  if (!isOutside(identity.subject)) {
+  if (!isOutside(subjectOf(identity))) {
     const lifeSeconds = Math.max(1, Math.floor((identity.expiresAtMs - identity.issuedAtMs) / 1000))
     return isOwn ? Math.min(config.tokenTtlSeconds, lifeSeconds) : config.tokenTtlSeconds
   }

@@ -13,6 +13,7 @@ import { type PersonView, type Rejected, reads, type SaleView } from '../../../.
 import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
+import { subjectOf } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { identityOf, invalid, propose } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -325,7 +326,7 @@ async function undoCheckIn(context: Context, call: Call, sale: SaleView): Promis
   const guest = await findGuest(call, sale, guestId)
   if (guest === undefined) return noSuchGuest()
   if (guest.arrivedAt !== undefined) {
-    const { subject } = identityOf(call)
+    const subject = subjectOf(identityOf(call))
     const ended = await propose(call.cluster, firstGroup(call.cluster), {
       type: 'revoke_links',
       issuer: subject,

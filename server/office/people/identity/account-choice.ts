@@ -12,6 +12,7 @@ import type { AccountChoice } from '../../../../protocol/office/sign-in.ts'
 import { belongsTo } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
 import type { Tokens } from '../../../engine/auth/auth.ts'
+import { actsAs } from '../../../engine/auth/caller.ts'
 import { seal, unseal } from '../../../engine/auth/sealed-text.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import type { Call } from '../../../engine/http/route.ts'
@@ -60,7 +61,7 @@ async function findOwnRecords(
   people: readonly PersonView[],
   address: string,
 ): Promise<PersonView[]> {
-  const own = people.find(({ id }) => id === identity?.subject)
+  const own = people.find(({ id }) => actsAs(identity, id))
   if (own === undefined) return []
   const entries = await findSellersEntries(cluster, people)
   if (entries.has(own.id)) return [own]

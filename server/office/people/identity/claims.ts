@@ -10,6 +10,7 @@ import type { SignedInAccount } from '../../../../protocol/office/sign-in.ts'
 import { isPhoneAddress } from '../../../../protocol/office/text-kinds.ts'
 import { type PersonView, reads } from '../../../../state-cluster/index.ts'
 import { firstGroup, isRevoked, readRevoked } from '../../../engine/access/revoked.ts'
+import { actsAs } from '../../../engine/auth/caller.ts'
 import { problemAnswer } from '../../../engine/http/answers.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'
 import type { Call } from '../../../engine/http/route.ts'
@@ -73,7 +74,7 @@ export async function claimAccount(
       buyerId: id,
       nowMs,
       attemptId: attemptId ?? newRequestId(),
-      hasToken: call.identity?.subject === id,
+      hasToken: actsAs(call.identity, id),
       ...(signsOutOthers && { endsTokens: true }),
       ...(isInvitation && id === kept.id && { invitedAtMs: atMs }),
     })
@@ -85,7 +86,7 @@ export async function claimAccount(
     const plan = await planMerge(cluster, buyerId, other.id)
     if (plan !== undefined && (await merger.merge(plan, buyerId)).refusal === undefined) buyerId = plan.intoId
     // The records stay apart, and the device stays with the bids that it placed.
-    else if (call.identity?.subject === other.id) buyerId = other.id
+    else if (actsAs(call.identity, other.id)) buyerId = other.id
   }
   const person = await cluster.read(reads.person, { buyerId })
   if (person === undefined) return staleProofAnswer()

@@ -11,6 +11,7 @@ import type { InvitationBody } from '../../../../protocol/office/identity.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
 import { isRevoked, readRevoked } from '../../../engine/access/revoked.ts'
+import { actsAs, subjectOf } from '../../../engine/auth/caller.ts'
 import { type Invitation, readInvitationKey } from '../../../engine/auth/invitation-key.ts'
 import { isOutside } from '../../../engine/auth/outside.ts'
 import { jsonAnswer } from '../../../engine/http/answers.ts'
@@ -73,7 +74,7 @@ async function open(
     [buyerId, person.id].some((subject) => isRevoked(revoked, { subject, issuedAtMs: atMs })) ||
     (isRetry
       ? clock.nowMs() > family.signedInAtMs + retryMs
-      : identity?.subject !== person.id && (await hasStake()))
+      : !actsAs(identity, person.id) && (await hasStake()))
   return { ...invitation, person, attemptId, status: needsCode ? 'needs_code' : 'open' }
 }
 
@@ -89,7 +90,7 @@ export async function acceptInvitation(context: ChoiceContext, call: Call, body:
   const opened = await open(context, call, body)
   if (opened?.status !== 'open') return staleProofAnswer()
   const { atMs, attemptId, email, person } = opened
-  const own = identity && (await cluster.read(reads.person, { buyerId: identity.subject }))
+  const own = identity && (await cluster.read(reads.person, { buyerId: subjectOf(identity) }))
   const isTwin =
     own?.email === email &&
     own.id !== person.id &&

@@ -36,13 +36,13 @@ export class MergeBarrier {
 
   constructor(context: BarrierContext) {
     this.#context = context
-    context.tokens.merges.onAdded = ({ atMs, fromId }) => {
+    context.tokens.merges.listeners.add(({ atMs, fromId }) => {
       if (context.readAuctionTime() - atMs > timeoutMs) return
       this.#confirm(fromId).catch((error: unknown) => {
         // The timeout covers a lost confirmation.
         if (!(error instanceof ClusterError)) context.faults.report(error, 'intent')
       })
-    }
+    })
   }
 
   /** Resolves once every live server has stopped using this id, or at the timeout. Rejects with `ClusterError`. */

@@ -5,6 +5,7 @@ import { isId, type SubjectId } from '../../../../protocol/ids.ts'
 import type { PeopleMergedBody } from '../../../../protocol/office/identity.ts'
 import { reads } from '../../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
+import { subjectOf } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -83,7 +84,7 @@ async function mergePeople(
   if (dryRun) return jsonAnswer(200, { ...preview, dryRun, id: plan.intoId } satisfies PeopleMergedBody)
   if (!isRepeat && (version ?? preview.version) !== preview.version) return changedAnswer()
 
-  const { problems, refusal } = await merger.merge(plan, identityOf(call).subject)
+  const { problems, refusal } = await merger.merge(plan, subjectOf(identityOf(call)))
   if (refusal === 'limit_exceeded')
     return problemAnswer(refusal, { detail: 'too many records were merged into this person already' })
   const person = await cluster.read(reads.person, { buyerId: plan.intoId })

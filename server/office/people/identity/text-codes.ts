@@ -14,6 +14,7 @@ import type { TextSignInStartedBody } from '../../../../protocol/office/texts.ts
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { type PersonView, reads } from '../../../../state-cluster/index.ts'
 import { firstGroup, revokedAnswer } from '../../../engine/access/revoked.ts'
+import { subjectOf } from '../../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'
@@ -140,7 +141,7 @@ export class TextCodes {
       })
     if (!alerts) return { account, number, own: undefined }
 
-    const own = identity && (await cluster.read(reads.person, { buyerId: identity.subject }))
+    const own = identity && (await cluster.read(reads.person, { buyerId: subjectOf(identity) }))
     if (own === undefined) return refuse('Register or sign in before you turn on texts.')
     if (findRehearsalOf(own.id) !== undefined) return refuse(noPracticeTexts)
     if (identity?.link !== undefined && own.mobile?.status === 'verified' && own.mobile.number !== number)

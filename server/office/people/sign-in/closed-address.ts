@@ -1,5 +1,6 @@
 /** The one answer, for codes and invitations, to whether an address signs in. Source: docs/internals/spec.md WAY1. */
 import type { PersonView } from '../../../../state-cluster/index.ts'
+import { actsAs } from '../../../engine/auth/caller.ts'
 import type { Call } from '../../../engine/http/route.ts'
 
 /** Whether an e-mail address needs the record's own token. Closed numbers lead to no record at all. */
@@ -9,7 +10,7 @@ export function isClosedTo(
   person: PersonView,
   address: string,
 ): boolean {
-  if (identity?.subject === person.id || address !== person.email) return false
+  if (actsAs(identity, person.id) || address !== person.email) return false
   // Once the site has turned texts off, a proven number is no way in, and must not lock its owner out.
   if (!texts.isOn && person.mobile?.status === 'verified') return false
   return person.closedWays?.includes('email') === true

@@ -17,6 +17,7 @@ import { endSessions } from '../../../engine/access/end-sessions.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'
 import { dateAfter, firstGroup, isRevoked, readRevoked } from '../../../engine/access/revoked.ts'
 import { bearerToken, type Identity, isBuyerSession, type Tokens } from '../../../engine/auth/auth.ts'
+import { actsAs, subjectOf } from '../../../engine/auth/caller.ts'
 import { type CodeFailure, CodeMail } from '../../../engine/auth/code-mail.ts'
 import { isOutside } from '../../../engine/auth/outside.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
@@ -158,7 +159,7 @@ export class EmailSignIn {
       email,
       codeHash: this.#hashCode(email, code),
       attemptId: newRequestId(),
-      ...(call.identity !== undefined && { callerId: call.identity.subject }),
+      ...(call.identity !== undefined && { callerId: subjectOf(call.identity) }),
     })
     if (!reply.ok || (reply.type !== 'code_tried' && reply.type !== 'address_proved'))
       return wrongCodeAnswer()
@@ -219,7 +220,7 @@ export class EmailSignIn {
     if (buyer === undefined) return wrongCodeAnswer()
     const respond = (token: string): SignedInAccount => ({ token, id, name: buyer.name })
     // Staff and users of an identity provider only confirm their address, and keep the token that they have.
-    if (identity?.subject === id && !isBuyerSession(identity))
+    if (identity && actsAs(identity, id) && !isBuyerSession(identity))
       return respond(bearerToken(request.header('authorization')) ?? '')
     if (isOutside(id))
       return problemAnswer('token_invalid', { detail: 'this account signs in at its identity provider' })

@@ -6,6 +6,7 @@ import { endSessions } from '../../../engine/access/end-sessions.ts'
 import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
+import { actsAs } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { actorOf, invalid, senderOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -49,7 +50,7 @@ async function limitToJobs(
   staffId: SubjectId,
 ): Promise<HttpAnswer | undefined> {
   const { cluster, identity } = call
-  if (!may(identity, 'staff.manage') || identity?.subject === staffId) return undefined
+  if (!may(identity, 'staff.manage') || actsAs(identity, staffId)) return undefined
   const member = await findMember(call, staffId)
   if (!member?.hasDefaultRole) return undefined
   const { hasDefaultRole: _, invitedAtMs: __, ...details } = member
@@ -70,7 +71,7 @@ async function listSaleStaff({ cluster, identity }: Call, sale: SaleView): Promi
     return { id, ...(name !== undefined && { name }), jobs, isAuctioneer: auctioneers.includes(id) }
   })
   // A marketplace's independent sellers must not learn who works for the operator.
-  const isColleague = may(identity, 'staff.manage') || invited.some(({ id }) => id === identity?.subject)
+  const isColleague = may(identity, 'staff.manage') || invited.some(({ id }) => actsAs(identity, id))
   const available = (isColleague && may(identity, 'sale.staff', sale) ? invited : [])
     .filter(
       ({ id, role }) => (role === 'seller' || role === 'volunteer') && id !== sale.sellerId && !ids.has(id),

@@ -21,6 +21,7 @@ import {
 } from '../../../engine/access/revoked.ts'
 import { findRenewedSeconds } from '../../../engine/access/token-routes.ts'
 import { hasRole, type Tokens } from '../../../engine/auth/auth.ts'
+import { subjectOf } from '../../../engine/auth/caller.ts'
 import { isSponsorRevoked } from '../../../engine/auth/sign-outs.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
@@ -64,13 +65,15 @@ export function linkHandlers(context: LinkContext) {
       return respondWithLink(context, call, { holder, roles: ['bidder'], lifeMs: signInCodeMsMax, ...scope })
     },
     createOwnSignInLink: (call) => {
-      const { subject: holder, roles, sponsor } = identityOf(call)
+      const { roles, sponsor } = identityOf(call)
+      const holder = subjectOf(identityOf(call))
       const session = sponsor && { ttlSeconds: staffSessionSeconds, sponsor }
       return respondWithLink(context, call, { holder, roles, lifeMs: signInCodeMsMax, session })
     },
     createDeviceLink: (call) => {
       const caller = identityOf(call)
-      const { subject: holder, jobsOnly, roles, sponsor } = caller
+      const { jobsOnly, roles, sponsor } = caller
+      const holder = subjectOf(caller)
       const session = { ttlSeconds: findRenewedSeconds(caller, context.config), jobsOnly, sponsor }
       return respondWithLink(context, call, { holder, roles, lifeMs: deviceLinkMs, session })
     },
@@ -98,7 +101,7 @@ export async function createLink(
     hash: hashCode(code),
     holder,
     roles,
-    issuer: identity.subject,
+    issuer: subjectOf(identity),
     issuerRole: hasRole(identity, 'operator') ? 'operator' : 'seller',
     issuedAtMs,
     expiresAtMs,

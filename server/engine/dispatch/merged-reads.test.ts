@@ -1,0 +1,55 @@
+/** Takes every read from the table of operations, so that a new one is checked after a merge without being listed. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { AccessServer } from './testing/access-server.ts'
+import { rows } from './testing/requests.ts'
+import { Scene } from './testing/scene.ts'
+
+const server = new AccessServer()
+beforeAll(() => server.start())
+afterAll(() => server.stop())
+
+/** Names each list that has an entry, each standing and each mark of an own bid. Ids and amounts may move with a merge. */
+function listContents(value: unknown, path: string): string[] {
+  if (Array.isArray(value))
+    return value.flatMap((entry) => [`${path}[]`, ...listContents(entry, `${path}[]`)])
+  if (typeof value !== 'object' || value === null)
+    return /\.(you|outcome)\b|own|yours/i.test(path) ? [`${path} = ${value}`] : []
+  return Object.entries(value).flatMap(([name, field]) => listContents(field, `${path}.${name}`))
+}
+
+async function readAll(paths: readonly string[]): Promise<Set<string>> {
+  const seen = new Set<string>()
+  for (const path of paths) {
+    const { body, status } = await server.send('buyer', 'GET', path)
+    if (status === 200) for (const part of ['', ...listContents(body, '')]) seen.add(`${path} ${part}`)
+  }
+  return seen
+}
+
+test('PERSON8 a person who is merged into another record still reads all their own', {
+  timeout: 120_000,
+}, async () => {
+  const scene = new Scene(server)
+  for (const create of [scene.buyer, scene.invoice, scene.offer, scene.donation, scene.itemOrder])
+    await create()
+  const running = await scene.lot()
+  const sold = await scene.soldLot()
+  await server.arrange('buyer', '/bids', { auctionId: running, amount: 1_000 })
+
+  const paths = ['/bids?status=ended', '/bids?status=won']
+  for (const { build, operation } of rows) {
+    // A stream is the log of one id, with cursors into it. `readStreamOf` reads that of the merged id.
+    if (operation.method !== 'GET' || operation.path === '/streams/:kind') continue
+    const { path } = await build(scene).catch(() => build(new Scene(server)))
+    paths.push(...new Set([path, path.replace(encodeURIComponent(running), encodeURIComponent(sold))]))
+  }
+  const before = await readAll(paths)
+  expect([...before]).toContain('/bids?status=won .auctions[].outcome.total = 1000')
+
+  const kept = await server.arrange('outsider', '/buyers', { name: 'Beatrice' })
+  await server.arrange('operator', `/buyers/${kept['id']}/merge`, { duplicateId: 'buyer' })
+  expect(await server.arrange('buyer', '/buyers/buyer')).toMatchObject({ id: kept['id'] })
+
+  const after = await readAll(paths)
+  expect([...before].filter((part) => !after.has(part))).toEqual([])
+})
