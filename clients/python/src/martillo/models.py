@@ -1270,6 +1270,7 @@ _ProgressBody_lotsWithoutBids = TypedDict("_ProgressBody_lotsWithoutBids", {
     "lot": "str",
     "title": "str",
     "openingBid": "int",
+    "multiplier": "NotRequired[int]",
 })
 
 _ProgressBody_lotCounts = TypedDict("_ProgressBody_lotCounts", {
