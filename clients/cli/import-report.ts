@@ -12,9 +12,8 @@ import type { Difference } from '../spreadsheets/catalogue/merge.ts'
 import { isUnitPrice, previewLots, unitPriceNames } from '../spreadsheets/catalogue/preview.ts'
 import { isDoubt, type Problem } from '../spreadsheets/catalogue/problems.ts'
 import { quote } from '../spreadsheets/tables/table.ts'
-import { formatAmount } from './amounts.ts'
+import { formatAmount, formatBid } from './amounts.ts'
 import { type Io, note } from './io.ts'
-import { formatBid } from './multiplier.ts'
 import { plain } from './text.ts'
 
 /** Problems of one kind that are printed before the rest are only counted. */

@@ -19,7 +19,8 @@ import './proofs.css'
 
 const amounts = ['amount', 'price', 'askingBid', 'hammerPrice', 'openingBid', 'buyNow', 'reserve', 'total']
 /** The other events are those of the books, which hold totals. */
-const biddingEvents = /^(auction_|bid_|asking_|lot_(reopened|changed)|(outbid|leading|won|lost)$)/
+const biddingEvents =
+  /^(auction_|bid_|asking_|maximum_|terms_recorded|lot_(reopened|changed)|(outbid|leading|won|lost)$)/
 const ids = ['actor', 'object', 'auctionId', 'bidderId', 'sellerId', 'saleId', 'bookId']
 /** Longer timelines need `martillo audit`. */
 export const linesMax = 2_000

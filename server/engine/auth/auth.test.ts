@@ -556,7 +556,7 @@ describe('tokens with the header that the server writes', () => {
   ])('get the same result as with any other header: %o', async (change) => {
     const claims = { ...good, ...change }
     const check = await tokensWith().verify(forge(claims, header))
-    expect(check).toEqual(await tokensWith().verify(forge(claims)))
+    expect(JSON.stringify(check)).toBe(JSON.stringify(await tokensWith().verify(forge(claims))))
     expect(check.ok).toBe(Object.keys(change).length === 0)
   })
 

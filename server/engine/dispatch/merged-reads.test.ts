@@ -29,6 +29,7 @@ async function readAll(paths: readonly string[]): Promise<Set<string>> {
 test('PERSON8 a person who is merged into another record still reads all their own', {
   timeout: 120_000,
 }, async () => {
+  await server.registerBuyer()
   const scene = new Scene(server)
   for (const create of [scene.buyer, scene.invoice, scene.offer, scene.donation, scene.itemOrder])
     await create()
@@ -46,10 +47,16 @@ test('PERSON8 a person who is merged into another record still reads all their o
   const before = await readAll(paths)
   expect([...before]).toContain('/bids?status=won .auctions[].outcome.total = 1000')
 
-  const kept = await server.arrange('outsider', '/buyers', { name: 'Beatrice' })
-  await server.arrange('operator', `/buyers/${kept['id']}/merge`, { duplicateId: 'buyer' })
-  expect(await server.arrange('buyer', '/buyers/buyer')).toMatchObject({ id: kept['id'] })
+  const kept = await server.arrange('anonymous', '/buyers', { name: 'Beatrice' })
+  await server.arrange('operator', `/buyers/${kept['id']}/merge`, { duplicateId: server.buyerId })
+  expect(await server.arrange('buyer', `/buyers/${server.buyerId}`)).toMatchObject({ id: kept['id'] })
 
   const after = await readAll(paths)
-  expect([...before].filter((part) => !after.has(part))).toEqual([])
+  // The merge replaces the invoice, and its payment moves to the new one.
+  const moved = `/invoices/${encodeURIComponent(await scene.invoice())}? .funds[]`
+  expect([...before].filter((part) => !after.has(part))).toEqual([moved])
+  const { invoices } = await server.arrange('buyer', `/buyers/${kept['id']}/invoices`)
+  expect(invoices).toContainEqual(
+    expect.objectContaining({ bidderId: kept['id'], funds: [expect.objectContaining({ amount: 500 })] }),
+  )
 })

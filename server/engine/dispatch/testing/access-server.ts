@@ -54,19 +54,18 @@ const unlimited = Object.fromEntries(
 )
 
 /** The after-sale services need PostgreSQL. This stand-in knows one order. */
-const order = { id: 'order', buyerId: 'buyer', sellerId: 'seller' }
-const orderDesk = new Proxy(
-  {
-    order: async () => order,
-    mark: async () => ({ order }),
-    survey: async () => ({ reasons: new Map(), servicesDown: [] }),
-  },
-  { get: (known, name) => Reflect.get(known, name) ?? (async () => []) },
-) as unknown as OrderDesk
+function createOrderDesk(buyerId: string): OrderDesk {
+  const order = { id: 'order', buyerId, sellerId: 'seller' }
+  return new Proxy(
+    { order: async () => order, mark: async () => ({ order }), survey: async () => ({ reasons: new Map(), servicesDown: [] }) },
+    { get: (known, name) => Reflect.get(known, name) ?? (async () => []) },
+  ) as unknown as OrderDesk
+}
 
 export class AccessServer {
   readonly cluster = new MemoryCluster(clock)
   consignorId = ''
+  buyerId = 'buyer'
   readonly #tokens = new Map<Caller, string>()
   #server: RunningServer | undefined
   #dataDir = ''
@@ -82,7 +81,7 @@ export class AccessServer {
       random: Math.random,
       logger: createLogger({ level: 'error', role: 'server', destination: process.stderr }),
       metrics: createMetrics({ withProcess: false }),
-      orderDesk: () => orderDesk,
+      orderDesk: () => createOrderDesk(this.buyerId),
       openBackup: async () => ({ body: Readable.from([new Uint8Array(1)]), extension: 'tar' }),
     })
     this.#tokens.set('operator', (await readFile(join(dataDir, 'operator.token'), 'utf8')).trim())
@@ -93,6 +92,13 @@ export class AccessServer {
       auctioneers: ['otherAuctioneer'],
     })
     await this.send('otherSeller', 'PUT', `/sales/${other['id']}/staff/otherManager`, { jobs: ['manager'] })
+  }
+
+  /** Makes the buyer a guest who registered without a token, and so can be merged away. */
+  async registerBuyer(): Promise<void> {
+    const { id, token } = await this.arrange('anonymous', '/buyers', { name: 'Bea' })
+    this.buyerId = String(id)
+    this.#tokens.set('buyer', String(token))
   }
 
   get url(): string {

@@ -66,7 +66,10 @@ export class Scene {
   })
 
   readonly offer = once(async () =>
-    this.#create('seller', `/auctions/${await this.unsoldLot()}/offers`, { bidderId: 'buyer', price: 1_000 }),
+    this.#create('seller', `/auctions/${await this.unsoldLot()}/offers`, {
+      bidderId: this.server.buyerId,
+      price: 1_000,
+    }),
   )
 
   readonly expense = once(async () => {
@@ -75,7 +78,11 @@ export class Scene {
   })
 
   readonly line = once(() =>
-    this.#addToSale('seller', 'invoice-lines', { bidderId: 'buyer', kind: 'shipping', amount: 10 }),
+    this.#addToSale('seller', 'invoice-lines', {
+      bidderId: this.server.buyerId,
+      kind: 'shipping',
+      amount: 10,
+    }),
   )
   readonly appeal = once(() => this.#addToSale('seller', 'appeals', { title: 'A roof' }))
   readonly item = once(() => this.#addToSale('seller', 'items', { title: 'A ticket', price: 10 }))
