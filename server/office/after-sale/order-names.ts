@@ -1,10 +1,10 @@
 /** Adds the buyer's name, postal address and delivery to after-sale orders, whose services know people only by id. */
 
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { owns, actsAs } from '../../engine/auth/caller.ts'
 import { describeDelivery, type SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { toPayerOrder } from '../../../protocol/office/billing/payer-view.ts'
 import { may } from '../../engine/access/policy.ts'
+import { actsAs, owns } from '../../engine/auth/caller.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { readPeople } from '../directory/contacts.ts'

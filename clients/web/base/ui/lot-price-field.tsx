@@ -50,7 +50,7 @@ export function LotPriceField({
         hint={hints.join('. ') || undefined}
       />
       {isBelowReserve && (
-        <p class="fault" role="alert">{t`This is below the reserve of ${bidMoney(reserve, lot)}.`}</p>
+        <p class="fault" role="status">{t`This is below the reserve of ${bidMoney(reserve, lot)}.`}</p>
       )}
     </>
   )

@@ -55,7 +55,7 @@ export function LotPrice({ amount, lot, ...look }: LotPriceProps): JSX.Element {
   const each = unitMoney(amount, lot, () => '' as MoneyText)
   return (
     <Money {...look} amount={amount as Amount} currency={lot.currency}>
-      {each && <small>{each}</small>}
+      {each && <span class="money-each">{each}</span>}
     </Money>
   )
 }

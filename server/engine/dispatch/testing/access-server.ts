@@ -57,7 +57,11 @@ const unlimited = Object.fromEntries(
 function createOrderDesk(buyerId: string): OrderDesk {
   const order = { id: 'order', buyerId, sellerId: 'seller' }
   return new Proxy(
-    { order: async () => order, mark: async () => ({ order }), survey: async () => ({ reasons: new Map(), servicesDown: [] }) },
+    {
+      order: async () => order,
+      mark: async () => ({ order }),
+      survey: async () => ({ reasons: new Map(), servicesDown: [] }),
+    },
     { get: (known, name) => Reflect.get(known, name) ?? (async () => []) },
   ) as unknown as OrderDesk
 }
