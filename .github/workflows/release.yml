@@ -111,7 +111,8 @@ jobs:
             --run "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
           git config user.name "$GITHUB_ACTOR"
           git config user.email "$GITHUB_ACTOR@users.noreply.github.com"
-          git add k8s && git commit --message "Certify $GITHUB_REF_NAME for dev" && git push origin HEAD:main
+          git add k8s && git commit --message "Certify $GITHUB_REF_NAME for dev"
+          .github/push-to-main.sh
 
   release:
     needs: test

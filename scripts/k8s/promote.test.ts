@@ -2,10 +2,12 @@
  * Tests promoting an image from dev to prd, each refused step, and the detection of manual edits, on a copy
  * of the manifests.
  */
+import { execFileSync } from 'node:child_process'
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { hasTool, root } from '../../tests/support/processes.ts'
 import { type Environment, Promotion } from './promotion.ts'
 import { kustomizationOf, manifests } from './render.ts'
 
@@ -140,3 +142,44 @@ test('a hand edit of an overlay is named, and accepted only where it is not the 
   expect(promotion.drifts()).toHaveLength(2)
   expect(() => promotion.accept('prd', 'by hand')).toThrow('components/ingress/ingress.yaml')
 })
+
+test('a change of manifests reaches prd with the same image, but cannot skip dev', () => {
+  walk(one)
+  appendFileSync(join(folder, 'base/settings.env'), 'MARTILLO_LOG_REQUESTS=all\n')
+  promotion.certify('uat', run)
+  expect(() => promotion.promote('uat', 'prd')).toThrow('never promoted to uat')
+
+  walk(one)
+  expect(promotion.drifts()).toEqual([])
+  expect(() => promotion.promote('uat', 'prd')).toThrow('already')
+})
+
+test('after a change of manifests, back does not lead to an image that was rolled back', () => {
+  walk(one)
+  walk(two)
+  for (const environment of ['uat', 'prd'] as const) promotion.back(environment, 'slow')
+  appendFileSync(join(folder, 'base/server.yaml'), '# one more line\n')
+  walk(one)
+  expect(() => promotion.back('prd', 'slow')).toThrow('had no other image before')
+})
+
+test.runIf(hasTool('bash', 'bash', ['-c', 'git --version']))(
+  'a certificate is pushed to a main that has moved',
+  () => {
+    const script = `
+    git init --bare origin.git && git clone origin.git work && cd work
+    git config user.name test && git config user.email test@example.org
+    save() { touch "$1" && git add . && git commit --message "$1"; }
+    save tagged && save later && git push origin HEAD:refs/heads/main
+    git checkout --detach HEAD~ && save certificate
+    bash "$0"
+    git --git-dir ../origin.git log --format=%s main`
+    const output = execFileSync('bash', ['-ec', script, join(root, '.github/push-to-main.sh')], {
+      cwd: folder,
+      env: { PATH: process.env['PATH'] },
+      encoding: 'utf8',
+      stdio: 'pipe',
+    })
+    expect(output).toMatch(/\ncertificate\nlater\ntagged\n$/)
+  },
+)

@@ -123,8 +123,16 @@ export class Promotion {
     const changed = differences(files, this.#shared())
     if (changed.length > 0)
       throw new PromotionError(`not as they were certified in ${from}: ${changed.join(', ')}`)
+    if (from !== environments[0] && !this.#promotions(from).some((record) => hasManifests(record, files)))
+      throw new PromotionError(
+        `these manifests were never promoted to ${from}: certify and promote them there first`,
+      )
+
     const present = this.imageOf(to).digest
-    if (present === digest) throw new PromotionError(`${to} has ${digest} already`)
+    // `back` records the manifests that it finds, so the last promotion can have other ones.
+    const latest = [this.#last(to, ['promoted']), this.#last(to, ['promoted', 'returned'])]
+    if (present === digest && latest.every((record) => record !== undefined && hasManifests(record, files)))
+      throw new PromotionError(`${to} has ${digest} and these manifests already`)
     if (this.#bornAt(present) > this.#bornAt(digest))
       throw new PromotionError(
         `${to} is ahead: it has ${present}, which is newer; \`back ${to}\` returns to the one before`,
@@ -135,11 +143,10 @@ export class Promotion {
   /** Rolls back to the previously promoted image. Each further call goes back one more. */
   back(environment: Environment, reason: string): PromotionRecord {
     const present = this.imageOf(environment).digest
-    const promoted = this.records().filter(
-      (record) => record.environment === environment && record.act === 'promoted',
-    )
-    const at = promoted.findLastIndex(({ digest }) => digest === present)
-    const before = promoted.slice(0, Math.max(0, at)).findLast(({ digest }) => digest !== present)
+    const promoted = this.#promotions(environment)
+    // An image is promoted again with each change of manifests, perhaps after a newer image was rolled back.
+    const at = promoted.findIndex(({ digest }) => digest === present)
+    const before = promoted.slice(0, Math.max(0, at)).at(-1)
     if (before === undefined) throw new PromotionError(`${environment} had no other image before`)
     return this.#place('returned', environment, before, reason)
   }
@@ -201,6 +208,10 @@ export class Promotion {
     )
   }
 
+  #promotions(environment: Environment): readonly PromotionRecord[] {
+    return this.records().filter((record) => record.environment === environment && record.act === 'promoted')
+  }
+
   /** When an image was first certified, or '' if never. */
   #bornAt(digest: string): string {
     return this.records().find((record) => record.act === 'certified' && record.digest === digest)?.at ?? ''
@@ -258,6 +269,10 @@ function readImage(text: string): Image {
     throw new PromotionError(`an image is named by its digest, NAME@sha256:…, not ${text}`)
   return { image, digest }
 }
+
+/** Whether a record has these shared files, whatever its overlay has. */
+const hasManifests = ({ files }: PromotionRecord, shared: Files): boolean =>
+  differences(files, shared).every((path) => path.startsWith('overlays/'))
 
 /** Lists the paths that were added, removed or changed. */
 function differences(before: Files, after: Files): readonly string[] {
