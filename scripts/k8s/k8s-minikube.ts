@@ -12,13 +12,15 @@ import { manifests } from './render.ts'
 const minikubeMin = '1.39.0'
 const namespace = 'martillo-dev'
 
-const help = `Usage: npm run k8s:minikube [-- --profile NAME]
+const help = `Usage: npm run k8s:minikube [-- OPTIONS]
 
 Starts minikube, builds the images, applies k8s/trial, and prints a link that signs the first operator in.
 Run it again to deploy a change; the data stays. It needs Docker, kubectl, and minikube ${minikubeMin} or later.
 
 Options:
   --profile NAME  minikube's profile, which is also kubectl's context; default: minikube
+  --cpus COUNT    CPUs of a new profile; default: 4
+  --memory SIZE   memory of a new profile; default: 6g
   --help          this text
 `
 
@@ -48,6 +50,14 @@ async function loadImage(
   const newTag = `dev-${id.slice(-12)}`
   runVisibly('docker', 'tag', `${name}:dev`, `${name}:${newTag}`)
   runVisibly(...minikube, 'image', 'load', '--overwrite=false', `${name}:${newTag}`)
+
+  // `image load` can fail and still exit with 0.
+  const image = `${name}:${newTag}`
+  const loaded = (await runCommand([...minikube, 'image', 'ls'])).split(/\s+/)
+  if (!loaded.some((one) => one === image || one.endsWith(`/${image}`)))
+    throw new Error(
+      `${image} did not arrive in minikube: check the free disk space, and read \`${minikube.join(' ')} logs\``,
+    )
   return { name, newTag }
 }
 
@@ -62,13 +72,20 @@ async function applyTrial(cluster: Kubernetes, images: readonly object[]): Promi
   }
 }
 
-async function deploy(profile: string): Promise<void> {
+async function deploy({
+  cpus,
+  memory,
+  profile,
+}: Record<'cpus' | 'memory' | 'profile', string>): Promise<void> {
   // kubectl would take an empty context for the current one.
   if (profile === '') throw new Error('--profile needs a name')
+  if (!/^(\d+|max|no-limit)$/.test(cpus)) throw new Error('--cpus needs a number, such as 4')
+  if (!/^(\d+(\.\d+)?([kmg]i?)?b?|max|no-limit)$/i.test(memory))
+    throw new Error('--memory needs a size, such as 6g')
   await checkTools()
 
   const minikube = ['minikube', `--profile=${profile}`] as const
-  runVisibly(...minikube, 'start', '--cpus=4', '--memory=6g', '--keep-context')
+  runVisibly(...minikube, 'start', `--cpus=${cpus}`, `--memory=${memory}`, '--keep-context')
   for (const addon of ['traefik', 'metrics-server']) runVisibly(...minikube, 'addons', 'enable', addon)
   const images = [
     await loadImage(minikube, 'martillo', 'house'),
@@ -95,10 +112,15 @@ To see a sale survive failures: npm run k8s:chaos -- --context ${profile} --name
 
 try {
   const { values } = parseArgs({
-    options: { profile: { type: 'string', default: 'minikube' }, help: { type: 'boolean' } },
+    options: {
+      profile: { type: 'string', default: 'minikube' },
+      cpus: { type: 'string', default: '4' },
+      memory: { type: 'string', default: '6g' },
+      help: { type: 'boolean' },
+    },
   })
   if (values.help) console.log(help)
-  else await deploy(values.profile)
+  else await deploy(values)
 } catch (error) {
   console.error(`k8s:minikube: ${(error as Error).message}`)
   process.exitCode = 1

@@ -11,7 +11,8 @@ const pod = {
   status: { podIP: '127.0.0.1', containerStatuses: [{ ready: true, restartCount: 0 }] },
 }
 
-function run(script: string, args: readonly string[], minikubeVersion = 'v1.39.0') {
+/** `replies` has shell commands, by the words of the calls that they answer. */
+function run(script: string, args: readonly string[], replies: Record<string, string> = {}) {
   const folder = temporaryFolder()
   onTestFinished(() => removeFolder(folder))
   const log = join(folder, 'calls')
@@ -19,13 +20,21 @@ function run(script: string, args: readonly string[], minikubeVersion = 'v1.39.0
 
   const outputs = {
     kubectl: JSON.stringify({ items: [pod, pod, pod] }),
-    minikube: minikubeVersion,
+    minikube: 'v1.39.0',
     docker: 'sha256:0123456789ab',
   }
+  const images = 'echo docker.io/library/martillo:dev-0123456789ab martillo-queue:dev-0123456789ab'
+  const cases = Object.entries({ 'image ls': images, ...replies })
+    .map(([words, reply]) => `*'${words}'*) ${reply};;`)
+    .join(' ')
   for (const [name, output] of Object.entries(outputs))
-    writeFileSync(join(folder, name), `#!/bin/sh\necho "${name} $*" >> '${log}'\necho '${output}'\n`, {
-      mode: 0o755,
-    })
+    writeFileSync(
+      join(folder, name),
+      `#!/bin/sh\necho "${name} $*" >> '${log}'\ncase "$*" in ${cases} *) echo '${output}';; esac\n`,
+      {
+        mode: 0o755,
+      },
+    )
 
   const { status, stderr } = spawnSync(
     process.execPath,
@@ -57,8 +66,29 @@ describe.runIf(hasTool('sh', '/bin/sh', ['-c', ':']))(
         expect(call).toMatch(/^kubectl --context=trial --namespace=martillo-dev /)
     })
 
+    it('minikube gets the chosen size, and nothing is applied if an image did not arrive', () => {
+      const { calls, stderr } = run('k8s-minikube', ['--cpus=2', '--memory=3g'], { 'image ls': 'echo' })
+      expect(calls).toContain('minikube --profile=minikube start --cpus=2 --memory=3g --keep-context')
+      expect(stderr).toContain('martillo:dev-0123456789ab did not arrive')
+      expect(calls.join()).not.toContain('kubectl')
+    })
+
+    it('a failed rollout prints the events and logs of the Pods that are not ready', () => {
+      const crashed = { metadata: { name: 'two' }, status: { containerStatuses: [{ restartCount: 3 }] } }
+      const { status, stderr } = run('k8s-minikube', [], {
+        rollout: 'exit 1',
+        'get pods': `echo '${JSON.stringify({ items: [pod, crashed] })}'`,
+        'name=two': 'echo BackOff',
+        '--previous': 'echo disk full',
+        logs: 'exit 1',
+      })
+      expect(status).toBe(1)
+      expect(stderr).toMatch(/Events of two:\nBackOff.*disk full.*martillo-queue is not ready/s)
+      expect(stderr).not.toContain('Events of one')
+    })
+
     it('an old minikube is refused before it starts', () => {
-      expect(run('k8s-minikube', [], 'v1.9.2')).toMatchObject({
+      expect(run('k8s-minikube', [], { version: 'echo v1.9.2' })).toMatchObject({
         status: 1,
         calls: ['minikube version --short'],
       })

@@ -39,6 +39,7 @@ const readyMin: Readonly<Record<Component, number>> = {
 
 const startTimeoutS = 600
 const exitTimeoutS = 60
+const logLinesShown = 20
 
 export class Kubernetes implements Platform {
   readonly #kubectl: CommandLine
@@ -103,6 +104,45 @@ export class Kubernetes implements Platform {
   }
 
   async #waitForPods(component: Component): Promise<void> {
+    try {
+      await this.#waitForRollout(component)
+    } catch (error) {
+      const reasons = await this.#explainFailure().catch(({ message }: Error) => message)
+      throw new Error(`${reasons}\n\n${workloads[component]} is not ready: ${(error as Error).message}`, {
+        cause: error,
+      })
+    }
+  }
+
+  /** Covers the Pods of all components, because one often waits for another. */
+  async #explainFailure(): Promise<string> {
+    // A container that never started has no log, and kubectl's error says why.
+    const show = (...args: string[]): Promise<string> =>
+      this.run(...args).catch(({ message }: Error) => message)
+    const pods: readonly ListedPod[] = JSON.parse(await this.run('get', 'pods', '--output=json')).items
+
+    // A Pod that could not be created, or a volume that is not bound, is explained only here.
+    const parts = [
+      'Warnings:',
+      await show('get', 'events', '--field-selector=type=Warning,involvedObject.kind!=Pod'),
+    ]
+    for (const { metadata, status } of pods) {
+      const { name } = metadata
+      const [container] = status.containerStatuses ?? []
+      if (container?.ready) continue
+
+      const logs = ['logs', name, `--tail=${logLinesShown}`]
+      parts.push(
+        `\nEvents of ${name}:`,
+        await show('get', 'events', `--field-selector=involvedObject.name=${name}`),
+      )
+      parts.push(`Last log lines of ${name}:`, await show(...logs, '--all-containers', '--ignore-errors'))
+      if (container?.restartCount) parts.push('Before its last restart:', await show(...logs, '--previous'))
+    }
+    return parts.join('\n')
+  }
+
+  async #waitForRollout(component: Component): Promise<void> {
     await this.run('rollout', 'status', workloads[component], `--timeout=${startTimeoutS}s`)
 
     // A rollout is complete with one server, before the autoscaler has added the second.
