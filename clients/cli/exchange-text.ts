@@ -7,6 +7,7 @@
 import type { BookEvent } from '../../protocol/exchange/exchange.ts'
 import type { Amount } from '../../protocol/money.ts'
 import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
+import type { Execution, OrderEndReason } from '../core/exchange/executions.ts'
 import { amountText } from '../core/index.ts'
 import { usageFailure } from './failure.ts'
 import { plain } from './text.ts'
@@ -24,6 +25,37 @@ export function readQuantityOf(text: string, asset: string): Amount {
 
 export const quantityText = (amount: Amount, asset: string): string =>
   isCurrency(asset) ? amountText(amount, asset) : String(amount)
+
+const countLots = (lots: number): string => (lots === 1 ? '1 lot' : `${lots} lots`)
+
+/** What an order traded, and what became of the rest. `left` is from the order's response. */
+export function describeExecution(execution: Execution | undefined, left: number, quote: string): string {
+  if (execution === undefined)
+    return `${countLots(left)} resting; for its trades, run martillo stream account`
+  const { averagePrice, cancelled, fee, filled, limit, resting, side, total } = execution
+  if (filled === 0 && left > 0) return `${countLots(left)} resting`
+
+  const format = (amount: Amount): string => `${quantityText(amount, quote)} ${plain(quote)}`
+  const verb = side === undefined ? 'traded' : { buy: 'bought', sell: 'sold' }[side]
+  const causes: Record<OrderEndReason, string> = {
+    not_filled: `no immediate match at ${format(limit)} or better`,
+    self_trade: 'you would have traded with yourself',
+    cancelled: 'on request',
+    expired: 'the order expired',
+    day_over: 'the trading day ended',
+    disconnected: 'the session ended',
+    suspended: 'the account is suspended',
+  }
+
+  const parts = [
+    filled === 0
+      ? `${verb} nothing`
+      : `${verb} ${countLots(filled)} at an average of ${format(averagePrice)}, total ${format(total)}, fee ${format(fee)}`,
+    ...cancelled.map(({ lots, reason }) => `${countLots(lots)} cancelled (${causes[reason]})`),
+  ]
+  if (resting > 0) parts.push(`${countLots(resting)} resting`)
+  return parts.join('; ')
+}
 
 export type ExchangeEvent = Extract<
   StreamEventBody,

@@ -56,7 +56,7 @@ it('a market is opened, traded in and shown, in units of its currency', async ()
   ).toBe('order 1: 10 lots resting\n')
   await until('the book', () => shown.stdout().includes('sellers 10 at 12.50'))
   expect(await done('order', 'buy', 'nyx:gold', '4', '--price', '13', '--number', '1', '--token', bo)).toBe(
-    'order 1: nothing left in the book\n',
+    'order 1: bought 4 lots at an average of 12.50 USD, total 50.00 USD, fee 0.05 USD\n',
   )
   await until('the book', () => shown.stdout().includes('buy 4 at 12.50'))
   shown.interrupt()
@@ -79,10 +79,40 @@ it('a market is opened, traded in and shown, in units of its currency', async ()
   const batch = ['order', 'batch', 'nyx:gold', file, '--token', ana] as const
   expect(await martillo(...batch)).toMatchObject({
     code: 0,
-    stdout: '2: 3 lots resting\n3: 2 lots resting\n4: replaced, 1 lots resting\n3: cancelled\n',
+    stdout: '2: 3 lots resting\n3: 2 lots resting\n4: replaced, 1 lot resting\n3: cancelled\n',
   })
   writeFileSync(file, 'buy 3 12.40\nbuy three 12.40\n')
   expect(await martillo(...batch)).toMatchObject({ code: 2, stderr: expect.stringContaining(`${file}:2: `) })
+
+  // Sixty fills are more than the first read of the stream covers.
+  writeFileSync(file, `${'sell 1 12.50\n'.repeat(30)}${'sell 1 13\n'.repeat(30)}`)
+  await done(
+    'market',
+    'deposit',
+    'nyx',
+    JSON.parse(await done('order', 'list', 'nyx', '--token', ana, '--json')).subject,
+    '50',
+    'GOLD',
+    '--id',
+    'more',
+  )
+  await done(...batch)
+  const buy = (token: string, lots: string) =>
+    done('order', 'buy', 'nyx:gold', lots, '--price', '13', '--force', 'ioc', '--token', token)
+  expect(await buy(ana, '1')).toContain(
+    'bought nothing; 1 lot cancelled (you would have traded with yourself)',
+  )
+  expect(await buy(bo, '63')).toMatch(
+    /bought 60 lots at an average of 12.75 USD, total 765.00 USD, fee 0.7\d USD; 3 lots cancelled/,
+  )
+  expect(await buy(bo, '3')).toContain(
+    'bought nothing; 3 lots cancelled (no immediate match at 13.00 USD or better)',
+  )
+
+  writeFileSync(file, 'sell 2 14\nreplace 10 2 12.35')
+  expect(await done('order', 'batch', 'nyx:gold', file, '--number', '10', '--token', bo)).toMatch(
+    /11: replaced, traded 1 lot at an average of 12.35 USD.*; 1 lot resting/,
+  )
 
   const refused = await martillo('order', 'buy', 'nyx:gold', '1', '--price', '12.51', '--token', bo)
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('not on a tick')])

@@ -13,8 +13,9 @@ import type { BatchAnswers } from '../../protocol/exchange/exchange-answers.ts'
 import { ordersPerBatchMax } from '../../protocol/limits.ts'
 import { rejections } from '../../protocol/rejection-codes.ts'
 import { apiOf } from '../core/api/index.ts'
+import { type Execution, readExecutions } from '../core/exchange/executions.ts'
 import type { HouseHttp } from '../core/index.ts'
-import { readQuantityOf } from './exchange-text.ts'
+import { describeExecution, readQuantityOf } from './exchange-text.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { readSmallTextFile } from './text-file.ts'
@@ -39,10 +40,14 @@ export async function sendBatch(
   const firstNumber = number === undefined ? await nextNumber(http, bookId) : positive('--number', number)
   const requests = readBatch(text, file, quote, firstNumber)
   const { answers } = await apiOf(http).batchOrders({ body: { bookId, requests } })
+  const placed = requests.filter((_, at) => 'left' in (answers[at] ?? {})).map((request) => request.number)
+  const executions = await readExecutions(http, bookId, placed)
+
   for (const [at, answer] of answers.entries()) {
     const request = requests[at] as BatchedRequest
-    if (isJson) printJson(io, { number: request.number, ...answer })
-    else printLine(io, answerText(request, answer))
+    const execution = 'left' in answer ? executions.get(request.number) : undefined
+    if (isJson) printJson(io, { number: request.number, ...answer, execution })
+    else printLine(io, answerText(request, answer, execution, quote))
   }
   const refused = answers.filter((answer) => 'code' in answer).length
   if (refused > 0) throw new CliFailure(exitCodes.refused, `refused: ${refused} of ${answers.length}`)
@@ -106,10 +111,15 @@ function readLine([verb = '', ...words]: readonly string[], quote: string, numbe
   }
 }
 
-function answerText({ number, type }: BatchedRequest, answer: BatchAnswers[number]): string {
+function answerText(
+  { number, type }: BatchedRequest,
+  answer: BatchAnswers[number],
+  execution: Execution | undefined,
+  quote: string,
+): string {
   if ('code' in answer) return `${number}: refused, ${rejections[answer.code].title}`
   if ('count' in answer) return `${number}: cancelled`
   const known = answer.repeated === true ? 'order number already used; ' : ''
   const what = type === 'replace_order' ? 'replaced, ' : ''
-  return `${number}: ${known}${what}${answer.left === 0 ? 'nothing left in the book' : `${answer.left} lots resting`}`
+  return `${number}: ${known}${what}${describeExecution(execution, answer.left, quote)}`
 }

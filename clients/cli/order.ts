@@ -6,10 +6,10 @@
  */
 import type { Command } from 'commander'
 import { type bookDepths, type Side, sides } from '../../protocol/exchange/exchange.ts'
-import type { OrderAnswer } from '../../protocol/exchange/exchange-answers.ts'
 import { apiOf } from '../core/api/index.ts'
+import { readExecutions } from '../core/exchange/executions.ts'
 import { type BookWatchEvent, placeOrder } from '../core/index.ts'
-import { quantityText, readQuantityOf } from './exchange-text.ts'
+import { describeExecution, quantityText, readQuantityOf } from './exchange-text.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { sendBatch } from './order-batch.ts'
@@ -57,7 +57,9 @@ export function registerOrderVerbs(program: Command, io: Io): void {
       const target = new Target(options, io)
       const http = target.http(await tokenOf(target, options))
       const body = { bookId, number: readInteger('number', number, 1, Number.MAX_SAFE_INTEGER) }
-      printAnswer(target, await apiOf(http).cancelOrder({ body }), io)
+      const answer = await apiOf(http).cancelOrder({ body })
+      if (target.isJson) printJson(io, answer)
+      else printLine(io, answer.count === 1 ? 'cancelled' : `cancelled ${answer.count}`)
     })
   withTrader(
     order
@@ -114,21 +116,23 @@ async function place(side: Side, bookId: string, lots: string, options: PlaceOpt
     ...(timeInForce !== undefined && { timeInForce }),
     ...(postOnly && { postOnly }),
   }
-  if (options.number === undefined) {
-    const { answer, number } = await placeOrder(http, order)
-    printAnswer(target, { number, ...answer }, io)
-    return
-  }
-  const number = readInteger('--number', options.number, 1, Number.MAX_SAFE_INTEGER)
-  printAnswer(target, { number, ...(await apiOf(http).placeOrder({ body: { ...order, number } })) }, io)
-}
+  const chosen =
+    options.number === undefined
+      ? undefined
+      : readInteger('--number', options.number, 1, Number.MAX_SAFE_INTEGER)
+  const { answer, number } =
+    chosen === undefined
+      ? await placeOrder(http, order)
+      : { number: chosen, answer: await apiOf(http).placeOrder({ body: { ...order, number: chosen } }) }
 
-function printAnswer(target: Target, answer: OrderAnswer & { readonly number?: number }, io: Io): void {
-  if (target.isJson) printJson(io, answer)
-  else if ('count' in answer) printLine(io, answer.count === 1 ? 'cancelled' : `cancelled ${answer.count}`)
+  const execution = (await readExecutions(http, bookId, [number])).get(number)
+  if (target.isJson) printJson(io, { number, ...answer, execution })
   else {
-    const rest = answer.left === 0 ? 'nothing left in the book' : `${answer.left} lots resting`
-    printLine(io, `order ${answer.number}: ${answer.repeated ? 'order number already used; ' : ''}${rest}`)
+    const known = 'repeated' in answer ? 'order number already used; ' : ''
+    printLine(
+      io,
+      `order ${number}: ${known}${describeExecution(execution, 'left' in answer ? answer.left : 0, quote)}`,
+    )
   }
 }
 

@@ -83,8 +83,11 @@ test.runIf(here)(
     await bob.getByRole('button', { name: /12\.50/ }).click()
     await bob.locator('[name=lots]').fill('4')
     await expect.poll(() => bob.locator('[name=price]').inputValue()).toBe('12.50')
+    const announced = ana.getByText('Has vendido 4 a un precio medio de 12,50 USD').first().waitFor()
     await bob.getByRole('button', { name: 'Buy' }).click()
-    await bob.getByText('Done. No part of the order remains open.').waitFor()
+    await bob.getByText('Bought 4 at an average of 12.50 USD, with a fee of 0.05 USD.').waitFor()
+    await announced
+    await bob.locator('.own-trade').getByText('Bought 4').waitFor()
     await ana.locator('.own-order').getByText('6 / 10').waitFor()
     await ana.locator('.tape-row').getByText('12,50').waitFor()
     for (const page of [ana, bob]) await page.locator('.trade-charts canvas').nth(1).waitFor()

@@ -215,7 +215,6 @@ export const spanish: Readonly<Record<string, string>> = {
   Description: 'Descripción',
   Desk: 'Mesa',
   'Disconnected: reload the page': 'Sin conexión: recarga la página',
-  'Done. No part of the order remains open.': 'Hecho. No queda nada pendiente de la orden.',
   'Down to': 'Hasta bajar a',
   'Download backup': 'Descargar copia de seguridad',
   'Downloaded {0}, encrypted.': 'Se descargó {0}, con cifrado.',

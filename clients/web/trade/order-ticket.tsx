@@ -7,6 +7,7 @@ import { InputError } from '../base/errors.ts'
 import { locale } from '../base/text.ts'
 import { Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { SelectField } from '../base/ui/select-field.tsx'
+import { describeExecution } from './execution-words.ts'
 import { costOf, figure, readOrder } from './trade-model.ts'
 import { words } from './trade-words.ts'
 import type { Trader } from './use-trader.ts'
@@ -53,8 +54,8 @@ export function OrderTicket({ book, trader, price }: OrderTicketProps): JSX.Elem
     if (!trader.isConnected.value) throw new InputError(words.disconnected)
     isPending.value = true
     try {
-      const { isKnown, left } = await trader.requests.place(read.order)
-      return isKnown ? words.decided : left > 0 ? words.rests(left) : words.done
+      const { execution, isKnown } = await trader.requests.place(read.order)
+      return isKnown ? words.decided : describeExecution(execution, book.quote)
     } catch (error) {
       throw new InputError(words.failure(error))
     } finally {

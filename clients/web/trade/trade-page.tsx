@@ -16,6 +16,7 @@ import { BookFeed } from './book-feed.ts'
 import { Charts, Ladder, Tape } from './book-panels.tsx'
 import { OrderTicket } from './order-ticket.tsx'
 import { Balances, OwnOrders } from './own-orders.tsx'
+import { OwnTrades } from './own-trades.tsx'
 import { PhasePill } from './phase-pill.tsx'
 import { formatPriceField, splitBookId } from './trade-model.ts'
 import { words } from './trade-words.ts'
@@ -56,6 +57,7 @@ function Book({ book }: { readonly book: BookBody }): JSX.Element {
         <div class="trade-main">
           <Charts feed={feed} />
           {hasAccount && <OwnOrders book={book} trader={trader} />}
+          {hasAccount && <OwnTrades key={book.id} book={book} />}
         </div>
         <div class="trade-book">
           <Ladder feed={feed} onChoose={choosePrice} />

@@ -5,6 +5,7 @@
  */
 import type { OwnOrderBody } from '../../../protocol/exchange/exchange-answers.ts'
 import { callRoute } from '../../core/api/call.ts'
+import { type Execution, readExecutions } from '../../core/exchange/executions.ts'
 import { ClientError, placeOrder } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import type { NewOrder } from './trade-model.ts'
@@ -14,8 +15,8 @@ const repeatMs = 1_000
 const patienceMs = 30_000
 
 export interface OrderOutcome {
-  /** The number of lots left resting in the book. */
-  readonly left: number
+  /** Absent if it could not be read. */
+  readonly execution: Execution | undefined
   /**
    * The order number was already used, either by this order before its response was lost or by another tab.
    */
@@ -41,12 +42,13 @@ export class TradeRequests {
   /** Rejects with the server's error if the order is refused. */
   async place(order: NewOrder): Promise<OrderOutcome> {
     const untilMs = performance.now() + patienceMs
-    const { answer } = await placeOrder(this.#app.http, order, async () => {
+    const { answer, number } = await placeOrder(this.#app.http, order, async () => {
       if (this.#hasLeft || performance.now() > untilMs) throw new ClientError('unreachable', 'no answer')
       this.#options.onSilence()
       await new Promise((resolve) => window.setTimeout(resolve, repeatMs))
     })
-    return { left: 'left' in answer ? answer.left : 0, isKnown: 'repeated' in answer }
+    const executions = await readExecutions(this.#app.http, order.bookId, [number])
+    return { execution: executions.get(number), isKnown: 'repeated' in answer }
   }
 
   async cancel({ bookId, number, session }: OwnOrderBody): Promise<void> {

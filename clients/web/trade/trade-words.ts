@@ -47,7 +47,6 @@ const texts = {
       one: t`1 lot is open in the order book.`,
       other: t`${lots} lots are open in the order book.`,
     }),
-  done: t`Done. No part of the order remains open.`,
   decided: t`We could not confirm the result. If the order is not listed in your orders or trades, place it again.`,
   notKnown: t`No response yet. Retrying; your order will not be placed twice.`,
   mine: t`Your orders`,

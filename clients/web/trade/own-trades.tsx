@@ -1,0 +1,57 @@
+/** Lists a trader's recent trades in a book, and announces those of orders that were waiting. */
+import type { JSX } from 'preact'
+import { useEffect, useRef } from 'preact/hooks'
+import type { BookBody } from '../../../protocol/exchange/exchange-answers.ts'
+import { type OwnTrade, readOwnTrades, sumFills } from '../../core/exchange/executions.ts'
+import { t } from '../base/text.ts'
+import { useApp } from '../base/ui/app-context.ts'
+import { Loaded } from '../base/ui/load.tsx'
+import { useLive } from '../base/ui/use-live.ts'
+import { momentInWords } from '../base/words.ts'
+import { describeQuantity, describeTraded, formatQuoted } from './execution-words.ts'
+
+const tradesShown = 50
+
+export function OwnTrades({ book }: { readonly book: BookBody }): JSX.Element {
+  const trades = useLive((http) => readOwnTrades(http, book.id), [book.id])
+  return (
+    <section class="panel" aria-label={t`Your recent trades`}>
+      <h2>{t`Your recent trades`}</h2>
+      <Loaded from={trades}>{(found) => <TradeList trades={found} quote={book.quote} />}</Loaded>
+    </section>
+  )
+}
+
+function TradeList({
+  trades,
+  quote,
+}: {
+  readonly trades: readonly OwnTrade[]
+  readonly quote: string
+}): JSX.Element {
+  const app = useApp()
+  const latestSeq = trades[0]?.seq ?? 0
+  const seenSeq = useRef(latestSeq)
+  useEffect(() => {
+    const news = trades.filter(({ isLater, seq }) => isLater && seq > seenSeq.current)
+    seenSeq.current = latestSeq
+    for (const side of new Set(news.map((trade) => trade.side))) {
+      const fills = news.filter((trade) => trade.side === side)
+      app.say(describeTraded(sumFills(fills, side), quote), 'good')
+    }
+  }, [latestSeq])
+
+  if (trades.length === 0) return <p class="hint">{t`You have no recent trades.`}</p>
+  return (
+    <ul class="own-trades">
+      {trades.slice(0, tradesShown).map(({ at, fee, price, quantity, seq, side }) => (
+        <li key={seq} class="own-trade" data-side={side}>
+          <span class="own-side">{describeQuantity(side, quantity)}</span>
+          <span class="own-price">{formatQuoted(price, quote)}</span>
+          <span>{`${t`Fee`} ${formatQuoted(fee, quote)}`}</span>
+          <span class="hint">{momentInWords(at)}</span>
+        </li>
+      ))}
+    </ul>
+  )
+}
