@@ -1,7 +1,9 @@
 /** Continues `pages.tsx` with the pages that few guests open. The list of their files alone would weigh on every first visit. */
+
 import type { JSX } from 'preact'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
 import type { Route } from './base/route.ts'
+import type { RecordsPageName } from './office/frame/office-menu.tsx'
 
 type BidderPage = 'account' | 'auction' | 'bids' | 'card' | 'invoice' | 'list' | 'sale' | 'sales' | 'watching'
 
@@ -30,11 +32,11 @@ export async function loadOtherPage(
     }
     case 'logs': {
       const { LogsPage } = await import('./office/logs-page.tsx')
-      return <LogsPage />
+      return addOfficeMenu('logs', <LogsPage />)
     }
     case 'reports': {
       const { ReportsPage } = await import('./office/reports-page.tsx')
-      return <ReportsPage />
+      return addOfficeMenu('reports', <ReportsPage />)
     }
     case 'sell': {
       const { SellPage } = await import('./office/sell-page.tsx')
@@ -46,7 +48,7 @@ export async function loadOtherPage(
     }
     case 'audit': {
       const { AuditPage } = await import('./proofs/audit-page.tsx')
-      return <AuditPage id={route.id} />
+      return addOfficeMenu('audit', <AuditPage id={route.id} />)
     }
     case 'receipt': {
       const { ReceiptPage } = await import('./proofs/receipt-page.tsx')
@@ -65,4 +67,9 @@ export async function loadOtherPage(
       return <TradePage bookId={route.id} />
     }
   }
+}
+
+async function addOfficeMenu(current: RecordsPageName, page: JSX.Element): Promise<JSX.Element> {
+  const { RecordsFrame } = await import('./office/frame/records-frame.tsx')
+  return <RecordsFrame current={current}>{page}</RecordsFrame>
 }

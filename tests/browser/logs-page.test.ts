@@ -96,6 +96,11 @@ test.runIf(hasTools)(
     expect(await page.evaluate('document.documentElement.scrollWidth <= window.innerWidth')).toBe(true)
 
     await page.goto(`${house.url}/reports`)
+    await page.getByRole('button', { name: 'Menu: Office' }).click()
+    const findEntry = (name: string) => page.getByRole('dialog').getByRole('link', { name, exact: true })
+    expect(await findEntry('Audit').getAttribute('href')).toBe('#/audit/house')
+    expect(await findEntry('Logs').getAttribute('href')).toBe('#/logs')
+    await findEntry('Reports').click()
     await page.getByText('No report has run').waitFor()
     const where = ['--url', house.url, '--data', dataDir, '--folder', join(dataDir, 'reports')]
     succeeded(

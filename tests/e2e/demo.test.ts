@@ -95,7 +95,10 @@ test('a house that starts with a demo ends with it, and goes on with its live sa
     }
     await until('somebody bids in its own sale', () => isHeld().catch(() => false), 120_000)
     child.kill('SIGINT')
-    expect(await exit).toMatchObject({ code: 0 })
+    expect(await exit).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/#\/book\/demo:silver.*after-sale/s),
+    })
   }
   removeFolder(folder)
 })

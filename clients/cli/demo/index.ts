@@ -19,6 +19,7 @@ import { Target, type TargetOptions, withTargetOptions } from '../target.ts'
 import { readDuration, readInteger } from '../values.ts'
 import { callLots } from './auctioneer.ts'
 import { bidInSale, type Demo } from './bidders.ts'
+import { printOtherLinks } from './links.ts'
 import { openMarket, trade } from './market.ts'
 import { openSale, saleKinds } from './sales.ts'
 import { things } from './things.ts'
@@ -108,7 +109,11 @@ export async function playDemo(options: TargetOptions & Partial<DemoOptions>, io
     await openMarket(operator, String(seed))
     const opened: (readonly [SaleKind, SaleBody])[] = []
     for (const kind of hasKinds ? saleKinds : saleKinds.slice(0, 1)) opened.push([kind, await open(kind)])
-    await Promise.all([...opened.map(([kind, sale]) => holdSales(kind, sale)), trade(demo)])
+    await Promise.all([
+      ...opened.map(([kind, sale]) => holdSales(kind, sale)),
+      trade(demo),
+      !target.isJson && printOtherLinks(operator, target.url, io, demo.signal),
+    ])
   } finally {
     // If one simulated client fails, stop the others too.
     ending.abort()

@@ -9,7 +9,7 @@ import type { HouseHttp } from '../../core/index.ts'
 import { type Demo, refusable } from './bidders.ts'
 
 const marketId = 'demo'
-const bookId = 'demo:silver'
+export const bookId = 'demo:silver'
 const traders = ['demo-ines', 'demo-jonas'] as const
 const tick = 5
 const pauseMsMax = 1_500

@@ -14,7 +14,8 @@ import { useIsOperator } from '../../staff/parts.tsx'
 import { OfficeBar, publicSite, type TabGroup } from './office-bar.tsx'
 import { type Tab, TabLinks, Views } from './tabs.tsx'
 
-type PageName = OfficeSection | 'office' | 'house'
+export type RecordsPageName = 'reports' | 'audit' | 'logs'
+type PageName = OfficeSection | 'office' | 'house' | RecordsPageName
 
 /** An entry leads to the first of its pages that the reader may use. A page without a label is reached from another. */
 const entries: readonly (readonly [label: string, pages: readonly (readonly [PageName, string?])[]])[] = [
@@ -33,6 +34,14 @@ const entries: readonly (readonly [label: string, pages: readonly (readonly [Pag
   [t`Orders`, [['orders', t`Orders`]]],
   [t`Staff`, [['staff', t`Staff`]]],
   [
+    t`Reports`,
+    [
+      ['reports', t`Reports`],
+      ['audit', t`Audit`],
+      ['logs', t`Logs`],
+    ],
+  ],
+  [
     t`Settings`,
     [
       ['organisation', t`Organisation`],
@@ -45,8 +54,12 @@ const entries: readonly (readonly [label: string, pages: readonly (readonly [Pag
   ],
 ]
 
-const routeTo = (name: PageName): Route =>
-  name === 'office' || name === 'house' ? { page: name } : { page: 'office', section: name }
+function routeTo(name: PageName): Route {
+  // The ledger has all audit events under this id.
+  if (name === 'audit') return { page: name, id: 'house' }
+  const isOwnPage = name === 'office' || name === 'house' || name === 'reports' || name === 'logs'
+  return isOwnPage ? { page: name } : { page: 'office', section: name }
+}
 
 function useIsOffered(current: string): (name: PageName) => boolean {
   const app = useApp()
@@ -64,6 +77,7 @@ function useIsOffered(current: string): (name: PageName) => boolean {
     [asksForConsignors],
   ).data
   const hasOrders = useLive((http) => http.signInMethods()).data?.orders === true
+  const isAuditor = identity?.roles.includes('auditor')
   const offered: Partial<Record<PageName, boolean | undefined>> = {
     office: true,
     people: !identity?.jobsOnly && holds('paddles.admit'),
@@ -71,6 +85,9 @@ function useIsOffered(current: string): (name: PageName) => boolean {
     consignors: holds('statements.read'),
     exports: identity?.roles.includes('bookkeeper'),
     staff: holds('sale.staff'),
+    reports: isAuditor,
+    audit: isAuditor,
+    logs: isAuditor,
   }
   return (name) => {
     if (name === 'orders') return hasOrders && (isOperator || mayCreateSales(identity))

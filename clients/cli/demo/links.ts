@@ -1,0 +1,41 @@
+/** Leads from the demo's text to the parts of the product that its sales do not show. */
+import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
+import { type HouseHttp, ProblemError } from '../../core/index.ts'
+import { type Io, printLine } from '../io.ts'
+import { refusable } from './bidders.ts'
+import { bookId } from './market.ts'
+
+const pollMs = 2_000
+
+/** Resolves once a lot has an order, or the demo has ended. */
+export async function printOtherLinks(
+  operator: HouseHttp,
+  url: string,
+  io: Io,
+  signal: AbortSignal,
+): Promise<void> {
+  printLine(io, `Two traders buy and sell silver in an order book:\n  ${url}/#/book/${bookId}`)
+
+  const readLatest = () => operator.saleOrders({ limit: 1 })
+  const hasOrders = await readLatest().then(
+    () => true,
+    (error: unknown) => !(error instanceof ProblemError && error.problem.code === 'not_found'),
+  )
+  if (!hasOrders) {
+    printLine(io, 'To follow sold lots through payment and delivery, start the server with --after-sale.')
+    return
+  }
+
+  printLine(io, `Each sold lot gets an after-sale order, which the office lists:\n  ${url}/#/office/orders`)
+  while (!signal.aborted) {
+    const order = (await refusable(readLatest()))?.orders[0]
+    if (order !== undefined) {
+      printLine(
+        io,
+        `A lot is sold. Sign in to the office, and follow its order:\n  ${url}/#/order/${order.id}`,
+      )
+      return
+    }
+    await sleep(systemClock, pollMs, signal)
+  }
+}
