@@ -110,7 +110,7 @@ export async function readExecutions(
     let events = await readFrom({ last: latestEvents })
     // An order with many fills began just before the first of them.
     if (events[0] !== undefined && numbers.some((number) => findExecution(events, number) === undefined))
-      events = await readFrom({ from: Math.max(0, events[0].at - longestOrderMs) })
+      events = await readFrom({ from: Math.max(0, events[0].serverTime - longestOrderMs) })
     return new Map(numbers.map((number) => [number, findExecution(events, number)]))
   } catch (error) {
     if (error instanceof ClientError || error instanceof ProblemError) return new Map()
@@ -120,7 +120,7 @@ export async function readExecutions(
 
 /** A trader's recent trades in a book, the latest first. */
 export async function readOwnTrades(http: Pick<HouseHttp, 'stream'>, bookId: string): Promise<OwnTrade[]> {
-  const placed = new Map<string, { readonly side: Side; readonly at: number }>()
+  const placed = new Map<string, { readonly side: Side; readonly serverTime: number }>()
   const trades: OwnTrade[] = []
   for (const event of await readEvents(http, bookId, { last: recentEvents })) {
     const key = `${event.session}/${event.number}`
@@ -128,7 +128,11 @@ export async function readOwnTrades(http: Pick<HouseHttp, 'stream'>, bookId: str
     if (event.type !== 'order_filled') continue
 
     const order = placed.get(key)
-    trades.unshift({ ...event, side: order?.side, isLater: event.isMaker || order?.at !== event.at })
+    trades.unshift({
+      ...event,
+      side: order?.side,
+      isLater: event.isMaker || order?.serverTime !== event.serverTime,
+    })
   }
   return trades
 }

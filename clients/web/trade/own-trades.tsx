@@ -44,12 +44,12 @@ function TradeList({
   if (trades.length === 0) return <p class="hint">{t`You have no recent trades.`}</p>
   return (
     <ul class="own-trades">
-      {trades.slice(0, tradesShown).map(({ at, fee, price, quantity, seq, side }) => (
+      {trades.slice(0, tradesShown).map(({ fee, price, quantity, seq, serverTime, side }) => (
         <li key={seq} class="own-trade" data-side={side}>
           <span class="own-side">{describeQuantity(side, quantity)}</span>
           <span class="own-price">{formatQuoted(price, quote)}</span>
           <span>{`${t`Fee`} ${formatQuoted(fee, quote)}`}</span>
-          <span class="hint">{momentInWords(at)}</span>
+          <span class="hint">{momentInWords(serverTime)}</span>
         </li>
       ))}
     </ul>
