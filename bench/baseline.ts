@@ -1,13 +1,13 @@
-/** Compares the current build with an earlier release. */
+/** Finds the build with which the current one is compared. A baseline is a release's version, or the folder of a built checkout. */
 import { execFileSync } from 'node:child_process'
-import { existsSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { builtMain, removeFolder, root, temporaryFolder } from '../tests/support/processes.ts'
 import { keptReleases, type Release, releasesFolder, unpackRelease } from '../tests/support/releases.ts'
 
 const cacheFolder = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'martillo', 'releases')
-const clientSources = ['clients/core', 'clients/web', 'protocol', 'lib', 'tsconfig.json', 'vite.config.ts']
+const clientSources = ['clients/core', 'clients/web', 'protocol', 'lib', 'tsconfig.json']
 
 export interface Build {
   readonly version: string
@@ -21,14 +21,23 @@ export const describeCurrentBuild = (): Build => ({ version: 'current', main: bu
 
 function findRelease(version: string): Release {
   const release = keptReleases().find((one) => one.version === version)
-  if (release === undefined) throw new Error(`release ${version} is not kept`)
+  if (release === undefined) throw new Error(`${version} is neither a kept release nor a built checkout`)
   return release
+}
+
+function findCheckout(folder: string): Build | undefined {
+  const sources = resolve(folder)
+  const main = join(sources, 'dist/main.js')
+  return existsSync(main) ? { version: 'baseline', main, sources } : undefined
 }
 
 export async function withServer<Result>(
   version: string,
   use: (main: string) => Promise<Result>,
 ): Promise<Result> {
+  const checkout = findCheckout(version)
+  if (checkout !== undefined) return await use(checkout.main)
+
   const folder = temporaryFolder()
   try {
     return await use(unpackRelease(findRelease(version), folder))
@@ -38,10 +47,13 @@ export async function withServer<Result>(
 }
 
 /**
- * Unpacks a release's server and clients into the cache, where its built pages stay between runs. A fixture has no clients,
+ * Unpacks a release's server and clients into the cache. A fixture has no clients,
  * so they come from the commit that recorded it.
  */
 export function prepareRelease(version: string): Build {
+  const checkout = findCheckout(version)
+  if (checkout !== undefined) return checkout
+
   const git = (...args: string[]): string => execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim()
   const release = findRelease(version)
   if (git('rev-parse', '--is-shallow-repository') === 'true')
@@ -57,31 +69,4 @@ export function prepareRelease(version: string): Build {
   git('archive', '--output', archive, commit, ...clientSources)
   execFileSync('tar', ['-xf', archive, '-C', sources])
   return { version, main, sources }
-}
-
-/** Builds a release's pages where its server looks for them, unless an earlier run has. A fixture has none. */
-export function buildPages({ sources }: Build): void {
-  const mark = join(sources, 'pages-built')
-  if (existsSync(mark)) return
-
-  const vite = join(root, 'node_modules/vite/bin/vite.js')
-  execFileSync(process.execPath, [vite, 'build', '--logLevel', 'error'], { cwd: sources })
-  writeFileSync(mark, '')
-}
-
-/** Measures the baseline and the current build in turn. `measure` gets the path of a `main.js`. */
-export async function alternateBuilds<Figures>(
-  baseline: string,
-  rounds: number,
-  measure: (main: string) => Promise<Figures>,
-): Promise<{ readonly old: readonly Figures[]; readonly current: readonly Figures[] }> {
-  return await withServer(baseline, async (oldMain) => {
-    const old: Figures[] = []
-    const current: Figures[] = []
-    for (let round = 0; round < rounds; round++) {
-      old.push(await measure(oldMain))
-      current.push(await measure(builtMain()))
-    }
-    return { old, current }
-  })
 }

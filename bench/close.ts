@@ -4,9 +4,8 @@
  * Lateness is measured from the deadline to the closing event's timestamp, and to its arrival at a watcher.
  * All processes share one clock.
  */
-import { sumBy } from 'es-toolkit'
 import { lastRelease } from '../tests/support/releases.ts'
-import { alternateBuilds } from './baseline.ts'
+import { withServer } from './baseline.ts'
 import { type HouseOptions, LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import type { BenchOptions, Spread } from './report.ts'
 
@@ -36,19 +35,16 @@ export interface CloseFigures {
 }
 
 /** Also compares with the last release on two servers, where each close waits for the other server's heartbeat. */
-export async function close({ auctions = endingCount, rounds = 1 }: BenchOptions) {
+export async function close({ auctions = endingCount }: BenchOptions) {
   const figures = await measure(auctions, {})
   const baseline = lastRelease().version
-  const { old, current } = await alternateBuilds(baseline, rounds, (main) =>
-    measure(auctions, { servers: 2, mainOf: () => main }),
-  )
-  const findLatestMs = (runs: readonly CloseFigures[]): number =>
-    Math.max(...runs.map(({ seenLate }) => seenLate.maxMs))
+  const old = await withServer(baseline, (main) => measure(auctions, { servers: 2, mainOf: () => main }))
+  const current = await measure(auctions, { servers: 2 })
   const twoServers = {
     release: baseline,
-    releaseLatestMs: findLatestMs(old),
-    latestMs: findLatestMs(current),
-    extended: sumBy(current, ({ extended }) => extended),
+    releaseLatestMs: old.seenLate.maxMs,
+    latestMs: current.seenLate.maxMs,
+    extended: current.extended,
   }
 
   const missed = [...figures.missed, ...missedZeros({ 'extended with two servers': twoServers.extended })]

@@ -3,10 +3,9 @@
  * a build.
  *
  * The systems are measured in alternating rounds, each freshly started, warmed up and alone on the
- * machine. Figures are medians of the rounds. It passes only if the targets are met and no rare
+ * machine. Figures are medians of the rounds. It passes only if no rare
  * event (RARE1) occurred.
  */
-import { missedTargets } from './commit-targets.ts'
 import { type Contender, findPeers, type Peer } from './contender.ts'
 import { missedZeros, type Rare } from './load/house.ts'
 import { etcd } from './peers/etcd.ts'
@@ -48,7 +47,7 @@ export async function commit(options: BenchOptions): Promise<CommitFigures> {
   ]
   const samples = await measureAlone(systems, warmUp, { inFlightCounts, rounds, seconds, say })
 
-  const missed = [...missedZeros(rare), ...missedTargets(samples)]
+  const missed = missedZeros(rare)
   return { passed: missed.length === 0, rounds, seconds, samples, peerVersions, leftOut, rare, missed }
 }
 

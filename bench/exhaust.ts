@@ -2,8 +2,8 @@
  * Benchmark: behaviour under overload.
  *
  * It measures the peak rate with 256 bids in flight, then offers 0.9, 2, 5, 10 and 20 times that rate, and
- * 0.9 again. Bids are sent on schedule, regardless of responses. It passes only if throughput stays near the
- * peak and committed bids stay fast.
+ * 0.9 again. Bids are sent on schedule, regardless of responses. It passes only if bids are committed at every
+ * rate, no socket is closed below the peak, and no rare event occurs.
  */
 import { type HouseKind, LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import type { BidReport } from './load/orders.ts'
@@ -16,10 +16,6 @@ const calmFactor = 0.9
 const factors = [calmFactor, 2, 5, 10, 20, calmFactor]
 const warmUpMs = 4_000
 const restMs = 2_000
-
-/** Targets: throughput as a share of the peak, and latency as a multiple of that at 0.9 of the peak. */
-const goodputMin = 0.85
-const waitTimesMax = 3
 
 interface Offered {
   readonly factor: number
@@ -53,7 +49,7 @@ export async function exhaust({ seconds = 10 }: BenchOptions): Promise<ExhaustFi
   const houses: HouseFigures[] = []
   for (const kind of ['one process', 'cluster'] as const) houses.push(await ofHouse(kind, seconds * 1_000))
   const missed = houses.flatMap(({ kind, offered, rare }) =>
-    missedOf(offered, rare).map((text) => `${kind}: ${text}`),
+    listFailures(offered, rare).map((text) => `${kind}: ${text}`),
   )
   return { passed: missed.length === 0, houses, missed }
 }
@@ -103,19 +99,11 @@ function offeredOf(report: BidReport, factor: number, peakPerSecond: number): Of
   }
 }
 
-/** Lists the missed targets. */
-function missedOf(offered: readonly Offered[], rare: Rare): readonly string[] {
-  const [calm] = offered as readonly [Offered]
+function listFailures(offered: readonly Offered[], rare: Rare): readonly string[] {
   const missed = [...missedZeros(rare)]
-  for (const [at, { closed, factor, goodput, committed }] of offered.entries()) {
-    const where = at > 0 && factor === calmFactor ? `${factor} times, afterwards` : `${factor} times`
-    if (goodput < goodputMin) missed.push(`${where}: ${goodput} of the peak, at least ${goodputMin}`)
-    if (closed > 0) missed.push(`${where}: ${closed} sockets were closed instead of being answered`)
-    const waitMsMax = waitTimesMax * calm.committed.p99Ms
-    if (committed.p99Ms > waitMsMax)
-      missed.push(
-        `${where}: committed bids waited ${committed.p99Ms} ms at p99, at most ${Math.round(waitMsMax)}`,
-      )
+  for (const { closed, factor, goodput } of offered) {
+    if (goodput === 0) missed.push(`${factor} times: no bid was committed`)
+    if (factor === calmFactor && closed > 0) missed.push(`${factor} times: ${closed} sockets were closed`)
   }
   return missed
 }

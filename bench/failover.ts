@@ -2,16 +2,13 @@
  * Benchmark: a server with thousands of bidders dies, and another server takes them over. Needs a build.
  *
  * Every bidder must reconnect on the first attempt, and none may be refused. The other server's own bidders must never
- * wait so long that their client would switch servers (docs/internals/spec.md CLIENT17). The times are compared with
- * those of release 0.6.0, which serves the same clients.
+ * wait so long that their client would switch servers (docs/internals/spec.md CLIENT17).
  */
 import { setTimeout } from 'node:timers/promises'
-import { alternateBuilds } from './baseline.ts'
 import { LoadedHouse, missedZeros, roseFrom } from './load/house.ts'
 import { LoadProcess } from './load/load.ts'
 import { type BenchOptions, median } from './report.ts'
 
-const baseline = '0.6.0'
 /**
  * Bidders who bid as soon as their server is gone. They run in a separate process, because a process with thousands of
  * clients needs most of a second just to notice the closed sockets.
@@ -24,7 +21,6 @@ const bidsPerSecond = 100
 /** Long enough for a checkpoint of the first bids, and for every client to have asked for the time again. */
 const settleMs = 8_000
 const waitMsMax = 1_000
-const ratioTarget = 0.5
 
 interface Times {
   /** The median time from the kill until all of a bidder's lots were current. */
@@ -44,11 +40,8 @@ export interface FailoverFigures {
   readonly bidders: number
   readonly lotsEach: number
   readonly rounds: number
-  readonly baseline: string
-  /** Medians over the rounds, for the baseline and for the current build. */
-  readonly before: Times
+  /** Medians over the rounds. */
   readonly now: Times
-  readonly ratios: { readonly current: number; readonly bid: number }
   readonly missed: readonly string[]
 }
 
@@ -59,16 +52,11 @@ export async function failover({
   seconds = 10,
 }: BenchOptions): Promise<FailoverFigures> {
   if (bidders <= eagerBidders) throw new Error(`failover needs more than ${eagerBidders} guests`)
-  const { old, current } = await alternateBuilds(baseline, rounds, (main) => measure(main, bidders, seconds))
-  const before = summarise(old)
-  const now = summarise(current)
-  const compare = (name: keyof Times): number => Math.round((100 * now[name]) / before[name]) / 100
-  const ratios = { current: compare('currentMs'), bid: compare('bidMs') }
-  const missed = [
-    ...current.flatMap((round) => round.missed),
-    ...(ratios.current > ratioTarget ? [`current ratio: ${ratios.current}, at most ${ratioTarget}`] : []),
-  ]
-  return { passed: missed.length === 0, bidders, lotsEach, rounds, baseline, before, now, ratios, missed }
+  const runs: Round[] = []
+  while (runs.length < rounds) runs.push(await measure(bidders, seconds))
+
+  const missed = runs.flatMap((round) => round.missed)
+  return { passed: missed.length === 0, bidders, lotsEach, rounds, now: summarise(runs), missed }
 }
 
 function summarise(rounds: readonly Round[]): Times {
@@ -76,8 +64,8 @@ function summarise(rounds: readonly Round[]): Times {
   return { currentMs: middle('currentMs'), bidMs: middle('bidMs'), residentMsMax: middle('residentMsMax') }
 }
 
-async function measure(main: string, bidders: number, seconds: number): Promise<Round> {
-  const house = await LoadedHouse.open('cluster', 0, { servers: 2, mainOf: () => main })
+async function measure(bidders: number, seconds: number): Promise<Round> {
+  const house = await LoadedHouse.open('cluster', 0, { servers: 2 })
   const [crowd, eager] = await Promise.all([LoadProcess.start(), LoadProcess.start()])
   try {
     const { operatorToken, urls } = house

@@ -1,23 +1,24 @@
 /**
  * Runs benchmarks by name: `npm run --silent bench -- room --json`.
  *
- * A benchmark is one module and one entry in the table below. Exit codes: 0 measured, 1 any benchmark failed
- * or missed a target, 2 wrong usage.
+ * A benchmark is one module and one entry in the table below. Exit codes: 0 measured, 1 a failure
+ * or a regression, 2 wrong usage.
  */
 import { parseArgs } from 'node:util'
-import { asJson, asText, type Bench, type BenchOptions } from './report.ts'
+import { asJson, asText, type Bench, type BenchOptions, peerRoundsMin } from './report.ts'
 
 /** Modules are loaded when they are run: a bench that needs no disk loads no storage. */
 const benches: readonly Bench[] = [
   {
     name: 'room',
     description:
-      '5,000 guests who send what the pages send, and 20 office pages, through a restart, compared with release 0.8.0 (needs a build)',
+      '5,000 guests who send what the pages send, and 20 office pages, through a restart (needs a build)',
     run: async (options) => (await import('./room/room.ts')).room(options),
   },
   {
     name: 'room-short',
-    description: "only that room's last minute, restart and close, in a new house (needs a build)",
+    description:
+      "only that room's last minute, restart and close, in a new house, beside the last release (needs a build)",
     run: async (options) => (await import('./room/room-short.ts')).roomShort(options),
   },
   {
@@ -52,9 +53,9 @@ const benches: readonly Bench[] = [
   },
   {
     name: 'guard',
-    description: 'bids beside the last release: fails if a bid costs much more CPU time (needs a build)',
-    peers: ['etcd'],
-    run: async (options) => (await import('./guard.ts')).guard(options),
+    description:
+      'durable bids and a returning room, at the same time as the last release: fails at a tenth more CPU (needs a build)',
+    run: async (options) => (await import('./guard/guard.ts')).guard(options),
   },
   {
     name: 'fanout',
@@ -88,8 +89,7 @@ const benches: readonly Bench[] = [
   },
   {
     name: 'failover',
-    description:
-      'a server dies with 5,000 bidders, and another one takes them in, compared with release 0.6.0 (needs a build)',
+    description: 'a server dies with 5,000 bidders, and another one takes them in (needs a build)',
     run: async (options) => (await import('./failover.ts')).failover(options),
   },
   {
@@ -192,20 +192,21 @@ Options:
   --bids N       for flat: how many; ten million take minutes, fewer than two are not judged
   --auctions N   for ended, scale and close: how many
   --seconds N    how long each run takes: commit, fanout, members and stack 4,
-                 exhaust and guard 10, payments 20, notify and room-short 30, exchange and room 60 by default
-  --guests N     for the rooms and failover: 5,000 by default
-  --baseline V   for room and room-short: 0.8.0 by default, or none
+                 exhaust 10, guard 15, payments 20, notify and room-short 30, exchange and room 60 by default
+  --guests N     for the rooms and failover: 5,000 by default; for guard: 2,000
+  --baseline V   for guard and room-short: a release or a built checkout, the last release by default; room-short also takes none
   --past-sales N for the rooms: the weekly sales that the house has held, 33 by default; 0, a new house, for room-short
   --profile DIR  for the rooms: write the server's CPU profile of each phase here
   --lots N       for the rooms: 3,000 by default
-  --rounds N     how often each is measured: failover 3, commit, fanout and stack 5, members 6, guard 7 by default
+  --rounds N     how often each is measured: room-short 1, failover and guard 3, commit, fanout and stack 5, members 6 by default
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
   --crowds TEXT  for strangers: only the crowds that match this regular expression
+  --single       for strangers: a single server instead of a cluster
   --bus NAME     for after-sale: only direct, or only amqp
   --keep DIR     for reports: keep the seeded month here, and reuse it; for old-house: instead of ~/.cache/martillo/old-houses
   --help         this text
 
-Exit codes: 0 measured, 1 a bench failed or found what it measured not as it must be, 2 wrong usage.\n`
+Exit codes: 0 measured, 1 a failure or a regression, 2 wrong usage.\n`
 }
 
 async function main(): Promise<number> {
@@ -228,6 +229,7 @@ async function main(): Promise<number> {
         rounds: { type: 'string' },
         peers: { type: 'string' },
         crowds: { type: 'string' },
+        single: { type: 'boolean', default: false },
         bus: { type: 'string' },
         keep: { type: 'string' },
         help: { type: 'boolean', default: false },
@@ -245,6 +247,7 @@ async function main(): Promise<number> {
     })
     isJson = values.json
     options = {
+      single: values.single,
       ...countOf('bids', values.bids),
       ...countOf('auctions', values.auctions),
       ...smallOf('seconds', values.seconds),
@@ -259,6 +262,7 @@ async function main(): Promise<number> {
       ...(values.crowds !== undefined && { crowds: values.crowds }),
       ...(values.keep !== undefined && { keep: values.keep }),
     }
+    checkPeerRounds(positionals, options)
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n\n${help()}`)
     return 2
@@ -270,6 +274,13 @@ async function main(): Promise<number> {
     if (report.passed === false) exitCode = 1
   }
   return exitCode
+}
+
+/** One round can be a fifth off, which is too much for a claim about other software. */
+function checkPeerRounds(names: readonly string[], { peers, rounds = peerRoundsMin }: BenchOptions): void {
+  const hasPeers = peers !== undefined || names.includes('stack') || names.includes('fanout')
+  if (hasPeers && rounds < peerRoundsMin)
+    throw new Error(`a comparison with other software takes at least ${peerRoundsMin} rounds`)
 }
 
 function countOf(name: 'bids' | 'auctions', text: string | undefined): BenchOptions {

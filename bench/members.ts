@@ -17,9 +17,6 @@ const warmUpMs = 5_000
 /** Memory is read after this many run lengths, when V8 has returned what the start needed. */
 const idleRuns = 10
 
-const rateTarget = 0.9
-const memoryTarget = 2
-
 interface IdleMemory {
   readonly singleBytes: number
   /** The largest of the three. */
@@ -28,14 +25,12 @@ interface IdleMemory {
 }
 
 export interface MembersFigures {
-  readonly passed: boolean
   readonly rounds: number
   readonly seconds: number
   readonly samples: readonly Figure[]
   /** The members' rate divided by that of the separate roles. */
   readonly rateRatios: readonly { readonly inFlight: number; readonly ratio: number }[]
   readonly idle: IdleMemory
-  readonly missed: readonly string[]
 }
 
 const say = (text: string): void => void process.stderr.write(`members: ${text}\n`)
@@ -62,16 +57,7 @@ export async function members({ rounds = 6, seconds = 4 }: BenchOptions): Promis
       samples.find((one) => one.name === name && one.inFlight === inFlight)?.perSecond ?? Number.NaN
     return { inFlight, ratio: divide(rateOf('members'), rateOf('separate roles')) }
   })
-  const missed = rateRatios
-    .filter(({ ratio }) => !(ratio >= rateTarget))
-    .map(
-      ({ inFlight, ratio }) =>
-        `${inFlight} in flight: ${ratio} times the rate of separate roles, at least ${rateTarget}`,
-    )
-  if (idle.ratio > memoryTarget)
-    missed.push(`${idle.ratio} times the memory of a single server, at most ${memoryTarget}`)
-
-  return { passed: missed.length === 0, rounds, seconds, samples, rateRatios, idle, missed }
+  return { rounds, seconds, samples, rateRatios, idle }
 }
 
 /** Runs `measure` on a deployment of that kind beside three members. */

@@ -7,12 +7,15 @@
 import { spawnSync } from 'node:child_process'
 import { cpus, totalmem } from 'node:os'
 
+/** The fewest rounds of a comparison with other software. */
+export const peerRoundsMin = 3
+
 export interface BenchOptions {
   /** The number of bids, for benchmarks that accept it. */
   readonly bids?: number
   /** The number of auctions, for benchmarks that accept it. */
   readonly auctions?: number
-  /** The release with which the room is compared. */
+  /** The release, or the folder of a built checkout, with which the current build is compared. */
   readonly baseline?: string
   /** The size of the room. */
   readonly guests?: number
@@ -29,6 +32,8 @@ export interface BenchOptions {
   readonly peers?: readonly string[]
   /** Only the crowds whose names match this regular expression. */
   readonly crowds?: string
+  /** Whether the crowds meet a single server instead of a cluster. */
+  readonly single?: boolean
   /** Only this after-sale bus. */
   readonly bus?: 'direct' | 'amqp'
   /** A folder that keeps seeded data for the next run. */
@@ -46,7 +51,7 @@ export interface Bench {
 }
 
 export type Report = object & {
-  /** False if the measurement worked but missed a target. */
+  /** False if the measurement worked but found a failure or a regression. */
   readonly passed?: boolean
   /** Figures over time; printed as a table. */
   readonly samples?: readonly object[]

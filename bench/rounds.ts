@@ -6,7 +6,7 @@
 
 import { once } from 'es-toolkit'
 import type { Contender, Run } from './contender.ts'
-import { type HouseOptions, LoadedHouse, roseFrom } from './load/house.ts'
+import { LoadedHouse, roseFrom } from './load/house.ts'
 import { median } from './report.ts'
 
 export interface Figure {
@@ -87,9 +87,8 @@ export async function openCluster(
   workloads: Readonly<Record<string, number>>,
   bidders: number,
   rare: Record<string, number>,
-  options: HouseOptions = {},
 ): Promise<readonly Contender[]> {
-  const house = await LoadedHouse.open('cluster', bidders, options)
+  const house = await LoadedHouse.open('cluster', bidders)
   const close = once(() => house.close())
   const createAuctions = once(() => house.createAuctions(Math.max(...Object.values(workloads))))
 

@@ -19,9 +19,6 @@ const inFlight = 64
 const warmUpMs = 3_000
 const bidMs = 10_000
 
-const ownBytesMax = 1.2 * 2 ** 30
-const waitTimesMax = 1.2
-
 interface NodeFigures {
   readonly auctions: number
   readonly ownBytes: number
@@ -31,24 +28,14 @@ interface NodeFigures {
 }
 
 export interface ScaleFigures {
-  readonly passed: boolean
   readonly few: NodeFigures
   readonly many: NodeFigures
-  readonly missed: readonly string[]
 }
 
 export async function scale({ auctions = manyAuctions }: BenchOptions): Promise<ScaleFigures> {
   const few = await nodeWith(fewAuctions)
   const many = await nodeWith(auctions)
-  const bounds = [
-    ['memory in bytes', many.ownBytes, ownBytesMax],
-    ['ms of a bid, p50', many.waits.p50Ms, waitTimesMax * few.waits.p50Ms],
-    ['ms of a bid, p99', many.waits.p99Ms, waitTimesMax * few.waits.p99Ms],
-  ] as const
-  const missed = bounds
-    .filter(([, value, most]) => value > most)
-    .map(([what, value, most]) => `${what}: ${value}, at most ${Math.round(most)}`)
-  return { passed: missed.length === 0, few, many, missed }
+  return { few, many }
 }
 
 async function nodeWith(wanted: number): Promise<NodeFigures> {

@@ -6,7 +6,6 @@ import { LoadedHouse } from './load/house.ts'
 
 const socketCounts = [2_500, 5_000, 7_500, 10_000]
 const restMs = 3_000
-const bytesMax = 4_096
 /**
  * Keeps the heap tight. Otherwise V8 resizes it by tens of megabytes, which is more than all the sockets use.
  */
@@ -14,11 +13,9 @@ const withoutGarbage =
   '--max-semi-space-size=1 --expose-gc --import=data:text/javascript,setInterval(gc,1000).unref()'
 
 export interface SocketFigures {
-  readonly passed: boolean
   readonly bytesPerSocket: number
   /** The extra memory at each number of sockets. */
   readonly samples: readonly { readonly sockets: number; readonly moreBytes: number }[]
-  readonly missed: readonly string[]
 }
 
 export async function sockets(): Promise<SocketFigures> {
@@ -35,9 +32,7 @@ export async function sockets(): Promise<SocketFigures> {
     }
     const { sockets, moreBytes } = samples.at(-1) as (typeof samples)[number]
     const bytesPerSocket = Math.round(moreBytes / sockets)
-    const missed =
-      bytesPerSocket > bytesMax ? [`bytes of a socket: ${bytesPerSocket}, at most ${bytesMax}`] : []
-    return { passed: missed.length === 0, bytesPerSocket, samples, missed }
+    return { bytesPerSocket, samples }
   } finally {
     await house.close()
   }

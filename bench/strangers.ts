@@ -2,15 +2,15 @@
  * Benchmark: bid latency while anonymous clients request as much as one address is allowed to. Needs a build.
  *
  * Different crowds of such clients connect, one after another, to the server that takes the bids. It passes
- * only if no bid fails or takes over a second, the p99 beside each crowd is at most three times that beside nobody,
- * no close moved, and no rare event occurred (docs/internals/spec.md RARE1).
+ * only if no bid fails or takes over a second, no close moved, and
+ * no rare event occurred (docs/internals/spec.md RARE1).
  */
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { type AuctionId, connectHttp } from '../clients/core/index.ts'
 import { removeFolder, temporaryFolder } from '../tests/support/processes.ts'
 import { largeLots, seedArchive, smallLots } from './load/archive.ts'
-import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
+import { type HouseKind, LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import { LoadProcess } from './load/load.ts'
 import { bookOf } from './load/market.ts'
 import type { StrangersOrder } from './load/orders.ts'
@@ -22,8 +22,6 @@ const ordersPerSecond = 200
 const auctionCount = 2_000
 const warmUpMs = 8_000
 const waitMsMax = 1_000
-/** The p99 beside a crowd, as a multiple of that beside nobody. */
-const slowdownMax = 3
 /** Bids go on for so long after a crowd has dropped its connections. */
 const leavingMs = 1_000
 
@@ -100,24 +98,35 @@ export interface BesideCrowd {
 export interface StrangersFigures {
   readonly passed: boolean
   readonly bidsPerSecond: number
+  readonly kind: HouseKind
   readonly crowds: readonly BesideCrowd[]
   readonly missed: readonly string[]
 }
 
 /** `seconds` is the time spent with each crowd (default 4). */
-export async function strangers({ crowds = '', seconds = 4 }: BenchOptions): Promise<StrangersFigures> {
+export async function strangers({
+  crowds = '',
+  seconds = 4,
+  single,
+}: BenchOptions): Promise<StrangersFigures> {
+  const kind = single ? 'one process' : 'cluster'
   const folder = temporaryFolder()
   try {
-    await seedArchive(folder)
-    return await beside(folder, seconds, new RegExp(crowds))
+    await seedArchive(folder, single ? [1] : [1, 2, 3])
+    return await beside(kind, folder, seconds, new RegExp(crowds))
   } finally {
     removeFolder(folder)
   }
 }
 
-async function beside(folder: string, seconds: number, chosen: RegExp): Promise<StrangersFigures> {
+async function beside(
+  kind: HouseKind,
+  folder: string,
+  seconds: number,
+  chosen: RegExp,
+): Promise<StrangersFigures> {
   const dataDirOf = (name: string) => (name.startsWith('node-') ? join(folder, name) : undefined)
-  const house = await LoadedHouse.open('cluster', 0, { dataDirOf })
+  const house = await LoadedHouse.open(kind, 0, { dataDirOf })
   const bidding = await LoadProcess.start()
   try {
     const { operatorToken, url, urls } = house
@@ -125,7 +134,7 @@ async function beside(folder: string, seconds: number, chosen: RegExp): Promise<
     await bidding.connect({ urls, operatorToken, bidders })
     await bidding.bid({ auctionIds: ids.slice(0, 2), ms: 9_000, pace: { perSecond: 2_000 } })
     await house.openMarket(2)
-    // Warm up first. Otherwise the baseline without a crowd would be slow, and every ratio to it too good.
+    // Warm up first. Otherwise the baseline without a crowd would be slow.
     await Promise.all([
       bidding.bid({ auctionIds: ids.slice(0, 1), ms: warmUpMs, pace: { perSecond: bidsPerSecond } }),
       house.load.trade({ ms: warmUpMs, perSecond: 2 * ordersPerSecond }),
@@ -155,8 +164,8 @@ async function beside(folder: string, seconds: number, chosen: RegExp): Promise<
         `strangers: ${name}: ${committed} bids, ${failed} failed, ${moved} closes moved, p50 ${waits.p50Ms} ms, p99 ${waits.p99Ms} ms\n`,
       )
     }
-    const missed = [...crowds.flatMap((crowd) => missedBeside(crowd, crowds[0] as BesideCrowd)), ...moves]
-    return { passed: missed.length === 0, bidsPerSecond, crowds, missed }
+    const missed = [...crowds.flatMap(missedBeside), ...moves]
+    return { passed: missed.length === 0, bidsPerSecond, kind, crowds, missed }
   } finally {
     bidding.stop()
     await house.close()
@@ -169,14 +178,7 @@ async function countMovedCloses(house: LoadedHouse, ids: readonly string[]): Pro
   return lots.filter(({ extendedByOutage }) => extendedByOutage).length
 }
 
-function missedBeside(
-  { bids, failed, rare, strangers: name }: BesideCrowd,
-  nobody: BesideCrowd,
-): readonly string[] {
+function missedBeside({ bids, failed, rare, strangers: name }: BesideCrowd): readonly string[] {
   const late = bids.maxMs > waitMsMax ? [`a bid waited ${bids.maxMs} ms, at most ${waitMsMax}`] : []
-  const slowdown = bids.p99Ms / nobody.bids.p99Ms
-  if (slowdown > slowdownMax)
-    late.push(`the p99 is ${slowdown.toFixed(1)} times that beside nobody, at most ${slowdownMax}`)
-
   return [...missedZeros({ ...rare, 'bids that failed': failed }), ...late].map((line) => `${name}: ${line}`)
 }

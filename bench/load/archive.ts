@@ -58,9 +58,9 @@ function* history() {
   for (const _ of [...largeLots, ...smallLots]) yield { atMs: atMs + 35 * dayMs, commands: [] }
 }
 
-/** Creates `node-1` to `node-3` in a folder. */
-export async function seedArchive(folder: string): Promise<void> {
-  const dataDirs = new Map([1, 2, 3].map((nodeId) => [nodeId, join(folder, `node-${nodeId}`)]))
+/** Creates `node-N` in a folder for each node. */
+export async function seedArchive(folder: string, nodeIds: readonly number[]): Promise<void> {
+  const dataDirs = new Map(nodeIds.map((nodeId) => [nodeId, join(folder, `node-${nodeId}`)]))
   await seedFolders({
     dataDirs,
     cluster: 'martillo',

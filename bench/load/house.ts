@@ -49,7 +49,7 @@ export interface HouseOptions {
   readonly hasNotifier?: boolean
   /** The `main.js` that a cluster process runs. Default: the current build. */
   readonly mainOf?: (name: string) => string
-  /** Gives a cluster process an existing data folder. */
+  /** Gives a process an existing data folder. A single server counts as `node-1`. */
   readonly dataDirOf?: (name: string) => string | undefined
 }
 
@@ -228,8 +228,8 @@ async function ofMembers({ env }: HouseOptions): Promise<Processes> {
   }
 }
 
-async function ofOneProcess({ args = [], env = {} }: HouseOptions): Promise<Processes> {
-  const dataDir = temporaryFolder()
+async function ofOneProcess({ args = [], dataDirOf, env = {} }: HouseOptions): Promise<Processes> {
+  const dataDir = dataDirOf?.('node-1') ?? temporaryFolder()
   const house = await startHouse({ args, dataDir, env })
   const operatorToken = house.operatorToken()
   await until('the house is ready', async () => (await fetch(`${house.url}/readyz`)).ok)

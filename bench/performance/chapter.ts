@@ -1,6 +1,6 @@
 /** The shape of a chapter of the performance page, and how it writes figures. */
 import { z } from 'zod'
-import type { Spread } from '../report.ts'
+import { peerRoundsMin, type Spread } from '../report.ts'
 import type { Picture } from './picture.ts'
 import { checked, type Result } from './results.ts'
 
@@ -48,8 +48,13 @@ export const formatMeasured = (value: number | null): string =>
 export const formatTime = (ms: number): string =>
   ms < 1_000 ? `${formatMeasured(ms)} ms` : `${formatMeasured(ms / 1_000)} s`
 export const formatMebibytes = (bytes: number): string => `${format(bytes / 2 ** 20)} MiB`
-export const formatRounds = (run: { rounds: number; seconds: number; leftOut: readonly string[] }): string =>
-  `Figures are ${run.rounds === 1 ? 'from one round' : `medians of ${run.rounds} rounds`} of ${run.seconds} s.${run.leftOut.map((text) => ` Left out: ${text}.`).join('')}`
+
+export function formatRounds(run: { rounds: number; seconds: number; leftOut: readonly string[] }): string {
+  const source = run.rounds === 1 ? 'from one round' : `medians of ${run.rounds} rounds`
+  const sentences = [`Figures are ${source} of ${run.seconds} s.`]
+  if (run.rounds < peerRoundsMin) sentences.push('**That is too little for a reliable comparison.**')
+  return [...sentences, ...run.leftOut.map((text) => `Left out: ${text}.`)].join(' ')
+}
 
 /** A table and a picture with one row or series for each system, and one column or group of bars for each load. */
 export function compare<Sample extends { readonly name: string }>(

@@ -3,11 +3,13 @@
  *
  * Every figure comes from a result file. The text says what was measured, and names any setting that is not the default.
  */
-import { upperFirst } from 'es-toolkit'
+import { sumBy, upperFirst } from 'es-toolkit'
 import { z } from 'zod'
 import {
   count,
   defineChapter,
+  defineChapterOfRuns,
+  distinct,
   format,
   formatMeasured,
   formatMebibytes,
@@ -60,24 +62,31 @@ const besideCrowd = z.object({
   failed: count,
   rare: z.object({ elections_won: count.default(0) }),
 })
-const strangers = defineChapter(
-  z.object({ bidsPerSecond: count, crowds: z.tuple([besideCrowd], besideCrowd) }),
-  ({ bidsPerSecond, crowds }) => ({
-    title: 'Bids beside crowds',
-    text: `A cluster takes ${format(bidsPerSecond)} bids per second, while a crowd at one IP address sends its server all that the limits allow.
-The ratio compares the p99 of bids with the first row. The crowd's own process competes for the same cores.`,
-    comparison: {
-      heads: ['Crowd', 'Median', 'p99', 'Ratio', 'Failed bids', 'Elections'],
-      rows: crowds.map(({ bids, failed, rare, strangers: name }) => [
-        upperFirst(name),
-        formatTime(bids.p50Ms),
-        formatTime(bids.p99Ms),
-        format(bids.p99Ms / crowds[0].bids.p99Ms),
-        format(failed),
-        format(rare.elections_won),
-      ]),
-    },
-  }),
+const strangers = defineChapterOfRuns(
+  z.object({ bidsPerSecond: count, kind: z.string().default('cluster'), crowds: z.array(besideCrowd) }),
+  (runs) => {
+    const all = runs.flatMap(({ crowds }) => crowds)
+    const failedCount = sumBy(all, ({ failed }) => failed)
+    const electionCount = sumBy(all, ({ rare }) => rare.elections_won)
+    const formatWaits = (name: string): string[] =>
+      runs.map(({ crowds }) => {
+        const bids = crowds.find((crowd) => crowd.strangers === name)?.bids
+        return bids ? `${formatTime(bids.p50Ms)}; ${formatTime(bids.p99Ms)}` : '–'
+      })
+
+    return {
+      title: 'Bids beside crowds',
+      text: `A server takes ${format(runs[0]?.bidsPerSecond)} bids per second, while a crowd at one IP address sends it all that the limits allow.
+The crowd's own process competes for the same cores. Failed bids: ${format(failedCount)}. Elections: ${format(electionCount)}.`,
+      comparison: {
+        heads: ['Crowd', ...runs.map(({ kind }) => `${upperFirst(kind)}: median; p99`)],
+        rows: distinct(all.map((crowd) => crowd.strangers)).map((name) => [
+          upperFirst(name),
+          ...formatWaits(name),
+        ]),
+      },
+    }
+  },
 )
 
 const node = z.object({ auctions: count, ownBytes: count, readyMs: count, bidsPerSecond: count })

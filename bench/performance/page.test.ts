@@ -110,10 +110,7 @@ const figures = {
     bidders: 5_000,
     lotsEach: 4,
     rounds: 3,
-    baseline: '0.3.0',
-    before: { currentMs: 8_000, bidMs: 400, residentMsMax: 500 },
     now: { currentMs: 4_000, bidMs: 200, residentMsMax: 300 },
-    ratios: { current: 0.5, bid: 0.5 },
   } satisfies FailoverFigures,
   'old-house': omit(
     JSON.parse(readFileSync(new URL('./testdata/old-house.jsonl', import.meta.url), 'utf8')),
@@ -123,6 +120,7 @@ const figures = {
     passed: true,
     missed: [],
     bidsPerSecond: 500,
+    kind: 'cluster',
     crowds: [{ strangers: 'nobody', bids: waits, failed: 0, rare: {} }],
   } satisfies StrangersFigures,
   consumers: {
@@ -217,7 +215,7 @@ it('every benchmark gets its figures, its command and its machine', () => {
   const { markdown, pictures, leftOut } = buildPage(read(...names.map((name) => lineOf(name))))
   expect(leftOut).toEqual([])
   for (const name of names) expect(markdown).toContain(`\`${name}\`, Node 20.20.2`)
-  expect(markdown).toContain('commit abc1234 on 2 × Some processor with 16 GiB')
+  expect(markdown).toContain('from 2 × Some processor with 16 GiB')
   expect(markdown).toContain('etcd 3.7.5')
   expect(markdown).toContain('| etcd | 780 (1, 2) |')
   expect(markdown, 'a missing figure stays missing').toContain('| Socket.IO | 5,000 | 5 | 120 ms | – |')
@@ -236,7 +234,7 @@ it('each room has a column, which shows its failures and a load generator that w
   expect(markdown).toContain('| Failed reads, bids or pages | 0 | 45 |')
 })
 
-it('each crowd has its ratio, its failed bids and its elections', () => {
+it('each crowd has its times, and failed bids and elections are counted', () => {
   const crowd = {
     strangers: '1,000 search',
     bids: { ...waits, p99Ms: 9 },
@@ -244,7 +242,8 @@ it('each crowd has its ratio, its failed bids and its elections', () => {
     rare: { elections_won: 2 },
   }
   const { markdown } = buildPage(read(lineOf('strangers', { crowds: [...figures.strangers.crowds, crowd] })))
-  expect(markdown).toContain('| 1,000 search | 1 ms | 9 ms | 4.5 | 55 | 2 |')
+  expect(markdown).toContain('| 1,000 search | 1 ms; 9 ms |')
+  expect(markdown).toContain('Failed bids: 55. Elections: 2.')
 })
 
 it('the page says where the other stack wins', () => {
@@ -253,10 +252,10 @@ it('the page says where the other stack wins', () => {
   expect(markdown).toMatch(/three nodes: .* 2 times as many bids, and accepts 1 times as many\.$/m)
 })
 
-it('results may differ in their Node, but not in their commit or machine', () => {
+it('results may differ in their Node and commit, but not in their machine', () => {
   const buildWith = (origin: object) => buildPage(read(lineOf('sockets'), lineOf('payments', origin)))
   expect(buildWith({ nodeVersion: 'v24.1.0' }).markdown).toContain('`payments`, Node 24.1.0')
-  expect(() => buildWith({ revision: 'def5678' })).toThrow(/abc1234.*def5678/)
+  expect(buildWith({ revision: 'def5678' }).markdown).toMatch(/`sockets`.*abc1234.*\n.*`payments`.*def5678/)
   expect(() => buildWith({ cpuCount: 4 })).toThrow(/2 ×.*4 ×/)
 })
 

@@ -1,4 +1,4 @@
-/** Builds the performance page from the benchmark results of one machine and one commit. */
+/** Builds the performance page from the benchmark results of one machine. */
 import { chapters } from './chapters.ts'
 import type { Picture } from './picture.ts'
 import type { Result } from './results.ts'
@@ -18,10 +18,10 @@ const writeHead = (origin: string): string => `# Performance
 All figures are from ${origin}. Martillo, its peers and the load generator shared that machine, whose speed varies, so compare figures only within a run.
 Settings are the defaults, except where a note in bold says otherwise. Clusters have three state nodes and no notifier.
 
-Each run names its benchmark and its version of Node. To repeat one, use \`npm run --silent bench -- NAME --json\`.
+Each run names its benchmark, its version of Node and its commit. To repeat one, use \`npm run --silent bench -- NAME --json\`.
 [What limits speed](../internals/speed.md) explains the results.`
 
-/** Throws if the results are from several commits or machines. */
+/** Throws if the results are from several machines. */
 export function buildPage(results: readonly Result[]): Page {
   const measured = Object.entries(chapters).flatMap(([bench, write]) => {
     const runs = results.filter((one) => one.bench === bench)
@@ -59,13 +59,13 @@ function formatTable(heads: readonly string[], rows: readonly (readonly string[]
   return [first, `|${'---|'.repeat(heads.length)}`, ...rest].join('\n')
 }
 
-function describeOrigin({ cpuCount, cpuModel, memoryBytes, revision }: Result): string {
+function describeOrigin({ cpuCount, cpuModel, memoryBytes }: Result): string {
   const model = cpuModel.replace(/\(R\)| Processor/g, '')
-  return `commit ${revision} on ${cpuCount} × ${model} with ${Math.round(memoryBytes / 2 ** 30)} GiB`
+  return `${cpuCount} × ${model} with ${Math.round(memoryBytes / 2 ** 30)} GiB`
 }
 
-function describeRun({ command, nodeVersion }: Result): string {
-  return `\`${command.replace(/^npm run --silent bench -- (.*) --json$/, '$1')}\`, Node ${nodeVersion.slice(1)}`
+function describeRun({ command, nodeVersion, revision }: Result): string {
+  return `\`${command.replace(/^npm run --silent bench -- (.*) --json$/, '$1')}\`, Node ${nodeVersion.slice(1)}, ${revision}`
 }
 
 const describeRuns = (runs: readonly Result[]): string => runs.map(describeRun).join('; ')

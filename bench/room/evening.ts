@@ -20,14 +20,12 @@ import { customerCount } from '../old-house/trade.ts'
 import type { BenchOptions } from '../report.ts'
 import { cpuMsOf, lowerPriority, ownBytesOf } from '../usage.ts'
 import { ClosePlan, marginMs } from './close-plan.ts'
-import { createClosingAuctions, createGala, readLots } from './gala.ts'
+import { createClosingAuctions, createGala, readLots, roomLimits } from './gala.ts'
 import type { Phase, Setting } from './guests.ts'
 import { OpenOffice } from './office.ts'
 import { startProfile } from './profiler.ts'
 import type { Recovery, Traffic } from './traffic.ts'
 
-/** The defaults admit 2,500 guests from one address. */
-const limits = { MARTILLO_REGISTRATIONS_BURST: '100000', MARTILLO_REGISTRATIONS_OF_ALL_BURST: '100000' }
 const tlsFiles = pick(process.env, ['MARTILLO_SERVER_TLS_CERT', 'MARTILLO_SERVER_TLS_KEY'])
 export const hasTls = 'MARTILLO_SERVER_TLS_CERT' in tlsFiles
 /** A pause of the generator holds up all its guests, whose requests then reach the server in one burst. */
@@ -99,7 +97,7 @@ export interface Evening {
 }
 
 export interface Ending {
-  readonly phases: Pick<Evening['phases'], 'lastMinute' | 'restart' | 'close'>
+  readonly phases: Pick<Evening['phases'], 'arrival' | 'lastMinute' | 'restart' | 'close'>
   /** Lots that were extended for a failure before there was one. */
   readonly movedLots: number
 }
@@ -165,7 +163,7 @@ class RoomRig {
   async restart(): Promise<House> {
     const { build, profile } = this.#order
     const env = {
-      ...limits,
+      ...roomLimits,
       ...tlsFiles,
       ...(profile && { NODE_OPTIONS: `--inspect=127.0.0.1:${this.#inspectorPort}` }),
     }
@@ -259,15 +257,15 @@ class RoomRig {
   }
 }
 
-/** With `hasOffice`, 20 office pages are open all evening. */
-export async function playEvening(order: RoomOrder, hasOffice: boolean): Promise<Evening> {
+/** Twenty office pages are open all evening. */
+export async function playEvening(order: RoomOrder): Promise<Evening> {
   const { seconds } = order.size
-  const rig = new RoomRig(order, hasOffice)
+  const rig = new RoomRig(order, true)
   try {
     const setting = await rig.open(Math.min(seconds, 30))
     const { http } = rig
     await rig.lengthenExtension()
-    if (hasOffice) await rig.openOffice(setting)
+    await rig.openOffice(setting)
 
     const countCloses = await createClosingAuctions(http, 4_000 * seconds)
     const arrival = await rig.measure('arrival')
@@ -291,14 +289,13 @@ export async function playEvening(order: RoomOrder, hasOffice: boolean): Promise
 
 /** Plays only the last minute, the restart and the close. */
 export async function playEnding(order: RoomOrder): Promise<Ending> {
-  // A board ticks faster near a close, so a long extension would spare the current build some work.
-  const recoveryMs =
-    order.build.version === 'current' ? 1_000 * order.size.seconds + marginMs : longRecoveryMs
+  // A board ticks faster near a close, so a long extension would spare the server some work.
+  const recoveryMs = 1_000 * order.size.seconds + marginMs
   const rig = new RoomRig(order)
   try {
     const setting = await rig.open(warmUpSeconds)
     await rig.lengthenExtension(recoveryMs)
-    await rig.measure('seating')
+    const arrival = await rig.measure('seating')
     const { lastMinute } = await rig.bidUntilClose(setting)
     const movedLots = await rig.countMovedLots(setting)
 
@@ -310,7 +307,7 @@ export async function playEnding(order: RoomOrder): Promise<Ending> {
     const close = await rig.measure('close', () =>
       rig.http.send('POST', `/sales/${setting.saleId}/close`, { reason: 'Time is up' }),
     )
-    return { phases: { lastMinute, restart, close }, movedLots }
+    return { phases: { arrival, lastMinute, restart, close }, movedLots }
   } finally {
     await rig.close()
   }

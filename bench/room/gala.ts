@@ -7,8 +7,14 @@ import { type AuctionId, type AuctionView, type HouseHttp, isEnded } from '../..
 import { iteratePages } from '../../lib/runtime/read-pages.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 
+/** The defaults admit 2,500 guests from one address. */
+export const roomLimits = {
+  MARTILLO_REGISTRATIONS_BURST: '100000',
+  MARTILLO_REGISTRATIONS_OF_ALL_BURST: '100000',
+}
+
 /** More than a phone has near its screen, so that its cache does not help. */
-const photoCount = 24
+const photoCountDefault = 24
 const words = readFileSync(new URL('../../LICENSE', import.meta.url), 'utf8').match(/[a-z]{3,}/g) ?? []
 const writeText = (length: number): string =>
   Array.from({ length }, () => words[randomInt(words.length)]).join(' ')
@@ -36,7 +42,11 @@ export async function createClosingAuctions(
   }
 }
 
-export async function createGala(http: HouseHttp, lotCount: number): Promise<SaleId> {
+export async function createGala(
+  http: HouseHttp,
+  lotCount: number,
+  photoCount = photoCountDefault,
+): Promise<SaleId> {
   const { id } = await http.send<{ id: SaleId }>('POST', '/sales', {
     title: 'Gala',
     mode: 'silent',

@@ -24,6 +24,7 @@ export interface ReplayOptions {
   readonly delayMs: number
 }
 
+const hello = Buffer.from('{"type":"hello"')
 const bidResponse = Buffer.from('{"type":"bid_')
 const publicBid = Buffer.from('{"type":"bid_placed"')
 const rejection = Buffer.from('{"type":"bid_rejected"')
@@ -52,6 +53,7 @@ export class Replayer {
   readonly #options: ReplayOptions
   readonly #lotId: RegExp
   #socket: Promise<RawSocket | undefined> | undefined
+  #helloMs = 0
   /** When each unanswered bid was due. */
   readonly #bidsDueMs: number[] = []
   readonly #reads = new SocketReadCounter((step) => {
@@ -150,12 +152,16 @@ export class Replayer {
   readonly #received = (bytes: Buffer, from: number, to: number): void => {
     tally.bytes += frameHeadBytes + to - from
     tally.framesOut += 1
+    if (beginsWith(bytes, from, hello)) this.#helloMs = performance.now()
     if (beginsWith(bytes, from, outbid)) this.#timeOutbid(bytes.toString('latin1', from, to))
     if (this.#reads.isWaiting && readResponses.some((start) => beginsWith(bytes, from, start)))
       this.#reads.noteReceived(bytes.toString('latin1', from, from + responseHeadBytes))
     if (this.#bidsDueMs.length === 0) return
     if (!beginsWith(bytes, from, bidResponse) || beginsWith(bytes, from, publicBid)) return
-    tally.bidsMs.push(performance.now() - (this.#bidsDueMs.shift() as number))
+
+    const dueMs = this.#bidsDueMs.shift() as number
+    tally.bidsMs.push(performance.now() - dueMs)
+    if (dueMs < this.#helloMs) tally.bidsBeforeHello += 1
     if (beginsWith(bytes, from, rejection)) tally.rejectedBids += 1
     pendingCount -= 1
   }

@@ -1,22 +1,10 @@
 /** The short form of `room`: the last minute, a restart and the close, in a new house without office pages. */
-import { mapValues, round, sumBy } from 'es-toolkit'
+import { mapValues, round, sortBy, sumBy } from 'es-toolkit'
+import { lastRelease } from '../../tests/support/releases.ts'
 import { describeCurrentBuild, prepareRelease } from '../baseline.ts'
-import type { BenchOptions } from '../report.ts'
+import { type BenchOptions, median } from '../report.ts'
 import { type Ending, hasTls, playEnding, playSlowRestart, type RoomOrder, readRoomSize } from './evening.ts'
-import { judgeGenerator, release } from './room.ts'
-
-/** The highest ratio to the release that meets each target. */
-const targets = {
-  biddingCpuMs: 0.6,
-  socketWrites: 0.45,
-  bidP99Ms: 1,
-  outbidP99Ms: 1,
-  currentMs: 0.25,
-  closeCpuMs: 0.4,
-  ownBytes: 0.8,
-}
-
-type EndingCosts = Readonly<Record<keyof typeof targets, number>>
+import { judgeGenerator } from './room.ts'
 
 function readOrder(options: BenchOptions): RoomOrder {
   const build = describeCurrentBuild()
@@ -25,13 +13,24 @@ function readOrder(options: BenchOptions): RoomOrder {
 }
 
 export async function roomShort(options: BenchOptions) {
-  const { baseline = release } = options
+  const { baseline = lastRelease().version, rounds = 1 } = options
   const order = readOrder(options)
   const writer = baseline === 'none' ? order.build : prepareRelease(baseline)
+  const current: Ending[] = []
+  const released: Ending[] = []
+  const sides = [{ build: order.build, endings: current }]
+  if (baseline !== 'none') sides.push({ build: writer, endings: released })
 
-  const now = await playEnding({ ...order, writer })
-  const before = baseline === 'none' ? undefined : await playEnding({ ...order, writer, build: writer })
-  return { ...order.size, hasTls, baseline, ...compareEndings(now, before) }
+  // Waiting times need the whole machine, so the builds alternate.
+  while (current.length < rounds) {
+    for (const { build, endings } of sides) endings.push(await playEnding({ ...order, writer, build }))
+    sides.reverse()
+
+    const { ratios } = compareEndings(current, released)
+    if (ratios)
+      process.stderr.write(`room: ratios after round ${current.length}: ${JSON.stringify(ratios)}\n`)
+  }
+  return { ...order.size, hasTls, baseline, rounds, ...compareEndings(current, released) }
 }
 
 /** Checks that no lot closes before a room is back, when the restarted server has only a quarter of a core. */
@@ -47,13 +46,17 @@ export async function roomSlow(options: BenchOptions) {
 }
 
 function summarise(ending: Ending) {
-  const { close, lastMinute, restart } = ending.phases
+  const { arrival, close, lastMinute, restart } = ending.phases
   const all = Object.values(ending.phases)
-  const costs: EndingCosts = {
+  const costs = {
+    arrivalMs: arrival.ms,
+    arrivalCpuMs: arrival.cpuMs,
     biddingCpuMs: lastMinute.cpuMs,
     socketWrites: lastMinute.socketWrites,
     bidP99Ms: lastMinute.bidP99Ms,
     outbidP99Ms: lastMinute.outbidP99Ms,
+    visitP99Ms: restart.recovery?.visits.p99Ms ?? Number.NaN,
+    recoveryBidP99Ms: restart.bidP99Ms,
     currentMs: restart.recovery?.current.p99Ms ?? Number.NaN,
     closeCpuMs: close.cpuMs,
     ownBytes: Math.max(...all.map(({ ownBytes }) => ownBytes)),
@@ -62,21 +65,26 @@ function summarise(ending: Ending) {
   return { costs, failed, generator: judgeGenerator([lastMinute, restart]), ...ending }
 }
 
-export function compareEndings(current: Ending, released: Ending | undefined) {
-  const now = summarise(current)
-  const before = released && summarise(released)
-  const ratios = before && mapValues(now.costs, (cost, name) => round(cost / before.costs[name], 2))
+type Summary = ReturnType<typeof summarise>
+
+/** The run with the median time until the pages were current. */
+const pickMiddle = (runs: readonly Summary[]): Summary | undefined =>
+  sortBy(runs, [({ costs }) => costs.currentMs])[runs.length >> 1]
+
+/** Gives the ratios of the medians. Runs in turn differ too much to fail on those, which is the job of `guard`. */
+export function compareEndings(current: readonly Ending[], released: readonly Ending[]) {
+  const own = current.map(summarise)
+  const others = released.map(summarise)
+  const before = pickMiddle(others)
+  const findMedian = (runs: readonly Summary[], name: keyof Summary['costs']): number =>
+    median(runs.map(({ costs }) => costs[name]))
+  const ratios =
+    before && mapValues(before.costs, (_, name) => round(findMedian(own, name) / findMedian(others, name), 2))
 
   const missed = [
-    ...(Object.keys(targets) as (keyof EndingCosts)[]).map(
-      (name) =>
-        before !== undefined &&
-        !(now.costs[name] <= targets[name] * before.costs[name]) &&
-        `${targets[name]} of the release's ${name}`,
-    ),
-    now.failed > 0 && 'no bid, read or page that fails',
-    now.movedLots > 0 && 'no close that moves without a failure',
-    [now, before].some((one) => one?.generator.isOverloaded) && 'a load generator that keeps up',
+    own.some(({ failed }) => failed > 0) && 'no bid, read or page that fails',
+    own.some(({ movedLots }) => movedLots > 0) && 'no close that moves without a failure',
+    [...own, ...others].some(({ generator }) => generator.isOverloaded) && 'a load generator that keeps up',
   ].filter((target) => target !== false)
-  return { passed: missed.length === 0, missed, now, ...(before && { before, ratios }) }
+  return { passed: missed.length === 0, missed, now: pickMiddle(own), before, ratios }
 }

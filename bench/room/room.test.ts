@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { compareEvenings } from './room.ts'
+import { judgeRoom } from './room.ts'
 import { compareEndings } from './room-short.ts'
 
 const minute = {
@@ -21,6 +21,7 @@ const minute = {
   staleConnections: 0,
   bids: 900,
   rejectedBids: 0,
+  bidsBeforeHello: 0,
   bidP50Ms: 4,
   bidP99Ms: 20,
   lateP99Ms: 5,
@@ -43,6 +44,7 @@ function createEvening(
       close: minute,
       invoices: minute,
     },
+    movedLots: 0,
     closes: { ended: 5, moved: 0 },
   }
 }
@@ -52,58 +54,30 @@ const overloadedRelease = createEvening(
   { arrivalCpuMs: 50_000, biddingCpuMs: 40_000, currentMs: 40_000 },
 )
 
-it('an overloaded release gives ratios, and its failures are not held against the current build', () => {
-  expect(compareEvenings(createEvening({}), overloadedRelease, phone)).toMatchObject({
-    passed: true,
-    ratios: {
-      restartCpuMs: 0.2,
-      restartWithBiddingCpuMs: 0.33,
-      currentMs: 0.25,
-      arrivalCpuMs: 0.4,
-      ownBytes: 0.5,
-    },
-    before: { failedReads: 2_000, failedSteps: 3, generator: { isOverloaded: true } },
-  })
-})
-
-it('a build that is no better than the release misses the ratios that ask for a gain', () => {
-  expect(compareEvenings(createEvening({}), createEvening({}), phone).missed).toEqual([
-    "0.6 of release 0.8.0's CPU for bidding",
-    "0.25 of release 0.8.0's time until 99% of the pages are current",
-    "0.8 of release 0.8.0's peak memory",
-  ])
-})
-
 it.each([
   [{ failedReads: 45 }, 'no failed read'],
   [{ failedSteps: 1 }, 'no bid or page that fails'],
   [{ generatorCpuMs: 58_000 }, 'a load generator that keeps up'],
   [{ lateP99Ms: 400 }, 'a load generator that keeps up'],
-])('a restart with %o misses a target, and keeps its ratios', (restart, target) => {
-  expect(compareEvenings(createEvening(restart), overloadedRelease, phone)).toMatchObject({
-    passed: false,
-    missed: [target],
-    ratios: { currentMs: 0.25 },
-  })
+])('a restart with %o fails', (restart, target) => {
+  expect(judgeRoom(createEvening(restart), phone)).toMatchObject({ passed: false, missed: [target] })
 })
 
 it.each([
-  [{ cpuMs: 23_900, officeRequests: 0 }, []],
-  [{ cpuMs: 24_100 }, ["0.6 of release 0.8.0's CPU for bidding"]],
+  [{ officeRequests: 0 }, []],
   [{ postponements: 1 }, ['a last minute that ends on time']],
   [{ officeRequests: 1 }, ['no request from an idle office page']],
 ])('bidding with %o beside the office misses %o', (figures, missed) => {
   const before = createEvening({})
   const now = { ...before, phases: { ...before.phases, lastMinute: { ...minute, ...figures } } }
-  expect(compareEvenings(now, overloadedRelease, phone).missed).toEqual(missed)
+  expect(judgeRoom(now, phone).missed).toEqual(missed)
 })
 
-it('the short form names each missed ratio, and a generator that was late for either build', () => {
-  const now = { ...createEvening({}), movedLots: 0 }
-  expect(compareEndings(now, undefined).missed).toEqual([])
-  expect(compareEndings(now, { ...overloadedRelease, movedLots: 0 }).missed).toEqual([
-    "0.45 of the release's socketWrites",
-    "0.4 of the release's closeCpuMs",
-    'a load generator that keeps up',
-  ])
+it('the short form compares medians, and holds only a late generator of the release against a run', () => {
+  const runs = [90_000, 10_000, 20_000].map((currentMs) => createEvening({}, { currentMs }))
+  expect(compareEndings(runs, [])).toMatchObject({ passed: true, now: { costs: { currentMs: 20_000 } } })
+  expect(compareEndings(runs, [overloadedRelease])).toMatchObject({
+    ratios: { currentMs: 0.5, arrivalCpuMs: 0.4, ownBytes: 0.5 },
+    missed: ['a load generator that keeps up'],
+  })
 })

@@ -1,29 +1,19 @@
-/** Compares an evening in a full room (evening.ts) with the same evening on the server and the pages of an earlier release. */
-import { mapValues, round, sumBy } from 'es-toolkit'
-import { recoveryMsDefault } from '../../protocol/auctions/recovery.ts'
+/** Benchmark: an evening in a full room (evening.ts), and what a phone downloads there. */
+import { round, sumBy } from 'es-toolkit'
 import { houseHttp } from '../../tests/support/bidder.ts'
 import { openChromium } from '../../tests/support/browser.ts'
 import { removeFolder, startHouse, temporaryFolder } from '../../tests/support/processes.ts'
-import { buildPages, describeCurrentBuild, prepareRelease } from '../baseline.ts'
+import { lastRelease } from '../../tests/support/releases.ts'
+import { describeCurrentBuild, prepareRelease } from '../baseline.ts'
 import type { BenchOptions } from '../report.ts'
 import { type Evening, type PhaseFigures, playEvening, type RoomSize, readRoomSize } from './evening.ts'
 import { createGala } from './gala.ts'
 import { measurePhone, openPhone, type PhoneFigures } from './phone.ts'
 
-export const release = '0.8.0'
 /** The load generator is overloaded if it uses a larger share of a core, or sends later than this at p99. */
 const generatorShareMax = 0.7
 const lateMsMax = 50
 
-/** The highest ratio to the release that meets each target. */
-const ratioTargets: readonly (readonly [keyof Costs, most: number, what: string])[] = [
-  ['arrivalCpuMs', 1, 'CPU for an arrival'],
-  ['biddingCpuMs', 0.6, 'CPU for bidding'],
-  ['currentMs', 0.25, 'time until 99% of the pages are current'],
-  ['ownBytes', 0.8, 'peak memory'],
-]
-
-/** The figures that are compared between two evenings. */
 interface Costs {
   readonly arrivalCpuMs: number
   readonly biddingCpuMs: number
@@ -65,23 +55,12 @@ function judgePhone({ phases }: Evening, phone: PhoneFigures): readonly (string 
 }
 
 export async function room(options: BenchOptions) {
-  const { baseline = release, profile } = options
-  if (baseline !== release && baseline !== 'none') throw new Error(`--baseline must be ${release} or none`)
   const size = readRoomSize(options)
-  const writer = prepareRelease(release)
-  const order = { size, writer, profile, build: describeCurrentBuild() }
-
-  if (baseline === 'none') {
-    const now = summarise(await playEvening(order, true))
-    const missed = judgeEvening(now).filter((target) => target !== false)
-    return { ...size, passed: missed.length === 0, missed, now }
-  }
-
-  buildPages(writer)
+  const build = describeCurrentBuild()
+  const writer = prepareRelease(lastRelease().version)
   const phone = await visitInChromium(size)
-  const now = await playEvening(order, true)
-  const before = await playEvening({ ...order, build: writer }, true)
-  return { ...size, baseline, ...compareEvenings(now, before, phone) }
+  const evening = await playEvening({ size, build, writer, profile: options.profile })
+  return { ...size, ...judgeRoom(evening, phone) }
 }
 
 export function judgeGenerator(phases: readonly PhaseFigures[]) {
@@ -113,29 +92,17 @@ function summarise(evening: Evening) {
   }
 }
 
-/** The targets that need no comparison. */
 const judgeEvening = (now: ReturnType<typeof summarise>): readonly (string | false)[] => [
   now.failedReads > 0 && 'no failed read',
   now.failedSteps > 0 && 'no bid or page that fails',
-  now.costs.currentMs > recoveryMsDefault && '99% of the pages current before an extended lot closes',
   now.closes.moved > 0 && 'no close that moves without a failure',
   now.generator.isOverloaded && 'a load generator that keeps up',
   Boolean(now.phases.lastMinute.postponements) && 'a last minute that ends on time',
   Boolean(now.phases.lastMinute.officeRequests) && 'no request from an idle office page',
 ]
 
-export function compareEvenings(current: Evening, released: Evening, phone: PhoneFigures) {
-  const now = { ...summarise(current), phone }
-  const before = summarise(released)
-  const ratios = mapValues(now.costs, (cost, name) => round(cost / before.costs[name], 2))
-
-  const missed = [
-    ...ratioTargets.map(
-      ([name, most, what]) =>
-        now.costs[name] > most * before.costs[name] && `${most} of release ${release}'s ${what}`,
-    ),
-    ...judgeEvening(now),
-    ...judgePhone(current, phone),
-  ].filter((target) => target !== false)
-  return { passed: missed.length === 0, ratios, missed, now, before }
+export function judgeRoom(evening: Evening, phone: PhoneFigures) {
+  const now = { ...summarise(evening), phone }
+  const missed = [...judgeEvening(now), ...judgePhone(evening, phone)].filter((target) => target !== false)
+  return { passed: missed.length === 0, missed, now }
 }

@@ -31,6 +31,8 @@ export interface Traffic {
   /** The replayed bids that got a response, and those of them that were rejected. */
   readonly bids: number
   readonly rejectedBids: number
+  /** The replayed bids that fell due before their socket had `hello`. Their times include the rest of the connection. */
+  readonly bidsBeforeHello: number
   /** From the time at which a replayed bid was due until its response. */
   readonly bidP50Ms: number
   readonly bidP99Ms: number
@@ -73,6 +75,7 @@ const newTally = () => ({
   failedSteps: 0,
   staleConnections: 0,
   rejectedBids: 0,
+  bidsBeforeHello: 0,
   bidsMs: [] as number[],
   outbidsMs: [] as number[],
   lateMs: [] as number[],
