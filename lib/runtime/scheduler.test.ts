@@ -145,10 +145,86 @@ describe('LOAD5 one budget', () => {
     expect(await scene.iterate()).toHaveLength(5)
   })
 
+  test('gives way while connections are accepted, but keeps a fifth of the time', async () => {
+    const scene = new Scene()
+    scene.scheduler.bids.begin()
+    scene.add('ann', 100)
+    await scene.iterate(0)
+
+    const counts = []
+    for (let at = 0; at < 4; at++) {
+      scene.scheduler.noteAccepted()
+      counts.push((await scene.iterate()).length)
+      scene.clock.advance(16)
+    }
+    expect(counts).toEqual([0, 0, 8, 0])
+    expect(await scene.iterate()).toHaveLength(4)
+  })
+
   test('is shared by all parts of a process', () => {
     const ofProcess = findScheduler({ clock: systemClock })
     expect(findScheduler({ clock: systemClock })).toBe(ofProcess)
     expect(findScheduler({ clock: new ManualClock() })).not.toBe(ofProcess)
+  })
+})
+
+describe('LOAD5 groups on a single server', () => {
+  /** A bid waits, so an iteration has one group. Earlier tasks have taken 1 ms each. */
+  async function openWarmScene(): Promise<Scene> {
+    const scene = new Scene()
+    scene.scheduler.needsReplicas = false
+    scene.bid(5, 1_000)
+    scene.add('earlier', 30)
+    await scene.iterate(31)
+    return scene
+  }
+
+  test.each([
+    [3, 1],
+    [10, 8],
+    [500, 11],
+  ])('with %i clients waiting, %i start together', async (waiting, size) => {
+    const scene = await openWarmScene()
+    for (let at = 0; at < waiting; at++) scene.add(`guest-${at}`, 2)
+    expect(new Set(await scene.iterate(0)).size).toBe(size)
+    expect(await scene.iterate(200)).toHaveLength(2 * waiting - size)
+  })
+
+  test.each(['add', 'waitForTurn'])(
+    'start no task from %s beyond their time, however short the earlier ones were',
+    async (method) => {
+      const scene = await openWarmScene()
+      const { clock, queue } = scene
+      const sinceMs = clock.monotonicMs()
+      const work = (): void => clock.advance(10)
+      for (let at = 0; at < 100; at++)
+        if (method === 'add') queue.add(`guest-${at}`, work)
+        else void queue.waitForTurn(`guest-${at}`).then(work)
+      await scene.iterate(0)
+      expect(clock.monotonicMs() - sinceMs).toBe(20)
+    },
+  )
+
+  test('put off the further steps of tasks that turn out to be long', async () => {
+    const scene = await openWarmScene()
+    const { clock, queue } = scene
+    const sinceMs = clock.monotonicMs()
+    async function read(client: string): Promise<void> {
+      await queue.waitForTurn(client)
+      for (let step = 0; step < 50; step++) await Promise.resolve()
+      while (!queue.mayContinue()) await queue.waitToContinue(client)
+      clock.advance(10)
+    }
+    for (let at = 0; at < 100; at++) void read(`guest-${at}`)
+    await scene.iterate(0)
+    expect(clock.monotonicMs() - sinceMs).toBe(30)
+  })
+
+  test('shrink immediately after an overrun', async () => {
+    const scene = await openWarmScene()
+    for (let at = 0; at < 100; at++) scene.add(`guest-${at}`, 1, 10)
+    await scene.iterate(0)
+    expect(await scene.iterate()).toHaveLength(1)
   })
 })
 

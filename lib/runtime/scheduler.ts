@@ -7,6 +7,9 @@
  * Kinds share the slice equally, and so do the clients within a kind. The slice grows while no bid waits. The
  * process idles between slices only while a bid is late, to leave the CPU to the replicas.
  *
+ * The more clients wait in a kind, the more of their tasks start together as a group. Their promise callbacks then take the
+ * same steps close together, while that code is still in the CPU's cache.
+ *
  * Invariant: a client's tasks of one kind run in order, and every task runs in the end. Callers limit how many wait.
  * Source: docs/internals/load.md; docs/internals/spec.md LOAD5, LOAD9.
  */
@@ -23,6 +26,8 @@ const quietMsPerSliceMs = 10
 /** Bids or a pause may take this many times as long as a slice, which leaves other work a fifth of the time. */
 const bidMsPerSliceMs = 4
 const pauseMsMax = 100
+/** New connections go before other work for this long at a time. */
+const acceptingMsMax = bidMsPerSliceMs * sliceMsMax
 /**
  * For this long, a task goes on with its own further steps, such as the reads of a replica in the same process. Queueing each
  * step would cost more than the step, and a crowd's requests would all finish last, each with many writes to its socket.
@@ -30,6 +35,15 @@ const pauseMsMax = 100
 const taskMs = 4
 /** The time of a kind that is held back counts this many times. Starting a request costs far less than finishing it. */
 const heldBackFactor = 32
+/** A group is sized to take this long, and starts no task after that. */
+const groupMs = 12
+/** After this long, a group's further steps wait for another turn. */
+const groupMsMax = 2 * groupMs
+const groupTasksMax = 32
+/** A group leaves out this many waiting clients. So a few clients run alone, and each is charged its exact time. */
+const ungroupedClients = 2
+/** The weight of the latest group in a kind's usual time. */
+const latestWeight = 1 / 4
 
 export interface SchedulerPorts {
   readonly clock: Clock
@@ -52,10 +66,32 @@ export interface WorkQueue {
   waitToContinue(client: string): Promise<void>
 }
 
+interface Task {
+  readonly start: () => void
+  /** Whether `start` only resolves a promise, whose callback does the work. */
+  readonly isAwaited: boolean
+}
+
 interface Kind {
   readonly isHeldBack: (() => boolean) | undefined
   readonly clients: TimeShares<string>
-  readonly tasks: FairQueue<string, () => void>
+  readonly tasks: FairQueue<string, Task>
+  /** A moving average of the time of one task. */
+  usualMs: number
+}
+
+/** Tasks of one kind that run interleaved, and share the time that they took. */
+interface TaskGroup {
+  readonly kind: Kind
+  readonly sinceMs: number
+  readonly sizeMax: number
+  /** The client of each task that has started. */
+  readonly clients: string[]
+}
+
+function chargeClient({ clients, tasks }: Kind, client: string, ms: number): void {
+  if (tasks.peek(client) === undefined) clients.delete(client)
+  else clients.charge(client, ms)
 }
 
 /**
@@ -87,6 +123,9 @@ export class Scheduler {
   #taskUntilMs = Number.NEGATIVE_INFINITY
   /** The turn in which the running task's remaining steps go on. */
   #sequel: Promise<void> | undefined
+  #hasAccepted = false
+  /** Since when work has given way to new connections. */
+  #acceptingSinceMs: number | undefined
   /** Set during a pause. */
   #cancelPause: CancelTimer | undefined
 
@@ -103,17 +142,18 @@ export class Scheduler {
    * that can wait, or that starts further work, which would otherwise pile up until it times out.
    */
   openQueue(isHeldBack?: () => boolean): WorkQueue {
-    const kind: Kind = { isHeldBack, clients: new TimeShares(), tasks: new FairQueue() }
+    const kind: Kind = { isHeldBack, clients: new TimeShares(), tasks: new FairQueue(), usualMs: groupMs }
 
-    const add = (client: string, task: () => void): void => {
+    const enqueue = (client: string, task: Task): void => {
       kind.tasks.add(client, task)
       kind.clients.add(client)
       this.#kinds.add(kind)
       this.#wake()
     }
-    const waitForTurn = (client: string): Promise<void> => new Promise((resolve) => add(client, resolve))
+    const waitForTurn = (client: string): Promise<void> =>
+      new Promise((start) => enqueue(client, { start, isAwaited: true }))
     return {
-      add,
+      add: (client, start) => enqueue(client, { start, isAwaited: false }),
       waitForTurn,
       waitToContinue: (client) => {
         if (this.#taskUntilMs === Number.NEGATIVE_INFINITY) return waitForTurn(client)
@@ -136,6 +176,14 @@ export class Scheduler {
     if (this.#cancelPause === undefined) this.#untilMs ??= this.#openSlice(sinceMs)
   }
 
+  /**
+   * Call when a listener that takes only one connection in each iteration has accepted one. More may be waiting, and each
+   * would wait for a whole slice, so the next iterations have none.
+   */
+  noteAccepted(): void {
+    this.#hasAccepted = true
+  }
+
   #wake(): void {
     if (this.#isRunning || this.#kinds.isEmpty || !this.#hasTime()) return
     this.#isRunning = true
@@ -151,20 +199,55 @@ export class Scheduler {
     }
 
     const sinceMs = this.#clock.monotonicMs()
-    this.#taskUntilMs = sinceMs + taskMs
-    afterMicrotasks(() => this.#endTask(kind, client, sinceMs))
-    kind.tasks.take(client)?.()
+    const group: TaskGroup = { kind, sinceMs, sizeMax: this.#chooseGroupSize(kind), clients: [] }
+    this.#taskUntilMs = sinceMs + Math.min(group.sizeMax * taskMs, groupMsMax)
+
+    // From a promise callback, a task's immediate responses are flushed together with those that need an in-process read.
+    void Promise.resolve().then(() => this.#startTask(group, client))
+    afterMicrotasks(() => this.#endGroup(group))
   }
 
-  #endTask(kind: Kind, client: string, sinceMs: number): void {
+  #chooseGroupSize({ tasks, usualMs }: Kind): number {
+    // With replicas elsewhere, a task ends at its first read, so a group would only keep bids waiting.
+    if (this.needsReplicas) return 1
+    return clamp(Math.floor(Math.min(tasks.keyCount - ungroupedClients, groupMs / usualMs)), 1, groupTasksMax)
+  }
+
+  #startTask(group: TaskGroup, client: string): void {
+    group.clients.push(client)
+    const { isAwaited, start } = group.kind.tasks.take(client) as Task
+    start()
+    if (group.clients.length === group.sizeMax) return
+
+    // The clock must show the task's first step before the next one starts. Only tasks from `add` thus stay exactly in step.
+    if (isAwaited) void Promise.resolve().then(() => this.#extendGroup(group, client))
+    else this.#extendGroup(group, client)
+  }
+
+  #extendGroup(group: TaskGroup, lastClient: string): void {
+    const { kind, sinceMs } = group
+    if (this.#clock.monotonicMs() - sinceMs >= groupMs) return
+
+    // The last task has not finished, so its client pays in advance, which gives the next client a turn.
+    chargeClient(kind, lastClient, kind.usualMs)
+    this.#startTask(group, kind.clients.next() as string)
+  }
+
+  #endGroup({ clients, kind, sinceMs }: TaskGroup): void {
     const tookMs = this.#clock.monotonicMs() - sinceMs
+    const eachMs = tookMs / clients.length
     this.#taskUntilMs = Number.NEGATIVE_INFINITY
     this.#sequel = undefined
     this.#spentMs += tookMs
-    kind.clients.charge(client, tookMs)
-    this.#kinds.charge(kind, kind.isHeldBack?.() ? heldBackFactor * tookMs : tookMs)
 
-    if (kind.tasks.peek(client) === undefined) kind.clients.delete(client)
+    for (const [at, client] of clients.entries()) {
+      const advanceMs = at < clients.length - 1 ? kind.usualMs : 0
+      chargeClient(kind, client, Math.max(0, eachMs - advanceMs))
+    }
+    // After an overrun, the very next group must be smaller.
+    kind.usualMs += (tookMs > groupMsMax ? 1 : latestWeight) * (eachMs - kind.usualMs)
+
+    this.#kinds.charge(kind, kind.isHeldBack?.() ? heldBackFactor * tookMs : tookMs)
     if (kind.clients.isEmpty) this.#kinds.delete(kind)
 
     if (this.#hasTime()) this.#runNext()
@@ -190,15 +273,23 @@ export class Scheduler {
     const bidMs = nowMs - fromMs - this.#spentMs
     const pauseMs = Math.min(bidMsPerSliceMs * this.#spentMs - bidMs, pauseMsMax)
     const wouldHelp = this.needsReplicas || this.#spentMs > sliceMsMax
+    const acceptingSinceMs = this.#acceptingSinceMs ?? nowMs
+    const givesWay = this.#hasAccepted && nowMs - acceptingSinceMs < acceptingMsMax
     this.#untilMs = undefined
     this.#spentMs = 0
+    this.#hasAccepted = false
+    this.#acceptingSinceMs = undefined
 
     if (wouldHelp && pauseMs >= 1 && this.bids.isLate) {
       this.#cancelPause = this.#clock.setTimer(Math.round(pauseMs), () => this.#endPause())
-    } else if (!this.#kinds.isEmpty) {
-      this.#untilMs = this.#openSlice(nowMs, bidMs)
-      this.#wake()
+      return
     }
+    if (this.#kinds.isEmpty) return
+
+    const untilMs = this.#openSlice(nowMs, Math.max(bidMs, nowMs - acceptingSinceMs))
+    this.#untilMs = givesWay ? nowMs : untilMs
+    if (givesWay) this.#acceptingSinceMs = acceptingSinceMs
+    else this.#wake()
   }
 
   #endPause(): void {

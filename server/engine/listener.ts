@@ -2,6 +2,7 @@
 
 import { followChanges } from '../../lib/runtime/changes.ts'
 import { isLoopback } from '../../lib/runtime/networks.ts'
+import type { Scheduler } from '../../lib/runtime/scheduler.ts'
 import { messageBytesMax } from '../../protocol/limits.ts'
 import type { Admission } from './auth/admission.ts'
 import type { Http } from './http/http.ts'
@@ -18,6 +19,7 @@ interface Receivers {
   readonly gateway: Gateway
   readonly http: Http
   readonly admission: Admission
+  readonly scheduler: Scheduler
   readonly fault: EdgeHandlers<SocketSession>['fault']
 }
 
@@ -65,7 +67,7 @@ function followTls({ clock, logger }: ListenerOptions, edge: Edge, tls: TlsPair)
 
 function openPort(
   { config, clock, logger }: ListenerOptions,
-  { gateway, http, admission, fault }: Receivers,
+  { gateway, http, admission, scheduler, fault }: Receivers,
   tls: TlsPair | undefined,
 ): Promise<Edge> {
   const handlers: EdgeHandlers<SocketSession> = {
@@ -91,6 +93,7 @@ function openPort(
       messageTimeoutMs: config.bodyTimeoutMs,
       idleTimeoutSeconds: backstopSeconds(config.heartbeatMs),
       clock,
+      onSingleAccept: () => scheduler.noteAccepted(),
       connections: {
         opened: (peerAddress) => admission.connectionOpened(peerAddress, clock.monotonicMs()),
         closed: () => admission.connectionClosed(),

@@ -221,6 +221,7 @@ class Server<O extends Office> {
         gateway: this.#gateway,
         http: this.#http,
         admission: this.#admission,
+        scheduler: this.#scheduler,
         fault: this.#faults.report,
       })
     } catch (error) {

@@ -24,6 +24,9 @@ const priorities = {
 
 export type LaneName = keyof typeof priorities
 
+const hasOwnQueue = (name: LaneName): boolean =>
+  Object.values(priorities).filter((priority) => priority === priorities[name]).length === 1
+
 /** Clients of one lane whose jobs are in flight together. */
 const concurrentTurns = 12
 /** About one page's reads, so that their responses share a write. */
@@ -41,7 +44,7 @@ interface Line {
 }
 
 class Lane {
-  readonly #name: string
+  readonly #name: LaneName
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #work: WorkQueue
   /** In the order of their next turns. */
@@ -50,7 +53,7 @@ class Lane {
   readonly #unfinished = new Map<string, number>()
   #workerCount = 0
 
-  constructor(name: string, clock: Pick<Clock, 'monotonicMs'>, work: WorkQueue) {
+  constructor(name: LaneName, clock: Pick<Clock, 'monotonicMs'>, work: WorkQueue) {
     this.#name = name
     this.#clock = clock
     this.#work = work
@@ -80,8 +83,11 @@ class Lane {
 
   async #serve(): Promise<void> {
     this.#workerCount += 1
+    // The scheduler groups the turns of different clients. In a shared queue, more names would take time from other lanes.
+    const worker = hasOwnQueue(this.#name) ? `${this.#name} ${this.#workerCount}` : this.#name
     while (this.hasWork) {
-      await this.#work.waitForTurn(this.#name)
+      // Through `add`, a group's turns stay in step. Each job checks the time itself.
+      await new Promise<void>((resolve) => this.#work.add(worker, resolve))
       const [next] = this.#lines
       if (next !== undefined) await this.#runTurn(...next)
     }

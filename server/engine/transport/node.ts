@@ -41,6 +41,8 @@ import type { TlsPair } from './tls-files.ts'
 const headTimeoutMs = 10_000
 /** How long a client that closes may take to end its connection. */
 const closeTimeoutMs = 2000
+/** Connections that may wait to be accepted, if the system allows. A client beyond that tries again only after seconds. */
+const backlog = 4_096
 /** How long a connection may stay open after its final response. */
 const lingerMs = 2000
 /** The most pipelined requests that may wait on a connection. A client that sends more is disconnected. */
@@ -229,6 +231,7 @@ class NodeEdge<SocketSession> implements Edge {
       // Node removes its own listener at an upgrade, and an unhandled error would crash the process.
       socket.on('error', () => undefined)
       this.#count(socket)
+      options.onSingleAccept?.()
     })
     server.on('request', (message, response) => answer(message, response))
     server.on('checkContinue', (message, response) => answer(message, response, { isContinueOwed: true }))
@@ -256,7 +259,7 @@ class NodeEdge<SocketSession> implements Edge {
           ),
         )
       this.#server.once('error', failed)
-      this.#server.listen({ host, port, exclusive: true }, () => {
+      this.#server.listen({ host, port, backlog, exclusive: true }, () => {
         this.#server.off('error', failed)
         resolve()
       })

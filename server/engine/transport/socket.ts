@@ -162,6 +162,8 @@ export interface EdgeOptions {
   readonly tls?: TlsPair
   /** Absent: every connection may stay. */
   readonly connections?: ConnectionGate
+  /** Called for each connection by a transport that accepts only one in each event-loop iteration, as Node's does. */
+  readonly onSingleAccept?: () => void
 }
 
 /** Admission control for new connections. Its methods must not throw. */

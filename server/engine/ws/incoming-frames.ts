@@ -66,6 +66,18 @@ type Incoming = FrameRead | string
 const leadingType = /^\{"type": ?"(\w+)"/
 const text = new TextDecoder()
 
+/** Only a lot's own page asks for its recent bids, so a person is waiting to bid. */
+function opensLot(incoming: Incoming): boolean {
+  // Most of a crowd's JSON is spared decoding before its turn.
+  if (typeof incoming === 'string')
+    return incoming.includes('wantsRecent') && opensLot(decodeClientText(incoming))
+  if (!incoming.ok) return false
+
+  const { frame } = incoming
+  const frames: readonly object[] = frame.type === 'batch' ? frame.frames : [frame]
+  return frames.some((one) => 'wantsRecent' in one && one.wantsRecent === true)
+}
+
 export class IncomingFrames {
   readonly #context: IncomingContext
   readonly #shedder: LoadShedder
@@ -129,6 +141,7 @@ export class IncomingFrames {
       this.#hasAsked.add(session)
       session.mustAskAgain = false
       this.#frames.take(session, incoming, bytes.length)
+      if (this.#frames.mayPass(session) && opensLot(incoming)) this.#frames.pass(session)
     } else if (this.#isHeartbeat(session)) this.#act(session, incoming)
     else this.#timeRequests.take(session, incoming, bytes.length)
   }

@@ -46,6 +46,12 @@ export class WaitingFrames<Frame> {
   /** A socket's first task waits here, so that a guest who is back does not queue behind a reconnecting crowd again. */
   readonly #newcomers: WorkQueue
   readonly #scheduledBefore = new WeakSet<SocketSession>()
+  /** The sockets whose first task still waits among the newcomers. */
+  readonly #crowd = new Set<SocketSession>()
+  /** Apart from `#queue`, where costly first tasks would hold up the guests who are back. */
+  readonly #passing: WorkQueue
+  /** The clients who have passed the present crowd. */
+  readonly #passed = new Set<string>()
   readonly #handle: (session: SocketSession, frame: Frame) => void
   readonly #waiting = new FairQueue<SocketSession, Waiting<Frame>>()
   #bytes = 0
@@ -63,6 +69,7 @@ export class WaitingFrames<Frame> {
     this.#clock = clock
     this.#queue = scheduler.openQueue(isCrowded)
     this.#newcomers = scheduler.openQueue(isCrowded)
+    this.#passing = scheduler.openQueue(isCrowded)
     this.#handle = handle
   }
 
@@ -90,6 +97,19 @@ export class WaitingFrames<Frame> {
     if (ownCount === 0) this.#schedule(session)
   }
 
+  /** Each client may pass a crowd once, however many sockets it opens. */
+  mayPass(session: SocketSession): boolean {
+    return this.#crowd.has(session) && !this.#passed.has(clientOf(session.holder))
+  }
+
+  /** Moves a socket's first task ahead of the crowd. It gets no further task for that. Call only if `mayPass`. */
+  pass(session: SocketSession): void {
+    const client = clientOf(session.holder)
+    this.#passed.add(client)
+    this.#crowd.delete(session)
+    this.#passing.add(client, () => this.#runTask(session))
+  }
+
   /** Discards the frames of an ended session. */
   leave(session: SocketSession): void {
     for (const { bytes } of this.#waiting.delete(session)) this.#release(session, bytes)
@@ -111,21 +131,30 @@ export class WaitingFrames<Frame> {
   }
 
   #schedule(session: SocketSession): void {
-    const queue = this.#scheduledBefore.has(session) ? this.#queue : this.#newcomers
+    const client = clientOf(session.holder)
+    if (this.#scheduledBefore.has(session)) {
+      this.#queue.add(client, () => this.#runTask(session))
+      return
+    }
+
     this.#scheduledBefore.add(session)
-
-    // In a promise callback, immediate responses are flushed together with those that need an in-process read.
-    void queue.waitForTurn(clientOf(session.holder)).then(() => {
-      for (let bytes = 0; bytes < taskBytes; ) {
-        const next = this.#waiting.take(session)
-        if (next === undefined) return
-        bytes += next.bytes
-        this.#release(session, next.bytes)
-
-        session.receivedAtMs = next.receivedAtMs
-        if (session.isOpen) this.#handle(session, next.frame)
-      }
-      if (this.has(session)) this.#schedule(session)
+    this.#crowd.add(session)
+    this.#newcomers.add(client, () => {
+      if (this.#crowd.delete(session)) this.#runTask(session)
+      if (this.#crowd.size === 0) this.#passed.clear()
     })
+  }
+
+  #runTask(session: SocketSession): void {
+    for (let bytes = 0; bytes < taskBytes; ) {
+      const next = this.#waiting.take(session)
+      if (next === undefined) return
+      bytes += next.bytes
+      this.#release(session, next.bytes)
+
+      session.receivedAtMs = next.receivedAtMs
+      if (session.isOpen) this.#handle(session, next.frame)
+    }
+    if (this.has(session)) this.#schedule(session)
   }
 }
