@@ -25,7 +25,6 @@ export {
   areCardsOn,
   beginCharge,
   beginRefund,
-  readPurchaseStanding,
   readPurpose,
   readSavedCards,
   recordAttempt,

@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { systemClock as clock } from '../../lib/runtime/clock.ts'
 import { silentLogger as logger } from '../../lib/runtime/logger.ts'
 import { StripeAdapter } from '../../lib/stripe/adapter.ts'
-import { readPurchaseStanding, readPurchases } from '../../server/index.ts'
+import { readPurchases } from '../../server/index.ts'
 import { MemoryCluster } from '../../server/testing/memory-cluster.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { allDone } from '../../services/after-sale/after-sale.ts'
@@ -276,7 +276,7 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
     await house.openLot({})
     await vi.waitFor(async () => {
       const [purchase] = await purchases()
-      expect(await readPurchaseStanding(house.cluster, purchase?.id ?? '')).toMatchObject({ status: 'paid' })
+      expect(purchase).toMatchObject({ payment: 'paid' })
     }, patience)
     expect(await invoice()).toMatchObject({ status: 'paid', paid: 13_000 })
     expect(bank.moves('ann')).toEqual([13_000])

@@ -45,7 +45,7 @@ async function openWarehouse(postgres: Postgres, hasProviders: boolean, features
 
   const urls = await newDatabases(postgres)
   const books = connectBooks(cluster, orderIdOf)
-  const outage = { isOn: false }
+  const outage = { isOn: false, timeline: '' }
   const { started: running, stop } = await startServices({ clock, logger }, (start) =>
     startAfterSale(start, {
       clock,
@@ -56,6 +56,7 @@ async function openWarehouse(postgres: Postgres, hasProviders: boolean, features
       source: salesSource(cluster, logger),
       books: {
         ...books,
+        readChanges: async (wanted) => ({ ...(await books.readChanges(wanted)), timeline: outage.timeline }),
         async readStanding(named) {
           if (!outage.isOn) return await books.readStanding(named)
           throw new Error('the books are down')
@@ -80,14 +81,22 @@ async function openWarehouse(postgres: Postgres, hasProviders: boolean, features
 const register = ({ ask }: Warehouse) => ask('/buyers', { name: 'Ann', postalAddress: '1 Main St' })
 
 /** Sells a lot for 130.00 with its charges. The provider of the step `stopAt` has its request, and does not decide until `resume`. */
-async function sell(warehouse: Warehouse, { stopAt = '', sale = '', number = '1' } = {}) {
+async function sell(warehouse: Warehouse, { stopAt = '', sale = '', number = '1', deposit = 0 } = {}) {
   const { ask, asked, done, replies, running, send } = warehouse
   const buyer = await register(warehouse)
-  const saleId = sale || (await ask('/sales', { title: 'Clocks', charges })).id
+  const deposits = deposit > 0 && { deposit: { least: deposit, multiple: 10 } }
+  const saleId = sale || (await ask('/sales', { title: 'Clocks', charges, ...deposits })).id
   const terms = { lot: number, title: 'A clock', openingBid: 10_000, durationMs: 3_600_000 }
   const { id: lot } = await ask(`/sales/${saleId}/lots`, terms)
   replies.set(`${lot} ${stopAt}`, { answer: 'unknown' })
   await ask(`/sales/${saleId}/paddle`, {}, buyer.token)
+  if (deposits)
+    await ask(`/sales/${saleId}/deposits`, {
+      bidderId: buyer.id,
+      kind: 'received',
+      amount: deposit,
+      reference: 'd1',
+    })
   await ask('/bids', { auctionId: lot, amount: 10_000 }, buyer.token)
   await ask(`/auctions/${lot}/close`, {})
 
@@ -177,6 +186,24 @@ describe.skipIf(!hasPostgres)('orders follow the desk', () => {
     expect(sold.acts()).toEqual(['taking 13000'])
     outage.isOn = false
     await sold.reaches(delivered)
+  })
+
+  test('AFTER26 a lot is not sent when a restore forgets its collection', async () => {
+    const sold = await sell(automatic, { stopAt: 'preparing' })
+    await sold.onInvoice('collection')
+    await sold.resume()
+    await sold.isHeldBy('delivery')
+
+    const { outage, running } = automatic
+    const listRetried = async () =>
+      running.delivery?.reader.rows('select from orders where attempts > 0 and due_ms is not null')
+    Object.assign(outage, { isOn: true, timeline: 'restored' })
+    await until(listRetried, [{}])
+    const { invoices } = await automatic.ask(`/sales/${sold.saleId}/invoices`)
+    await automatic.ask(`/invoices/${invoices[0].id}/collection`, { collected: false })
+    outage.isOn = false
+    await sold.reaches({ parkedReason: expect.stringContaining('collected before a restore') })
+    expect(sold.acts()).toEqual(['taking 13000', 'preparing 13000'])
   })
 
   describe.concurrent('with providers', () => {
@@ -325,6 +352,20 @@ describe.skipIf(!hasPostgres)('orders follow the desk', () => {
       expect(await paid.invoice()).toMatchObject({ total: 26_000, balance: 13_000 })
       await paid.mark('packed', 'delivered')
       await unpaid.reaches({ state: 'created', due: 13_000 })
+    })
+
+    test('AFTER30 a mark records what the buyer was asked for, and a bounced one is never called refunded', async () => {
+      const sold = await sell(manual, { deposit: 5_000 })
+      await sold.reaches({ due: 8_000, position: { toAsk: 8_000 } })
+      await sold.mark('paid')
+      expect(await sold.invoice()).toMatchObject({
+        paid: 13_000,
+        payments: [{ amount: 8_000 }, { method: 'deposit' }],
+      })
+      await sold.bounce()
+      await sold.onPurchase('void')
+      await sold.onInvoice('refunds', { amount: 5_000, method: 'cash' })
+      await sold.reaches({ state: 'cancelled', settledOn: 'invoice' })
     })
 
     test('AFTER32 an erasure waits until the parcel is delivered', async () => {

@@ -94,6 +94,10 @@ export const saleOrderBody = z.strictObject({
   quantity: count,
   trackingNumber: z.string().exactOptional(),
   reason: z.string().exactOptional().describe('Why the order was cancelled or is being returned'),
+  settledOn: z
+    .literal('invoice')
+    .exactOptional()
+    .describe('The order was cancelled, and had no payment of its own to refund'),
   delivery: orderDelivery.exactOptional(),
   providers: z
     .strictObject({

@@ -23,7 +23,7 @@ Options:
   --bids N      how many there are, for sealed
   --orders N    how many there are, for after-sale
   --processes N for after-sale: processes for each service; with 2 or more, some are also added, paused and removed
-  --bus NAME    for after-sale: amqp, pulsar or direct; default: amqp if RabbitMQ is installed
+  --bus NAME    for after-sale: amqp, pulsar or direct; default: amqp if RabbitMQ is installed, and direct for after-sale-desk
   --events N    how long their history is; lag at full size: --auctions 100000 --events 10000000
   --past DIR    where what they need of that is kept, for the next run: 10 million events take minutes to make
   --release V   for last-second: runs a kept release, such as 0.6.0, instead of the build

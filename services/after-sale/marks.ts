@@ -14,7 +14,7 @@ import {
   hasEvent,
   holdReasons,
 } from '../../protocol/office/order-marks.ts'
-import type { OrderAccounting, Standing } from './books/books.ts'
+import { measureAsked, type OrderAccounting, type Standing } from './books/books.ts'
 import { findObstacle, readStandingOf } from './books/gate.ts'
 import { creditStep } from './kit/party.ts'
 import type { Service } from './kit/service.ts'
@@ -79,6 +79,8 @@ function findConflict({ facts, state }: OrderRow, standing: Standing): string | 
   if (state !== 'taking' || !('purchaseId' in standing)) return undefined
   const { hold = 'unpaid', status } = standing
   if (status === 'void') return 'the purchase was voided'
+  if (status === 'due' && measureAsked(standing) === 0)
+    return 'a deposit or credit covers the lot, so issue its invoice'
   return hold === 'unpaid' || hold === 'unmatched'
     ? undefined
     : `${holdReasons[hold]}: record a payment on the invoice`
@@ -87,8 +89,11 @@ function findConflict({ facts, state }: OrderRow, standing: Standing): string | 
 /** A mark follows a corrected purchase, and `paid` means that the rest is paid. */
 function listBookFacts(state: string, standing: Standing): Facts {
   if (!('purchaseId' in standing) || (state !== 'taking' && state !== 'preparing')) return {}
-  const { amendment, due } = standing
-  return { ...(amendment && { amendment }), ...(state === 'taking' && { paidAmount: due }) }
+  const { amendment } = standing
+  return {
+    ...(amendment && { amendment }),
+    ...(state === 'taking' && { paidAmount: measureAsked(standing) }),
+  }
 }
 
 /** Runs in the service that has the task. */
@@ -102,7 +107,7 @@ export async function answerTask(
   if (row?.state !== state) return 'not_waiting'
   if (state === 'refunding' && row.facts.isPaidElsewhere === true) return 'on_invoice'
 
-  const standing = await readStandingOf(books, row)
+  const standing = await readStandingOf(books, row, true)
   const conflict = findConflict(row, standing)
   if (isDone && conflict !== undefined) return { conflict }
   // A provider that is still being asked might carry out the step a second time.

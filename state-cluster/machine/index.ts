@@ -141,7 +141,6 @@ export type {
   AttemptView,
   PaymentProblemView,
   ProviderPaymentView,
-  PurchaseStanding,
   ReturnView,
 } from './office/billing/cards/view.ts'
 export type { ConsignorAccountView, NamingLot } from './office/billing/consignors/reads.ts'

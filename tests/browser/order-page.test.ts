@@ -183,37 +183,43 @@ test.runIf(here)('PAGE12 the underbidder sees who else watches, and later buys t
   await expect.poll(() => offers.isVisible()).toBe(false)
 })
 
-test.runIf(here)('AFTER30 the seller marks an order on its page, and the buyer sees each step', async () => {
-  const folder = temporaryFolder()
-  chmodSync(folder, 0o755)
-  const manual = await startHouse({ dataDir: folder, args: ['--after-sale'] })
-  onTestFinished(() => manual.stop().then(() => removeFolder(folder)))
-  const operator = houseHttp(manual.url, manual.operatorToken())
-  const { token: sellerToken } = await operator.issueToken({
-    subject: 'sara' as SubjectId,
-    roles: ['seller'],
-  })
-  const terms = { title: 'A globe', openingBid: 100, buyNow: 900, durationMs: 3_600_000 }
-  const { id } = await houseHttp(manual.url, sellerToken).createAuction(terms)
-  const { token } = await operator.registerBuyer({ name: 'Ada', interests: [] })
-  await houseHttp(manual.url, token).direct(id, 'buy-now', {})
-  const ada = await pageOf(token, manual.url)
-  const sara = await pageOf(sellerToken, manual.url)
-  for (const page of [ada, sara]) {
-    await page.goto(`${manual.url}/#/auction/${id}`)
-    await page.getByRole('link', { name: 'View order' }).click()
-    await page.locator('.order').getByText('Pick-up', { exact: true }).waitFor()
-  }
-  for (const [name, shown] of [
-    ['Mark as paid', 'Awaiting packing'],
-    ['Mark as packed', 'Ready for pick-up'],
-    ['Mark as delivered', 'Paid, packed and delivered.'],
-  ] as const) {
-    await sara.getByRole('button', { name }).click()
-    await expect.poll(() => ada.getByRole('button', { name }).count()).toBe(0)
-    await sara.getByRole('dialog').getByRole('button', { name }).click()
-    await ada.getByText(shown).waitFor()
-  }
-  await expect.poll(() => ada.getByText('simulated').count()).toBe(0)
-  expect(await fits(sara)).toBe(true)
-})
+test.runIf(here)(
+  'AFTER30 the seller marks an order on its page and in the office, and the buyer sees it',
+  async () => {
+    const folder = temporaryFolder()
+    chmodSync(folder, 0o755)
+    const manual = await startHouse({ dataDir: folder, args: ['--after-sale'] })
+    onTestFinished(() => manual.stop().then(() => removeFolder(folder)))
+    const operator = houseHttp(manual.url, manual.operatorToken())
+    const { token: sellerToken } = await operator.issueToken({
+      subject: 'sara' as SubjectId,
+      roles: ['seller'],
+    })
+    const terms = { title: 'A globe', openingBid: 100, buyNow: 900, durationMs: 3_600_000 }
+    const { id } = await houseHttp(manual.url, sellerToken).createAuction(terms)
+    const { token } = await operator.registerBuyer({ name: 'Ada', interests: [] })
+    await houseHttp(manual.url, token).direct(id, 'buy-now', {})
+    const ada = await pageOf(token, manual.url)
+    const sara = await pageOf(sellerToken, manual.url)
+    for (const page of [ada, sara]) {
+      await page.goto(`${manual.url}/#/auction/${id}`)
+      await page.getByRole('link', { name: 'View order' }).click()
+      await page.locator('.order').first().getByText('Pick-up', { exact: true }).waitFor()
+    }
+    for (const [name, shown] of [
+      ['Mark as paid', 'Awaiting packing'],
+      ['Mark as packed', 'Ready for pick-up'],
+      ['Mark as delivered', 'Paid, packed and delivered.'],
+    ] as const) {
+      if (name === 'Mark as packed') await sara.goto(`${manual.url}/#/office/orders`)
+      if (name !== 'Mark as paid') await sara.getByRole('link', { name: 'A globe' }).waitFor()
+      await sara.getByRole('button', { name }).click()
+      await expect.poll(() => ada.getByRole('button', { name }).count()).toBe(0)
+      await sara.getByRole('dialog').getByRole('button', { name }).click()
+      await ada.getByText(shown).waitFor()
+    }
+    await expect.poll(() => ada.getByText('simulated').count()).toBe(0)
+    await sara.getByText('No orders are waiting.').waitFor()
+    expect(await fits(sara)).toBe(true)
+  },
+)

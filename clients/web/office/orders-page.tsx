@@ -70,7 +70,7 @@ export function OrdersPage(): JSX.Element {
         <ListFilter
           label={t`Show`}
           value={shown}
-          options={[['anything', t`All`], ...waits.map((one) => [one, waitNames[one]] as const)]}
+          options={[['anything', t`All orders`], ...waits.map((one) => [one, waitNames[one]] as const)]}
         />
       </div>
       <Loaded from={list}>

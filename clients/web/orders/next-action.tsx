@@ -35,6 +35,8 @@ export function explainWait(order: SaleOrderBody): string {
   const { currency, due, hold, parkedReason, reason, state, unpaidReason, waitsFor, waitsForStaff } = order
   if (parkedReason !== undefined) return `${parkedReason.charAt(0).toUpperCase()}${parkedReason.slice(1)}.`
   if (hold !== undefined && hold !== 'unpaid') return holdTexts[hold]
+  if (waitsFor === 'payment' && due === 0)
+    return hold ? t`Nothing is due. The order goes on when the invoice is issued.` : t`The lot is paid.`
   if (waitsFor === 'payment')
     return [
       due && t`${money(due, currency)} is left to pay for this lot.`,
@@ -58,6 +60,7 @@ function findOpenMark(order: SaleOrderBody): AwaitedMark | undefined {
   const { hold, refundDue, state, waitsForStaff } = order
   const awaited = findAwaitedMark(order)
   if (awaited?.mark === 'refunded' && refundDue === 0) return undefined
+  if (awaited?.mark === 'paid' && order.due === 0) return undefined
   const isFree = hold === undefined || (hold === 'unpaid' && state === 'created')
   return waitsForStaff && isFree ? awaited : undefined
 }
@@ -68,7 +71,7 @@ export function nameNextAction(order: SaleOrderBody): string | undefined {
   const awaited = findOpenMark(order)
   if (awaited !== undefined) return markLabels[awaited.mark]
   if (order.hold === undefined) return undefined
-  return order.hold === 'unpaid' ? t`Collect payment` : t`Resolve`
+  return order.hold === 'unpaid' && order.due !== 0 ? t`Collect payment` : t`Resolve`
 }
 
 function findBill({ auctionId, hold, invoiceId }: SaleOrderBody): readonly [label: string, to: Route] {

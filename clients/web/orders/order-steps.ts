@@ -76,6 +76,8 @@ export function stepsOf(order: SaleOrderBody): readonly OrderStep[] {
     // A failed order voids its purchase. That is a result of the failure, not a step of its own.
     .filter((step) => step.event !== 'SaleUndone' || step === firstFault)
     .map(({ at: atMs, event }): OrderStep => {
+      if (event === 'PaymentRefunded' && order.settledOn)
+        return { text: t`Settled on the invoice`, tone: 'done', atMs }
       const fault = failed[event]
       return fault === undefined
         ? {
@@ -154,6 +156,11 @@ function describeDue(order: SaleOrderBody): string {
     : t`${due} is due. Payment is being requested.`
 }
 
+function describeRefund(order: SaleOrderBody): string {
+  if (order.settledOn) return t`The invoice shows any payment and refund.`
+  return hasEvent(order, 'PaymentTaken') ? t`The payment was refunded.` : t`No payment was taken.`
+}
+
 function describeHandedOver(order: SaleOrderBody): Pick<StandingLine, 'tone' | 'text'> {
   const { collected, due, position, released } = order
   if (hasEvent(order, 'SaleUndone'))
@@ -169,10 +176,9 @@ function describeHandedOver(order: SaleOrderBody): Pick<StandingLine, 'tone' | '
 }
 
 function describeState(order: SaleOrderBody): StandingLine {
-  const { hold, path, reason, released, state, waitsForStaff } = order
+  const { hold, reason, released, state, waitsForStaff } = order
   const title = orderInWords(order)
   const why = reason === undefined ? '' : t`Reason: ${reason}.`
-  const wasPaid = path.some(({ event }) => event === 'PaymentTaken')
   if (hold !== undefined || state === 'created') return { tone: 'plain', title, text: describeDue(order) }
 
   switch (state) {
@@ -199,7 +205,7 @@ function describeState(order: SaleOrderBody): StandingLine {
       return {
         tone: 'bad',
         title,
-        text: `${why} ${wasPaid ? t`The payment was refunded.` : t`No payment was taken.`}`.trim(),
+        text: `${why} ${describeRefund(order)}`.trim(),
       }
     default:
       return { tone: 'plain', title, text: why }

@@ -71,6 +71,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Release unpaid': 'Autorizar la salida sin pago',
   'The lot will be sent although it is not paid. Any debt stays on the invoice.':
     'El lote se enviará aunque no está pagado. Lo que se deba seguirá en la factura.',
+  'Settled on the invoice': 'Liquidado en la factura',
+  'The invoice shows any payment and refund.': 'La factura muestra los pagos y reembolsos, si los hay.',
   'View invoice': 'Ver la factura',
   'Purchase corrected': 'Compra corregida',
   'Marked as not collected': 'Marcado como no recogido',

@@ -28,7 +28,6 @@ import {
   compact,
   featureNameOf,
   type ProviderPaymentView,
-  type PurchaseStanding,
   packedLotsLength,
   packLots,
   type Reply,
@@ -324,15 +323,6 @@ export const recordProviderRefund: (cluster: BillingCluster, report: RefundRepor
 /** A lost dispute counts like a refund. Resolves to false if the book does not have the payment. */
 export const recordDispute: (cluster: BillingCluster, report: DisputeReport) => Promise<boolean> =
   recordReturn
-
-/** Whether a purchase is paid by any means, with its latest attempt and its provider payments. */
-export async function readPurchaseStanding(
-  cluster: Pick<BillingCluster, 'read'>,
-  purchaseId: string,
-): Promise<PurchaseStanding | undefined> {
-  const bookId = bookIdOfRecord(purchaseId)
-  return bookId === undefined ? undefined : await cluster.read(reads.purchaseStanding, { bookId, purchaseId })
-}
 
 export interface Undecided {
   readonly attempts: ChargeAttempt[]

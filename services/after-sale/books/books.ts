@@ -77,6 +77,10 @@ export interface PurchaseState {
   readonly position?: Position | undefined
 }
 
+/** What the payer is asked for this lot. It is less than `due` if a deposit or credit waits for the lot's invoice. */
+export const measureAsked = ({ due, position }: PurchaseState): number =>
+  position === undefined ? due : Math.min(due, position.toAsk + position.waiting)
+
 /** `off`: the feature is not on yet. `later`: earlier sales are still being turned into purchases. */
 export type Standing =
   | PurchaseState

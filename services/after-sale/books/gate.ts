@@ -43,6 +43,25 @@ export function findObstacle({ order, parkedFor = [] }: Facts, standing: Standin
   return standing.isHandedOver ? 'the buyer already has the lot' : holdReasons[standing.hold ?? 'unpaid']
 }
 
+/** Restored books may have forgotten the sale, or that the lot was collected. */
+function parkAfterRestore(request: Request, standing: Standing, timeline: string): Reply | undefined {
+  const { facts } = request
+  if (findObstacle(facts, standing) === forgotten)
+    return parkOnce(
+      { request },
+      'forgotten',
+      `${forgotten}. Retry to send the lot all the same, or mark the order as failed`,
+    )
+
+  const wasCollectedEarlier = (facts.collectedIn ?? timeline) !== timeline
+  if (!wasCollectedEarlier || !('isHandedOver' in standing) || standing.isHandedOver) return undefined
+  return parkOnce(
+    { request },
+    `collected before ${timeline}`,
+    'the lot was collected before a restore. Mark it as collected again, then retry',
+  )
+}
+
 /** A task that goes to the provider. `news` must be committed first. */
 interface Cleared {
   readonly request: Request
@@ -90,18 +109,14 @@ export class Gate implements Party {
     if (!isLeaving) return this.#provider ? { request } : waitFor('mark')
 
     const standing = await this.#consultBooks(request)
-    const obstacle = facts.isAsked ? undefined : findObstacle(facts, standing)
-    if (obstacle === forgotten)
-      return (
-        parkOnce(
-          { request },
-          'forgotten',
-          `${forgotten}. Retry to send the lot all the same, or mark the order as failed`,
-        ) ?? unknown
-      )
-    if (obstacle !== undefined) return waitFor('clearance')
-    if (this.#provider === undefined) return waitFor('mark')
-    if (facts.isAsked) return { request }
+    if (facts.isAsked) return this.#provider ? { request } : waitFor('mark')
+
+    const timeline = this.#waker.seen?.timeline ?? ''
+    const parked = parkAfterRestore(request, standing, timeline)
+    if (parked !== undefined) return parked
+    const collectedIn = 'isHandedOver' in standing && standing.isHandedOver ? timeline : null
+    if (findObstacle(facts, standing) !== undefined) return waitFor('clearance', { collectedIn })
+    if (this.#provider === undefined) return waitFor('mark', { collectedIn })
 
     const amendment = 'amendment' in standing ? standing.amendment : undefined
     return { request, news: { isAsked: true, ...(amendment && { amendment }) } }
@@ -137,6 +152,7 @@ export class Gate implements Party {
 /** Leaves out what the service has noted meanwhile, so that every retry has the same body. */
 function toProviderRequest({ news, request }: Cleared): Request {
   const {
+    collectedIn: _collected,
     isAsked: _asked,
     parkedFor: _parked,
     replaced: _replaced,

@@ -1,7 +1,7 @@
 /** Finds orders, and shows them with what the books say. Orders can be read while the cluster is down, and then lack that part. */
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import type { LotHold, OrderWait } from '../../../protocol/office/order-marks.ts'
-import type { OrderAccounting, PurchaseState, Standing } from '../books/books.ts'
+import { measureAsked, type OrderAccounting, type PurchaseState, type Standing } from '../books/books.ts'
 import { readStandingOf } from '../books/gate.ts'
 import type { Session } from '../kit/session.ts'
 import type { OrderRow } from '../kit/tables.ts'
@@ -73,7 +73,7 @@ function findOrders(database: Pick<Session, 'rows'>, wanted: Wanted): Promise<re
 
 function describeOrder(row: Shown, standing: Standing | undefined): SaleOrderBody {
   const { facts, orderId, path } = row
-  const { reason, trackingNumber } = facts
+  const { reason, settledOn, trackingNumber } = facts
   const state = nameState(row)
   const booked = standing !== undefined && 'purchaseId' in standing ? standing : undefined
   const terms = { ...(facts.order as Order), ...booked?.amendment }
@@ -94,13 +94,15 @@ function describeOrder(row: Shown, standing: Standing | undefined): SaleOrderBod
     ...(trackingNumber && { trackingNumber }),
     providers: readProviders(orderId, facts),
     ...(facts.paymentMode === 'test' && { testPayment: true, simulated: true }),
+    ...(settledOn && { settledOn }),
     ...(reason !== undefined && { reason }),
     path: path.map(([from, , event, at]) => ({ event, from, at })),
   }
 }
 
 function describeBooks(state: string, standing: PurchaseState): Partial<SaleOrderBody> {
-  const { due, invoiceId, isReleased, position, shipment, title } = standing
+  const due = measureAsked(standing)
+  const { invoiceId, isReleased, position, shipment, title } = standing
   // The bill of a later order may be another person's.
   if (standing.isSuperseded !== undefined) return { due, title }
   const unpaidReason = state === 'created' && explainUnpaid(standing)

@@ -13,7 +13,10 @@ import { findProviderName, reportPayment, voidUndelivered } from './reports.ts'
 import { parkIfHandedOver, type Task } from './task.ts'
 
 /** Nothing is left for this order to refund. */
-const settled: Reply = { answer: 'done', facts: { isRefundInBooks: true, isMoneyKept: true } }
+const settled: Reply = {
+  answer: 'done',
+  facts: { isRefundInBooks: true, isMoneyKept: true, settledOn: 'invoice' },
+}
 
 export async function refundPayment(task: Task): Promise<Reply> {
   const { books, order, orderId, provider, request } = task

@@ -78,6 +78,8 @@ interface Notes {
   readonly replaced?: readonly { readonly untilMs: number; readonly order: Order }[]
   /** The warehouse or the carrier may have the request, so it is retried whatever the books say. */
   readonly isAsked?: true
+  /** While the books say that the buyer has the lot: their timeline. */
+  readonly collectedIn?: string | null
   readonly waitsFor?: Wait
   /** The causes for which the order has been parked, and which a retry has therefore cleared. */
   readonly parkedFor?: readonly string[]
@@ -99,6 +101,7 @@ export interface Facts extends Notes {
   readonly commandId?: string
   readonly paymentId?: string
   readonly refundId?: string
+  readonly settledOn?: 'invoice'
   readonly stockPlace?: string
   readonly trackingNumber?: string
   readonly reason?: string

@@ -20,6 +20,7 @@ import { consignorReads } from '../office/billing/consignors/reads.ts'
 import { isInAccounts, isOpen } from '../office/billing/customers/position.ts'
 import { customerReads } from '../office/billing/customers/reads.ts'
 import { givingReads } from '../office/billing/giving/reads.ts'
+import { handoverReads } from '../office/billing/handovers/reads.ts'
 import { invoicesOf } from '../office/billing/invoices/invoice.ts'
 import { invoiceReads } from '../office/billing/invoices/reads.ts'
 import { billingReads } from '../office/billing/reads.ts'
@@ -70,6 +71,7 @@ function readBook({ source }: TestGroup, { id: bookId, purchases }: Book): unkno
         view && auctionViewCodec.decode(auctionViewCodec.encode(view)),
         ask(resaleReads.secondChance, { bookId, purchaseId }),
         ask(cardReads.purchaseStanding, { bookId, purchaseId }),
+        ask(handoverReads.soldLot, { bookId, purchaseId, withPosition: true }),
       ]
     }),
   ]

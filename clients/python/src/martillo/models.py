@@ -4051,6 +4051,7 @@ SaleOrderBody = TypedDict("SaleOrderBody", {
     "quantity": "int",
     "trackingNumber": "NotRequired[str]",
     "reason": "NotRequired[str]",
+    "settledOn": "NotRequired[Literal['invoice']]",
     "delivery": "NotRequired[_SaleOrderBody_delivery]",
     "providers": "NotRequired[_SaleOrderBody_providers]",
     "simulated": "NotRequired[Literal[True]]",
