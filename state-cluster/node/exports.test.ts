@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
+import { exportTables } from '../../protocol/operating/export-tables.ts'
 import { removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
 import { type Command, type ExportCursor, openSingleNode, reads } from '../index.ts'
 import { seedFolders } from './seed-folder.ts'
@@ -71,7 +72,7 @@ test('REPORT5 pages of any size give exactly the bids of the period, by auction'
         const page = await node.read(reads.exportPage, { ...query, ...(after && { after }) })
         const rows: unknown[][] = JSON.parse(page?.rows ?? '')
         expect(rows.length).toBeLessThanOrEqual(limit)
-        requests.push(...rows.map((row) => row.at(-1)))
+        requests.push(...rows.map((row) => row[Object.keys(exportTables.bids).indexOf('request')]))
         after = page?.next
       } while (after !== undefined)
       const expected = ids.flatMap((id) => bids.slice(from, to).filter(({ auctionId }) => auctionId === id))
@@ -121,6 +122,6 @@ test('REPORT5 a sealed bid is exported only after the close', async () => {
   }
   expect(await rowsAfter({ type: 'enlist_server', serverId }, create, bid)).toEqual([])
   expect(await rowsAfter({ type: 'close_auction', ...by('close'), operator: true })).toEqual([
-    [expect.any(Number), 'a', 1, 'ann', 'bidder-1', 'EUR', 700, null],
+    [expect.any(Number), 'a', 1, 'ann', 'bidder-1', 'EUR', 700, null, null],
   ])
 })
