@@ -1,9 +1,11 @@
 /** `npm run explore`: stories that check the laws, and random walks over every operation. See docs/internals/explore.md. */
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { sortBy, uniq, uniqBy } from 'es-toolkit'
 import { type Outcome, replay, runWalk } from '../../tests/explore/explore.ts'
+import { type OrderMode, orderModes } from '../../tests/explore/order-providers.ts'
 import { shorten } from '../../tests/explore/shorten.ts'
 import { formatStep, type Step } from '../../tests/explore/steps.ts'
 
@@ -45,6 +47,12 @@ const program = new Command('npm run explore --')
     false,
   )
   .option('--other-server', 'open the pages on a second server, which handles none of the writes', false)
+  .addOption(
+    new Option(
+      '--orders <payments>',
+      'turn the after-sale services on in the stories, and say who takes payments',
+    ).choices(orderModes),
+  )
   .option('--shorten-minutes <number>', 'the time for shortening what was found', decimal, 2)
   .option('--replay <file>', 'run the steps that a finding saved')
   .option('--main <file>', "the main.js of another build (default: this checkout's)", (file) => resolve(file))
@@ -55,6 +63,7 @@ const options = program.opts<
     pages: number
     repeatable: boolean
     otherServer: boolean
+    orders?: OrderMode
     minutes?: number
     shortenMinutes: number
     replay?: string
@@ -73,6 +82,7 @@ function startTimer(minutes: number): () => boolean {
 interface Saved {
   readonly steps?: readonly Step[]
   readonly moves?: Report['moves']
+  readonly orderMode?: OrderMode | undefined
   readonly evidence?: Report['evidence']
 }
 
@@ -116,7 +126,7 @@ async function concludeStories(theatre: Theatre, name: string, reports: readonly
   for (const report of distinct) {
     const short = await theatre.shorten(report, startTimer(options.shortenMinutes / distinct.length))
     console.log(formatReport(short))
-    save({ moves: short.moves, evidence: short.evidence })
+    save({ moves: short.moves, evidence: short.evidence, orderMode })
   }
 }
 
@@ -124,7 +134,7 @@ async function tellStories(theatre: Theatre, seed: number, isTimeUp: () => boole
   const reports: Report[] = []
   let told = 0
   while (told < options.stories && !isTimeUp()) {
-    const found = await theatre.improvise(seed, told++, options.repeatable, options.pages)
+    const found = await theatre.improvise(seed, told++, options.repeatable, options.pages, isTimeUp)
     for (const report of found) console.log(`seed ${seed}, story ${told} breaks ${formatReport(report)}`)
     reports.push(...found)
   }
@@ -139,10 +149,10 @@ try {
   program.error(`error: ${(error as Error).message}`, { exitCode: 2 })
 }
 
-const { moves, steps } = saved
+const { moves, orderMode = options.orders, steps } = saved
 if (steps !== undefined) await concludeWalk('replay', await replay(steps, build))
 else if (moves !== undefined)
-  await Theatre.use(build, coverage, async (theatre) =>
+  await Theatre.use({ ...build, orderMode }, coverage, async (theatre) =>
     concludeStories(theatre, 'replay', await theatre.replay(moves)),
   )
 else {
@@ -150,7 +160,7 @@ else {
   const isTimeUp = startTimer(options.minutes ?? Number.POSITIVE_INFINITY)
   for (let { seed } = options; ; seed++) {
     if (options.stories > 0)
-      await Theatre.use(build, coverage, (theatre) => tellStories(theatre, seed, isTimeUp))
+      await Theatre.use({ ...build, orderMode }, coverage, (theatre) => tellStories(theatre, seed, isTimeUp))
     if (options.steps > 0 && !isTimeUp())
       await concludeWalk(`seed ${seed}`, await runWalk({ ...options, seed, isTimeUp }, tally, build))
     if (process.exitCode === 1 || options.minutes === undefined || isTimeUp()) break

@@ -1,27 +1,27 @@
 /** The built server on a new data folder, with local stand-ins for Stripe, Twilio, the mail server and webhooks. */
 
-import { createWriteStream, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, createWriteStream, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { Agent, type IncomingMessage, request } from 'node:http'
 import { join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout } from 'node:timers/promises'
-import { sumBy } from 'es-toolkit'
+import { attempt, sumBy } from 'es-toolkit'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
-import {
-  builtMain,
-  collect,
-  localEnv,
-  removeFolder,
-  root,
-  spawnMartillo,
-  temporaryFolder,
-} from '../support/processes.ts'
+import { builtMain, collect, localEnv, root, spawnMartillo, temporaryFolder } from '../support/processes.ts'
 import { type PushService, startPushService } from '../support/push-service.ts'
 import { Station } from '../support/station.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'
 import { LocalTwilio } from '../support/twilio.ts'
+import { until } from '../support/until.ts'
 import { type Receiver, startReceiver } from '../support/webhook-receiver.ts'
+import {
+  listOrderSettings,
+  type OrderMode,
+  type OrderProviders,
+  startOrderProviders,
+} from './order-providers.ts'
 import {
   type Caller,
   Finding,
@@ -52,6 +52,7 @@ interface Services {
   readonly receiver: Receiver
   readonly twilio: LocalTwilio
   readonly push: PushService
+  readonly providers: OrderProviders
 }
 
 export interface Build {
@@ -61,10 +62,14 @@ export interface Build {
   readonly isInstrumented?: boolean
   /** Pages connect to a second server, which handles none of the writes. It needs `isInstrumented`. */
   readonly hasOtherServer?: boolean
+  /** Turns the after-sale services on. */
+  readonly orderMode?: OrderMode | undefined
 }
 
 export class Deployment {
   readonly services: Services
+  readonly orderMode: OrderMode | undefined
+  hasBug = false
   readonly #folder = temporaryFolder()
   readonly #backupFile = join(this.#folder, 'backup.tar.gz')
   readonly #faultFile = join(this.#folder, 'fault')
@@ -82,9 +87,12 @@ export class Deployment {
 
   private constructor(
     services: Services,
-    { hasOtherServer, isInstrumented = false, main = builtMain() }: Build,
+    { hasOtherServer, isInstrumented = false, main = builtMain(), orderMode }: Build,
   ) {
     this.services = services
+    this.orderMode = orderMode
+    // Under root, PostgreSQL runs as another user.
+    if (orderMode !== undefined) chmodSync(this.#folder, 0o755)
     this.#readersFile = hasOtherServer ? join(this.#folder, 'readers') : undefined
     this.#main = main
     this.#isInstrumented = isInstrumented
@@ -92,26 +100,47 @@ export class Deployment {
     this.#station = this.#createStation()
   }
 
-  /** Runs `work` on a new deployment, and removes the deployment afterwards. */
-  static async use<Result>(build: Build, work: (deployment: Deployment) => Promise<Result>): Promise<Result> {
-    const [mail, stripe, receiver, twilio, push] = await Promise.all([
+  static async start(build: Build): Promise<Deployment> {
+    const [mail, stripe, receiver, twilio, push, providers] = await Promise.all([
       startMailServer(),
       FakeStripe.start({ livemode: build.isInstrumented === true }),
       startReceiver(),
       LocalTwilio.start(),
       startPushService(),
+      startOrderProviders(),
     ])
-    const deployment = new Deployment({ mail, stripe, receiver, twilio, push }, build)
+    const deployment = new Deployment({ mail, stripe, receiver, twilio, push, providers }, build)
+    process.once('exit', deployment.#stopDatabases)
     try {
-      await deployment.#station.start()
-      return await work(deployment)
-    } finally {
-      await deployment.#station.kill()
-      deployment.#agent.destroy()
-      stripe.close()
-      await Promise.all([mail.close(), receiver.stop(), twilio.close(), push.close()])
-      removeFolder(deployment.#folder)
+      await deployment.#start()
+      return deployment
+    } catch (error) {
+      await deployment.stop()
+      throw error
     }
+  }
+
+  /** Runs `work` on a new deployment, and removes the deployment afterwards. */
+  static async use<Result>(build: Build, work: (deployment: Deployment) => Promise<Result>): Promise<Result> {
+    const deployment = await Deployment.start(build)
+    return await work(deployment).finally(() => deployment.stop())
+  }
+
+  async stop(): Promise<void> {
+    const { mail, providers, push, receiver, stripe, twilio } = this.services
+    await this.#station.kill()
+    this.#stopDatabases()
+    process.off('exit', this.#stopDatabases)
+    this.#agent.destroy()
+    stripe.close()
+    await Promise.all([mail.close(), receiver.stop(), twilio.close(), push.close(), providers.server.stop()])
+    await rm(this.#folder, { recursive: true, force: true, maxRetries: 10 })
+  }
+
+  /** PostgreSQL outlives a server that is killed. Without the services, there is no such file. */
+  readonly #stopDatabases = (): void => {
+    const pidFile = join(this.#station.dataDir, 'after-sale/postgres/postmaster.pid')
+    attempt(() => process.kill(Number.parseInt(readFileSync(pidFile, 'utf8'), 10), 'SIGQUIT'))
   }
 
   /** Another build may be a release that refuses the settings. */
@@ -204,6 +233,19 @@ export class Deployment {
     }
   }
 
+  /** Runs `work` with one of `injected-bugs.mjs` switched on. It needs `Build.isInstrumented`. */
+  async withBug(name: string, work: () => Promise<void>): Promise<void> {
+    const file = `${this.#faultFile}.${name}`
+    writeFileSync(file, '')
+    this.hasBug = true
+    try {
+      await work()
+    } finally {
+      this.hasBug = false
+      rmSync(file)
+    }
+  }
+
   async takeBackup(): Promise<void> {
     const response = await this.#open({ method: 'POST', path: '/backups' }, await this.findToken(operator))
     await pipeline(response, createWriteStream(this.#backupFile))
@@ -236,10 +278,15 @@ export class Deployment {
     await this.#station.start().catch((error: Error) => {
       throw new Finding('no start', error.message)
     })
+    if (this.orderMode !== undefined)
+      await until(
+        'the after-sale services',
+        async () => (await this.read('/after-sale/parked')).status === 200,
+      )
   }
 
   #createStation(): Station {
-    const { mail, push, stripe, twilio } = this.services
+    const { mail, providers, push, stripe, twilio } = this.services
     const dataDir = join(this.#folder, `data-${this.#copies++}`)
     return new Station({
       name: 'server',
@@ -276,6 +323,7 @@ export class Deployment {
         MARTILLO_PAYMENTS_URL: stripe.url,
         // Reconciliation at an arbitrary moment would change the books between two reads.
         MARTILLO_STRIPE_RECONCILE_MS: '3600000',
+        ...(this.orderMode && listOrderSettings(this.orderMode, providers)),
       },
     })
   }

@@ -1,8 +1,11 @@
 /** The explorer's longer run. `explore.test.ts` has the short one. */
+
 import { range } from 'es-toolkit'
 import { expect, test } from 'vitest'
 import { operations } from '../../protocol/operations/index.ts'
+import { expectClean } from './expectations.ts'
 import { runWalk } from './explore.ts'
+import { bugStories } from './stories/bug-stories.ts'
 import { Coverage } from './stories/steering.ts'
 import { formatReport, Theatre } from './stories/stories.ts'
 import type { Report } from './stories/story.ts'
@@ -24,6 +27,15 @@ test('stories of every theme break no law, with pages open', { timeout: 1_800_00
   ).toBe('')
   expect(coverage.episodes, coverage.format()).toBeGreaterThan(15 * stories)
 })
+
+test('the stories of the injected bugs break no law without them', { timeout: 900_000 }, () =>
+  Theatre.use({}, new Coverage(), async (theatre) => {
+    for (const { bug, moves, rule } of bugStories) {
+      theatre.coverage = new Coverage()
+      await expectClean(theatre, { title: bug, moves, rules: [rule] })
+    }
+  }),
+)
 
 test('a longer walk is clean, and two thirds of the operations succeed', { timeout: 900_000 }, async () => {
   const tally = new Tally()

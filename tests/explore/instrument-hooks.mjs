@@ -1,4 +1,6 @@
 /** Module hooks that edit the built server. Release builds have no switch for any of these edits. */
+import { injectedBugs } from './injected-bugs.mjs'
+
 const auditEveryMs = process.env['EXPLORE_AUDIT'] ? 50 : Number.POSITIVE_INFINITY
 
 const edits = [
@@ -15,6 +17,12 @@ const edits = [
     /for \(const (group|job) of this\.#\w+\) (group\.(start|reportClients)|job\.start\?\.)\(\)/g,
     'if (!this.#options.isForReaders) $&',
   ],
+  // A story keeps a provider busy for many moves, after which the next request would be minutes away.
+  [/(reply\.answer === "unknown"\) return \{[^}]*againMs)/, '$1: clock.nowMs() + 500'],
+  ...Object.entries(injectedBugs).map(([name, [place, edit]]) => [
+    place,
+    edit.replace('IS_ON', `hasBug('${name}')`),
+  ]),
 ]
 
 export async function load(url, context, nextLoad) {

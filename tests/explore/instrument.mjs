@@ -22,6 +22,8 @@ globalThis.beforeEvent = (atMs, event) => {
   process.kill(process.pid, 'SIGKILL')
 }
 
+globalThis.hasBug = (name) => existsSync(`${file}.${name}`)
+
 /** Starts a second server on the same replicas. It handles no write, so it learns of each only from the feed. */
 globalThis.startReadersServer = async (options, startServer) => {
   const urlFile = process.env['EXPLORE_READERS_FILE']

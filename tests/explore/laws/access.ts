@@ -1,4 +1,5 @@
 /** Laws 8 and 9: who may see whose record, and for how long. */
+
 import { setTimeout } from 'node:timers/promises'
 import { listDifferences } from '../differences.ts'
 import {
@@ -12,9 +13,11 @@ import {
   toHuman,
 } from '../stories/cast.ts'
 import type { Act } from '../stories/stage.ts'
+import { isMistyped } from '../stories/texting.ts'
 import type { View } from '../stories/view.ts'
-import { type Breach, type Episode, isLive, listNew, type Scene } from './episode.ts'
+import { type Episode, isLive, listNew, type Scene } from './episode.ts'
 import { readSubscriptions } from './push.ts'
+import { check, type Verdict } from './verdicts.ts'
 
 /** The pairs of guests who are merged or share a paddle in a real sale, in both orders. */
 function listJoined({ cast }: Scene, view: View): [Guest, Guest, string][] {
@@ -82,7 +85,7 @@ async function readOwn({ after, cast, saleId, stage }: Scene, key: Key): Promise
   return JSON.stringify(await Promise.all(paths.map((path) => stage.send(key, 'GET', path))))
 }
 
-export async function* recordHasOnePerson(scene: Scene): AsyncGenerator<Breach> {
+export async function* recordHasOnePerson(scene: Scene): AsyncGenerator<Verdict> {
   const { acquaintance, acts, after, before, cast, mail } = scene
   const [{ actor, name } = {} as Partial<Act>] = acts
   const earlier = listJoined(scene, before).map(String)
@@ -95,14 +98,18 @@ export async function* recordHasOnePerson(scene: Scene): AsyncGenerator<Breach> 
     // A merge that only moves purchases closes one paddle, whose holder gets no access to the other's bill.
     const pair = [owner, other].map((guest) => after.resolve(cast.findId(guest)))
     if (pair[0] !== pair[1] && !pair.every((id) => after.isApproved(saleId, id))) continue
-    if (!(await holdsMoneyRight(scene, actor, saleId)))
-      yield [
-        'only staff with the right to money join two people',
-        `${actor} gave ${other} the bill of ${owner}`,
-      ]
+    yield check(
+      'only staff with the right to money join two people',
+      await holdsMoneyRight(scene, actor, saleId),
+      `${actor} gave ${other} the bill of ${owner}`,
+    )
     const addresses = [before, after].map((view) => view.findAddress(cast.findId(owner), 'news'))
-    if (addresses.every(Boolean) && !mail.some(({ to }) => addresses.includes(to)))
-      yield [`people are told of ${name}`, `${other} now shares the bill of ${owner}, who got no message`]
+    if (addresses.every(Boolean))
+      yield check(
+        `people are told of ${name}`,
+        mail.some(({ to }) => addresses.includes(to)),
+        `${other} now shares the bill of ${owner}, who got no message`,
+      )
   }
 
   const describe = ({ people, sales }: View) => [
@@ -124,22 +131,27 @@ export async function* recordHasOnePerson(scene: Scene): AsyncGenerator<Breach> 
       const leaked = [phone, postalAddress, `"last4":"${card.slice(-4)}"`].find((secret) =>
         seen.includes(secret),
       )
-      if (leaked && toHuman(owner) !== toHuman(viewer) && !known.has(`${toHuman(viewer)} ${toHuman(owner)}`))
-        yield [
+      if (toHuman(owner) !== toHuman(viewer) && !known.has(`${toHuman(viewer)} ${toHuman(owner)}`))
+        yield check(
           `${isGuest(viewer) ? 'a guest' : 'a seller'} sees no details of a stranger`,
+          leaked === undefined,
           `${viewer} reads ${leaked} of ${owner}`,
-        ]
+        )
     }
   }
 }
 
 /** An erasure waits for a bid that can still win, so that staff can bill the winner. */
-export function* winnerHasName({ acts, after, before, saleId }: Scene): Generator<Breach> {
+export function* winnerHasName({ acts, after, before, saleId }: Scene): Generator<Verdict> {
   if (!acts.some(({ name }) => name === 'removeBuyer')) return
   for (const { auctionId, payerId } of listNew(before.purchases, after.purchases).filter(isLive)) {
     const buyer = after.findSale(saleId)?.buyers.find(({ bidderId }) => bidderId === payerId)
-    if (buyer?.balance > 0 && buyer.name === undefined && before.people[payerId] !== undefined)
-      yield ['a winner who owes money has a name', `${payerId} won ${auctionId}, and staff see no name`]
+    if (buyer?.balance > 0 && before.people[payerId] !== undefined)
+      yield check(
+        'a winner who owes money has a name',
+        buyer.name !== undefined,
+        `${payerId} won ${auctionId}, and staff see no name`,
+      )
   }
 }
 
@@ -182,19 +194,20 @@ async function letsIn({ stage }: Scene, key: Key): Promise<boolean> {
 /** Trying a code uses it up, so the first result is kept. */
 const survivors = new WeakSet<Key>()
 
-export async function* accessEnds(scene: Scene): AsyncGenerator<Breach> {
+export async function* accessEnds(scene: Scene): AsyncGenerator<Verdict> {
   for (const act of scene.acts)
     for (const key of listEnded(scene, act)) {
-      if (!survivors.has(key) && !(await letsIn(scene, key))) continue
-      if (key.kind !== 'device') survivors.add(key)
+      const hasSurvived = survivors.has(key) || (await letsIn(scene, key))
+      if (hasSurvived && key.kind !== 'device') survivors.add(key)
       const isSetUp =
         key.setUpBy !== undefined &&
         JSON.stringify([decodeURIComponent(act.path), act.body]).includes(scene.cast.findId(key.setUpBy))
       const rule = `${act.name} ends each ${key.kind} that the person ${isSetUp ? 'set up' : 'held'}`
-      yield [
+      yield check(
         rule,
+        !hasSurvived,
         `a ${key.kind} of ${key.holder}${key.setUpBy ? ` from ${key.setUpBy}` : ''} still lets them in`,
-      ]
+      )
     }
 }
 
@@ -226,28 +239,43 @@ function listCorrected({ acts, after, before, past }: Scene): Stranger[] {
   })
 }
 
-export async function* wrongNumberStaysOut(scene: Scene): AsyncGenerator<Breach> {
+export async function* wrongNumberStaysOut(scene: Scene): AsyncGenerator<Verdict> {
   const { acts, before, cast, past, texts } = scene
   const proven = past.flatMap(listStrangers).map(({ phone }) => phone)
-  for (const { device, phone } of listStrangers(scene))
-    if (before.people[device.subject]?.emailStatus === 'verified' && !proven.includes(phone))
-      yield ['a mistyped number opens no account whose owner has signed in', `a stranger is ${device.holder}`]
+  const attempts = acts.filter(
+    ({ body, name }) => name === 'startTextSignIn' && isMistyped({ textNumber: body.phone }),
+  )
+  for (const { phone } of attempts.map(({ body }) => body)) {
+    const owner = Object.values(before.people).find((one) => one?.textNumber === phone)
+    if (owner?.emailStatus === 'verified' && !proven.includes(phone))
+      yield check(
+        'a mistyped number opens no account whose owner has signed in',
+        listStrangers(scene).length === 0,
+        `a stranger is ${owner.id}`,
+      )
+  }
 
   const actor = acts[0]?.actor
   if (actor === undefined || isOperator(actor)) return
   for (const { phone } of listCorrected(scene))
-    if (!(await holdsMoneyRight(scene, actor, cast.findId('gala'))) || !texts.some(({ to }) => to === phone))
-      yield [
-        'only staff with the right to money replace a proven number, and it is told',
-        `${actor} replaced ${phone}`,
-      ]
+    yield check(
+      'only staff with the right to money replace a proven number, and it is told',
+      (await holdsMoneyRight(scene, actor, cast.findId('gala'))) && texts.some(({ to }) => to === phone),
+      `${actor} replaced ${phone}`,
+    )
 }
 
-export async function* correctionEndsAccess(scene: Scene): AsyncGenerator<Breach> {
+export async function* correctionEndsAccess(scene: Scene): AsyncGenerator<Verdict> {
   for (const { device, url } of listCorrected(scene)) {
-    if (await letsIn(scene, device))
-      yield ['correcting a number ends its sign-ins', `a stranger is still ${device.holder}`]
-    if ((await readSubscriptions(scene, device.subject)).includes(url))
-      yield ['correcting a number ends its push', `a stranger still gets the news of ${device.holder}`]
+    yield check(
+      'correcting a number ends its sign-ins',
+      !(await letsIn(scene, device)),
+      `a stranger is still ${device.holder}`,
+    )
+    yield check(
+      'correcting a number ends its push',
+      !(await readSubscriptions(scene, device.subject)).includes(url),
+      `a stranger still gets the news of ${device.holder}`,
+    )
   }
 }

@@ -1,27 +1,31 @@
 /** Law 6 for suggested actions: whoever does what a screen says settles the matter, and creates no new debt. */
+
 import { clamp, sumBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import type { Act } from '../stories/stage.ts'
-import { findBill, formatRange, isWithin, sumElsewhere } from './bills.ts'
-import type { Breach, Scene } from './episode.ts'
+import { checkWithin, findBill, formatRange, sumElsewhere } from './bills.ts'
+import { listAttempts, type Scene } from './episode.ts'
+import { check, exempt, type Verdict } from './verdicts.ts'
 
-function* checkProblems({ after, unexplained }: Scene): Generator<Breach> {
+function* checkProblems({ after, unexplained }: Scene): Generator<Verdict> {
   for (const { amount, bidderId, bookId, id, invoiceId, kind } of after.realSales.flatMap(
     ({ problems }) => problems,
   )) {
     const bill = findBill(after, { saleId: bookId, payerId: bidderId })
     const refundable = bill === undefined ? amount : Math.max(0, -unexplained.findDue(bill).min)
-    if (kind === 'overpaid' && amount > refundable)
-      yield [
+    if (kind === 'overpaid')
+      yield check(
         'the office suggests no larger refund than is due',
+        amount <= refundable,
         `${id} suggests ${amount}, and ${refundable} is due`,
-      ]
+      )
     const successor = after.findInvoice(after.findInvoice(invoiceId)?.replacedBy?.id)
-    if (kind === 'dispute' && successor?.balance > 0)
-      yield [
+    if (kind === 'dispute')
+      yield check(
         'a problem leads to the invoice that is owed',
-        `${id} names ${invoiceId}, and ${successor.id} is open`,
-      ]
+        successor === undefined || successor.balance <= 0,
+        `${id} names ${invoiceId}, and ${successor?.id} is open`,
+      )
   }
 }
 
@@ -47,17 +51,15 @@ function findShownWriteOff({ before, saleId }: Scene, { bidderId, otherDebts }: 
   )
 }
 
-function* checkResolution(scene: Scene): Generator<Breach> {
-  const { acts, after, before, refusals, saleId } = scene
+function* checkResolution(scene: Scene): Generator<Verdict> {
+  const { acts, after, before, saleId } = scene
   const isAdvice = ({ name }: { readonly name: string }): boolean => name === 'followAdvice'
   const problem = before.findSale(saleId)?.problems.at(-1)
-  const refusal = refusals.find(isAdvice)
-  // To count a payment towards an invoice, staff may have to choose one.
-  if (refusal !== undefined && refusal.body.action !== 'apply')
-    yield [
-      'a suggested action is accepted',
-      `"${refusal.body.action}" for ${problem.kind} got ${refusal.code}`,
-    ]
+  const rule = 'a suggested action is accepted'
+  for (const { body, code } of listAttempts(scene, 'followAdvice'))
+    if (code !== undefined && body.action === 'apply')
+      yield exempt(rule, 'staff may have to choose the invoice')
+    else yield check(rule, code === undefined, `"${body.action}" for ${problem.kind} got ${code}`)
 
   const { action } = acts.find(isAdvice)?.body ?? {}
   if (action === undefined) return
@@ -66,31 +68,40 @@ function* checkResolution(scene: Scene): Generator<Breach> {
     .findSale(saleId)
     ?.problems.find(({ id, kind }) => id === problem.id && kind === problem.kind)
   // One action returns one payment, so an overpayment that came from several may take several.
-  if (left !== undefined && !(left.kind === 'overpaid' && left.amount < problem.amount))
-    yield ['a suggested action ends its problem', `the list still has the problem after ${described}`]
+  yield check(
+    'a suggested action ends its problem',
+    left === undefined || (left.kind === 'overpaid' && left.amount < problem.amount),
+    `the list still has the problem after ${described}`,
+  )
   const payer = { saleId, payerId: problem.bidderId }
   // Both sides include what is written off and what waits for staff, so neither can hide a new debt.
   const earlier = findBill(before, payer)?.net ?? 0
   const now = findBill(after, payer)?.net ?? 0
-  if (now > Math.max(earlier, findShownWriteOff(scene, problem)) + findChosenDebt(scene, problem))
-    yield [
-      'a suggested action creates no debt',
-      `after ${described}, the bill went from ${earlier} to ${now}`,
-    ]
+  const debtRule = 'a suggested action creates no debt'
+  const allowed = Math.max(earlier, findShownWriteOff(scene, problem)) + findChosenDebt(scene, problem)
+  if (now > Math.max(0, earlier) && now <= allowed)
+    yield exempt(debtRule, 'staff chose the debt, or were shown it')
+  else yield check(debtRule, now <= allowed, `after ${described}, the bill went from ${earlier} to ${now}`)
 }
 
 /** Paying the amount on the screen leaves nothing to ask for. */
-function* checkPayment(scene: Scene): Generator<Breach> {
-  const { acts, after, cast, refusals, saleId, unexplained } = scene
-  const refusal = refusals.find(({ name }) => name === 'payAtDesk')
-  if (refusal !== undefined)
-    yield ['the amount on the checkout list can be paid', `${refusal.body.amount} got ${refusal.code}`]
+function* checkPayment(scene: Scene): Generator<Verdict> {
+  const { acts, after, cast, saleId, unexplained } = scene
+  for (const { body, code } of listAttempts(scene, 'payAtDesk'))
+    yield check(
+      'the amount on the checkout list can be paid',
+      code === undefined,
+      `${body.amount} got ${code}`,
+    )
 
   const act = acts.find(({ name }) => name === 'payOwnBill' || name === 'payAtDesk')
   if (act === undefined) return
   const { amount, bidderId = cast.findId(act.actor ?? ''), shown = amount } = act.body
-  if (amount !== shown)
-    yield ['a button charges what it shows', `it showed ${shown}, and Stripe took ${amount}`]
+  yield check(
+    'a button charges what it shows',
+    amount === shown,
+    `it showed ${shown}, and Stripe took ${amount}`,
+  )
   const bill = findBill(after, {
     saleId,
     payerId: act.name === 'payAtDesk' ? bidderId : after.findPayer(saleId, bidderId),
@@ -101,22 +112,24 @@ function* checkPayment(scene: Scene): Generator<Breach> {
   const elsewhere = sumElsewhere(after, bill, after.findBillHolder(saleId, bidderId))
   // The checkout list has a row for each of two merged records.
   const isWholeBill = act.name === 'payOwnBill' || bill.family.length === 1
-  if (isWholeBill && !isWithin(elsewhere.balance, due))
-    yield [
+  if (isWholeBill)
+    yield* checkWithin(
       'paying the amount shown settles the bill',
+      elsewhere.balance,
+      due,
       `${bidderId} paid ${amount}, and owes ${formatRange(due)}`,
-    ]
+    )
 }
 
 /** The cashier who serves a guest collects for a single item as for a lot. */
-function* checkCashier({ refusals }: Scene): Generator<Breach> {
-  for (const { code, path } of refusals.filter(({ name }) => name === 'payCashier'))
-    yield ["a cashier can collect a guest's debt", `${path} got ${code}`]
+function* checkCashier(scene: Scene): Generator<Verdict> {
+  for (const { code, path } of listAttempts(scene, 'payCashier'))
+    yield check("a cashier can collect a guest's debt", code === undefined, `${path} got ${code}`)
 }
 
-function* checkDeposits({ refusals }: Scene): Generator<Breach> {
-  for (const { body, code } of refusals.filter(({ name }) => name === 'returnDeposits'))
-    yield ['the listed deposits can be paid back', `${body.amount} got ${code}`]
+function* checkDeposits(scene: Scene): Generator<Verdict> {
+  for (const { body, code } of listAttempts(scene, 'returnDeposits'))
+    yield check('the listed deposits can be paid back', code === undefined, `${body.amount} got ${code}`)
 }
 
 /** Paying back the listed deposits records just that sum, and empties the list. */
@@ -125,24 +138,27 @@ export async function* depositsAreReturned({
   saleId,
   stage,
   startedAtMs,
-}: Scene): AsyncGenerator<Breach> {
+}: Scene): AsyncGenerator<Verdict> {
   const { amount } = acts.find(({ name }) => name === 'returnDeposits')?.body ?? {}
   if (amount === undefined) return
 
   const { deposits: listed } = (await stage.deployment.read(`/sales/${saleId}/checkout`)).body
-  if (listed !== undefined) yield ['a deposit is paid back once', `${listed.total} is still listed`]
+  yield check('a deposit is paid back once', listed === undefined, `${listed?.total} is still listed`)
 
   // A removed sale has no such records.
   const { deposits } = (await stage.deployment.read(`/sales/${saleId}/deposits`)).body
   if (deposits === undefined) return
   const refunds: Json[] = deposits.filter(({ at, kind }: Json) => kind === 'refunded' && at >= startedAtMs)
   const recorded = sumBy(refunds, (refund) => refund.amount)
-  if (recorded !== amount)
-    yield ['a deposit that is paid back is recorded', `${amount} was paid back, and ${recorded} recorded`]
+  yield check(
+    'a deposit that is paid back is recorded',
+    recorded === amount,
+    `${amount} was paid back, and ${recorded} recorded`,
+  )
 }
 
 /** It also judges an episode in which everything was refused. */
-export function* adviceSettles(scene: Scene): Generator<Breach> {
+export function* adviceSettles(scene: Scene): Generator<Verdict> {
   yield* checkProblems(scene)
   yield* checkResolution(scene)
   yield* checkPayment(scene)

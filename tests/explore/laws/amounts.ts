@@ -1,13 +1,14 @@
 /** Law 6 for amounts: what PDFs, pages, letters and card charges ask for or promise, against the observer's arithmetic. */
-import { sum, sumBy, uniq, uniqBy } from 'es-toolkit'
+
+import { escapeRegExp, sum, sumBy, uniq, uniqBy } from 'es-toolkit'
 import type { ReceivedMail } from '../../support/mail-server.ts'
 import type { PageNode } from '../pages/dom.ts'
 import type { Json } from '../steps.ts'
 import {
   type Bill,
+  checkWithin,
   findBill,
   formatRange,
-  isWithin,
   listBills,
   listChangedBills,
   nameBill,
@@ -17,8 +18,10 @@ import {
   sumInvoice,
   sumTotals,
 } from './bills.ts'
-import { type Breach, isCarried, listNew, listPayments, type Scene } from './episode.ts'
+import { isCarried, listNew, listPayments, type Scene } from './episode.ts'
+import { isMail } from './mail-kinds.ts'
 import { findAmount, findBalance, linksTo, readPdf, visitAs } from './reading.ts'
+import { check, exempt, type Verdict } from './verdicts.ts'
 
 /** What all invoices of a bill may ask for together. They leave out what is not invoiced yet, but not what is written off. */
 function findInvoiced({ unexplained }: Scene, bill: Bill): Range {
@@ -36,23 +39,25 @@ function* checkInvoices(
   bill: Bill,
   medium: string,
   balances: readonly number[],
-): Generator<Breach> {
+): Generator<Verdict> {
   const asked = sum(balances.filter((balance) => balance > 0))
   const invoiced = findInvoiced(scene, bill)
-  if (!isWithin(asked, invoiced))
-    yield [
-      `invoice ${medium} ask for what is owed`,
-      `those of ${nameBill(bill)} ask for ${asked}, and ${formatRange(invoiced)} is owed`,
-    ]
+  yield* checkWithin(
+    `invoice ${medium} ask for what is owed`,
+    asked,
+    invoiced,
+    `those of ${nameBill(bill)} ask for ${asked}, and ${formatRange(invoiced)} is owed`,
+  )
 
   const promised = -sum(balances.filter((balance) => balance < 0))
   const due = scene.unexplained.findDue(bill)
   const refundable = { min: Math.min(sumCredit(bill), Math.max(0, -due.max)), max: Math.max(0, -due.min) }
-  if (!isWithin(promised, refundable))
-    yield [
-      `invoice ${medium} promise the refund that is due`,
-      `those of ${nameBill(bill)} promise ${promised}, and ${formatRange(refundable)} is due`,
-    ]
+  yield* checkWithin(
+    `invoice ${medium} promise the refund that is due`,
+    promised,
+    refundable,
+    `those of ${nameBill(bill)} promise ${promised}, and ${formatRange(refundable)} is due`,
+  )
 }
 
 /** An invoice that was settled before the episode, and still is, has been read already. */
@@ -62,24 +67,24 @@ const listWorthReading = ({ before }: Scene, { invoices }: Bill): Json[] =>
     return earlier === undefined || sumInvoice(earlier) !== 0 || sumInvoice(one) !== 0
   })
 
-async function* checkPdfs(scene: Scene, bill: Bill): AsyncGenerator<Breach> {
+async function* checkPdfs(scene: Scene, bill: Bill): AsyncGenerator<Verdict> {
   const balances: number[] = []
   for (const { id, lines } of listWorthReading(scene, bill)) {
     const bytes = await scene.stage.deployment.download(`/invoices/${encodeURIComponent(id)}/pdf`)
-    if (bytes === undefined) return
+    if (bytes === undefined) return yield exempt('invoice PDFs ask for what is owed', 'an invoice has no PDF')
     const text = await readPdf(bytes)
     const total = findAmount(text, 'Total')
-    if (total !== sumTotals(lines))
-      yield [
-        "an invoice's PDF adds up its lines",
-        `${id} has lines of ${sumTotals(lines)}, and says: ${text}`,
-      ]
+    yield check(
+      "an invoice's PDF adds up its lines",
+      total === sumTotals(lines),
+      `${id} has lines of ${sumTotals(lines)}, and says: ${text}`,
+    )
     balances.push(findBalance(text) ?? total ?? 0)
   }
   yield* checkInvoices(scene, bill, 'PDFs', balances)
 }
 
-async function* checkPages(scene: Scene, bill: Bill): AsyncGenerator<Breach> {
+async function* checkPages(scene: Scene, bill: Bill): AsyncGenerator<Verdict> {
   const { after } = scene
   const { family, saleId } = bill
   const invoices = listWorthReading(scene, bill)
@@ -92,6 +97,8 @@ async function* checkPages(scene: Scene, bill: Bill): AsyncGenerator<Breach> {
     })
   if (balances.size > 0 && balances.size === invoices.length)
     yield* checkInvoices(scene, bill, 'pages', [...balances.values()])
+  else if (invoices.length > 0)
+    yield exempt('invoice pages ask for what is owed', 'the payer has no device, or a page states no balance')
 
   // A linked guest sees the shared bill, and no longer their own.
   const holderIds = uniq(family.map((id) => after.findBillHolder(saleId, id)))
@@ -100,13 +107,16 @@ async function* checkPages(scene: Scene, bill: Bill): AsyncGenerator<Breach> {
 }
 
 /** A single item has no bill under "My bids", which lists its invoices instead. */
-function* checkListedInvoices(page: PageNode, { invoices }: Bill): Generator<Breach> {
+function* checkListedInvoices(page: PageNode, { invoices }: Bill): Generator<Verdict> {
   for (const { id } of invoices.filter((one) => sumInvoice(one) !== 0))
-    if (!linksTo(page, 'invoice', id))
-      yield ['"My bids" lists an open invoice', `it lacks ${id}: ${page.text}`]
+    yield check(
+      '"My bids" lists an open invoice',
+      linksTo(page, 'invoice', id),
+      `it lacks ${id}: ${page.text}`,
+    )
 }
 
-function checkMyBids(scene: Scene, bill: Bill, holderId: string): Promise<Breach[]> {
+function checkMyBids(scene: Scene, bill: Bill, holderId: string): Promise<Verdict[]> {
   const { saleId } = bill
   const isSingleItem = scene.cast.singleItems.has(saleId)
   // A write-off releases nobody, so the payer still reads the debt.
@@ -121,24 +131,27 @@ function checkMyBids(scene: Scene, bill: Bill, holderId: string): Promise<Breach
         node.getAttribute('aria-label')?.startsWith('Your bill') === true && linksTo(node, 'sale', saleId),
     )
     const shown = findBalance(panel?.text ?? '') ?? 0
-    if (!isWithin(shown + elsewhere, due))
-      yield [
-        '"My bids" shows what is owed',
-        `${nameBill(bill)} reads ${shown} here and ${elsewhere} elsewhere, and owes ${formatRange(due)}: ${panel?.text}`,
-      ]
+    yield* checkWithin(
+      '"My bids" shows what is owed',
+      shown + elsewhere,
+      due,
+      `${nameBill(bill)} reads ${shown} here and ${elsewhere} elsewhere, and owes ${formatRange(due)}: ${panel?.text}`,
+    )
   })
 }
 
-function* checkCheckoutList({ after, unexplained }: Scene, bill: Bill): Generator<Breach> {
+function* checkCheckoutList({ after, unexplained }: Scene, bill: Bill): Generator<Verdict> {
   const rows =
     after.findSale(bill.saleId)?.buyers.filter(({ bidderId }) => bill.family.includes(bidderId)) ?? []
   const shown = sumBy(rows, ({ balance }) => balance)
   const due = unexplained.findDue(bill)
-  if (rows.length > 0 && !isWithin(shown, due))
-    yield [
+  if (rows.length > 0)
+    yield* checkWithin(
       'the checkout list shows what is owed',
+      shown,
+      due,
       `it shows ${shown} for ${nameBill(bill)}, who owes ${formatRange(due)}`,
-    ]
+    )
 }
 
 const listNamedBills = ({ after }: Scene, { subject, text }: ReceivedMail): Bill[] =>
@@ -147,7 +160,7 @@ const listNamedBills = ({ after }: Scene, { subject, text }: ReceivedMail): Bill
   )
 
 /** A message asks for no more than is owed, and promises no more than is due. A reminder covers the whole bill. */
-function* checkMessage(scene: Scene, message: ReceivedMail): Generator<Breach> {
+function* checkMessage(scene: Scene, message: ReceivedMail): Generator<Verdict> {
   const { unexplained } = scene
   const { subject, text, to } = message
   const stated = findBalance(text)
@@ -157,30 +170,58 @@ function* checkMessage(scene: Scene, message: ReceivedMail): Generator<Breach> {
   const detail = `${to} reads ${stated} in "${subject}"`
   const asked = sumBy(bills, (one) => Math.max(findInvoiced(scene, one).max, unexplained.findDue(one).max))
   const refundable = sumBy(bills, (one) => Math.max(0, -unexplained.findDue(one).min))
-  if (stated > asked) yield ['mail asks for no more than is owed', `${detail}, and owes at most ${asked}`]
-  if (-stated > refundable)
-    yield ['mail promises no more than is due', `${detail}, and is due at most ${refundable}`]
+  yield check('mail asks for no more than is owed', stated <= asked, `${detail}, and owes at most ${asked}`)
+  yield check(
+    'mail promises no more than is due',
+    -stated <= refundable,
+    `${detail}, and is due at most ${refundable}`,
+  )
 
   const due = unexplained.findDue(bill)
-  if (subject.startsWith('A reminder') && !isWithin(stated, due))
-    yield ['a reminder asks for what is owed', `${detail}, and owes ${formatRange(due)}`]
+  if (isMail(message, 'reminder'))
+    yield* checkWithin(
+      'a reminder asks for what is owed',
+      stated,
+      due,
+      `${detail}, and owes ${formatRange(due)}`,
+    )
 }
 
-function* checkRefundWords({ after, mail }: Scene): Generator<Breach> {
+function* checkRefundWords({ after, mail }: Scene): Generator<Verdict> {
   const refunds = after.invoices
     .flatMap(({ payments, undonePayments = [] }) => [...payments, ...undonePayments])
     .filter((one) => one.kind === 'refund' && !isCarried(one))
   if (refunds.length === 0 || refunds.some(({ chargeback }) => !chargeback)) return
   for (const { subject, text, to } of mail)
-    if (/A refund has|^Refunded/m.test(text))
-      yield ['a lost dispute is not called a refund', `${to} reads of a refund in "${subject}"`]
+    yield check(
+      'a lost dispute is not called a refund',
+      !/A refund has|^Refunded/m.test(text),
+      `${to} reads of a refund in "${subject}"`,
+    )
 }
 
-async function* checkAttachments({ parsed, subject, text, to }: ReceivedMail): AsyncGenerator<Breach> {
+/** A receipt for the money of several people has a row for each name. */
+function* checkShare({ after }: Scene, { text, to }: ReceivedMail, printed: string): Generator<Verdict> {
+  const share = findAmount(text, 'Received from you')
+  if (share === undefined) return
+
+  const { name = '' } = Object.values(after.people).find((one) => one?.email === to) ?? {}
+  const hasRows = findAmount(printed, 'Received from .*') !== undefined
+  const rule = '"Received from you" agrees with the attached receipt'
+  const hasNamesake = Object.values(after.people).some((one) => one?.name === name && one.email !== to)
+  if (!hasRows && hasNamesake) return yield exempt(rule, 'the receipt adds up two records of one name')
+
+  const attached = findAmount(printed, `Received from ${escapeRegExp(name)}`)
+  yield check(rule, share === attached, `${to} reads ${share}, and the PDF says: ${printed}`)
+}
+
+async function* checkAttachments(scene: Scene, message: ReceivedMail): AsyncGenerator<Verdict> {
+  const { parsed, subject, text, to } = message
   for (const { content } of parsed.attachments.filter(
     ({ contentType }) => contentType === 'application/pdf',
   )) {
     const printed = await readPdf(content)
+    yield* checkShare(scene, message, printed)
     for (const label of [
       'Total received',
       'Balance due to you',
@@ -189,17 +230,18 @@ async function* checkAttachments({ parsed, subject, text, to }: ReceivedMail): A
     ]) {
       const written = findAmount(text, label)
       const attached = findAmount(printed, label)
-      if (written !== undefined && written !== attached)
-        yield [
+      if (written !== undefined)
+        yield check(
           'an attachment agrees with its message',
+          written === attached,
           `"${subject}" to ${to} has "${label}" as ${written}, and its PDF as ${attached}`,
-        ]
+        )
     }
   }
 }
 
 /** Whoever starts it, a card payment takes no more than the bill asked for just before. */
-function* checkCardCharges({ acts, after, before, unexplainedBefore }: Scene): Generator<Breach> {
+function* checkCardCharges({ acts, after, before, unexplainedBefore }: Scene): Generator<Verdict> {
   const listCharged = (invoices: readonly Json[]): Json[] =>
     listPayments(invoices).filter(
       (one) => one.provider === 'stripe' && one.kind === 'payment' && !isCarried(one),
@@ -209,15 +251,16 @@ function* checkCardCharges({ acts, after, before, unexplainedBefore }: Scene): G
     const now = findBill(after, bill)?.invoices ?? []
     const charged = sumBy(listNew(listCharged(bill.invoices), listCharged(now)), ({ amount }) => amount)
     const owed = Math.max(0, bill.net + sumCredit(bill) - unexplainedBefore.findWaiting(bill).min)
-    if (charged > owed)
-      yield [
+    if (charged > 0)
+      yield check(
         'a card is charged no more than is owed',
+        charged <= owed,
         `${nameBill(bill)} owed ${owed}, and was charged ${charged}`,
-      ]
+      )
   }
 }
 
-export async function* amountsAreTrue(scene: Scene): AsyncGenerator<Breach> {
+export async function* amountsAreTrue(scene: Scene): AsyncGenerator<Verdict> {
   for (const bill of listChangedBills(scene)) {
     yield* checkCheckoutList(scene, bill)
     yield* checkPdfs(scene, bill)
@@ -227,9 +270,13 @@ export async function* amountsAreTrue(scene: Scene): AsyncGenerator<Breach> {
   const aboutBills = scene.mail.filter(({ text }) => findBalance(text) !== undefined)
   const nameTopic = (message: ReceivedMail): string =>
     `${message.to} ${listNamedBills(scene, message).map(nameBill)}`
-  for (const message of uniqBy(aboutBills.toReversed(), nameTopic))
-    if (scene.acts.length + scene.refusals.length === 1) yield* checkMessage(scene, message)
-  for (const message of scene.mail) yield* checkAttachments(message)
+  const latest = uniqBy(aboutBills.toReversed(), nameTopic)
+  for (const message of aboutBills)
+    if (latest.includes(message) && scene.acts.length + scene.refusals.length === 1)
+      yield* checkMessage(scene, message)
+    else
+      yield exempt('mail asks for no more than is owed', 'a later step of the move may have changed the bill')
+  for (const message of scene.mail) yield* checkAttachments(scene, message)
   yield* checkRefundWords(scene)
   yield* checkCardCharges(scene)
 }

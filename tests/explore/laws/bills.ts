@@ -1,8 +1,10 @@
 /** The observer's own arithmetic for what one payer owes in one sale. It adds up lines and payments, and reads no balance. */
+
 import { isEqual, sumBy, uniqBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
 import { type Episode, listPayments, sumNet } from './episode.ts'
+import { check, exempt, type Verdict } from './verdicts.ts'
 
 export interface Bill {
   readonly saleId: string
@@ -30,6 +32,12 @@ export interface Range {
 
 export const isWithin = (amount: number, { max, min }: Range): boolean => min <= amount && amount <= max
 export const formatRange = ({ max, min }: Range): string => (min === max ? `${min}` : `${min} to ${max}`)
+
+/** A range is a weaker check than one amount, so it is also counted as an exemption. */
+export function* checkWithin(rule: string, amount: number, range: Range, detail: string): Generator<Verdict> {
+  yield check(rule, isWithin(amount, range), detail)
+  if (range.min < range.max) yield exempt(rule, 'any amount in a range passes')
+}
 
 export const sumTotals = (lines: readonly Json[]): number => sumBy(lines, ({ total }) => total)
 

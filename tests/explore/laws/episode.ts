@@ -2,6 +2,7 @@
 
 import { sumBy } from 'es-toolkit'
 import type { ReceivedMail } from '../../support/mail-server.ts'
+import type { ShownPush } from '../../support/push-service.ts'
 import type { FakeStripe } from '../../support/stripe/fake-stripe.ts'
 import type { ReceivedText } from '../../support/twilio.ts'
 import type { Received } from '../../support/webhook-receiver.ts'
@@ -27,6 +28,7 @@ export interface Episode {
   readonly keys: readonly Key[]
   readonly mail: readonly ReceivedMail[]
   readonly texts: readonly ReceivedText[]
+  readonly pushes: readonly ShownPush[]
 }
 
 export interface Scene extends Episode {
@@ -40,10 +42,6 @@ export interface Scene extends Episode {
   readonly unexplainedBefore: Unexplained
   readonly unexplained: Unexplained
 }
-
-/** The rule that was broken, and the evidence. */
-export type Breach = readonly [rule: string, detail: string]
-export type Breaches = Iterable<Breach> | AsyncIterable<Breach>
 
 export const listPayments = (invoices: readonly Json[]): Json[] =>
   invoices.flatMap(({ payments }) => payments).filter(({ status }) => status !== 'failed')
@@ -83,13 +81,9 @@ export const isLive = ({ status }: Json): boolean => status === 'live'
 export const listNew = (before: readonly Json[], after: readonly Json[]): Json[] =>
   after.filter(({ id }) => !before.some((one) => one.id === id))
 
-/** Whether the readers placed the last of a move's bids. "Outbid" can then be true of an earlier bid, although they now lead. */
-export function endsWithOwnRaise(
-  { cast }: Scene,
-  { acts, after, saleId }: Episode,
-  readerIds: readonly string[],
-): boolean {
-  const last = acts.at(-1)
-  if (last?.name !== 'placeBid' || acts.filter(({ name }) => name === 'placeBid').length < 2) return false
-  return readerIds.some((id) => after.shareBill(saleId, id, cast.findId(last.actor ?? '')))
-}
+/** The requests of one name, accepted or not. Only a refusal has a `code`. */
+export const listAttempts = (
+  { acts, refusals }: Episode,
+  wanted: string,
+): (Omit<Act, 'response'> & { readonly code?: string })[] =>
+  [...acts, ...refusals].filter(({ name }) => name === wanted)

@@ -1,10 +1,14 @@
 /** Law 6. It reads the mailbox as a guest would, and keeps the last claim that each address got about each lot and bill. */
-import { difference, intersectionWith, sum, sumBy, takeRightWhile } from 'es-toolkit'
+
+import { difference, intersectionWith, sum, sumBy, uniq } from 'es-toolkit'
 import type { ReceivedMail } from '../../support/mail-server.ts'
 import type { Json } from '../steps.ts'
 import { isPractice, type View } from '../stories/view.ts'
 import { findBill } from './bills.ts'
-import { type Breach, endsWithOwnRaise, listNew, parseDollars, type Scene, sumNet } from './episode.ts'
+import { listNew, parseDollars, type Scene, sumNet } from './episode.ts'
+import { findAll, isMail, listLinkedIds, phrases } from './mail-kinds.ts'
+import { checkOutbid } from './outbid.ts'
+import { check, exempt, type Verdict } from './verdicts.ts'
 
 interface Claim {
   /** A later claim about the same topic replaces this one. */
@@ -17,45 +21,54 @@ interface Claim {
   readonly refute: (view: View, ids: readonly string[]) => string | undefined
 }
 
-function* readLotClaims({ subject, text }: ReceivedMail, then: View): Generator<Claim> {
-  const lotId = decodeURIComponent(/#\/auction\/(\S+)/.exec(text)?.[1] ?? '')
+function* readLotClaims(mail: ReceivedMail, lotId: string, then: View): Generator<Claim> {
+  const { subject, text } = mail
   const lot = then.findLot(lotId)
   // A removed sale lists no lots, but its purchases remain.
   if (lot === undefined && then.purchases.every(({ auctionId }) => auctionId !== lotId)) return
-  const claim = (topic: string, rule: string, refute: Claim['refute']): Claim => ({
-    topic,
-    rule,
+
+  if (isMail(mail, 'outbid', 'noWin'))
+    yield {
+      topic: lotId,
+      rule: 'somebody who was told that they have not won has not won',
+      about: 'news',
+      refute: (view, ids) => (view.isBuyer(lotId, ids) ? `they are the buyer of ${lotId}` : undefined),
+    }
+  if (!isMail(mail, 'win')) return
+
+  const price = parseDollars(phrases.price.exec(text)?.[1])
+  yield {
+    topic: lotId,
+    rule: 'somebody who was told that they won has won, at that price',
     about: 'news',
-    refute,
-  })
-  const [, price] = /(?:Winning bid|Total for these units): (\S+)/.exec(text) ?? []
-  if (price !== undefined)
-    yield claim(lotId, 'somebody who was told that they won has won, at that price', (view, ids) => {
+    refute(view, ids) {
       const prices = view.listWins(lotId, ids).map((win) => win.price)
-      const isTotal = text.includes('Total for these units') && sum(prices) === parseDollars(price)
-      return isTotal || prices.includes(parseDollars(price))
+      const isTotal = text.includes('Total for these units') && sum(prices) === price
+      return isTotal || prices.includes(price)
         ? undefined
         : `their purchase of ${lotId} is ${prices[0] ?? 'gone'}`
-    })
-  else if (/not the buyer|open again|outbid|did not win|lead again|Withdrawn/.test(subject))
-    yield claim(lotId, 'somebody who was told that they have not won has not won', (view, ids) =>
-      view.isBuyer(lotId, ids) ? `they are the buyer of ${lotId}` : undefined,
-    )
-  if (price !== undefined && lot?.format === 'multi_unit')
-    yield claim(`units of ${lotId}`, 'a winner of several units is told how many', (view, ids) => {
-      const numbers = `${subject} ${text}`.replace(/http\S+/g, '').match(/(?<![\d.,€$])\d+(?![\d.,]\d)/g)
-      const wins = view.listWins(lotId, ids)
-      const isTold =
-        wins.every(({ quantity }) => quantity === 1) ||
-        wins.some(({ quantity }) => numbers?.includes(String(quantity)))
-      return isTold ? undefined : `they won ${wins[0].quantity} units`
-    })
+    },
+  }
+  if (lot?.format === 'multi_unit')
+    yield {
+      topic: `units of ${lotId}`,
+      rule: 'a winner of several units is told how many',
+      about: 'news',
+      refute(view, ids) {
+        const numbers = `${subject} ${text}`.replace(/http\S+/g, '').match(/(?<![\d.,€$])\d+(?![\d.,]\d)/g)
+        const wins = view.listWins(lotId, ids)
+        const isTold =
+          wins.every(({ quantity }) => quantity === 1) ||
+          wins.some(({ quantity }) => numbers?.includes(String(quantity)))
+        return isTold ? undefined : `they won ${wins[0].quantity} units`
+      },
+    }
 }
 
 /** A reminder lists several lots, and states the times of some. */
 function* readCloseClaims({ text }: ReceivedMail, then: View): Generator<Claim> {
-  for (const entry of text.split('\n\n').filter((block) => /^Closes: /m.test(block))) {
-    const lot = then.findLot(decodeURIComponent(/#\/auction\/(\S+)/.exec(entry)?.[1] ?? ''))
+  for (const entry of text.split('\n\n').filter((block) => phrases.close.test(block))) {
+    const lot = then.findLot(listLinkedIds(entry, phrases.lotLink)[0] ?? '')
     if (lot === undefined) continue
     yield {
       topic: `close of ${lot.id}`,
@@ -72,11 +85,11 @@ function* readCloseClaims({ text }: ReceivedMail, then: View): Generator<Claim> 
 }
 
 /** Each line of a winner's summary is the last word about its lot. */
-function* readSummaryClaims({ text }: ReceivedMail, then: View): Generator<Claim> {
-  if (!/At .*, you won:/s.test(text)) return
-  const saleId = decodeURIComponent(/#\/sale\/(\S+)/.exec(text)?.[1] ?? '')
+function* readSummaryClaims(mail: ReceivedMail, then: View): Generator<Claim> {
+  if (!isMail(mail, 'summary')) return
+  const [saleId = ''] = listLinkedIds(mail.text, phrases.saleLink)
   if (then.findSale(saleId) === undefined) return
-  for (const [, number, price] of text.matchAll(/^Lot (\S+): .*: (\S+)$/gm)) {
+  for (const [, number, price] of findAll(mail.text, phrases.summaryLine)) {
     const lotId = `${saleId}:${number}`
     yield {
       topic: lotId,
@@ -101,10 +114,11 @@ const sumTold = (invoice: Json): number =>
   sumNet(invoice.payments.filter(({ kind, method }: Json) => kind === 'refund' && method === 'set_off'))
 
 /** An invoice or a receipt states the balance of each invoice that it names. */
-function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator<Claim> {
-  const last = then.findInvoice(decodeURIComponent(/#\/invoice\/(\S+)/.exec(text)?.[1] ?? ''))
-  const [, kind, amount] = [...text.matchAll(/^(Balance due|Refund due(?: to you)?): (\S+)/gm)].at(-1) ?? []
-  if (last === undefined || kind === undefined || /reminder/i.test(subject)) return
+function* readBillClaims(mail: ReceivedMail, then: View): Generator<Claim> {
+  const { text } = mail
+  const last = then.findInvoice(listLinkedIds(text, phrases.invoiceLink)[0])
+  if (last === undefined || !isMail(mail, 'invoice', 'receipt', 'updatedReceipt')) return
+  const [, kind, amount] = findAll(text, phrases.balance).at(-1) ?? []
   const underReview = parseDollars(/^Under review.*: (\S+)/m.exec(text)?.[1])
   const withheld = parseDollars(/^Held until the bank decides: (\S+)/m.exec(text)?.[1])
   const told = parseDollars(amount) * (kind === 'Balance due' ? 1 : -1) + underReview - withheld
@@ -152,12 +166,10 @@ function sumStatement({ expenses, lots, payouts }: Json): number {
 }
 
 function* readStatementClaims({ subject, text, to }: ReceivedMail, then: View): Generator<Claim> {
-  const [, direction, amount] = /^Balance due (to|from) you: (\S+)/m.exec(text) ?? []
+  const [, direction, amount] = phrases.statement.exec(text) ?? []
   const isMailed = ({ email, saleTitle }: Json): boolean => email === to && subject.endsWith(`: ${saleTitle}`)
-  const sales = then.realSales.filter(({ statements }) => statements.some(isMailed))
-  const [sale] = sales
-  // The message names its sale only by the title.
-  if (direction === undefined || sale === undefined || sales.length > 1) return
+  const sale = then.realSales.find(({ statements }) => statements.some(isMailed))
+  if (direction === undefined || sale === undefined) return
   const mailed = sale.statements.find(isMailed)
   const writtenOff = parseDollars(/^Written off: (\S+)/m.exec(text)?.[1])
   const told = parseDollars(amount) * (direction === 'to' ? 1 : -1) - writtenOff
@@ -207,11 +219,13 @@ export class LastWords {
         (id) => !isPractice(id) && after.people[id]?.email === mail.to,
       )
       // A partner's lots become one's own, or stop being so, with the message about the shared paddle or the merge.
-      if (/share a paddle|account was merged/.test(mail.subject))
+      if (isMail(mail, 'sharedPaddle', 'merged'))
         for (const [key, word] of words)
           if (word.about === 'news' && word.mail.to === mail.to) words.delete(key)
       for (const claim of [
-        ...readLotClaims(mail, after),
+        ...uniq(listLinkedIds(mail.text, phrases.lotLink)).flatMap((id) => [
+          ...readLotClaims(mail, id, after),
+        ]),
         ...readCloseClaims(mail, after),
         ...readSummaryClaims(mail, after),
         ...readBillClaims(mail, after),
@@ -247,23 +261,6 @@ function isReachable(view: View, { about, bill, ids, mail }: Word): boolean {
   return mail.to.startsWith('consignor.') || readerIds.some((id) => view.findAddress(id, about))
 }
 
-/** Only a bidder's own device shows their standing. */
-async function leadsAgain(scene: Scene, { ids, mail, topic }: Word): Promise<boolean> {
-  const { after, cast, past, stage } = scene
-  const since = takeRightWhile([...past, scene], (episode) => !episode.mail.includes(mail))
-  // A person who bids again needs no message about it.
-  if (
-    since.length === 0 ||
-    past.some((episode) => episode.mail.includes(mail) && endsWithOwnRaise(scene, episode, ids)) ||
-    since.some(({ acts }) => acts.some(({ name }) => /^(place|enter|execute).*Bid$/.test(name)))
-  )
-    return false
-  const device = cast.keys.findLast(({ kind, subject }) => kind === 'device' && ids.includes(subject))
-  if (device === undefined || after.findLot(topic)?.status !== 'open') return false
-  const { body } = await stage.send(device, 'GET', `/auctions/${topic}`)
-  return body.you?.status === 'winning'
-}
-
 /** Lines of one lot continue each other, unless the unsold lot was sold afresh, which has its own message. */
 function continuesLine(view: View, line: Json, earlier: Json): boolean {
   if (line.id === earlier.id) return true
@@ -273,7 +270,7 @@ function continuesLine(view: View, line: Json, earlier: Json): boolean {
 }
 
 /** A payer who was mailed an invoice must not be left with only the news that it is cancelled. */
-function* checkSuccessors({ after, before, mail, past }: Scene): Generator<Breach> {
+function* checkSuccessors({ after, before, mail, past }: Scene): Generator<Verdict> {
   const earlierMail = past.flatMap((episode) => episode.mail)
   for (const invoice of listNew(before.invoices, after.invoices).filter(({ balance }) => balance > 0)) {
     const address = after.findAddress(invoice.bidderId, 'money')
@@ -285,25 +282,34 @@ function* checkSuccessors({ after, before, mail, past }: Scene): Generator<Breac
         intersectionWith(invoice.lines, one.lines, (line, earlier) => continuesLine(after, line, earlier))
           .length > 0,
     )
-    if (held !== undefined && !isNamedIn(mail, invoice))
-      yield [
+    if (held !== undefined)
+      yield check(
         'an invoice that continues a mailed one is mailed',
+        isNamedIn(mail, invoice),
         `${address} holds ${held.id}, and is not told of ${invoice.id} with its balance of ${invoice.balance}`,
-      ]
+      )
   }
 }
 
-export async function* lastWordIsTrue(scene: Scene): AsyncGenerator<Breach> {
+export async function* lastWordIsTrue(scene: Scene): AsyncGenerator<Verdict> {
   yield* checkSuccessors(scene)
   for (const word of scene.lastWords.update(scene).values()) {
-    if (!isReachable(scene.after, word)) continue
-    if (word.mail.subject.includes('outbid') && (await leadsAgain(scene, word)))
-      yield [
-        'somebody who was told that they are outbid does not lead',
-        `${word.mail.to} leads ${word.topic} again`,
-      ]
+    if (!isReachable(scene.after, word)) {
+      yield exempt(word.rule, 'the reader gets no mail about it any more')
+      continue
+    }
+    const rule = 'somebody who was told that they are outbid does not lead'
+    if (isMail(word.mail, 'outbid'))
+      yield* checkOutbid(scene, rule, {
+        lotId: word.topic,
+        readerIds: word.ids,
+        arrivedIn: ({ mail }) => mail.includes(word.mail),
+      })
     const truth = word.refute(scene.after, word.ids)
-    if (truth !== undefined)
-      yield [word.rule, `${word.mail.to} last read "${word.mail.subject}", but ${truth}`]
+    yield check(
+      word.rule,
+      truth === undefined,
+      `${word.mail.to} last read "${word.mail.subject}", but ${truth}`,
+    )
   }
 }

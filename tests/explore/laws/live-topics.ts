@@ -4,6 +4,7 @@
  * It covers the topics that only count changes, because the server never reads those again by itself. The order of its steps
  * rules out false findings: it listens, then reads, and compares with a later read. Any difference therefore arose while it listened.
  */
+
 import { setTimeout } from 'node:timers/promises'
 import { pick } from 'es-toolkit'
 import { WebSocket } from 'ws'
@@ -11,7 +12,7 @@ import type { Deployment } from '../deployment.ts'
 import { listDifferences } from '../differences.ts'
 import type { Json } from '../steps.ts'
 import { type Cast, guests, type Key, sendFrame } from '../stories/cast.ts'
-import type { Violation } from './observer.ts'
+import { check, exempt, type Verdict } from './verdicts.ts'
 
 /** A topic fires within about two seconds. Only a finding waits for this long. */
 const timeoutMs = 30_000
@@ -161,18 +162,22 @@ class Listener {
     this.#device.socket?.terminate()
   }
 
-  async check(): Promise<Violation[]> {
-    if (this.isAlerted || this.#before.size === 0) return []
+  async check(): Promise<Verdict[]> {
+    const { topic } = this.#promised
+    const rule = `the topic ${topic.split('/')[0]} fires when its read has changed`
+    if (this.#before.size === 0) return []
+    if (this.#values.length > 1) return [check(rule, true, '')]
+    if (this.isAlerted) return [exempt(rule, 'its socket has closed')]
+
     const after = await this.#read()
     const [difference] = [...this.#before]
       .filter(([path]) => after.has(path))
       .flatMap(([path, before]) => [...listDifferences(before, after.get(path), `GET ${path}`)])
-    if (difference === undefined || (await waitFor(() => this.isAlerted))) return []
+    if (difference === undefined) return []
 
+    const hasFired = await waitFor(() => this.isAlerted)
     this.close()
-    const { topic } = this.#promised
-    const rule = `the topic ${topic.split('/')[0]} fires when its read has changed`
-    return [{ law: 6, rule, detail: `${topic} did not fire, but ${difference[1]}` }]
+    return [check(rule, hasFired, `${topic} did not fire, but ${difference[1]}`)]
   }
 
   /** Leaves out the reads that are refused. */
@@ -216,9 +221,9 @@ export class LiveTopics {
   }
 
   /** Call it after a move. */
-  async check(): Promise<Violation[]> {
-    const violations = await Promise.all([...this.#listeners.values()].map((listener) => listener.check()))
-    return violations.flat()
+  async check(): Promise<Verdict[]> {
+    const verdicts = await Promise.all([...this.#listeners.values()].map((listener) => listener.check()))
+    return verdicts.flat()
   }
 
   close(): void {

@@ -1,4 +1,5 @@
 /** Law 6 for links: people keep their mail, so every link in it must go on working, and say what is true now. */
+
 import { uniqBy } from 'es-toolkit'
 import { publicUrl } from '../deployment.ts'
 import type { PageNode } from '../pages/dom.ts'
@@ -14,8 +15,9 @@ import {
   sumElsewhere,
   sumInvoice,
 } from './bills.ts'
-import type { Breach, Scene } from './episode.ts'
+import type { Scene } from './episode.ts'
 import { findAsked, findDevice } from './reading.ts'
+import { check, exempt, type Verdict } from './verdicts.ts'
 
 interface MailedLink {
   /** What follows the site's address. */
@@ -83,9 +85,10 @@ function findOwedOnBill(scene: Scene, token: string): Range | undefined {
   }
 }
 
-async function* openServerPage(scene: Scene, link: MailedLink): AsyncGenerator<Breach> {
+async function* openServerPage(scene: Scene, link: MailedLink): AsyncGenerator<Verdict> {
   const { body, status } = await scene.stage.deployment.send({ method: 'GET', path: link.path })
-  if (status !== 200) return yield ['a mailed link opens', `${describeLink(link)} got ${status}`]
+  yield check('a mailed link opens', status === 200, `${describeLink(link)} got ${status}`)
+  if (status !== 200) return
 
   const token = readPayToken(link)
   const invoice = scene.after.findInvoice(token)
@@ -97,19 +100,22 @@ async function* openServerPage(scene: Scene, link: MailedLink): AsyncGenerator<B
     .replace(/<[^>]*>/g, ' ')
   const isRight = isWithin(findAsked(text), { min: owed.min, max: Math.max(0, owed.max) })
   const hidesDebt = invoice !== undefined && owed.max > 0 && /is paid|Nothing is owed/.test(text)
-  if (!isRight || hidesDebt)
-    yield [
-      'a pay link asks for what is owed',
-      `${describeLink(link)} should ask for ${formatRange(owed)}, and says: ${text}`,
-    ]
+  yield check(
+    'a pay link asks for what is owed',
+    isRight && !hidesDebt,
+    `${describeLink(link)} should ask for ${formatRange(owed)}, and says: ${text}`,
+  )
 }
 
 /** Stripe takes no payment of less than 50 cents, and the page then says so. */
-function* checkPayment({ acts }: Scene): Generator<Breach> {
+function* checkPayment({ acts }: Scene): Generator<Verdict> {
   for (const { body, path } of acts.filter(({ name }) => name === 'payFromMail')) {
     const isRefused = body.location !== undefined && body.location !== '?problem=amount'
-    if (isRefused || body.amount !== body.shown)
-      yield ["a pay link's button charges what it shows", `${path} led to ${JSON.stringify(body)}`]
+    yield check(
+      "a pay link's button charges what it shows",
+      !isRefused && body.amount === body.shown,
+      `${path} led to ${JSON.stringify(body)}`,
+    )
   }
 }
 
@@ -123,18 +129,20 @@ function isOutOfReach({ after }: Scene, { path, readerId = '' }: MailedLink): bo
 }
 
 /** The reader opens it on their own device, or as a visitor if they are signed in nowhere. */
-async function openClientPage(scene: Scene, link: MailedLink): Promise<Breach[]> {
+async function openClientPage(scene: Scene, link: MailedLink): Promise<Verdict[]> {
   const device = await findDevice(scene, scene.after.resolve(link.readerId ?? ''))
-  const inspect = ({ text }: PageNode): Breach[] => {
+  const inspect = ({ text }: PageNode): Verdict[] => {
     const isMissing = /not found|does not exist|is not available yet/i.test(text)
-    const isDead = text.trim() === '' || (isMissing && !isOutOfReach(scene, link))
-    return isDead ? [['a mailed link leads to its page', `${describeLink(link)} shows: ${text}`]] : []
+    const rule = 'a mailed link leads to its page'
+    if (isMissing && isOutOfReach(scene, link))
+      return [exempt(rule, 'the reader has no such record any more')]
+    return [check(rule, text.trim() !== '' && !isMissing, `${describeLink(link)} shows: ${text}`)]
   }
   return (await scene.stage.browser?.visit(link.path.slice(1), device?.secret, inspect)) ?? []
 }
 
 /** The server's own pages are cheap, and are also opened on arrival and whenever a bill of their sale changes. */
-export async function* mailedLinksWork(scene: Scene): AsyncGenerator<Breach> {
+export async function* mailedLinksWork(scene: Scene): AsyncGenerator<Verdict> {
   const opensAll = scene.acts.some(({ name }) => name === 'openMailedLinks')
   const changed = listChangedBills(scene)
   yield* checkPayment(scene)

@@ -3,6 +3,7 @@
  * No file in this folder imports the product.
  */
 
+import { intersection, without } from 'es-toolkit'
 import type { Stage } from '../stories/stage.ts'
 import {
   Acquaintance,
@@ -16,30 +17,48 @@ import {
 import { adviceSettles, depositsAreReturned } from './advice.ts'
 import { amountsAreTrue } from './amounts.ts'
 import { Unexplained } from './bills.ts'
-import type { Breaches, Episode, Scene } from './episode.ts'
+import type { Episode, Scene } from './episode.ts'
+import { lotLeavesOnce } from './handovers.ts'
 import { LastWords, lastWordIsTrue } from './last-word.ts'
+import { mailIsRecognised } from './mail-kinds.ts'
 import { mailedLinksWork } from './mailed-links.ts'
 import { booksMatchWorld, moneyKeepsOrigin, paidMeansPaid } from './money.ts'
 import { offerIsKept, offersAreTold } from './offers.ts'
+import {
+  orderIsPaidOnce,
+  orderKeepsItsMoney,
+  orderShowsTheBooks,
+  orderSurvivesCorrection,
+  paidOrderIsPaid,
+} from './order-money.ts'
 import { outcomesAreTrue } from './outcomes.ts'
 import { actOnPersonIsPreviewed, historyShowsAmounts } from './person-acts.ts'
 import { practiceLeavesNoTrace } from './practice.ts'
 import { lastPushIsTrue } from './push.ts'
 import { previewIsEffect, replacementInherits } from './replacements.ts'
 import { lastTextIsTrue } from './texts.ts'
+import { type LawVerdict, underLaw, type Verdict } from './verdicts.ts'
 import { wholeOrNotAtAll } from './whole.ts'
 import { writtenOffIsNotRaised } from './write-offs.ts'
 
-type Check = (scene: Scene) => Breaches
+type Check = (scene: Scene) => Iterable<Verdict> | AsyncIterable<Verdict>
 
-const laws: readonly (readonly [string, ...Check[]])[] = [
-  ['The books match the world', booksMatchWorld],
-  ['Money keeps its origin', moneyKeepsOrigin],
-  ['A replacement inherits', replacementInherits],
-  ['The preview is the effect', previewIsEffect, actOnPersonIsPreviewed, historyShowsAmounts, offerIsKept],
-  ['"Paid" means paid', paidMeansPaid, writtenOffIsNotRaised],
-  [
+const laws: Readonly<Record<number, readonly [name: string, ...Check[]]>> = {
+  1: ['The books match the world', booksMatchWorld, orderIsPaidOnce],
+  2: ['Money keeps its origin', moneyKeepsOrigin, orderKeepsItsMoney],
+  3: ['A replacement inherits', replacementInherits, orderSurvivesCorrection],
+  4: [
+    'The preview is the effect',
+    previewIsEffect,
+    actOnPersonIsPreviewed,
+    historyShowsAmounts,
+    offerIsKept,
+    orderShowsTheBooks,
+  ],
+  5: ['"Paid" means paid', paidMeansPaid, writtenOffIsNotRaised, paidOrderIsPaid],
+  6: [
     'The last word is true',
+    mailIsRecognised,
     lastWordIsTrue,
     lastTextIsTrue,
     lastPushIsTrue,
@@ -50,34 +69,31 @@ const laws: readonly (readonly [string, ...Check[]])[] = [
     offersAreTold,
     mailedLinksWork,
   ],
-  ['Practice leaves no trace', practiceLeavesNoTrace],
-  ['A record has one person', recordHasOnePerson, winnerHasName, wrongNumberStaysOut],
-  ['Access ends', accessEnds, correctionEndsAccess],
-  ['Whole or not at all', wholeOrNotAtAll],
-]
-
-export interface Violation {
-  /** From 1 to 10, 12 for an open page, or 0 if the server itself failed. */
-  readonly law: number
-  /** The part of the law that was broken. It has no ids or amounts. */
-  readonly rule: string
-  readonly detail: string
+  7: ['Practice leaves no trace', practiceLeavesNoTrace],
+  8: ['A record has one person', recordHasOnePerson, winnerHasName, wrongNumberStaysOut],
+  9: ['Access ends', accessEnds, correctionEndsAccess],
+  10: ['Whole or not at all', wholeOrNotAtAll],
+  // `OpenPages` checks this one, in moves of its own.
+  12: ['What looks live is live'],
+  14: ['A lot leaves once', lotLeavesOnce],
 }
 
-export function formatLaw(law: number): string {
-  if (law === 0) return 'The server failed'
-  return `Law ${law}, ${law === 12 ? 'What looks live is live' : laws[law - 1]?.[0]}`
-}
+export const lawNumbers: readonly number[] = Object.keys(laws).map(Number)
+
+export const formatLaw = (law: number): string =>
+  law === 0 ? 'The server failed' : `Law ${law}, ${laws[law]?.[0]}`
 
 export class Observer {
   readonly #stage: Stage
+  readonly #checkedLaws: readonly number[]
   readonly #lastWords = new LastWords()
   readonly #acquaintance = new Acquaintance()
   #unexplained = new Unexplained()
   readonly #past: Episode[] = []
   #webhooksRead: number
 
-  constructor(stage: Stage) {
+  constructor(stage: Stage, checkedLaws: readonly number[]) {
+    this.#checkedLaws = checkedLaws
     this.#stage = stage
     this.#webhooksRead = stage.deployment.services.receiver.received.length
   }
@@ -99,29 +115,25 @@ export class Observer {
     }
   }
 
-  async #check(episode: Episode, numbers: readonly number[]): Promise<Violation[]> {
+  async #check(episode: Episode, numbers: readonly number[]): Promise<LawVerdict[]> {
     const scene = this.#setScene(episode)
-    const violations: Violation[] = []
-    for (const law of numbers) {
-      const [, ...checks] = laws[law - 1] ?? ['']
-      for (const check of checks)
-        for await (const [rule, detail] of check(scene)) violations.push({ law, rule, detail })
+    const verdicts: LawVerdict[] = []
+    for (const law of intersection(numbers, this.#checkedLaws)) {
+      const [, ...checks] = laws[law] ?? ['']
+      for (const run of checks) for await (const verdict of run(scene)) verdicts.push({ ...verdict, law })
     }
-    return violations
+    return verdicts
   }
 
   /** It can be repeated while background work goes on. A restore takes the books back in time, which only law 10 allows for. */
-  judge(episode: Episode): Promise<Violation[]> {
-    return this.#check(episode, episode.struck === 'backup' ? [10] : [10, 1, 2, 3, 4, 5, 6, 7, 8, 9])
+  judge(episode: Episode): Promise<LawVerdict[]> {
+    return this.#check(episode, episode.struck === 'backup' ? [10] : [10, ...without(lawNumbers, 10)])
   }
 
   /** Only card refunds and suggested actions have to be accepted. */
-  async judgeRefusals(episode: Episode): Promise<Violation[]> {
+  async judgeRefusals(episode: Episode): Promise<LawVerdict[]> {
     const refused = [...adviceSettles(this.#setScene(episode))]
-    return [
-      ...(await this.#check(episode, [2])),
-      ...refused.map(([rule, detail]) => ({ law: 6, rule, detail })),
-    ]
+    return [...(await this.#check(episode, [2])), ...underLaw(6, refused)]
   }
 
   /** A refund that Stripe refuses during a dispute shows as a problem only once the bank has decided. */

@@ -1,4 +1,5 @@
 /** Law 12: a page that stayed open during a story's moves shows the same as a copy that is opened afterwards. */
+
 import { setTimeout } from 'node:timers/promises'
 import { chunk } from 'es-toolkit'
 import { Random } from '../../../lib/runtime/random.ts'
@@ -11,7 +12,7 @@ import { operator } from '../steps.ts'
 import type { Move, PageMove, Reader } from '../stories/moves.ts'
 import type { Stage } from '../stories/stage.ts'
 import type { View } from '../stories/view.ts'
-import type { Violation } from './observer.ts'
+import { check, type Verdict } from './verdicts.ts'
 
 /** Allows for a reconnect on a busy machine. */
 const catchUpTimeoutMs = 20_000
@@ -37,7 +38,7 @@ export class OpenPages {
     this.#browser = browser
   }
 
-  async play(move: Move, page: PageMove, view: View): Promise<Violation[]> {
+  async play(move: Move, page: PageMove, view: View): Promise<Verdict[]> {
     if (page.act === 'compare') return [...(await this.#compareAll()), ...this.#listMisses()]
     if (page.act === 'open') await this.#open(move, page, view)
     else
@@ -62,6 +63,7 @@ export class OpenPages {
     const { id = 'none', invoices = [], lots = [] } = view.findSale(cast.findId(move.sale)) ?? {}
     const ids = {
       sale: id,
+      order: (view.orders.findLast(({ buyerId }) => buyerId === personId) ?? view.orders[0])?.id,
       lot: (lots.find(({ bidCount }) => bidCount > 0) ?? lots[0])?.id,
       invoice: (invoices.findLast(({ bidderId }) => bidderId === personId) ?? invoices[0])?.id,
     }
@@ -87,15 +89,15 @@ export class OpenPages {
     return reader === 'visitor' ? undefined : cast.listDevices(reader).at(-1)?.secret
   }
 
-  #listMisses(): Violation[] {
-    return this.#stage.deployment.takeMissedReads().map((name) => ({
-      law: 12,
-      rule: `a key announces every change to ${name}`,
-      detail: `only the audit found a change to ${name}`,
-    }))
+  #listMisses(): Verdict[] {
+    return this.#stage.deployment
+      .takeMissedReads()
+      .map((name) =>
+        check(`a key announces every change to ${name}`, false, `only the audit found a change to ${name}`),
+      )
   }
 
-  async #compareAll(): Promise<Violation[]> {
+  async #compareAll(): Promise<Verdict[]> {
     let deadlineMs = Number.POSITIVE_INFINITY
     const differences = new Map([...this.#pages].map((page) => [page, '']))
     this.comparisons += differences.size
@@ -111,16 +113,22 @@ export class OpenPages {
             else differences.set(page, found)
           }),
         )
-      deadlineMs = Math.min(deadlineMs, performance.now() + catchUpTimeoutMs)
+      deadlineMs = Math.min(
+        deadlineMs,
+        performance.now() + (this.#stage.deployment.hasBug ? 0 : catchUpTimeoutMs),
+      )
     }
 
-    return [...differences].map(([page, found]) => {
+    return [...this.#pages].map((page) => {
       const { hash, opening, tab } = page
-      tab.close()
-      this.#pages.delete(page)
+      const found = differences.get(page)
+      if (found !== undefined) {
+        tab.close()
+        this.#pages.delete(page)
+      }
       const mishap = tab.network.struckPath ? ` (${opening.mishap} ${tab.network.struckPath})` : ''
       const detail = `${opening.reader} at ${hash}${mishap}: ${found}`
-      return { law: 12, rule: `the open page ${opening.address} equals a fresh one`, detail }
+      return check(`the open page ${opening.address} equals a fresh one`, found === undefined, detail)
     })
   }
 

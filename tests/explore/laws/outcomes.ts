@@ -1,9 +1,11 @@
 /** Law 6 for lots: what "My bids" and a lot's page tell each bidder about its end, against the purchases. */
+
 import { isEqual, sortBy, sumBy, uniq } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
-import { type Breach, isLive, parseDollars, type Scene } from './episode.ts'
+import { isLive, parseDollars, type Scene } from './episode.ts'
 import { linksTo, visitAs } from './reading.ts'
+import { check, type Verdict } from './verdicts.ts'
 
 const hasEnded = ({ status }: Json): boolean => ['sold', 'passed', 'cancelled'].includes(status)
 
@@ -34,11 +36,11 @@ function* checkWords(
   readerId: string,
   place: string,
   text: string,
-): Generator<Breach> {
+): Generator<Verdict> {
   const quoted = `${readerId} reads about ${lot.id}: ${text.replaceAll('\n', ' / ').slice(0, 300)}`
   for (const [words, isTrue] of listStatements(view, lot, readerId))
-    if (words.test(text) && !isTrue)
-      yield [`${place} says "${words.exec(text)?.[0]}" only if it is true`, quoted]
+    if (words.test(text))
+      yield check(`${place} says "${words.exec(text)?.[0]}" only if it is true`, isTrue, quoted)
 
   const wins = listKept(view, lot.id, readerId)
   if (!wins.some(({ bidderId }) => bidderId === readerId)) return
@@ -53,11 +55,11 @@ function* checkWords(
       new RegExp(`(You won|Quantity:)\\D*${units}\\b`).test(text)
     return hasUnits && amounts.includes(sumBy(own, ({ price }) => price))
   }
-  if (!/You won|You bought/.test(text) || !readings.some(isStated))
-    yield [
-      `${place} tells a winner their units and price`,
-      `${quoted}, and bought ${wins.map(({ price, quantity }) => `${quantity} for ${price}`)}`,
-    ]
+  yield check(
+    `${place} tells a winner their units and price`,
+    /You won|You bought/.test(text) && readings.some(isStated),
+    `${quoted}, and bought ${wins.map(({ price, quantity }) => `${quantity} for ${price}`)}`,
+  )
 }
 
 /** The guests who bid on a lot themselves, and those who have ever bought it. */
@@ -75,7 +77,7 @@ function listReaders(scene: Scene, lotId: string): string[] {
 }
 
 /** Fills the bids from the highest down. The earlier of two equal bids comes first. */
-function* checkAllocation({ acts, after, cast }: Scene): Generator<Breach> {
+function* checkAllocation({ acts, after, cast }: Scene): Generator<Verdict> {
   const { body: terms, response: lot } = acts.find(({ name }) => name === 'createAuction') ?? {}
   if (lot === undefined) return
   const placed = acts.filter(({ name }) => name === 'placeBid')
@@ -94,14 +96,14 @@ function* checkAllocation({ acts, after, cast }: Scene): Generator<Breach> {
     terms.formatTerms.pricing === 'pay_as_bid' ? own : filled.at(-1)?.amount
   const expected = left > 0 ? 0 : sumBy(filled, ({ amount, units }) => findPrice(amount) * units)
   const charged = sumBy(listPurchases(after, lot.id), ({ price }) => price)
-  if (charged !== expected)
-    yield [
-      'the units go to the highest bids',
-      `${JSON.stringify(bids)} should bring ${expected}, and brought ${charged}`,
-    ]
+  yield check(
+    'the units go to the highest bids',
+    charged === expected,
+    `${JSON.stringify(bids)} should bring ${expected}, and brought ${charged}`,
+  )
 }
 
-export async function* outcomesAreTrue(scene: Scene): AsyncGenerator<Breach> {
+export async function* outcomesAreTrue(scene: Scene): AsyncGenerator<Verdict> {
   const { after, before } = scene
   const describe = (view: View, id: string): unknown => [
     view.findLot(id)?.status,

@@ -1,16 +1,18 @@
 /** Law 4 for acts on a person, and for the history that they leave. */
+
 import { sumBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import { isGuest } from '../stories/cast.ts'
 import type { Act } from '../stories/stage.ts'
 import { isPractice, type View } from '../stories/view.ts'
 import { listBills, sumTotals } from './bills.ts'
-import { type Breach, isLive, listPayments, listSoldByTimer, type Scene, sumNet } from './episode.ts'
+import { isLive, listPayments, listSoldByTimer, type Scene, sumNet } from './episode.ts'
+import { check, type Verdict } from './verdicts.ts'
 
 const details = ['name', 'email', 'phone']
 
 /** Taking a check-in back also takes back the details that were typed with it, unless they have changed again. */
-function* checkUndoneCheckIn({ acts, after, before, past, saleId }: Scene): Generator<Breach> {
+function* checkUndoneCheckIn({ acts, after, before, past, saleId }: Scene): Generator<Verdict> {
   const undo = acts.find(({ name }) => name === 'undoCheckIn')
   const id = decodeURIComponent(undo?.path.split('/').at(-1) ?? '')
   const arrival = past.findLast(
@@ -34,8 +36,12 @@ function* checkUndoneCheckIn({ acts, after, before, past, saleId }: Scene): Gene
     const [first, typed, last, now] = [arrival.before, arrival.after, before, after].map(
       (view) => view.people[id]?.[detail],
     )
-    if (first !== typed && typed === last && now === typed)
-      yield ['an undone check-in restores the details', `${id} had the ${detail} ${first}, and keeps ${now}`]
+    if (first !== typed && typed === last)
+      yield check(
+        'an undone check-in restores the details',
+        now !== typed,
+        `${id} had the ${detail} ${first}, and keeps ${now}`,
+      )
   }
 }
 
@@ -65,24 +71,27 @@ function listHoldings(view: View, saleId: string): Json[] {
 }
 
 /** A swap moves the chosen entries and no others, also after checkout. */
-function* checkSwap(scene: Scene): Generator<Breach> {
+function* checkSwap(scene: Scene): Generator<Verdict> {
   const { acts, before, saleId } = scene
   const { body, preview } = acts.find(({ name }) => name === 'swapPaddles') ?? {}
   if (preview?.entries === undefined) return
   for (const { id, obstacle } of preview.entries)
-    if (obstacle === 'paid')
-      yield ['a swap can move what was paid for', `${id} has to stay with the wrong guest`]
+    yield check(
+      'a swap can move what was paid for',
+      obstacle !== 'paid',
+      `${id} has to stay with the wrong guest`,
+    )
   for (const record of listHoldings(before, saleId)) {
     const receiver = before.shareBill(saleId, record.bidderId, preview.bidderId)
       ? preview.withId
       : preview.bidderId
     const expected = body.move?.includes(record.id) ? receiver : record.bidderId
     const holder = findHolder(scene, saleId, record)
-    if (holder !== expected)
-      yield [
-        'a swap moves the chosen entries',
-        `${record.id} should be with ${expected}, and is with ${holder}`,
-      ]
+    yield check(
+      'a swap moves the chosen entries',
+      holder === expected,
+      `${record.id} should be with ${expected}, and is with ${holder}`,
+    )
   }
 }
 
@@ -100,7 +109,7 @@ function listSubjects({ before, saleId }: Scene, { body, name, path, preview }: 
 }
 
 /** The preview lists each purchase, pledge and payment of the act's people, and the act does what it says. */
-function* checkPreview(scene: Scene, act: Act): Generator<Breach> {
+function* checkPreview(scene: Scene, act: Act): Generator<Verdict> {
   const { after, before, saleId } = scene
   const subjects = listSubjects(scene, act)
   const { items = [], withheld = 0 } = act.preview?.preview ?? act.preview ?? {}
@@ -111,38 +120,39 @@ function* checkPreview(scene: Scene, act: Act): Generator<Breach> {
     const item = listed.find(({ id }: Json) => id === record.id)
     const holder = findHolder(scene, saleId, record)
     const promised = item?.toId ?? record.bidderId
-    if (item === undefined)
-      yield [
-        `the preview of ${act.name} lists all that the person has`,
-        `it leaves out the ${record.kind} ${record.id}`,
-      ]
-    else if (holder === undefined || (holder !== promised && !after.shareBill(saleId, holder, promised)))
-      yield [
+    yield check(
+      `the preview of ${act.name} lists all that the person has`,
+      item !== undefined,
+      `it leaves out the ${record.kind} ${record.id}`,
+    )
+    if (item !== undefined)
+      yield check(
         `${act.name} does what its preview says`,
+        holder !== undefined && after.shareBill(saleId, holder, promised),
         `${record.id} should be with ${promised}, and is with ${holder}`,
-      ]
+      )
   }
 
   const invoices =
     before.findSale(saleId)?.invoices.filter(({ bidderId }) => subjects.includes(bidderId)) ?? []
   const paid = sumNet(listPayments(invoices))
-  if (paid > 0 && !listed.some(({ kind }: Json) => kind === 'payment' || kind === 'deposit'))
-    yield [`the preview of ${act.name} lists all that the person has`, `it leaves out payments of ${paid}`]
+  if (paid > 0)
+    yield check(
+      `the preview of ${act.name} lists all that the person has`,
+      listed.some(({ kind }: Json) => kind === 'payment' || kind === 'deposit'),
+      `it leaves out payments of ${paid}`,
+    )
 
   for (const { bidderId, effect, kind, restoredTo } of items)
-    if (
-      effect === 'restored' &&
-      details.includes(kind) &&
-      after.people[bidderId] &&
-      after.people[bidderId][kind] !== restoredTo
-    )
-      yield [
+    if (effect === 'restored' && details.includes(kind) && after.people[bidderId])
+      yield check(
         `${act.name} does what its preview says`,
+        after.people[bidderId][kind] === restoredTo,
         `the ${kind} of ${bidderId} should be ${restoredTo} again`,
-      ]
+      )
 }
 
-export function* actOnPersonIsPreviewed(scene: Scene): Generator<Breach> {
+export function* actOnPersonIsPreviewed(scene: Scene): Generator<Verdict> {
   for (const act of scene.acts) yield* checkPreview(scene, act)
   yield* checkUndoneCheckIn(scene)
   yield* checkSwap(scene)
@@ -155,7 +165,7 @@ const sumCharges = (view: View, saleId: string, withWriteOffs: boolean): number 
   )
 
 /** An act of staff that changes what buyers owe leaves amounts in the sale's history. */
-export async function* historyShowsAmounts(scene: Scene): AsyncGenerator<Breach> {
+export async function* historyShowsAmounts(scene: Scene): AsyncGenerator<Verdict> {
   const { acts, after, before, saleId, stage, startedAtMs, struck } = scene
   const [act] = acts
   const soldByTimer = sumTotals(listSoldByTimer(scene).filter((one) => one.saleId === saleId))
@@ -171,9 +181,10 @@ export async function* historyShowsAmounts(scene: Scene): AsyncGenerator<Breach>
     query = body.next && `?after=${encodeURIComponent(body.next)}`
   }
   const recent = entries.filter(({ at }) => at >= startedAtMs)
-  if (recent.length > 0 && !recent.some(({ amounts }) => amounts?.length > 0))
-    yield [
+  if (recent.length > 0)
+    yield check(
       `the history of ${act.name} has amounts`,
+      recent.some(({ amounts }) => amounts?.length > 0),
       `buyers owe ${change} more, and it says: ${JSON.stringify(recent)}`,
-    ]
+    )
 }

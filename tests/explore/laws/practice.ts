@@ -3,8 +3,10 @@
 import { listDifferences } from '../differences.ts'
 import { isOperator, plantedReserve, staff } from '../stories/cast.ts'
 import { isPractice, type View } from '../stories/view.ts'
-import { type Breach, listClosedByTimer, listSoldByTimer, type Scene } from './episode.ts'
+import { listClosedByTimer, listSoldByTimer, type Scene } from './episode.ts'
+import { isMail } from './mail-kinds.ts'
 import { practiceTextsNobody } from './texts.ts'
+import { check, type Verdict } from './verdicts.ts'
 
 /** A real lot whose timer fires changes its own sale and the accounts of its buyer and consignor, whatever the move was. */
 function readOutside(scene: Scene, view: View): object {
@@ -22,19 +24,23 @@ function readOutside(scene: Scene, view: View): object {
   ])
 }
 
-export async function* practiceLeavesNoTrace(scene: Scene): AsyncGenerator<Breach> {
+export async function* practiceLeavesNoTrace(scene: Scene): AsyncGenerator<Verdict> {
   const { acts, after, before, cast, mail, saleId, stage, webhooks } = scene
   const isInPractice =
     isPractice(saleId) && acts.some(({ body, path }) => path.includes(saleId) || body.saleId === saleId)
   const isMadeReal = after.realSales.length > before.realSales.length
   if (!isInPractice || isMadeReal || acts.some(({ body }) => body.practice === false)) return
   const [difference] = listDifferences(readOutside(scene, before), readOutside(scene, after), '')
-  if (difference !== undefined) yield [`${acts[0]?.name} in practice changes nothing outside`, difference[1]]
+  yield check(
+    `${acts[0]?.name} in practice changes nothing outside`,
+    difference === undefined,
+    difference?.[1] ?? '',
+  )
   // Ignore mail about account changes, which may arrive late from an earlier step outside the practice sale.
-  for (const { subject, to } of mail.filter((one) => !/your account|sign-in code/i.test(one.subject)))
-    yield ['practice mails no guest', `${to} got "${subject}"`]
+  const [message] = mail.filter((one) => !isMail(one, 'account', 'merged'))
+  yield check('practice mails no guest', message === undefined, `${message?.to} got "${message?.subject}"`)
   yield* practiceTextsNobody(scene)
-  for (const { path } of webhooks) yield ['practice sends no webhook', `${path} was called`]
+  yield check('practice sends no webhook', webhooks.length === 0, `${webhooks[0]?.path} was called`)
   for (const name of staff.filter((one) => !isOperator(one))) {
     const showsReserve = async (id: string): Promise<boolean> =>
       JSON.stringify((await stage.send(name, 'GET', `/sales/${id}/catalogue`)).body).includes(
@@ -42,10 +48,10 @@ export async function* practiceLeavesNoTrace(scene: Scene): AsyncGenerator<Breac
       )
     const showing = []
     for (const id of cast.sales) if (await showsReserve(id)) showing.push(id)
-    if (showing.length > 0 && showing.every(isPractice))
-      yield [
-        'practice reveals no reserve',
-        `${name} reads a real reserve in ${showing[0]}, and in no real sale`,
-      ]
+    yield check(
+      'practice reveals no reserve',
+      showing.length === 0 || !showing.every(isPractice),
+      `${name} reads a real reserve in ${showing[0]}, and in no real sale`,
+    )
   }
 }

@@ -1,8 +1,10 @@
 /** How the observer reads a PDF, and a page on a guest's own device. */
+
 import { extractText, getDocumentProxy } from 'unpdf'
 import type { PageNode } from '../pages/dom.ts'
 import { isGuest, type Key } from '../stories/cast.ts'
-import { type Breach, parseDollars, type Scene } from './episode.ts'
+import { parseDollars, type Scene } from './episode.ts'
+import type { Verdict } from './verdicts.ts'
 
 export async function readPdf(bytes: Uint8Array): Promise<string> {
   const document = await getDocumentProxy(new Uint8Array(bytes), { verbosity: 0 })
@@ -23,7 +25,7 @@ export function findAmount(text: string, label: string): number | undefined {
 /** What a message, a PDF or a page asks for. A refund is negative. */
 export function findBalance(text: string): number | undefined {
   const refund = findAmount(text, 'Refund due to you|Refund due')
-  return refund === undefined ? findAmount(text, 'Balance due|Still to pay') : -refund
+  return refund === undefined ? findAmount(text, 'Balance due|Still to pay|Amount due') : -refund
 }
 
 /** What the page behind a pay link asks for. */
@@ -50,11 +52,12 @@ export async function visitAs(
   scene: Scene,
   id: string,
   hash: string,
-  inspect: (page: PageNode) => Iterable<Breach>,
-): Promise<Breach[]> {
+  inspect: (page: PageNode) => Iterable<Verdict>,
+): Promise<Verdict[]> {
   const { browser } = scene.stage
   const device = await findDevice(scene, id)
   if (browser === undefined || device === undefined) return []
+
   return await browser.visit(`#/${hash}`, device.secret, (page) => [...inspect(page)])
 }
 

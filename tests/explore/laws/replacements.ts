@@ -1,9 +1,11 @@
 /** Laws 3 and 4: what a correction, a merge, a link or a reissue may change. */
+
 import { isEqual, sumBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
 import { sumTotals } from './bills.ts'
-import { type Breach, isLive, listNew, listSoldByTimer, type Scene } from './episode.ts'
+import { isLive, listNew, listSoldByTimer, type Scene } from './episode.ts'
+import { check, type Verdict } from './verdicts.ts'
 
 /** Each fact of a purchase, with the fields of a request that name it. */
 const purchaseFacts: Readonly<Record<string, readonly string[]>> = {
@@ -37,7 +39,7 @@ function findEarlierInvoice(scene: Scene, invoice: Json, line: Json): Json {
   )
 }
 
-export function* replacementInherits(scene: Scene): Generator<Breach> {
+export function* replacementInherits(scene: Scene): Generator<Verdict> {
   const { acts, after, before, struck } = scene
   const isNamed = (fields: readonly string[]): boolean =>
     struck !== undefined || acts.some(({ body }) => fields.some((field) => field in body))
@@ -50,58 +52,69 @@ export function* replacementInherits(scene: Scene): Generator<Breach> {
       ?.offers.find(({ id }) => acts.some(({ path }) => decodeURIComponent(path) === `/offers/${id}/answer`))
     const expected = { ...old, price: offer?.price ?? old.price }
     for (const [fact, fields] of Object.entries(purchaseFacts))
-      if (!isEqual(expected[fact], purchase[fact]) && !isNamed(fields))
-        yield [
+      if (!isNamed(fields) && (expected[fact] ?? purchase[fact]) !== undefined)
+        yield check(
           `a purchase keeps its ${fact}`,
+          isEqual(expected[fact], purchase[fact]),
           `${old.id} had ${old[fact]}, and ${purchase.id} has ${purchase[fact]}`,
-        ]
+        )
   }
   for (const invoice of listNew(before.invoices, after.invoices)) {
     const earlier = invoice.lines.map((line: Json) => findEarlierInvoice(scene, invoice, line))
-    if (earlier.length > 0 && earlier.every((old: Json) => old !== undefined && old.dueAt !== invoice.dueAt))
-      yield [
+    if (earlier.length > 0 && !earlier.includes(undefined))
+      yield check(
         'an invoice keeps its due date',
+        earlier.some((old: Json) => old.dueAt === invoice.dueAt),
         `${invoice.id} replaces ${earlier[0].id}, and has another due date`,
-      ]
+      )
   }
   for (const { id, paddles, people } of before.realSales)
     for (const { bidderId, taxExempt } of paddles) {
       const paddle = after.findPaddle(id, bidderId)
       if (paddle === undefined || paddle.linkedTo || isNamed(['taxExempt', 'people', 'name'])) continue
       // A merge that only moves purchases closes the paddle. The tax exemption then stays with each purchase.
-      if (
-        taxExempt &&
-        !paddle.taxExempt &&
-        after.isApproved(id, bidderId) &&
-        !before.findPaddle(id, bidderId).linkedTo
-      )
-        yield ['a paddle keeps its exemption', `${bidderId} was exempt from tax in ${id}`]
+      if (taxExempt && after.isApproved(id, bidderId) && !before.findPaddle(id, bidderId).linkedTo)
+        yield check(
+          'a paddle keeps its exemption',
+          paddle.taxExempt === true,
+          `${bidderId} was exempt from tax in ${id}`,
+        )
       const { notes } = people.find((one) => one.id === bidderId) ?? {}
       const now = after.findSale(id)?.people.find((one) => one.id === after.resolve(bidderId))
-      if (notes && now && !now.notes?.includes(notes))
-        yield ['a guest keeps their notes', `${bidderId} had "${notes}" in ${id}`]
+      if (notes && now)
+        yield check(
+          'a guest keeps their notes',
+          now.notes?.includes(notes),
+          `${bidderId} had "${notes}" in ${id}`,
+        )
     }
 }
 
-/** Yields each number of a preview that the response to the real request contradicts. */
-function* listSurprises(preview: Json, effect: Json, place: string): Generator<string> {
-  if (typeof preview === 'number' && typeof effect === 'number' && preview !== effect)
-    yield `${place} was previewed as ${preview}, and is ${effect}`
+/** Compares each number of a preview with the response to the real request. */
+function* checkNumbers(preview: Json, effect: Json, place: string): Generator<Verdict> {
+  if (typeof preview === 'number' && typeof effect === 'number')
+    yield check(
+      'a preview shows the result',
+      preview === effect,
+      `${place} was previewed as ${preview}, and is ${effect}`,
+    )
   if (Object(preview) === preview && Object(effect) === effect)
-    for (const key of Object.keys(preview)) yield* listSurprises(preview[key], effect[key], `${place}.${key}`)
+    for (const key of Object.keys(preview)) yield* checkNumbers(preview[key], effect[key], `${place}.${key}`)
 }
 
 const sumOwed = ({ realSales }: View): number => sumBy(realSales, ({ totals }) => totals.total ?? 0)
 
-export function* previewIsEffect(scene: Scene): Generator<Breach> {
+export function* previewIsEffect(scene: Scene): Generator<Verdict> {
   const { acts, after, before } = scene
   for (const { name, preview, response } of acts) {
     // The response to a swap describes how to undo it, so it differs from the preview.
-    for (const surprise of name === 'swapPaddles' ? [] : listSurprises(preview, response, name))
-      yield ['a preview shows the result', surprise]
+    if (name !== 'swapPaddles') yield* checkNumbers(preview, response, name)
     if (!joinsPeople.test(name) && name !== 'reissueInvoice') continue
     const change = sumOwed(after) - sumOwed(before) - sumTotals(listSoldByTimer(scene))
-    if (change !== 0 && !new RegExp(`\\b${Math.abs(change)}\\b`).test(JSON.stringify(preview ?? '')))
-      yield [`${name} changes no price`, `buyers owed ${sumOwed(before)}, and now owe ${sumOwed(after)}`]
+    yield check(
+      `${name} changes no price`,
+      change === 0 || new RegExp(`\\b${Math.abs(change)}\\b`).test(JSON.stringify(preview ?? '')),
+      `buyers owed ${sumOwed(before)}, and now owe ${sumOwed(after)}`,
+    )
   }
 }

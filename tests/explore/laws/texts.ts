@@ -1,16 +1,11 @@
 /** Laws 6 and 7 for text messages. It reads each phone as its owner would, and keeps the last claim about each lot. */
+
 import { sumBy } from 'es-toolkit'
 import type { ReceivedText } from '../../support/twilio.ts'
-import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
-import {
-  type Breach,
-  type Episode,
-  endsWithOwnRaise,
-  listClosedByTimer,
-  parseDollars,
-  type Scene,
-} from './episode.ts'
+import { type Episode, listClosedByTimer, parseDollars, type Scene } from './episode.ts'
+import { checkOutbid } from './outbid.ts'
+import { check, exempt, type Verdict } from './verdicts.ts'
 
 interface Claim {
   readonly text: ReceivedText
@@ -18,61 +13,61 @@ interface Claim {
   readonly verb: string
   /** Present for a win. */
   readonly price: number | undefined
-  /** The episode in which the text arrived, counted from 0. */
-  readonly at: number
 }
 
 const verbs = /([Yy]ou won|outbid on|not the buyer of|nobody has won|lead again on|no longer lead on)/
-const namedLot = /(?:lot (\S+) \((.*?)\)|"(.*?)")(?: for (\S+\d))?/g
+const namedLot = /(?:lot \S+ \((.*?)\)|"(\w+ [a-z]+)")(?: for (\S+\d))?/g
+
+/** Texts that state nothing about a lot. */
+const otherTexts =
+  /You are invited|Your bill is ready|could not charge your card|for collection have changed|is your (sign-in )?code|not confirmed for signing in|removed this number/
 
 /** The records that get texts at a number. */
 const listReaders = ({ people }: View, number: string): string[] =>
   Object.keys(people).filter((id) => people[id]?.textNumber === number && people[id].texts === 'on')
 
-/** A text names a lot by its number and the start of its title. Its link, or else the move, tells the sales apart. */
-function findLots(
-  { acts, after, saleId }: Episode,
-  { body, to }: ReceivedText,
-  number: string | undefined,
-  title: string,
-): string[] {
-  const ids = [...after.lots, ...after.purchases]
-    .filter((one: Json) => one.title?.startsWith(title.replace(/\.\.\.$/, '')))
-    .map((one: Json): string => one.auctionId ?? one.id)
-    .filter((id) => id.split(':')[1] === number)
-  const linked = /\/(?:auction|pay)\/([\w-]+)/.exec(body)?.[1]
-
-  // A merge announces wins in any of the person's sales, whichever sale the move names.
-  const isMerge = acts.some(({ name }) => name === 'mergePeople')
-  const won = ids.filter((id) => after.listWins(id, listReaders(after, to)).length > 0)
-  if (isMerge && linked === undefined && body.includes('You won') && won.length > 0) return [...new Set(won)]
-
-  // A move may pick a record of another sale than its own.
-  const actedIn = after.sales.find(({ id }) => acts.at(-1)?.path.includes(id))?.id ?? saleId
-  const inSale = ids.filter((id) => id.startsWith(linked ?? actedIn))
-  return [...new Set(linked !== undefined || inSale.length > 0 ? inSale : ids)]
+/** No two lots of a story ever have the same title. Returns an empty id for an unknown one. */
+function findLotId({ after, before }: Episode, title: string | undefined): string {
+  const named = [after, before]
+    .flatMap(({ lots, purchases }) => [...lots, ...purchases])
+    .find((one) => one.title === title)
+  return named?.auctionId ?? named?.id ?? ''
 }
 
-function readText(claims: Map<string, Claim>, text: ReceivedText, episode: Episode, at: number): void {
+function* readClaims(text: ReceivedText, episode: Episode): Generator<Claim> {
   const parts = text.body.split(verbs)
   for (let index = 1; index < parts.length; index += 2) {
     const [verb = '', lots = ''] = parts.slice(index)
-    for (const [, number, title, single, amount] of lots.matchAll(namedLot)) {
-      const lotIds = findLots(episode, text, number, title ?? single ?? '')
+    for (const [, title, single, amount] of lots.matchAll(namedLot)) {
       const price = amount === undefined ? undefined : parseDollars(amount)
-      for (const lotId of lotIds) {
-        if (lotIds.length > 1) claims.delete(`${text.to} ${lotId}`)
-        else claims.set(`${text.to} ${lotId}`, { text, lotId, verb, price, at })
-      }
+      yield { text, lotId: findLotId(episode, title ?? single), verb, price }
     }
   }
+}
+
+/** Each sentence that names a lot must have a known verb, and a win must have its price. */
+function recognise(text: ReceivedText, episode: Episode): Verdict {
+  const rule = 'a rule recognises each text'
+  const sentences = text.body.split(/\.\s/).filter((sentence) => sentence.search(namedLot) >= 0)
+  if (sentences.length === 0 && otherTexts.test(text.body)) return exempt(rule, 'it names no lot')
+
+  if (sentences.length > 0 && listReaders(episode.after, text.to).length === 0)
+    return exempt(rule, 'its reader is not in this story')
+
+  const claims = [...readClaims(text, episode)]
+  const isWhole = ({ lotId, price, verb }: Claim): boolean =>
+    lotId !== '' && /you won/i.test(verb) === (price !== undefined)
+  const isRead =
+    claims.length > 0 && claims.every(isWhole) && sentences.every((sentence) => verbs.test(sentence))
+  return check(rule, isRead, `${text.to} got "${text.body}"`)
 }
 
 /** Somebody who gets no texts cannot be corrected, so the claims made to them lapse. */
 function listLastClaims(episodes: readonly Episode[]): Claim[] {
   const claims = new Map<string, Claim>()
-  for (const [at, episode] of episodes.entries()) {
-    for (const text of episode.texts) readText(claims, text, episode, at)
+  for (const episode of episodes) {
+    for (const text of episode.texts)
+      for (const claim of readClaims(text, episode)) claims.set(`${text.to} ${claim.lotId}`, claim)
     for (const [key, { text }] of claims) {
       // A text names only its first five lots.
       const mayBeCovered = episode.texts.some(({ body, to }) => to === text.to && /and \d+ more/.test(body))
@@ -82,32 +77,10 @@ function listLastClaims(episodes: readonly Episode[]): Claim[] {
   return [...claims.values()]
 }
 
-/** Only a bidder's own device shows their standing. A person who bids again needs no text about it. */
-async function leadsUntold(scene: Scene, { at, lotId }: Claim, ids: readonly string[]): Promise<boolean> {
-  const { after, cast, past, stage } = scene
-  const acts = [...past, scene].slice(at).map((episode) => episode.acts)
-  const laterActs = acts.slice(1).flat()
-  if (laterActs.length === 0 || laterActs.some(({ name }) => /^(place|enter|execute).*Bid$/.test(name)))
-    return false
-  if (endsWithOwnRaise(scene, past[at] ?? scene, ids)) return false
-
-  const device = cast.keys.findLast(({ kind, subject }) => kind === 'device' && ids.includes(subject))
-  if (device === undefined || after.findLot(lotId)?.status !== 'open') return false
-  return (await stage.send(device, 'GET', `/auctions/${lotId}`)).body.you?.status === 'winning'
-}
-
-/** The wins of a section are announced when its last lot has ended. */
-function waitsForSection(view: View, lotId: string): boolean {
-  const section = view.findLot(lotId)?.section
-  const others = view.findSale(lotId.split(':')[0] ?? '')?.lots ?? []
-  return (
-    section !== undefined &&
-    others.some((lot: Json) => lot.section === section && !/sold|passed|cancelled/.test(lot.status))
-  )
-}
-
-export async function* lastTextIsTrue(scene: Scene): AsyncGenerator<Breach> {
+export async function* lastTextIsTrue(scene: Scene): AsyncGenerator<Verdict> {
   const { after, past } = scene
+  for (const text of scene.texts) yield recognise(text, scene)
+
   for (const claim of listLastClaims([...past, scene])) {
     const { lotId, price, text, verb } = claim
     const ids = listReaders(after, text.to)
@@ -116,21 +89,31 @@ export async function* lastTextIsTrue(scene: Scene): AsyncGenerator<Breach> {
     const isBuyer = after.isBuyer(lotId, ids)
     const read = `${text.to} last read "${text.body}"`
 
-    if (price !== undefined && price !== total)
-      yield [
+    if (price !== undefined)
+      yield check(
         'somebody who was texted that they won has won, at that price',
+        price === total,
         `${read}, but ${lotId} is ${total ?? 'gone'}`,
-      ]
-    if (price === undefined && isBuyer && !waitsForSection(after, lotId))
-      yield ['somebody who was texted that they have not won has not won', `${read}, but bought ${lotId}`]
-    if (/outbid|no longer/.test(verb) && (await leadsUntold(scene, claim, ids)))
-      yield ['somebody who was texted that they are outbid does not lead', `${read}, but leads ${lotId}`]
+      )
+    if (price === undefined)
+      yield check(
+        'somebody who was texted that they have not won has not won',
+        !isBuyer,
+        `${read}, but bought ${lotId}`,
+      )
+    const rule = 'somebody who was texted that they are outbid does not lead'
+    if (/outbid|no longer/.test(verb))
+      yield* checkOutbid(scene, rule, {
+        lotId,
+        readerIds: ids,
+        arrivedIn: ({ texts }) => texts.includes(text),
+      })
   }
 }
 
 /** For an episode in a practice sale, during which a real lot may close by itself. */
-export function* practiceTextsNobody(scene: Scene): Generator<Breach> {
+export function* practiceTextsNobody(scene: Scene): Generator<Verdict> {
   const isUndisturbed = listClosedByTimer(scene).length === 0
-  for (const { body, to } of scene.texts)
-    if (isUndisturbed || body.includes('practice-')) yield ['practice sends no text', `${to} got "${body}"`]
+  const text = scene.texts.find(({ body }) => isUndisturbed || body.includes('practice-'))
+  yield check('practice sends no text', text === undefined, `${text?.to} got "${text?.body}"`)
 }

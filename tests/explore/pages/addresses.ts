@@ -27,9 +27,10 @@ function listAddresses(): string[] {
 export const addresses: readonly string[] = listAddresses()
 
 /** The kind of record that `ID` names. */
-export function findRecordKind(address: string): 'invoice' | 'lot' | 'sale' {
+export function findRecordKind(address: string): 'invoice' | 'lot' | 'order' | 'sale' {
+  if (address.startsWith('#/order/')) return 'order'
   if (/\/invoice\b/.test(address)) return 'invoice'
-  return /^#\/(auction|audit|edit|order|receipt)\//.test(address) ? 'lot' : 'sale'
+  return /^#\/(auction|audit|edit|receipt)\//.test(address) ? 'lot' : 'sale'
 }
 
 export const isForStaff = (address: string): boolean =>

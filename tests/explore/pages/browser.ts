@@ -1,7 +1,9 @@
 /** Opens the web client's pages without a real browser. The whole client runs in this process, against the real server. */
+
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { isBroken, type Verdict } from '../laws/verdicts.ts'
 import { Finding } from '../steps.ts'
 import { bundleClient, type StartClient } from './bundle.ts'
 import type { PageNode } from './dom.ts'
@@ -72,16 +74,16 @@ export class Browser {
     }
   }
 
-  /** Opens a page for a moment. Resolves with the faults that `inspect` keeps finding on it. */
-  async visit<Fault>(
+  /** Opens a page for a moment. It gets some time to correct what `inspect` finds broken. */
+  async visit(
     hash: string,
     token: string | undefined,
-    inspect: (page: PageNode) => Fault[],
-  ): Promise<Fault[]> {
+    inspect: (page: PageNode) => Verdict[],
+  ): Promise<Verdict[]> {
     const tab = await this.open(hash, token)
     try {
       const deadlineMs = performance.now() + correctionTimeoutMs
-      while (inspect(tab.main).length > 0 && performance.now() < deadlineMs) {
+      while (inspect(tab.main).some(isBroken) && performance.now() < deadlineMs) {
         await setTimeout(50)
         await this.#waitUntilLoaded(hash, tab)
       }

@@ -40,7 +40,7 @@ export class Audience {
 
   #plan(address: string, reader: Reader, sale: string): void {
     const mishap = this.#random.pick([undefined, 'fail', 'delay'] as const)
-    const isEarly = findRecordKind(address) !== 'invoice' && this.#random.chance(0.6)
+    const isEarly = !['invoice', 'order'].includes(findRecordKind(address)) && this.#random.chance(0.6)
     const moves = isEarly ? this.#early : this.#late
     moves.push({ ...this.#toMove({ act: 'open', address, reader, mishap }), sale })
   }

@@ -96,7 +96,7 @@ export const biddingPlays = {
     for (const first of [700_000, 800_000]) {
       const terms = {
         lot: String(first + (move.seed % 1_000)),
-        title: 'Gate',
+        title: stage.cast.createTitle('Gate'),
         openingBid: 10_000,
         durationMs: 540_000,
       }
@@ -132,7 +132,7 @@ export const biddingPlays = {
     if (cast.auctions.length > 0) return
     const { random } = stage.drawValues(move, view)
     const lot = await stage.act('olga', 'createAuction', '/auctions', {
-      title: 'Cider',
+      title: cast.createTitle('Cider'),
       currency: 'EUR',
       openingBid: 1_000,
       durationMs: 86_400_000,
@@ -159,7 +159,7 @@ export const biddingPlays = {
     for (let durationMs = 400; view.findPaddle(saleId, stage.cast.findId(move.guest)); durationMs *= 4) {
       const terms = {
         lot: String(durationMs * 10 + (move.seed % 1_000)),
-        title: 'Timed',
+        title: stage.cast.createTitle('Timed'),
         openingBid: 10_000,
         durationMs,
       }
@@ -176,7 +176,7 @@ export const biddingPlays = {
 
   /** Reopens a lot of `winByTimer`, whose timer then sells it again before the laws are checked. */
   async reopenUntilTimer(stage, _move, view) {
-    const lot = view.lots.find(({ bidCount, title }) => title === 'Timed' && bidCount > 0)
+    const lot = view.lots.find(({ bidCount, title }) => title.startsWith('Timed') && bidCount > 0)
     if (lot === undefined) return
     const path = `/auctions/${lot.id}`
     await stage.act('olga', 'reopenLot', `${path}/reopen`, {})

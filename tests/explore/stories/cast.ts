@@ -18,6 +18,9 @@ export const toHuman = (name: Name): Name => (name === 'ann2' ? 'ann' : name)
 /** Only staff with the right to read reserves may learn this amount. */
 export const plantedReserve = 7_654_321
 
+/** The subject of every letter and announcement that staff write. */
+export const staffWords = 'A word from the office'
+
 /** A signed-in device, or a code or invitation that nobody has used yet. */
 export interface Key {
   readonly kind: 'device' | 'code' | 'invitation'
@@ -45,6 +48,7 @@ export class Cast {
   /** By the id of a merged record: the id that was kept. No read shows it once the person is erased. */
   readonly keptIds = new Map<string, string>()
   keys: Key[] = []
+  #titles = 0
 
   constructor(serial: number) {
     this.serial = serial
@@ -53,6 +57,12 @@ export class Cast {
   /** Manages the gala without an operator's rights, and only reads pages. */
   get manager(): { readonly subject: string; readonly role: 'seller' } {
     return { subject: `manager-${this.serial}`, role: 'seller' }
+  }
+
+  /** Texts and statements name a lot or a sale by its title, so no two are the same. Digits would read as a number of units. */
+  createTitle(kind: string): string {
+    const letters = [...String(++this.#titles)].map((digit) => 'abcdefghij'.charAt(Number(digit)))
+    return `${kind} ${letters.join('')}`
   }
 
   findId(name: string): string {

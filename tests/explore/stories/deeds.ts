@@ -1,10 +1,12 @@
 /** Moves that take no request, or several. */
+
 import { until } from '../../support/until.ts'
 import type { Json } from '../steps.ts'
 import { biddingPlays } from './bidding-deeds.ts'
 import { moneyPlays } from './money-deeds.ts'
 import type { Deed } from './moves.ts'
 import { offerPlays } from './offer-deeds.ts'
+import { orderPlays } from './order-deeds.ts'
 import type { Play } from './stage.ts'
 import { phonePlays } from './texting.ts'
 
@@ -16,6 +18,7 @@ export const plays: Readonly<Record<Deed, Play>> = {
   ...biddingPlays,
   ...moneyPlays,
   ...offerPlays,
+  ...orderPlays,
   ...phonePlays,
 
   /** The observer opens them. */

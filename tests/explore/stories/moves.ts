@@ -50,6 +50,16 @@ export const deeds = {
   payCashier: 'invoices',
   remind: 'documents',
   thank: 'documents',
+  markNextStep: 'orders',
+  bounceCheque: 'orders',
+  correctPrice: 'orders',
+  collectLot: 'orders',
+  undoCollection: 'orders',
+  delayPacking: 'orders',
+  resumePacking: 'orders',
+  delayDelivery: 'orders',
+  refuseDelivery: 'orders',
+  resumeDelivery: 'orders',
 } as const
 /** An opened invitation signs its reader in, so `openMailedLinks` is never drawn, and only ends a story. Only a written story uses `reopenUntilTimer`. */
 export type Deed = keyof typeof deeds | 'openMailedLinks' | 'reopenUntilTimer'
@@ -84,6 +94,8 @@ export interface Move {
   /** The second person of a link, a merge or a correction. */
   readonly other: Guest
   readonly sale: string
+  /** The number of the lot whose purchase, invoice or order is meant. Default: mostly the guest's latest. */
+  readonly lot?: string
   readonly seed: number
   /** Replaces fields of the body. */
   readonly fixed?: Json
@@ -102,7 +114,7 @@ export function isCorrection(name: string): boolean {
   return 'reason' in shape && shape.reason._zod.optin !== 'optional'
 }
 
-/** These have no sale, lot, invoice or person of a story. The broad walk covers them. */
+/** The broad walk covers these. Stories take only the operations on orders, which are named below. */
 const otherGroups = ['after-sale', 'exchange', 'incidents', 'ledger', 'marketplace', 'reports', 'setup']
 
 /** Any write that names a record or ends a session is a move, without further work. */
@@ -135,4 +147,5 @@ export const featureByMove: ReadonlyMap<string, string> = new Map([
       .map(([id, operation]) => [id, findFeature(group, operation)] as const),
   ),
   ...Object.entries(deeds),
+  ...['markOrder', 'retryOrder', 'releasePurchase'].map((name) => [name, 'orders'] as const),
 ])

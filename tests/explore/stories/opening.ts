@@ -1,7 +1,9 @@
 /** Sets the scene of a story: three sales with open lots, a single item, their staff, and guests with paddles and devices. */
-import { range } from 'es-toolkit'
+
+import { pick, range } from 'es-toolkit'
 import { type Json, receiverUrl } from '../steps.ts'
 import { type Guest, guests, type Name, plantedReserve } from './cast.ts'
+import type { Move } from './moves.ts'
 import type { Stage } from './stage.ts'
 
 /** Who has a paddle in each sale. `spring` is a live sale, and `market` belongs to the independent seller. */
@@ -18,7 +20,15 @@ const liveTerms = { mode: 'live', deposit: { least: 1_000, multiple: 1_000 } }
 /** The stories of a round share a server, whose list of staff has a limit. */
 const earlierStaffMax = 60
 
-export async function setScene(stage: Stage): Promise<void> {
+export const allSales: readonly string[] = Object.keys(guestsBySale)
+
+/** Each sale costs reads after every move. A merge reaches all of them. */
+export const listNeededSales = (moves: readonly Move[]): string[] =>
+  allSales.filter(
+    (one) => one === 'gala' || moves.some(({ name, sale }) => sale === one || name === 'mergePeople'),
+  )
+
+export async function setScene(stage: Stage, sales: readonly string[]): Promise<void> {
   const { cast } = stage
   async function must(
     as: Name | undefined,
@@ -69,10 +79,10 @@ export async function setScene(stage: Stage): Promise<void> {
   // Bob both buys and sells, so his proceeds can pay his debts.
   await must('olga', '/consignors', { ...cast.describe('bob'), code: codes['spring'], commission })
 
-  const item = { title: 'Clock', openingBid: 10_000, durationMs: 86_400_000 }
+  const item = { title: cast.createTitle('Clock'), openingBid: 10_000, durationMs: 86_400_000 }
   cast.addSingleItem('single', (await must('olga', '/auctions', item)).id)
 
-  for (const [sale, bidders] of Object.entries(guestsBySale)) {
+  for (const [sale, bidders] of Object.entries(pick(guestsBySale, sales))) {
     const owner = sale === 'market' ? 'sol' : 'olga'
     const isLive = sale === 'spring'
     const { id } = await must(owner, '/sales', {
@@ -83,7 +93,7 @@ export async function setScene(stage: Stage): Promise<void> {
     cast.addSale(sale, id)
     const lots = range(1, 6).map((lot) => ({
       lot: String(lot),
-      title: lot === 5 ? 'Painting' : 'Clock',
+      title: cast.createTitle(lot === 5 ? 'Painting' : 'Clock'),
       openingBid: lot === 2 ? 2_500 : 10_000,
       multiplier: lot === 2 ? 4 : undefined,
       durationMs: isLive ? undefined : 86_400_000,

@@ -1,6 +1,7 @@
 /** Plays the moves of one story on a deployment, as its people would, and keeps their devices and codes. */
 
 import type { Operation } from '../../../protocol/operations/operation.ts'
+import type { ShownPush } from '../../support/push-service.ts'
 import type { ReceivedText } from '../../support/twilio.ts'
 import type { Deployment } from '../deployment.ts'
 import type { Browser } from '../pages/browser.ts'
@@ -10,7 +11,7 @@ import { type Json, operator, type Reply } from '../steps.ts'
 import { type Cast, type Guest, guests, isGuest, isOperator, type Key, type Name } from './cast.ts'
 import { hasField, type Move, registry } from './moves.ts'
 import { StoryValues } from './story-values.ts'
-import { isPractice, type View } from './view.ts'
+import { isPractice, View } from './view.ts'
 
 /** A request that succeeded. */
 export interface Act {
@@ -49,12 +50,14 @@ export class Stage {
   #sent = 0
   #mailRead: number
   #textsRead = 0
+  #pushesRead: number
 
   constructor(deployment: Deployment, cast: Cast, browser: Browser | undefined) {
     this.browser = browser
     this.deployment = deployment
     this.cast = cast
     this.#mailRead = deployment.services.mail.messages.length
+    this.#pushesRead = deployment.services.push.received.length
   }
 
   /** The server derives ids from request keys, so the keys of a move must not depend on what was sent before it. */
@@ -160,6 +163,15 @@ export class Stage {
     await this.act(actor, 'publishSale', `/sales/${id}/publish`, {})
   }
 
+  /** A lot that was copied, moved or relisted since `before` has the title of its original, so Olga gives it its own. */
+  async retitleCopies(before: View): Promise<void> {
+    const { lots } = await View.read(this.deployment, this.cast)
+    for (const { id, title } of lots.filter((lot) => before.findLot(lot.id) === undefined))
+      await this.send('olga', 'PATCH', `/auctions/${id}`, {
+        title: this.cast.createTitle(title.split(' ')[0]),
+      })
+  }
+
   /** Hands a key to the person whose record it opens. A key for no named record is the actor's own. */
   keep(kind: Key['kind'], secret: string, subject: string | undefined, actor: Name): void {
     const { cast } = this
@@ -188,6 +200,13 @@ export class Stage {
   collectTexts(): ReceivedText[] {
     const arrived = this.deployment.services.twilio.texts.slice(this.#textsRead)
     this.#textsRead += arrived.length
+    return arrived
+  }
+
+  /** Returns the push messages that have arrived since the last call. */
+  collectPushes(): ShownPush[] {
+    const arrived = this.deployment.services.push.received.slice(this.#pushesRead)
+    this.#pushesRead += arrived.length
     return arrived
   }
 

@@ -4,9 +4,12 @@
  * A story begins with ordinary buying and paying. It then stays with one guest and one sale, and prefers moves that
  * have rarely met those already played on that guest's records.
  */
-import { groupBy, meanBy, sum, uniq } from 'es-toolkit'
+
+import { groupBy, meanBy, sum, uniq, without } from 'es-toolkit'
 import { Random } from '../../../lib/runtime/random.ts'
 import { pickWeighted } from '../choices.ts'
+import type { OrderMode } from '../order-providers.ts'
+import { RuleCounts } from '../rule-counts.ts'
 import type { Json } from '../steps.ts'
 import { type Cast, type Guest, guests, type Name } from './cast.ts'
 import { type Fault, featureByMove, isCorrection, type Move, registry } from './moves.ts'
@@ -26,6 +29,9 @@ export class Coverage {
   readonly #outcomes = new Map<string, { tries: number; changes: number }>()
   /** The operations that have succeeded, alone or as part of a deed. */
   readonly operations = new Set<string>()
+  readonly rules = new RuleCounts()
+  /** The moves of replayed stories that were refused, or had nothing to act on. */
+  readonly refused: string[] = []
   episodes = 0
   pageComparisons = 0
   /** How often each kind of fault has struck. */
@@ -67,6 +73,7 @@ export class Coverage {
       `${featureByMove.size - never.length} of ${featureByMove.size} moves succeeded. These never did: ${never.join(', ')}`,
       `Faults in mid-work: ${exception} exceptions, ${kill} kills, ${backup} backups.`,
       `Open pages were compared with fresh ones ${this.pageComparisons} times.`,
+      this.rules.format(),
     ].join('\n')
   }
 }
@@ -92,7 +99,20 @@ type Theme = keyof typeof themes
 /** These need paddles, a guest list or a catalogue. Every other theme is sometimes played on the single item. */
 const themesOfSales: readonly Theme[] = ['couples', 'access', 'practice', 'gala', 'consignors', 'phones']
 
+/** With the after-sale services on, stories take only these, and give a part of their moves to the orders. */
+const themesOfOrders: readonly Theme[] = [
+  'corrections',
+  'couples',
+  'cards',
+  'accounts',
+  'offers',
+  'gala',
+  'dashboard',
+  'outcomes',
+]
+
 export class Steering {
+  readonly #orderMode: OrderMode | undefined
   readonly #random: Random
   readonly #cast: Cast
   /** What the choices are based on. */
@@ -106,13 +126,20 @@ export class Steering {
   #other: Guest
   #hasArrived = false
 
-  constructor(seed: number, number: number, cast: Cast, coverage: Coverage) {
+  constructor(
+    seed: number,
+    number: number,
+    cast: Cast,
+    coverage: Coverage,
+    orderMode: OrderMode | undefined,
+  ) {
     const random = new Random(seed, number)
-    const names = Object.keys(themes) as Theme[]
+    const names = orderMode === undefined ? (Object.keys(themes) as Theme[]) : themesOfOrders
+    this.#orderMode = orderMode
     this.#random = random
     this.#cast = cast
     this.#coverage = coverage
-    this.#theme = names[number % names.length] as Theme
+    this.#theme = names[(orderMode === undefined ? number : seed + number) % names.length] as Theme
     this.#colleague = random.pick(['omar', 'vera', 'vera', 'carl'])
     const isListed = ['access', 'practice', 'phones'].includes(this.#theme) && random.chance(0.5)
     this.#guest = isListed ? 'dee' : random.pick(['ann', 'ann', 'bob'])
@@ -143,6 +170,8 @@ export class Steering {
     ] as const
     for (const guest of [this.#guest, this.#other])
       if (random.chance(0.7)) yield { ...this.#drawMove('turnOnPush'), guest }
+    if (this.#orderMode !== undefined)
+      yield this.#drawMove(random.pick(['delayPacking', 'delayPacking', 'delayDelivery', 'resumePacking']))
     for (const [guest, sale, chance] of buyers) {
       if (!random.chance(chance) || guestsBySale[sale]?.includes(guest) === false) continue
       const move = (name: string, fixed: Json = {}): Move => ({
@@ -200,6 +229,8 @@ export class Steering {
     const isInCredit = invoices.some(({ balance }) => balance < 0)
     const hasWrongNumber = isMistyped(view.people[view.resolve(this.#cast.findId(this.#guest))])
     const chores = {
+      markNextStep: this.#orderMode === 'staff' && view.orders.length > 0,
+      retryOrder: view.parked.length > 0,
       tryWrongNumber: hasWrongNumber,
       correctNumber: hasWrongNumber,
       issueInvoices: totals?.uninvoiced > 0,
@@ -213,7 +244,7 @@ export class Steering {
       payFromMail: isOwed && (theme === 'cards' || theme === 'couples'),
       payShare: isOwed && paddles.some(({ linkedTo }) => linkedTo),
       returnDeposits: paddles.some(({ deposit }) => deposit > 0),
-      payAtDesk: isOwed && (theme === 'gala' || theme === 'corrections'),
+      payAtDesk: isOwed && (theme === 'gala' || theme === 'corrections' || this.#orderMode !== undefined),
       thank: theme === 'gala' && invoices.some(({ writtenOff }) => writtenOff > 0),
       checkIn: theme === 'gala' && !hasArrived,
       undoCheckIn: hasArrived,
@@ -251,9 +282,12 @@ export class Steering {
     const earlier = [...(this.#touched.get(this.#cast.findId(this.#guest)) ?? [])]
     const rateNovelty = (one: string, others: readonly string[]): number =>
       0.2 + meanBy(['', ...others], (other) => 1 / (1 + coverage.countMeetings(one, other)))
+    if (this.#orderMode !== undefined && random.chance(0.4))
+      return random.pick(movesByFeature['orders'] ?? [])
+
     const feature = random.chance(0.8)
       ? random.pick<string>(themes[this.#theme])
-      : pickWeighted(random, features, (one) => rateNovelty(one, earlier.map(findFeature)))
+      : pickWeighted(random, without(features, 'orders'), (one) => rateNovelty(one, earlier.map(findFeature)))
     const weigh = (name: string): number =>
       coverage.estimateWorth(name) * rateNovelty(name, earlier) * (isCorrection(name) ? 3 : 1)
     return pickWeighted(random, movesByFeature[feature] ?? [], weigh)

@@ -1,11 +1,14 @@
 /** Runs stories on one server, and shortens those that break a law. */
+
 import { chunk } from 'es-toolkit'
 import { builtMain } from '../../support/processes.ts'
 import { type Build, Deployment } from '../deployment.ts'
-import { formatLaw } from '../laws/observer.ts'
+import { formatLaw, lawNumbers } from '../laws/observer.ts'
 import { Browser } from '../pages/browser.ts'
 import { Audience } from './audience.ts'
+import type { BugStory } from './bug-stories.ts'
 import type { Fault, Move } from './moves.ts'
+import { allSales, listNeededSales } from './opening.ts'
 import { Coverage, Steering } from './steering.ts'
 import { type Report, Story } from './story.ts'
 
@@ -13,7 +16,7 @@ import { type Report, Story } from './story.ts'
 const storyLength = 14
 
 export class Theatre {
-  readonly coverage: Coverage
+  coverage: Coverage
   readonly #deployment: Deployment
   readonly #browser: Browser | undefined
   #serial = 0
@@ -24,23 +27,48 @@ export class Theatre {
     this.coverage = coverage
   }
 
+  static async open(build: Build, coverage = new Coverage()): Promise<Theatre> {
+    const deployment = await Deployment.start({ ...build, isInstrumented: true })
+    const server = {
+      get url() {
+        return deployment.pagesUrl
+      },
+    }
+    try {
+      return new Theatre(deployment, await Browser.start(build.main ?? builtMain(), server), coverage)
+    } catch (error) {
+      await deployment.stop()
+      throw error
+    }
+  }
+
   static async use<Result>(
     build: Build,
     coverage: Coverage,
     work: (theatre: Theatre) => Promise<Result>,
   ): Promise<Result> {
-    return await Deployment.use({ ...build, isInstrumented: true }, async (deployment) => {
-      const browser = await Browser.start(build.main ?? builtMain(), {
-        get url() {
-          return deployment.pagesUrl
-        },
-      })
-      return await work(new Theatre(deployment, browser, coverage)).finally(() => browser?.stop())
-    })
+    const theatre = await Theatre.open(build, coverage)
+    return await work(theatre).finally(() => theatre.close())
   }
 
-  async #tell(work: (story: Story) => Promise<void>): Promise<Report[]> {
-    const story = await Story.begin(this.#deployment, this.#browser, ++this.#serial)
+  async close(): Promise<void> {
+    this.#browser?.stop()
+    await this.#deployment.stop()
+  }
+
+  async #tell(
+    work: (story: Story) => Promise<void>,
+    sales = allSales,
+    checkedLaws = lawNumbers,
+  ): Promise<Report[]> {
+    const story = await Story.begin({
+      deployment: this.#deployment,
+      browser: this.#browser,
+      serial: ++this.#serial,
+      sales,
+      checkedLaws,
+      counts: this.coverage.rules,
+    })
     await work(story).finally(() => {
       story.cast.closeSockets()
       story.topics.close()
@@ -55,10 +83,25 @@ export class Theatre {
    * mid-work, because the content of that backup depends on the machine's speed. `pages` is the number of the
    * router's pages that stay open.
    */
-  improvise(seed: number, number: number, isRepeatable: boolean, pages: number): Promise<Report[]> {
-    const faults: Fault['kind'][] = isRepeatable ? ['exception', 'kill'] : ['exception', 'kill', 'backup']
+  improvise(
+    seed: number,
+    number: number,
+    isRepeatable: boolean,
+    pages: number,
+    isTimeUp = (): boolean => false,
+  ): Promise<Report[]> {
+    const { orderMode } = this.#deployment
+    // A backup over HTTP leaves out the services' databases.
+    const faults: Fault['kind'][] =
+      isRepeatable || orderMode ? ['exception', 'kill'] : ['exception', 'kill', 'backup']
     return this.#tell(async (story) => {
-      const steering = new Steering(seed, number, story.cast, isRepeatable ? new Coverage() : this.coverage)
+      const steering = new Steering(
+        seed,
+        number,
+        story.cast,
+        isRepeatable ? new Coverage() : this.coverage,
+        orderMode,
+      )
       const play = async (move: Move): Promise<boolean> => {
         const played = story.isOver ? undefined : await story.play(move)
         if (played === undefined) return false
@@ -76,7 +119,7 @@ export class Theatre {
 
       for (
         let played = 0, tries = 0;
-        played < storyLength && tries < 10 * storyLength && !story.isOver;
+        played < storyLength && tries < 10 * storyLength && !story.isOver && !isTimeUp();
         tries++
       ) {
         if (!(await play(steering.drawNext(story.view, faults)))) continue
@@ -88,10 +131,25 @@ export class Theatre {
     })
   }
 
-  replay(moves: readonly Move[]): Promise<Report[]> {
-    return this.#tell(async (story) => {
-      for (const move of moves) if (!story.isOver && (await story.play(move))) this.coverage.episodes++
-    })
+  replay(moves: readonly Move[], sales = allSales): Promise<Report[]> {
+    return this.#tell((story) => this.#playAll(story, moves), sales)
+  }
+
+  /** Checks only the story's own law. A bug may damage the server's data, so tell other stories first. */
+  replayWithBug({ bug, law, moves }: BugStory): Promise<Report[]> {
+    return this.#tell(
+      (story) => this.#deployment.withBug(bug, () => this.#playAll(story, moves)),
+      listNeededSales(moves),
+      [law],
+    )
+  }
+
+  async #playAll(story: Story, moves: readonly Move[]): Promise<void> {
+    for (const move of moves) {
+      if (story.isOver) return
+      if (await story.play(move)) this.coverage.episodes++
+      else if (move.page === undefined) this.coverage.refused.push(move.name)
+    }
   }
 
   /** Drops moves for as long as the same rule is broken. */

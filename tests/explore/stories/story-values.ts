@@ -5,7 +5,7 @@ import type { Operation } from '../../../protocol/operations/operation.ts'
 import { type Pool, toKind } from '../pool.ts'
 import { type Json, receiverUrl } from '../steps.ts'
 import { Values } from '../values.ts'
-import type { Cast, Guest } from './cast.ts'
+import { type Cast, type Guest, staffWords } from './cast.ts'
 import type { Move } from './moves.ts'
 import { isPractice, type View } from './view.ts'
 
@@ -48,9 +48,14 @@ export class StoryValues extends Values {
     const hasEnded = this.random.chance(0.5)
     this.lot = this.#prefer(
       // A lot whose timer beat its only bid is there by chance.
-      lots.filter(({ bidCount, title }) => bidCount > 0 || title !== 'Timed'),
+      lots.filter(({ bidCount, title }) => bidCount > 0 || !title.startsWith('Timed')),
       ({ id, status }) => (hasEnded ? id === this.purchase?.auctionId : status === 'open'),
     )
+    if (move.lot === undefined) return
+
+    this.lot = lots.find(({ id }) => id.endsWith(`:${move.lot}`))
+    this.purchase = purchases.find(({ auctionId, status }) => auctionId === this.lot?.id && status === 'live')
+    this.invoice = view.findInvoice(this.purchase?.invoiceId)
   }
 
   /** A practice sale has copies of the guests. Staff mostly name those, and sometimes the real person. */
@@ -74,13 +79,21 @@ export class StoryValues extends Values {
     const lots = this.#view.findSale(this.#saleId)?.lots ?? []
     return lots.find(
       ({ live, status, title }) =>
-        title === wanted && (status === 'open' || (live && status === 'scheduled')),
+        title.startsWith(wanted) && (status === 'open' || (live && status === 'scheduled')),
     )
   }
 
   findOffer(): Json {
     const { offers = [] } = this.#view.findSale(this.#saleId) ?? {}
     return this.#prefer(offers.toReversed(), ({ status }) => status === 'open')
+  }
+
+  /** A move without a lot of its own sometimes turns to an order that is stuck, or on its way back. */
+  findOrder(): Json {
+    const { orders, parked } = this.#view
+    const stuck = orders.find(({ id, state }) => state === 'returning' || parked.some((one) => one.id === id))
+    if (stuck !== undefined && this.#move.lot === undefined && this.random.chance(0.5)) return stuck
+    return orders.find(({ purchaseId }) => purchaseId === this.purchase?.id)
   }
 
   drawRequest(operation: Operation): { method: string; path: string; body: Json } {
@@ -116,6 +129,7 @@ export class StoryValues extends Values {
       auction: () => this.lot?.id,
       invoice: () => this.invoice?.id,
       offer: () => this.findOffer()?.id,
+      order: () => this.findOrder()?.id,
       purchase: () => this.purchase?.id,
       payment: () => this.#prefer(this.invoice?.payments ?? [], ({ method }) => method !== 'credit')?.id,
       line: () => this.#prefer(this.invoice?.lines ?? [])?.id,
@@ -187,7 +201,7 @@ export class StoryValues extends Values {
       from: () => (isNewDate ? fromMs : findNumber(guest)),
       into: () => findNumber(other),
       subject: () =>
-        path.includes('/letters/') ? 'A letter' : cast.findId(random.pick([guest, this.#move.colleague])),
+        path.includes('/letters/') ? staffWords : cast.findId(random.pick([guest, this.#move.colleague])),
       jobs: () => random.pick([[], ['manager'], ['manager'], ['cashier'], ['door']]),
       roles: () => ['bidder'],
       saleId: () => this.#saleId,
@@ -200,7 +214,8 @@ export class StoryValues extends Values {
       receivedOn: () => earlierDay,
       paidOn: () => earlierDay,
       reason: () => 'A mistake',
-      title: () => 'Vase',
+      title: () => cast.createTitle('Vase'),
+      text: () => staffWords,
       description: () => 'Brass',
       name: () => random.pick([name, name, `${name} Ltd`]),
       // A consignor keeps the address to which their statements went.
@@ -209,7 +224,10 @@ export class StoryValues extends Values {
       phone: () => `+1303${5_000_000 + random.below(10 ** 6)}`,
       postalAddress: () => '1 Other Street',
       url: () => `${receiverUrl}/${cast.serial}/${guest}`,
-      status: () => random.pick(['approved', 'approved', 'approved', ...schema.enum]),
+      status: () =>
+        random.pick(
+          path.endsWith('/mark') ? schema.enum : ['approved', 'approved', 'approved', ...schema.enum],
+        ),
       blocked: () => random.chance(0.3),
       auctioneers: () => [cast.findId(this.#move.colleague)],
       lot: () => String(10 + random.below(90)),

@@ -4,10 +4,13 @@ import { setTimeout } from 'node:timers/promises'
 import { isEmptyObject, isEqual, uniq } from 'es-toolkit'
 import type { Deployment } from '../deployment.ts'
 import { listDifferences } from '../differences.ts'
+import type { Episode } from '../laws/episode.ts'
 import { LiveTopics } from '../laws/live-topics.ts'
-import { Observer, type Violation } from '../laws/observer.ts'
+import { Observer } from '../laws/observer.ts'
 import { OpenPages } from '../laws/open-pages.ts'
+import { isBroken, type LawVerdict, underLaw } from '../laws/verdicts.ts'
 import type { Browser } from '../pages/browser.ts'
+import type { RuleCounts } from '../rule-counts.ts'
 import { Finding, type Json } from '../steps.ts'
 import { Cast } from './cast.ts'
 import { plays } from './deeds.ts'
@@ -18,7 +21,7 @@ import { agreeToTexts } from './texting.ts'
 import { isPractice, View } from './view.ts'
 
 /** A violation, with the moves that led to it and the requests that they sent. */
-export interface Report extends Violation {
+export interface Report extends LawVerdict {
   readonly moves: readonly Move[]
   readonly lines: readonly string[]
   /** The story's mail, and what the operator could read before and after the last move. */
@@ -60,7 +63,8 @@ function listRecords(before: View, after: View, acts: readonly Act[]): string[] 
   ]).filter(Boolean)
 }
 
-const omitLots = ({ auctions, people, sales }: View): unknown => [
+const omitLots = ({ auctions, orders, people, sales }: View): unknown => [
+  orders,
   people,
   auctions.length,
   sales.map(({ donations, invoices, offers, paddles, problems, purchases, statements }) => [
@@ -74,11 +78,26 @@ const omitLots = ({ auctions, people, sales }: View): unknown => [
   ]),
 ]
 
+export interface Setting {
+  readonly deployment: Deployment
+  readonly browser: Browser | undefined
+  readonly serial: number
+  readonly sales: readonly string[]
+  readonly checkedLaws: readonly number[]
+  readonly counts: RuleCounts
+}
+
+/** How long the after-sale services may take to follow the books. Only a story's first finding waits for this long. */
+const followTimeoutMs = 30_000
+/** How long nothing may change before the server counts as quiet. The after-sale services poll twice a second. */
+const quietMs = { plain: 200, withOrders: 700 }
+
 export class Story {
   readonly cast: Cast
   readonly topics: LiveTopics
   readonly pages: OpenPages | undefined
   readonly reports: Report[] = []
+  readonly #setting: Setting
   /** After a restore, Stripe, the mailbox and the devices know more than the server, so the story cannot go on. */
   isOver = false
   readonly #stage: Stage
@@ -89,23 +108,26 @@ export class Story {
   #view: View
   #viewBefore: View | undefined
 
-  private constructor(stage: Stage, view: View) {
+  private constructor(stage: Stage, view: View, setting: Setting) {
+    this.#setting = setting
     this.cast = stage.cast
     this.topics = new LiveTopics(stage.deployment, stage.cast)
     this.pages = stage.browser && new OpenPages(stage, stage.browser)
     this.#stage = stage
     this.#view = view
-    this.#observer = new Observer(stage)
+    this.#observer = new Observer(stage, setting.checkedLaws)
   }
 
-  static async begin(deployment: Deployment, browser: Browser | undefined, serial: number): Promise<Story> {
+  static async begin(setting: Setting): Promise<Story> {
+    const { browser, deployment, serial } = setting
+    deployment.services.providers.answers.clear()
     const stage = new Stage(deployment, new Cast(serial), browser)
-    await setScene(stage)
+    await setScene(stage, setting.sales)
     await deployment.drain()
     await agreeToTexts(stage)
     stage.collectMail()
     stage.collectTexts()
-    return new Story(stage, await View.read(deployment, stage.cast))
+    return new Story(stage, await View.read(deployment, stage.cast), setting)
   }
 
   get view(): View {
@@ -117,17 +139,17 @@ export class Story {
     try {
       if (move.page !== undefined) return await this.#playOnPages(move, move.page)
 
-      await this.topics.listen()
+      if (this.#setting.checkedLaws.includes(6)) await this.topics.listen()
       const played = await this.#playEpisode(move)
       if (played === undefined) return undefined
 
       this.pages?.recover()
-      this.#report(await this.topics.check())
+      this.#report(underLaw(6, await this.topics.check()))
       return played
     } catch (error) {
       if (!(error instanceof Finding)) throw error
       this.isOver = true
-      this.#report([{ law: 0, rule: error.kind, detail: error.message }], move)
+      this.#report([{ law: 0, rule: error.kind, outcome: 'broken', detail: error.message }], move)
       await this.#stage.deployment.interrupt('crash')
       return undefined
     }
@@ -137,13 +159,20 @@ export class Story {
     this.#moves.push(move)
     if (page.act === 'disconnect') this.#lines.push(`(${page.reader} is offline during the next move)`)
     if (page.act === 'open') this.#lines.push(`(${page.reader} opens ${page.address})`)
-    this.#report((await this.pages?.play(move, page, this.#view)) ?? [])
+    this.#report(underLaw(12, (await this.pages?.play(move, page, this.#view)) ?? []))
   }
 
-  #report(violations: readonly Violation[], last?: Move, lastLines: readonly string[] = []): void {
+  #isNewViolation(verdict: LawVerdict): boolean {
+    return (
+      isBroken(verdict) && !this.reports.some(({ law, rule }) => law === verdict.law && rule === verdict.rule)
+    )
+  }
+
+  #report(verdicts: readonly LawVerdict[], last?: Move, lastLines: readonly string[] = []): void {
+    this.#setting.counts.add(verdicts)
     const moves = last === undefined || this.#moves.includes(last) ? [...this.#moves] : [...this.#moves, last]
-    for (const violation of violations) {
-      if (this.reports.some(({ law, rule }) => law === violation.law && rule === violation.rule)) continue
+    for (const violation of verdicts) {
+      if (!this.#isNewViolation(violation)) continue
       const lines = [...this.#lines, ...lastLines].map((line) => this.cast.translate(line))
       const evidence = { mail: [...this.#mail], before: this.#viewBefore, after: this.#view }
       this.reports.push({
@@ -183,6 +212,7 @@ export class Story {
       after: before,
       mail: [],
       texts: [],
+      pushes: [],
     }
     if (acts.length === 0 && struck === undefined) {
       if (!(await this.#hasChangedAnyway(saleId, refusals))) {
@@ -193,40 +223,71 @@ export class Story {
       }
       this.#lines.push(...refusals.map((refusal) => `${formatAct(refusal)} (refused)`))
     }
-    const isInRealSale = acts.every(staysInSale) && struck === undefined && !isPractice(saleId)
-    const untouched = isInRealSale
-      ? before.sales.filter(({ id }) => id !== saleId && !JSON.stringify(acts).includes(id))
-      : []
     this.#moves.push(move)
-    const mail = []
-    const texts = []
-    for (let earlier: unknown; ; await setTimeout(200)) {
-      await deployment.drain()
-      mail.push(...stage.collectMail())
-      texts.push(...stage.collectTexts())
-      const after = await (isPractice(saleId)
+    if (['copySale', 'moveLots', 'relistAuction'].includes(move.name)) await stage.retitleCopies(before)
+
+    const { observed, verdicts } = await this.#observe(episode)
+    const { after, mail, texts } = observed
+    this.#view = after
+    this.#mail.push(
+      ...mail.map(({ subject, text, to }) => ({ afterLine: this.#lines.length, to, subject, text })),
+      ...texts.map(({ body, to }) => ({ afterLine: this.#lines.length, to, text: body })),
+    )
+    this.#report(verdicts)
+    this.#observer.remember(observed)
+
+    const hasChanged =
+      featureByMove.get(move.name) === 'access' ||
+      keys.length !== this.cast.keys.length ||
+      !listDifferences(omitLots(before), omitLots(after)).next().done
+    return { records: listRecords(before, after, acts), hasChanged, struck, acts }
+  }
+
+  /** Adds the messages that have arrived, and reads the present state. */
+  async #readOutcome(episode: Episode): Promise<Episode> {
+    const stage = this.#stage
+    const { deployment } = stage
+    const { acts, before, saleId, struck } = episode
+    const isInRealSale = acts.every(staysInSale) && struck === undefined && !isPractice(saleId)
+    const isUntouched = (id: string): boolean =>
+      isInRealSale &&
+      id !== saleId &&
+      !JSON.stringify(acts).includes(id) &&
+      !before.orders.some(({ auctionId }) => auctionId.startsWith(id))
+
+    await deployment.drain()
+    return {
+      ...episode,
+      mail: [...episode.mail, ...stage.collectMail()],
+      texts: [...episode.texts, ...stage.collectTexts()],
+      pushes: [...episode.pushes, ...stage.collectPushes()],
+      after: await (isPractice(saleId)
         ? View.readWithLists(deployment, this.cast)
-        : View.read(deployment, this.cast, untouched))
-      const observed = { ...episode, after, mail, texts }
-      const violations = (await this.#observer.judge(observed)).filter(
-        (one) => !this.reports.some(({ law, rule }) => law === one.law && rule === one.rule),
-      )
-      // A violation counts only once no background work changes anything any more.
-      const isQuiet = listDifferences(earlier, [after, mail.length, texts.length]).next().done
-      earlier = [after, mail.length, texts.length]
-      if ((violations.length > 0 || struck !== undefined) && !isQuiet) continue
-      this.#view = after
-      this.#mail.push(
-        ...mail.map(({ subject, text, to }) => ({ afterLine: this.#lines.length, to, subject, text })),
-        ...texts.map(({ body, to }) => ({ afterLine: this.#lines.length, to, text: body })),
-      )
-      this.#report(violations)
-      this.#observer.remember(observed)
-      const hasChanged =
-        featureByMove.get(move.name) === 'access' ||
-        keys.length !== this.cast.keys.length ||
-        !listDifferences(omitLots(before), omitLots(after)).next().done
-      return { records: listRecords(before, after, acts), hasChanged, struck, acts }
+        : View.read(
+            deployment,
+            this.cast,
+            before.sales.filter(({ id }) => isUntouched(id)),
+          )),
+    }
+  }
+
+  /** A violation counts only once no background work changes anything any more. Orders and faults always leave such work. */
+  async #observe(episode: Episode): Promise<{ observed: Episode; verdicts: LawVerdict[] }> {
+    const deadlineMs = performance.now() + (this.reports.length === 0 ? followTimeoutMs : followTimeoutMs / 6)
+    const hasOrders = this.#stage.deployment.orderMode !== undefined
+    let observed = episode
+    for (let earlier: unknown; ; await setTimeout(hasOrders ? quietMs.withOrders : quietMs.plain)) {
+      observed = await this.#readOutcome(observed)
+      const now = [observed.after, observed.mail.length, observed.texts.length]
+      const isQuiet = listDifferences(earlier, now).next().done
+      earlier = now
+      if (!isQuiet && hasOrders && observed.after.purchases.length > 0) continue
+
+      const verdicts = await this.#observer.judge(observed)
+      const violations = verdicts.filter((one) => this.#isNewViolation(one))
+      if (!isQuiet && (violations.length > 0 || episode.struck !== undefined)) continue
+      if (hasOrders && violations.length > 0 && performance.now() < deadlineMs) continue
+      return { observed, verdicts }
     }
   }
 

@@ -1,6 +1,8 @@
 /** What an operator reads about one story at one moment. It holds responses as they came, and computes no price. */
+
 import { isEqual, uniq } from 'es-toolkit'
 import type { Deployment } from '../deployment.ts'
+import type { ProviderCall } from '../order-providers.ts'
 import { Finding, type Json } from '../steps.ts'
 import { type Cast, guests } from './cast.ts'
 
@@ -111,6 +113,10 @@ async function readAuction(deployment: Deployment, id: string): Promise<AuctionV
 export class View {
   readonly sales: readonly SaleView[]
   auctions: readonly AuctionView[] = []
+  /** These three are empty unless the after-sale services are on. */
+  orders: readonly Json[] = []
+  parked: readonly Json[] = []
+  providerCalls: readonly ProviderCall[] = []
   /** By the id of each record. A merged record shows the one that was kept. */
   readonly people: Readonly<Record<string, Json>>
   /** The lists that span sales, by path. They are read only around a move in a practice sale. */
@@ -145,7 +151,25 @@ export class View {
     })
     const view = new View(sales, Object.fromEntries(await Promise.all(people)), cast)
     view.auctions = await Promise.all(cast.auctions.map((id) => readAuction(deployment, id)))
+    if (deployment.orderMode !== undefined) await view.#readOrders(deployment)
     return view
+  }
+
+  async #readOrders(deployment: Deployment): Promise<void> {
+    const read: ReadBody = async (path) => {
+      const { body, status } = await deployment.read(path)
+      if (status !== 200) throw deployment.explain(`${status} ${body.code}`, `GET ${path}`)
+      return body
+    }
+    const lotIds = uniq(this.purchases.map(({ auctionId }) => auctionId))
+    this.providerCalls = [...deployment.services.providers.calls.values()].filter(({ order }) =>
+      lotIds.includes(order.auctionId),
+    )
+
+    const lists = await Promise.all(lotIds.map((id) => read(`/after-sale/orders?auction=${id}`)))
+    this.orders = lists.flatMap(({ orders }) => orders)
+    const { parked } = await read('/after-sale/parked?limit=1000')
+    this.parked = parked.filter(({ id }: Json) => this.findOrder(id) !== undefined)
   }
 
   static async readWithLists(deployment: Deployment, cast: Cast): Promise<View> {
@@ -215,6 +239,14 @@ export class View {
 
   findSale(id: string): SaleView | undefined {
     return this.sales.find((sale) => sale.id === id)
+  }
+
+  findPurchase(id: string | undefined): Json {
+    return this.purchases.find((purchase) => purchase.id === id)
+  }
+
+  findOrder(id: string): Json {
+    return this.orders.find((order) => order.id === id)
   }
 
   findInvoice(id: string | undefined): Json {

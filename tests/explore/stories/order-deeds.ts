@@ -1,0 +1,72 @@
+/** What staff, the bank, the warehouse and the carrier do to an after-sale order. */
+import type { ProviderAnswer } from '../order-providers.ts'
+import type { Json } from '../steps.ts'
+import type { Play } from './stage.ts'
+
+function findNextMark({ path, state }: Json): string {
+  if (state === 'created') return 'paid'
+  if (state === 'paid' || state === 'released') return 'packed'
+  if (state === 'prepared') return 'delivered'
+  const events = path.map(({ event }: Json) => event)
+  return events.includes('DeliveryFailed') && !events.includes('OrderUnprepared') ? 'returned' : 'refunded'
+}
+
+/** The provider keeps this answer during the following moves. */
+const setAnswer =
+  (want: string, answer: ProviderAnswer): Play =>
+  async (stage, { name }) => {
+    const { orderMode, services } = stage.deployment
+    const { answers } = services.providers
+    if (orderMode === 'staff' || (answers.get(want) ?? 'done') === answer) return
+    answers.set(want, answer)
+    stage.note(undefined, name, '(a provider)')
+  }
+
+const recordCollection =
+  (collected: boolean): Play =>
+  async (stage, move, view) => {
+    const { id, invoiceId } = stage.drawValues(move, view).purchase ?? {}
+    if (invoiceId === undefined) return
+    const path = `/invoices/${encodeURIComponent(invoiceId)}/collection`
+    await stage.act('olga', 'recordCollection', path, { purchaseIds: [id], collected })
+  }
+
+export const orderPlays = {
+  /** Staff try the next step, whatever the books say. */
+  async markNextStep(stage, move, view) {
+    const order = stage.drawValues(move, view).findOrder()
+    if (order === undefined) return
+    const status = findNextMark(order)
+    const method = status === 'paid' ? 'cheque' : undefined
+    await stage.act('olga', 'markOrder', `/after-sale/orders/${order.id}/mark`, { status, method })
+  },
+
+  async bounceCheque(stage, move, view) {
+    const { id, payments = [] } = stage.drawValues(move, view).invoice ?? {}
+    const cheque = payments.findLast(({ kind, method }: Json) => kind === 'payment' && method === 'cheque')
+    if (cheque === undefined) return
+    const path = `/invoices/${encodeURIComponent(id)}/payments/${encodeURIComponent(cheque.id)}/undo`
+    await stage.act('olga', 'undoPayment', path, { reason: 'Returned by the bank', bounced: true })
+  },
+
+  /** The price was $10 too high, or too low. */
+  async correctPrice(stage, move, view) {
+    const { purchase, random } = stage.drawValues(move, view)
+    if (purchase === undefined) return
+    const body = { price: purchase.price + random.pick([-1_000, 1_000]), reason: 'Misheard', ...move.fixed }
+    await stage.act(
+      'olga',
+      'correctPurchase',
+      `/purchases/${encodeURIComponent(purchase.id)}/correction`,
+      body,
+    )
+  },
+
+  collectLot: recordCollection(true),
+  undoCollection: recordCollection(false),
+  delayPacking: setAnswer('preparing', 'pending'),
+  resumePacking: setAnswer('preparing', 'done'),
+  delayDelivery: setAnswer('delivering', 'pending'),
+  refuseDelivery: setAnswer('delivering', 'refused'),
+  resumeDelivery: setAnswer('delivering', 'done'),
+} satisfies Record<string, Play>

@@ -1,0 +1,212 @@
+/** Stories that are written down, because chance would seldom tell them. */
+import { addresses, isForStaff } from '../pages/addresses.ts'
+import type { Mishap } from '../pages/network.ts'
+import type { Move, Reader } from './moves.ts'
+
+/** Unless a move says otherwise, Olga acts on Ann in the gala, and Cy is the second person. */
+export const writeStory = (moves: readonly (Pick<Move, 'name'> & Partial<Move>)[]): Move[] =>
+  moves.map((move, at) => ({
+    staff: 'olga',
+    colleague: 'vera',
+    guest: 'ann',
+    other: 'cy',
+    sale: 'gala',
+    seed: 10 ** 9 + at,
+    fixed: {},
+    ...move,
+  }))
+
+/** Ann's two records share a bill, which the second one holds. Her payment must get one receipt, not one for each. */
+const paymentAfterMerges = writeStory([
+  { name: 'win' },
+  { name: 'mergePaddles' },
+  { name: 'mergePeople' },
+  { name: 'payOwnBill' },
+])
+
+/** Only the lot leaves Ann's blocked paddle. Her page must still ask for the shipping, and Cy's for the rest. */
+const debtLeftByJoin = writeStory([
+  { name: 'win' },
+  { name: 'addInvoiceLine', fixed: { kind: 'shipping', amount: 700 } },
+  { name: 'issueInvoices' },
+  { name: 'admitBidder', fixed: { status: 'blocked' } },
+  { name: 'mergePaddles' },
+  { name: 'payOwnBill', guest: 'cy' },
+])
+
+/** Ann is told that the lot went to Cy. Once they turn out to be one person, the win must be announced again. */
+const lotRegainedByJoin = writeStory([
+  { name: 'importResults', seed: 60_496_298, fixed: { premiumBasisPoints: 500 } },
+  { name: 'mixUpPaddles', seed: 1_121_832_694 },
+  { name: 'blockBidder', seed: 3_400_902_659 },
+  { name: 'mergePaddles', seed: 537_000_953 },
+])
+
+/** Ann has only receipts for the first invoice, and no money is left to carry over. She must still get its replacement. */
+const reissueAfterDispute = writeStory([
+  { name: 'win' },
+  { name: 'payFromMail' },
+  { name: 'loseDispute' },
+  { name: 'reissueInvoice', fixed: { name: 'Ann Ltd' } },
+])
+
+/** Cy wins without an account and does not pay. Ann's first offer is withdrawn, she declines the second, and accepts the third. */
+const writeResale = (sale: string): Move[] =>
+  writeStory([
+    { name: 'winAfterErasure' },
+    { name: 'offerLot' },
+    { name: 'withdrawOffer' },
+    { name: 'offerLot' },
+    { name: 'answerOffer', fixed: { accept: false } },
+    { name: 'offerLot' },
+    { name: 'answerOffer', fixed: { accept: true } },
+    { name: 'issueInvoices' },
+    { name: 'sendInvoice' },
+    { name: 'payCashier' },
+    { name: 'openMailedLinks' },
+  ]).map((move) => ({ ...move, sale }))
+
+/** Ann's purchase is already void, so the reopening changes no debt, and History has no amount for it. */
+const soldAgainByTimer = writeStory([
+  { name: 'winByTimer' },
+  { name: 'voidPurchase' },
+  { name: 'reopenUntilTimer' },
+])
+
+/** Ann has signed in by e-mail before staff mistype her number, and Dee has not. */
+const eveningOnPhones = writeStory([
+  { name: 'signInByMail' },
+  { name: 'turnOnPush' },
+  { name: 'win' },
+  { name: 'voidPurchase' },
+  { name: 'regainLead' },
+  { name: 'mistypeNumber' },
+  { name: 'tryWrongNumber' },
+  { name: 'mistypeNumber', guest: 'dee' },
+  { name: 'tryWrongNumber', guest: 'dee' },
+  { name: 'correctNumber', guest: 'dee' },
+  { name: 'signInByText', guest: 'dee' },
+])
+
+export const open = (address: string, reader: Reader, sale = 'gala', mishap?: Mishap['kind']) =>
+  ({ name: 'page', sale, page: { act: 'open', address, reader, mishap } }) as const
+const disconnect = (reader: Reader) => ({ name: 'page', page: { act: 'disconnect', reader } }) as const
+export const compare = { name: 'page', page: { act: 'compare' } } as const
+
+const mishaps = [undefined, 'fail', 'delay'] as const
+
+/** Sockets drop early, because a reconnect would hide a change that a page had missed. */
+export const eveningWithEveryPage = writeStory([
+  { name: 'win' },
+  { name: 'issueInvoices' },
+  { name: 'win', sale: 'single' },
+  ...addresses.map((address, at) =>
+    open(address, isForStaff(address) ? 'olga' : 'ann', 'gala', mishaps[at % 3]),
+  ),
+  open('#/bids', 'cy', 'gala', 'fail'),
+  open('#/auction/ID', 'cy', 'spring', 'delay'),
+  open('#/sale/ID', 'visitor'),
+  open('#/desk/ID', 'omar', 'spring'),
+  open('#/manage/ID/door', 'vera'),
+  open('#/manage/ID/checkout', 'carl'),
+  open('#/desk/ID', 'vera'),
+  open('#/office/balances', 'manager'),
+  open('#/manage/ID', 'manager'),
+  open('#/manage/ID', 'sol', 'market'),
+  disconnect('ann'),
+  disconnect('carl'),
+  { name: 'loseLot' },
+  { name: 'correctPurchase', fixed: { price: 4_000 } },
+  { name: 'payAtDesk' },
+  { name: 'donate', fixed: { amount: 5_000 } },
+  { name: 'checkIn', guest: 'dee' },
+  { name: 'editSale', fixed: { title: 'Winter gala' } },
+  { name: 'bidOnSocket', sale: 'spring' },
+  { name: 'win', sale: 'market' },
+  { name: 'correctPurchase', sale: 'single', fixed: { price: 15_000 } },
+  compare,
+])
+
+/** Cy pays half of Ann's bill by card, and is no longer her partner when a part of it is refunded. */
+const refundToFormerPartner = writeStory([
+  { name: 'win' },
+  { name: 'linkPeople', guest: 'cy', other: 'ann' },
+  { name: 'issueInvoices' },
+  { name: 'payShare' },
+  { name: 'payCashier' },
+  { name: 'unlinkPerson', guest: 'cy' },
+  { name: 'recordRefund', fixed: { amount: 700, method: 'card' } },
+])
+
+const unitsOnPhones = writeStory([
+  { name: 'turnOnPush' },
+  { name: 'turnOnPush', guest: 'cy' },
+  { name: 'bidForUnits' },
+])
+
+export interface SavedStory {
+  readonly title: string
+  readonly moves: readonly Move[]
+  /** The story exists for these rules, and fails if one of them checks nothing. */
+  readonly rules: readonly string[]
+  /** The moves that the server must refuse. Default: none. */
+  readonly refused?: readonly string[]
+}
+
+const resaleRules = [
+  'only an accepted offer sells, and at its total',
+  'the recipient of a withdrawn offer is told',
+  'a winner who owes money has a name',
+  'a mailed link leads to its page',
+  'invoice PDFs ask for what is owed',
+  'invoice pages ask for what is owed',
+]
+
+export const savedStories: readonly SavedStory[] = [
+  { title: 'a payment after two merges', moves: paymentAfterMerges, rules: ['a payment gets one receipt'] },
+  {
+    title: 'a debt that a join leaves behind',
+    moves: debtLeftByJoin,
+    rules: ['"My bids" shows what is owed'],
+  },
+  {
+    title: 'a lot that a join brings back',
+    moves: lotRegainedByJoin,
+    rules: ['somebody who was told that they won has won, at that price'],
+  },
+  {
+    title: 'a reissue after a lost dispute',
+    moves: reissueAfterDispute,
+    rules: ['an invoice that continues a mailed one is mailed'],
+  },
+  { title: "the resale of a sale's lot", moves: writeResale('gala'), rules: resaleRules },
+  { title: 'the resale of a single item', moves: writeResale('single'), rules: resaleRules },
+  {
+    title: 'a reopened lot that its timer sells again',
+    moves: soldAgainByTimer,
+    rules: ['the history of voidPurchase has amounts'],
+  },
+  {
+    title: 'an evening with push and mistyped numbers',
+    moves: eveningOnPhones,
+    rules: [
+      'somebody whose browser shows that they lead does lead',
+
+      'a mistyped number opens no account whose owner has signed in',
+      'correcting a number ends its sign-ins',
+    ],
+  },
+  {
+    title: 'a refund to a former partner',
+    moves: refundToFormerPartner,
+    rules: ['"Received from you" agrees with the attached receipt'],
+  },
+  {
+    title: 'push for an auction of several units',
+    moves: unitsOnPhones,
+    rules: [
+      'a browser shows a win of several units at their total',
+      'somebody who was texted that they won has won, at that price',
+    ],
+  },
+]
