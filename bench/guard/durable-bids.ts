@@ -1,10 +1,13 @@
 /** Gives two clusters of three nodes the same bids at the same time. */
+import { mapValues } from 'es-toolkit'
 import { LoadedHouse, type Rare, roseFrom } from '../load/house.ts'
 import { type Cost, type Pair, reportRound, runBoth } from './pair.ts'
 
 const inFlight = 256
-const auctionCount = 1_000
-const warmUpMs = 15_000
+const auctionCount = 4 * inFlight
+/** Neither build gets ahead by more than this many bids, so both have the same batches, compiled code and checkpoints. */
+const bidsPerStep = inFlight
+const stepMsMax = 60_000
 
 interface Side {
   readonly house: LoadedHouse
@@ -21,17 +24,19 @@ export async function measureDurableBids(
   try {
     const sides = await runBoth(mains, async (main) => {
       // Two clusters fill the machine, which must not look like a failure to either.
-      const env = { MARTILLO_TIMEOUT_SCALE: '5' }
+      const env = { MARTILLO_TIMEOUT_SCALE: '3' }
       const house = await LoadedHouse.open('cluster', inFlight, { env, mainOf: () => main })
       opened.push(house)
       return { house, auctionIds: await house.createAuctions(auctionCount) }
     })
-    await runBoth(sides, (side) => bid(side, warmUpMs))
+
+    // The first round only warms up.
+    await playRound(sides, seconds)
 
     const rareBefore = await sides.now.house.rare()
     const costs: Pair<Cost>[] = []
     while (costs.length < rounds) {
-      const cost = await runBoth(sides, (side) => bid(side, 1_000 * seconds))
+      const cost = await playRound(sides, seconds)
       reportRound('durable bids', cost)
       costs.push(cost)
     }
@@ -44,12 +49,29 @@ export async function measureDurableBids(
   }
 }
 
-async function bid({ auctionIds, house }: Side, ms: number): Promise<Cost> {
-  const sinceMs = house.cpuMs ?? Number.NaN
-  const { refused, sent, unanswered } = await house.load.bid({ auctionIds, ms, pace: { inFlight } })
-  const { overloaded = 0, ...others } = refused
-  if (unanswered > 0 || Object.keys(others).length > 0)
-    throw new Error(`bids failed: ${JSON.stringify({ unanswered, ...others })}`)
+async function playRound(sides: Pair<Side>, seconds: number): Promise<Pair<Cost>> {
+  const readCpuMs = ({ house }: Side): number => house.cpuMs ?? Number.NaN
+  const sinceMs = { before: readCpuMs(sides.before), now: readCpuMs(sides.now) }
+  const counts = { before: 0, now: 0 }
 
-  return { cpuMs: (house.cpuMs ?? Number.NaN) - sinceMs, count: sent - overloaded }
+  const endMs = performance.now() + 1_000 * seconds
+  for (let step = 0; performance.now() < endMs; step++) {
+    const committed = await runBoth(sides, (side) => bid(side, step))
+    counts.before += committed.before
+    counts.now += committed.now
+  }
+  return mapValues(sides, (side, name) => ({ cpuMs: readCpuMs(side) - sinceMs[name], count: counts[name] }))
+}
+
+/** Resolves with the number of bids that were committed. On a full machine, a few may be refused as `overloaded`. */
+async function bid({ auctionIds, house }: Side, step: number): Promise<number> {
+  const { committed, refused, unanswered } = await house.load.bid({
+    auctionIds: auctionIds.slice((step * bidsPerStep) % auctionCount),
+    count: bidsPerStep,
+    ms: stepMsMax,
+    pace: { inFlight },
+  })
+  if (unanswered > 0 || Object.keys(refused).some((code) => code !== 'overloaded'))
+    throw new Error(`bids failed: ${JSON.stringify({ unanswered, ...refused })}`)
+  return committed
 }

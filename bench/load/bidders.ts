@@ -96,11 +96,11 @@ export class Bidders {
     }
   }
 
-  async #send({ auctionIds, pace }: BidOrder, tally: Tally, endMs: number) {
+  async #send({ auctionIds, count = Number.POSITIVE_INFINITY, pace }: BidOrder, tally: Tally, endMs: number) {
     let sent = 0
     let lateMsMax = 0
     const next = (bidder: Bidder, dueMs: number): void => {
-      if (bidder.socket === undefined) return
+      if (bidder.socket === undefined || sent === count) return
       this.#bid(bidder, auctionIds[sent % auctionIds.length] as string, dueMs)
       sent += 1
     }
@@ -121,7 +121,7 @@ export class Bidders {
     if ('inFlight' in pace) {
       if (pace.inFlight > this.#all.length) throw new Error('fewer bidders than bids in flight')
       for (const bidder of first) next(bidder, performance.now())
-      await until(() => performance.now() >= endMs)
+      await until(() => sent === count || performance.now() >= endMs)
     } else {
       const beganMs = performance.now()
       let turn = 0

@@ -51,6 +51,8 @@ export interface BidOrder {
   /** Used round-robin. */
   readonly auctionIds: readonly string[]
   readonly ms: number
+  /** With `inFlight`: ends before `ms`, once this many bids have had their responses. */
+  readonly count?: number
   /**
    * `inFlight`: each response triggers the next bid or, with `isTogether`, bids go in bursts, each after
    * all responses to the last. `perSecond`: bids are sent on schedule, regardless of responses, and latency
