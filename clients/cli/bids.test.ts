@@ -67,4 +67,9 @@ it('lists what closes next, where a bidder has a bid, and what it has won', asyn
   expect((await martillo('bids', '--as', 'ada', '--ended')).stdout).toMatch(new RegExp(`${soon} +won `))
   const json = await martillo('bids', '--as', 'ada', '--won', '--json')
   expect(JSON.parse(json.stdout)).toMatchObject({ event: { type: 'won', auctionId: soon } })
+
+  await house.ask(`/auctions/${late}/close`, { token: house.operatorToken, body: {} })
+  const later = await martillo('bids', '--as', 'ada', '--won', '--after', JSON.parse(json.stdout).cursor)
+  expect(later.stdout).toContain(late)
+  expect(later.stdout).not.toContain(soon)
 })

@@ -120,6 +120,25 @@ function standingText({ outcome, result, you }: AuctionView): string {
   return you === undefined || you.status === 'none' ? 'sealed' : you.status
 }
 
+/** `latestFirst` is every win. `after` is the id of one, or a cursor of the account's stream, as `--json` prints it. */
+async function pickWinsAfter(
+  http: HouseHttp,
+  latestFirst: readonly AuctionView[],
+  after: string,
+): Promise<readonly AuctionView[]> {
+  if (after === firstCursor) return latestFirst
+  const end = latestFirst.findIndex(({ id }) => id === after)
+  if (end !== -1) return latestFirst.slice(0, end)
+
+  const wonSince = new Set<string>()
+  for (let next = after; ; ) {
+    const page = await http.stream('account', { after: next, limit: pageLimitMax, type: 'won' })
+    for (const { event } of page.events) if (event.type === 'won') wonSince.add(event.auctionId)
+    if (page.isEnd) return latestFirst.filter(({ id }) => wonSince.has(id))
+    next = page.next
+  }
+}
+
 /** The oldest win comes first, so the whole list is read. The cursor is the id of the last lot printed. */
 async function printWins(
   http: HouseHttp,
@@ -127,13 +146,8 @@ async function printWins(
   io: Io,
 ): Promise<string | undefined> {
   const { auctions } = await readOwnLots(http, { status: 'won' })
-  const end = after === firstCursor ? auctions.length : auctions.findIndex(({ id }) => id === after)
-  if (end === -1) throw usageFailure('--after must be the cursor that the same command printed')
-
-  const wins = auctions
-    .slice(0, end)
-    .filter((view) => standingText(view) === 'won')
-    .reverse()
+  const later = await pickWinsAfter(http, auctions, after)
+  const wins = later.filter((view) => standingText(view) === 'won').reverse()
   const rows = wins
     .slice(0, limit)
     .map((view) => [view.id, priceText(view), momentText(view.result?.at ?? view.closesAt), title(view)])
