@@ -102,7 +102,10 @@ export const requestId = shaped<RequestId>(
 
 /** Minor units, 0 to 2^53−1. */
 export const amount: z.ZodType<Amount, Amount> = integer(0, amountMax, 'minor units')
-/** An `amount` of a lot's bidding, in a response. */
+/**
+ * An `amount` of a lot's bidding, in a response.
+ * @alias
+ */
 export const unitPrice: z.ZodType<UnitPrice, Amount> = amount
 /** Epoch milliseconds in the years 2000 to 9999. The range catches times that were given in another unit. */
 export const timestampMs = integer(

@@ -153,12 +153,14 @@ function expectLabels(place: string, text: string): void {
 }
 
 async function checkPages(tab: Page, paths: readonly string[]): Promise<void> {
+  // biome-ignore lint/performance/useDomNodeTextContent: A hidden label must not count.
+  const readShown = (selector: string) => tab.locator(selector).innerText()
   for (const path of paths) {
     await tab.goto(`${house.url}/#/verify`)
-    await expect.poll(() => tab.locator('main').innerText()).not.toMatch(anyPrice)
+    await expect.poll(() => readShown('main')).not.toMatch(anyPrice)
     await tab.goto(`${house.url}/#/${path}`)
-    await expect.poll(() => tab.locator('main').innerText(), { message: path }).toMatch(anyPrice)
-    expectLabels(path, await tab.locator('body').innerText())
+    await expect.poll(() => readShown('main'), { message: path }).toMatch(anyPrice)
+    expectLabels(path, await readShown('body'))
     await keepScreenshot(tab, `multiplier/chairs-${path.replace(/\/[^/]*\/?/, '-')}`)
   }
 }
