@@ -155,8 +155,14 @@ async function explainRefusal(url: string, token: string | undefined): Promise<s
     : undefined
 }
 
+/** A host without a scheme would look like a server that is down. A path is allowed, because a page resolves it. */
+function checkScheme(url: string): void {
+  if (/^[\w-]+[.:]\w/.test(url)) throw new TypeError("a server's URL must begin with http:// or https://")
+}
+
 /** Creates a session and an HTTP client for the server at a URL such as `https://auctions.example`. */
 export function connect(url: string, { token, WebSocket, ...options }: ConnectOptions = {}): Connected {
+  checkScheme(url)
   const common = commonOptions(url, token)
   const session = new Session({
     fallback: httpFallback({ ...platform, fetch: uncachedFetch }),
@@ -188,6 +194,7 @@ export function connectHttp(
   token?: ConnectOptions['token'],
   options: ConnectHttpOptions & Pick<HouseHttpOptions, 'repeatsMax' | 'unreachableRepeatsMax'> = {},
 ): HouseHttp {
+  checkScheme(url)
   const failover = new Failover({ ...platform, fetch: uncachedFetch, url, otherUrls: options.otherUrls })
   return new HouseHttp({ ...options, ...commonOptions(url, token), failover, ...chooseWarnings(options) })
 }

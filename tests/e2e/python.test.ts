@@ -70,6 +70,35 @@ test.runIf(here)(
   },
 )
 
+test.runIf(here)(
+  'a wrong URL or amount is refused with its reason, and a token may end in a line break',
+  async () => {
+    const program = `
+import asyncio, decimal, sys
+from martillo import ClientError, House, Session
+
+async def main(url, token):
+    try:
+        Session(url.removeprefix("http://"))
+    except ValueError as error:
+        print(error)
+    lot = await House(url, token).post("/auctions", {"title": "A lamp", "openingBid": 100, "durationMs": 600000})
+    bidder = await House(url).post("/buyers", {"name": "Ada"})
+    async with Session(url, token=bidder["token"] + chr(10)) as session:
+        for amount in (decimal.Decimal(100), float("nan"), 100):
+            try:
+                print((await session.place_bid(lot["id"], amount))["type"])
+            except ClientError as error:
+                print(error.code)
+
+asyncio.run(main(*sys.argv[1:]))`
+    const args = ['-c', program, house?.url ?? '', `${house?.operatorToken()}\n`]
+    const env = { PYTHONPATH: join(root, 'clients/python/src') }
+    const { stdout } = await promisify(execFile)(python, args, { env })
+    expect(stdout).toMatch(/must begin with http.*\nfield_invalid\nfield_invalid\nbid_accepted\n$/)
+  },
+)
+
 test.runIf(hasMypy)("the examples of the client's README pass a strict type check", async () => {
   const readme = readFileSync(join(root, 'clients/python/README.md'), 'utf8')
   const files = [...readme.matchAll(/```python\n([^`]*)```/g)].map(([, code = ''], at) => {

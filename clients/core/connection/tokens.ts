@@ -12,6 +12,9 @@ export type TokenSource = () => Token | Promise<Token>
 
 const fetchTimeoutMs = 10_000
 
+/** A token that was read from a file often ends in a line break. */
+const trimToken = (token: Token): Token => (typeof token === 'string' ? token.trim() : (token ?? undefined))
+
 /** Rejects if the application's promise has not settled in time, so that a request that hangs is retried too. */
 export function limitWait<Value>(clock: Clock, promise: Promise<Value>): Promise<Value> {
   return new Promise((resolve, reject) => {
@@ -34,11 +37,11 @@ export class Tokens {
   /** Returns a promise only while a token is being fetched. Throws or rejects as the application's function does. */
   read(): Token | Promise<Token> {
     const token = this.#fetched ?? this.#fetching ?? this.#source?.()
-    if (typeof token !== 'object' || token === null) return token ?? undefined
+    if (typeof token !== 'object' || token === null) return trimToken(token)
 
     this.#fetching ??= limitWait(this.#clock, Promise.resolve(token))
       .then((fetched) => {
-        this.#fetched = fetched ?? undefined
+        this.#fetched = trimToken(fetched)
         return this.#fetched
       })
       .finally(() => {

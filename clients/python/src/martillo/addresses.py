@@ -13,6 +13,8 @@ ANNOUNCED_MAX = 16
 
 class Addresses:
     def __init__(self, given: Sequence[str]) -> None:
+        if any("://" not in url for url in given):
+            raise ValueError("a server's URL must begin with http:// or https://")
         self.given = [url.rstrip("/") for url in given]
         self.queue = list(dict.fromkeys(self.given))
 

@@ -7,6 +7,7 @@ takes effect at most once. Source: docs/internals/spec.md CLIENT7 to CLIENT9.
 from __future__ import annotations
 
 import asyncio
+import json
 import math
 import random
 from collections.abc import Callable
@@ -72,6 +73,11 @@ class PendingBids:
         """Sends a bid now or when the next socket opens. Returns the `bid_accepted` or `bid_rejected` frame."""
         if len(self._pending) >= PENDING_MAX:
             raise ClientError("too_many_pending", f"too many pending bids: {PENDING_MAX} are already waiting for a response")
+        try:
+            # A frame that cannot be written would end every socket that it is resent on.
+            json.dumps(frame, allow_nan=False)
+        except (TypeError, ValueError) as error:
+            raise ClientError("field_invalid", f"amounts must be int, and ids must be str: {error}") from error
         bid = _Bid(frame)
         self._pending[frame["id"]] = bid
         self._transmit(bid)

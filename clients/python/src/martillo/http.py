@@ -86,7 +86,7 @@ class House:
         self._timeout_s = timeout_s
         self._failover = Failover([url, *other_urls])
         self._reported_fields: set[str] = set()
-        self._token = token
+        self._token = token and token.strip()
 
     @property
     def _url(self) -> str:

@@ -237,6 +237,7 @@ class Session:
             self._lose("token_unavailable")
 
     def _connect_with(self, token: str | None) -> None:
+        token = token and token.strip()
         self._last_token = token
         if token is not None and not re.fullmatch(r"[\w.~+-]*", token, re.ASCII):
             # No handshake could carry it.
@@ -257,7 +258,7 @@ class Session:
             if inspect.iscoroutine(token):
                 token.close()
             elif not inspect.isawaitable(token):
-                self._last_token = token
+                self._last_token = token and token.strip()
         except Exception:
             logging.getLogger("martillo").exception("the token could not be read")
         return self._last_token
