@@ -114,6 +114,7 @@ async function sell(warehouse: Warehouse, { stopAt = '', sale = '', number = '1'
     id,
     buyer,
     saleId,
+    orders,
     invoice,
     onInvoice,
     tryMark,
@@ -366,6 +367,37 @@ describe.skipIf(!hasPostgres)('orders follow the desk', () => {
       await sold.onPurchase('void')
       await sold.onInvoice('refunds', { amount: 5_000, method: 'cash' })
       await sold.reaches({ state: 'cancelled', settledOn: 'invoice' })
+    })
+
+    test('AFTER30 a mark is refused if the bill has changed since staff saw it', async () => {
+      const sold = await sell(manual)
+      const markPaid = (expectedAmount: number) =>
+        manual.send(`/after-sale/orders/${sold.id}/mark`, { status: 'paid', expectedAmount })
+      await sold.onInvoice('payments', { amount: 4_000, method: 'cheque' })
+      await sold.reaches({ due: 9_000 })
+      await sold.bounce()
+
+      await until(() => markPaid(9_000), { status: 409, text: expect.stringContaining('amount has changed') })
+      expect(await sold.invoice()).toMatchObject({ balance: 13_000 })
+      expect(await markPaid(13_000)).toMatchObject({ status: 200 })
+    })
+
+    test('AFTER30 a lot that went to the wrong buyer is not sent again until that order is settled', async () => {
+      const sold = await sell(manual)
+      await sold.mark('paid', 'packed', 'delivered')
+      await until(sold.invoice, { lines: [{ handover: 'delivered' }] })
+      const other = await register(manual)
+      await manual.ask(`/sales/${sold.saleId}/paddle`, {}, other.token)
+      await sold.onPurchase('correction', { bidderId: other.id })
+      await until(sold.orders, [{ buyerId: other.id }, { id: sold.id }])
+
+      const [second] = await sold.orders()
+      const markPaid = () => manual.send(`/after-sale/orders/${second.id}/mark`, { status: 'paid' })
+      await until(markPaid, { status: 409, text: expect.stringContaining(`left under order ${sold.id}`) })
+
+      await until(() => manual.send(`/after-sale/orders/${sold.id}/retry`, {}), { status: 200 })
+      await sold.mark('refunded')
+      await until(markPaid, { status: 200 })
     })
 
     test('AFTER32 an erasure waits until the parcel is delivered', async () => {

@@ -5,7 +5,7 @@
  * seller and operators. Source: docs/guides/after-sale.md; docs/reference/protocol.md, "HTTP".
  */
 import { z } from 'zod'
-import { count, instantMs, line, list } from '../values/fields.ts'
+import { amount, count, instantMs, line, list } from '../values/fields.ts'
 import { paymentProviders } from './billing/card-terms.ts'
 import { paymentMethods } from './billing/invoice-terms.ts'
 import { positionBody } from './billing/position.ts'
@@ -129,6 +129,11 @@ export const orderMarkRequest = z.object({
     .enum(paymentMethods, { error: `must be one of ${paymentMethods.join(', ')}` })
     .exactOptional()
     .describe('For `paid`. Default: transfer'),
+  expectedAmount: amount
+    .exactOptional()
+    .describe(
+      "For `paid` and `refunded`: the request is refused unless this is still the order's `due` or `refundDue`",
+    ),
   trackingNumber: line(200).exactOptional().describe('For `delivered`'),
   reason: line(200).exactOptional().describe('For `failed`. The buyer sees it'),
   step: z

@@ -16,6 +16,7 @@ import {
 } from '../../protocol/office/order-marks.ts'
 import { measureAsked, type OrderAccounting, type Standing } from './books/books.ts'
 import { findObstacle, readStandingOf } from './books/gate.ts'
+import { hasHeard } from './books/replies.ts'
 import { creditStep } from './kit/party.ts'
 import type { Service } from './kit/service.ts'
 import { type OrderRow, readOrders } from './kit/tables.ts'
@@ -48,6 +49,7 @@ export const taskAnswer = z.object({
   reason: text.exactOptional(),
   trackingNumber: text.exactOptional(),
   method: z.enum(paymentMethods).exactOptional(),
+  expectedAmount: z.number().exactOptional(),
 })
 type TaskAnswer = z.infer<typeof taskAnswer>
 type TaskOutcome = 'committed' | 'has_provider' | 'on_invoice' | 'not_waiting' | { readonly conflict: string }
@@ -86,6 +88,31 @@ function findConflict({ facts, state }: OrderRow, standing: Standing): string | 
     : `${holdReasons[hold]}: record a payment on the invoice`
 }
 
+/** A mark records whatever the books say, so it must not stand for more or less than staff have confirmed. */
+function checkAmount({ expectedAmount, state }: TaskAnswer, standing: Standing): string | undefined {
+  if (expectedAmount === undefined || !('purchaseId' in standing)) return undefined
+  const current = { taking: measureAsked(standing), refunding: standing.spare }[state] ?? expectedAmount
+  return current === expectedAmount ? undefined : 'the amount has changed, so open the order again'
+}
+
+/** A lot that was sold again must not go on while an earlier buyer may still have it. */
+async function checkEarlierBuyers(
+  service: Service,
+  { facts, state }: OrderRow,
+  books: OrderAccounting | undefined,
+): Promise<string | undefined> {
+  const ids = facts.order?.earlierOrderIds?.split(' ')
+  if (state !== 'taking' || ids === undefined) return undefined
+
+  for (const earlier of await readOrders(service.reader, ids)) {
+    if (earlier.state === 'refused' || earlier.state === 'refunded') continue
+    const standing = await readStandingOf(books, earlier, true)
+    if (hasHeard(earlier, 'OrderRecalled') || (standing.status === 'void' && standing.isHandedOver))
+      return `the lot left under order ${earlier.orderId}, so settle that order first`
+  }
+  return undefined
+}
+
 /** A mark follows a corrected purchase, and `paid` means that the rest is paid. */
 function listBookFacts(state: string, standing: Standing): Facts {
   if (!('purchaseId' in standing) || (state !== 'taking' && state !== 'preparing')) return {}
@@ -113,6 +140,10 @@ export async function answerTask(
   // A provider that is still being asked might carry out the step a second time.
   const isHeldBack = conflict !== undefined && row.facts.waitsFor === 'clearance'
   if (!service.isForStaff(row) && row.parked === null && !isHeldBack) return 'has_provider'
+
+  const objection =
+    isDone && (checkAmount(answer, standing) ?? (await checkEarlierBuyers(service, row, books)))
+  if (objection) return { conflict: objection }
 
   const facts = { ...listFacts(answer), ...(isDone && listBookFacts(state, standing)) }
   await service.answer({ orderId, state, answer: isDone ? 'done' : 'refused', facts })

@@ -29,6 +29,7 @@ const harmless = {
     'GET /after-sale/orders ?waitsFor',
     'GET /search ?after',
     'PATCH /buyers/{id} texts',
+    'POST /after-sale/orders/{id}/mark expectedAmount',
     'POST /buyers/{id}/invitation texts',
     'POST /house/setup/texts perSecond',
     'POST /house/setup/texts privacyUrl',

@@ -36,7 +36,9 @@ export function explainWait(order: SaleOrderBody): string {
   if (parkedReason !== undefined) return `${parkedReason.charAt(0).toUpperCase()}${parkedReason.slice(1)}.`
   if (hold !== undefined && hold !== 'unpaid') return holdTexts[hold]
   if (waitsFor === 'payment' && due === 0)
-    return hold ? t`Nothing is due. The order goes on when the invoice is issued.` : t`The lot is paid.`
+    return hold
+      ? t`Nothing is due. The order goes on when the invoice is issued.`
+      : t`The lot is paid. If it has an earlier order, settle that one first.`
   if (waitsFor === 'payment')
     return [
       due && t`${money(due, currency)} is left to pay for this lot.`,

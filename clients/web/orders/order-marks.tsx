@@ -34,7 +34,8 @@ export function MarkForm({ order, mark, onDone }: OrderActionProps & Pick<Awaite
 
   async function markDone(): Promise<void> {
     const { buyerId, buyerName, currency, due, refundDue, total } = order
-    const amount = money((mark === 'paid' ? due : refundDue) ?? total, currency)
+    const expectedAmount = mark === 'paid' ? due : refundDue
+    const amount = money(expectedAmount ?? total, currency)
     const about = { person: buyerName ?? buyerId, amount }
     // A mark cannot be taken back, and the next step's button appears in the same place.
     const questions = {
@@ -51,6 +52,7 @@ export function MarkForm({ order, mark, onDone }: OrderActionProps & Pick<Awaite
     const trackingNumber = tracking.value.trim()
     await markOrder(app.http, order.id, {
       status: mark,
+      ...(expectedAmount !== undefined && { expectedAmount }),
       ...(mark === 'paid' && { method: method.value }),
       ...(trackingNumber && { trackingNumber }),
     })
@@ -70,6 +72,7 @@ export function MarkForm({ order, mark, onDone }: OrderActionProps & Pick<Awaite
       {mark === 'delivered' && order.delivery?.method !== 'pick-up' && (
         <TextField label={t`Tracking number`} name="tracking" value={tracking} maxLength={200} optional />
       )}
+      {mark === 'delivered' && <p>{t`A delivery cannot be taken back.`}</p>}
     </Form>
   )
 }

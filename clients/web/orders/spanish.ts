@@ -84,6 +84,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'The invoice shows what is due.': 'La factura muestra el importe pendiente.',
   'Nothing is due. The order goes on when the invoice is issued.':
     'No hay nada pendiente. El pedido continuará cuando se emita la factura.',
+  'A delivery cannot be taken back.': 'Una entrega no se puede deshacer.',
+  'The lot is paid. If it has an earlier order, settle that one first.':
+    'El lote está pagado. Si tiene un pedido anterior, resuélvelo primero.',
   'The lot is paid.': 'El lote está pagado.',
   '{0} is due. The order goes on when the invoice is paid.':
     'Importe pendiente: {0}. El pedido continuará cuando se pague la factura.',

@@ -4314,6 +4314,7 @@ SaleOrdersBody = TypedDict("SaleOrdersBody", {
 MarkOrderRequest = TypedDict("MarkOrderRequest", {
     "status": "Literal['paid', 'packed', 'delivered', 'failed', 'returned', 'refunded']",
     "method": "NotRequired[Literal['cash', 'cheque', 'transfer', 'card']]",
+    "expectedAmount": "NotRequired[int]",
     "trackingNumber": "NotRequired[str]",
     "reason": "NotRequired[str]",
     "step": "NotRequired[Literal['payment', 'packing', 'delivery']]",
