@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { ann, bob, house, openOneHouse, seller } from '../../server/testing/one-house.ts'
+import { layOutLots } from '../spreadsheets/catalogue/export-lots.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
 
 openOneHouse()
@@ -37,4 +38,39 @@ it('a lot gets a second chance, is corrected, voided and listed again from the c
   expect(await run(seller, 'lot', 'offer', lot, '9', '--paddle', '2')).toContain('open until')
   expect(await run(seller, 'lot', 'relist', lot)).toContain(`${lot}A`)
   expect(await run(seller, 'offer', 'list', sale)).toMatch(/withdrawn.*accepted/s)
+})
+
+it('a merged person accepts a round sum unless they are blocked, and the export keeps the multiplier', async () => {
+  const post = (path: string, body: object, token = house.operatorToken) => house.ask(path, { token, body })
+  const sale = String((await post('/sales', { title: 'Wine' })).body['id'])
+  const lot = `${sale}:1`
+  await post(`/sales/${sale}/lots`, {
+    lot: '1',
+    title: 'Rioja',
+    openingBid: 3_000,
+    multiplier: 12,
+    durationMs: 3_600_000,
+  })
+  async function register() {
+    const { body } = await house.ask('/buyers', { body: { name: 'Cy' } })
+    await post(`/sales/${sale}/paddle`, {}, String(body['token']))
+    return { id: String(body['id']), token: String(body['token']) }
+  }
+  const kept = await register()
+  const duplicate = await register()
+  await post(`/auctions/${lot}/close`, {})
+  const offer = await post(`/auctions/${lot}/offers`, { bidderId: duplicate.id, price: 50_000 })
+  expect(await post(`/buyers/${kept.id}/merge`, { duplicateId: duplicate.id })).toMatchObject({ status: 200 })
+  const accept = (token: string) => post(`/offers/${offer.body['id']}/answer`, { accept: true }, token)
+
+  expect(await accept(ann)).toMatchObject({ status: 404 })
+  await post('/blocks', { bidderId: kept.id, blocked: true })
+  expect((await accept(kept.token)).body).toMatchObject({ code: 'bidder_blocked' })
+  await post('/blocks', { bidderId: kept.id, blocked: false })
+  expect((await accept(kept.token)).body).toMatchObject({ status: 'accepted' })
+  const purchases = await house.ask(`/sales/${sale}/purchases`, { token: house.operatorToken })
+  expect(purchases.body).toMatchObject({ purchases: [{ payerId: kept.id, hammerPrice: 50_000 }] })
+
+  const { headings, rows } = layOutLots([Object((await house.ask(`/auctions/${lot}`)).body)])
+  expect([...rows][0]?.[headings.indexOf('times the money')]).toBe(12)
 })

@@ -1,7 +1,7 @@
 /** Lays out the lots of a sale as a sheet. Importing that sheet into the same sale changes nothing. */
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf, type LotImage } from '../../../protocol/auctions/lot-details.ts'
-import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
+import { computeLotTotal, pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import type { PurchaseBody } from '../../../protocol/sales/sale-answers.ts'
 import { amountText } from '../../core/amounts.ts'
@@ -169,7 +169,8 @@ function findResult(
 
 /** The public terms, the results so far, any reserves and private fields in `terms`, then the buyer's paddle and name. */
 export function layOutLots(views: readonly AuctionView[], { terms, winners }: StaffData = {}): OutputSheet {
-  const lots = views.map(toSaleLot)
+  // A lot that was sold for a round sum shows no multiplier, but its terms are still for one unit.
+  const lots = views.map((view) => toSaleLot({ ...pickMultiplier(view.atClose ?? {}), ...view }))
   const currency = views[0]?.currency ?? 'USD'
   const columns = listTermColumns(lots)
   const hasOptionalFields = columns.some((field) => optionalFields.includes(field))

@@ -96,6 +96,7 @@ function InvoicesPanel({ invoices, onMore }: InvoicesProps): JSX.Element {
                 position.toAsk > 0 &&
                   (status !== 'open' || position.toAsk !== total) &&
                   `${t`Still to pay`}: ${money(position.toAsk, currency)}`,
+                position.toRefund > 0 && `${t`Refund due`}: ${money(position.toRefund, currency)}`,
               ]}
               amount={money(total, currency)}
             >

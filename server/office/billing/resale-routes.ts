@@ -26,7 +26,7 @@ import {
   reads,
 } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
-import { subjectOf } from '../../engine/auth/caller.ts'
+import { owns, subjectOf } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf, invalid } from '../../engine/http/call-parts.ts'
@@ -111,11 +111,7 @@ export function resaleHandlers(context: ResaleContext) {
       })
       return reply.ok ? offerAnswer(context, call, reply, 'staff', 201) : resaleRefusal(reply)
     },
-    answerPurchaseOffer: async (call, { accept }, book) => {
-      const command = { type: 'answer_offer', ...onBook(call, book), offerId: idOf(call), accept } as const
-      const reply = await proposeToBook(call, command)
-      return reply.ok ? offerAnswer(context, call, reply, 'buyer') : resaleRefusal(reply, true)
-    },
+    answerPurchaseOffer: (call, { accept }, book) => answerOffer(context, call, book, accept),
     withdrawOffer: async (call, _, book) => {
       const reply = await sendToBook(call, book, 'withdraw_offer', {
         offerId: idOf(call),
@@ -357,6 +353,30 @@ async function describeToStaff(
     ...nameOf(offer.bidderId),
     ...(offer.replaces !== undefined && { replaces: offer.replaces }),
   }))
+}
+
+/** An offer keeps the id that it was made to, so a merged person answers under that id. */
+async function answerOffer(
+  context: ResaleContext,
+  call: Call,
+  book: BillingBookView,
+  accept: boolean,
+): Promise<HttpAnswer> {
+  const { cluster, identity } = call
+  const offerId = idOf(call)
+  const sender = onBook(call, book)
+  const offer = await readOffer(cluster, offerId, context.clock.nowMs())
+  const subject = offer !== undefined && owns(identity, offer.bidderId) ? offer.bidderId : sender.subject
+
+  // The state machine would look for a block under the merged id alone.
+  if (accept && subject !== sender.subject) {
+    const groupId = cluster.groupOf(book.id as AuctionId)
+    const block = await cluster.read(reads.block, { groupId, bidderId: sender.subject })
+    if (block !== undefined) return resaleRefusal({ ok: false, code: 'bidder_blocked' }, true)
+  }
+
+  const reply = await proposeToBook(call, { type: 'answer_offer', ...sender, subject, offerId, accept })
+  return reply.ok ? offerAnswer(context, call, reply, 'buyer') : resaleRefusal(reply, true)
 }
 
 async function offerAnswer(
