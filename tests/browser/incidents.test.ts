@@ -4,6 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { rareCounters } from '../../deployment/process/rare-events.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
 import type { GroupId } from '../../protocol/ids.ts'
+import { spyOnReads } from '../../server/testing/spy-on-reads.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { ClusterError, openSingleNode, reads, type SingleNode } from '../../state-cluster/index.ts'
 import { definitionOf } from '../../state-cluster/machine/tables.ts'
@@ -46,13 +47,11 @@ async function causeIncident({ isInSale = true } = {}) {
 /** Records a return of lots whose steps never get a response, and waits until it is listed. */
 async function leaveWorkUnfinished(house: TestHouse<SingleNode>, lotId: unknown): Promise<void> {
   const read = house.cluster.read.bind(house.cluster)
-  const outage = vi
-    .spyOn(house.cluster, 'read')
-    .mockImplementation((one, args) =>
-      one.code === reads.leftLots.code
-        ? Promise.reject(new ClusterError('unavailable', 'injected'))
-        : read(one, args),
-    )
+  const outage = spyOnReads(house.cluster).mockImplementation((one, args) =>
+    one.code === reads.leftLots.code
+      ? Promise.reject(new ClusterError('unavailable', 'injected'))
+      : read(one, args),
+  )
   onTestFinished(() => outage.mockRestore())
   const state = JSON.stringify({ from: String(lotId).split(':')[0] })
   await house.cluster.propose(0 as GroupId, {

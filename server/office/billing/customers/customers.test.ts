@@ -10,6 +10,7 @@ import { ClusterError, type Command, reads } from '../../../../state-cluster/ind
 import { theServer } from '../../../engine/access/policy.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import { CustomerHouse } from '../../../testing/customer-house.ts'
+import { spyOnReads } from '../../../testing/spy-on-reads.ts'
 import { readDebtors } from './debtors.ts'
 import { createAgeCounter, type Item } from './positions.ts'
 
@@ -285,7 +286,7 @@ test('CUSTOMER3: a group that is down is never a balance of zero', async () => {
   const { path } = await office.holdSale([[id, 100]])
   const { cluster } = office.house
   const read = cluster.read.bind(cluster)
-  vi.spyOn(cluster, 'read').mockImplementation((kind, args) =>
+  spyOnReads(cluster).mockImplementation((kind, args) =>
     kind.code === reads.openPositions.code && Object(args).groupId === cluster.groupOf(old.id as AuctionId)
       ? Promise.reject(new ClusterError('unavailable', 'down'))
       : read(kind, args),

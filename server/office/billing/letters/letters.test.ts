@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { extractText } from 'unpdf'
-import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { buyersIn } from '../../../../cmd/wiring/buyer-source.ts'
 import { systemClock as clock } from '../../../../lib/runtime/clock.ts'
 import { loadConfig } from '../../../../lib/runtime/config.ts'
@@ -18,6 +18,7 @@ import { notifierConfig, startNotifier } from '../../../../services/notifier/ind
 import { type Cluster, openSingleNode, reads } from '../../../../state-cluster/index.ts'
 import { startMailServer } from '../../../../tests/support/mail-server.ts'
 import { removeFolder, temporaryFolder, until } from '../../../../tests/support/processes.ts'
+import { spyOnReads } from '../../../testing/spy-on-reads.ts'
 import { TestHouse } from '../../../testing/test-server.ts'
 import { folderStore } from '../../pictures/folder-store.ts'
 import { inspect } from '../../pictures/picture.ts'
@@ -476,7 +477,7 @@ it('a receipt for lots that fetched no more than their value shows no gift of 0.
 })
 
 it('LETTER3: thanking all donors reads the catalogue as often for twelve as for three', async () => {
-  const read = vi.spyOn(house.cluster, 'read')
+  const read = spyOnReads(house.cluster)
   const counts: number[] = []
   for (const count of [3, 12]) {
     const { addLot, path } = await openGala()
