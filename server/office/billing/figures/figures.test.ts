@@ -166,6 +166,18 @@ test('FIGURES3: both partners have bid, although their link keeps only one bid',
   expect((await sale.readFigures()).bidderIds?.toSorted()).toEqual(['ann', 'bob'])
 })
 
+test('FIGURES3: a merge makes two bidders one immediately, although it changes no lot', async () => {
+  const sale = await openSale([{}, {}])
+  await sale.bid('ann', 1, 1_000)
+  await sale.bid('bob', 2, 1_000)
+  await sale.bid('cy', 2, 5_000)
+  await sale.close(2)
+  expect(await sale.readFigures()).toMatchObject({ bidders: 3 })
+
+  await office.send(`${sale.path}/paddles/merge`, { from: 2, into: 1, reason: 'Twice' })
+  expect(await sale.readFigures()).toMatchObject({ bidders: 2 })
+})
+
 test('RESALE7: the list of sold auctions leaves out a lot whose purchase was cancelled', async () => {
   const sale = await openSale([{ tags: ['undone'] }])
   await sale.bid('ann', 1, 1_000)

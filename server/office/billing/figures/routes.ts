@@ -18,7 +18,7 @@ import { readUnsettled } from '../read-position.ts'
 import { type SaleFigures, SaleHistory } from './sale-history.ts'
 
 const keptLots = 30_000
-/** A history is read again after this long, because merging two people changes no lot. */
+/** A history is dropped after this long, which frees the memory of a sale that nobody looks at. */
 const keptMs = 10 * 60_000
 
 export function figuresHandlers({ clusterFor, readAuctionTime }: Engine) {

@@ -36,6 +36,8 @@ export class SaleHistory {
   readonly #readNowMs: () => number
   readonly #lots = new Map<AuctionId, LotHistory>()
   readonly #update = new SharedRead(() => this.#readFigures())
+  /** The sale's links and merges, as they were when the lots' bidders were read. */
+  #links = '[]'
 
   constructor(cluster: Pick<Cluster, 'read'>, bookId: string, readNowMs: () => number) {
     this.#cluster = cluster
@@ -57,7 +59,7 @@ export class SaleHistory {
       this.#cluster.read(reads.pledgeShares, { bookId, ...(after && { after }) }),
     )
     const shares = lotPages.flatMap((page) => page.shares)
-    await this.#catchUp(shares)
+    await this.#catchUp(shares, JSON.stringify(lotPages[0]?.links ?? []))
 
     const nowMs = this.#readNowMs()
     const rises = [
@@ -68,14 +70,16 @@ export class SaleHistory {
     return { trend: drawTrend(rises), bidderIds: [...bidderIds] }
   }
 
-  async #catchUp(shares: readonly LotShare[]): Promise<void> {
+  async #catchUp(shares: readonly LotShare[], links: string): Promise<void> {
+    // A link or a merge changes who has bid, without an event of the lot.
+    const hasNewLinks = links !== this.#links
     const outdated: { readonly id: AuctionId; readonly afterSeq: number }[] = []
     for (const { id, seq } of shares) {
       // A restore can shorten a lot's history.
       if (seq !== undefined && seq < (this.#lots.get(id)?.seq ?? 0)) this.#lots.delete(id)
       const known = this.#lots.get(id)
       const isCurrent = seq === undefined ? known?.hasEnded : seq === known?.seq
-      if (!isCurrent) outdated.push({ id, afterSeq: known?.seq ?? 0 })
+      if (!isCurrent || hasNewLinks) outdated.push({ id, afterSeq: known?.seq ?? 0 })
     }
 
     for (let done = 0; done < outdated.length; ) {
@@ -89,5 +93,6 @@ export class SaleHistory {
       // Lets bids through, which an in-process read would not do by itself.
       await setImmediate()
     }
+    this.#links = links
   }
 }

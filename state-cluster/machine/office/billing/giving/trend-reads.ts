@@ -5,6 +5,7 @@
  * sealed bid, a maximum or a reserve. Source: docs/internals/spec.md FIGURES1, FIGURES2.
  */
 import {
+  added,
   count,
   flag,
   id,
@@ -50,9 +51,14 @@ export type LotShare = ValueOf<typeof lotShare>
 const lotShares = readOfGroup({
   code: 340,
   args: record('shares of lots', { bookId, after: optional(id()) }),
-  answer: message('shares of lots', { shares: list(lotShare), next: optional(id()) }),
+  answer: message('shares of lots', {
+    shares: list(lotShare),
+    next: optional(id()),
+    /** On the first page, for each linked or merged paddle: its place, its main paddle's and its person's. */
+    links: added(list(list(count))),
+  }),
   scope: ofBook,
-  dependsOn: ({ bookId }) => [...listPriceKeys(bookId), keys.book(bookId)],
+  dependsOn: ({ bookId }) => [...listPriceKeys(bookId), keys.book(bookId), keys.paddles(bookId)],
   run({ state }, { after, bookId }) {
     const book = state.books.get(bookId)
     if (book?.sale === undefined) return { shares: [] }
@@ -72,7 +78,9 @@ const lotShares = readOfGroup({
     })
 
     const next = lotOfId(ids[itemsPerPage - 1] ?? '')?.number
-    return { shares, ...(next && { next }) }
+    const linked = after === undefined ? book.sale.paddles.filter(({ link }) => link !== undefined) : []
+    const links = linked.map(({ main, person, place }) => [place, main.place, person.place])
+    return { shares, ...(next && { next }), ...(links.length > 0 && { links }) }
   },
 })
 
