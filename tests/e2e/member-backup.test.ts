@@ -41,7 +41,9 @@ async function findWriter(machines: readonly Machine[]): Promise<Machine> {
 /** The unpacked contents of every file under a folder, as one text. */
 function readAll(folder: string): string {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name))
-  const files = paths.filter((path) => statSync(path).isFile()).map((path) => readFileSync(path))
+  // The backup is still running, and renames each file when it is complete.
+  const complete = paths.filter((path) => !path.endsWith('.part'))
+  const files = complete.filter((path) => statSync(path).isFile()).map((path) => readFileSync(path))
   return files
     .map((bytes) => (bytes[0] === 0x1f && bytes[1] === 0x8b ? gunzipSync(bytes) : bytes).toString('latin1'))
     .join('')
