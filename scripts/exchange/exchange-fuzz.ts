@@ -67,9 +67,9 @@ function shared({ commands, seed }: Task, workers: number): readonly Task[] {
 }
 
 async function inProcesses(tasks: readonly Task[]): Promise<boolean> {
-  const [bundled, script] = ['../build/bundled.mjs', 'exchange-fuzz.ts'].map((name) =>
-    fileURLToPath(new URL(name, import.meta.url)),
-  ) as [string, string]
+  // This code runs from a bundle in a folder directly below the project's root.
+  const bundled = fileURLToPath(new URL('../scripts/build/bundled.mjs', import.meta.url))
+  const script = fileURLToPath(new URL('../scripts/exchange/exchange-fuzz.ts', import.meta.url))
   const codes = tasks.map(async ({ commands, seed }) => {
     const args = [bundled, script, '--commands', `${commands}`, '--seed', `${seed}`, '--workers', '1']
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'inherit', 'inherit'] })
