@@ -19,13 +19,13 @@ export interface PriceWords<Text extends string = string> {
 export interface LotPrices<Text extends string = string> {
   /** As `$5.00`, or `$5.00 each ($100.00 for 20)`. */
   readonly full: (price: UnitPrice) => Text
-  /** As `$5.00`, or `$5.00 each`, for where the count or the total stands nearby. */
+  /** As `$5.00`, or `$5.00 each`. Use it only next to the lot's count or total. */
   readonly brief: (price: UnitPrice) => Text
   /** As `$100.00 for 20`. Returns `undefined` for a lot without a multiplier. */
   readonly total: (price: UnitPrice) => Text | undefined
 }
 
-/** Pages have these words in their own translations. */
+/** The labels for mail, PDFs and commands. Web pages use their own translation files. */
 export const priceWords: Readonly<Record<'en' | 'es', PriceWords>> = {
   en: { each: (price) => `${price} each`, forAll: (total, units) => `${total} for ${units}` },
   es: { each: (price) => `${price} por unidad`, forAll: (total, units) => `${total} por ${units}` },

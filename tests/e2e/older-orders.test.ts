@@ -2,6 +2,7 @@
 import { chmodSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
 import { folderForTest, houseForTest } from '../support/backups.ts'
 import {
   askHouse,
@@ -37,7 +38,7 @@ async function openOrders(version: string) {
   return { kept, providers, ask: (path: string, body?: object) => askHouse(house, path, body) }
 }
 
-test.each(versions)(
+test.runIf(hasPostgres).each(versions)(
   'COMPAT1: the orders of %s go on, and none is charged or shipped twice',
   async (version) => {
     const { ask, kept, providers } = await openOrders(version)

@@ -21,7 +21,7 @@ export const askedOrders: Migration = `
 
 const forgotten = 'the sale is not in the restored state'
 
-/** The books know nothing of an order that a command started. */
+/** Reads an order's purchase from the books. An order from the `CreateOrder` command has no purchase. */
 export async function readStandingOf(
   books: OrderAccounting | undefined,
   { facts: { order }, orderId }: Pick<Request, 'facts' | 'orderId'>,

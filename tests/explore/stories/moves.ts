@@ -114,7 +114,7 @@ export function isCorrection(name: string): boolean {
   return 'reason' in shape && shape.reason._zod.optin !== 'optional'
 }
 
-/** The broad walk covers these. Stories take only the operations on orders, which are named below. */
+/** Groups of operations that stories leave to the random walk. The operations on orders are added back below. */
 const otherGroups = ['after-sale', 'exchange', 'incidents', 'ledger', 'marketplace', 'reports', 'setup']
 
 /** Any write that names a record or ends a session is a move, without further work. */

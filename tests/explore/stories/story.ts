@@ -89,7 +89,7 @@ export interface Setting {
 
 /** How long the after-sale services may take to follow the books. Only a story's first finding waits for this long. */
 const followTimeoutMs = 30_000
-/** How long nothing may change before the server counts as quiet. The after-sale services poll twice a second. */
+/** The server counts as quiet after this long without a change. The after-sale services poll twice a second. */
 const quietMs = { plain: 200, withOrders: 700 }
 
 export class Story {
