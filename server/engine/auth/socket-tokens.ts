@@ -1,8 +1,9 @@
 /**
  * Verifies the uncached tokens of new sockets. When a server dies, all its bidders arrive with such tokens.
  *
- * Clients with a bid to send reconnect first, and the others spread out. So the first tokens are verified immediately,
- * and only the crowd behind them waits for the scheduler. Source: docs/internals/spec.md AUTH19.
+ * A client sends nothing before its `hello`, so the server cannot tell which of them wants to bid. It therefore verifies a whole
+ * room's tokens immediately, and only a lasting flood waits for the scheduler.
+ * Source: docs/internals/spec.md AUTH19.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Scheduler, WorkQueue } from '../../../lib/runtime/scheduler.ts'
@@ -12,7 +13,7 @@ import type { Admission } from './admission.ts'
 import type { TokenCheck, Tokens } from './auth.ts'
 
 /** The tokens of all new sockets that need no turn. */
-export const promptTokenRate = { perSecond: 500, burst: 200 }
+export const promptTokenRate = { perSecond: 500, burst: 10_000 }
 /** The memory of a socket whose token waits to be verified, excluding the token. */
 const waitingSocketBytes = 512
 

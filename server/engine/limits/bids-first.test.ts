@@ -80,6 +80,7 @@ test('LOAD10 a bid and a probe overtake waiting requests', async () => {
 })
 
 test('AUTH19 the first new tokens need no turn, and the others wait as far as their address has room for them', async () => {
+  vi.spyOn(promptTokenRate, 'burst', 'get').mockReturnValue(20)
   await house.close()
   house = await TestHouse.open({ settings: { heldBytesPerAddressMax: 64 * 1024 } })
   const token = await house.tokenFor('ann', 'bidder')
