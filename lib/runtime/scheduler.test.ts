@@ -108,6 +108,18 @@ describe('LOAD5 one budget', () => {
     expect([countOf(first, 'new'), countOf(first, 'started')]).toEqual([2, 64])
   })
 
+  test('gives a kind its full share as soon as it is no longer held back', async () => {
+    const scene = new Scene()
+    let isHeldBack = true
+    const queue = scene.scheduler.openQueue(() => isHeldBack)
+    scene.add('new', 100, 10, queue)
+    scene.add('started', 100, 10)
+    expect(countOf(await scene.iterate(3), 'new')).toBe(1)
+
+    isHeldBack = false
+    expect(countOf(await scene.iterate(10), 'new')).toBe(5)
+  })
+
   test('gives clients equal time, not equal numbers of tasks', async () => {
     const scene = new Scene()
     scene.add('searcher', 100, 10)
@@ -246,7 +258,8 @@ describe('LOAD9 a pause', () => {
 
   test.each([
     [2, 6],
-    [20, 1],
+    [12, 6],
+    [40, 1],
   ])('on a single server follows only a long task: of those of %i ms, %i run', async (taskMs, count) => {
     const scene = new Scene()
     scene.scheduler.needsReplicas = false

@@ -33,8 +33,8 @@ const acceptingMsMax = bidMsPerSliceMs * sliceMsMax
  * step would cost more than the step, and a crowd's requests would all finish last, each with many writes to its socket.
  */
 const taskMs = 4
-/** The time of a kind that is held back counts this many times. Starting a request costs far less than finishing it. */
-const heldBackFactor = 32
+/** The share of a kind that is held back, against any other. Starting a request costs far less than finishing it. */
+const heldBackShare = 1 / 32
 /** A group is sized to take this long, and starts no task after that. */
 const groupMs = 12
 /** After this long, a group's further steps wait for another turn. */
@@ -107,13 +107,13 @@ export class Scheduler {
   readonly bids: BidWaits
   /**
    * Whether bids wait for other processes, to which a pause leaves the CPU. A single server has none, so it pauses only
-   * after a task that overran its slice.
+   * after work that overran both its slice and a group's time limit.
    */
   needsReplicas = true
   readonly #clock: Clock
   readonly #afterTurn: (run: () => void) => void
   /** The kinds with a task that waits or runs. */
-  readonly #kinds = new TimeShares<Kind>()
+  readonly #kinds = new TimeShares<Kind>((kind) => (kind.isHeldBack?.() ? heldBackShare : 1))
   /** The end of this iteration's slice. Absent until the iteration has work. */
   #untilMs: number | undefined
   /** The time that work has taken in this iteration. */
@@ -247,7 +247,7 @@ export class Scheduler {
     // After an overrun, the very next group must be smaller.
     kind.usualMs += (tookMs > groupMsMax ? 1 : latestWeight) * (eachMs - kind.usualMs)
 
-    this.#kinds.charge(kind, kind.isHeldBack?.() ? heldBackFactor * tookMs : tookMs)
+    this.#kinds.charge(kind, tookMs)
     if (kind.clients.isEmpty) this.#kinds.delete(kind)
 
     if (this.#hasTime()) this.#runNext()
@@ -272,7 +272,7 @@ export class Scheduler {
     const nowMs = this.#clock.monotonicMs()
     const bidMs = nowMs - fromMs - this.#spentMs
     const pauseMs = Math.min(bidMsPerSliceMs * this.#spentMs - bidMs, pauseMsMax)
-    const wouldHelp = this.needsReplicas || this.#spentMs > sliceMsMax
+    const wouldHelp = this.needsReplicas || this.#spentMs > sliceMsMax + groupMsMax
     const acceptingSinceMs = this.#acceptingSinceMs ?? nowMs
     const givesWay = this.#hasAccepted && nowMs - acceptingSinceMs < acceptingMsMax
     this.#untilMs = undefined

@@ -10,6 +10,15 @@ const quantumMs = 0.25
 export class TimeShares<Member> {
   /** The time that each member has used ahead of the others, in round-robin order. */
   readonly #usedMs = new Map<Member, number>()
+  readonly #readShare: (member: Member) => number
+
+  /**
+   * `readShare` gives the part of a full share that a member gets at present, above 0 and at most 1. It sets how fast the member
+   * pays off its time, so a small share leaves no debt behind when it ends.
+   */
+  constructor(readShare: (member: Member) => number = () => 1) {
+    this.#readShare = readShare
+  }
 
   get isEmpty(): boolean {
     return this.#usedMs.size === 0
@@ -26,11 +35,12 @@ export class TimeShares<Member> {
 
   next(): Member | undefined {
     for (const [member, usedMs] of this.#usedMs) {
-      if (usedMs < quantumMs) return member
+      const turnMs = quantumMs * this.#readShare(member)
+      if (usedMs < turnMs) return member
 
       // The member moves to the end, where this loop will reach it again.
       this.#usedMs.delete(member)
-      this.#usedMs.set(member, this.#usedMs.size === 0 ? 0 : usedMs - quantumMs)
+      this.#usedMs.set(member, this.#usedMs.size === 0 ? 0 : usedMs - turnMs)
     }
     return undefined
   }

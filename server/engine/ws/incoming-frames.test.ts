@@ -15,8 +15,8 @@ const openLot = { ...watch, wantsRecent: true }
 describe.each([jsonSubprotocol, msgpackSubprotocol])(
   'LOAD7 behind a returning crowd, in %s',
   (subprotocol) => {
-    /** Sends each list of frames on a new socket of one guest. Returns their places among all frames that were handled. */
-    async function findPlaces(...sockets: object[][]): Promise<number[]> {
+    /** Sends each list of frames on a new socket of each guest. Returns their places among all frames that were handled. */
+    async function findPlacesOf(guests: string[], ...sockets: object[][]): Promise<number[]> {
       const clock = new ManualClock()
       const scheduler = new Scheduler({ clock })
       const served: string[] = []
@@ -50,16 +50,24 @@ describe.each([jsonSubprotocol, msgpackSubprotocol])(
 
       scheduler.openQueue().add('other work', () => undefined)
       for (const at of range(crowdSize)) connect(`guest-${at}`, [watch])
-      for (const frames of sockets) connect('ann', frames)
+      for (const guest of guests) for (const frames of sockets) connect(guest, frames)
 
-      await expect.poll(() => served.length).toBe(crowdSize + sockets.flat().length)
-      return served.flatMap((key, place) => (key === 'ann' ? place : []))
+      await expect.poll(() => served.length).toBe(crowdSize + guests.length * sockets.flat().length)
+      return served.flatMap((key, place) => (guests.includes(key) ? place : []))
     }
+
+    const findPlaces = (...sockets: object[][]) => findPlacesOf(['ann'], ...sockets)
 
     test('a guest who opens a lot goes first, with their earlier frames', async () => {
       expect(await findPlaces([watch])).toEqual([crowdSize])
       expect(await findPlaces([watch, openLot])).toEqual([1, 2])
       expect(await findPlaces([{ type: 'batch', id: 2, frames: [openLot] }])).toEqual([1])
+    })
+
+    test('many guests who open lots slow the crowd, but do not stop it', async () => {
+      const bidders = range(40).map((at) => `bidder-${at}`)
+      const places = await findPlacesOf(bidders, [openLot])
+      expect(places.at(-1)).toBe(41)
     })
 
     test('further sockets gain nothing by opening lots', async () => {

@@ -50,6 +50,7 @@ export class WaitingFrames<Frame> {
   readonly #crowd = new Set<SocketSession>()
   /** Apart from `#queue`, where costly first tasks would hold up the guests who are back. */
   readonly #passing: WorkQueue
+  #passingCount = 0
   /** The clients who have passed the present crowd. */
   readonly #passed = new Set<string>()
   readonly #handle: (session: SocketSession, frame: Frame) => void
@@ -68,7 +69,8 @@ export class WaitingFrames<Frame> {
     this.#scheduler = scheduler
     this.#clock = clock
     this.#queue = scheduler.openQueue(isCrowded)
-    this.#newcomers = scheduler.openQueue(isCrowded)
+    // On a cold server, an equal share is too little for the guests who open a lot, and their queue grows for seconds.
+    this.#newcomers = scheduler.openQueue(() => this.#passingCount > 0 || isCrowded?.() === true)
     this.#passing = scheduler.openQueue(isCrowded)
     this.#handle = handle
   }
@@ -107,7 +109,11 @@ export class WaitingFrames<Frame> {
     const client = clientOf(session.holder)
     this.#passed.add(client)
     this.#crowd.delete(session)
-    this.#passing.add(client, () => this.#runTask(session))
+    this.#passingCount += 1
+    this.#passing.add(client, () => {
+      this.#passingCount -= 1
+      this.#runTask(session)
+    })
   }
 
   /** Discards the frames of an ended session. */
