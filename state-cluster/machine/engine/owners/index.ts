@@ -52,7 +52,7 @@ export const owners: Domain = {
       epochs,
       servers: new Servers(changes, epochs, limits),
       lease: new MonitorLease(),
-      recovery: new Recovery(),
+      recovery: new Recovery(changes),
     }
   },
   rowKinds: [serverKind, leaseKind, epochsKind, recoveryKind],
@@ -108,17 +108,7 @@ function shiftClock({ atMs: toMs, state }: ApplyContext, fromMs: number): void {
     changes.touch(server)
   }
 
-  if (recovery.flags !== 0) {
-    for (const name of ['untilMs', 'reconnectingUntilMs'] as const)
-      recovery[name] = recovery[name] > fromMs ? toMs + recovery[name] - fromMs : 0
-    recovery.troubleAtMs &&= toMs
-    recovery.departure &&= {
-      ...recovery.departure,
-      sinceMs: toMs,
-      untilMs: toMs + Math.max(0, recovery.departure.untilMs - fromMs),
-    }
-    changes.touch(recovery)
-  }
+  recovery.shiftClock(fromMs, toMs)
 
   if (lease.token === 0) return
   lease.untilMs = toMs + Math.min(limits.leaseMsMax, Math.max(0, lease.untilMs - fromMs))

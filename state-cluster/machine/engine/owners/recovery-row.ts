@@ -1,7 +1,17 @@
 /**
- * The row of the group's latest recovery: the time for which lots stay open after a server has failed. It exists from the
- * first such failure on.
+ * The group's latest recovery: the time for which lots stay open after an interruption. Its row exists from the first one on.
  *
+ *              noteFailure, noteWait                  finishExtending
+ *     idle ───────────────────────────► extending ─────────────────────► holding ── `untilMs` passes ──► idle
+ *       │                                 ▲   ▲                             │
+ *       │ noteMoves                       │   └─────────────────────────────┘
+ *       ▼                    noteFailure  │     noteFailure, noteWait, resumeExtending
+ *     departing ──────────────────────────┘
+ *       └── noteMoves, once all have arrived ──► idle
+ *
+ * Nothing closes while it is extending. silence.ts and waits.ts detect interruptions, and recovery.ts moves the closes.
+ *
+ * Invariant: the row changes only through these transitions, and only a clock shift makes `untilMs` earlier.
  * Source: docs/internals/spec.md FAIR1, FAIR9 to FAIR12.
  */
 import {
@@ -14,8 +24,9 @@ import {
   record,
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
-import { Stored } from '../../core/changes.ts'
+import { type Changes, Stored } from '../../core/changes.ts'
 import { keys, type TouchedKeys } from '../../core/keys.ts'
+import type { SentAway } from './commands.ts'
 
 export const recoveryKind = 51
 
@@ -34,20 +45,105 @@ const row = record('recovery', {
   departure: added(departure),
 })
 
+/** Auctions up to `lastOrdinal` stay open until `untilMs`. */
+interface Hold {
+  readonly untilMs: number
+  readonly lastOrdinal: number
+}
+
 export class Recovery extends Stored {
   /** Lots that existed at the failure close no earlier than this (epoch ms). */
-  untilMs = 0
+  readonly untilMs: number = 0
   /** The same, for the latest failure that disconnected clients. */
-  reconnectingUntilMs = 0
+  readonly reconnectingUntilMs: number = 0
   /** The latest auction at the failure. Later ones keep the times that their sellers give them. */
-  lastOrdinal = 0
+  readonly lastOrdinal: number = 0
   /** Some lots may still need their extension, so nothing closes. */
-  isExtending = false
+  readonly isExtending: boolean = false
   /** When the failure or overload was noticed that `reconnectingUntilMs` is for. */
-  troubleAtMs: number | undefined = undefined
+  readonly troubleAtMs: number | undefined = undefined
   /** The latest extension is for a slow or busy server, not for a failure. */
-  isWait: true | undefined = undefined
-  departure: ValueOf<typeof departure> | undefined = undefined
+  readonly isWait: true | undefined = undefined
+  readonly departure: ValueOf<typeof departure> | undefined = undefined
+  private readonly changes: Changes
+
+  constructor(changes: Changes) {
+    super()
+    this.changes = changes
+  }
+
+  /** A server has failed. Call `awaitClients` next if that has disconnected anybody. */
+  noteFailure(hold: Hold): void {
+    this.hold(hold)
+    this.change({ isWait: undefined })
+  }
+
+  /** Gives clients the rest of the recovery to reconnect. Bidders who were sent away get the same time. */
+  awaitClients(troubleAtMs: number | undefined): void {
+    this.change({ reconnectingUntilMs: this.untilMs, troubleAtMs, departure: undefined })
+  }
+
+  /** Bidders are waiting for a slow or busy server. */
+  noteWait(hold: Hold): void {
+    // Lots that a failure has still to extend keep their claim to its allowance.
+    if (!this.isExtending) this.change({ isWait: true })
+    this.hold(hold)
+  }
+
+  /** Gives clients the whole recovery time again. Call `noteWait` next, so that the lots follow. */
+  restartClientsTime(atMs: number, recoveryMs: number): void {
+    if (this.reconnectingUntilMs <= atMs) this.change({ troubleAtMs: atMs })
+    this.change({ reconnectingUntilMs: Math.max(this.reconnectingUntilMs, atMs + recoveryMs) })
+  }
+
+  /** More lots need an extension, because they have opened or their owner has had an outage. */
+  resumeExtending(): void {
+    this.change({ isExtending: true })
+  }
+
+  finishExtending(): void {
+    this.change({ isExtending: false })
+  }
+
+  /** Adds the bidders that a stopping server has sent away, and removes those who have arrived at another. */
+  noteMoves(atMs: number, sentAway: SentAway | undefined, arrived: readonly number[] | undefined): void {
+    if (arrived === undefined && sentAway === undefined) return
+    const { sinceMs = atMs, untilMs = 0, bidders = [] } = this.departure ?? {}
+
+    const missing = new Set(bidders)
+    for (const bidder of arrived ?? []) missing.delete(bidder)
+    for (const bidder of sentAway?.bidders ?? []) missing.add(bidder)
+
+    const dueMs = sentAway === undefined ? untilMs : Math.max(untilMs, atMs + sentAway.withinMs)
+    this.change({
+      departure: missing.size === 0 ? undefined : { sinceMs, untilMs: dueMs, bidders: [...missing] },
+    })
+  }
+
+  /** Keeps the remaining times when cluster time jumps. */
+  shiftClock(fromMs: number, toMs: number): void {
+    if (this.flags === 0) return
+    const shift = (endMs: number): number => (endMs > fromMs ? toMs + endMs - fromMs : 0)
+    this.change({
+      untilMs: shift(this.untilMs),
+      reconnectingUntilMs: shift(this.reconnectingUntilMs),
+      troubleAtMs: this.troubleAtMs && toMs,
+      departure: this.departure && {
+        ...this.departure,
+        sinceMs: toMs,
+        untilMs: Math.max(toMs, shift(this.departure.untilMs)),
+      },
+    })
+  }
+
+  private hold({ lastOrdinal, untilMs }: Hold): void {
+    this.change({ untilMs: Math.max(this.untilMs, untilMs), lastOrdinal, isExtending: true })
+  }
+
+  private change(fields: Partial<Pick<Recovery, keyof ValueOf<typeof row>>>): void {
+    Object.assign(this, fields)
+    this.changes.touch(this)
+  }
 
   reportKeys(touched: TouchedKeys): void {
     touched.add(keys.recovery)

@@ -21,22 +21,12 @@ const findCause = ({ recovery }: DomainState): DelayCause => (recovery.isWait ? 
 
 /** Starts or lengthens a recovery. Without clients to wait for, lots get only the minimum of an outage. */
 export function beginRecovery({ atMs, state }: ApplyContext, hasClients: boolean): void {
-  const { auctions, changes, group, house, recovery } = state
+  const { auctions, group, house, recovery } = state
   const recoveryMs = findRecoveryMs(state)
   const lengthMs = hasClients ? recoveryMs : Math.min(recoveryMs, house.settings.outageExtensionMinMs)
 
-  recovery.untilMs = Math.max(recovery.untilMs, atMs + lengthMs)
-  if (hasClients) {
-    recovery.reconnectingUntilMs = recovery.untilMs
-    if (group.has('served_closes')) recovery.troubleAtMs = atMs
-    // Bidders who were sent away get the same time.
-    recovery.departure = undefined
-  }
-
-  recovery.isWait = undefined
-  recovery.lastOrdinal = auctions.made.auctions
-  recovery.isExtending = true
-  changes.touch(recovery)
+  recovery.noteFailure({ untilMs: atMs + lengthMs, lastOrdinal: auctions.made.auctions })
+  if (hasClients) recovery.awaitClients(group.has('served_closes') ? atMs : undefined)
 }
 
 /** Runs after each entry. A lot that opens or resumes during a recovery stays open as long as the others. */
@@ -50,14 +40,13 @@ export function includeOpenedLots(context: ApplyContext): void {
   )
     return
 
-  state.recovery.isExtending = true
-  state.changes.touch(state.recovery)
+  state.recovery.resumeExtending()
   continueRecovery(context)
 }
 
 /** Extends one batch of lots. `commands` are about to run, and must not find their lots still waiting for a later batch. */
 export function continueRecovery(context: ApplyContext, commands: readonly Command[] = []): void {
-  const { changes, recovery } = context.state
+  const { recovery } = context.state
   if (!recovery.isExtending) return
 
   const hasFinished = context.runJob({ name: 'recover_lots' }, () => {
@@ -68,9 +57,7 @@ export function continueRecovery(context: ApplyContext, commands: readonly Comma
   context.conducting = undefined
 
   // A parked job ends the recovery too, because it would otherwise keep every lot from closing.
-  if (hasFinished === false) return
-  recovery.isExtending = false
-  changes.touch(recovery)
+  if (hasFinished !== false) recovery.finishExtending()
 }
 
 /** Returns whether no lot is left. */

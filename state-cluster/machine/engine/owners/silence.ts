@@ -137,8 +137,7 @@ export function countOwnersOutages(context: ApplyContext): void {
       owner.silentSinceMs ??= owner.lastConductedMs
       owner.lastConductedMs = atMs
       state.changes.touch(owner)
-      state.recovery.isExtending = true
-      state.changes.touch(state.recovery)
+      state.recovery.resumeExtending()
     }
   })
 }

@@ -40,7 +40,7 @@ export function waitForBidders(context: ApplyContext, commands: readonly Command
   if (!hasHeldBid(context, commands)) return
 
   const lengthMs = Math.min(findRecoveryMs(state), state.house.settings.outageExtensionMinMs)
-  holdLots(context, context.atMs + lengthMs, state.auctions.made.auctions)
+  state.recovery.noteWait({ untilMs: context.atMs + lengthMs, lastOrdinal: state.auctions.made.auctions })
   countOwnersOutages(context)
   continueRecovery(context, commands)
 }
@@ -51,19 +51,20 @@ export function followReport(
   heartbeat: CommandOf<'conduct'>,
   reasonBefore: WaitReason | undefined,
 ): void {
-  const { state } = context
+  const { atMs, state } = context
+  const { recovery } = state
   const reason = findWaitReason(state)
   // Live reads follow the recovery's row, and not those of the servers, which change with every heartbeat.
-  if (reason !== reasonBefore) state.changes.touch(state.recovery)
+  if (reason !== reasonBefore) state.changes.touch(recovery)
   if (findRecoveryMs(state) === 0) return
 
-  noteMoves(context, heartbeat)
+  recovery.noteMoves(atMs, heartbeat.sentAway, heartbeat.arrived)
   judgeDeparture(context)
   renewWait(context)
   if (reasonBefore === undefined || reason !== undefined) return
 
-  restartRecoveryTime(context)
-  holdLots(context, state.recovery.reconnectingUntilMs, state.recovery.lastOrdinal)
+  recovery.restartClientsTime(atMs, findRecoveryMs(state))
+  recovery.noteWait({ untilMs: recovery.reconnectingUntilMs, lastOrdinal: recovery.lastOrdinal })
   continueRecovery(context)
 }
 
@@ -79,25 +80,9 @@ function renewWait(context: ApplyContext, commands?: readonly Command[]): void {
     recovery.reconnectingUntilMs - atMs < Math.min(renewBeforeMs, findRecoveryMs(state) / 2)
   if (!isRunningOut && lastOrdinal === recovery.lastOrdinal) return
 
-  if (isRunningOut) restartRecoveryTime(context)
-  holdLots(context, recovery.reconnectingUntilMs, lastOrdinal)
+  if (isRunningOut) recovery.restartClientsTime(atMs, findRecoveryMs(state))
+  recovery.noteWait({ untilMs: recovery.reconnectingUntilMs, lastOrdinal })
   continueRecovery(context, commands)
-}
-
-function restartRecoveryTime({ atMs, state }: ApplyContext): void {
-  const { recovery } = state
-  if (recovery.reconnectingUntilMs <= atMs) recovery.troubleAtMs = atMs
-  recovery.reconnectingUntilMs = Math.max(recovery.reconnectingUntilMs, atMs + findRecoveryMs(state))
-}
-
-function holdLots({ state }: ApplyContext, untilMs: number, lastOrdinal: number): void {
-  const { changes, recovery } = state
-  // Lots that a failure has still to extend keep their claim to its allowance.
-  if (!recovery.isExtending) recovery.isWait = true
-  recovery.untilMs = Math.max(recovery.untilMs, untilMs)
-  recovery.lastOrdinal = lastOrdinal
-  recovery.isExtending = true
-  changes.touch(recovery)
 }
 
 /** Whether a bid would be refused as late, although it may have reached a server in time. */
@@ -112,21 +97,6 @@ function hasHeldBid({ atMs, state }: ApplyContext, commands: readonly Command[])
     .filter((lot) => findAllowanceMs(state, lot, 'wait') > 0)
   // A sealed lot always counts as having such a bid, so that its extension reveals none.
   return inDoubt.some(({ format, id }) => format.isSealed || named.has(id))
-}
-
-/** Adds the bidders that a stopping server has sent away, and removes those who have arrived at another. */
-function noteMoves({ atMs, state }: ApplyContext, { arrived, sentAway }: CommandOf<'conduct'>): void {
-  if (arrived === undefined && sentAway === undefined) return
-  const { changes, recovery } = state
-  const { sinceMs = atMs, untilMs = 0, bidders = [] } = recovery.departure ?? {}
-
-  const missing = new Set(bidders)
-  for (const bidder of arrived ?? []) missing.delete(bidder)
-  for (const bidder of sentAway?.bidders ?? []) missing.add(bidder)
-
-  const dueMs = sentAway === undefined ? untilMs : Math.max(untilMs, atMs + sentAway.withinMs)
-  recovery.departure = missing.size === 0 ? undefined : { sinceMs, untilMs: dueMs, bidders: [...missing] }
-  changes.touch(recovery)
 }
 
 /** A planned stop becomes a failure if a bidder is still missing when a lot falls due, or when the time to move is over. */
