@@ -371,7 +371,7 @@ describe.runIf(here)('with one server', () => {
     await house.stop('SIGKILL')
     house = await start()
 
-    await waitForText(phone.locator('.sale-cover'), /^4:\d\d:\d\d left$/)
+    await waitForText(phone.locator('.sale-cover'), /^4 h \d+ min left$/)
     const { closesAt } = await operator.auction(id)
     const time = new Date(closesAt).toLocaleTimeString('en-US', { timeZone: 'UTC', timeStyle: 'short' })
     const words = new RegExp(`Bidding closes.*${time.replace(/\s/, '.')}`)

@@ -261,12 +261,12 @@ test.runIf(here)(
     await seller.direct(first, 'announce', { kind: 'fair_warning', text: 'Fair warning' })
     await front.getByText('Fair warning').waitFor()
     await tab.evaluate(`new MutationObserver(() => {
-      window.wasInert ||= document.querySelector('.front [inert]') !== null
-    }).observe(document.querySelector('.front'), { attributes: true, subtree: true })`)
+      window.wasHeld ||= document.querySelector('.front .bid-button[data-held=subject]') !== null
+    }).observe(document.querySelector('.front'), { attributes: true, childList: true, subtree: true })`)
     await seller.manage(first, 'close')
     await front.getByText('You won this lot').waitFor()
     await front.getByRole('link', { name: 'Globe 2' }).waitFor()
-    expect(await tab.evaluate('window.wasInert')).toBe(true)
+    expect(await tab.evaluate('window.wasHeld')).toBe(true)
     await tab.getByRole('button', { name: 'Results' }).click()
     await tab.getByRole('list', { name: 'Lots' }).getByText('You won').waitFor()
     // Reopening features the lot again, with the reader in the lead.

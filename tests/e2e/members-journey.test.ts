@@ -242,7 +242,7 @@ describe.runIf(canRun)('three members', () => {
       const { closesAt: from } = await operator.auction(lotIdOf(saleId, '1'))
       await operator.send('POST', `/sales/${saleId}/move`, { from, to: Date.now() + 60_000 })
       await bidExactly(ben, 20)
-      await waitForText(ada.locator('.lot-clock'), /0:\d\d/)
+      await waitForText(ada.locator('.lot-clock'), /^\d\d s$/)
       network.isolate('first')
 
       await bidExactly(ada, clockDollars)

@@ -28,20 +28,28 @@ interface AnnouncementsProps {
   readonly auction: AuctionView
 }
 
-export function Announcements({ said, auction }: AnnouncementsProps): JSX.Element {
+/** The fair warning that is in force. `auction` is `undefined` while it loads. */
+export function useWarning(said: readonly Announced[], auction: AuctionView | undefined): Announced | undefined {
+  const seen = useRef<{ bidCount?: number; cleared?: Announced | undefined }>({}).current
+  if (auction === undefined) return undefined
+
   const warning = said.findLast(({ kind }) => kind === 'fair_warning')
+  seen.bidCount ??= auction.bidCount
+  if (auction.bidCount !== seen.bidCount || isEnded(auction)) seen.cleared = warning
+  seen.bidCount = auction.bidCount
+  return warning === seen.cleared ? undefined : warning
+}
+
+export function Announcements({ said, auction }: AnnouncementsProps): JSX.Element {
+  const warning = useWarning(said, auction)
   const notes = said.filter(({ kind }) => kind !== 'fair_warning').slice(-notesShown)
   const latestAt = notes.at(-1)?.serverTime
   useLayoutEffect(() => {
     if (latestAt !== undefined) lastNoteShown.value = latestAt
   }, [latestAt])
-  const seen = useRef({ bidCount: auction.bidCount, cleared: undefined as Announced | undefined }).current
-  if (auction.bidCount !== seen.bidCount || isEnded(auction)) seen.cleared = warning
-  seen.bidCount = auction.bidCount
-  const isWarned = warning !== undefined && warning !== seen.cleared
   return (
-    <div class="rostrum" hidden={!isWarned && notes.length === 0}>
-      {isWarned && (
+    <div class="rostrum" hidden={!warning && notes.length === 0}>
+      {warning && (
         <div class="warning" role="alert">
           <Icon name="gavel" />
           <strong>{warning.text}</strong>

@@ -28,3 +28,6 @@ export class RunningBids {
 
 export const shareRunningBids = (app: LotApp): Share<RunningBids> =>
   share(app.session, 'bids', () => new RunningBids(app))
+
+/** The live lot whose bid bar is on the sale's page. That bar reports the reader's standing in place of notices. */
+export const calledLot = signal<AuctionId | undefined>(undefined)

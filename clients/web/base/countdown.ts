@@ -7,7 +7,7 @@ import { plural, t } from './text.ts'
 export type Urgency = 'calm' | 'soon' | 'now' | 'over'
 
 export interface Countdown {
-  /** As `2 d 4 h`, `3:07:09`, `4:31`, `9.4 s`; empty once over. */
+  /** As `2 d 4 h`, `3 h 7 min`, `42 min`, `4 min 31 s` or `9.4 s`, which nobody takes for a time of day. Empty once over. */
   readonly text: string
   /** The same in words, for screen readers: `2 days 4 hours`. */
   readonly words: string
@@ -23,6 +23,7 @@ const dayMs = 24 * hourMs
 
 /** Below this the tenths of a second are shown. */
 const tenthsBelowMs = 10 * secondMs
+const secondsBelowMs = 10 * minuteMs
 export const soonBelowMs = 5 * minuteMs
 export const nowBelowMs = 30 * secondMs
 
@@ -49,16 +50,17 @@ export function countdown(leftMs: number): Countdown {
       urgency,
       nextChangeMs: (leftMs % hourMs) + 1,
     }
-  const nextChangeMs = (leftMs % secondMs) + 1
+  const showsSeconds = leftMs < secondsBelowMs
+  const nextChangeMs = (leftMs % (showsSeconds ? secondMs : minuteMs)) + 1
   if (hours > 0)
     return {
-      text: `${hours}:${two(minutes)}:${two(seconds)}`,
+      text: `${hours} h ${minutes} min`,
       words: `${count(hours, 'hour')} ${count(minutes, 'minute')}`,
       urgency,
       nextChangeMs,
     }
   return {
-    text: `${minutes}:${two(seconds)}`,
+    text: [minutes > 0 && `${minutes} min`, showsSeconds && `${seconds} s`].filter(Boolean).join(' '),
     words: minutes > 0 ? count(minutes, 'minute') : count(seconds, 'second'),
     urgency,
     nextChangeMs,
@@ -72,10 +74,6 @@ export function ago(passedMs: number): string {
   if (passedMs < hourMs) return `${Math.floor(passedMs / minuteMs)} min`
   if (passedMs < dayMs) return `${Math.floor(passedMs / hourMs)} h`
   return `${Math.floor(passedMs / dayMs)} d`
-}
-
-function two(value: number): string {
-  return String(value).padStart(2, '0')
 }
 
 const units = {

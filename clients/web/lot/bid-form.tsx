@@ -1,6 +1,6 @@
 /**
  * The bid form. Its one button sends exactly the amount that it shows, which is the next bid unless the reader
- * enters another. On a phone, the lot's page keeps that button at the bottom of the screen.
+ * enters another.
  *
  * Updates never overwrite what the reader has typed. No message claims a lead that has been lost or may be out of date.
  */
@@ -33,6 +33,7 @@ import { AmountEntry, Bill, KindSwitch, kindHelp } from './bid-fields.tsx'
 import { type HeldBid, takeHeldBid } from './held-bid.ts'
 import type { LotFeed } from './lot-feed.ts'
 import { useBidDraft } from './use-bid-draft.ts'
+import { BidBar } from './bid-bar.tsx'
 
 interface BidFormProps {
   readonly feed: LotFeed
@@ -45,7 +46,7 @@ interface BidFormProps {
   readonly isLoading: boolean
   /** Folds away everything but the button. */
   readonly isCompact: boolean
-  /** Shown beside the button while it is at the bottom of the screen. */
+  /** The status line of the button's bar. */
   readonly summary: ComponentChildren
 }
 
@@ -126,16 +127,6 @@ type PartProps = BidFormProps & { readonly form: ReturnType<typeof useBidForm> }
 const hasKinds = (auction: AuctionView): boolean =>
   auction.schedule === undefined && !isSecret(auction) && !isAwaited(auction)
 
-/** Tells the styles how tall the lot page's bid bar is, so that notices and the footer stay clear of it. */
-function reportHeight(bar: HTMLElement | null): (() => void) | undefined {
-  if (!bar?.closest('.lot-page')) return undefined
-  const sizes = new ResizeObserver(() =>
-    document.body.style.setProperty('--bid-bar-height', `${bar.clientHeight}px`),
-  )
-  sizes.observe(bar)
-  return () => sizes.disconnect()
-}
-
 export function BidForm(props: BidFormProps): JSX.Element {
   const { feed, context, sale, paddle, isCompact } = props
   const { auction, you } = context
@@ -159,10 +150,8 @@ export function BidForm(props: BidFormProps): JSX.Element {
       onSubmit={form.submit}
     >
       {!isCompact && fields}
-      <div class="bid-bar" ref={reportHeight} data-typed={draft.isTyped || undefined}>
-        <div class="bid-bar-summary" aria-hidden="true">
-          {props.summary}
-        </div>
+<BidBar auction={auction} isTyped={draft.isTyped}>
+{props.summary}
         {/* The label says why the button waits. */}
         <SubmitButton
           class="button button-primary button-tall bid-button"
@@ -182,7 +171,7 @@ export function BidForm(props: BidFormProps): JSX.Element {
         <p class="message" id="bid-message" role="alert" data-tone={message?.tone}>
           {message?.text}
         </p>
-      </div>
+</BidBar>
       {sale != null && typed.ok && (
         <Bill context={context} amount={typed.amount} kind={kind.value} sale={sale} paddle={paddle} />
       )}
@@ -233,7 +222,7 @@ function Fields({ context, form }: PartProps): JSX.Element {
 }
 
 /** The buttons for buying now, and for withdrawing a sealed or absentee bid. */
-function OtherButtons({ context: { auction, you }, feed, form, onJoin, sale }: PartProps): JSX.Element {
+function OtherButtons({ context: { auction, you }, feed, form, isCompact, onJoin, sale }: PartProps): JSX.Element {
   const mayWithdraw = ((isSecret(auction) && !showsRanks(auction)) || isAwaited(auction)) && hasSealedBid(you)
   const whyDisabled = !feed.isConnected && t`Reconnecting…`
   return (
@@ -243,7 +232,7 @@ function OtherButtons({ context: { auction, you }, feed, form, onJoin, sale }: P
           class="button button-wide"
           whyDisabled={whyDisabled}
           isBusy={!form.isFree}
-          stake={{ subject: auction.id, amount: computeLotTotal(auction, auction.buyNow) }}
+          stake={{ subject: auction.id, amount: computeLotTotal(auction, auction.buyNow), isSudden: isCompact }}
           onPress={() => (onJoin === undefined ? void feed.requests.buyNow(sale) : onJoin())}
         >
           {t`Buy now for ${bidMoney(auction.buyNow, auction)}`}

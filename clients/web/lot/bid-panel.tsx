@@ -4,9 +4,7 @@
  */
 import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
-import { type Announced, Announcements } from '../auction/announcements.tsx'
-import { headline } from '../auction/auction-card.ts'
+import { type Announced, Announcements, useWarning } from '../auction/announcements.tsx'
 import { Banner } from '../auction/banner.tsx'
 import { contextOf, takesBids } from '../auction/bid-words.ts'
 import { isStale } from '../auction/lot-model.ts'
@@ -15,11 +13,11 @@ import { findSection } from '../auction/sale-words.ts'
 import { type StandingLine, standingOf } from '../auction/standing.ts'
 import { t } from '../base/text.ts'
 import { Button } from '../base/ui/button.tsx'
-import { LotPrice } from '../base/ui/money.tsx'
 import { BidForm } from './bid-form.tsx'
 import { Clock, Price, PriceAnnouncer } from './figures.tsx'
 import type { HeldBid } from './held-bid.ts'
 import type { LotFeed } from './lot-feed.ts'
+import { BidStatus } from './bid-bar.tsx'
 
 interface BidPanelProps {
   readonly feed: LotFeed
@@ -32,6 +30,8 @@ interface BidPanelProps {
   /** Offers the form to a reader who must register or get a paddle first, and receives their bid. */
   readonly onJoin?: ((bid?: HeldBid) => void) | undefined
   readonly isCompact?: boolean
+  /** Shown in a live lot's status line, unless a fair warning needs the place. */
+  readonly news?: ComponentChildren
   /** Shown at the end of the panel. */
   readonly children?: ComponentChildren
 }
@@ -41,6 +41,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
   const { identity } = feed.app
   const state = feed.state.value
   const { auction } = state
+  const warning = useWarning(said, auction)
   if (auction === undefined) return null
 
   const stale = isStale(state)
@@ -50,7 +51,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
   const isRoomOnly = auction.live && findSection(visit?.sale, auction.section)?.roomOnly
   const { askingBid, openingBid, schedule } = auction
   return (
-    <section class="lot-panel" aria-label={t`Bidding`} data-stale={stale || undefined}>
+    <section class="lot-panel" aria-label={t`Bidding`} data-stale={stale || undefined} data-steady={isCompact || auction.live}>
       <div class="lot-figures">
         <Price auction={auction} isStale={stale} alias={state.alias} />
         {!auction.live && <Clock auction={auction} isStale={stale} timeZone={visit?.sale?.timeZone} />}
@@ -75,7 +76,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
           onJoin={onJoin}
           isLoading={isLoading}
           isCompact={isCompact}
-          summary={<Summary feed={feed} auction={auction} />}
+          summary={<BidStatus state={state} auction={auction}>{warning ? <mark>{warning.text}</mark> : props.news}</BidStatus>}
         />
       )}
       {isBidder && <Reveal feed={feed} />}
@@ -87,21 +88,6 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
 
 /** Whether the server has said if the reader has a paddle. The lots of a removed sale need none. */
 const isKnown = (visit: SaleVisit): boolean => visit.sale === null || visit.paddle !== undefined
-
-/** The price and the reader's standing in a few words, for a reader who has scrolled away from them. */
-function Summary({ feed, auction }: { readonly feed: LotFeed; readonly auction: AuctionView }): JSX.Element {
-  const state = feed.state.value
-  const { label, amount } = headline(auction, isStale(state))
-  const status = isStale(state) ? 'none' : state.you.status
-  return (
-    <>
-      <span data-own={status}>
-        {status === 'winning' ? t`You lead at` : status === 'outbid' ? t`Outbid at` : label}
-      </span>
-      <LotPrice amount={amount} lot={auction} short />
-    </>
-  )
-}
 
 /** Reveals a hidden bid once the server reports that bidding has closed: automatically, or with a button. */
 function Reveal({ feed }: { readonly feed: LotFeed }): JSX.Element | null {

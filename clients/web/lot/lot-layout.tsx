@@ -18,6 +18,7 @@ import { estimateOf } from './lot-description.ts'
 import { LotLinks } from './lot-links.tsx'
 import { Pictures } from './pictures.tsx'
 import './bidding.css'
+import './bid-bar.css'
 import './lot.css'
 
 interface LotLayoutProps {
@@ -46,7 +47,7 @@ export function LotLayout({ auction, sale, side, notes, children }: LotLayoutPro
     [item, currency],
   )
   return (
-    <article class="page lot-page">
+    <article class="page lot-page pins-bid">
       <LotLinks auction={auction} sale={sale} />
       {pictures}
       <div class="lot-offer">

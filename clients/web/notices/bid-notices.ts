@@ -6,7 +6,7 @@ import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import { type RunningBids, shareRunningBids } from '../auction/running-bids.ts'
+import { type RunningBids, shareRunningBids, calledLot } from '../auction/running-bids.ts'
 import type { App } from '../base/app.ts'
 import { followLive } from '../base/follow-live.ts'
 import { houseUrlOf, routeOf } from '../base/route.ts'
@@ -54,6 +54,14 @@ export function shownLot(): string | undefined {
   return route.page === 'auction' ? route.id : undefined
 }
 
+/** The next lot may be called before a win is listed, so this covers all wins under the same hammer. */
+function isInBidBar({ auction, kind }: BidNotice): boolean {
+  const called = calledLot.peek()
+  if (called === undefined || !auction.live) return false
+  if (kind === 'won') return lotOfId(auction.id)?.saleId === lotOfId(called)?.saleId
+  return kind === 'outbid' && auction.id === called
+}
+
 export class BidNotices {
   /** Newest first. */
   readonly notices = signal<readonly BidNotice[]>([])
@@ -77,6 +85,7 @@ export class BidNotices {
       () => running.release(0),
       () => window.removeEventListener('hashchange', navigated),
       running.value.auctions.subscribe(() => this.#update()),
+      calledLot.subscribe(() => this.#update()),
       announceWithdrawals(app, running.value),
       followLive(app, running.value.store.readRecentWins, ({ auctions }) => {
         this.#wins = auctions.filter(({ result }) => result?.cancelledTotal === undefined).reverse()
@@ -116,7 +125,7 @@ export class BidNotices {
 
   #show(current: readonly BidNotice[]): void {
     if (this.#hasStopped) return
-    const isOnPage = ({ auction }: BidNotice): boolean => auction.id === this.#lot
+    const isOnPage = (notice: BidNotice): boolean => notice.auction.id === this.#lot || isInBidBar(notice)
     this.dismiss(current.filter((notice) => notice.kind === 'won' && isOnPage(notice)))
     const dismissed = this.#dismissed()
     const order = this.notices.value.map(({ key }) => key)

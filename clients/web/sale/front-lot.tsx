@@ -1,14 +1,15 @@
 /**
  * The lot that is being sold now, with its picture, the sale's video and the bid button.
  *
- * An ended lot's result stays up for `restMs`, unless the auctioneer moves on sooner. A lot that replaces another
- * ignores taps for `coolMs`, so that a bid meant for the previous lot does not land on it.
+ * An ended lot's result stays up for `restMs`, unless the auctioneer moves on sooner.
  * Source: spec SALE5, SALE7.
  */
 import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import type { OwnMarks } from '../auction/own-mark.ts'
 import { isEnded } from '../../core/index.ts'
 import type { Announced } from '../auction/announcements.tsx'
 import type { LotState } from '../auction/lot-model.ts'
@@ -21,12 +22,35 @@ import { CompactBid } from '../lot/compact-bid.tsx'
 import { estimateOf } from '../lot/lot-description.ts'
 import { Video } from '../video/video.tsx'
 import type { ShownLots } from './shown-lots.ts'
+import { closesByClock, findClosingTime, findSection, isSilent } from '../auction/sale-words.ts'
+import { useTick } from '../base/ui/countdown.tsx'
+import { calledLot } from '../auction/running-bids.ts'
 
 const restMs = 5_000
-const coolMs = 1_000
+/** A timed sale features its next lot from this long before that lot closes. */
+const closingMs = 30 * 60_000
+const checkEveryMs = 10_000
 
-/** Chooses the lot to feature each time that the caller renders. */
-export function useFrontLot(lots: ShownLots): AuctionView | undefined {
+/** Chooses the lot to feature each time that the caller renders. Without one, the page starts with the catalogue. */
+export function useFrontLot(sale: SaleBody, lots: ShownLots): AuctionView | undefined {
+  const lot = useNextLot(lots)
+  const firstClose = findClosingTime(sale) ?? 0
+  const { isClosing } = useTick(
+    (nowMs) => {
+      // A lot that is not on the screen may not know yet that the sale was brought forward.
+      const closesAt = Math.min(lot?.closesAt ?? Infinity, firstClose > nowMs ? firstClose : Infinity)
+      return { isClosing: closesAt - nowMs < closingMs, nextChangeMs: checkEveryMs }
+    },
+    (reading) => reading.isClosing,
+    [firstClose, lot?.closesAt],
+  )
+
+  if (lot === undefined || sale.draft) return undefined
+  if (lot.live || !closesByClock(sale)) return lot
+  return !isSilent(sale) && (isClosing || lots.isLed(lot.id)) ? lot : undefined
+}
+
+function useNextLot(lots: ShownLots): AuctionView | undefined {
   const shown = useRef<AuctionId | undefined>(undefined)
   const [restedId, setRestedId] = useState<AuctionId | undefined>(undefined)
   const last = shown.current && lots.get(shown.current)
@@ -57,26 +81,37 @@ interface FrontLotProps {
   readonly lot: AuctionView
   readonly lots: ShownLots
   readonly visit: SaleVisit
+  readonly marks: OwnMarks
   /** The auctioneer's latest announcements in the sale, oldest first. */
   readonly said: readonly Announced[]
   readonly onChange: (state: LotState) => void
   readonly children: ComponentChildren
 }
 
-export function FrontLot({ lot, lots, visit, said, onChange, children }: FrontLotProps): JSX.Element {
-  const [readyId, setReadyId] = useState<AuctionId | undefined>(lot.id)
+/** The lot that was featured before this one. */
+function usePreviousLot(lot: AuctionView): AuctionView | undefined {
+  const shown = useRef<{ lot: AuctionView; previous?: AuctionView }>({ lot })
+  if (shown.current.lot.id !== lot.id) shown.current = { lot, previous: shown.current.lot }
+  return shown.current.previous
+}
+
+export function FrontLot({ lot, lots, visit, marks, said, onChange, children }: FrontLotProps): JSX.Element {
+  const hasBegun = lot.status !== 'scheduled' || (lots.summary?.sold ?? 0) > 0
+  const previous = usePreviousLot(lot)
+  const mayBid = visit.isAdmitted && !findSection(visit.sale, lot.section)?.roomOnly
+  const isPinned = lot.live === true && mayBid && (hasBegun || previous !== undefined)
   useLayoutEffect(() => {
-    const timer = window.setTimeout(() => setReadyId(lot.id), coolMs)
+    calledLot.value = isPinned ? lot.id : undefined
     return () => {
-      window.clearTimeout(timer)
-      setReadyId(undefined)
+      calledLot.value = undefined
     }
-  }, [lot.id])
+  }, [isPinned, lot.id])
+
   const number = numberOf(lot)
   const estimate = estimateOf(lot)
   const turn = describeTurn(lot, lots)
   return (
-    <section class="front" aria-label={turn}>
+    <section class={isPinned ? 'front pins-bid' : 'front'} aria-label={turn}>
       <div class="front-media">
         <Picture item={lot.item} large />
         <Video url={visit.sale?.videoUrl} isExpected={lot.status !== 'scheduled'} />
@@ -91,10 +126,10 @@ export function FrontLot({ lot, lots, visit, said, onChange, children }: FrontLo
           </h2>
           {estimate !== undefined && <p class="hint">{t`Estimate ${estimate}`}</p>}
         </div>
-        <div class="front-panel" inert={readyId !== lot.id}>
+        <div class="front-panel">
           <CompactBid
             key={lot.id}
-            auctionId={lot.id}
+            lot={lot} isPinned={isPinned} wonLot={previous && marks.get(previous.id)?.status === 'won' ? numberOf(previous) : undefined}
             visit={visit}
             said={said.filter((one) => one.lot === number)}
             onChange={onChange}

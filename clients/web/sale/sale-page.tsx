@@ -31,6 +31,7 @@ import { FrontLot, useFrontLot } from './front-lot.tsx'
 import { SaleAbout, SaleCover, stageOf } from './sale-cover.tsx'
 import { type ShownLots, shareLots } from './shown-lots.ts'
 import { useSaleVisit } from './use-sale-visit.ts'
+import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import './sale.css'
 
 const announcementsKept = 20
@@ -88,8 +89,7 @@ interface SaleProps {
 function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
   const app = useApp()
   const marks = useShared(() => shareMarks(app, sale.id)).marks.value
-  const featured = useFrontLot(lots)
-  const front = (isSilent(sale) && !featured?.live) || sale.draft ? undefined : featured
+  const front = useFrontLot(sale, lots)
   const giving = useRef<HTMLDivElement>(null)
   const hasWon = [...marks.values()].some(({ status }) => status === 'won')
   const payment = useModule(hasWon, () => import('../invoices/next-step.tsx'))
@@ -98,7 +98,7 @@ function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
     if (auction === undefined) return
     const before = lots.get(auction.id)
     lots.add([auction])
-    if (before?.status !== auction.status) lots.revise()
+    if (before?.status !== auction.status || before.closesAt !== auction.closesAt) lots.revise()
   }
   function showGiving(): void {
     giving.current?.scrollIntoView()
@@ -117,13 +117,13 @@ function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
     </>
   )
   return (
-    <section class="page sale-page" data-has-front={front !== undefined}>
+    <section class="page sale-page" data-has-front={front !== undefined} data-has-venue={findTraits(sale).hasVenue}>
       {sale.draft && <DraftNotice id={sale.id} />}
       <SaleCover sale={sale} lots={lots} revision={revision} isBrief={front !== undefined}>
         {actions}
       </SaleCover>
       {front !== undefined && (
-        <FrontLot lot={front} lots={lots} visit={visit} said={said} onChange={noteFront}>
+        <FrontLot lot={front} lots={lots} visit={visit} marks={marks} said={said} onChange={noteFront}>
           {join}
         </FrontLot>
       )}

@@ -19,4 +19,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'This is a preview of a draft. Only staff can see it, and nobody can bid until the sale is published.':
     'Esta es la vista previa de un borrador. Solo la ve el personal, y nadie puede pujar hasta que se publique el remate.',
   'This sale is not available yet': 'Este remate aún no está disponible',
+  'You won lot {0}': 'Ganaste el lote {0}',
+  'One moment, please': 'Un momento, por favor',
 }

@@ -3,7 +3,7 @@
  * true is dropped, and one message covers all of a person's outbid or closing lots.
  */
 
-import { findStanding, isStillTrue } from '../../../protocol/auctions/last-word.ts'
+import { findStanding, isStillTrue, needsCorrection } from '../../../protocol/auctions/last-word.ts'
 import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
@@ -119,6 +119,15 @@ async function addsCharges(
   return Boolean(lot.lotFee) || (charges !== undefined && billOf(charges, price)?.total !== price)
 }
 
+/** A lot that is being called is sold before anybody reads a message, so it gets one only to correct an earlier one. */
+function isOutbidNews(own: OwnBid, { standings }: MailHistory): boolean {
+  if (!isStillTrue({ told: 'outbid' }, own)) return false
+  if (!own.auction.live) return true
+
+  const last = standings?.find(({ auctionId }) => auctionId === own.auction.id)
+  return last !== undefined && needsCorrection(last, own)
+}
+
 async function findOutbid(source: MailSource, notice: MailNotice, nowMs: number): Promise<Finding> {
   const { history, groupTimeMs } = await source.readHistory(notice.recipient)
   const last = history.outbid
@@ -130,7 +139,7 @@ async function findOutbid(source: MailSource, notice: MailNotice, nowMs: number)
       : { waitMs: Math.min(outbidPaceMs, last.sentAtMs + outbidPaceMs - nowMs) }
   const beaten: OwnBid[] = []
   for await (const own of source.listOwnBids(notice.recipient)) {
-    if (isStillTrue({ told: 'outbid' }, own) && belongsIn(notice, own.auction.id)) beaten.push(own)
+    if (isOutbidNews(own, history) && belongsIn(notice, own.auction.id)) beaten.push(own)
     if (beaten.length === lotsRememberedByMail) break
   }
   // Being outbid on a lot is news again only after the reader has bid again.

@@ -32,7 +32,7 @@ export function useTick<Reading extends { readonly nextChangeMs: number }>(
 interface CountdownProps {
   /** Epoch ms on the server's clock. */
   readonly to: number
-  /** Puts the time left into a sentence, such as "Opens in 4:31". */
+  /** Puts the time left into a sentence, such as "Opens in 42 min". */
   readonly words?: (left: string) => string
   /** Shown when the time is up. Default: "Closing". */
   readonly over?: string
