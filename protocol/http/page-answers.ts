@@ -32,6 +32,7 @@ export const pageFeatures = [
   'right_phone',
   'timed_sales',
   'lot_handovers',
+  'public_pickup',
 ] as const
 export type PageFeature = (typeof pageFeatures)[number]
 

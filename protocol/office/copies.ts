@@ -1,6 +1,7 @@
 /** Requests and responses for copied and hidden sales, unsold lots, and second ones. Source: docs/guides/next-sale.md. */
 import { z } from 'zod'
 import { paddleNumberMax, reasonLengthMax, titleLengthMax } from '../limits.ts'
+import { optionalTerms } from '../sales/sale-terms.ts'
 import {
   amount,
   count,
@@ -52,6 +53,18 @@ export const copyBodies = {
       .exactOptional()
       .describe('When the copy opens. Without `closesAt`, all other times move with it'),
     closesAt: timestampMs.exactOptional().describe('The first close. All other times move with it'),
+    replace: z
+      .object(
+        {
+          place: optionalTerms.place.nullable().exactOptional(),
+          description: optionalTerms.description.nullable().exactOptional(),
+          collection: optionalTerms.collection.nullable().exactOptional(),
+          showsCollection: optionalTerms.showsCollection.nullable().exactOptional(),
+        },
+        { error: 'must be {place?, description?, collection?, showsCollection?}' },
+      )
+      .exactOptional()
+      .describe('The terms in which the copy differs. `null` leaves a term out'),
     ...lotChanges.shape,
   }),
   /** PUT /sales/:id/hidden */

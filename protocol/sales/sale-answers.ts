@@ -60,6 +60,7 @@ export const saleBody = z.strictObject({
   plausibleAmount: guestTerms.plausibleAmount.exactOptional(),
   refusesImplausibleBids: guestTerms.refusesImplausibleBids.exactOptional(),
   collection: guestTerms.collection.exactOptional(),
+  showsCollection: z.boolean().exactOptional().describe('Pages show `collection` to every visitor'),
   cardFee: guestTerms.cardFee.exactOptional(),
   showsDonors: z.boolean().exactOptional().describe('GET /auctions/ID/donor names the donors of lots'),
   allowsLowerMaximum: z.boolean().exactOptional().describe('A leader may lower their maximum once'),

@@ -1,6 +1,7 @@
 /**
- * The three kinds of sale. Whatever depends on the kind reads it from these tables, which have no schemas, so that web
- * pages can import them. The kinds' names are in the pages, where they are translated.
+ * The three kinds of sale. Words, filters and defaults follow these tables, which have no schemas, so that web pages can
+ * import them. The words themselves are in the pages, where they are translated. Rules of bidding and access compare
+ * `mode` directly, because they must not change with a table.
  *
  * Source: docs/internals/spec.md KIND1, KIND2.
  */
@@ -24,12 +25,37 @@ interface SaleTraits {
   readonly hasVenue: boolean
   /** A bidder gets one reminder for the sale, and a winner one summary, instead of messages about single lots. */
   readonly gathersNews: boolean
+  /** The time that dates the sale. Forms ask for it first, and the other times move with it. */
+  readonly mainTime: 'opensAt' | 'closesAt'
+  /** By default it asks for donations, admits whoever checks in, and is paid at a desk. It uses no outside platforms. */
+  readonly isFundraiser: boolean
 }
 
 const saleKinds: Readonly<Record<SaleKind, SaleTraits>> = {
-  timed: { closing: 'in_turn', filters: ['coming', 'unbid'], hasVenue: false, gathersNews: true },
-  silent: { closing: 'together', filters: ['unbid'], hasVenue: true, gathersNews: false },
-  live: { closing: 'by_hammer', filters: ['coming'], hasVenue: true, gathersNews: false },
+  timed: {
+    closing: 'in_turn',
+    filters: ['coming', 'unbid'],
+    hasVenue: false,
+    gathersNews: true,
+    mainTime: 'closesAt',
+    isFundraiser: false,
+  },
+  silent: {
+    closing: 'together',
+    filters: ['unbid'],
+    hasVenue: true,
+    gathersNews: false,
+    mainTime: 'closesAt',
+    isFundraiser: true,
+  },
+  live: {
+    closing: 'by_hammer',
+    filters: ['coming'],
+    hasVenue: true,
+    gathersNews: false,
+    mainTime: 'opensAt',
+    isFundraiser: false,
+  },
 }
 
 /** Closes that are further apart than this belong to different days of a sale, and each day has its own messages. */
@@ -37,6 +63,10 @@ export const saleBreakMs = 6 * 3_600_000
 
 export const findTraits = (sale: { readonly mode?: SaleMode | undefined }): SaleTraits =>
   saleKinds[findSaleKind(sale)]
+
+/** Whether the lots of a sale or a section are called from the desk, and so have no times of their own. */
+export const hasAuctioneer = (part: { readonly mode?: SaleMode | undefined }): boolean =>
+  findTraits(part).closing === 'by_hammer'
 
 type SaleDefaults = Omit<z.input<typeof saleBodies.createSale>, 'title'>
 
@@ -51,23 +81,26 @@ const saleDefaults: Readonly<Record<SaleKind, SaleDefaults>> = {
     closesEveryMs: 30_000,
     extendsAlone: true,
     selfPaddlesFrom,
+    showsCollection: true,
     softClose,
   },
   silent: {
     mode: 'silent',
     refusesImplausibleBids: true,
     selfPaddlesFrom,
+    showsCollection: true,
     softClose,
   },
   live: {
     mode: 'live',
     refusesImplausibleBids: true,
     selfPaddlesFrom,
+    showsCollection: true,
     needsApproval: true,
   },
 }
 
-type DefaultFeature = 'catalogue' | 'sale_day' | 'one_account' | 'timed_sales'
+type DefaultFeature = 'catalogue' | 'sale_day' | 'one_account' | 'timed_sales' | 'public_pickup'
 
 /** The defaults that a deployment refuses until its upgrade is finished. */
 const neededFeatures: Readonly<Record<string, DefaultFeature>> = {
@@ -77,6 +110,7 @@ const neededFeatures: Readonly<Record<string, DefaultFeature>> = {
   selfPaddlesFrom: 'one_account',
   extendsAlone: 'timed_sales',
   allowsLowerMaximum: 'timed_sales',
+  showsCollection: 'public_pickup',
 }
 
 interface Organiser {

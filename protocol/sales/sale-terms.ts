@@ -127,11 +127,12 @@ export const guestTerms = {
 }
 
 /** The terms that a sale can do without. In an edit, `null` removes them. */
-const optionalTerms = {
+export const optionalTerms = {
   ...guestTerms,
   showsDonors: yesOrNo.describe(
     'Shows the name in the private field `donor` on the pages and table cards of lots',
   ),
+  showsCollection: yesOrNo.describe('Shows `collection` on the pages of the sale and its lots'),
   place: line(titleLengthMax),
   description: paragraphs(1, saleDescriptionLengthMax).describe('Introduces the sale to bidders'),
   conditions: paragraphs(1, conditionsLengthMax).describe('The conditions of sale'),

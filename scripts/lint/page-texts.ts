@@ -11,6 +11,8 @@ interface AstNode {
   readonly [field: string]: unknown
 }
 
+const tags: readonly unknown[] = ['t', 'tGuests']
+
 /** The texts of one source. */
 export function textsOf(source: string, lang: 'ts' | 'tsx'): readonly string[] {
   const found: string[] = []
@@ -21,7 +23,7 @@ export function textsOf(source: string, lang: 'ts' | 'tsx'): readonly string[] {
       return
     }
     const { quasi, tag, type } = node as AstNode
-    if (type === 'TaggedTemplateExpression' && (tag as AstNode)['name'] === 't') {
+    if (type === 'TaggedTemplateExpression' && tags.includes((tag as AstNode)['name'])) {
       const parts = (quasi as { readonly quasis: readonly { readonly value: { readonly cooked: string } }[] })
         .quasis
       found.push(

@@ -58,6 +58,8 @@ beforeAll(async () => {
       mode: 'silent',
       closesAt: Date.now() + 9_000_000,
       conditions: 'Pay on the day',
+      description: 'Viewing on 3 April',
+      collection: 'Hill Farm, 4 April',
       charges,
     })
   ).id
@@ -132,7 +134,10 @@ test.runIf(here)('unsold lots go home or into the next sale, and the old sale is
   await inspect('copy')
   await submitDialog(page, { Title: 'Summer', 'Lower estimates by': '20' }, 'Create the copy')
   const next = readShownId()
-  await findButton(page, 'Publish').waitFor()
+  expect(await http.sale(next)).not.toHaveProperty('collection')
+  await findButton(page, 'Publish').click()
+  await waitForText(page.getByRole('dialog'), 'Viewing on 3 April')
+  await keepScreenshot(page, 'next-sale/publish')
   await page.goto(`${house.url}/#/manage/${id}/results`)
   await findButton(page, 'Bring back lot 4').click()
   await findButton(page, 'Move lot 4').click()

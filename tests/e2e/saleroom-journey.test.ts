@@ -309,10 +309,10 @@ describe.runIf(hasChromium())('saleroom', () => {
 
     await openSaleInOffice(clerk)
     await journey.screenshot(clerk, 'overview')
-    await openSaleTab(clerk, 'Guests')
-    await waitForText(findRow(findPanel(clerk, 'Guests'), online.name), '4242')
+    await openSaleTab(clerk, 'Bidders')
+    await waitForText(findRow(findPanel(clerk, 'Bidders'), online.name), '4242')
     await journey.screenshot(clerk, 'paddles')
-    await findButton(findRow(findPanel(clerk, 'Guests'), online.name), /^Approve/).click()
+    await findButton(findRow(findPanel(clerk, 'Bidders'), online.name), /^Approve/).click()
     expect((await mail.next(online.email, /paddle/i)).text).toContain(saleAddress)
 
     for (const person of [walkIn, dealer, absentee]) {
@@ -535,6 +535,7 @@ describe.runIf(hasChromium())('saleroom', () => {
       ] as const
       for (const [search, method, owed] of payments) {
         await findBuyer(search, method, owed)
+        expect(await cashier.getByLabel('Mark the lots collected').isChecked()).toBe(method !== 'Transfer')
         if (method !== 'Cash') await cashier.getByLabel('Reference').fill(`${method} 0042`)
         if (method === 'Transfer') await journey.killServer()
         await findButton(cashier, 'Record payment').click()
@@ -719,8 +720,8 @@ describe.runIf(hasChromium())('saleroom', () => {
     await manager.getByRole('heading', { name: nextTitle }).waitFor()
     await findButton(manager, 'Publish').click()
     await submitDialog(manager, {}, 'Publish now')
-    await openSaleTab(manager, 'Guests')
-    const row = findRow(findPanel(manager, 'Guests'), dealer.name)
+    await openSaleTab(manager, 'Bidders')
+    const row = findRow(findPanel(manager, 'Bidders'), dealer.name)
     await waitForText(row, `Also owes ${pounds(owedFor(3, 4, 6))}`)
     await openPerson(manager, dealer.name)
     await pressInMore(manager, 'Block')

@@ -9,6 +9,7 @@ import type { Random } from '../../../lib/runtime/random.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import { findTraits, hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { donate, getGiving } from '../../core/billing/giving.ts'
 import { type HouseHttp, isEnded, ProblemError } from '../../core/index.ts'
 import { acceptConditions, readDesk } from '../../core/live-sales.ts'
@@ -53,7 +54,7 @@ export async function bidInSale(demo: Demo, sale: SaleBody): Promise<void> {
   const seller = await as(sellerId, ['seller'])
   /** The most that anybody here pays for each lot. It is 0 once a person has been outbid on it. */
   const worth = new Map<AuctionId, number>()
-  const appeal = sale.mode === 'silent' ? (await getGiving(seller, sale.id)).appeals[0] : undefined
+  const appeal = findTraits(sale).isFundraiser ? (await getGiving(seller, sale.id)).appeals[0] : undefined
   for (let turn = 0; !signal.aborted; turn += 1) {
     const { http } = random.pick(room)
     const { lots } = await http.lots(sale.id)
@@ -73,7 +74,7 @@ export async function bidInSale(demo: Demo, sale: SaleBody): Promise<void> {
       )
     await sleep(
       systemClock,
-      ((sale.mode === 'live' ? 4 : 1) * (100 + random.below(900)) * everyMs) / 15_000 + 50,
+      ((hasAuctioneer(sale) ? 4 : 1) * (100 + random.below(900)) * everyMs) / 15_000 + 50,
       signal,
     )
   }
@@ -82,7 +83,7 @@ export async function bidInSale(demo: Demo, sale: SaleBody): Promise<void> {
     if (lot.askingBid > (worth.get(lot.id) ?? 0)) return
     if (isPerson((await refusable(readDesk(seller, lot.id)))?.current?.bidderId)) {
       worth.set(lot.id, 0)
-      if (sale.mode !== 'live' && lot.closesAt - Date.now() < 2 * everyMs) return
+      if (!hasAuctioneer(sale) && lot.closesAt - Date.now() < 2 * everyMs) return
     }
     // A plain bid, because a hidden maximum would outbid a person again and again.
     await refusable(bidder.placeBid({ auctionId: lot.id, amount: lot.askingBid, kind: 'exact' }))

@@ -29,7 +29,10 @@ interface AnnouncementsProps {
 }
 
 /** The fair warning that is in force. `auction` is `undefined` while it loads. */
-export function useWarning(said: readonly Announced[], auction: AuctionView | undefined): Announced | undefined {
+export function useWarning(
+  said: readonly Announced[],
+  auction: AuctionView | undefined,
+): Announced | undefined {
   const seen = useRef<{ bidCount?: number; cleared?: Announced | undefined }>({}).current
   if (auction === undefined) return undefined
 

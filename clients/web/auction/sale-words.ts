@@ -2,7 +2,7 @@
 
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
+import { findTraits, hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import type { SectionBody } from '../../../protocol/sales/sections.ts'
 import { t } from '../base/text.ts'
 import { momentInWords } from '../base/words.ts'
@@ -21,8 +21,7 @@ export const findSection = (
   id: string | undefined,
 ): SectionBody | undefined => sale?.sections?.find((section) => section.id === id)
 
-export const hasLiveLots = ({ mode, sections = [] }: SaleBody): boolean =>
-  mode === 'live' || sections.some((section) => section.mode === 'live')
+export const hasLiveLots = (sale: SaleBody): boolean => [sale, ...(sale.sections ?? [])].some(hasAuctioneer)
 
 export const describeKind = ({ mode, sections }: SaleBody): string | undefined =>
   mode && sections?.some((section) => section.mode !== mode)
@@ -38,12 +37,12 @@ export function describeSchedule(
   first: AuctionView | undefined,
   nowMs: number,
 ): string | undefined {
-  const { closesEveryMs, mode, timeZone } = sale
+  const { closesEveryMs, timeZone } = sale
   const closesAt = findClosingTime(sale)
   const at = (ms: number): string => momentInWords(ms, timeZone)
   if (sale.pausedAt !== undefined) return t`Paused`
   // The lots of a live sale have no times of their own.
-  if (mode === 'live') return sale.opensAt === undefined ? undefined : at(sale.opensAt)
+  if (hasAuctioneer(sale)) return sale.opensAt === undefined ? undefined : at(sale.opensAt)
   const opensAt = sale.opensAt ?? (sale.draft ? undefined : first?.opensAt)
   if (opensAt !== undefined && opensAt > nowMs) return `${t`Opens`}: ${at(opensAt)}`
   const closes = sale.sections?.map((section) => section.closesAt ?? 0).filter((ms) => ms > nowMs) ?? []

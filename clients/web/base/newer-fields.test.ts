@@ -43,6 +43,15 @@ const harmless = {
     'PATCH /sales/{id} extendsAlone',
     'POST /sales extendsAlone',
   ],
+  'pages offer these only with the feature `public_pickup`': [
+    'PATCH /sales/{id} showsCollection',
+    'POST /sales showsCollection',
+    'POST /sales/{id}/copy replace',
+    'POST /sales/{id}/copy replace.collection',
+    'POST /sales/{id}/copy replace.description',
+    'POST /sales/{id}/copy replace.place',
+    'POST /sales/{id}/copy replace.showsCollection',
+  ],
   'only a deployment with the feature `timed_sales` has lots with a multiplier, or shows the field': [
     'POST /bids multiplier',
     'PATCH /auctions/{id} multiplier',

@@ -81,8 +81,15 @@ export function t<Values extends readonly (string | number)[]>(
   ? MoneyText
   : string
 export function t(parts: TemplateStringsArray, ...values: readonly (string | number)[]): string {
-  const key = parts.reduce((text, part, at) => `${text}{${at - 1}}${part}`)
-  return translated(key).replace(/\{(\d)\}(\.?)/g, (_, at, stop) => {
+  return fillPattern(findPattern(parts), values)
+}
+
+/** The translation of a template, with `{0}` for its first value. */
+export const findPattern = (parts: TemplateStringsArray): string =>
+  translated(parts.reduce((text, part, at) => `${text}{${at - 1}}${part}`))
+
+export function fillPattern(pattern: string, values: readonly (string | number)[]): string {
+  return pattern.replace(/\{(\d)\}(\.?)/g, (_, at, stop) => {
     const value = String(values[Number(at)])
     // A value may bring its own full stop, as a server's message or "p. m." does.
     return value.endsWith('.') ? value : value + stop

@@ -6,6 +6,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { announcementLengthMax } from '../../../protocol/limits.ts'
+import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { isEnded } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
@@ -93,7 +94,8 @@ export function Controls(props: ControlsProps): JSX.Element {
     keyOfAct[act] === keyOfAct.resume && available.includes('resume') ? 'resume' : act,
   )
   const app = useApp()
-  const isSilent = (findSection(rostrum.sale, lot.section) ?? rostrum.sale)?.mode === 'silent'
+  const isSilent =
+    findTraits(findSection(rostrum.sale, lot.section) ?? rostrum.sale ?? {}).closing === 'together'
   // The clock may bring the next lot to the desk while the question is open.
   const confirmClose = async (): Promise<boolean> =>
     (await app.ask(t`End the bidding on lot ${numberOf(lot)} before its time?`, t`Close now`)) &&

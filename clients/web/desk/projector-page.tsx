@@ -1,4 +1,4 @@
-/** The screen for the room at a fundraiser: the total raised, the appeals, the lots without a bid, and a code to scan. */
+/** The screen for the room: the sale's total, the appeals, the lots without a bid, and a code to scan. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
@@ -8,7 +8,7 @@ import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { getPapers, getProgress } from '../../core/billing/giving.ts'
 import { maySell } from '../base/identity.ts'
 import { shortMoney } from '../base/money-text.ts'
-import { organisation } from '../base/organisation.ts'
+import { isSaleroom, organisation } from '../base/organisation.ts'
 import { pictureAddress } from '../base/picture-address.ts'
 import { hashOf, houseUrlOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -24,6 +24,7 @@ import { RoomPage } from './room-page.tsx'
 import '../giving/projector.css'
 import { apiOf } from '../../core/api/index.ts'
 import { useLive } from '../base/ui/use-live.ts'
+import { nameTotal } from '../staff/house-words.ts'
 import { useLasting } from '../staff/use-lasting.ts'
 
 const lotsPerTurn = 6
@@ -67,8 +68,8 @@ function TotalsScreen({ saleId }: { readonly saleId: SaleId }): JSX.Element {
           </header>
           <Totals progress={data} />
           <div class="projector-code">
-            <QrCode text={url} label={t`Scan to bid or give`} />
-            <strong>{t`Scan to bid or give`}</strong>
+            <QrCode text={url} label={inviteToScan(data)} />
+            <strong>{inviteToScan(data)}</strong>
             {sale?.sections && <NextClose sale={sale} />}
             {sale?.closesAt !== undefined && !sale.sections && <SaleClose sale={sale} />}
           </div>
@@ -78,6 +79,9 @@ function TotalsScreen({ saleId }: { readonly saleId: SaleId }): JSX.Element {
     </Loaded>
   )
 }
+
+const inviteToScan = ({ appeals }: ProgressBody): string =>
+  isSaleroom() && !appeals.some(({ open }) => open) ? t`Scan to bid` : t`Scan to bid or give`
 
 function SaleClose({ sale }: { readonly sale: SaleBody }): JSX.Element | null {
   const closesAt = sale.effectiveClosesAt ?? sale.closesAt
@@ -95,8 +99,8 @@ function Totals({ progress }: { readonly progress: ProgressBody }): JSX.Element 
   ] as const
   return (
     <div class="projector-totals">
-      <section aria-label={t`Total raised`}>
-        <h2>{t`Total raised`}</h2>
+      <section aria-label={nameTotal(progress)}>
+        <h2>{nameTotal(progress)}</h2>
         <Money
           class={`projector-raised ${isLong ? 'projector-long' : ''}`}
           amount={raised}

@@ -8,6 +8,7 @@ import { useApp } from '../base/ui/app-context.ts'
 import { Countdown } from '../base/ui/countdown.tsx'
 import { momentInWords } from '../base/words.ts'
 import './evening.css'
+import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { type Live, useLive } from '../base/ui/use-live.ts'
 
@@ -33,7 +34,7 @@ export function SectionTime({
   const nowMs = useApp().session.serverNowMs()
   const { closesAt, count, id, over, scheduled } = summary
   const at = (atMs: number): string => describeTime(atMs, nowMs, sale.timeZone)
-  const inherited = closesAt !== undefined || sale.mode === 'live' ? sale.opensAt : undefined
+  const inherited = closesAt !== undefined || hasAuctioneer(sale) ? sale.opensAt : undefined
   const { opensAt = inherited } = findSection(sale, id) ?? {}
   const start = scheduled === count && opensAt !== undefined && opensAt > nowMs && at(opensAt)
   if (over === count) return <span>{t`Bidding is over`}</span>

@@ -104,4 +104,5 @@ export const spanish: Readonly<Record<string, string>> = {
   '{0} each, plus tax.': '{0} por unidad, más impuestos.',
   '{0} each.': '{0} por unidad.',
   '{0} raised of {1}': 'Recaudado: {0} de {1}',
+  'Scan to bid': 'Escanea para pujar',
 }

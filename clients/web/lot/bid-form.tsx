@@ -29,11 +29,11 @@ import { typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { Button, SubmitButton } from '../base/ui/button.tsx'
 import { isAwaited, isSecret, nameLot, sentenceOf, unitsOf } from '../base/words.ts'
+import { BidBar } from './bid-bar.tsx'
 import { AmountEntry, Bill, KindSwitch, kindHelp } from './bid-fields.tsx'
 import { type HeldBid, takeHeldBid } from './held-bid.ts'
 import type { LotFeed } from './lot-feed.ts'
 import { useBidDraft } from './use-bid-draft.ts'
-import { BidBar } from './bid-bar.tsx'
 
 interface BidFormProps {
   readonly feed: LotFeed
@@ -150,8 +150,8 @@ export function BidForm(props: BidFormProps): JSX.Element {
       onSubmit={form.submit}
     >
       {!isCompact && fields}
-<BidBar auction={auction} isTyped={draft.isTyped}>
-{props.summary}
+      <BidBar auction={auction} isTyped={draft.isTyped}>
+        {props.summary}
         {/* The label says why the button waits. */}
         <SubmitButton
           class="button button-primary button-tall bid-button"
@@ -171,7 +171,7 @@ export function BidForm(props: BidFormProps): JSX.Element {
         <p class="message" id="bid-message" role="alert" data-tone={message?.tone}>
           {message?.text}
         </p>
-</BidBar>
+      </BidBar>
       {sale != null && typed.ok && (
         <Bill context={context} amount={typed.amount} kind={kind.value} sale={sale} paddle={paddle} />
       )}
@@ -222,7 +222,14 @@ function Fields({ context, form }: PartProps): JSX.Element {
 }
 
 /** The buttons for buying now, and for withdrawing a sealed or absentee bid. */
-function OtherButtons({ context: { auction, you }, feed, form, isCompact, onJoin, sale }: PartProps): JSX.Element {
+function OtherButtons({
+  context: { auction, you },
+  feed,
+  form,
+  isCompact,
+  onJoin,
+  sale,
+}: PartProps): JSX.Element {
   const mayWithdraw = ((isSecret(auction) && !showsRanks(auction)) || isAwaited(auction)) && hasSealedBid(you)
   const whyDisabled = !feed.isConnected && t`Reconnecting…`
   return (
@@ -232,7 +239,11 @@ function OtherButtons({ context: { auction, you }, feed, form, isCompact, onJoin
           class="button button-wide"
           whyDisabled={whyDisabled}
           isBusy={!form.isFree}
-          stake={{ subject: auction.id, amount: computeLotTotal(auction, auction.buyNow), isSudden: isCompact }}
+          stake={{
+            subject: auction.id,
+            amount: computeLotTotal(auction, auction.buyNow),
+            isSudden: isCompact,
+          }}
           onPress={() => (onJoin === undefined ? void feed.requests.buyNow(sale) : onJoin())}
         >
           {t`Buy now for ${bidMoney(auction.buyNow, auction)}`}

@@ -9,15 +9,14 @@ import { Banner } from '../auction/banner.tsx'
 import { contextOf, takesBids } from '../auction/bid-words.ts'
 import { isStale } from '../auction/lot-model.ts'
 import type { SaleVisit } from '../auction/sale-visit.ts'
-import { findSection } from '../auction/sale-words.ts'
 import { type StandingLine, standingOf } from '../auction/standing.ts'
 import { t } from '../base/text.ts'
 import { Button } from '../base/ui/button.tsx'
+import { BidStatus } from './bid-bar.tsx'
 import { BidForm } from './bid-form.tsx'
 import { Clock, Price, PriceAnnouncer } from './figures.tsx'
 import type { HeldBid } from './held-bid.ts'
 import type { LotFeed } from './lot-feed.ts'
-import { BidStatus } from './bid-bar.tsx'
 
 interface BidPanelProps {
   readonly feed: LotFeed
@@ -48,10 +47,15 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
   const isBidder = identity?.roles.includes('bidder') === true && identity.id !== auction.sellerId
   const isLoading = visit !== undefined && (visit.sale === undefined || (isBidder && !isKnown(visit)))
   const hasForm = onJoin !== undefined || (isBidder && (isLoading || visit?.isAdmitted !== false))
-  const isRoomOnly = auction.live && findSection(visit?.sale, auction.section)?.roomOnly
+  const isRoomOnly = auction.live && visit?.sale?.sections?.find(({ id }) => id === auction.section)?.roomOnly
   const { askingBid, openingBid, schedule } = auction
   return (
-    <section class="lot-panel" aria-label={t`Bidding`} data-stale={stale || undefined} data-steady={isCompact || auction.live}>
+    <section
+      class="lot-panel"
+      aria-label={t`Bidding`}
+      data-stale={stale || undefined}
+      data-steady={isCompact || auction.live}
+    >
       <div class="lot-figures">
         <Price auction={auction} isStale={stale} alias={state.alias} />
         {!auction.live && <Clock auction={auction} isStale={stale} timeZone={visit?.sale?.timeZone} />}
@@ -76,7 +80,11 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
           onJoin={onJoin}
           isLoading={isLoading}
           isCompact={isCompact}
-          summary={<BidStatus state={state} auction={auction}>{warning ? <mark>{warning.text}</mark> : props.news}</BidStatus>}
+          summary={
+            <BidStatus state={state} auction={auction}>
+              {warning ? <mark>{warning.text}</mark> : props.news}
+            </BidStatus>
+          }
         />
       )}
       {isBidder && <Reveal feed={feed} />}

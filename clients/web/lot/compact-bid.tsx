@@ -7,16 +7,16 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { isEnded } from '../../core/index.ts'
 import type { Announced } from '../auction/announcements.tsx'
+import { takesBids } from '../auction/bid-words.ts'
 import type { LotState } from '../auction/lot-model.ts'
 import type { SaleVisit } from '../auction/sale-visit.ts'
+import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
+import { BidBar, BidStatus } from './bid-bar.tsx'
 import { BidPanel } from './bid-panel.tsx'
 import { useLotFeed } from './lot-feed.ts'
-import { BidBar, BidStatus } from './bid-bar.tsx'
-import { t } from '../base/text.ts'
-import { takesBids } from '../auction/bid-words.ts'
-import { isEnded } from '../../core/index.ts'
 import './bidding.css'
 import './bid-bar.css'
 
@@ -52,7 +52,13 @@ export function CompactBid({ lot, visit, said, isPinned, wonLot, onChange }: Com
 }
 
 /** Keeps the button's place while the lot takes no bids, so that a late tap does not open whatever lies beneath. */
-function IdleBar({ state, auction }: { readonly state: LotState; readonly auction: AuctionView }): JSX.Element {
+function IdleBar({
+  state,
+  auction,
+}: {
+  readonly state: LotState
+  readonly auction: AuctionView
+}): JSX.Element {
   const reason = isEnded(auction) ? t`Bidding has closed` : t`One moment, please`
   return (
     <BidBar auction={auction}>

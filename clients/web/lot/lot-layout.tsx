@@ -94,6 +94,12 @@ function LotTerms({ auction, sale }: Pick<LotLayoutProps, 'auction' | 'sale'>): 
   return (
     <div>
       {sale?.consignorsMayBid && <p>{t`Consignors may bid on their own lots`}</p>}
+      {sale?.showsCollection && sale.collection !== undefined && (
+        <details class="lot-fold" open>
+          <summary>{t`Where to collect`}</summary>
+          <p dir="auto">{sale.collection}</p>
+        </details>
+      )}
       <details class="lot-fold" onToggle={() => setOpened(true)}>
         <summary>{t`How bidding works`}</summary>
         {code && <Terms rows={code.listTerms(auction, sale)} />}

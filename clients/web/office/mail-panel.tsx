@@ -18,6 +18,7 @@ import { blameField } from './people/fields.tsx'
 import './mail-panel.css'
 import { Loaded } from '../base/ui/load.tsx'
 import { useLive } from '../base/ui/use-live.ts'
+import { tGuests } from '../staff/house-words.ts'
 
 type Failure = MailStatus['failures'][number]
 
@@ -78,7 +79,7 @@ export function MailPanel(): JSX.Element {
             </>
           ) : (
             <>
-              <p>{t`E-mail is not set up, so no invitations or notices are sent. To sign a guest in, show them their QR code.`}</p>
+              <p>{tGuests`E-mail is not set up, so no invitations or notices are sent. To sign a guest in, show them their QR code.`}</p>
               <div class="actions">
                 <Link to={{ page: 'office', section: 'setup' }} label={t`Set up e-mail`} />
               </div>

@@ -5,6 +5,7 @@ import type { HouseHttp } from '../../core/index.ts'
 import { t } from '../base/text.ts'
 import type { useApp } from '../base/ui/app-context.ts'
 import { useLive } from '../base/ui/use-live.ts'
+import { tGuests } from '../staff/house-words.ts'
 
 const causeWords = {
   login: t`E-mail is paused, because the mail server refuses the login. Messages are kept.`,
@@ -13,7 +14,7 @@ const causeWords = {
 }
 
 const warnOfLocalLinks = (url: string): string =>
-  t`Links in e-mail lead to ${url}, which guests cannot open from home or with mobile data.`
+  tGuests`Links in e-mail lead to ${url}, which guests cannot open from home or with mobile data.`
 
 /** Whether e-mail is known to be set up. */
 export const useHasMail = (): boolean => useLive((http) => http.signInMethods()).data?.email === true

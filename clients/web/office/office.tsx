@@ -56,7 +56,7 @@ import { TextsPage } from './setup/texts-page.tsx'
 import { NewSalePage, WelcomePage } from './site/first-run.tsx'
 import { UnfinishedWorkNotice } from './unfinished-work-notice.tsx'
 
-const titles: Readonly<Record<string, string>> = {
+const listTitles = (): Readonly<Record<string, string>> => ({
   ...salePageNames,
   manage: salePageNames.overview,
   people: t`People`,
@@ -73,7 +73,7 @@ const titles: Readonly<Record<string, string>> = {
   exports: t`Exports`,
   invoice: t`Invoice`,
   payments: t`Payment problems`,
-}
+})
 const featureOfPage: Readonly<Record<string, PageFeature>> = {
   people: 'people',
   staff: 'people',
@@ -104,7 +104,7 @@ const pageName = (route: Route): string => ('section' in route && route.section)
 const menuName = (route: Route): string => (pageName(route) === 'person' ? 'people' : pageName(route))
 
 export function Office({ route }: { readonly route: Route }): JSX.Element {
-  useTitle(titles[menuName(route)] ?? t`Office`)
+  useTitle(listTitles()[menuName(route)] ?? t`Office`)
   const { identity } = useApp()
   const methods = useLive((http) => http.signInMethods())
   const feature = featureOfPage[pageName(route)]
@@ -135,7 +135,7 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
       {isFeatureOn('invoices') && pageName(route) !== 'payments' && <ProblemsNotice />}
       <CardsOn.Provider value={methods.data?.cards === true && !('id' in route && isPractice(route.id))}>
         {isPageOff ? (
-          <PageHead title={titles[pageName(route)] ?? ''} />
+          <PageHead title={listTitles()[pageName(route)] ?? ''} />
         ) : (
           <DialogHost>
             <Page route={route} />

@@ -52,7 +52,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Todos verán el remate, y no podrá volver a ser un borrador. Aún podrás añadir lotes y corregirlos.',
   'Fact {0}': 'Dato {0}',
   'Finish publishing': 'Terminar de publicar',
-  'For example, when to pay and how to collect.': 'Por ejemplo, cuándo pagar y cómo recoger.',
   'Has bids': 'Tiene pujas',
   'High estimate': 'Estimación alta',
   'It is recorded with the change, and bidders can read it.':

@@ -19,10 +19,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'Next guest': 'Siguiente invitado',
   'Undo check-in': 'Deshacer la llegada',
   'Bid for this guest': 'Pujar por este invitado',
-  'Another volunteer has just checked this guest in. Nothing was changed.':
-    'Otra persona acaba de registrar la llegada de este invitado. No se ha cambiado nada.',
-  'This account or its shared paddle is in use, so only the guest or an operator can change these details. If a stranger has signed in, the sale’s manager can remove their bids, and then correct the address or number here.':
-    'Esta cuenta o su paleta compartida está en uso, así que solo el invitado o un operador pueden cambiar estos datos. Si ha entrado un desconocido, el responsable del remate puede anular sus pujas y corregir después aquí el correo o el teléfono.',
+  'Another volunteer has just checked this bidder in. Nothing was changed.':
+    'Otra persona acaba de registrar la llegada de este postor. No se ha cambiado nada.',
+  'This account or its shared paddle is in use, so only the bidder or an operator can change these details. If a stranger has signed in, the sale’s manager can remove their bids, and then correct the address or number here.':
+    'Esta cuenta o su paleta compartida está en uso, así que solo el postor o un operador pueden cambiar estos datos. Si ha entrado un desconocido, el responsable del remate puede anular sus pujas y corregir después aquí el correo o el teléfono.',
   'This person may not bid. Ask the manager of the sale.':
     'Esta persona no puede pujar. Consulta al responsable del remate.',
   'Check in': 'Registrar llegada',

@@ -11,8 +11,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Enter two different numbers.': 'Escribe dos números distintos.',
   'Staff have entered bids or pledges under these numbers. Ask a manager of the sale to swap them.':
     'El personal ha anotado pujas o compromisos con estos números. Pide a un responsable de la venta que los intercambie.',
-  'One of the guests would go over their limit. Raise it first.':
-    'Uno de los invitados superaría su límite. Súbelo primero.',
+  'One of the bidders would go over their limit. Raise it first.':
+    'Uno de los postores superaría su límite. Súbelo primero.',
   'Something has changed since this list was made, or a bid can no longer move. Go back and look again.':
     'Algo ha cambiado desde que se hizo esta lista, o una puja ya no se puede trasladar. Vuelve atrás y revísala.',
   '{0} now has paddle {1}, and {2} has paddle {3}.':

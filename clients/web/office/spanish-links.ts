@@ -1,7 +1,7 @@
 /** Spanish for linking people. */
 export const spanish: Readonly<Record<string, string>> = {
-  'An earlier guest has this paddle number, so the two are linked and share a bill.':
-    'Un invitado anterior tiene este número de paleta, así que quedan vinculados y comparten la cuenta.',
+  'An earlier bidder has this paddle number, so the two are linked and share a bill.':
+    'Un postor anterior tiene este número de paleta, así que quedan vinculados y comparten la cuenta.',
   'Both now use paddle {0}.': 'Ahora ambos usan la paleta {0}.',
   'Both will use paddle {0}.': 'Ambos usarán la paleta {0}.',
   'Choose two different people.': 'Elige a dos personas distintas.',

@@ -1,8 +1,8 @@
 /** The Spanish texts of merging records, and of the state of invitations. */
 export const spanish: Readonly<Record<string, string>> = {
   'Merge two records': 'Fusionar dos fichas',
-  'Two guests share this e-mail address. Whoever reads it can sign in as either.':
-    'Dos invitados comparten este correo. Quien lo lea puede entrar como cualquiera de los dos.',
+  'Two bidders share this e-mail address. Whoever reads it can sign in as either.':
+    'Dos postores comparten este correo. Quien lo lea puede entrar como cualquiera de los dos.',
   'Likely duplicates': 'Posibles duplicados',
   Compare: 'Comparar',
   'No two records look like the same person.': 'No hay dos fichas que parezcan de la misma persona.',

@@ -43,10 +43,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Para guardar ahora un archivo de copia, ve a Administración.',
   'Bidding is open, but nobody has a paddle yet. Import a list, or put up the poster from Print.':
     'Ya se puede pujar, pero nadie tiene paleta todavía. Importa una lista o cuelga el cartel de Imprimir.',
-  Bidders: 'Postores',
-  'Add bidders': 'Añadir postores',
-  'Approve bidders': 'Aprobar postores',
-  'Add and invite bidders': 'Añade a los postores e invítalos',
   'Active bidders': 'Postores activos',
   'Add guests': 'Añadir invitados',
   'Give your staff their jobs': 'Asigna funciones al personal',

@@ -58,4 +58,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'Video address': 'Dirección del vídeo',
   '{0}: from': '{0}: desde',
   '{0}: increment': '{0}: incremento',
+  'Show this to everybody before the sale': 'Mostrarlo a todos antes del remate',
+  'Not copied: {0}': 'No se copia: {0}',
+  'Check the places and dates': 'Revisa los lugares y las fechas',
+  'The sale does not say where to collect.': 'El remate no indica dónde recoger.',
+  'For example, when and how to pay.': 'Por ejemplo, cuándo y cómo pagar.',
 }

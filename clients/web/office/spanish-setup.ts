@@ -125,8 +125,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'The latest messages were all refused. Check that your provider lets this account write to anyone. {0}':
     'Se rechazaron todos los últimos mensajes. Comprueba que tu proveedor permite a esta cuenta escribir a cualquier persona. {0}',
   'Stripe refuses payments or refunds: {0}': 'Stripe rechaza pagos o reembolsos: {0}',
-  'A new account cannot write to guests until Amazon grants it production access.':
-    'Una cuenta nueva no puede escribir a los invitados hasta que Amazon le conceda acceso de producción.',
+  'A new account cannot write to bidders until Amazon grants it production access.':
+    'Una cuenta nueva no puede escribir a los postores hasta que Amazon le conceda acceso de producción.',
   'Also test an address at another domain, because some accounts refuse those.':
     'Prueba también una dirección de otro dominio, porque algunas cuentas las rechazan.',
   'The provider’s smallest plan allows {0}. Enter the limit of your own plan.':

@@ -20,7 +20,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'todo, incluidas las reservas, los consignantes y las funciones',
   'runs the lots from the desk, and enters pledges': 'lleva los lotes desde la mesa y anota aportaciones',
   'invoices, payments, discounts and refunds': 'facturas, pagos, descuentos y reembolsos',
-  'adds guests, and gives out paddles': 'añade invitados y entrega paletas',
+  'adds bidders, and gives out paddles': 'añade postores y entrega paletas',
   'That page is not part of your job in this sale. Ask its manager.':
     'Esa página no forma parte de tu función en este remate. Consulta a su responsable.',
   'Consignors may bid on their own lots': 'Los consignantes pueden pujar por sus propios lotes',

@@ -16,9 +16,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'This number has reached its daily limit.': 'Este número ha alcanzado su límite diario.',
   'The number is in a country that is not allowed, here or in Twilio’s geographic permissions.':
     'El número es de un país no permitido, aquí o en los permisos geográficos de Twilio.',
-  'This is not a mobile number that can receive texts. Check it with the guest.':
+  'This is not a mobile number that can receive texts. Check it with the bidder.':
     'No es un móvil que pueda recibir SMS. Compruébalo con la persona.',
-  'The guest replied STOP. Only they can undo that, by replying START.':
+  'The bidder replied STOP. Only they can undo that, by replying START.':
     'La persona respondió STOP. Solo ella puede deshacerlo, respondiendo START.',
   'The phone was switched off or had no signal.': 'El teléfono estaba apagado o sin cobertura.',
   'The carrier blocked the text as unwanted. Check the sender’s registration.':
@@ -92,10 +92,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'Texts that you will need': 'SMS que vas a necesitar',
   'Guests of {0}: {1}. If all agree to texts, expect about {2} texts with {3} segments. Twilio charges for each segment.':
     'Invitados de {0}: {1}. Si todos aceptan los SMS, calcula unos {2} SMS con {3} segmentos. Twilio cobra por segmento.',
-  'This is no phone number, so the guest is imported without it.':
-    'Esto no es un teléfono, así que el invitado se importa sin él.',
-  'This guest wants no texts, so the number is kept only in their notes.':
-    'Este invitado no quiere SMS, así que el número solo se guarda en sus notas.',
+  'This is no phone number, so the bidder is imported without it.':
+    'Esto no es un teléfono, así que el postor se importa sin él.',
+  'This bidder wants no texts, so the number is kept only in their notes.':
+    'Este postor no quiere SMS, así que el número solo se guarda en sus notas.',
   'Type of phone': 'Tipo de teléfono',
   'Accepts texts': 'Acepta SMS',
   'Refuses texts': 'Rechaza los SMS',

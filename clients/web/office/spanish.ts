@@ -5,8 +5,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Add as a different person': 'Añadir como otra persona',
   'All sales': 'Todos los remates',
   'Already here': 'Ya está',
-  'An earlier guest has this e-mail address, so this one is imported without it.':
-    'Un invitado anterior tiene este correo, así que este se importa sin él.',
+  'An earlier bidder has this e-mail address, so this one is imported without it.':
+    'Un postor anterior tiene este correo, así que este se importa sin él.',
   'Ask {0} to scan this code with their phone’s camera.':
     'Pide a {0} que escanee este código con la cámara de su teléfono.',
   'Block in': 'Bloquear en',
@@ -90,7 +90,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Still trying': 'Se sigue intentando',
   'Suggested by your browser. E-mail uses UTC until you save.':
     'Sugerida por tu navegador. Los correos usan UTC hasta que guardes.',
-  'The file has no guests.': 'El archivo no tiene invitados.',
+  'The file has no bidders.': 'El archivo no tiene postores.',
   'The file has no such sheet.': 'El archivo no tiene esa hoja.',
   'The file is damaged. Open it in your spreadsheet program and save it again.':
     'El archivo está dañado. Ábrelo en tu programa de hojas de cálculo y guárdalo de nuevo.',
@@ -109,16 +109,16 @@ export const spanish: Readonly<Record<string, string>> = {
     'La hoja tiene filas ocultas. Revisa la lista de abajo.',
   'This column has no heading.': 'Esta columna no tiene encabezado.',
   'This column is not imported.': 'Esta columna no se importa.',
-  'This row is not a guest and is skipped.': 'Esta fila no es un invitado y se omite.',
+  'This row is not a bidder and is skipped.': 'Esta fila no es un postor y se omite.',
   'This link works only on this computer. For phones, start Martillo with --lan.':
     'Este enlace solo funciona en este equipo. Para teléfonos, inicia Martillo con --lan.',
-  'This repeats an earlier guest, who is imported once.':
-    'Repite a un invitado anterior, que se importa una sola vez.',
+  'This repeats an earlier bidder, who is imported once.':
+    'Repite a un postor anterior, que se importa una sola vez.',
   'This row repeats the headings and is skipped.': 'Esta fila repite los encabezados y se omite.',
   'This sheet also has data, but was not read.': 'Esta hoja también tiene datos, pero no se leyó.',
   'This value is missing or not valid.': 'Este valor falta o no es válido.',
-  'This value is not imported, because a guest can have only one.':
-    'Este valor no se importa, porque un invitado solo puede tener uno.',
+  'This value is not imported, because a bidder can have only one.':
+    'Este valor no se importa, porque un postor solo puede tener uno.',
   'Time zone': 'Zona horaria',
   'To import: {0}. Already here: {1}. With problems: {2}.':
     'Por importar: {0}. Ya están: {1}. Con problemas: {2}.',

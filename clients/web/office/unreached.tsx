@@ -11,6 +11,7 @@ import type {
 import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
 import { useLive } from '../base/ui/use-live.ts'
+import { tGuests } from '../staff/house-words.ts'
 import { Panel } from '../staff/parts.tsx'
 import { PersonLink } from '../staff/person-link.tsx'
 import { describeTexts } from './text-words.ts'
@@ -29,8 +30,8 @@ const obstacleWords: Readonly<Record<MailObstacle, string>> = {
 }
 
 const headings = {
-  INVITATION: (count: number) => t`Guests whom the invitation does not reach: ${count}`,
-  ANNOUNCEMENT: (count: number) => t`Guests whom this e-mail does not reach: ${count}`,
+  INVITATION: (count: number) => tGuests`Guests whom the invitation does not reach: ${count}`,
+  ANNOUNCEMENT: (count: number) => tGuests`Guests whom this e-mail does not reach: ${count}`,
   INVOICE: (count: number) => t`Buyers whose invoices cannot be e-mailed: ${count}`,
   RECEIPT: (count: number) => t`Buyers whose receipts cannot be e-mailed: ${count}`,
 }

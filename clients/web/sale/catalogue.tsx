@@ -6,7 +6,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/ho
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
+import { findTraits, hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { shareMarks } from '../account/own-marks.ts'
 import { LotCard, WatchedCard } from '../auction/lot-card.tsx'
 import { markCard, type OwnMarks } from '../auction/own-mark.ts'
@@ -92,7 +92,7 @@ function Tools({ sale, choices, choose }: ToolsProps): JSX.Element {
                 onChange={(event) => choose({ sort: event.currentTarget.value })}
               >
                 <option value="">{t`Lot number`}</option>
-                {sale.mode !== 'live' && <option value="closing">{t`Ending soon`}</option>}
+                {!hasAuctioneer(sale) && <option value="closing">{t`Ending soon`}</option>}
                 <option value="lowest">{t`Lowest price`}</option>
                 <option value="highest">{t`Highest price`}</option>
               </select>

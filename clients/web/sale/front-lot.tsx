@@ -9,22 +9,22 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import type { OwnMarks } from '../auction/own-mark.ts'
 import { isEnded } from '../../core/index.ts'
 import type { Announced } from '../auction/announcements.tsx'
 import type { LotState } from '../auction/lot-model.ts'
+import type { OwnMarks } from '../auction/own-mark.ts'
+import { calledLot } from '../auction/running-bids.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import type { SaleVisit } from '../auction/sale-visit.ts'
+import { closesByClock, findClosingTime, findSection, isSilent } from '../auction/sale-words.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
+import { useTick } from '../base/ui/countdown.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { CompactBid } from '../lot/compact-bid.tsx'
 import { estimateOf } from '../lot/lot-description.ts'
 import { Video } from '../video/video.tsx'
 import type { ShownLots } from './shown-lots.ts'
-import { closesByClock, findClosingTime, findSection, isSilent } from '../auction/sale-words.ts'
-import { useTick } from '../base/ui/countdown.tsx'
-import { calledLot } from '../auction/running-bids.ts'
 
 const restMs = 5_000
 /** A timed sale features its next lot from this long before that lot closes. */
@@ -129,7 +129,9 @@ export function FrontLot({ lot, lots, visit, marks, said, onChange, children }: 
         <div class="front-panel">
           <CompactBid
             key={lot.id}
-            lot={lot} isPinned={isPinned} wonLot={previous && marks.get(previous.id)?.status === 'won' ? numberOf(previous) : undefined}
+            lot={lot}
+            isPinned={isPinned}
+            wonLot={previous && marks.get(previous.id)?.status === 'won' ? numberOf(previous) : undefined}
             visit={visit}
             said={said.filter((one) => one.lot === number)}
             onChange={onChange}

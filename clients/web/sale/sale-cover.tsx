@@ -3,6 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { describeKind, describeSchedule, findClosingTime, isSilent } from '../auction/sale-words.ts'
 import { money } from '../base/money-text.ts'
 import { plural, t } from '../base/text.ts'
@@ -59,6 +60,12 @@ export function SaleAbout({ sale, children }: Pick<SaleCoverProps, 'sale' | 'chi
   return (
     <div class="sale-intro">
       {sale.description !== undefined && <Description text={sale.description} />}
+      {sale.showsCollection && sale.collection !== undefined && (
+        <div class="sale-collection">
+          <strong>{t`Where to collect`}</strong>
+          <Description text={sale.collection} />
+        </div>
+      )}
       <div class="sale-actions">{children}</div>
       <div class="sale-small-print">
         <Conditions sale={sale} />
@@ -81,7 +88,7 @@ interface SaleCoverProps {
 
 export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JSX.Element {
   const nowMs = useApp().session.serverNowMs()
-  const { coverPicture, currency, draft, mode, place, title } = sale
+  const { coverPicture, currency, draft, place, title } = sale
   const { all, isComplete, totals } = lots
   const stage = stageOf(lots)
   const count = lots.ids.length
@@ -96,7 +103,7 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
     stage === 'open' &&
     !draft &&
     !sale.pausedAt &&
-    mode !== 'live' &&
+    !hasAuctioneer(sale) &&
     closesAt !== undefined &&
     closesAt > nowMs
   return (

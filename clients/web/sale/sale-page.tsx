@@ -10,6 +10,7 @@ import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import { JoinSale, useJoinDialog } from '../account/join-sale.tsx'
 import { shareMarks } from '../account/own-marks.ts'
 import { ReachPrompt } from '../account/reach-prompt.tsx'
@@ -31,7 +32,6 @@ import { FrontLot, useFrontLot } from './front-lot.tsx'
 import { SaleAbout, SaleCover, stageOf } from './sale-cover.tsx'
 import { type ShownLots, shareLots } from './shown-lots.ts'
 import { useSaleVisit } from './use-sale-visit.ts'
-import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import './sale.css'
 
 const announcementsKept = 20
@@ -117,7 +117,11 @@ function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
     </>
   )
   return (
-    <section class="page sale-page" data-has-front={front !== undefined} data-has-venue={findTraits(sale).hasVenue}>
+    <section
+      class="page sale-page"
+      data-has-front={front !== undefined}
+      data-lots-first={front === undefined && !findTraits(sale).hasVenue}
+    >
       {sale.draft && <DraftNotice id={sale.id} />}
       <SaleCover sale={sale} lots={lots} revision={revision} isBrief={front !== undefined}>
         {actions}

@@ -17,6 +17,7 @@ import type { AuctionId } from '../../../protocol/ids.ts'
 import { addCapped } from '../../../protocol/money.ts'
 import type { CardPrices, CardTexts, CatalogueSummary } from '../../../protocol/sales/browsing.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import { type Cluster, reads, type SaleView } from '../../../state-cluster/engine.ts'
 import { shortenItem } from '../board/cards.ts'
 import { wireView } from '../frames/frames.ts'
@@ -185,7 +186,7 @@ export class SaleIndex {
     const called = entries?.find(
       ({ prices }) => prices.live && prices.status !== 'scheduled' && !isEnded(prices),
     )
-    const front = called ?? (mode !== 'silent' && (closing ?? opening))
+    const front = called ?? (findTraits({ mode }).closing !== 'together' && (closing ?? opening))
     return {
       ...(entries && {
         sections: summariseSections(

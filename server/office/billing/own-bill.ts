@@ -11,6 +11,7 @@ import { netPosition } from '../../../protocol/office/billing/position-terms.ts'
 import type { BillBody } from '../../../protocol/office/door.ts'
 import type { MailNotice } from '../../../protocol/office/mail.ts'
 import { computeFeeCover, findCardFee } from '../../../protocol/sales/guest-terms.ts'
+import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import {
   type BillingBookView,
   bookIdOfAuction,
@@ -142,7 +143,7 @@ type Billing = 'at_desk' | 'by_later_invoice' | 'by_automatic_invoice'
 /** A charity's guests pay on the night, and an auction house invoices after the sale. A single item needs no staff for its invoice. */
 function findBilling(sale: SaleView | undefined, kind: IssuerBody['kind']): Billing {
   if (sale === undefined) return 'by_automatic_invoice'
-  const isCharity = kind === undefined ? sale.terms.mode === 'silent' : kind === 'charity'
+  const isCharity = kind === undefined ? findTraits(sale.terms).isFundraiser : kind === 'charity'
   return isCharity ? 'at_desk' : 'by_later_invoice'
 }
 

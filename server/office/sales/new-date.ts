@@ -6,6 +6,7 @@
 
 import { readPages } from '../../../lib/runtime/read-pages.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import { findTraits, hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { addLocalTime, shiftLocalTime } from '../../../protocol/values/local-time.ts'
 import { type Cluster, type Command, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
@@ -63,7 +64,8 @@ export async function planEditedDate(
   { closesAt, moveAll, opensAt, sections }: HttpBodyOf<'editSale'>,
 ): Promise<DateMove | undefined> {
   const { terms } = sale
-  const [fromMs, toMs] = terms.mode === 'live' ? [terms.opensAtMs, opensAt] : [terms.closesAtMs, closesAt]
+  const [fromMs, toMs] =
+    findTraits(terms).mainTime === 'opensAt' ? [terms.opensAtMs, opensAt] : [terms.closesAtMs, closesAt]
   if (fromMs === undefined || typeof toMs !== 'number' || toMs === fromMs) return undefined
   const leavesSections = terms.sections !== undefined && sections === undefined
   const movesAll = moveAll ?? (leavesSections && Math.abs(toMs - fromMs) >= shortestDayMs)
@@ -79,7 +81,7 @@ export async function planExtension(
   byMs: number,
 ): Promise<DateMove | undefined> {
   const { stage, terms } = sale
-  const isEvent = stage === undefined && (terms.sections !== undefined || terms.mode === 'live')
+  const isEvent = stage === undefined && (terms.sections !== undefined || hasAuctioneer(terms))
   if (!isEvent || byMs < shortestDayMs || !(await isFeatureOn(cluster, 'moved_dates'))) return undefined
   const zone = await findZone(cluster, sale)
   return tabulate(cluster, sale, (atMs) =>

@@ -187,6 +187,17 @@ it('SMS4 outbid texts are combined, and leave out a lot that she leads again', a
   ])
 })
 
+it('NOTICE5 no outbid text names the lot that is being called', async () => {
+  const { ana, lot, rival } = await openContest(['Wine'])
+  const live = await site.createSale(['Clock'], { mode: 'live', closesAt: undefined })
+  for (const { id } of [ana, rival])
+    await site.operate(`/sales/${live}/paddles`, { bidderId: id, status: 'approved' })
+  await site.operate(`/auctions/${live}:1/open`, {})
+
+  for (const one of [`${live}:1`, lot]) await site.bid(one, [ana, rival])
+  expect(await site.listTexts(ana)).toEqual([expect.stringContaining('You are outbid on lot 1 (Wine). ')])
+})
+
 it('SUMMARY2 one text has the wins of a timed sale and where to collect them, and another corrects the place', async () => {
   const sale = await site.createSale(['Gate', 'Plough'], {
     closesEveryMs: 30_000,

@@ -14,6 +14,7 @@ import { fillWording, hasGreeting, splitParagraphs } from '../../../protocol/off
 import { writeCollection, writeNextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { MailNotice } from '../../../protocol/office/mail.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { listCloses } from '../../../protocol/sales/sale-modes.ts'
 import { createAmountFormat, formatMoney, formatTime } from '../../../protocol/values/local-formats.ts'
 import type { ClosingNews } from './closing.ts'
@@ -253,7 +254,7 @@ function describeSchedule(sale: Sale, timeZone: string, language: Language, atMs
       ? line((time) => words.sectionStarts(isolate(section.title), time), section.opensAtMs)
       : [],
   )
-  if (mode === 'live') return [...line(words.starts, sale.opensAtMs), ...starts]
+  if (hasAuctioneer({ mode })) return [...line(words.starts, sale.opensAtMs), ...starts]
   return [
     ...(opensAtMs > atMs ? line(words.biddingOpens, opensAtMs) : []),
     ...starts,

@@ -96,4 +96,6 @@ export const featureNumbers = {
   lot_handovers: 42,
   /** A result from elsewhere can have a total that the lot's units do not divide. */
   lot_totals: 43,
+  /** A sale's pages can say where to collect before anybody bids. */
+  public_pickup: 45,
 } as const satisfies Readonly<Record<string, number>>

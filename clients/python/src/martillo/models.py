@@ -458,6 +458,7 @@ CreateSaleRequest = TypedDict("CreateSaleRequest", {
     "collection": "NotRequired[str]",
     "cardFee": "NotRequired[_CreateSaleRequest_cardFee]",
     "showsDonors": "NotRequired[bool]",
+    "showsCollection": "NotRequired[bool]",
     "place": "NotRequired[str]",
     "description": "NotRequired[str]",
     "conditions": "NotRequired[str]",
@@ -530,6 +531,7 @@ SaleBody = TypedDict("SaleBody", {
     "plausibleAmount": "NotRequired[int]",
     "refusesImplausibleBids": "NotRequired[bool]",
     "collection": "NotRequired[str]",
+    "showsCollection": "NotRequired[bool]",
     "cardFee": "NotRequired[_CreateSaleRequest_cardFee]",
     "showsDonors": "NotRequired[bool]",
     "allowsLowerMaximum": "NotRequired[bool]",
@@ -569,6 +571,7 @@ EditSaleRequest = TypedDict("EditSaleRequest", {
     "collection": "NotRequired[str | None]",
     "cardFee": "NotRequired[_CreateSaleRequest_cardFee | None]",
     "showsDonors": "NotRequired[bool | None]",
+    "showsCollection": "NotRequired[bool | None]",
     "place": "NotRequired[str | None]",
     "description": "NotRequired[str | None]",
     "conditions": "NotRequired[str | None]",
@@ -669,6 +672,13 @@ ReopenSaleRequest = TypedDict("ReopenSaleRequest", {
     "reason": "str",
 })
 
+_CopySaleRequest_replace = TypedDict("_CopySaleRequest_replace", {
+    "place": "NotRequired[str | None]",
+    "description": "NotRequired[str | None]",
+    "collection": "NotRequired[str | None]",
+    "showsCollection": "NotRequired[bool | None]",
+})
+
 CopySaleRequest = TypedDict("CopySaleRequest", {
     "title": "str",
     "lots": "NotRequired[Literal['none', 'unsold', 'all']]",
@@ -676,6 +686,7 @@ CopySaleRequest = TypedDict("CopySaleRequest", {
     "practice": "NotRequired[bool]",
     "opensAt": "NotRequired[int]",
     "closesAt": "NotRequired[int]",
+    "replace": "NotRequired[_CopySaleRequest_replace]",
     "lowerByPercent": "NotRequired[int]",
     "lowerReserves": "NotRequired[bool]",
     "firstLot": "NotRequired[int]",
@@ -711,6 +722,7 @@ CopySaleResponse = TypedDict("CopySaleResponse", {
     "plausibleAmount": "NotRequired[int]",
     "refusesImplausibleBids": "NotRequired[bool]",
     "collection": "NotRequired[str]",
+    "showsCollection": "NotRequired[bool]",
     "cardFee": "NotRequired[_CreateSaleRequest_cardFee]",
     "showsDonors": "NotRequired[bool]",
     "allowsLowerMaximum": "NotRequired[bool]",
@@ -3292,7 +3304,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "replaced": "NotRequired[Literal[True]]",
     "upgradeWaits": "NotRequired[Literal[True]]",
     "featuresOn": "NotRequired[list[str]]",
-    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers']]]",
+    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers', 'public_pickup']]]",
 })
 
 _SearchLotsResponse_summary_sections = TypedDict("_SearchLotsResponse_summary_sections", {

@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { announcementLengthMax } from '../../../../protocol/limits.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { parseLocalTime, shiftLocalTime } from '../../../../protocol/values/local-time.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { isEnded } from '../../../core/index.ts'
@@ -13,6 +14,7 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { momentInWords } from '../../base/words.ts'
 import type { Catalogue } from '../../staff/catalogue.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { isRefusal } from '../../staff/lot-entry.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { Figures } from '../../staff/settlement-parts.tsx'
@@ -36,7 +38,7 @@ function listTimes({ lots, sale }: Catalogue, nowMs: number): SaleTime[] {
   function listOfPart({ closesAt, mode, opensAt }: Part, own: typeof lots, title?: string): SaleTime[] {
     const isOver =
       own.every(({ view }) => isEnded(view)) && own.some(({ view }) => view.status !== 'cancelled')
-    const isLive = mode === 'live'
+    const isLive = hasAuctioneer({ mode })
     const opening = title ? t`${title} starts` : isLive ? t`Sale starts` : t`Bidding opens`
     const times = [
       { label: opening, atMs: opensAt, isMain: isLive },
@@ -143,7 +145,7 @@ function DateForm({ catalogue: { lots, sale }, zone, times, main, retake, onClos
     if (tells.value)
       await apiOf(app.http)
         .announceSale({ id: sale.id, body: { text, email: hasMail } })
-        .catch(() => app.say(t`The guests could not be told. Use “Announce” to try again.`, 'bad'))
+        .catch(() => app.say(tGuests`The guests could not be told. Use “Announce” to try again.`, 'bad'))
   }
 
   return (
@@ -159,7 +161,7 @@ function DateForm({ catalogue: { lots, sale }, zone, times, main, retake, onClos
       {!sale.draft && (
         <>
           <ReasonField reason={reason} isRequired={needsReason} />
-          <Checkbox label={t`Tell the guests`} checked={tells} />
+          <Checkbox label={tGuests`Tell the guests`} checked={tells} />
           {tells.value && (
             <TextField
               label={t`Announcement`}
@@ -170,8 +172,8 @@ function DateForm({ catalogue: { lots, sale }, zone, times, main, retake, onClos
           )}
           <p class="hint">
             {hasMail
-              ? t`This e-mails your words to every guest, and cannot be taken back. Guests who were invited or have signed in also get the new times, if these move by an hour or more.`
-              : t`E-mail is not set up, so only guests who open the sale in the next ten minutes see your words.`}
+              ? tGuests`This e-mails your words to every guest, and cannot be taken back. Guests who were invited or have signed in also get the new times, if these move by an hour or more.`
+              : tGuests`E-mail is not set up, so only guests who open the sale in the next ten minutes see your words.`}
           </p>
           {hasMail && <Unreached saleId={sale.id} kind="ANNOUNCEMENT" />}
         </>

@@ -3,7 +3,8 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { detailsOf } from '../../../../protocol/auctions/lot-details.ts'
-import { findSaleKind } from '../../../../protocol/sales/sale-kinds.ts'
+import { findSaleKind, findTraits, hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
+import { getGiving } from '../../../core/billing/giving.ts'
 import { isEnded } from '../../../core/index.ts'
 import { chargesInWords } from '../../auction/bill-words.ts'
 import { InputError } from '../../base/errors.ts'
@@ -17,7 +18,7 @@ import { type Catalogue, showsTrade } from '../../staff/catalogue.ts'
 import { isConflict } from '../../staff/edits.ts'
 import { nameCurrency } from '../../staff/parts.tsx'
 import { formatZone } from '../../staff/typed-values.ts'
-import { kindNames } from './sale-values.ts'
+import { kindNames, saleLabels } from './sale-values.ts'
 
 interface ScheduleProps {
   readonly catalogue: Catalogue
@@ -33,14 +34,13 @@ export function Schedule({ catalogue: { sale, lots }, zone }: ScheduleProps): JS
   )
   const format = (atMs: number | undefined): string | undefined =>
     atMs === undefined ? undefined : momentInWords(atMs, zone)
-  const times =
-    sale.mode === 'live'
-      ? [[t`Sale starts`, format(sale.opensAt)]]
-      : [
-          [t`Bidding opens`, format(sale.opensAt) ?? (sale.draft ? t`When you publish` : undefined)],
-          [t`First lot closes`, format(closes.length > 0 ? Math.min(...closes) : sale.closesAt)],
-          [t`Last lot closes`, format(new Set(closes).size > 1 ? Math.max(...closes) : undefined)],
-        ]
+  const times = hasAuctioneer(sale)
+    ? [[t`Sale starts`, format(sale.opensAt)]]
+    : [
+        [t`Bidding opens`, format(sale.opensAt) ?? (sale.draft ? t`When you publish` : undefined)],
+        [t`First lot closes`, format(closes.length > 0 ? Math.min(...closes) : sale.closesAt)],
+        [t`Last lot closes`, format(new Set(closes).size > 1 ? Math.max(...closes) : undefined)],
+      ]
   const facts = [
     [t`Kind of sale`, kindNames[findSaleKind(sale)]],
     [t`Lots`, String(listed.length)],
@@ -61,6 +61,39 @@ export function Schedule({ catalogue: { sale, lots }, zone }: ScheduleProps): JS
           ),
       )}
     </dl>
+  )
+}
+
+/** Everything in the organiser's own words that bidders will read. A copy may still name the previous sale's days. */
+function SaleTexts({ sale }: Pick<Catalogue, 'sale'>): JSX.Element | null {
+  const giving = useLive((http) => getGiving(http, sale.id), [sale.id]).data
+  const offerings = giving ? [...giving.appeals, ...giving.items] : []
+  // A long dialog opens at its button, so the texts that most often change come last.
+  const names = ['conditions', 'videoUrl', 'description', 'place', 'collection'] as const
+  const texts = [
+    [t`Sections`, sale.sections?.map(({ title }) => title).join('\n')],
+    [
+      t`Giving`,
+      offerings
+        .map(({ description, title }) => (description ? `${title}: ${description}` : title))
+        .join('\n'),
+    ],
+    ...names.map((name) => [saleLabels[name], sale[name]]),
+  ].filter(([, text]) => text)
+
+  if (texts.length === 0) return null
+  return (
+    <section class="sale-texts">
+      <h3>{t`Check the places and dates`}</h3>
+      <dl class="sale-facts">
+        {texts.map(([name, text]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd dir="auto">{text}</dd>
+          </div>
+        ))}
+      </dl>
+    </section>
   )
 }
 
@@ -102,7 +135,11 @@ export function PublishDialog({
       {sale.conditions === undefined && (
         <p class="office-warning">{t`The sale has no conditions of sale.`}</p>
       )}
+      {sale.collection === undefined && !findTraits(sale).hasVenue && (
+        <p class="office-warning">{t`The sale does not say where to collect.`}</p>
+      )}
       <Form submit={t`Publish now`} onSubmit={publish}>
+        <SaleTexts sale={sale} />
         <p>
           {sale.practice
             ? t`Only people with its link will find this practice sale. It cannot become a draft again.`

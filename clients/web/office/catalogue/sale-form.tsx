@@ -5,7 +5,7 @@ import type { JSX } from 'preact'
 import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
 import { noCharges } from '../../../../protocol/sales/charges.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
-import { findSaleDefaults, type SaleKind } from '../../../../protocol/sales/sale-kinds.ts'
+import { findSaleDefaults, findTraits, type SaleKind } from '../../../../protocol/sales/sale-kinds.ts'
 import { InputError } from '../../base/errors.ts'
 import { isFeatureOn } from '../../base/features.ts'
 import { isCharity, isSaleroom, organisation } from '../../base/organisation.ts'
@@ -18,6 +18,7 @@ import { isRefusal } from '../../staff/lot-entry.tsx'
 import { More } from '../../staff/parts.tsx'
 import { suggestClosing } from '../../staff/typed-values.ts'
 import { useUsualRates } from '../copies/usual-rates.tsx'
+import { CollectionFields } from './collection-fields.tsx'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
 import { KindChoice } from './sale-fields.tsx'
 import {
@@ -69,7 +70,7 @@ function bindKind(edits: Edits<SaleValues>, zone: string): Bound<SaleKind> {
 const catalogueFields = ['kind', 'description', 'conditions', 'opensAt', 'closesAt', 'timeZone', 'softClose']
 
 /** Bidders are told why a sale changed, unless only these fields did. */
-const fieldsWithoutReason = ['coverPicture', 'videoUrl', 'collection']
+const fieldsWithoutReason = ['coverPicture', 'videoUrl', 'collection', 'showsCollection']
 
 const rateFields = ['premium', 'tiers', 'fee', 'tax', 'taxOn', 'classes', 'commissionTax', 'taxesFee']
 
@@ -81,6 +82,7 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
   const chosenKind = useSignal<SaleKind>(isSaleroom() ? 'timed' : 'silent')
   const kind = hasKinds ? chosenKind.value : 'timed'
   const newSale = describeNewSale(kind)
+  const traits = findTraits(newSale)
   const upload: Upload = useSignal(undefined)
   const usual = useUsualRates(zone)
   const edits = useEdits<SaleValues>({
@@ -105,12 +107,13 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
     edits.clear()
     app.go(hashOf({ page: 'manage', id }))
   }
-  // At most five things come first. A charity has chosen its currency, and an earlier sale brings its own.
+  // Only a few things come first. A charity has chosen its currency, and an earlier sale brings its own.
   const askedFirst: readonly SaleText[] = [
     'title',
-    kind === 'live' ? 'opensAt' : 'closesAt',
+    traits.mainTime,
+    ...(traits.hasVenue ? [] : (['collection'] as const)),
     ...(isCharity() || usual.hasEarlierSales ? [] : (['currency'] as const)),
-    ...(isCharity() || kind === 'silent' ? [] : (['premium'] as const)),
+    ...(isCharity() || traits.isFundraiser ? [] : (['premium'] as const)),
   ]
   const foldsRates = isCharity() && !usual.hasCharges
   const first = (name: SaleText): boolean => askedFirst.includes(name)
@@ -135,6 +138,9 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
         {first('currency') && <CurrencyField {...props} />}
         {first('premium') && <PremiumField {...props} />}
       </div>
+      {first('collection') && (
+        <CollectionFields text={edits.bind('collection')} isPublic={edits.bind('showsCollection')} />
+      )}
       <More>
         {foldsRates && usual.field}
         <SaleFields {...props} upload={upload} />
@@ -161,7 +167,7 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
   const hasKinds = isFeatureOn('sale_day')
   const canCorrect = isFeatureOn('corrections')
   const movesAll = useSignal(true)
-  const dateField = sale.mode === 'live' ? 'opensAt' : 'closesAt'
+  const dateField = findTraits(sale).mainTime
   const days = [formatSale(sale, zone), edits.values].map((values) => values[dateField].slice(0, 10))
   const isNewDay = isFeatureOn('moved_dates') && !days.includes('') && days[0] !== days[1]
   const needsReason = (changes: object): boolean =>

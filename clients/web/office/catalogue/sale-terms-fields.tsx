@@ -7,19 +7,20 @@ import {
   saleDescriptionLengthMax,
   titleLengthMax,
 } from '../../../../protocol/limits.ts'
-import { collectionLengthMax } from '../../../../protocol/sales/guest-terms.ts'
 import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import type { WhyDisabled } from '../../base/ui/button.tsx'
 import { type Bound, Checkbox, TextField } from '../../base/ui/form.tsx'
 import { showsTrade } from '../../staff/catalogue.ts'
 import type { Edits } from '../../staff/edits.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { listCurrencies, listTimeZones, More, SelectField } from '../../staff/parts.tsx'
 import { formatZone } from '../../staff/typed-values.ts'
 import { VideoTest } from '../../video/video-test.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
 import { TierList } from './bands.tsx'
 import { TaxFields } from './class-fields.tsx'
+import { CollectionFields } from './collection-fields.tsx'
 import { Section } from './form-parts.tsx'
 import { CoverField, IncrementsEditor } from './sale-fields.tsx'
 import { type SaleTerms, type SaleText, type SaleValues, saleLabels } from './sale-values.ts'
@@ -125,18 +126,12 @@ export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX
             maxLength={conditionsLengthMax}
             rows={4}
             optional
-            hint={t`For example, when to pay and how to collect.`}
+            hint={t`For example, when and how to pay.`}
           />
         </>
       )}
-      {isFeatureOn('whole_gala') && (
-        <TextField
-          {...field('collection')}
-          maxLength={collectionLengthMax}
-          rows={2}
-          optional
-          hint={t`The place and the hours. Winners see this with their lots and on their invoices.`}
-        />
+      {isLeft(props, 'collection') && (
+        <CollectionFields text={edits.bind('collection')} isPublic={edits.bind('showsCollection')} />
       )}
       {hasKinds && <CoverField cover={edits.bind('coverPicture')} upload={upload} />}
       {(kind === 'live' || videoUrl !== '' || sale.videoUrl !== undefined) && (
@@ -220,7 +215,7 @@ function AdmissionFields(props: FieldProps): JSX.Element {
   const hasCards = useAreCardsOn()
   return (
     <Section
-      title={t`Guests`}
+      title={tGuests`Guests`}
       hint={
         hasBids && !lock
           ? t`A change applies to new paddles. Existing paddles and bids stay valid.`

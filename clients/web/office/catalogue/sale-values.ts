@@ -34,6 +34,7 @@ export const saleLabels = {
   description: t`Description`,
   conditions: t`Conditions of sale`,
   collection: t`Where to collect`,
+  showsCollection: t`Show this to everybody before the sale`,
   opensAt: t`Bidding opens`,
   closesAt: t`First lot closes`,
   timeZone: t`Time zone`,
@@ -63,6 +64,7 @@ interface OtherValues {
   readonly coverPicture: NonNullable<SaleBody['coverPicture']> | null
   readonly increments: readonly Pair[]
   readonly extendsAlone: boolean
+  readonly showsCollection: boolean
   readonly refusesImplausibleBids: boolean
   readonly taxesFee: boolean
   readonly needsApproval: boolean
@@ -94,6 +96,7 @@ export function formatSale(sale: SaleTerms, defaultZone: string): SaleValues {
     description: sale.description ?? '',
     conditions: sale.conditions ?? '',
     collection: sale.collection ?? '',
+    showsCollection: sale.showsCollection === true,
     opensAt: formatTimeField(sale.opensAt, timeZone),
     closesAt: formatTimeField(sale.closesAt, timeZone),
     timeZone,
@@ -137,7 +140,7 @@ export function readSaleChanges(
   if (has('coverPicture')) patch.coverPicture = values.coverPicture
   if (has('videoUrl')) patch.videoUrl = readVideoUrl(values.videoUrl)
   Object.assign(patch, values.kind === 'live' ? readStart(values, has) : readSchedule(values, has, nowMs))
-  for (const name of ['extendsAlone', 'refusesImplausibleBids'] as const)
+  for (const name of ['extendsAlone', 'refusesImplausibleBids', 'showsCollection'] as const)
     if (has(name)) patch[name] = values[name] || null
   if (has('currency')) patch.currency = values.currency
   if (

@@ -1,6 +1,7 @@
 /** Converts a section to the fields of its form, and back. Readers throw a `FieldError` for the first wrong field. */
 import { placeOfLot } from '../../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import type { SectionBody } from '../../../../protocol/sales/sections.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
@@ -23,7 +24,7 @@ export function formatSection(sale: SaleBody, section: SectionBody | undefined, 
     opensAt: formatTimeField(section?.opensAt, zone),
     closesAt: formatTimeField((section ?? sale).closesAt, zone),
     extendsTogether: section?.extendsTogether === true,
-    takesOnlineBids: section ? !section.roomOnly : sale.mode === 'live',
+    takesOnlineBids: section ? !section.roomOnly : hasAuctioneer(sale),
     lots: '',
   }
 }

@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
 import { lotsPerBatchMax } from '../../../../protocol/sales/lots.ts'
+import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import type { SectionBody } from '../../../../protocol/sales/sections.ts'
 import { splitBatches } from '../../../core/batches.ts'
 import { findSection } from '../../auction/sale-words.ts'
@@ -64,7 +65,7 @@ export function SectionsPanel(props: CatalogueProps): JSX.Element | null {
     />
   )
   const describeClose = ({ closesAt = sale.closesAt, mode }: SectionBody): string =>
-    mode === 'live' ? t`Live auction` : closesAt === undefined ? '–' : momentInWords(closesAt, zone)
+    hasAuctioneer({ mode }) ? t`Live auction` : closesAt === undefined ? '–' : momentInWords(closesAt, zone)
   return (
     <Panel title={t`Sections`} actions={<ActionButton label={t`Add a section`} onPress={edit()} />}>
       {sections.length === 0 ? (

@@ -1,6 +1,7 @@
 /** The buttons that extend, pause, close and reopen a whole sale, or one of its sections. */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
+import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { isEnded } from '../../../core/index.ts'
 import { findSection } from '../../auction/sale-words.ts'
 import { InputError } from '../../base/errors.ts'
@@ -12,6 +13,7 @@ import { ActionButton, FieldError, Form, TextField } from '../../base/ui/form.ts
 import { momentInWords } from '../../base/words.ts'
 import { nameSection } from '../../evening/section-list.tsx'
 import { type Catalogue, narrowCatalogue } from '../../staff/catalogue.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { Menu } from '../../staff/menu.tsx'
 import { CloseLotsButton } from './close-lots.tsx'
 import { ReasonField, readReason } from './form-parts.tsx'
@@ -38,7 +40,7 @@ export function TimeControls(props: TimeProps): JSX.Element | false {
   const open = useCatalogueDialog(props)
   const timed = isOn ? lots.map(({ view }) => view).filter(({ live }) => !live) : []
   const isPaused = sale.pausedAt !== undefined
-  const isLive = (findSection(sale, section) ?? sale).mode === 'live'
+  const isLive = hasAuctioneer(findSection(sale, section) ?? sale)
   const closeLabel = sale.sections && !section ? t`Close everything` : isLive ? undefined : t`Close now`
   const openExtend = () => open((seen) => <ExtendDialog {...seen} section={section} />)
   const openReopen = () => open((seen) => <ReopenDialog {...seen} section={section} />)
@@ -146,7 +148,7 @@ function ReopenDialog({ catalogue: { sale }, section, retake, onClose }: DialogP
         </p>
       ) : (
         <Form submit={t`Reopen the lots`} onSubmit={reopen}>
-          <p>{t`The lots open again with their bids, and unpaid invoices for them are cancelled. Only their bidders get an e-mail. To tell every guest, use “Announce”.`}</p>
+          <p>{tGuests`The lots open again with their bids, and unpaid invoices for them are cancelled. Only their bidders get an e-mail. To tell every guest, use “Announce”.`}</p>
           <TextField
             label={t`Lots that closed in the last (minutes)`}
             name="within"

@@ -4,6 +4,7 @@ import { useSignal } from '@preact/signals'
 import { type ComponentChildren, Fragment, type JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { RequestId } from '../../../../protocol/ids.ts'
+import type { PaymentMethod } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { CheckoutBuyerBody, InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { issueInvoices, removeInvoiceLine } from '../../../core/billing/invoices.ts'
 import { setTaxExempt } from '../../../core/billing/resale.ts'
@@ -14,7 +15,7 @@ import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { ActionButton, Checkbox } from '../../base/ui/form.tsx'
+import { ActionButton, type Bound, Checkbox } from '../../base/ui/form.tsx'
 import {
   AmountRow,
   Balance,
@@ -221,7 +222,9 @@ function Payment(props: BuyerDeskProps): JSX.Element {
   const { saleId, currency, buyer, retake, onPaid } = props
   const app = useApp()
   const { http } = app
-  const collects = useSignal(buyer.otherDebts === undefined)
+  const method = useSignal<PaymentMethod | undefined>(undefined)
+  // A transfer arrives without its payer.
+  const collects = useChoice(buyer.otherDebts === undefined && method.value !== 'transfer')
   const paidBy = useSignal('')
   const refusal = useSignal('')
   const hasCards = useAreCardsOn()
@@ -299,6 +302,7 @@ function Payment(props: BuyerDeskProps): JSX.Element {
           suggested={buyer.balance}
           limit={buyer.balance}
           earlier={buyer.invoices.flatMap(({ payments }) => payments)}
+          method={method}
           onSubmit={pay}
         >
           <PaidByField saleId={saleId} buyer={buyer} value={paidBy} />
@@ -430,4 +434,17 @@ function Uninvoiced({ saleId, currency, buyer, retake }: BuyerDeskProps): JSX.El
       )}
     </section>
   )
+}
+
+/** A tick box that follows its default until the cashier changes it. */
+function useChoice(byDefault: boolean): Bound<boolean> {
+  const chosen = useSignal<boolean | undefined>(undefined)
+  return {
+    get value() {
+      return chosen.value ?? byDefault
+    },
+    set value(isTicked) {
+      chosen.value = isTicked
+    },
+  }
 }

@@ -35,6 +35,8 @@ interface MoneyFormProps {
   readonly like?: PaymentBody | undefined
   /** `change` is the cash to hand back. It is not part of the tender. */
   readonly onSubmit: (tender: Tender, change: number) => Promise<unknown>
+  /** For a caller whose own fields depend on the chosen method. */
+  readonly method?: Signal<PaymentMethod | undefined>
   readonly children?: ComponentChildren
 }
 
@@ -76,10 +78,12 @@ export function MoneyForm({
   earlier,
   like,
   onSubmit,
+  method: sharedMethod,
   children,
 }: MoneyFormProps): JSX.Element {
   // No method is chosen at first, so that a stray Enter cannot record a payment.
-  const method = useSignal<PaymentMethod | undefined>(undefined)
+  const ownMethod = useSignal<PaymentMethod | undefined>(undefined)
+  const method = sharedMethod ?? ownMethod
   const amount = useSignal('')
   const reference = useSignal(like?.reference ?? '')
   const receivedOn = useSignal('')

@@ -5,6 +5,7 @@ import type { CheckoutBuyerBody } from '../../../../protocol/office/billing/invo
 import { t } from '../../base/text.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import type { CheckoutQueue } from './queue.ts'
 
 interface SharedBillProps {
@@ -29,7 +30,7 @@ export function SharedBill({
   if (!holderId) return null
   return (
     <div class="office-warning" role="status">
-      <p>{t`This guest shares another guest’s bill, which this amount does not include.`}</p>
+      <p>{tGuests`This guest shares another guest’s bill, which this amount does not include.`}</p>
       <ActionButton label={t`Show the shared bill`} onPress={() => queue.choose(holderId)} />
     </div>
   )

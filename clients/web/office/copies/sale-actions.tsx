@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { findTraits, hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { isFeatureOn } from '../../base/features.ts'
 import { hashOf } from '../../base/route.ts'
@@ -12,10 +13,12 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import type { Catalogue } from '../../staff/catalogue.ts'
 import { useCreateOnce } from '../../staff/edits.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { SelectField } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { readTimeField } from '../../staff/typed-values.ts'
 import { hasEnded } from '../catalogue/lot-fields.tsx'
+import { useDatedTexts } from './dated-texts.tsx'
 import { reportSkipped, useLotChanges } from './lot-changes.tsx'
 
 interface ActionsProps {
@@ -90,7 +93,9 @@ function CopyForm({
   const time = useSignal('')
   const guests = useSignal(practice)
   const changes = useLotChanges()
-  const isLive = sale.mode === 'live'
+  const texts = useDatedTexts(sale)
+  const asksForTexts = !practice && isFeatureOn('public_pickup')
+  const isLive = hasAuctioneer(sale)
   async function copy(): Promise<void> {
     if (title.value.trim() === '') throw new FieldError('title', t`Enter a title.`)
     const atMs = readTimeField('time', time.value, zone)
@@ -102,7 +107,8 @@ function CopyForm({
       guests: guests.value,
       practice,
       ...(lots.value !== 'none' && changes.read()),
-      ...(atMs !== null && (isLive ? { opensAt: atMs } : { closesAt: atMs })),
+      ...(atMs !== null && { [findTraits(sale).mainTime]: atMs }),
+      ...(asksForTexts && { replace: texts.read() }),
     }
     const copied = await sendOnce(request, (key) =>
       apiOf(app.http).copySale({ id: sale.id, body: request, idempotencyKey: key }),
@@ -114,7 +120,7 @@ function CopyForm({
     <Form submit={practice ? t`Create the practice sale` : t`Create the copy`} onSubmit={copy}>
       <p>
         {practice
-          ? t`A practice sale has the same lots without their reserves, and copies of the guests. Only people with its link find it. It mails only staff, takes no cards, and counts in no accounts. Publish it to begin.`
+          ? tGuests`A practice sale has the same lots without their reserves, and copies of the guests. Only people with its link find it. It mails only staff, takes no cards, and counts in no accounts. Publish it to begin.`
           : t`The copy is a draft with the same settings, staff and appeals.`}
       </p>
       <TextField label={t`Title`} name="title" value={title} maxLength={titleLengthMax} />
@@ -126,6 +132,7 @@ function CopyForm({
         optional
         hint={practice && !isLive ? t`Leave it empty to close in an hour.` : t`All other times move with it.`}
       />
+      {asksForTexts && texts.collectionFields}
       {!practice && (
         <SelectField
           label={t`Lots to take along`}
@@ -147,6 +154,7 @@ function CopyForm({
         </>
       )}
       <Checkbox label={t`Keep approved bidders and their paddle numbers`} checked={guests} />
+      {asksForTexts && texts.keptFields}
     </Form>
   )
 }

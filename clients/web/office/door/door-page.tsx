@@ -10,6 +10,7 @@ import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
 import { ListPanel, Name } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
@@ -61,7 +62,7 @@ function Door({ sale }: { readonly sale: SaleBody }): JSX.Element {
     <SaleFrame saleId={sale.id} sale={sale} current="door" actions={walkIn}>
       <ListPanel title={t`Check-in`}>
         <div ref={root}>
-          <ListBar label={t`Find a guest`} placeholder={t`Name or number`} search={search}>
+          <ListBar label={tGuests`Find a guest`} placeholder={t`Name or number`} search={search}>
             <ListFilter
               label={t`Show`}
               value={filter}
@@ -109,7 +110,7 @@ function Guests({ door, onChoose }: GuestsProps): JSX.Element {
         empty={
           door.expected > 0
             ? t`Nobody matches this search.`
-            : t`Nobody is here yet. Add a person, or import a guest list.`
+            : tGuests`Nobody is here yet. Add a person, or import a guest list.`
         }
         onOpen={onChoose}
         columns={[

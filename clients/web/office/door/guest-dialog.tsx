@@ -9,6 +9,7 @@ import { nameLengthMax } from '../../../../protocol/limits.ts'
 import type { DoorGuestBody } from '../../../../protocol/office/door.ts'
 import { foldWords, isStandIn, sharesWord } from '../../../../protocol/office/same-guest.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { findTraits } from '../../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { sendsTexts, takesCards } from '../../base/organisation.ts'
@@ -24,6 +25,7 @@ import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { momentInWords } from '../../base/words.ts'
 import { findCode } from '../../invoices/giving-words.ts'
 import { ActPreview } from '../../staff/act-preview.tsx'
+import { tGuests } from '../../staff/house-words.ts'
 import { LocalLinkWarning, SignInLink } from '../../staff/parts.tsx'
 import { routeToPerson } from '../../staff/person-link.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
@@ -97,14 +99,18 @@ export function GuestDialog({
               class="door-arrived"
               role="status"
             >{t`Checked in ${momentInWords(guest.arrivedAt ?? 0, sale.timeZone)}`}</p>
-            <button type="button" class="button button-primary" onClick={onClose}>{t`Next guest`}</button>
+            <button
+              type="button"
+              class="button button-primary"
+              onClick={onClose}
+            >{tGuests`Next guest`}</button>
           </div>
           {wantsCode.value ? (
             <WayIn sale={sale} guest={guest} />
           ) : (
             <>
               <ActionButton label={t`Show a new code`} onPress={showCode} />
-              <p class="hint">{t`It replaces any earlier sign-in code of this guest.`}</p>
+              <p class="hint">{tGuests`It replaces any earlier sign-in code of this guest.`}</p>
             </>
           )}
           {takesCards.value && !sale.practice && (
@@ -118,7 +124,7 @@ export function GuestDialog({
           </div>
         </>
       )}
-      {location.hash !== hashOf(page) && <a href={hashOf(page)}>{t`Open this guest’s page`}</a>}
+      {location.hash !== hashOf(page) && <a href={hashOf(page)}>{tGuests`Open this guest’s page`}</a>}
     </Dialog>
   )
 }
@@ -183,8 +189,8 @@ export function Substitution({
 }
 
 const refusals: Readonly<Record<string, string>> = {
-  state_changed: t`Another volunteer has just checked this guest in. Nothing was changed.`,
-  role_missing: t`This account or its shared paddle is in use, so only the guest or an operator can change these details. If a stranger has signed in, the sale’s manager can remove their bids, and then correct the address or number here.`,
+  state_changed: t`Another volunteer has just checked this bidder in. Nothing was changed.`,
+  role_missing: t`This account or its shared paddle is in use, so only the bidder or an operator can change these details. If a stranger has signed in, the sale’s manager can remove their bids, and then correct the address or number here.`,
   bidder_blocked: t`This person may not bid. Ask the manager of the sale.`,
   not_admitted: t`This person may not bid. Ask the manager of the sale.`,
 }
@@ -236,7 +242,7 @@ function DetailsForm({
   const consent = useTextConsent(guest, details.phone.value)
   const typed = useFollowingField(String(guest.paddle ?? ''), newPaddle?.toString())
   const table = useFollowingField(guest.table ?? '')
-  const approves = useSignal(sale.mode === 'silent' && !sale.requiresCard)
+  const approves = useSignal(findTraits(sale).isFundraiser && !sale.requiresCard)
   const { isSubstitute, maySubstitute, substitutes } = useSubstitution(guest, details)
   // In a field, the focus would bring up a phone's keyboard over the button.
   useEffect(() => {
@@ -292,7 +298,7 @@ function DetailsForm({
         maxLength={nameLengthMax}
         hint={
           isUnnamed
-            ? t`Ask this guest for their own name and details. Leave all three empty to keep the list’s.`
+            ? tGuests`Ask this guest for their own name and details. Leave all three empty to keep the list’s.`
             : undefined
         }
       />
@@ -343,10 +349,10 @@ function WayIn({ sale, guest }: GuestProps): JSX.Element {
           <>
             <p>
               {sharedPaddle
-                ? t`This guest shares a paddle with ${nameSharers(guest)}, and at least one of them has bid or used their account.`
-                : t`This guest already uses their account.`}{' '}
+                ? tGuests`This guest shares a paddle with ${nameSharers(guest)}, and at least one of them has bid or used their account.`
+                : tGuests`This guest already uses their account.`}{' '}
               {address === undefined
-                ? t`Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on the guest’s page.`
+                ? tGuests`Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on the guest’s page.`
                 : t`This code opens the sale, where they sign in with ${address}.`}
             </p>
             {address === undefined && sendsTexts.value && guest.phone !== undefined && (

@@ -6,19 +6,21 @@ import type { SaleId } from '../../../../protocol/ids.ts'
 import { formatPercent } from '../../../../protocol/sales/charges.ts'
 import {
   cardFeeBasisPointsMax,
-  collectionLengthMax,
   findCardFee,
   findPlausibleAmount,
   selfPaddlesFromMax,
 } from '../../../../protocol/sales/guest-terms.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { formatAmountField, readAmountField, readPercent } from '../../staff/typed-values.ts'
+import { CollectionFields } from '../catalogue/collection-fields.tsx'
 
 interface SettingsProps {
   readonly sale: SaleBody
@@ -55,7 +57,7 @@ function SettingsButton({ label, form: Settings, sale }: SettingsButtonProps): J
 }
 
 export function GuestSettingsButton(props: Pick<SettingsProps, 'sale'>): JSX.Element {
-  return <SettingsButton {...props} label={t`Numbers and limits for guests`} form={GuestForm} />
+  return <SettingsButton {...props} label={tGuests`Numbers and limits for guests`} form={GuestForm} />
 }
 
 function GuestForm({ sale, onSaved }: SettingsProps): JSX.Element {
@@ -78,7 +80,7 @@ function GuestForm({ sale, onSaved }: SettingsProps): JSX.Element {
   return (
     <Form submit={t`Save`} onSubmit={save}>
       <TextField
-        label={t`First number for guests who register themselves`}
+        label={tGuests`First number for guests who register themselves`}
         name="first"
         value={first}
         inputMode="numeric"
@@ -91,10 +93,10 @@ function GuestForm({ sale, onSaved }: SettingsProps): JSX.Element {
         value={plausible}
         inputMode="decimal"
         optional
-        hint={t`For all of one guest’s pledges together. Default: ${money(findPlausibleAmount({ currency }), currency)}.`}
+        hint={tGuests`For all of one guest’s pledges together. Default: ${money(findPlausibleAmount({ currency }), currency)}.`}
       />
       <Checkbox label={t`Also refuse implausible bids`} checked={refusesBids} />
-      <p class="hint">{t`These are jumps above that amount and above ten times the opening bid. To allow one, set a limit on that guest’s page.`}</p>
+      <p class="hint">{tGuests`These are jumps above that amount and above ten times the opening bid. To allow one, set a limit on that guest’s page.`}</p>
     </Form>
   )
 }
@@ -103,7 +105,7 @@ function GuestForm({ sale, onSaved }: SettingsProps): JSX.Element {
 export function CheckoutSettingsButton({ saleId }: { readonly saleId: string }): JSX.Element | null {
   const { data: sale } = useLive((http) => http.sale(saleId as SaleId), [saleId])
   if (sale === undefined) return null
-  return <SettingsButton label={t`Guests who pay on their phones`} form={CheckoutForm} sale={sale} />
+  return <SettingsButton label={tGuests`Guests who pay on their phones`} form={CheckoutForm} sale={sale} />
 }
 
 function CheckoutForm({ sale, onSaved }: SettingsProps): JSX.Element {
@@ -111,6 +113,7 @@ function CheckoutForm({ sale, onSaved }: SettingsProps): JSX.Element {
   const { cardFee, currency } = sale
   const usual = findCardFee({ currency })
   const collection = useSignal(sale.collection ?? '')
+  const isPublic = useSignal(sale.showsCollection === true)
   const rate = useSignal(cardFee ? formatPercent(cardFee.basisPoints) : '')
   const fixed = useSignal(formatAmountField(cardFee?.fixed || undefined, currency))
   async function save(): Promise<void> {
@@ -122,20 +125,14 @@ function CheckoutForm({ sale, onSaved }: SettingsProps): JSX.Element {
       throw new FieldError('rate', t`Enter at most ${cardFeeBasisPointsMax / 100}%.`)
     await http.editSale(sale.id, {
       collection: collection.value.trim() || null,
+      ...(isFeatureOn('public_pickup') && { showsCollection: isPublic.value || null }),
       cardFee: (rate.value + fixed.value).trim() === '' ? null : fee,
     })
     onSaved()
   }
   return (
     <Form submit={t`Save`} onSubmit={save}>
-      <TextField
-        label={t`Where to collect`}
-        name="collection"
-        value={collection}
-        rows={2}
-        maxLength={collectionLengthMax}
-        optional
-      />
+      <CollectionFields text={collection} isPublic={isPublic} />
       <div class="field-pair">
         <TextField label={t`Card fee (%)`} name="rate" value={rate} inputMode="decimal" optional />
         <TextField
@@ -146,7 +143,7 @@ function CheckoutForm({ sale, onSaved }: SettingsProps): JSX.Element {
           optional
         />
       </div>
-      <p class="hint">{t`Guests can cover this fee with a donation. If both are empty, a sale that asks for donations uses ${formatPercent(usual.basisPoints)}% and ${money(usual.fixed, currency)}. Enter 0% to turn the offer off.`}</p>
+      <p class="hint">{tGuests`Guests can cover this fee with a donation. If both are empty, a sale that asks for donations uses ${formatPercent(usual.basisPoints)}% and ${money(usual.fixed, currency)}. Enter 0% to turn the offer off.`}</p>
     </Form>
   )
 }

@@ -16,6 +16,7 @@ import { Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { LotPriceField } from '../../base/ui/lot-price-field.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { explainRefusal } from '../../staff/desk-words.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { isRefusal } from '../../staff/lot-entry.tsx'
 import { readAmountField } from '../../staff/typed-values.ts'
 import { findLeader, readLotPaddles } from '../../staff/use-lot-details.ts'
@@ -51,7 +52,7 @@ export function StaffBidForm({
       ...pickMultiplier(lot),
     }).catch((error: unknown) => {
       if (isRefusal(error, 'would_lower') || isRefusal(error, 'state_changed'))
-        throw new FieldError('amount', t`This guest has already left a higher maximum.`)
+        throw new FieldError('amount', tGuests`This guest has already left a higher maximum.`)
       if (isRefusal(error, 'bid_too_low'))
         throw new FieldError('amount', t`The next bid is ${bidMoney(lot.askingBid, lot)}.`)
       if (isRefusal(error, 'bid_binding')) throw new FieldError('lot', t`This lot takes no maximum bids.`)
@@ -97,11 +98,11 @@ export function StaffBidForm({
         optional={!isMaximum.value}
         hint={
           isMaximum.value
-            ? t`The guest bids only as much as it takes to lead, up to this.`
+            ? tGuests`The guest bids only as much as it takes to lead, up to this.`
             : t`Leave it empty for the next bid.`
         }
       />
-      <Checkbox label={t`This is the guest’s maximum`} checked={isMaximum} />
+      <Checkbox label={tGuests`This is the guest’s maximum`} checked={isMaximum} />
     </Form>
   )
 }

@@ -24,9 +24,10 @@ import { hasCheckIn } from './has-check-in.ts'
 import './door.css'
 import { useLive } from '../../base/ui/use-live.ts'
 import { useOpenDialog } from '../../staff/dialog-host.tsx'
+import { tGuests } from '../../staff/house-words.ts'
 
 export const describeArrivals = ({ arrived, expected }: DoorBody): string =>
-  t`${arrived} of ${expected} guests have arrived`
+  tGuests`${arrived} of ${expected} guests have arrived`
 
 export function DoorSummary({
   saleId,
@@ -48,7 +49,7 @@ export function DoorSummary({
             <Panel title={t`Arrivals`}>
               <div class="door-bar">
                 <p>{describeArrivals(door)}</p>
-                <Link to={{ page: 'manage', id: saleId, section: 'door' }} label={t`Find a guest`} />
+                <Link to={{ page: 'manage', id: saleId, section: 'door' }} label={tGuests`Find a guest`} />
               </div>
             </Panel>
           )}

@@ -20,6 +20,7 @@ import { countLots } from '../overview/stage.ts'
 import { UnreachedBidders } from '../unreached.tsx'
 import { RoomControls } from './room-controls.tsx'
 import './evening-page.css'
+import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { getProgress } from '../../../core/billing/giving.ts'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
@@ -49,9 +50,7 @@ function Evening(props: CatalogueProps): JSX.Element {
       current="evening"
       actions={
         !sale.draft &&
-        !sale.sections?.some(({ mode }) => mode === 'live') && (
-          <Link to={{ page: 'desk', id }} label={t`Desk`} />
-        )
+        !sale.sections?.some(hasAuctioneer) && <Link to={{ page: 'desk', id }} label={t`Desk`} />
       }
     >
       {sale.draft ? (
@@ -122,7 +121,7 @@ function Sections(props: CatalogueProps): JSX.Element {
               {t`${summary.over} of ${summary.count} lots closed`}
             </p>
             <TimeControls {...props} section={summary.id}>
-              {(findSection(sale, summary.id) ?? sale).mode === 'live' && (
+              {hasAuctioneer(findSection(sale, summary.id) ?? sale) && (
                 <Link to={{ page: 'desk', id: sale.id }} label={t`Desk`} />
               )}
             </TimeControls>

@@ -13,18 +13,19 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { useAnnouncement } from '../../evening/announcement-bar.tsx'
+import { nameTotal, tGuests } from '../../staff/house-words.ts'
 import { Panel } from '../../staff/parts.tsx'
 import { useHasMail } from '../mail-sending.tsx'
 import { Unreached } from '../unreached.tsx'
 
-const screens = [
-  ['totals', t`Total raised`],
-  ['lot', t`Current lot`],
-] as const
-
 export function RoomControls({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const { http, say } = useApp()
   const evening = useLive((http) => apiOf(http).showEvening({ id: saleId }), [saleId]).data
+  const screens = [
+    ['totals', nameTotal()],
+    ['lot', t`Current lot`],
+  ] as const
+
   const switchTo = (screen: (typeof screens)[number][0]) => (): void =>
     void apiOf(http)
       .switchProjector({ id: saleId, body: { screen } })
@@ -78,7 +79,7 @@ function Announce({
     if (text.value.trim() === '') throw new FieldError('announcement', t`Write the announcement first.`)
     const question = practice
       ? t`E-mail “${text.value}”? In a practice sale, only staff get e-mail.`
-      : t`E-mail “${text.value}” to every guest? An e-mail cannot be taken back.`
+      : tGuests`E-mail “${text.value}” to every guest? An e-mail cannot be taken back.`
     if (byMail.value && !(await app.ask(question, t`Announce`))) return
     await apiOf(app.http).announceSale({ id: saleId, body: { text: text.value, email: byMail.value } })
     text.value = ''

@@ -7,9 +7,10 @@ import { isSaleroom } from '../../base/organisation.ts'
 import type { Route, SaleSection } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useLive } from '../../base/ui/use-live.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { PageHead } from '../../staff/parts.tsx'
 import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
-import { hasCheckIn, namePeople } from '../door/has-check-in.ts'
+import { hasCheckIn } from '../door/has-check-in.ts'
 import { OfficeBar, type TabGroup } from './office-bar.tsx'
 import { type Tab, TabLinks, Views } from './tabs.tsx'
 
@@ -21,7 +22,9 @@ export type SalePageName = Exclude<SaleSection, 'invoice'> | 'overview'
 export const salePageNames: Readonly<Record<SalePageName, string>> = {
   overview: t`Overview`,
   catalogue: t`Catalogue`,
-  guests: t`Guests`,
+  get guests() {
+    return tGuests`Guests`
+  },
   print: t`Print`,
   door: t`Check-in`,
   evening: t`Run the sale`,
@@ -94,12 +97,11 @@ function SaleMenu({
 }): JSX.Element {
   const may = useMay()
   const unused = [isSaleroom() && 'giving', !hasCheckIn(sale) && 'door']
-  const pageNames = { ...salePageNames, guests: namePeople(sale).title }
   const listTabs = (names: readonly SalePageName[]): Tab[] =>
     names
       .filter((name) => may(permissionOfSection(name)) && (name === current || !unused.includes(name)))
       .map((name) => ({
-        label: pageNames[name],
+        label: salePageNames[name],
         to: routeToSalePage(saleId, name),
         isCurrent: name === current,
       }))
@@ -121,7 +123,7 @@ function SaleMenu({
   )
   return (
     <>
-      <OfficeBar name={pageNames[current]} back={back} groups={phoneGroups}>
+      <OfficeBar name={salePageNames[current]} back={back} groups={phoneGroups}>
         <nav class="sale-menu" aria-label={t`This sale`}>
           {groups.map(
             ([stage, tabs]) =>

@@ -22,6 +22,7 @@ import { Offerings } from './offerings.tsx'
 import { PledgeEntry } from './pledge-entry.tsx'
 import '../../giving/office.css'
 import { useLive } from '../../base/ui/use-live.ts'
+import { nameTotal } from '../../staff/house-words.ts'
 
 export function GivingPage({ saleId }: { readonly saleId: string }): JSX.Element {
   const load = useLive(
@@ -37,7 +38,7 @@ export function GivingPage({ saleId }: { readonly saleId: string }): JSX.Element
             <dl class="giving-figures">
               {(
                 [
-                  [t`Total raised`, raised],
+                  [nameTotal(), raised],
                   [t`Donations`, donations],
                   [t`Fixed-price items`, items],
                 ] as const

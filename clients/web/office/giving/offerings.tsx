@@ -15,6 +15,7 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { readQuantity, readRequiredAmount } from '../../giving/typed.ts'
 import { useEdits } from '../../staff/edits.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { Menu } from '../../staff/menu.tsx'
 import { Panel } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
@@ -126,7 +127,7 @@ export function Offerings({ saleId, giving }: OfferingsProps): JSX.Element {
           rows={items}
           onOpen={(item) => void editItem(item)()}
           keyOf={({ id }) => id}
-          empty={t`Guests buy these without bidding: seats at a dinner, T-shirts.`}
+          empty={tGuests`Guests buy these without bidding: seats at a dinner, T-shirts.`}
           columns={[
             [t`Title`, showTitle, 'title'],
             [t`Price`, ({ price }) => money(price, currency), 'figure'],
@@ -196,7 +197,7 @@ function OfferingDialog({ heading, known, save, onClose, children }: OfferingDia
           optional
         />
         {children}
-        <Checkbox label={t`Show it to guests`} checked={open} />
+        <Checkbox label={tGuests`Show it to guests`} checked={open} />
       </Form>
     </Dialog>
   )
@@ -274,7 +275,7 @@ function ItemDialog({
         hint={t`Leave it empty if there is no limit.`}
       />
       <TextField
-        label={t`Limit for each guest`}
+        label={tGuests`Limit for each guest`}
         name="perPerson"
         value={perPerson}
         inputMode="numeric"

@@ -13,6 +13,7 @@ import { DonorCredit } from '../letters/donor-credit.tsx'
 import '../../giving/office.css'
 import { isCharity } from '../../base/organisation.ts'
 import { useLive } from '../../base/ui/use-live.ts'
+import { tGuests } from '../../staff/house-words.ts'
 
 export function PrintPage({ saleId }: { readonly saleId: string }): JSX.Element {
   const url = useLive((http) => getPapers(http, saleId), [saleId]).data?.url
@@ -54,13 +55,21 @@ export function PrintPage({ saleId }: { readonly saleId: string }): JSX.Element 
       <DonorCredit saleId={saleId} />
       <Panel title={t`In case the network fails`}>
         <ul class="papers">
-          {offer('bid-sheets', t`Bid sheets`, t`A page for each lot, on which guests write their bids.`)}
+          {offer(
+            'bid-sheets',
+            t`Bid sheets`,
+            tGuests`A page for each lot, on which guests write their bids.`,
+          )}
           {offer(
             'auctioneers-book',
             t`Auctioneer’s book`,
             t`All lots with their estimates and reserves, and boxes for the results.`,
           )}
-          {offer('paddle-list', t`Paddle list`, t`Who has which paddle, and spare lines for late guests.`)}
+          {offer(
+            'paddle-list',
+            t`Paddle list`,
+            tGuests`Who has which paddle, and spare lines for late guests.`,
+          )}
         </ul>
       </Panel>
       <Panel title={t`Print only some lots`}>

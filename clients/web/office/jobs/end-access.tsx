@@ -9,6 +9,7 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Form } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
+import { tGuests } from '../../staff/house-words.ts'
 
 interface Member {
   readonly id: string
@@ -18,7 +19,7 @@ interface Member {
 export function SignOutButton({ id, name, saleId }: Member & { readonly saleId?: string }): JSX.Element {
   const app = useApp()
   async function signOut(): Promise<void> {
-    const question = t`Sign ${name} out on all devices? They keep their jobs, and can sign in again by e-mail or with a new QR code. Guests whom they checked in stay signed in.`
+    const question = tGuests`Sign ${name} out on all devices? They keep their jobs, and can sign in again by e-mail or with a new QR code. Guests whom they checked in stay signed in.`
     if (!(await app.ask(question, t`Sign out`))) return
     await apiOf(app.http).signOutStaff({ id, body: saleId === undefined ? {} : { saleId: saleId as SaleId } })
     app.say(t`${name} is signed out.`, 'good')
@@ -31,11 +32,11 @@ export function SignOutButton({ id, name, saleId }: Member & { readonly saleId?:
 function describeSetUp({ guestLinks, guestsWithAddress, sales, staff, tokens }: StaffSetUpBody): string[] {
   const names = (people: readonly Member[]): string => people.map(({ name }) => name).join(', ')
   const lines = [
-    guestLinks > 0 && t`Guests who used their QR codes are signed out too: ${guestLinks} at most.`,
+    guestLinks > 0 && tGuests`Guests who used their QR codes are signed out too: ${guestLinks} at most.`,
     staff.length > 0 && t`Staff who used a link from them must sign in again: ${names(staff)}.`,
     tokens.length > 0 && t`The tokens that they issued stop working: ${tokens.join(', ')}.`,
     guestsWithAddress.length > 0 &&
-      t`These guests were given their e-mail address, which is deleted: ${names(guestsWithAddress)}.`,
+      tGuests`These guests were given their e-mail address, which is deleted: ${names(guestsWithAddress)}.`,
     sales.length > 0 && t`The sales that they worked on stay: ${sales.map(({ title }) => title).join(', ')}.`,
   ]
   return lines.filter((line) => line !== false)

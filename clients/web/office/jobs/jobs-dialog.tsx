@@ -23,7 +23,7 @@ export const duties: Readonly<Record<SaleJob, string>> = {
   manager: t`everything, including reserves, consignors and jobs`,
   clerk: t`runs the lots from the desk, and enters pledges`,
   cashier: t`invoices, payments, discounts and refunds`,
-  door: t`adds guests, and gives out paddles`,
+  door: t`adds bidders, and gives out paddles`,
 }
 
 interface JobsDialogProps {

@@ -13,6 +13,7 @@ import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { loadHeldSales } from '../../staff/held-sales.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { Menu } from '../../staff/menu.tsx'
 import { Contact, Name, PageHead, Panel, SelectField, SignInLink, useIsOperator } from '../../staff/parts.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
@@ -194,8 +195,8 @@ function OperatorActions({ member, showLink, open }: OperatorActionsProps): JSX.
   const app = useApp()
   const { id, name, role } = member
   async function revokeLinks(): Promise<void> {
-    const question = t`Sign out every guest who used a QR code from ${name}? This cannot be undone. Guests who have bid then need an e-mail code, or a QR code from an operator.`
-    if (!(await app.ask(question, t`Revoke guest links`))) return
+    const question = tGuests`Sign out every guest who used a QR code from ${name}? This cannot be undone. Guests who have bid then need an e-mail code, or a QR code from an operator.`
+    if (!(await app.ask(question, tGuests`Revoke guest links`))) return
     await apiOf(app.http).revokeGuestLinks({ id })
     app.say(t`The links are revoked.`, 'good')
   }
@@ -208,7 +209,7 @@ function OperatorActions({ member, showLink, open }: OperatorActionsProps): JSX.
       />
       <SignOutButton {...member} />
       {(role === 'seller' || role === 'volunteer') && (
-        <RowButton label={t`Revoke guest links`} about={name} onPress={revokeLinks} />
+        <RowButton label={tGuests`Revoke guest links`} about={name} onPress={revokeLinks} />
       )}
       <RowButton
         label={t`Remove`}

@@ -7,6 +7,7 @@ import { t } from '../../base/text.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { useOpenDialog } from '../../staff/dialog-host.tsx'
+import { tGuests } from '../../staff/house-words.ts'
 import { useIsOperator } from '../../staff/parts.tsx'
 import { routeToSalePage } from '../frame/sale-frame.tsx'
 import { useHasMail } from '../mail-sending.tsx'
@@ -28,13 +29,17 @@ export function InvitationStep({ sale }: { readonly sale: SaleBody }): JSX.Eleme
   ).data
 
   if (waiting === undefined || waiting === 0) return false
-  if (draft) return <Step title={title} text={t`You can invite your guests once the sale is published.`} />
+  if (draft)
+    return <Step title={title} text={tGuests`You can invite your guests once the sale is published.`} />
   if (waiting === 'no_mail')
     return (
-      <Step title={title} text={t`E-mail is not set up, so send your guests the sale’s link yourself.`} />
+      <Step
+        title={title}
+        text={tGuests`E-mail is not set up, so send your guests the sale’s link yourself.`}
+      />
     )
   return (
-    <Step title={title} text={t`Guests who have had no invitation: ${waiting}.`}>
+    <Step title={title} text={tGuests`Guests who have had no invitation: ${waiting}.`}>
       <ActionButton
         label={t`Invite them`}
         onPress={() =>
@@ -48,7 +53,7 @@ export function InvitationStep({ sale }: { readonly sale: SaleBody }): JSX.Eleme
 export function TableCardStep({ sale }: { readonly sale: SaleBody }): JSX.Element | false {
   return (
     !isSaleroom() && (
-      <Step title={t`Print the table cards`} text={t`Guests scan a lot’s card to bid on it.`}>
+      <Step title={t`Print the table cards`} text={tGuests`Guests scan a lot’s card to bid on it.`}>
         <Go to={routeToSalePage(sale.id, 'print')} label={t`Print the cards`} />
       </Step>
     )

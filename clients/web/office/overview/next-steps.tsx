@@ -1,6 +1,7 @@
 /** What is left to do in each stage of a sale. The first open step has the primary button. */
 import type { JSX } from 'preact'
 import type { DoorBody } from '../../../../protocol/office/door.ts'
+import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
 import { isFeatureOn } from '../../base/features.ts'
@@ -8,12 +9,12 @@ import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { Permitted } from '../../staff/permissions.tsx'
 import { hasEnded } from '../catalogue/lot-fields.tsx'
 import { AddLotButton, PublishButton } from '../catalogue/sale-buttons.tsx'
 import { TimeControls } from '../catalogue/time-controls.tsx'
 import type { CatalogueProps } from '../catalogue/with-catalogue.tsx'
-import { namePeople } from '../door/has-check-in.ts'
 import { routeToSalePage, type Stage } from '../frame/sale-frame.tsx'
 import { isSettled } from '../settlement/statement-dialog.tsx'
 import { InvitationStep, InvoiceDetailsStep, SetupStep, TableCardStep } from './easily-missed.tsx'
@@ -67,7 +68,7 @@ function PrepareSteps(props: NextStepsProps): JSX.Element {
   const { id, draft, paddles } = sale
   const hasLots = lots.length > 0
   const waiting = describeWaiting(props.door)
-  const takesWrittenBids = !draft && hasLots && sale.mode === 'live'
+  const takesWrittenBids = !draft && hasLots && hasAuctioneer(sale)
   const isUnpublished = draft || sale.unpublishedLots !== undefined
   return (
     <>
@@ -80,17 +81,17 @@ function PrepareSteps(props: NextStepsProps): JSX.Element {
         {draft && <Go to={routeToSalePage(id, 'catalogue')} label={t`Import`} />}
       </Step>
       <Step
-        title={namePeople(sale).addAndInvite}
+        title={tGuests`Add and invite guests`}
         text={
           paddles > 0
-            ? `${t`Guests so far: ${paddles}.`} ${waiting}`
-            : t`Import a list, or let guests register on their own phones.`
+            ? `${tGuests`Guests so far: ${paddles}.`} ${waiting}`
+            : tGuests`Import a list, or let guests register on their own phones.`
         }
         isDone={paddles > 0 && waiting === ''}
       >
         <Go
           to={routeToSalePage(id, 'guests')}
-          label={waiting === '' ? namePeople(sale).add : namePeople(sale).approve}
+          label={waiting === '' ? tGuests`Add guests` : tGuests`Approve guests`}
           isPrimary={!isUnpublished && hasLots}
         />
       </Step>
@@ -131,11 +132,11 @@ function RunSteps(props: NextStepsProps): JSX.Element {
   if (sale.paddles === 0)
     return (
       <Step
-        title={namePeople(sale).addAndInvite}
+        title={tGuests`Add and invite guests`}
         text={t`Bidding is open, but nobody has a paddle yet. Import a list, or put up the poster from Print.`}
       >
-        <Go to={routeToSalePage(id, 'guests')} label={namePeople(sale).add} isPrimary />
-        {sale.mode === 'live' ? (
+        <Go to={routeToSalePage(id, 'guests')} label={tGuests`Add guests`} isPrimary />
+        {hasAuctioneer(sale) ? (
           <Go to={{ page: 'desk', id }} label={t`Desk`} />
         ) : (
           <TimeControls {...props} onlyExtends />
@@ -144,7 +145,7 @@ function RunSteps(props: NextStepsProps): JSX.Element {
     )
   return (
     <Step title={t`Follow the bidding`} text={text.filter(Boolean).join(' ')}>
-      {sale.mode === 'live' ? (
+      {hasAuctioneer(sale) ? (
         <Go to={{ page: 'desk', id }} label={t`Desk`} isPrimary />
       ) : (
         <Go to={routeToSalePage(id, 'evening')} label={t`Run the sale`} isPrimary />

@@ -29,6 +29,7 @@ import { SaleBadge } from './sale-list.tsx'
 import { countLots, findStage } from './stage.ts'
 import './overview.css'
 import { useLive } from '../../base/ui/use-live.ts'
+import { tGuests } from '../../staff/house-words.ts'
 
 export function OverviewPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   return <WithCatalogue saleId={saleId}>{(props) => <Overview {...props} />}</WithCatalogue>
@@ -95,7 +96,7 @@ function GuestAddress({ sale }: { readonly sale: SaleBody }): JSX.Element {
       <div class="overview-address">
         <QrCode text={address} label={t`QR code for the sale`} />
         <p>
-          {t`Guests scan this code, or open the address below.`} <code>{address}</code>
+          {tGuests`Guests scan this code, or open the address below.`} <code>{address}</code>
         </p>
       </div>
       <div class="actions">

@@ -8,16 +8,17 @@ import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { getProgress } from '../../../core/billing/giving.ts'
 import { shortMoney } from '../../base/money-text.ts'
+import { isSaleroom } from '../../base/organisation.ts'
 import { hashOf, type SaleSection } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { Countdown } from '../../base/ui/countdown.tsx'
 import { Money } from '../../base/ui/money.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { useModule } from '../../base/ui/use-module.ts'
+import { nameTotal, tGuests } from '../../staff/house-words.ts'
 import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
-import { hasCheckIn, namePeople } from '../door/has-check-in.ts'
+import { hasCheckIn } from '../door/has-check-in.ts'
 import type { Stage } from '../frame/sale-frame.tsx'
-import { nameTotal } from './total-words.ts'
 
 interface SaleFiguresProps {
   readonly sale: SaleBody
@@ -135,12 +136,17 @@ function FigureList(props: FigureListProps): JSX.Element {
         </Figure>
       )}
       {door !== undefined && hasCheckIn(sale) && (
-        <Figure sale={sale} label={t`Guests arrived`} section="guests" show="arrived">
+        <Figure sale={sale} label={tGuests`Guests arrived`} section="guests" show="arrived">
           {t`${door.arrived} of ${door.expected}`}
         </Figure>
       )}
       {bidders !== undefined && (
-        <Figure sale={sale} label={namePeople(sale).haveBid} section="guests" show="bidding">
+        <Figure
+          sale={sale}
+          label={isSaleroom() ? t`Active bidders` : t`Guests who have bid`}
+          section="guests"
+          show="bidding"
+        >
           {bidders}
         </Figure>
       )}

@@ -21,8 +21,10 @@ import { Table } from '../../staff/table.tsx'
 import type { Stage } from '../frame/sale-frame.tsx'
 import { findStage } from './stage.ts'
 import './overview.css'
+import { findTraits } from '../../../../protocol/sales/sale-kinds.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { useLive } from '../../base/ui/use-live.ts'
+import { tGuests } from '../../staff/house-words.ts'
 
 const stageWords: Readonly<Record<Stage, string>> = {
   prepare: t`Not started`,
@@ -53,10 +55,11 @@ async function loadProgress(http: HouseHttp, sales: readonly SaleBody[]): Promis
 }
 
 /** A live sale is dated by its start, and a timed one by its close. */
-function describeDate({ closesAt, createdAt, mode, opensAt, timeZone }: SaleBody): string | undefined {
+function describeDate(sale: SaleBody): string | undefined {
+  const { closesAt, createdAt, opensAt, timeZone } = sale
   const formatDay = (atMs: number): string =>
     momentInWords(atMs, timeZone ?? organisation.value?.timeZone, 'day')
-  const atMs = mode === 'live' ? (opensAt ?? closesAt) : (closesAt ?? opensAt)
+  const atMs = sale[findTraits(sale).mainTime] ?? closesAt ?? opensAt
   if (atMs !== undefined) return formatDay(atMs)
   return createdAt === undefined ? undefined : t`Created ${formatDay(createdAt)}`
 }
@@ -129,7 +132,7 @@ export function SaleList({ sales }: { readonly sales: readonly SaleBody[] }): JS
           [t`Date`, (sale) => <span class="sale-date">{describeDate(sale)}</span>],
           [t`Stage`, showStage, 'status'],
           [t`Lots`, (sale) => linkCount(sale, 'catalogue', sale.lots), 'wide', 'end'],
-          [t`Guests`, (sale) => linkCount(sale, 'guests', sale.paddles), 'wide', 'end'],
+          [tGuests`Guests`, (sale) => linkCount(sale, 'guests', sale.paddles), 'wide', 'end'],
           [t`Total`, showTotal, 'figure'],
           [t`Actions`, offerToRun, 'acts'],
         ]}

@@ -9,20 +9,20 @@ type Finding = GuestList['faults'][number] | GuestList['notices'][number] | Tabl
 
 const summaries: Readonly<Record<Finding['code'], string>> = {
   ...tableSummaries,
-  address_kept: t`Two guests share this e-mail address. Whoever reads it can sign in as either.`,
-  address_shared: t`An earlier guest has this e-mail address, so this one is imported without it.`,
+  address_kept: t`Two bidders share this e-mail address. Whoever reads it can sign in as either.`,
+  address_shared: t`An earlier bidder has this e-mail address, so this one is imported without it.`,
   buyer_absent: t`This person bought tickets for others, and is not imported.`,
   name_repeated: t`An earlier row has this name. Both are imported, so skip one if they are the same person.`,
   column_missing: t`No column is called Name. Add a row of headings, or rename a column.`,
   column_unused: t`This column is not imported.`,
-  duplicate: t`This repeats an earlier guest, who is imported once.`,
-  empty: t`The file has no guests.`,
-  paddle_repeated: t`An earlier guest has this paddle number, so the two are linked and share a bill.`,
-  phone_invalid: t`This is no phone number, so the guest is imported without it.`,
-  texts_refused: t`This guest wants no texts, so the number is kept only in their notes.`,
-  row_skipped: t`This row is not a guest and is skipped.`,
+  duplicate: t`This repeats an earlier bidder, who is imported once.`,
+  empty: t`The file has no bidders.`,
+  paddle_repeated: t`An earlier bidder has this paddle number, so the two are linked and share a bill.`,
+  phone_invalid: t`This is no phone number, so the bidder is imported without it.`,
+  texts_refused: t`This bidder wants no texts, so the number is kept only in their notes.`,
+  row_skipped: t`This row is not a bidder and is skipped.`,
   value_invalid: t`This value is missing or not valid.`,
-  value_unused: t`This value is not imported, because a guest can have only one.`,
+  value_unused: t`This value is not imported, because a bidder can have only one.`,
 }
 
 export const describeFinding = (finding: Finding): string => formatFinding(finding, summaries[finding.code])

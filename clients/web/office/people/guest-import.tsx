@@ -15,6 +15,7 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { Checkbox, Field, Form } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { Contact, Name, SelectField } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { Findings, readTableBytes } from '../findings.tsx'
@@ -47,12 +48,12 @@ export function GuestImportDialog(props: SaleChoice & { readonly onClose: () => 
     chosen.value = file && { file, turn: (chosen.value?.turn ?? 0) + 1 }
   }
   return (
-    <Dialog title={t`Import a guest list`} onClose={props.onClose}>
+    <Dialog title={tGuests`Import a guest list`} onClose={props.onClose}>
       <div class="form field-pair office-wide">
         <Field
-          label={t`Guest list file`}
+          label={tGuests`Guest list file`}
           name="guest-file"
-          hint={t`Excel (.xlsx) or CSV, with one row for each guest. Import a later list to add or correct details.`}
+          hint={tGuests`Excel (.xlsx) or CSV, with one row for each guest. Import a later list to add or correct details.`}
         >
           {(control) => (
             <input
@@ -153,7 +154,7 @@ function Rows({ table, saleId }: { readonly table: FileTable; readonly saleId: s
       />
       <RowFixes table={table} fixes={fixes} faults={faults} />
       {(!update.value || rows.some(({ changes }) => changes)) && (
-        <Checkbox label={t`Add and correct the details of known guests`} checked={update} />
+        <Checkbox label={tGuests`Add and correct the details of known guests`} checked={update} />
       )}
       <Loaded from={plan}>
         {(planned) => <Outcome plan={planned} isCurrent={planned.options === options} />}
@@ -205,9 +206,9 @@ function Outcome({ plan, isCurrent }: { readonly plan: Plan; readonly isCurrent:
       </p>
       {failed > 0 && <p class="hint">{t`Rows with problems are left out until you correct them above.`}</p>}
       {!done && isCurrent && added + updated > 0 && (
-        <Form submit={t`Import guests`} onSubmit={run}>
+        <Form submit={tGuests`Import guests`} onSubmit={run}>
           {progress.value > 0 && (
-            <progress aria-label={t`Import guests`} max={rows.length} value={progress.value} />
+            <progress aria-label={tGuests`Import guests`} max={rows.length} value={progress.value} />
           )}
         </Form>
       )}

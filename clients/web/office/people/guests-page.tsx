@@ -17,13 +17,14 @@ import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { describeSavedCard } from '../../invoices/words.ts'
 import { DebtWarning } from '../../staff/debt-warning.tsx'
+import { tGuests } from '../../staff/house-words.ts'
 import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
 import { ListPanel } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { hasCheckIn, namePeople } from '../door/has-check-in.ts'
+import { hasCheckIn } from '../door/has-check-in.ts'
 import { GuestSettingsButton } from '../door/settings.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { LinkButton } from '../links/link-dialog.tsx'
@@ -143,7 +144,7 @@ function Guests({ sale, show = '' }: GuestsProps): JSX.Element {
       beside={hasPeople && <ListButtons dialogs={dialogs} />}
       more={more}
     >
-      <ListPanel title={namePeople(sale).title}>
+      <ListPanel title={tGuests`Guests`}>
         <ListBar label={t`Search`} placeholder={t`Name or paddle`} search={search}>
           <ListFilter label={t`Show`} value={shown} options={options} />
         </ListBar>
@@ -220,7 +221,7 @@ function GuestRows(props: RowsProps & { readonly bidderIds?: readonly string[] }
         empty={
           guests.length > 0
             ? t`Nobody matches this search.`
-            : t`Nobody is here yet. Add a person, or import a guest list.`
+            : tGuests`Nobody is here yet. Add a person, or import a guest list.`
         }
         columns={[
           [t`Paddle`, ({ paddle }) => paddle, 'lead'],

@@ -8,6 +8,7 @@ import { ActionButton } from '../../base/ui/form.tsx'
 import { WordingDialog } from '../letters/wording.tsx'
 import '../letters/letters.css'
 import { useLive } from '../../base/ui/use-live.ts'
+import { tGuests } from '../../staff/house-words.ts'
 
 /** Renders nothing for staff who may not word letters. Their invitations still carry the saved words. */
 export function InvitationWords({ sale }: { readonly sale: SaleBody }): JSX.Element | null {
@@ -39,7 +40,7 @@ export function InvitationWords({ sale }: { readonly sale: SaleBody }): JSX.Elem
       {isEditing.value && (
         <WordingDialog
           title={t`Your words in the invitation`}
-          hint={t`Plain text, for every invitation to this sale. {name} and {sale} are filled in. The guest’s paddle, the times and their own link follow.`}
+          hint={tGuests`Plain text, for every invitation to this sale. {name} and {sale} are filled in. The guest’s paddle, the times and their own link follow.`}
           address={address}
           letter={letter}
           onClose={setEditing(false)}

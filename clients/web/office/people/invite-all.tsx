@@ -15,6 +15,7 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { Checkbox, Form } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { Name } from '../../staff/parts.tsx'
 import { QuotaWarning } from '../mail-sending.tsx'
 import { Unreached, UnreachedList } from '../unreached.tsx'
@@ -135,14 +136,14 @@ export function InviteAllDialog({
         {(people) => (
           <p>
             {onlyUninvited
-              ? t`Guests who have had no invitation: ${guests.length}.`
+              ? tGuests`Guests who have had no invitation: ${guests.length}.`
               : t`People to invite: ${guests.length}. Left out because they cannot be reached or are blocked: ${people.length - guests.length}.`}
           </p>
         )}
       </Loaded>
       {unasked.length > 0 && handled.value === 0 && (
         <Checkbox
-          label={t`Also text the guests with a phone number (${unasked.length}). They have agreed to texts.`}
+          label={tGuests`Also text the guests with a phone number (${unasked.length}). They have agreed to texts.`}
           checked={haveAgreed}
         />
       )}

@@ -13,6 +13,7 @@ import { Table } from '../../staff/table.tsx'
 import { paddleStatusWords } from '../paddle-changes.ts'
 import './people.css'
 import { type Live, useLive } from '../../base/ui/use-live.ts'
+import { tGuests } from '../../staff/house-words.ts'
 
 const typingPauseMs = 200
 const pageSize = 100
@@ -125,7 +126,7 @@ export function PeopleList({ list, isSearching }: PeopleListProps): JSX.Element 
             empty={
               isSearching
                 ? t`Nobody matches this search.`
-                : t`Nobody is here yet. Add a person, or import a guest list.`
+                : tGuests`Nobody is here yet. Add a person, or import a guest list.`
             }
             loadMore={next === undefined ? undefined : list.loadMore}
             columns={[

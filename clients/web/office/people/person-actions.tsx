@@ -6,6 +6,7 @@ import { sendsTexts } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { useLive } from '../../base/ui/use-live.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { useIsOperator } from '../../staff/parts.tsx'
 import { AddPersonDialog } from './add-person.tsx'
 import type { SaleChoice } from './fields.tsx'
@@ -51,7 +52,7 @@ export function MailHint({ hasMail }: Pick<Dialogs, 'hasMail'>): JSX.Element | f
   return (
     hasMail === false &&
     !sendsTexts.value && (
-      <p class="hint">{t`E-mail is not set up, so no invitations or notices are sent. To sign a guest in, show them their QR code.`}</p>
+      <p class="hint">{tGuests`E-mail is not set up, so no invitations or notices are sent. To sign a guest in, show them their QR code.`}</p>
     )
   )
 }
@@ -95,7 +96,7 @@ export function ListButtons({ dialogs }: { readonly dialogs: Dialogs }): JSX.Ele
         type="button"
         class="button"
         onClick={() => dialogs.open(<GuestImportDialog {...dialogs} />)}
-      >{t`Import a guest list`}</button>
+      >{tGuests`Import a guest list`}</button>
       {(dialogs.hasMail || sendsTexts.value) && (
         <button
           type="button"

@@ -5,10 +5,11 @@ import type { App } from '../../base/app.ts'
 import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { useIsOperator } from '../../staff/parts.tsx'
 
 export const nameSharers = ({ sharedPaddle }: PersonBody): string =>
-  sharedPaddle?.names.join(', ') || t`another guest`
+  sharedPaddle?.names.join(', ') || tGuests`another guest`
 
 /** Resolves with whether to go on. */
 export async function confirmNumber(

@@ -15,6 +15,7 @@ import { Loaded } from '../../base/ui/load.tsx'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { findCode } from '../../invoices/giving-words.ts'
 import { ActPreview, nameInPreview } from '../../staff/act-preview.tsx'
+import { tGuests } from '../../staff/house-words.ts'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { readPaddle } from './fields.tsx'
 
@@ -31,7 +32,7 @@ interface Preview extends SwapBody {
 
 const refusals: Readonly<Record<string, string>> = {
   not_the_seller: t`Staff have entered bids or pledges under these numbers. Ask a manager of the sale to swap them.`,
-  over_limit: t`One of the guests would go over their limit. Raise it first.`,
+  over_limit: t`One of the bidders would go over their limit. Raise it first.`,
   state_changed: t`Something has changed since this list was made, or a bid can no longer move. Go back and look again.`,
 }
 
@@ -89,7 +90,7 @@ export function SwapPaddles({
     return <SwapChoice sale={sale} preview={preview.value} onBack={goBack} onDone={onDone} />
   return (
     <Form submit={t`Continue`} onSubmit={look}>
-      <p>{t`For two guests who were handed each other’s paddles. Each keeps the paddle in their hand.`}</p>
+      <p>{tGuests`For two guests who were handed each other’s paddles. Each keeps the paddle in their hand.`}</p>
       <div class="field-pair">
         <TextField label={t`One paddle`} name="paddle" value={typed.paddle} inputMode="numeric" />
         <TextField
@@ -185,7 +186,7 @@ function SwapEffect({
           ),
       )}
       {items.some(({ kind }) => kind === 'payment') && (
-        <p class="hint">{t`If the other guest made a payment, move it to them at Checkout afterwards. Otherwise, refund there what was paid too much.`}</p>
+        <p class="hint">{tGuests`If the other guest made a payment, move it to them at Checkout afterwards. Otherwise, refund there what was paid too much.`}</p>
       )}
     </>
   )

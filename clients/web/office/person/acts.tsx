@@ -12,6 +12,7 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { confirmDespiteDebts } from '../../staff/debt-warning.tsx'
+import { tGuests } from '../../staff/house-words.ts'
 import { SignInLink, useIsOperator } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { RemovalForm } from '../../staff/remove-bids.tsx'
@@ -92,7 +93,7 @@ function listEveningActs({ dialogs, may, profile: { attendance, name, record } }
     isApproved &&
       !sale.draft &&
       may('lots.call') &&
-      act(t`Bid for this guest`, 'rare', () =>
+      act(tGuests`Bid for this guest`, 'rare', () =>
         open(
           <Dialog title={name} onClose={onClose}>
             <StaffBidForm sale={sale} paddle={paddle.paddle} />

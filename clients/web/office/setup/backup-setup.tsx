@@ -5,6 +5,7 @@ import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { download } from '../../proofs/parts.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { SelectField } from '../../staff/parts.tsx'
 import { type PartProps, SetupPanel, useFields } from './setup-panel.tsx'
 
@@ -72,7 +73,7 @@ export function BackupSetup(props: PartProps<'backup'>): JSX.Element {
         optional: true,
         hint: hasKey
           ? t`Keep backup-key.txt away from the server. Without that file, nobody can restore the backup.`
-          : t`Without a key, anyone who gets the backup can read your guests’ details.`,
+          : tGuests`Without a key, anyone who gets the backup can read your guests’ details.`,
       })}
       {!hasKey && (
         <div class="actions">

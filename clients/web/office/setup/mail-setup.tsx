@@ -2,6 +2,7 @@
 import type { JSX } from 'preact'
 import { InputError } from '../../base/errors.ts'
 import { language, t } from '../../base/text.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { SelectField } from '../../staff/parts.tsx'
 import { type PartProps, SetupPanel, useFields } from './setup-panel.tsx'
 
@@ -21,7 +22,7 @@ const providers: readonly { name: string; host: string; hint: string; dailyQuota
   {
     name: 'Amazon SES (us-east-1)',
     host: 'email-smtp.us-east-1.amazonaws.com',
-    hint: `${smtpLogin} ${t`A new account cannot write to guests until Amazon grants it production access.`}`,
+    hint: `${smtpLogin} ${t`A new account cannot write to bidders until Amazon grants it production access.`}`,
     dailyQuota: '200',
   },
   { name: 'Brevo', host: 'smtp-relay.brevo.com', hint: smtpLogin, dailyQuota: '300' },
@@ -61,7 +62,9 @@ export function MailSetup(props: PartProps<'mail'>): JSX.Element {
       {...props}
       part="mail"
       title={t`E-mail`}
-      summary={on ? t`Messages are sent from ${from}.` : t`Guests get no invitations or notices by e-mail.`}
+      summary={
+        on ? t`Messages are sent from ${from}.` : tGuests`Guests get no invitations or notices by e-mail.`
+      }
       passed={
         isOwnDomain
           ? `${accepted} ${t`Also test an address at another domain, because some accounts refuse those.`}`

@@ -11,6 +11,7 @@ import { textCauseWords, warnOfTextLimit, warnOfTextRate } from '../text-words.t
 import './setup.css'
 import type { HouseHttp } from '../../../core/index.ts'
 import { useLive } from '../../base/ui/use-live.ts'
+import { tGuests } from '../../staff/house-words.ts'
 
 const deviceToleranceMs = 60_000
 
@@ -29,7 +30,7 @@ const names: Readonly<Record<ReadinessCheck['name'], string>> = {
 const states = { well: t`In order`, warning: t`Take note`, fault: t`Failing` }
 
 const sentences: Readonly<Record<string, (detail: string) => string>> = {
-  address_internet: (url) => t`Guests open ${url}.`,
+  address_internet: (url) => tGuests`Guests open ${url}.`,
   address_network: (url) => t`${url} works only on the local network. Links will not work from home.`,
   address_machine: (url) => t`${url} works only on this computer. Start Martillo with --domain or --lan.`,
   certificate_valid: (at) => t`It is valid until ${momentInWords(Date.parse(at))}.`,
@@ -39,7 +40,7 @@ const sentences: Readonly<Record<string, (detail: string) => string>> = {
     t`The certificate is valid only until ${momentInWords(Date.parse(at))}. Renew it.`,
   certificate_failing: (why) => t`The certificate cannot be renewed: ${why}`,
   mail_on: (from) => t`Messages are sent from ${from}.`,
-  mail_off: () => t`Guests get no invitations or notices by e-mail.`,
+  mail_off: () => tGuests`Guests get no invitations or notices by e-mail.`,
   mail_delayed: (why) => t`Some messages are delayed and will be tried again: ${why}`,
   mail_refusals: (why) => t`Some recent messages were refused: ${why}`,
   mail_refused: (why) =>
@@ -51,7 +52,7 @@ const sentences: Readonly<Record<string, (detail: string) => string>> = {
   texts_failing: (cause) => t`Texts are not arriving. ${textCauseWords[cause as ShownTextCause]}`,
   cards_live: () => t`Stripe is in live mode: cards are charged.`,
   cards_test: () => t`Stripe is in test mode: no money moves.`,
-  cards_off: () => t`Guests cannot pay by card.`,
+  cards_off: () => tGuests`Guests cannot pay by card.`,
   cards_refused: (why) => t`Stripe refuses payments or refunds: ${why}`,
   cards_failing: (why) => t`Card payments cannot be read: ${why}`,
   backup_good: (at) => t`Last good check: ${momentInWords(Date.parse(at))}`,

@@ -7,6 +7,7 @@ import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { PageHead } from '../../staff/parts.tsx'
 import { BackupSetup } from './backup-setup.tsx'
 import { MailSetup } from './mail-setup.tsx'
@@ -40,7 +41,7 @@ function CardsSetup(props: PartProps<'cards'>): JSX.Element {
     {
       live: t`Stripe is in live mode: cards are charged.`,
       test: t`Stripe is in test mode: no money moves.`,
-      off: t`Guests cannot pay by card.`,
+      off: tGuests`Guests cannot pay by card.`,
     }[mode ?? 'off'],
     mode &&
       (webhook

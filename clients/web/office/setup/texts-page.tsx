@@ -7,6 +7,7 @@ import { language, t } from '../../base/text.ts'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { PageHead, Panel } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
@@ -72,7 +73,7 @@ function TextSetup(props: PartProps<'texts'>): JSX.Element {
       summary={
         on
           ? t`Texts are sent from ${from}.`
-          : t`Guests get no texts. You need a Twilio account, and registering a sender there can take weeks.`
+          : tGuests`Guests get no texts. You need a Twilio account, and registering a sender there can take weeks.`
       }
       passed={t`Twilio accepted the text. Check that it arrives.`}
       readBody={readBody}
@@ -97,7 +98,7 @@ function TextSetup(props: PartProps<'texts'>): JSX.Element {
             hint: t`Twilio states your sender’s rate. A toll-free number has 3.`,
           }),
           text('privacyUrl', t`Link to your privacy notice`, {
-            hint: t`Carriers look for both links where guests agree to texts.`,
+            hint: tGuests`Carriers look for both links where guests agree to texts.`,
           }),
           text('termsUrl', t`Link to your terms`),
         ]}
@@ -136,12 +137,12 @@ function TextDelivery(): JSX.Element {
               </p>
             )}
             {shares && (
-              <p>{t`Alerts in the last 24 hours: ${measure(shares.alerts)}. Guests’ codes: ${measure(shares.codes)}. Codes for new numbers: ${measure(shares.newCodes)}.`}</p>
+              <p>{tGuests`Alerts in the last 24 hours: ${measure(shares.alerts)}. Guests’ codes: ${measure(shares.codes)}. Codes for new numbers: ${measure(shares.newCodes)}.`}</p>
             )}
             <Table
               rows={failures}
               keyOf={({ at, buyerId, cause }) => `${at} ${cause} ${buyerId}`}
-              empty={t`No texts have failed. Only guests who have agreed to texts get any.`}
+              empty={tGuests`No texts have failed. Only guests who have agreed to texts get any.`}
               columns={[
                 [t`Name`, showRecipient, 'title'],
                 [t`Reason`, showFailure, 'note'],
@@ -166,7 +167,7 @@ function Forecast(): JSX.Element | false {
   const { carrierCap, guests, perDayNeeded, perSecondNeeded, saleTitle, segments, texts } = forecast
   return (
     <Panel title={t`Texts that you will need`}>
-      <p>{t`Guests of ${saleTitle}: ${guests}. If all agree to texts, expect about ${texts} texts with ${segments} segments. Twilio charges for each segment.`}</p>
+      <p>{tGuests`Guests of ${saleTitle}: ${guests}. If all agree to texts, expect about ${texts} texts with ${segments} segments. Twilio charges for each segment.`}</p>
       {perDayNeeded && <p class="fault">{warnOfTextLimit(perDayNeeded)}</p>}
       {perSecondNeeded && <p class="fault">{warnOfTextRate(perSecondNeeded)}</p>}
       {carrierCap && (
@@ -187,7 +188,7 @@ function Replies(): JSX.Element | false {
   const replies = useLive((http) => apiOf(http).showTexts()).data?.replies ?? []
   return (
     replies.length > 0 && (
-      <Panel title={t`Replies from guests`}>
+      <Panel title={tGuests`Replies from guests`}>
         <Table
           rows={replies}
           keyOf={({ buyerId }) => buyerId}

@@ -14,6 +14,7 @@ import {
   saleItemsMax,
 } from '../../../../protocol/office/billing/giving-terms.ts'
 import { waitingLinesMax } from '../../../../protocol/office/billing/invoice-terms.ts'
+import { findTraits } from '../../../../protocol/sales/sale-kinds.ts'
 import {
   type BillingBookView,
   bookIdOfRecord,
@@ -129,7 +130,7 @@ async function showGiving(call: Call, book: BillingBookView): Promise<HttpAnswer
     call.cluster.read(reads.sale, { saleId: book.id as SaleId }),
   ])
   if (giving === undefined || sale === undefined) return problemAnswer('sale_not_found')
-  const { appeals, donations = sale.terms.mode === 'silent', goal, items } = giving
+  const { appeals, donations = findTraits(sale.terms).isFundraiser, goal, items } = giving
   const { charges, currency } = sale.terms
   const answer: GivingBody = {
     currency,

@@ -3,7 +3,14 @@
 import { digitsOf } from '../../../../protocol/money.ts'
 import type { LotChanges } from '../../../../protocol/office/copies.ts'
 import { shiftLocalTime } from '../../../../protocol/values/local-time.ts'
-import { bySchedule, type SaleView, type StaffTerms, termsFault } from '../../../../state-cluster/index.ts'
+import {
+  bySchedule,
+  patchSale,
+  type SalePatch,
+  type SaleView,
+  type StaffTerms,
+  termsFault,
+} from '../../../../state-cluster/index.ts'
 
 type SaleTerms = SaleView['terms']
 type LotTerms = StaffTerms['terms']
@@ -20,6 +27,7 @@ export interface CopyWishes {
   readonly practice: boolean
   readonly opensAt?: number
   readonly closesAt?: number
+  readonly replace?: SalePatch
 }
 
 /** A rehearsal's first close is this far ahead, unless the request names one. */
@@ -28,7 +36,7 @@ const rehearsalMs = 3_600_000
 /** Times keep their distances from each other on the clocks of `zone`. Those that would lie in the past are left for the organiser to enter. */
 export function copySaleTerms(from: SaleTerms, wishes: CopyWishes, nowMs: number, zone: string): SaleTerms {
   const { closesAt, opensAt, practice, title } = wishes
-  const { requiresCard, sections, ...same } = from
+  const { requiresCard, sections, ...same } = patchSale(from, wishes.replace ?? {})
   const measureShift = (name: keyof Times, toMs: number | undefined): Shift | undefined => {
     const times = [from, ...(sections ?? [])].flatMap((part) => part[name] ?? [])
     if (toMs === undefined || times.length === 0) return undefined

@@ -340,3 +340,14 @@ test('SECOND1: the donor is credited with both purchases, and exports and import
     results: [{ conflict: { paddle: 40, price: 21_000 } }],
   })
 })
+
+test('COPY7 a copy keeps its texts, unless the request replaces them', async () => {
+  const texts = { place: 'Hill Farm', description: 'Tools', collection: '4 January' }
+  const id = await openSale(texts, 1)
+  expect(await house.call(seller, 'copySale', { id, body: { title: 'Next' } })).toMatchObject(texts)
+
+  const replace = { place: null, collection: '11 January', showsCollection: true }
+  const next = await house.call(seller, 'copySale', { id, body: { title: 'Next', replace } })
+  expect(next).toMatchObject({ description: 'Tools', collection: '11 January', showsCollection: true })
+  expect(next).not.toHaveProperty('place')
+})

@@ -121,6 +121,9 @@ async function copySale(
   const { closesAt, guests, lots, practice } = body
   const feature = practice || lots === 'none' ? 'whole_gala' : 'customer_accounts'
   if (!(await isFeatureOn(call.cluster, feature))) return featureOffAnswer(feature)
+  // An older server could take the work over, and would ignore `replace`.
+  if (body.replace && !(await isFeatureOn(call.cluster, 'public_pickup')))
+    return featureOffAnswer('public_pickup')
   if (closesAt !== undefined && closesAt <= askedAtMs) return invalid('closesAt must be in the future')
   const detail = saleFault(copySaleTerms(sale.terms, body, askedAtMs, await findZone(call.cluster, sale)))
   if (detail !== undefined) return problemAnswer('terms_invalid', { detail })

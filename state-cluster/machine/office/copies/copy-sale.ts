@@ -47,7 +47,7 @@ const beginCopyCommand = declareCommand('begin_copy', 672, {
     items: list(record('item', itemShape)),
   }),
 }).as({
-  feature: 'whole_gala',
+  feature: ({ terms }) => (terms.showsCollection === undefined ? 'whole_gala' : 'public_pickup'),
   mayRepeat: true,
   run(context, command) {
     const { books, limits, sales } = context.state

@@ -117,6 +117,8 @@ export const saleTermsShape = {
   extendsAlone: added(flag),
   /** A leader may lower a maximum (corrections/lower-maximum.ts). */
   allowsLowerMaximum: added(flag),
+  /** Puts `collection` on the pages of the sale and its lots. No rule depends on it. */
+  showsCollection: added(flag),
 }
 export const saleTerms = record('terms of a sale', saleTermsShape)
 export type SaleTerms = ValueOf<typeof saleTerms>

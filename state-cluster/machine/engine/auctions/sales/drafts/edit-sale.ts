@@ -52,6 +52,7 @@ const harmless: readonly string[] = [
   'coverPicture',
   'videoUrl',
   'showsDonors',
+  'showsCollection',
   ...Object.keys(guestTermsShape),
 ]
 
@@ -97,6 +98,7 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
   move: added(dateMove),
 }).as({
   feature: ({ move, patch }) => {
+    if (patch.showsCollection !== undefined) return 'public_pickup'
     if (patch.extendsAlone !== undefined || patch.allowsLowerMaximum !== undefined) return 'timed_sales'
     if (move !== undefined) return 'moved_dates'
     if (patch.charges?.taxesFee !== undefined) return 'traced_money'

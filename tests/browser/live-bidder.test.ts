@@ -1,0 +1,147 @@
+/** An online bidder on a small phone, in Chromium: five live lots under one thumb, and the first screen of a timed sale. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { HouseHttp } from '../../clients/core/index.ts'
+import type { AuctionId, SaleId } from '../../protocol/ids.ts'
+import { houseHttp } from '../support/bidder.ts'
+import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
+import { waitForText } from '../support/journey.ts'
+import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
+import { keepSignedInPages } from '../support/signed-in-pages.ts'
+
+const here = hasChromium()
+const dataDir = temporaryFolder()
+const hourMs = 3_600_000
+const phone = { viewport: { width: 360, height: 640 }, hasTouch: true, locale: 'en-US' }
+let browser: Browser
+let house: House
+let operator: HouseHttp
+let rival: HouseHttp
+let ada: HouseHttp
+let token: string
+
+beforeAll(async () => {
+  if (!here) return
+  browser = await openChromium()
+  house = await startHouse({ dataDir })
+  operator = houseHttp(house.url, house.operatorToken())
+  rival = houseHttp(house.url, (await operator.registerBuyer({ name: 'Ben', interests: [] })).token)
+  token = (await operator.registerBuyer({ name: 'Ada', interests: [] })).token
+  ada = houseHttp(house.url, token)
+})
+afterAll(async () => {
+  await browser?.close()
+  await house?.stop()
+  removeFolder(dataDir)
+})
+const open = keepSignedInPages(() => ({ browser, url: house.url }))
+
+async function createSale(terms: object) {
+  const { id } = await operator.send<{ id: SaleId }>('POST', '/sales', {
+    title: 'The Weller estate',
+    ...terms,
+  })
+  const catalogue = [
+    { title: 'Bracket clock', openingBid: 10_000 },
+    { title: 'A mahogany longcase clock with a painted dial, about 1790', openingBid: 1_250_000 },
+    { title: 'Dining chairs', openingBid: 900, multiplier: 20 },
+    { title: 'Mantel clock', openingBid: 5_000, reserve: 5_500 },
+    { title: 'Barometer', openingBid: 2_000 },
+    { title: 'Sundial', openingBid: 2_000 },
+  ]
+  const item = { images: [{ url: '/pictures/demo/clock-1.svg' }] }
+  const lots: AuctionId[] = []
+  for (const [at, lot] of catalogue.entries()) {
+    const body = { ...lot, item, lot: `${at + 1}` }
+    lots.push((await operator.send<{ id: AuctionId }>('POST', `/sales/${id}/lots`, body)).id)
+  }
+  for (const bidder of [ada, rival]) await bidder.enterSale(id)
+  return { id, lots }
+}
+
+async function raise(bidder: HouseHttp, auctionId: AuctionId): Promise<void> {
+  const { askingBid, multiplier } = await operator.auction(auctionId)
+  await bidder.send('POST', '/bids', { auctionId, amount: askingBid, kind: 'exact', multiplier })
+}
+
+/** Gives the button's box, unless it is missing or covered. A held button lets the pointer through to its bar. */
+const sightButton = `(() => {
+  const box = document.querySelector('.bid-button')?.getBoundingClientRect()
+  if (!box) return 'missing'
+  const isFree = (y) => document.elementFromPoint(box.x + box.width / 2, y)?.closest('.bid-bar')
+  return [box.top + 1, box.bottom - 1].every(isFree) ? [box.x, box.y, box.width, box.height].map(Math.round).join() : 'covered'
+})()`
+
+const sightEveryFrame = (page: Page) =>
+  page.evaluate(`window.sightings = new Set(); (function look() {
+    if (window.sightings?.add(${sightButton})) requestAnimationFrame(look)
+  })()`)
+
+test.runIf(here)('TAP15 the bid button stays in place and uncovered through five live lots', async () => {
+  const { id, lots } = await createSale({ mode: 'live' })
+  await operator.send('POST', `/auctions/${lots[0]}/open`, {})
+  const page = await open(token, `sale/${id}`, phone)
+  const ready = page.locator('.bid-button[aria-disabled=false]', { hasText: 'Place bid' })
+  const status = page.locator('.bid-bar-summary')
+  await ready.waitFor()
+  await sightEveryFrame(page)
+
+  for (const [at, lot] of lots.slice(0, 5).entries()) {
+    await waitForText(status, `Lot ${at + 1}`)
+    if (at === 1) await waitForText(status, 'You won lot 1')
+    await raise(ada, lot)
+    await raise(rival, lot)
+    await waitForText(status, 'Outbid at')
+    await operator.direct(lot, 'announce', { kind: 'fair_warning', text: 'Fair warning' })
+    await waitForText(status, 'Fair warning')
+    await ready.waitFor()
+    await keepScreenshot(page, `live/warning-${at + 1}`)
+
+    const wins = at % 2 === 0
+    if (wins) {
+      await page.touchscreen.tap(180, 600)
+      await waitForText(status, 'You lead at')
+    }
+    await operator.manage(lot, 'close')
+    if (at === 4) await keepScreenshot(page, 'live/won')
+    await operator.send('POST', `/auctions/${lots[at + 1]}/open`, {})
+  }
+
+  await waitForText(status, 'You won lot 5')
+  await keepScreenshot(page, 'live/next')
+  expect(await page.evaluate('[...sightings]')).toEqual([expect.stringMatching(/^16,/)])
+  expect(await page.locator('.notice').count()).toBe(0)
+  await page.evaluate('delete window.sightings')
+})
+
+test.runIf(here)(
+  'SALE7 KIND3 TAP16 a timed sale starts with its pickup and lots, and later with an uncovered button',
+  async () => {
+    const collection = 'Hill Farm, Saturday from 9 to 1'
+    const { id, lots } = await createSale({
+      closesAt: Date.now() + 5 * hourMs,
+      closesEveryMs: 30_000,
+      collection,
+    })
+    const page = await open(token, `sale/${id}`, phone)
+    await waitForText(page, /^4 h \d+ min left$/)
+    expect(await page.getByText(collection).count()).toBe(0)
+
+    await operator.editSale(id, { showsCollection: true })
+    await waitForText(page, collection)
+    await keepScreenshot(page, 'live/timed')
+    expect((await page.locator('.lot-card').first().boundingBox())?.y).toBeLessThan(560)
+
+    await operator.editSale(id, { closesAt: Date.now() + hourMs / 6 })
+    await waitForText(page, 'Closing next')
+    for (const bidder of [ada, rival]) await raise(bidder, lots[4] as AuctionId)
+    await page.locator('.notice-action').waitFor()
+    await page.evaluate(`document.querySelector('.bid-button').scrollIntoView({ block: 'end' })`)
+    await expect.poll(() => page.evaluate(sightButton)).toMatch(/^16,/)
+    await keepScreenshot(page, 'live/closing')
+
+    await page.goto(`${house.url}/#/auction/${lots[0]}`)
+    await waitForText(page.locator('.lot-page'), collection)
+    await keepScreenshot(page, 'live/lot')
+  },
+)
