@@ -1,23 +1,15 @@
 /**
- * Generates docs/reference/limits.md for users, and docs/internals/constants.md with the rest, from the limits in
- * the code and the first paragraph of each doc comment.
- * Together they list the state machine's `Limits`, everything in protocol/limits.ts, and every top-level constant named
- * `…Max` in the terms of sales and billing, the server, the notifier and the FIX gateway whose value is a number or a product of numbers.
+ * Generates docs/reference/limits.md from the limits in the code and the first paragraph of each doc comment.
+ *
+ * It lists protocol/limits.ts, the constants named `…Max` in the terms of sales and billing, and those limits of the
+ * state machine, the server, the notifier and the FIX gateway that a user has to plan for.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { partition } from 'es-toolkit'
 import * as contract from '../../protocol/limits.ts'
-import {
-  addressFactor,
-  allowances,
-  slotsQuick,
-  slotsSlow,
-  slowShares,
-  waitingFactor,
-} from '../../services/notifier/destination-limits.ts'
-import { slowAfterMs } from '../../services/notifier/gate.ts'
+import { allowances, slotsQuick, slotsSlow } from '../../services/notifier/destination-limits.ts'
 import { limits } from '../../state-cluster/machine/index.ts'
 import { formatCode, formatTable, generatedNote } from './markdown.ts'
 
@@ -103,7 +95,7 @@ function pickLimits(all: readonly Limit[], names: readonly string[]): [Limit[], 
 }
 
 /** These pace or bound the state machine's own work. Its other limits concern users. */
-const internalStateLimits = [
+export const internalStateLimits: readonly string[] = [
   'workPerEntryMax',
   'endedAuctionsMax',
   'archivedRowsPerEntry',
@@ -127,13 +119,11 @@ const internalStateLimits = [
   'outageNearThresholdMs',
   'leaseMsMin',
   'leaseMsMax',
-  'requestsMax',
   'refusalsPerSubjectMax',
   'refusalsMax',
   'requestTransitMs',
   'requestOwnTransitMs',
   'ordersEndedPerEntry',
-  'tokenLifeMsMax',
 ]
 
 /** Most constants of these processes are internal. A user has to plan for the ones named here. */
@@ -145,8 +135,24 @@ const userLimits = {
     'pdfsPerCallerMax',
     'printedLettersMax',
     'signInCodeMsMax',
+    'historyEventsMax',
+    'behindPerRecipientMax',
+    'queuedReadMsMax',
+    'tradesMax',
+    'accountsExportsMax',
+    'pagesMax',
+    'logSearchesMax',
+    'lotsSearchedMax',
   ],
-  notifier: ['slotsQuick', 'slotsSlow', 'bodyBytesMax', 'challengeAnswerBytesMax', 'responseBytesMax'],
+  notifier: [
+    'slotsQuick',
+    'slotsSlow',
+    'bodyBytesMax',
+    'challengeAnswerBytesMax',
+    'responseBytesMax',
+    'deferralsMax',
+    'fileBytesMax',
+  ],
   fix: [
     'logonMsMax',
     'heartbeatSecondsMax',
@@ -162,28 +168,22 @@ const userLimits = {
 
 type LimitsByPart = Readonly<Record<'state' | keyof typeof userLimits, readonly Limit[]>>
 
-function divideLimits(): { forUsers: LimitsByPart; internal: LimitsByPart } {
+function findUserLimits(): LimitsByPart {
   // The protocol's limit of the same name is checked first, so no client meets the state machine's.
   const shadowed = Object.keys(limits).filter((name) => name in contract)
-  const [internalState, state] = pickLimits(
+  const [, state] = pickLimits(
     describeLimits(readSource('state-cluster/machine/core/limits.ts'), { ...limits }),
     [...internalStateLimits, ...shadowed],
   )
 
-  const slots = { slotsQuick, slotsSlow, waitingFactor, addressFactor, slowShares }
   const notifierLimits = [
-    ...describeLimits(readSource('services/notifier/destination-limits.ts'), slots),
-    ...describeLimits(readSource('services/notifier/gate.ts'), { slowAfterMs }),
+    ...describeLimits(readSource('services/notifier/destination-limits.ts'), { slotsQuick, slotsSlow }),
     ...findLimitsInFolder('services/notifier'),
   ]
-  const [notifier, internalNotifier] = pickLimits(notifierLimits, userLimits.notifier)
-  const [server, internalServer] = pickLimits(findLimitsInFolder('server'), userLimits.server)
-  const [fix, internalFix] = pickLimits(findLimitsInFolder('clients/fix'), userLimits.fix)
-
-  return {
-    forUsers: { state, server, notifier, fix },
-    internal: { state: internalState, server: internalServer, notifier: internalNotifier, fix: internalFix },
-  }
+  const [notifier] = pickLimits(notifierLimits, userLimits.notifier)
+  const [server] = pickLimits(findLimitsInFolder('server'), userLimits.server)
+  const [fix] = pickLimits(findLimitsInFolder('clients/fix'), userLimits.fix)
+  return { state, server, notifier, fix }
 }
 
 const salesSources = [
@@ -196,14 +196,14 @@ const salesSources = [
 ]
 
 export function writeLimitsPage(): string {
-  const { forUsers } = divideLimits()
+  const forUsers = findUserLimits()
   return `# Limits
 
 ${generatedNote}
 
 These limits are fixed. Rate limits, numbers of sockets and other limits that you can change are [settings](settings.md#limits-and-timeouts).
 Durations are in milliseconds unless the name says otherwise, sizes are in bytes, and lengths are in UTF-16 units. A code or status in
-brackets is the response to a request that exceeds the limit. The sizes of queues and caches are [internal constants](../internals/constants.md).
+brackets is the response to a request that exceeds the limit. The sizes of queues and caches are documented in the code, at the constants named \`…Max\`.
 
 * A limit counts for each IP address or token subject before it counts for everyone, so one client cannot use up a shared limit.
 * One network (an IPv4 /24 or IPv6 /48) gets at most half of a shared limit.
@@ -254,36 +254,5 @@ ${formatLimits(forUsers.notifier)}
 ## Traders by FIX
 
 ${formatLimits(forUsers.fix)}
-`
-}
-
-export function writeConstantsPage(): string {
-  const { internal } = divideLimits()
-  return `# Internal constants
-
-${generatedNote}
-
-These constants bound queues, caches and the work of one step. The [limits that users meet](../reference/limits.md) have their own page, which also gives the units.
-
-## State machine
-
-These are the same on every node, because results depend on them. If the protocol has a limit of the same name, that one is checked first.
-
-${formatLimits(internal.state)}
-
-A state node also lets at most 256 reads of archived auctions wait, each for 2 s behind the others. Further reads of the archive get \`overloaded\`, and
-reads of live auctions continue (LOAD8).
-
-## Server
-
-${formatLimits(internal.server)}
-
-## Notifier
-
-${formatLimits(internal.notifier)}
-
-## FIX gateway
-
-${formatLimits(internal.fix)}
 `
 }

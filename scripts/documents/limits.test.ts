@@ -2,20 +2,21 @@
 import { expect, test } from 'vitest'
 import * as contract from '../../protocol/limits.ts'
 import { limits } from '../../state-cluster/machine/index.ts'
-import { findLimits, writeConstantsPage, writeLimitsPage } from './limits-page.ts'
+import { findLimits, internalStateLimits, writeLimitsPage } from './limits-page.ts'
 
-test('LIMIT5 the two pages have every limit of the state machine and the contract, with its value and a description', () => {
-  const page = writeLimitsPage() + writeConstantsPage()
-  for (const [name, value] of [...Object.entries(limits), ...Object.entries(contract)])
+test('LIMIT5 the page has the limits that concern users, with values and descriptions', () => {
+  const page = writeLimitsPage()
+  const forUsers = Object.entries({ ...limits, ...contract }).filter(([name]) => !internalStateLimits.includes(name))
+  for (const [name, value] of forUsers)
     expect(page).toMatch(new RegExp(`^\\| \`${name}\` \\| ${value.toLocaleString('en')} \\| \\S.+ \\|$`, 'm'))
   for (const name of [
     'sectionsMax',
     'chargeClassesMax',
     'partyMax',
     'letterTextLengthMax',
-    'readSlotsMax',
+    'queuedReadMsMax',
     'slotsQuick',
-    'webhookSocketsMax',
+    'deferralsMax',
     'clOrdIdLengthMax',
   ])
     expect(page).toContain(`| \`${name}\` |`)

@@ -1,7 +1,7 @@
 /** The generated pages of the manual. */
 import { writeCodesPage } from './codes-page.ts'
 import { writeCommandsPage } from './commands-page.ts'
-import { writeConstantsPage, writeLimitsPage } from './limits-page.ts'
+import { writeLimitsPage } from './limits-page.ts'
 import { writeMetricsPage } from './metrics-page.ts'
 import { writeRoutesPage } from './routes-page.ts'
 import { writeSettingsPage } from './settings-page.ts'
@@ -13,7 +13,6 @@ export async function referencePages(): Promise<ReadonlyMap<string, string>> {
     ['docs/reference/commands.md', await writeCommandsPage()],
     ['docs/reference/metrics.md', writeMetricsPage()],
     ['docs/reference/limits.md', writeLimitsPage()],
-    ['docs/internals/constants.md', writeConstantsPage()],
     ['docs/reference/codes.md', writeCodesPage()],
     ['docs/reference/routes.md', writeRoutesPage()],
   ])

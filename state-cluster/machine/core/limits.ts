@@ -2,7 +2,7 @@
  * All limits of the state machine.
  *
  * Production uses `limits` unchanged. Only tests lower them, to reach a limit cheaply. Lengths are in UTF-16 units.
- * Each doc comment in `Limits` becomes a row of docs/reference/limits.md or docs/internals/constants.md.
+ * The doc comment of each limit that concerns users becomes a row of docs/reference/limits.md.
  *
  * Invariant: all replicas of a group apply with the same limits, because results depend on them.
  * Source: docs/internals/spec.md LIMIT1–LIMIT4, ARCHIVE1, ARCHIVE2, ARCHIVE5, ARCHIVE7, REQUEST3, REQUEST4, REQUEST7, REQUEST8, OWNER3, OWNER7, OUTBOX4; docs/internals/design.md, "bounded".
