@@ -63,14 +63,37 @@ const sharedOptions = listOptions(withTargetOptions(new Command()))
 const isSameOption = (one: Option, other: Option): boolean =>
   one.flags === other.flags && one.description === other.description
 
+const isConfigOption = ({ description, long }: Option): boolean =>
+  long === '--config' && description.startsWith('read variables from this file')
+
+/** A shorter table is easier to read again than to look up. */
+const linkedRowsMin = 3
+
+/** `firstPaths` has the first command with each table, to which later ones link. */
+function formatRows(rows: string[][], path: string, firstPaths: Map<string, string>): string {
+  const table = formatTable(['argument or option', 'meaning'], rows)
+  const first = firstPaths.get(table)
+  if (first !== undefined) return `It takes the same options as [${first}](#${first.replaceAll(' ', '-')}).`
+
+  if (rows.length >= linkedRowsMin) firstPaths.set(table, path)
+  return table
+}
+
 /** Describes a command and its subcommands. */
-function formatCommand(command: Command): string[] {
+function formatCommand(command: Command, firstPaths: Map<string, string>): string[] {
   const path = formatPath(command, command.name())
   const options = listOptions(command)
   const isClient = sharedOptions.every((shared) => options.some((one) => isSameOption(one, shared)))
-  const ownOptions = isClient
-    ? options.filter((one) => !sharedOptions.some((shared) => isSameOption(one, shared)))
-    : options
+  const ownOptions = options.filter(
+    (one) => !isConfigOption(one) && !(isClient && sharedOptions.some((shared) => isSameOption(one, shared))),
+  )
+  const usage = [
+    `martillo ${path}`,
+    ownOptions.length > 0 && '[options]',
+    isClient && '[client-options]',
+    options.some(isConfigOption) && '[--config <file>]',
+    command.usage().replace('[options]', '').trim(),
+  ]
   const rows = [
     ...command.registeredArguments.filter(({ description }) => description !== '').map(formatArgument),
     ...ownOptions.map(formatOption),
@@ -79,17 +102,17 @@ function formatCommand(command: Command): string[] {
 
   const paragraphs = [
     `${command.parent?.parent ? '###' : '##'} ${path}`,
-    formatCode(`martillo ${path} ${command.usage()}`),
-    formatSentence(command.description()) +
-      (isClient ? ' It takes the [client options](#client-options).' : ''),
+    formatCode(usage.filter(Boolean).join(' ')),
+    formatSentence(command.description()),
   ]
-  if (rows.length > 0) paragraphs.push(formatTable(['argument or option', 'meaning'], rows))
+  if (rows.length > 0) paragraphs.push(formatRows(rows, path, firstPaths))
   if (closingHelp !== '') paragraphs.push(`\`\`\`text\n${closingHelp}\n\`\`\``)
-  return [...paragraphs, ...listSubcommands(command).flatMap(formatCommand)]
+  return [...paragraphs, ...listSubcommands(command).flatMap((one) => formatCommand(one, firstPaths))]
 }
 
 export async function writeCommandsPage(): Promise<string> {
   const commands = listSubcommands(await defineCommands())
+  const firstPaths = new Map<string, string>()
   const contents = commands.map((command) => [
     `[${command.name()}](#${command.name()})`,
     formatText(command.description()),
@@ -100,16 +123,17 @@ export async function writeCommandsPage(): Promise<string> {
 ${generatedNote}
 
 This page lists every \`martillo\` command with its options, as \`--help\` prints them. The [guide](../guides/command-line.md) shows the
-common tasks, and the [protocol](protocol.md#command-line) has the exit codes. Servers have further [settings](settings.md).
+common tasks, and the [protocol](protocol.md#command-line) has the exit codes. Servers have further [settings](settings.md),
+which \`--config\` reads from a file that \`martillo init\` writes.
 
 ${formatTable(['command', 'purpose'], contents)}
 
 ## Client options
 
-Commands that call a server share these options.
+Commands that call a server share these options. Their usage shows them as \`[client-options]\`.
 
 ${formatTable(['option', 'meaning'], sharedOptions.map(formatOption))}
 
-${commands.flatMap(formatCommand).join('\n\n')}
+${commands.flatMap((one) => formatCommand(one, firstPaths)).join('\n\n')}
 `
 }
