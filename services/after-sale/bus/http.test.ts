@@ -1,12 +1,12 @@
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { systemClock as clock } from '../../../lib/runtime/clock.ts'
-import { silentLogger as logger } from '../../../lib/runtime/logger.ts'
+import { silentLogger } from '../../../lib/runtime/logger.ts'
 import { HttpClient } from '../kit/http-client.ts'
 import { openServicePort } from '../service-port.ts'
 import { busContract, testSubscriptions } from './bus-contract.ts'
 import { HttpBus } from './http.ts'
 
-async function open() {
+async function open(logger = silentLogger) {
   const receiver = new HttpBus(new Map(), testSubscriptions)
   const { close, url } = await openServicePort({}, receiver, 'token', {
     host: '127.0.0.1',
@@ -40,4 +40,17 @@ test("AFTER19 a service's port refuses a wrong token, a malformed batch and an u
   expect(await post('/delivery/events', '')).toBe(503)
   expect(await post('/payments/constructor', '{}')).toBe(404)
   expect(await post('/__proto__/parked', '1')).toBe(404)
+})
+
+test('a consumer that cannot store a batch logs the cause once, although the sender retries', async () => {
+  const warn = vi.fn()
+  const { receiver, url } = await open({ ...silentLogger, warn })
+  const error = Object.assign(new Error('No space left on device'), { retryable: true })
+  receiver.consume({ name: 'reporting', hears: () => true, receive: () => Promise.reject(error) })
+  const post = () =>
+    fetch(`${url}/reporting/events`, { method: 'POST', headers: { authorization: 'Bearer token' } })
+
+  expect((await post()).status).toBe(503)
+  expect((await post()).status).toBe(503)
+  expect(warn.mock.calls).toEqual([['after_sale_waits', { part: 'requests', error }]])
 })

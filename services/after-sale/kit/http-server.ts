@@ -47,6 +47,8 @@ export interface Listener {
   close(): void
 }
 
+const repeatWarningMs = 60_000
+
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest()
 
 export async function listen(
@@ -55,6 +57,7 @@ export async function listen(
 ): Promise<Listener> {
   const { bodyBytesMax, requestsPerSecond, token } = endpoint
   const countRequest = requestCounter(clock)
+  const warnOfWait = createWaitWarning(clock, logger)
   async function answer(request: IncomingMessage): Promise<object> {
     const { headers, method, socket, url = '' } = request
     if (countRequest(socket.remoteAddress) > requestsPerSecond)
@@ -77,7 +80,8 @@ export async function listen(
       (body) => send(200, body),
       (error: Error & { readonly retryable?: boolean }) => {
         if (error instanceof RequestError) return send(error.status, { detail: error.message })
-        if (error.retryable !== true) logger.error('after_sale_request_failed', { error })
+        if (error.retryable === true) warnOfWait(error)
+        else logger.error('after_sale_request_failed', { error })
         send(error.retryable === true ? 503 : 500, { detail: 'the request failed: send it again later' })
       },
     )
@@ -87,6 +91,17 @@ export async function listen(
   return {
     url: `http://${host.includes(':') ? `[${host}]` : host}:${(server.address() as AddressInfo).port}`,
     close: () => server.close().closeAllConnections(),
+  }
+}
+
+/** A 503 does not tell the caller its cause, so the log must. Callers retry, so the same cause is logged only now and then. */
+function createWaitWarning(clock: Clock, logger: Logger): (error: Error) => void {
+  let last: { readonly message: string; readonly atMs: number } | undefined
+  return (error) => {
+    const atMs = clock.monotonicMs()
+    if (last?.message === error.message && atMs < last.atMs + repeatWarningMs) return
+    last = { message: error.message, atMs }
+    logger.warn('after_sale_waits', { part: 'requests', error })
   }
 }
 
