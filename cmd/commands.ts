@@ -12,6 +12,7 @@ import { registerBackupCommands, withBackupReadOptions } from './admin/backup-ve
 import { addConfigOption } from './admin/config-option.ts'
 import type { DoctorOptions } from './admin/doctor.ts'
 import { registerNotificationVerbs } from './admin/notification-verbs.ts'
+import { describeOverdueLots } from './admin/overdue-lots.ts'
 import type { ReadOptions } from './admin/restore-command.ts'
 import type { ServiceOptions } from './admin/service.ts'
 import { asFailures, print, type Shell } from './admin/shell.ts'
@@ -106,11 +107,12 @@ function registerMemberRecovery(program: Command, shell: Shell): void {
       asFailures(async () => {
         const { recoverMember } = await import('../deployment/members/recover.ts')
         const dataDir = options.data ?? (shell.io.env['MARTILLO_DATA_DIR'] || './data')
-        const lost = await recoverMember(dataDir, options.acceptLoss === true)
+        const { lost, overdueLots } = await recoverMember(dataDir, options.acceptLoss === true)
         const text =
           `${dataDir} goes on alone. Start it as before, and invite new members.\n` +
-          `Never start ${lost.join(' and ') || 'a copy of it'} again.`
-        print(shell, options, { text, facts: { event: 'recovered', dataDir, lost } })
+          `Never start ${lost.join(' and ') || 'a copy of it'} again.\n` +
+          describeOverdueLots(overdueLots).join('\n')
+        print(shell, options, { text, facts: { event: 'recovered', dataDir, lost, overdueLots } })
       }),
     )
 }

@@ -1,4 +1,5 @@
 /** `martillo restore`, and `martillo verify` for backups, which restores into a temporary folder and discards it. */
+
 import { createReadStream } from 'node:fs'
 import { mkdtemp, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -30,6 +31,7 @@ import { parseMoment } from '../../protocol/values/moments.ts'
 import { checkFolder } from '../../state-cluster/index.ts'
 import { knownVariables } from '../roles.ts'
 import { readNodeIdentity } from './copies.ts'
+import { describeOverdueLots } from './overdue-lots.ts'
 import type { Shell } from './shell.ts'
 
 export interface ReadOptions extends Pick<KeyOptions, 'identity' | 'passphraseFile'> {
@@ -67,6 +69,7 @@ export async function runRestore(
   for (const line of [
     `Restored ${source} into ${options.data}`,
     ...describe(summary),
+    ...describeOverdueLots(summary.overdueLots),
     `Start it with: ${next}`,
   ])
     printLine(io, line)

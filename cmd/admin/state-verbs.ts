@@ -6,6 +6,7 @@
  *
  * Source: docs/reference/protocol.md, "Command line".
  */
+
 import type { Command } from 'commander'
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
@@ -13,6 +14,7 @@ import { listClusterLines } from '../../protocol/operating/cluster-picture.ts'
 import type { ClusterView } from '../../protocol/operating/cluster-view.ts'
 import { knownVariables } from '../roles.ts'
 import type { MemberVerb } from './members.ts'
+import { describeOverdueLots } from './overdue-lots.ts'
 import { asFailures, print, type Shell } from './shell.ts'
 
 interface Json {
@@ -215,11 +217,20 @@ function registerLastResorts(state: Command, shell: Shell): void {
       asFailures(async () => {
         const { recover } = await import('./copies.ts')
         const { data: dataDir, cluster, acceptLoss } = options
-        const { nodeId, groups } = await recover({ dataDir, cluster, isLossAccepted: acceptLoss === true })
+        const { nodeId, groups, overdueLots } = await recover({
+          dataDir,
+          cluster,
+          isLossAccepted: acceptLoss === true,
+        })
         for (const { groupId, lastIndex, lastTerm } of groups) {
           const text = `group ${groupId}: node ${nodeId} continues after entry ${lastIndex} of term ${lastTerm}; later entries are lost`
-          print(shell, options, { text, facts: { event: 'recovered', nodeId, groupId, lastIndex, lastTerm } })
+          print(shell, options, {
+            text,
+            facts: { event: 'recovered', nodeId, groupId, lastIndex, lastTerm, overdueLots },
+          })
         }
+        if (options.json !== true)
+          print(shell, options, { text: describeOverdueLots(overdueLots).join('\n'), facts: {} })
       }),
     )
   state

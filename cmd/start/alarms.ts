@@ -1,4 +1,6 @@
 /** Wires the server's checks to the operators' mail. */
+import { AlarmMail } from '../../deployment/alarms/alarm-mail.ts'
+import { findPostponedCloses } from '../../deployment/alarms/postponed-closes.ts'
 import {
   type Check,
   type ReadinessAlarmParts,
@@ -16,6 +18,8 @@ import type { Options } from './settings.ts'
 /** A fault is checked about this many times before it is reported. */
 const checksPerAlarm = 10
 const checkGapMsMin = 1_000
+/** Moved closes are reported at their second check, by when every group has moved its own. */
+const postponedCheckMs = 3_000
 
 interface AlarmSources extends Pick<ReadinessAlarmParts, 'findMailer' | 'shared'> {
   readonly cluster: Cluster
@@ -37,23 +41,50 @@ export async function startAlarms(
 
   const told = await openToldFile(config.server.dataDir)
   const alarms = new ReadinessAlarms({ ...parts, readChecks, afterMs, told, clock, logger })
-  const stopping = new AbortController()
   const idleMs = Math.max(checkGapMsMin, Math.round(afterMs / checksPerAlarm))
-  async function turn(): Promise<boolean> {
-    await alarms.check(stopping.signal)
-    return false
-  }
-  function onFault(error: unknown): void {
-    if (!(error instanceof ClusterError)) logger.warn('alarm_check_failed', { error })
-  }
+  await startChecking('alarms', idleMs, (stopping) => alarms.check(stopping))
 
-  await start({
-    ...deadlines,
-    name: 'alarms',
-    start: async () => new Loop({ clock, random: Math.random, idleMs, turn, onFault }),
-    stop(loop) {
-      stopping.abort()
-      return loop.stop()
-    },
+  const { cluster, findMailer, shared } = parts
+  const postponedMail = new AlarmMail({
+    cluster,
+    clock,
+    afterMs: postponedCheckMs / 2,
+    told: shared?.told ?? told,
+    findMailer: () => (shared?.isSender() === false ? undefined : findMailer()),
+    onFailure: (check, reason) => logger.warn('alarm_mail_failed', { check, reason }),
   })
+  let siteUrl: string | undefined
+  async function readSiteUrl(): Promise<string | undefined> {
+    siteUrl ??= (await parts.checkReadiness()).checks.find(({ name }) => name === 'address')?.detail
+    return siteUrl
+  }
+  await startChecking('closing alarms', postponedCheckMs, async (stopping) => {
+    const findings = findMailer() && (await findPostponedCloses(cluster, readSiteUrl))
+    if (findings !== undefined) await postponedMail.report(findings, stopping)
+  })
+
+  async function startChecking(
+    name: string,
+    everyMs: number,
+    check: (stopping: AbortSignal) => Promise<void>,
+  ): Promise<void> {
+    const stopping = new AbortController()
+    async function turn(): Promise<boolean> {
+      await check(stopping.signal)
+      return false
+    }
+    function onFault(error: unknown): void {
+      if (!(error instanceof ClusterError)) logger.warn('alarm_check_failed', { error })
+    }
+
+    await start({
+      ...deadlines,
+      name,
+      start: async () => new Loop({ clock, random: Math.random, idleMs: everyMs, turn, onFault }),
+      stop(loop) {
+        stopping.abort()
+        return loop.stop()
+      },
+    })
+  }
 }

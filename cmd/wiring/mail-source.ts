@@ -21,7 +21,14 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
         cluster.read(reads.sale, { saleId }),
         cluster.read(reads.paddle, { saleId, bidderId }),
       ])
-      return sale && { ...sale.terms, id: saleId, ...(own?.status === 'approved' && { paddle: own.paddle }) }
+      return (
+        sale && {
+          ...sale.terms,
+          id: saleId,
+          isCloseUnannounced: sale.postponed?.stage === 'untold',
+          ...(own?.status === 'approved' && { paddle: own.paddle }),
+        }
+      )
     },
     async readInvitation(saleId, bidderId) {
       const [letter, paddle, cards] = await Promise.all([

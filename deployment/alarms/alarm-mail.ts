@@ -31,10 +31,11 @@ export type AlarmText = Pick<Parameters<typeof layOutMail>[0], 'blocks' | 'subje
 /** The problems of one moment, by name. A problem can be neither present nor over, as while it cannot be judged. */
 export interface Findings {
   readonly present: readonly string[]
-  isOver(name: string): boolean
+  /** Absent, like `writeEnd`, for an event that has no end to report. */
+  isOver?(name: string): boolean
   /** Returns undefined if the problem has ended meanwhile. Without a majority, a report can wait long for its reads. */
   writeAlarm(name: string, language: MailLanguage, lastedMs: number): AlarmText | undefined
-  writeEnd(name: string, language: MailLanguage): AlarmText
+  writeEnd?(name: string, language: MailLanguage): AlarmText
 }
 
 export interface AlarmParts {
@@ -85,6 +86,8 @@ export class AlarmMail {
           stopping,
         )
     }
+
+    if (isOver === undefined || writeEnd === undefined) return
     for (const name of Object.keys(told.value ?? {}).filter(isOver))
       await this.#tell({ name, kind: 'end', write: (language) => writeEnd(name, language) }, stopping)
   }

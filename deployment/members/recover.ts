@@ -8,14 +8,19 @@
  */
 import { randomBytes } from 'node:crypto'
 import { systemClock } from '../../lib/runtime/clock.ts'
-import { recoverFolder } from '../../state-cluster/index.ts'
+import { type Recovered, recoverFolder } from '../../state-cluster/index.ts'
 import { describeRestored, writeDrillRecord } from '../backup/drill-record.ts'
 import { describeRemoval, leaveAlone, nameMember, readMemberFile, writeMemberFile } from './member-file.ts'
 import { listRunning } from './probe.ts'
 import { MemberError } from './settings.ts'
 
-/** Resolves with the names of the members that are left behind. Rejects with MemberError or StoreError. */
-export async function recoverMember(dataDir: string, isLossAccepted: boolean): Promise<readonly string[]> {
+interface RecoveredMember extends Pick<Recovered, 'overdueLots'> {
+  /** The names of the members that are left behind. */
+  readonly lost: readonly string[]
+}
+
+/** Rejects with MemberError or StoreError. */
+export async function recoverMember(dataDir: string, isLossAccepted: boolean): Promise<RecoveredMember> {
   const file = await readMemberFile(dataDir)
   if (file === undefined || file.stage === 'alone' || file.stage === 'joining')
     throw new MemberError('foreign_data', `${dataDir} is not the data folder of a member that has joined`)
@@ -36,8 +41,11 @@ export async function recoverMember(dataDir: string, isLossAccepted: boolean): P
     )
 
   const cluster = randomBytes(16).toString('hex')
-  await recoverFolder({ dataDir, clusterId: cluster, nowMs: systemClock.nowMs() })
+  const { overdueLots } = await recoverFolder({ dataDir, clusterId: cluster, nowMs: systemClock.nowMs() })
   await writeDrillRecord(dataDir, describeRestored(file.cluster))
   await writeMemberFile(dataDir, { ...leaveAlone(file), cluster })
-  return file.members.filter(({ nodeId }) => nodeId !== file.nodeId).map(({ nodeId }) => nameMember(nodeId))
+  const lost = file.members
+    .filter(({ nodeId }) => nodeId !== file.nodeId)
+    .map(({ nodeId }) => nameMember(nodeId))
+  return { lost, overdueLots }
 }

@@ -45,6 +45,7 @@ const kinds: Readonly<Record<TextKind, { share: Share; part: number; validSecond
   code: { share: 'codes', part: 1, validSeconds: 600 },
   invitation: { share: 'alerts', part: 0.75, validSeconds: 14_400 },
   outbid: { share: 'alerts', part: 0.75, validSeconds: 120 },
+  new_close: { share: 'alerts', part: 0.75, validSeconds: 14_400 },
   bill: { share: 'alerts', part: 1, validSeconds: 14_400 },
   result: { share: 'alerts', part: 1, validSeconds: 14_400 },
 }

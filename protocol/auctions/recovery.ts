@@ -3,3 +3,11 @@ export const recoveryMsDefault = 30_000
 
 /** Why a server is not serving: bidders who have reconnected still wait for their lots, or it refuses bids as too busy. */
 export type WaitReason = 'returning' | 'busy'
+
+export const dayMs = 86_400_000
+
+/** After a long interruption, a close moves by the fewest whole days that leave at least this long. */
+export const postponedNoticeMs = 12 * 3_600_000
+
+/** The guests' message about such a move waits this long, so that staff can choose another time first. */
+export const postponedChoiceMs = 15 * 60_000

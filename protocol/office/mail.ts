@@ -1,4 +1,5 @@
 /** E-mail: the bodies of the mail routes, and the message that carries a notice from the outbox to the notifier. */
+
 import { z } from 'zod'
 import { lineOf, notificationId, type OutboxPosition } from '../auctions/notifications.ts'
 import type { SubjectId } from '../ids.ts'
@@ -7,6 +8,7 @@ import { saleBreakMs } from '../sales/sale-kinds.ts'
 import { email, language } from '../values/contact-fields.ts'
 import { instantMs, saleId, subjectId } from '../values/fields.ts'
 import { isAlwaysSent, type MailKind, mailKinds } from './mail-kinds.ts'
+import type { NewClose } from './new-close.ts'
 
 /** The `kind` of a failure to mail a sign-in code. It is no dead letter: the person requests a new code instead. */
 export const signInCodeKind = 'SIGN_IN_CODE'
@@ -167,6 +169,8 @@ export interface MailNotice {
   readonly payUrls?: Readonly<Record<string, string | undefined>>
   /** For a letter: the place of its cause in the book that `about` names. For a notice about a lot: the lot's `seq` at the time. */
   readonly seq?: number
+  /** For SALE_RESCHEDULED, if an interruption has moved the close. A later change has a notice of its own. */
+  readonly newClose?: NewClose
   /** For a text: how many earlier copies a carrier has failed to deliver. */
   readonly resends?: number
   /** For a text: a partner with the same number hears of new wins, so this one only corrects. */

@@ -13,7 +13,7 @@ const textedKinds: ReadonlySet<MailKind> = new Set<MailKind>([
 export const isTextedKind = (kind: MailKind): boolean => textedKinds.has(kind) || mayNeedCorrection(kind)
 
 /** A `new_code` goes to a number that anybody could have typed. A `result` is a win or a correction. */
-export type TextKind = 'new_code' | 'code' | 'invitation' | 'outbid' | 'result' | 'bill'
+export type TextKind = 'new_code' | 'code' | 'invitation' | 'outbid' | 'result' | 'bill' | 'new_close'
 
 /** Each cause, with what staff can do about it. */
 export const textCauses = {

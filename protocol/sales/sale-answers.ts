@@ -73,6 +73,22 @@ export const saleBody = z.strictObject({
     .describe(
       'When the first lot really closes. Present only if a failure has extended it beyond `closesAt`',
     ),
+  postponed: z
+    .strictObject({
+      interruptedAt: instantMs,
+      resumedAt: instantMs,
+      lots: count.describe('How many lots moved'),
+      overdueLots: count.describe('How many of them were past their close'),
+      formerClosesAt: instantMs,
+      closesAt: instantMs.describe('When the first of them closes'),
+      announcesAt: instantMs.exactOptional().describe('When the guests will be told, unless they have been'),
+    })
+    .exactOptional()
+    .describe('Present if an interruption has moved lots by whole days, until staff choose another time'),
+  missingBids: z
+    .strictObject({ from: instantMs, until: instantMs })
+    .exactOptional()
+    .describe('Present if the sale was restored while it ran. Bids and results of this time may be missing'),
   pausedAt: instantMs.exactOptional().describe('Present while the whole sale is paused'),
   softClose: softClose.exactOptional(),
   currency,

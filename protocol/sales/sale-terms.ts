@@ -247,7 +247,11 @@ export const saleBodies = {
   extendSale: z.object({ byMs: durationMs, section, version, reason }),
   /** POST /sales/:id/move */
   moveSale: z.object({
-    from: timestampMs.describe('Any time of the sale, such as its first close'),
+    from: timestampMs
+      .exactOptional()
+      .describe(
+        'Any time of the sale, such as its first close. If omitted, only the lots that an interruption has postponed come forward: the first closes at `to`, or at its former time if that is later',
+      ),
     to: timestampMs.describe(
       "What that time becomes. All others move as far, on the clocks of the sale's time zone",
     ),

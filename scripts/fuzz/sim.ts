@@ -30,6 +30,7 @@ Options:
   --fault NAME      only this kind of fault (repeatable); "list" names them, "none" runs without faults
   --last-second     one failure in the last seconds of a lot, judged by bidders with the real client; ${seedsPerMoment} seeds in a
                     row try every role and kind of failure at one moment
+  --blackouts       the whole cluster is down for minutes, hours and days as lots are about to close
   --planted         plants every known fault (or the one of --plant), one by one, and tries up to ${huntSeedsMax} seeds, from
                     --seed on, until one finds it; then plays that world without the fault, which must break
                     no rule
@@ -50,6 +51,7 @@ interface Options {
   readonly world: Plant | undefined
   readonly isPlanted: boolean
   readonly isLastSecond: boolean
+  readonly hasBlackouts: boolean
   readonly history: string | undefined
   readonly workers: number
   readonly json: boolean
@@ -82,6 +84,7 @@ function parse(args: string[]): Options | undefined {
       fault: { type: 'string', multiple: true },
       planted: { type: 'boolean', default: false },
       'last-second': { type: 'boolean', default: false },
+      blackouts: { type: 'boolean', default: false },
       plant: { type: 'string' },
       world: { type: 'string' },
       history: { type: 'string' },
@@ -127,6 +130,7 @@ function parse(args: string[]): Options | undefined {
     world: named(values.world),
     isPlanted: values.planted,
     isLastSecond: values['last-second'],
+    hasBlackouts: values.blackouts,
     history: values.history,
     workers: Math.max(
       1,
@@ -153,7 +157,8 @@ function print(isJson: boolean, record: Record<string, unknown>, text: () => str
   process.stdout.write(isJson ? `${JSON.stringify(record)}\n` : `${text()}\n`)
 }
 
-function again({ minutes, faults, isLastSecond, plant, world }: Options, seed: number): string {
+function again({ minutes, faults, hasBlackouts, isLastSecond, plant, world }: Options, seed: number): string {
+  if (hasBlackouts) return `npm run --silent sim -- --blackouts --seed ${seed}`
   if (isLastSecond) return `npm run --silent sim -- --last-second --seed ${seed}`
   const named = faults?.length === 0 ? ['none'] : (faults ?? [])
   const rest = named.map((fault) => ` --fault ${fault}`).join('')
@@ -181,6 +186,7 @@ async function runOne(options: Options): Promise<number> {
     faults,
     plant,
     world,
+    hasBlackouts: options.hasBlackouts,
     lastSecond: options.isLastSecond ? planLastSecond(seed) : undefined,
     ...(file === undefined ? {} : { writeHistory: (line) => writeSync(file, `${line}\n`) }),
     onOptions: (drawn) =>
@@ -211,8 +217,9 @@ function describe({ counts, violation, ...rest }: RunResult, command: string): s
 }
 
 /** The options that every batch gets. */
-function shared({ minutes, faults, isLastSecond, plant, world }: Options): string[] {
+function shared({ minutes, faults, hasBlackouts, isLastSecond, plant, world }: Options): string[] {
   const args = ['--minutes', String(minutes)]
+  if (hasBlackouts) args.push('--blackouts')
   if (isLastSecond) args.push('--last-second')
   for (const fault of faults?.length === 0 ? ['none'] : (faults ?? [])) args.push('--fault', fault)
   if (plant !== undefined) args.push('--plant', plant.name)
@@ -272,6 +279,7 @@ async function playSeeds(
       plant,
       world,
       lastSecond,
+      hasBlackouts: options.hasBlackouts,
     })
     process.stderr.write(`seed ${seed}: ${steps} steps, ${stateHash} ${violation?.rule ?? 'ok'}\n`)
     if (violation !== null) onRecord({ event: 'violation', seed, ...violation, again: again(options, seed) })

@@ -240,6 +240,7 @@ const practiceExits = {
     `${machine}/office/billing/customers/position.ts`,
     `${machine}/office/billing/debts.ts`,
   ],
+  alarms: [`${machine}/engine/owners/long-interruption.ts`],
   'tax exemptions': ['server/office/billing/standing-exemptions.ts'],
   'invoice numbers': [`${machine}/office/billing/invoices/series.ts`],
   'public lists': ['server/engine/auctions/auction-lists.ts', 'server/office/sales/sale-list.ts'],

@@ -20,7 +20,7 @@ import { inTimeline, nameIdOf, undecided } from '../../lib/wire/cluster-id.ts'
 import { systemTiming } from '../../lib/wire/timing.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import { groupsOf } from '../groups.ts'
-import { stats } from '../machine/index.ts'
+import { countOverdueLots, type OverdueLots, stats } from '../machine/index.ts'
 import { migrateBackupRecords } from '../migration/index.ts'
 import { newConfState } from '../raft/index.ts'
 import { AppliedState } from '../replica/applied-state.ts'
@@ -114,6 +114,7 @@ export interface Restored {
   readonly lastEntryAtMs: number
   readonly auctions: number
   readonly buyers: number
+  readonly overdueLots: OverdueLots
   readonly rowCount: number
   readonly groups: readonly {
     readonly groupId: GroupId
@@ -182,6 +183,10 @@ async function restoreInto(
     lastEntryAtMs: Math.max(...all.map(({ atMs }) => atMs)),
     auctions: all.reduce((sum, { auctions }) => sum + auctions, 0),
     buyers: all.reduce((sum, { buyers }) => sum + buyers, 0),
+    overdueLots: countOverdueLots(
+      [...states.values()].map(({ state }) => state),
+      options.nowMs,
+    ),
     rowCount,
     groups: [...states].map(([groupId, one]) => ({
       groupId,

@@ -11,9 +11,14 @@
 import { inTimeline, nameIdOf } from '../../lib/wire/cluster-id.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import { groupsOf } from '../groups.ts'
+import { countOverdueLots, type OverdueLots, type State } from '../machine/index.ts'
 import { openMigrated } from '../migration/index.ts'
 import { EMPTY_BYTES, type Entry, newConfState } from '../raft/index.ts'
+import { AppliedState } from '../replica/applied-state.ts'
+import { replayUpTo } from '../replica/containment.ts'
+import { defaultReplicaSettings } from '../replica/settings.ts'
 import { readCheckpoint, writeOfConfState } from '../storage/checkpoint.ts'
+import { DiskLog } from '../storage/disk-log.ts'
 import { lockFolder } from '../storage/folder-lock.ts'
 import { finishInstall } from '../storage/incoming-snapshot.ts'
 import {
@@ -38,6 +43,8 @@ export interface RecoverOptions {
 
 export interface Recovered {
   readonly nodeId: number
+  /** `undefined` if the log cannot be replayed. The next start reports why. */
+  readonly overdueLots: OverdueLots | undefined
   readonly groups: readonly {
     readonly groupId: GroupId
     /** The last entry in this folder. Anything acknowledged after it is lost. */
@@ -92,9 +99,27 @@ export async function recoverFolder({ dataDir, clusterId, nowMs }: RecoverOption
       groups.push({ groupId, lastIndex, lastTerm })
     }
     await store.commit(writes)
-    return { nodeId, groups }
+
+    // The folder is recovered by now, so a failure to count must not fail the command.
+    const states = await replayGroups(store, groupCount).catch(() => undefined)
+    return { nodeId, groups, overdueLots: states && countOverdueLots(states, nowMs) }
   } finally {
     await store?.close()
     await lock.release()
   }
+}
+
+/** The state of each group at the end of its log. Writes nothing. */
+async function replayGroups(store: Store, groupCount: number): Promise<State[]> {
+  const { logKeptBytesMax: keptBytesMax, logTailBytesMax: tailBytesMax } = defaultReplicaSettings
+  const states: State[] = []
+  for (const groupId of groupsOf(groupCount)) {
+    const load = { store, groupId, afterTurn: setImmediate }
+    const applied = await AppliedState.open(load)
+    const checkpoint = applied.position
+    const log = DiskLog.open({ reader: store, groupId, checkpoint, keptBytesMax, tailBytesMax })
+    await replayUpTo({ ...load, log, confState: checkpoint.confState }, applied, log.lastIndex())
+    states.push(applied.state)
+  }
+  return states
 }

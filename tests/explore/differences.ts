@@ -2,7 +2,7 @@
 import type { Json } from './steps.ts'
 
 /** Fields that describe the response itself, or that a restore changes on purpose. */
-const volatile = new Set(['serverTime', 'now', 'requestId', 'epoch', 'cursor'])
+const volatile = new Set(['serverTime', 'now', 'requestId', 'epoch', 'cursor', 'missingBids'])
 
 /** Yields each place where two values differ, with a description. */
 export function* listDifferences(before: Json, after: Json, place = 'GET'): Generator<[string, string]> {

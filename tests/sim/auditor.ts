@@ -15,6 +15,7 @@ import { summariseEdit } from './edit-rule.ts'
 import { isOfExchange } from './exchange-rule.ts'
 import { alignGroup, endSilence, extendLot, holdPrice } from './model/deadlines.ts'
 import { countPasses } from './model/house.ts'
+import { LongInterruptions } from './model/long-interruption.ts'
 import { Model, type ReportedEvent } from './model/model.ts'
 import { notify } from './model/outbox.ts'
 import { dropIdle, findLeastLoaded } from './model/owners.ts'
@@ -35,6 +36,7 @@ export class Auditor extends Model {
     extend: (lot, closesAt) => extendLot(this, lot, closesAt, 'outage'),
     holdPrice: (lot, holdMs) => holdPrice(this, lot, this.atMs - this.readClock(lot), holdMs),
   })
+  readonly #longInterruptions = new LongInterruptions()
 
   /** Applies one committed entry; returns the replies that it expects. */
   apply(
@@ -51,6 +53,7 @@ export class Auditor extends Model {
     this.events = []
     this.outboxCount = 0
     this.exchange.see(commands, events)
+    this.#longInterruptions.beginEntry(this, proposed)
     this.recovery.beginEntry(silentMs, proposed)
     const expected = commands.map((command, at) =>
       isOfExchange(command) ? (replies[at] as Reply) : predictReply(this, command, replies[at]),

@@ -78,7 +78,7 @@ export function planLastSecond(seed: number): LastSecondPlan {
 }
 
 /** Keeps the seed's latencies, and gives the cluster the shape and the limits of production. */
-export function fitOptions(drawn: SimOptions, { role }: LastSecondPlan): SimOptions {
+export function fitOptions(drawn: SimOptions, { role }: Pick<LastSecondPlan, 'role'>): SimOptions {
   const limits = { commandsMax: 20_000, commandsPerEntryMax: 1_000, proposalTimeoutMs: 5_000 }
   return {
     ...drawn,

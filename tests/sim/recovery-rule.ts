@@ -329,6 +329,11 @@ export class RecoveryRule {
     if (ms > 0 && this.#recoveryMs > 0) spentMs.set(lot, (spentMs.get(lot) ?? 0) + ms)
   }
 
+  renewAllowances(lot: ModelLot): void {
+    this.#addedMs.delete(lot)
+    this.#waitedMs.delete(lot)
+  }
+
   /** Whether every awaited server has been heard from since this deadline. */
   isConfirmed(closesAt: number): boolean {
     const all = [...this.#awaited.values()]

@@ -27,6 +27,7 @@ import {
 import type { AppliedState } from '../../state-cluster/replica/applied-state.ts'
 import type { Replica } from '../../state-cluster/replica/replica.ts'
 import { Auditor } from './auditor.ts'
+import { playBlackouts } from './blackout.ts'
 import { Bugs } from './bugs.ts'
 import type { CheckedGroup } from './checked-group.ts'
 import { Checks, isSame, type Violation } from './checks.ts'
@@ -65,6 +66,8 @@ export interface RunRequest {
   readonly faults?: readonly FaultName[] | undefined
   /** Replaces the workload and the faults with bidders in a lot's last seconds, and this one failure. */
   readonly lastSecond?: LastSecondPlan | undefined
+  /** Replaces them with a few lots, and gaps of minutes, hours and days. */
+  readonly hasBlackouts?: boolean | undefined
   readonly settlePromises: SettlePromises
   /** Receives each line of the history. */
   readonly writeHistory?: ((line: string) => void) | undefined
@@ -94,10 +97,13 @@ const restMsMax = 60_000
 
 export async function run(request: RunRequest): Promise<RunResult> {
   const { seed, minutes, plant, lastSecond } = request
-  if (lastSecond !== undefined) {
-    const options = fitOptions(drawOptions(new Random(seed, 1), { seed, minutes, faults: [] }), lastSecond)
+  if (lastSecond !== undefined || request.hasBlackouts) {
+    const role = lastSecond?.role ?? (seed % 2 === 0 ? 'only server' : 'owner')
+    const options = fitOptions(drawOptions(new Random(seed, 1), { seed, minutes, faults: [] }), { role })
     request.onOptions?.(options)
-    return await new Simulation(request, options).runLastSecond(lastSecond)
+    return await new Simulation(request, options).runScript((context, random) =>
+      lastSecond ? playLastSecond(context, lastSecond, random) : playBlackouts(context, random),
+    )
   }
 
   const world = plant ?? request.world
@@ -223,9 +229,9 @@ class Simulation {
     for (const server of servers) if (!server.host.endsWith('-double')) server.start()
   }
 
-  async runLastSecond(plan: LastSecondPlan): Promise<RunResult> {
+  async runScript(play: (context: RunParts, random: Random) => Promise<void>): Promise<RunResult> {
     this.#start()
-    await playLastSecond(this.#context, plan, new Random(this.#options.seed, 2, 9))
+    await play(this.#context, new Random(this.#options.seed, 2, 9))
     return this.#result()
   }
 

@@ -28,7 +28,7 @@ export const describeKind = ({ mode, sections }: SaleBody): string | undefined =
     ? t`Silent and live auction`
     : mode && { silent: t`Silent auction`, live: t`Live auction` }[mode]
 
-/** A failure moves the lots, and leaves the sale's terms as they were announced. */
+/** A short failure moves the lots, and leaves the sale's terms as they were announced. */
 export const findClosingTime = (sale: SaleBody): number | undefined => sale.effectiveClosesAt ?? sale.closesAt
 
 /** The one date that a guest needs, in the sale's time zone. `first` is the first lot, if it is known. */

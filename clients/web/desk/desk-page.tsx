@@ -25,6 +25,8 @@ import './desk.css'
 import { useLive } from '../base/ui/use-live.ts'
 import { DialogHost } from '../staff/dialog-host.tsx'
 
+const hourMs = 3_600_000
+
 export function DeskPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const rostrum = useRostrum(saleId)
   const sale = rostrum.sale
@@ -51,14 +53,18 @@ export function DeskPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
 }
 
 function Desk({ sale, rostrum }: DeskProps): JSX.Element {
-  const { live } = useApp()
+  const { live, session } = useApp()
   const clerk = useMemo(() => new Clerk(live.quickHttp, rostrum), [rostrum])
   const tabs = [
     ['console', t`Rostrum`],
     ['written', t`Written bids`],
-    ...((sale.mode ?? sale.sections) === undefined ? [] : [['paper', t`Paper results`] as const]),
+    ...((sale.mode ?? sale.sections ?? sale.missingBids) === undefined
+      ? []
+      : [['paper', t`Paper results`] as const]),
   ] as const
-  const tab = useSignal<(typeof tabs)[number][0]>('console')
+  const wasJustRestored =
+    sale.missingBids && session.serverNowMs() < (sale.postponed?.closesAt ?? sale.missingBids.until + hourMs)
+  const tab = useSignal<(typeof tabs)[number][0]>(wasJustRestored ? 'paper' : 'console')
   const results = useResults(sale, rostrum)
   return (
     <>

@@ -74,6 +74,8 @@ function Lot({
     () => import('./lower-maximum.tsx'),
   )
   const corrections = useModule(isCorrected, () => import('./corrections.tsx'))
+  const isInterrupted = !isEnded(auction) && Boolean(sale?.postponed ?? sale?.missingBids)
+  const interruption = useModule(isInterrupted, () => import('../auction/interruption-note.tsx'))
   const lists = useModule(auction.formatTerms !== undefined, () => import('./bid-lists.tsx'))
   const controls = useModule(isStaff, () => import('./seller-controls.tsx'))
   const purchase = useModule(hasResult && identity !== undefined, () => import('./lot-purchase.tsx'))
@@ -84,6 +86,7 @@ function Lot({
     <>
       {!isEnded(auction) && <Video url={sale?.videoUrl} isExpected={auction.status !== 'scheduled'} />}
       {corrections && identity?.roles.includes('bidder') && <corrections.EarlierBid feed={feed} />}
+      {interruption && sale && <interruption.InterruptionNote sale={sale} lot={auction} />}
       <BidPanel
         feed={feed}
         visit={visit}

@@ -1,6 +1,21 @@
 /** The Spanish texts for moving a sale to a new date, and for bids and offers that staff enter. */
 export const spanish: Readonly<Record<string, string>> = {
   'Change the date': 'Cambiar la fecha',
+  'Closing has moved': 'El cierre se ha aplazado',
+  'Bids may be missing': 'Pueden faltar pujas',
+  'Bidding was interrupted from {0}. Overdue lots: {1}. Lots moved: {2}.':
+    'Las pujas se interrumpieron el {0}. Lotes vencidos: {1}. Lotes aplazados: {2}.',
+  'The first now closes {0}.': 'El primero cierra ahora el {0}.',
+  'The data was restored as of {0}. Lots that were sold after that are for sale again, so enter the results that you know.':
+    'Se han restaurado los datos del {0}. Los lotes vendidos después vuelven a estar en venta, así que anota los resultados que conozcas.',
+  'Messages to bidders wait until {0}, or until you choose another time.':
+    'Los avisos a los postores esperan hasta el {0}, o hasta que elijas otra hora.',
+  'Close sooner only if your bidders are still there.': 'Adelanta el cierre solo si tus postores siguen ahí.',
+  'Enter known results': 'Anotar resultados conocidos',
+  'Lots that now close sooner: {0}. You can still extend them.':
+    'Lotes que ahora cierran antes: {0}. Aún puedes prorrogarlos.',
+  'Close as planned: {0}': 'Cerrar según lo previsto: {0}',
+  'Close in ten minutes': 'Cerrar en diez minutos',
   'Changed the date': 'Cambió la fecha',
   '{0} starts': 'Inicio de {0}',
   '{0} closes': 'Cierre de {0}',

@@ -91,6 +91,8 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
   const { coverPicture, currency, draft, place, title } = sale
   const { all, isComplete, totals } = lots
   const stage = stageOf(lots)
+  const isInterrupted = stage !== 'over' && Boolean(sale.postponed ?? sale.missingBids)
+  const interruption = useModule(isInterrupted, () => import('../auction/interruption-note.tsx'))
   const count = lots.ids.length
   const facts = [
     describeKind(sale),
@@ -124,6 +126,7 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
         {isCounting && sale.effectiveClosesAt !== undefined && (
           <p class="hint">{t`Extended after an interruption on our side, so that everybody has time to bid`}</p>
         )}
+        {interruption && <interruption.InterruptionNote sale={sale} />}
         {place !== undefined && <p class="sale-when">{place}</p>}
         {isComplete && totals.sold > 0 && (stage === 'over' || !isSilent(sale)) && (
           <p class="sale-when">

@@ -1,5 +1,9 @@
 /** The Spanish texts of a sale's page. */
 export const spanish: Readonly<Record<string, string>> = {
+  'After an interruption, closing has moved to {0}.': 'Tras una interrupción, el cierre pasa al {0}.',
+  'This time may still change.': 'Esta hora aún puede cambiar.',
+  'Bids and results from {0} to {1} may be missing. Please check yours, and tell us if you had won a lot.':
+    'Pueden faltar pujas y resultados entre el {0} y el {1}. Revisa los tuyos, y avísanos si habías ganado un lote.',
   '{0} left': 'Quedan {0}',
   'Bidding closes': 'Cierre de las pujas',
   'Closing next': 'El próximo en cerrar',

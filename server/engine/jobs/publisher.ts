@@ -66,7 +66,8 @@ type Message = NotificationMessage | MailMessage
 /** A push message that replaces the one which a buyer's browsers show about a lot. */
 export interface PushCorrection {
   readonly buyer: BuyerView
-  readonly auction: WireView
+  /** Absent for news about a whole sale. */
+  readonly auction?: WireView
   readonly kind: NotificationKind
   readonly push: PushNote
 }
@@ -448,10 +449,10 @@ export class Publisher {
     const corrections = mail?.listPushCorrections?.(this.#context, published.entry, facts) ?? []
 
     for await (const { auction, buyer, kind, push } of corrections) {
-      const entry = { ...published.entry, auctionId: auction.id, kind }
+      const entry = { ...published.entry, ...(auction && { auctionId: auction.id }), kind }
       const targets = targetsOf(buyer, push.onlyCorrects ? undefined : 'WON_AUCTION', clock.nowMs())
       for (const target of targets.filter(isPush))
-        await this.#handTo(target, buyer.id, { ...published, entry }, { auction }, push)
+        await this.#handTo(target, buyer.id, { ...published, entry }, auction ? { auction } : {}, push)
     }
   }
 

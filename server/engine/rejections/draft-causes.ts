@@ -28,6 +28,7 @@ const noCapacity = `the lots do not fit: there can be ${limits.auctionsMax} auct
 
 async function whyStale({ saleId, version }: OfSale, cluster: Reader, { field }: Rejected): Promise<string> {
   if (field === 'draft') return beingPublished
+  if (field === 'not_postponed') return 'no lot of this sale is postponed by an interruption, so give `from`'
   if (field === 'unpublished') return 'the sale is not published yet'
   if (field === 'busy') return 'another change to the whole sale is in progress: try again in a moment'
   if (field === 'paused') return 'the sale is paused: resume it first'
@@ -62,6 +63,7 @@ export const editSaleCauses = {
     reply: Rejected,
   ): Promise<string> {
     const { field } = reply
+    if (field === 'to') return 'to must be in the future, and before the first postponed lot closes'
     const sale = field === undefined ? undefined : await cluster.read(reads.sale, { saleId })
     if (sale === undefined) return refusedEarlier
     if (move !== undefined && /^(opensAt|closesAt|sections)/.test(field ?? ''))

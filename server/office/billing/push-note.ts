@@ -16,6 +16,7 @@ import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { summariseNextStep } from '../../../protocol/office/billing/next-step.ts'
 import { isLinkMail, type MailKind, mayNeedCorrection } from '../../../protocol/office/mail-kinds.ts'
+import { describeNewClose } from '../../../protocol/office/new-close.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { formatMoney } from '../../../protocol/values/local-formats.ts'
@@ -26,6 +27,7 @@ import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
 import type { PushCorrection } from '../../engine/jobs/publisher.ts'
 import { readPeople } from '../directory/contacts.ts'
 import type { MailLinks } from '../mail/mail-links.ts'
+import { readNewClose } from '../mail/new-close.ts'
 import { findMailKind, listRecipients } from '../mail/outbox-mail.ts'
 import { readNextStep } from './own-bill.ts'
 
@@ -163,6 +165,26 @@ async function chooseWord(
   return announced.includes(auction.id) ? now : undefined
 }
 
+/** These messages name no lot, so they replace none that a browser shows. */
+async function* listNewCloses(
+  links: MailLinks,
+  context: OutboxContext,
+  entry: OutboxEntry,
+  facts: OutboxFacts,
+): AsyncGenerator<PushCorrection> {
+  const close = await readNewClose(context.cluster, entry.auctionId)
+  if (close === undefined) return
+
+  for await (const { buyer } of listSubscribers(listRecipients(context, entry), facts)) {
+    const text = describeNewClose(close, (await facts.person(buyer.id))?.language ?? 'en')
+    yield {
+      buyer,
+      kind: 'REOPENED_AUCTION',
+      push: { site: links.baseUrl, heading: close.title, text, path: close.path },
+    }
+  }
+}
+
 /** Says where each subscriber stands after an entry that can make an earlier message untrue. Rejects with `ClusterError`. */
 export async function* listPushCorrections(
   links: MailLinks,
@@ -174,6 +196,7 @@ export async function* listPushCorrections(
   const about = entry.auctionId
   const cause = findMailKind(entry.kind)
   if (cause === undefined || about === undefined || isPractice(about)) return
+  if (cause === 'SALE_RESCHEDULED') yield* listNewCloses(links, context, entry, facts)
   if (!mayNeedCorrection(cause) && !isNotified(cause) && !isAboutSale(cause)) return
 
   for await (const { buyer, readerId } of listSubscribers(listReaders(context, entry, cause), facts)) {

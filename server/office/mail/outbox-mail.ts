@@ -27,6 +27,7 @@ import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
 import type { OutboxMail } from '../../engine/jobs/publisher.ts'
 import { isAccountInUse } from '../directory/account-use.ts'
 import type { MailLinks } from './mail-links.ts'
+import { readNewClose } from './new-close.ts'
 import { mayLeaveSale } from './practice-mail.ts'
 
 const biddersPerRead = 256
@@ -46,6 +47,7 @@ const resentTexts: Partial<Record<OutboxEntry['kind'], MailKind>> = {
   RESEND_RESULT: 'WIN_REPRICED',
   RESEND_BILL: 'INVOICE',
   RESEND_COLLECTION: 'COLLECTION_CHANGED',
+  RESEND_NEW_CLOSE: 'SALE_RESCHEDULED',
 }
 
 export const findMailKind = (kind: OutboxEntry['kind']): MailKind | undefined =>
@@ -74,7 +76,7 @@ export function createOutboxMail(channels: Channels): OutboxMail {
 }
 
 async function* prepareResend(
-  { groupId }: OutboxContext,
+  { cluster, groupId }: OutboxContext,
   { mailLinks, texts }: Channels,
   entry: OutboxEntry,
   timeline: number,
@@ -86,7 +88,16 @@ async function* prepareResend(
   if (!texts.isOn || kind === undefined || person === undefined) return
 
   const recipient = person.mergedInto ?? person.id
-  const notice = { kind, recipient, atMs, resends, ...mailLinks.buildFor(recipient), ...(about && { about }) }
+  const newClose = kind === 'SALE_RESCHEDULED' && (await readNewClose(cluster, about))
+  const notice = {
+    kind,
+    recipient,
+    atMs,
+    resends,
+    ...mailLinks.buildFor(recipient),
+    ...(about && { about }),
+    ...(newClose && { newClose }),
+  }
   yield buildTextMessage({ timeline, groupId, position }, completeText(mailLinks, notice, person))
 }
 
@@ -103,7 +114,8 @@ async function* prepareNotices(
   if (!hasChannel(channels) || kind === undefined) return
   const place = { timeline, groupId: context.groupId, position }
   const mayText = texts.isOn && !isPractice(about)
-  const isTexted = mayText && isTextedKind(kind)
+  const newClose = kind === 'SALE_RESCHEDULED' ? await readNewClose(context.cluster, about) : undefined
+  const isTexted = mayText && (isTextedKind(kind) || newClose !== undefined)
   const billId = mayText && kind === 'INVOICE' && about !== undefined && bookIdOfRecord(about)
 
   const texted = new Set<SubjectId>()
@@ -122,6 +134,7 @@ async function* prepareNotices(
       ...mailLinks.buildFor(to),
       ...(about !== undefined && { about }),
       ...(seq !== undefined && { seq }),
+      ...(newClose && { newClose }),
     })
     for (const reader of isTexted ? await listTextReaders(context, facts, begin(recipient)) : []) {
       const readerId = reader.mergedInto ?? reader.id
@@ -154,7 +167,7 @@ async function listTextReaders(
   const readers = people.filter((person) => person !== undefined).filter(wantsTexts)
 
   // A couple with one number hears news once. Corrections go to each, because either may have had the earlier text.
-  const isNews = kind === 'OUTBID' || kind === 'WON_AUCTION' || kind === 'SECTION_WON'
+  const isNews = ['OUTBID', 'WON_AUCTION', 'SECTION_WON', 'SALE_RESCHEDULED'].includes(kind)
   const firsts = uniqBy(sortBy(readers, ['id']), ({ mobile }) => mobile?.number)
   const others = readers.filter((one) => !isNews && !firsts.includes(one))
   return [...firsts, ...others.map((one) => ({ ...one, onlyCorrects: true as const }))]
@@ -268,9 +281,12 @@ export async function* listRecipients(
 ): AsyncGenerator<SubjectId> {
   const { auctionId, kind, recipient } = entry
   const isSale = kind === 'CONDITIONS_CORRECTED'
+  // Only an entry about an auction has a `seq`.
+  const isMovedItem = kind === 'SALE_RESCHEDULED' && entry.seq !== undefined
   if (recipient !== undefined) yield recipient
   else if (auctionId === undefined) return
-  else if (kind in standingMail) yield* listConcerned(context, auctionId, kind, withFormerBidders)
+  else if (kind in standingMail || isMovedItem)
+    yield* listConcerned(context, auctionId, kind, withFormerBidders)
   else if (kind === 'SALE_RESCHEDULED') yield* listGuests(context, auctionId as string as SaleId)
   else if (isSale || kind === 'LOT_CORRECTED')
     for await (const { bidderId } of listEarlierBidders(context.cluster, { id: auctionId, isSale }))

@@ -1,7 +1,7 @@
 /**
  * Works out a sale's new date in its time zone, so that the state machine receives only numbers.
  *
- * Source: docs/internals/spec.md DATE1, DATE5.
+ * Source: docs/internals/spec.md DATE1, DATE5, DATE6.
  */
 
 import { readPages } from '../../../lib/runtime/read-pages.ts'
@@ -22,16 +22,21 @@ const shortestDayMs = 23 * 3_600_000
 export const findZone = async (cluster: Cluster, { terms }: SaleView): Promise<string> =>
   terms.timeZone ?? (await readIssuer(cluster)).timeZone
 
+const listAnnounced = (terms: SaleView['terms']): number[] =>
+  [terms, ...(terms.sections ?? [])]
+    .flatMap(({ closesAtMs, opensAtMs }) => [opensAtMs, closesAtMs])
+    .filter((atMs) => atMs !== undefined)
+
 async function listTimes(cluster: Cluster, { id: saleId, stage, terms }: SaleView): Promise<number[]> {
   const pages = await readPages(async (after?: string) => {
     const page = { saleId, limit: lotsPerPage, ...(after !== undefined && { after }) }
     return (await cluster.read(stage === 'draft' ? reads.previews : reads.lots, page)) ?? { lots: [] }
   })
   const times = [
-    ...[terms, ...(terms.sections ?? [])].flatMap(({ closesAtMs, opensAtMs }) => [opensAtMs, closesAtMs]),
+    ...listAnnounced(terms),
     ...pages.flatMap(({ lots }) => lots.flatMap((lot) => (lot.live ? [] : [lot.opensAt, lot.closesAt]))),
   ]
-  return [...new Set(times)].filter((atMs) => atMs !== undefined).sort((a, b) => a - b)
+  return [...new Set(times)].sort((a, b) => a - b)
 }
 
 /** Has one step for each run of the sale's times that move equally far. */
@@ -39,12 +44,18 @@ async function tabulate(
   cluster: Cluster,
   sale: SaleView,
   shift: (atMs: number) => number,
+  { namesDate = false } = {},
 ): Promise<DateMove> {
   const shifts = (await listTimes(cluster, sale))
     .map((fromMs) => ({ fromMs, byMs: shift(fromMs) - fromMs }))
     .filter(({ byMs }, at, all) => byMs !== all[at - 1]?.byMs)
-  return { shifts, seenVersion: sale.version ?? 1 }
+  const keepsDelays = !namesDate && (await isFeatureOn(cluster, 'interruptions'))
+  return { shifts, seenVersion: sale.version ?? 1, ...(keepsDelays && { keepsDelays }) }
 }
+
+/** Whether the sale's terms state this time. A form's field has no seconds. */
+const isAnnounced = ({ terms }: SaleView, atMs: number): boolean =>
+  listAnnounced(terms).some((ms) => ms === atMs || ms - (ms % 60_000) === atMs)
 
 /** The move in which `fromMs` becomes `toMs`. */
 export async function planMove(
@@ -54,7 +65,9 @@ export async function planMove(
   toMs: number,
 ): Promise<DateMove> {
   const zone = await findZone(cluster, sale)
-  return tabulate(cluster, sale, (atMs) => shiftLocalTime(atMs, { fromMs, toMs }, zone))
+  return tabulate(cluster, sale, (atMs) => shiftLocalTime(atMs, { fromMs, toMs }, zone), {
+    namesDate: isAnnounced(sale, fromMs),
+  })
 }
 
 /** The move that an edit asks for by changing the sale's close, or the start of a live sale. */

@@ -1,5 +1,6 @@
 /** Converts between HTTP bodies and the state machine's sales and paddles. Names are added separately (people/contacts.ts). */
 
+import { postponedChoiceMs } from '../../../protocol/auctions/recovery.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { timeZoneError } from '../../../protocol/office/organisation.ts'
@@ -90,6 +91,8 @@ export function saleBody(sale: SaleView, reader?: Principal): SaleBody {
     ...(opensAtMs !== undefined && { opensAt: opensAtMs }),
     ...(closesAtMs !== undefined && { closesAt: closesAtMs }),
     ...(sale.effectiveClosesAtMs !== undefined && { effectiveClosesAt: sale.effectiveClosesAtMs }),
+    ...describePostponed(sale),
+    ...(sale.lostBids && { missingBids: { from: sale.lostBids.fromMs, until: sale.lostBids.untilMs } }),
     ...(sale.pausedAtMs !== undefined && { pausedAt: sale.pausedAtMs }),
     ...(isPractice(id) && { practice: true }),
     ...(sale.isHidden && { hidden: true }),
@@ -100,6 +103,22 @@ export function saleBody(sale: SaleView, reader?: Principal): SaleBody {
     conditionsVersion,
     lots,
     paddles,
+  }
+}
+
+function describePostponed({ postponed }: SaleView): Pick<SaleBody, 'postponed'> {
+  if (postponed === undefined || postponed.stage === 'settled') return {}
+  const { byMs, closesAtMs, gap, lots, overdue, stage } = postponed
+  return {
+    postponed: {
+      interruptedAt: gap.fromMs,
+      resumedAt: gap.untilMs,
+      lots,
+      overdueLots: overdue,
+      formerClosesAt: closesAtMs - byMs,
+      closesAt: closesAtMs,
+      ...(stage === 'untold' && { announcesAt: gap.untilMs + postponedChoiceMs }),
+    },
   }
 }
 

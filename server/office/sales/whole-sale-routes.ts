@@ -25,8 +25,12 @@ export const wholeSaleHandlers = {
     return moveDate(call, sale.id, { ...move, request: { act: 'extend_sale', wish: `${byMs}` } }, body)
   },
   async moveSale(call, { from, to, ...body }, sale) {
-    if (!(await isFeatureOn(call.cluster, 'moved_dates'))) return featureOffAnswer('moved_dates')
-    const move = await planMove(call.cluster, sale, from, to)
+    const feature = from === undefined ? 'interruptions' : 'moved_dates'
+    if (!(await isFeatureOn(call.cluster, feature))) return featureOffAnswer(feature)
+    const move =
+      from === undefined
+        ? { shifts: [], seenVersion: sale.version ?? 1, postponedToMs: to }
+        : await planMove(call.cluster, sale, from, to)
     return moveDate(call, sale.id, { ...move, request: { act: 'move_sale', wish: `${from} ${to}` } }, body)
   },
   pauseSale: (call, body, { id }) => control(call, id, { ...body, action: 'pause' }),
@@ -76,7 +80,7 @@ async function moveDate(
     move,
     ...body,
   })
-  return respond(call, saleId, reply.ok ? await finishTask(call, saleId) : reply)
+  return respond(call, saleId, reply.ok && reply.type === 'sale' ? await finishTask(call, saleId) : reply)
 }
 
 async function respond(call: Call, saleId: SaleId, reply: Reply): Promise<HttpAnswer> {

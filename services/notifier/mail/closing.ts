@@ -72,6 +72,18 @@ async function listFollowedLots(source: MailSource, personId: SubjectId): Promis
   return [...lots.values()]
 }
 
+/** After a long interruption, the sale's own message states the new time, once staff have had their choice. */
+async function omitUnannounced(
+  source: MailSource,
+  { recipient }: MailNotice,
+  lots: readonly Lot[],
+): Promise<Lot[]> {
+  const waiting = new Set<SaleId | undefined>()
+  for (const saleId of new Set(lots.map(findSaleId)))
+    if (saleId && (await source.readSale(saleId, recipient))?.isCloseUnannounced) waiting.add(saleId)
+  return lots.filter((lot) => !waiting.has(findSaleId(lot)))
+}
+
 /** Includes lots that will need a reminder soon, so that a sale with staggered closes sends few messages. */
 export async function findClosingNews(
   source: MailSource,
@@ -87,7 +99,12 @@ export async function findClosingNews(
   const wasReminded = (lot: FollowedLot): boolean =>
     history.closing?.includes(lot.id) || (lot.isGathered && wasRemindedOfSale(history.closes ?? [], lot))
   const due = followed.filter((lot) => isSoon(lot) && !wasReminded(lot))
-  const lots = followed.filter((lot) => due.includes(lot) || wasToldOtherTime(history, lot))
+  const moved = await omitUnannounced(
+    source,
+    notice,
+    followed.filter((lot) => wasToldOtherTime(history, lot)),
+  )
+  const lots = followed.filter((lot) => due.includes(lot) || moved.includes(lot))
   if (lots.length === 0) return undefined
 
   const dueSales = new Set(due.filter(({ isGathered }) => isGathered).map(findSaleId))
@@ -108,14 +125,13 @@ export async function findClosingNews(
 /** The history after the message about a sale's new date, which speaks for all of its lots. `undefined` if it stays the same. */
 export async function forgetMovedCloses(
   source: MailSource,
-  { recipient }: MailNotice,
-  saleId: SaleId,
+  { about, recipient }: MailNotice,
 ): Promise<MailHistory | undefined> {
   const { history } = await source.readHistory(recipient)
   if (history.closes === undefined) return undefined
 
   const moved = (await listFollowedLots(source, recipient)).filter(
-    (lot) => lotOfId(lot.id)?.saleId === saleId && wasToldOtherTime(history, lot),
+    (lot) => (findSaleId(lot) ?? lot.id) === about && wasToldOtherTime(history, lot),
   )
   return moved.length === 0 ? undefined : rememberCloses(history, moved, [])
 }

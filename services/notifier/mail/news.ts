@@ -9,6 +9,7 @@ import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
 import { lotsRememberedByMail, type MailNotice } from '../../../protocol/office/mail.ts'
 import { isLinkMail } from '../../../protocol/office/mail-kinds.ts'
+import type { NewClose } from '../../../protocol/office/new-close.ts'
 import { billOf } from '../../../protocol/sales/charges.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
@@ -35,6 +36,7 @@ export type News =
       readonly next?: NextStep | undefined
     }
   | StandingNews
+  | { readonly kind: 'NEW_CLOSE'; readonly close: NewClose }
   | { readonly kind: 'PADDLE_SHARED'; readonly sale: Sale; readonly partners: readonly string[] }
   | { readonly kind: 'COLLECTION_CHANGED'; readonly sale: Sale; readonly place: string | undefined }
   | { readonly kind: 'LOT_CORRECTED'; readonly own: OwnBid }
@@ -53,6 +55,7 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
   const { kind, about, recipient } = notice
   if (kind === 'OUTBID') return await findOutbid(source, notice, nowMs)
   if (kind === 'CLOSING_SOON') return await findClosingNews(source, notice, nowMs)
+  if (notice.newClose !== undefined) return await findNewClose(source, notice, notice.newClose, nowMs)
   if (isStandingNotice(notice)) {
     const found = await findStandingNews(source, notice)
     return found === 'outbid' ? await findOutbid(source, notice, nowMs) : found
@@ -81,6 +84,17 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
   return await findSaleNews(source, notice)
 }
 
+async function findNewClose(
+  source: MailSource,
+  notice: MailNotice,
+  close: NewClose,
+  nowMs: number,
+): Promise<Finding> {
+  if (close.closesAtMs <= nowMs) return undefined
+  const history = await forgetMovedCloses(source, notice)
+  return { news: { kind: 'NEW_CLOSE', close }, ...(history && { remember: () => history }) }
+}
+
 async function findSaleNews(source: MailSource, notice: MailNotice): Promise<Finding> {
   const { kind, about, recipient } = notice
   const sale = about === undefined ? undefined : await source.readSale(about as SaleId, recipient)
@@ -101,7 +115,7 @@ async function findSaleNews(source: MailSource, notice: MailNotice): Promise<Fin
   }
   if (kind === 'CONDITIONS_CORRECTED') return sale && { news: { kind, sale } }
   if (kind === 'SALE_RESCHEDULED' && sale !== undefined) {
-    const history = await forgetMovedCloses(source, notice, sale.id)
+    const history = await forgetMovedCloses(source, notice)
     return { news: { kind, sale }, ...(history && { remember: () => history }) }
   }
   if (kind !== 'PADDLE_APPROVED' || sale?.paddle === undefined) return undefined

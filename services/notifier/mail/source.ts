@@ -92,6 +92,8 @@ export interface Sale extends SaleCloses {
     readonly opensAtMs?: number
     readonly closesAtMs?: number
   }[]
+  /** An interruption has moved the close, and the message about that is still to come. */
+  readonly isCloseUnannounced?: boolean
   /** The reader's paddle number, if it is approved. */
   readonly paddle?: number
 }

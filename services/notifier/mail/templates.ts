@@ -13,6 +13,7 @@ import type { UnitPrice } from '../../../protocol/money.ts'
 import { fillWording, hasGreeting, splitParagraphs } from '../../../protocol/office/billing/letter-terms.ts'
 import { writeCollection, writeNextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { MailNotice } from '../../../protocol/office/mail.ts'
+import { describeNewClose } from '../../../protocol/office/new-close.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { listCloses } from '../../../protocol/sales/sale-modes.ts'
@@ -54,6 +55,7 @@ const english = {
   cardRequired: 'This sale requires a saved card. Nothing is charged until you owe something.',
   saveCard: 'Save a card',
   openSale: 'Open the sale',
+  seeTimes: 'See the new times',
   openSite: 'See the auctions',
   approved: (sale: string) => `Your paddle for ${sale} is approved`,
   mayBid: 'You can now bid in this sale.',
@@ -154,6 +156,7 @@ const spanish: typeof english = {
   cardRequired: 'Esta venta exige guardar una tarjeta. No se cobra nada hasta que debas algo.',
   saveCard: 'Guardar una tarjeta',
   openSale: 'Abrir la venta',
+  seeTimes: 'Ver el nuevo horario',
   openSite: 'Ver las subastas',
   approved: (sale) => `Tu paleta para ${sale} está aprobada`,
   mayBid: 'Ya puedes pujar en esta venta.',
@@ -368,6 +371,15 @@ function writeAboutLots(
   findTimeZone: (lot: Lot) => string,
 ): Letter {
   const words = language === 'es' ? spanish : english
+  if (news.kind === 'NEW_CLOSE') {
+    const { close } = news
+    const button = { button: words.seeTimes, url: notice.baseUrl + close.path }
+    return {
+      subject: words.rescheduled(isolate(close.title)),
+      blocks: [describeNewClose(close, language), button],
+    }
+  }
+
   const listLot = (lot: Lot, details = describeBidding(lot, findTimeZone(lot), language)) => {
     const number = lotOfId(lot.id)?.number
     const title = number === undefined ? isolate(lot.title) : words.lot(number, isolate(lot.title))

@@ -29,6 +29,7 @@ import { writeText } from './wording.ts'
 const uncertainDelaysMs: Readonly<Record<TextNews['kind'], readonly number[]>> = {
   invitation: [5_000],
   outbid: [5_000],
+  new_close: [5_000],
   result: [5_000, 20_000, 60_000, 300_000],
   bill: [5_000, 20_000, 60_000, 300_000],
 }

@@ -4,12 +4,14 @@
  *
  * Source: docs/internals/spec.md SMS4.
  */
+
 import { isStillTrue, needsCorrection, takesBids } from '../../../protocol/auctions/last-word.ts'
 import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
 import { lotsRememberedByMail, type MailNotice } from '../../../protocol/office/mail.ts'
 import { isLinkMail } from '../../../protocol/office/mail-kinds.ts'
+import type { NewClose } from '../../../protocol/office/new-close.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import { findNews, outbidPaceMs } from '../mail/news.ts'
@@ -31,6 +33,7 @@ export type Correction =
 export type TextNews =
   | { readonly kind: 'invitation'; readonly sale: Sale | undefined }
   | { readonly kind: 'bill'; readonly next: NextStep }
+  | { readonly kind: 'new_close'; readonly close: NewClose }
   | { readonly kind: 'outbid'; readonly lots: readonly Lot[] }
   | {
       readonly kind: 'result'
@@ -66,6 +69,10 @@ export async function findTextNews(
     const next = await sources.mail.readNextStep(notice)
     const isDue = next?.type === 'pay_by_card' || next?.type === 'pay_directly'
     return isDue ? { news: { kind: 'bill', next }, history } : undefined
+  }
+  if (notice.kind === 'SALE_RESCHEDULED') {
+    const close = notice.newClose
+    return close && close.closesAtMs > nowMs ? { news: { kind: 'new_close', close }, history } : undefined
   }
   if (notice.kind === 'COLLECTION_CHANGED') {
     const wasTold = history.wins.some(({ auctionId }) => findBookId(auctionId) === notice.about)

@@ -14,7 +14,7 @@ export interface TextHistory {
 export interface AcceptedText {
   /** Empty if Twilio's response was lost. */
   readonly textId: string
-  readonly kind: 'invitation' | 'outbid' | 'result' | 'bill'
+  readonly kind: 'invitation' | 'outbid' | 'result' | 'bill' | 'new_close'
   /** The sale or the single item. */
   readonly about?: string
   readonly resends: number

@@ -1,6 +1,8 @@
 /** The wording of each text. The Spanish avoids á, í, ó and ú, which the cheaper encoding of texts lacks. */
+
 import { type NextStep, summariseNextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { MailNotice } from '../../../protocol/office/mail.ts'
+import { describeNewClose } from '../../../protocol/office/new-close.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { formatMoney } from '../../../protocol/values/local-formats.ts'
 import type { Lot } from '../mail/source.ts'
@@ -142,6 +144,12 @@ function writeSentences(news: TextNews, setting: TextSetting): string[] {
   if (news.kind === 'result') return writeResult(news, setting)
   if (news.kind === 'bill')
     return [news.next.hasFailedCharge ? words.failedCharge : words.bill, ...writeStep(news.next, setting)]
+  if (news.kind === 'new_close')
+    return [
+      `${shorten(news.close.title)}.`,
+      describeNewClose(news.close, language),
+      notice.baseUrl + news.close.path,
+    ]
   if (news.kind === 'outbid') {
     const items = news.lots.map((lot) => ({ lot }))
     return [words.outbid(listLots(items, language)), linkToLots(items, notice.baseUrl)]

@@ -96,6 +96,8 @@ export const featureNumbers = {
   lot_handovers: 42,
   /** A result from elsewhere can have a total that the lot's units do not divide. */
   lot_totals: 43,
+  /** A long interruption or a restore moves closes by whole days, and the loss of a sale's whole room counts as a failure. */
+  interruptions: 44,
   /** A sale's pages can say where to collect before anybody bids. */
   public_pickup: 45,
 } as const satisfies Readonly<Record<string, number>>

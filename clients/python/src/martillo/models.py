@@ -482,6 +482,21 @@ CreateSaleRequest = TypedDict("CreateSaleRequest", {
     "draft": "NotRequired[bool]",
 })
 
+_SaleBody_postponed = TypedDict("_SaleBody_postponed", {
+    "interruptedAt": "int",
+    "resumedAt": "int",
+    "lots": "int",
+    "overdueLots": "int",
+    "formerClosesAt": "int",
+    "closesAt": "int",
+    "announcesAt": "NotRequired[int]",
+})
+
+_SaleBody_missingBids = TypedDict("_SaleBody_missingBids", {
+    "from": "int",
+    "until": "int",
+})
+
 _SaleBody_charges_premium = TypedDict("_SaleBody_charges_premium", {
     "from": "int",
     "basisPoints": "int",
@@ -540,6 +555,8 @@ SaleBody = TypedDict("SaleBody", {
     "opensAt": "NotRequired[int]",
     "closesAt": "NotRequired[int]",
     "effectiveClosesAt": "NotRequired[int]",
+    "postponed": "NotRequired[_SaleBody_postponed]",
+    "missingBids": "NotRequired[_SaleBody_missingBids]",
     "pausedAt": "NotRequired[int]",
     "softClose": "NotRequired[_AuctionView_softClose]",
     "currency": "str",
@@ -646,7 +663,7 @@ SaleChangeBody = TypedDict("SaleChangeBody", {
 })
 
 MoveSaleRequest = TypedDict("MoveSaleRequest", {
-    "from": "int",
+    "from": "NotRequired[int]",
     "to": "int",
     "version": "NotRequired[int]",
     "reason": "NotRequired[str]",
@@ -731,6 +748,8 @@ CopySaleResponse = TypedDict("CopySaleResponse", {
     "opensAt": "NotRequired[int]",
     "closesAt": "NotRequired[int]",
     "effectiveClosesAt": "NotRequired[int]",
+    "postponed": "NotRequired[_SaleBody_postponed]",
+    "missingBids": "NotRequired[_SaleBody_missingBids]",
     "pausedAt": "NotRequired[int]",
     "softClose": "NotRequired[_AuctionView_softClose]",
     "currency": "str",

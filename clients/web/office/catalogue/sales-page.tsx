@@ -12,6 +12,7 @@ import { OrdersPanel } from '../../orders/orders-panel.tsx'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { Link, PageHead, useIsOperator } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
+import { InterruptionNotice } from '../frame/interruption-notice.tsx'
 import { PhoneButton } from '../frame/phone-code.tsx'
 import { SaleList } from '../overview/sale-list.tsx'
 import { SingleItemList, useSingleItems } from '../overview/single-items.tsx'
@@ -45,6 +46,9 @@ export function SalesPage(): JSX.Element {
           <a class="button button-primary" href={hashOf(newSale)}>{t`New sale`}</a>
         )}
       </PageHead>
+      {sales.data?.map((sale) => (
+        <InterruptionNotice key={sale.id} sale={sale} namesSale />
+      ))}
       <Loaded from={sales}>
         {(rows) => (hasSales ? <SaleList sales={rows} /> : !hasItems && <NoSales />)}
       </Loaded>

@@ -11,6 +11,7 @@ import { tGuests } from '../../staff/house-words.ts'
 import { PageHead } from '../../staff/parts.tsx'
 import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
 import { hasCheckIn } from '../door/has-check-in.ts'
+import { InterruptionNotice } from './interruption-notice.tsx'
 import { OfficeBar, type TabGroup } from './office-bar.tsx'
 import { type Tab, TabLinks, Views } from './tabs.tsx'
 
@@ -47,6 +48,9 @@ const pagesOfStage: Readonly<Record<Stage, readonly SalePageName[]>> = {
 /** The views of the page "Money". */
 const moneyViews: readonly SalePageName[] = ['settlement', 'results', 'invoices', 'letters', 'history']
 
+/** The other pages serve a queue of guests, or have nothing to do with closing. */
+const pagesWithNotice: readonly SalePageName[] = ['overview', 'catalogue', 'evening', 'results']
+
 export const routeToSalePage = (id: string, name: SalePageName): Route =>
   name === 'overview' ? { page: 'manage', id } : { page: 'manage', id, section: name }
 
@@ -82,6 +86,7 @@ export function SaleFrame(props: SaleFrameProps): JSX.Element {
         {actions}
       </PageHead>
       <SaleMenu saleId={saleId} current={current} back={back} sale={shown} />
+      {shown && pagesWithNotice.includes(current) && <InterruptionNotice sale={shown} />}
       {children}
     </>
   )

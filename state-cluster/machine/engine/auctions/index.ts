@@ -180,7 +180,6 @@ export const auctions: Domain = {
     for (const { epoch } of auctions.all()) most = Math.max(most, epoch)
     return most
   },
-  beginTimeline,
   violations: violationsOfAuctions,
 }
 
@@ -190,14 +189,5 @@ function shiftClock(context: ApplyContext, fromMs: number): void {
   for (const auction of state.auctions.all()) {
     if (auction.status === 'open' && !auction.terms.isLive) shiftClose(context, auction, fromMs)
     if (auction.endedAtMs > atMs) state.auctions.noteEnd(auction, atMs)
-  }
-}
-
-/** Moves unfinished auctions to the new epoch. Ended auctions stay unchanged; views raise their epoch. */
-function beginTimeline({ state }: ApplyContext, firstEpoch: number): void {
-  for (const auction of state.auctions.all()) {
-    if (auction.hasEnded) continue
-    auction.epoch = firstEpoch
-    state.changes.touch(auction)
   }
 }

@@ -73,7 +73,7 @@ export type TextHistory = ValueOf<typeof textHistoryCodec>
 export const sentTextFields = {
   /** The provider's id. */
   textId: text(textIdLength),
-  kind: word({ invitation: 1, outbid: 2, result: 3, bill: 4 }),
+  kind: word({ invitation: 1, outbid: 2, result: 3, bill: 4, new_close: 5 }),
   /** The sale or the single item. */
   about: optional(id()),
   /** How many earlier copies have failed. */

@@ -14,6 +14,7 @@ import { acquireMonitorLeaseCommand } from './acquire-monitor-lease.ts'
 import { conducted, lease, reassigned, serverEnlisted } from './commands.ts'
 import { conductCommand } from './conduct.ts'
 import { enlistServerCommand } from './enlist-server.ts'
+import { noticeLongInterruption, noticeRestore, undoFalseInterruption } from './long-interruption.ts'
 import { leaseKind, MonitorLease } from './monitor-lease.ts'
 import { reassignCommand } from './reassign.ts'
 import { includeOpenedLots } from './recovery.ts'
@@ -75,6 +76,7 @@ export const owners: Domain = {
     finish: () => [],
   }),
   beginEntry(context, silentMs, commands) {
+    noticeLongInterruption(context, commands)
     noticeSilence(context, silentMs, commands)
     waitForBidders(context, commands)
   },
@@ -83,10 +85,16 @@ export const owners: Domain = {
     includeOpenedLots(context)
     servers.dropIdle((id) => outbox.lengthOf(id))
   },
-  shiftClock,
+  shiftClock(context, fromMs) {
+    shiftClock(context, fromMs)
+    undoFalseInterruption(context)
+  },
   highestEpoch: ({ epochs, lease, servers }) =>
     servers.sorted().reduce((most, { epoch }) => Math.max(most, epoch), Math.max(epochs.gone, lease.token)),
-  beginTimeline,
+  beginTimeline(context, firstEpoch) {
+    raiseEpochs(context, firstEpoch)
+    noticeRestore(context)
+  },
   violations: ({ outbox, servers }) =>
     servers
       .sorted()
@@ -115,15 +123,21 @@ function shiftClock({ atMs: toMs, state }: ApplyContext, fromMs: number): void {
   changes.touch(lease)
 }
 
-/** Fences all servers and frees the monitor's lease. */
-function beginTimeline({ atMs, state }: ApplyContext, firstEpoch: number): void {
-  const { changes, epochs, lease, servers } = state
+/** Fences all servers and frees the monitor's lease. Ended auctions stay unchanged; views raise their epoch. */
+function raiseEpochs({ atMs, state }: ApplyContext, firstEpoch: number): void {
+  const { auctions, changes, epochs, lease, servers } = state
   epochs.gone = firstEpoch
   changes.touch(epochs)
   for (const server of servers.sorted()) {
     server.epoch = firstEpoch
     changes.touch(server)
   }
+  for (const auction of auctions.all()) {
+    if (auction.hasEnded) continue
+    auction.epoch = firstEpoch
+    changes.touch(auction)
+  }
+
   if (lease.token === 0) return
   lease.token = Math.max(lease.token, firstEpoch)
   lease.untilMs = Math.min(lease.untilMs, atMs)

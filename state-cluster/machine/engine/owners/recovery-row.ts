@@ -9,11 +9,15 @@
  *     departing ──────────────────────────┘
  *       └── noteMoves, once all have arrived ──► idle
  *
- * Nothing closes while it is extending. silence.ts and waits.ts detect interruptions, and recovery.ts moves the closes.
+ *     any state ── notePostponement ──► guests are untold ── noteAnnounced ──► guests are told
+ *
+ * Nothing closes while it is extending. silence.ts and waits.ts detect short interruptions, and recovery.ts moves the closes.
+ * long-interruption.ts does both for long ones.
  *
  * Invariant: the row changes only through these transitions, and only a clock shift makes `untilMs` earlier.
  * Source: docs/internals/spec.md FAIR1, FAIR9 to FAIR12.
  */
+
 import {
   added,
   count,
@@ -24,14 +28,20 @@ import {
   record,
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
+import { postponedChoiceMs } from '../../../../protocol/auctions/recovery.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
 import { keys, type TouchedKeys } from '../../core/keys.ts'
+import { gap } from '../auctions/sales/whole-sale/task.ts'
 import type { SentAway } from './commands.ts'
 
 export const recoveryKind = 51
 
 /** The hashes of bidders whom a stopping server has sent away, and who must arrive elsewhere by `untilMs`. */
 const departure = record('departure', { sinceMs: count, untilMs: count, bidders: list(count) })
+
+/** How many lots of sales, and how many other auctions, an interruption has moved by whole days. */
+export const longInterruption = record('long interruption', { gap, lots: count, singles: count })
+type LongInterruption = ValueOf<typeof longInterruption>
 
 /** key: recovery */
 const row = record('recovery', {
@@ -43,6 +53,9 @@ const row = record('recovery', {
   troubleAtMs: added(count),
   isWait: added(mark),
   departure: added(departure),
+  // These need the feature `interruptions`.
+  longInterruption: added(longInterruption),
+  announceAtMs: added(count),
 })
 
 /** Auctions up to `lastOrdinal` stay open until `untilMs`. */
@@ -65,6 +78,9 @@ export class Recovery extends Stored {
   /** The latest extension is for a slow or busy server, not for a failure. */
   readonly isWait: true | undefined = undefined
   readonly departure: ValueOf<typeof departure> | undefined = undefined
+  readonly longInterruption: LongInterruption | undefined = undefined
+  /** When the guests of postponed sales are told. */
+  readonly announceAtMs: number | undefined = undefined
   private readonly changes: Changes
 
   constructor(changes: Changes) {
@@ -120,6 +136,19 @@ export class Recovery extends Stored {
     })
   }
 
+  /** Closes have moved by whole days, and the staff's time to choose another close begins. */
+  notePostponement(latest: LongInterruption): void {
+    this.change({ longInterruption: latest, announceAtMs: latest.gap.untilMs + postponedChoiceMs })
+  }
+
+  isAnnouncementDue(atMs: number): boolean {
+    return this.announceAtMs !== undefined && this.announceAtMs <= atMs
+  }
+
+  noteAnnounced(): void {
+    this.change({ announceAtMs: undefined })
+  }
+
   /** Keeps the remaining times when cluster time jumps. */
   shiftClock(fromMs: number, toMs: number): void {
     if (this.flags === 0) return
@@ -128,6 +157,7 @@ export class Recovery extends Stored {
       untilMs: shift(this.untilMs),
       reconnectingUntilMs: shift(this.reconnectingUntilMs),
       troubleAtMs: this.troubleAtMs && toMs,
+      announceAtMs: this.announceAtMs && shift(this.announceAtMs),
       departure: this.departure && {
         ...this.departure,
         sinceMs: toMs,

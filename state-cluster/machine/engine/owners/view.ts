@@ -8,6 +8,7 @@ import { added, count, id, list, message, optional, type ValueOf } from '../../.
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { serverStanding, service } from '../auctions/servers.ts'
+import { longInterruption } from './recovery-row.ts'
 import { findWaitReason } from './waits.ts'
 
 /** A server as an owner of auctions of one group. */
@@ -36,6 +37,8 @@ export const ownersViewCodec = message('owners', {
   reconnectingUntilMs: added(count),
   /** Present while a server is not serving its bidders, so that the recovery time has not started yet. */
   service: added(service),
+  /** The latest one that has moved a close. */
+  longInterruption: added(longInterruption),
 })
 export type OwnersView = ValueOf<typeof ownersViewCodec>
 
@@ -58,5 +61,6 @@ export function ownersView(state: DomainState): OwnersView {
     ...(token === 0 ? {} : { lease: { monitorId, token, untilMs } }),
     ...(group.lastAtMs < reconnectingUntilMs && { reconnectingUntilMs }),
     ...(reason && { service: reason }),
+    ...(recovery.longInterruption && { longInterruption: recovery.longInterruption }),
   }
 }

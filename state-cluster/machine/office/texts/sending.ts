@@ -117,7 +117,10 @@ const noteTextedCommand = declareCommand('note_texted', 808, {
   history: textHistoryCodec,
   sent: added(record('accepted text', sentTextFields)),
 }).as({
-  feature: ({ sent }) => (sent === undefined ? 'text_messages' : 'right_phone'),
+  feature: ({ sent }) => {
+    if (sent?.kind === 'new_close') return 'interruptions'
+    return sent === undefined ? 'text_messages' : 'right_phone'
+  },
   mayRepeat: true,
   run({ atMs, state }, { buyerId, history, sent }) {
     const buyer = state.buyers.getPresent(buyerId)

@@ -25,6 +25,7 @@ export const resendOutboxKinds = {
   RESEND_RESULT: { code: 802, isReplaceable: false, isDroppable: false },
   RESEND_BILL: { code: 803, isReplaceable: false, isDroppable: false },
   RESEND_COLLECTION: { code: 804, isReplaceable: false, isDroppable: false },
+  RESEND_NEW_CLOSE: { code: 805, isReplaceable: false, isDroppable: false },
 }
 
 const resendKinds = {
@@ -32,6 +33,7 @@ const resendKinds = {
   outbid: 'RESEND_OUTBID',
   result: 'RESEND_RESULT',
   bill: 'RESEND_BILL',
+  new_close: 'RESEND_NEW_CLOSE',
 } as const
 
 const textsKept = 10

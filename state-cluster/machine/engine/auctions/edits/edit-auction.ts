@@ -116,7 +116,7 @@ export function applyEdit(
   const version = old.version + 1
   const mayConcernBidders = isLocked(auction) || mayHaveHiddenBids(auction) || reason !== undefined
   const correction: Correction | undefined =
-    fields.length > 0 && mayConcernBidders
+    fields.length > 0 && mayConcernBidders && !plan.undoesInterruption
       ? {
           version,
           atMs,

@@ -52,6 +52,8 @@ export interface EditPlan {
   readonly voidsBids: boolean
   /** The new reserve is tested against the leader's maximum. */
   readonly cutsReserve: boolean
+  /** Such an earlier close is no correction: bids stay binding, and the sale's message speaks for all lots. */
+  readonly undoesInterruption?: boolean
 }
 
 /** The fields that may be corrected after a bid, beside the reserve. */

@@ -88,7 +88,7 @@ describe('lots that extend alone', () => {
     })
   })
 
-  it.each([3, 10, 100, 1_000])('TURN2: a failure of %i s keeps the order of the closes', (seconds) => {
+  it.each([3, 10, 100, 500, 1_000])('TURN2: a failure of %i s keeps the order of the closes', (seconds) => {
     const sale = new Farm('..aa.a...')
     sale.bidAt(181, 1)
     sale.runTo(at(218))
@@ -99,8 +99,9 @@ describe('lots that extend alone', () => {
     const delays = sale.closes.map((close, index) => close - (before[index] as number))
     const rank = (closes: number[]) => closes.map((close) => closes.filter((other) => other < close).length)
     expect(rank(sale.closes)).toEqual(rank(before))
-    expect(Math.min(...delays)).toBeGreaterThanOrEqual(seconds)
-    expect(Math.max(...delays)).toBeLessThanOrEqual(seconds + 30)
+    const expected = seconds < 600 ? seconds : 86_400
+    expect(Math.min(...delays)).toBeGreaterThanOrEqual(expected)
+    expect(Math.max(...delays)).toBeLessThanOrEqual(expected + 30)
     sale.check()
   })
 

@@ -43,7 +43,11 @@ import {
 } from './commands.ts'
 import { type Evening, evening } from './evening.ts'
 import {
+  type Gap,
+  gap,
+  type Postponed,
   type Postponement,
+  postponed,
   postponement,
   type SaleTask,
   saleTask,
@@ -87,6 +91,8 @@ export const saleRow = record('sale', {
   evening: added(evening),
   postponements: added(list(postponement)),
   toldTimes: added(list(toldTime)),
+  postponed: added(postponed),
+  lostBids: added(gap),
 })
 
 export const acceptance = record('accepted conditions', { conditionsVersion: count, atMs: count })
@@ -185,6 +191,9 @@ export class Sale extends Stored {
   postponements: readonly Postponement[] | undefined
   /** Only for the times that have since moved, by too little for a message. */
   toldTimes: readonly ToldTime[] | undefined
+  postponed: Postponed | undefined
+  /** The time whose bids may be missing, if the sale was running when its data was restored. */
+  lostBids: Gap | undefined
   /** How many lots have opened; absent: none. */
   opened: number | undefined
   /** The number of the lot that ended last. Cleared when another lot opens. */
@@ -225,6 +234,8 @@ export class Sale extends Stored {
     this.evening = row.evening
     this.postponements = row.postponements
     this.toldTimes = row.toldTimes
+    this.postponed = row.postponed
+    this.lostBids = row.lostBids
     this.isHidden = row.isHidden
     this.opened = opened
     this.lastOver = lastOver
@@ -371,6 +382,8 @@ export class Sale extends Stored {
       ...(this.isHidden && { isHidden: true }),
       ...(this.postponements && { postponements: this.postponements }),
       ...(this.toldTimes && { toldTimes: this.toldTimes }),
+      ...(this.postponed && { postponed: this.postponed }),
+      ...(this.lostBids && { lostBids: this.lostBids }),
     })
   }
 }

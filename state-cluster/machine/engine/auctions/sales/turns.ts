@@ -10,9 +10,11 @@
  * Any other change of a close, such as a failure or a new date, moves the turn with it.
  * Source: docs/internals/spec.md TURN1, TURN2.
  */
+
 import type { DomainState } from '../../../core/domain.ts'
 import type { Auction } from '../auction.ts'
 import { bySchedule } from '../commands.ts'
+import { noSection } from './sections/terms.ts'
 
 export const findTurn = ({ closesAtMs, overtimeMs = 0 }: Auction): number =>
   Math.max(0, closesAtMs - overtimeMs)
@@ -30,3 +32,15 @@ export function setTurn({ changes }: DomainState, lot: Auction, turnMs: number):
 /** Whether more time for this lot leaves the later lots of its sale as they are. */
 export const extendsAlone = ({ sales }: DomainState, lot: Auction): boolean =>
   lot.terms.closingGroup !== undefined || sales.ofLot(lot)?.terms.extendsAlone === true
+
+/** The earliest turn among those of `lots` that are running on a section's schedule. */
+export function findFirstTurn(lots: readonly Auction[], section: string): number | undefined {
+  const turns = lots
+    .filter(({ hasEnded, status }) => !hasEnded && status !== 'paused')
+    .filter(
+      ({ terms }) =>
+        terms.durationMs === bySchedule && !terms.isLive && (terms.section ?? noSection) === section,
+    )
+    .map(findTurn)
+  return turns.length === 0 ? undefined : Math.min(...turns)
+}

@@ -30,7 +30,10 @@ import { evening } from './evening.ts'
 import { type Disclosure, disclosureOf } from './joining.ts'
 import type { Sales } from './sale-store.ts'
 import { acceptance, type Paddle, type Sale, saleStage } from './sales.ts'
+import { followsSchedule } from './schedule.ts'
+import { termsOfSection } from './sections/terms.ts'
 import { findTurn } from './turns.ts'
+import { gap, postponed } from './whole-sale/task.ts'
 
 export const saleViewCodec = message('sale', {
   id: id<SaleId>(),
@@ -49,6 +52,8 @@ export const saleViewCodec = message('sale', {
   isHidden: added(mark),
   evening: added(evening),
   effectiveClosesAtMs: added(count),
+  postponed: added(postponed),
+  lostBids: added(gap),
 })
 export type SaleView = ValueOf<typeof saleViewCodec>
 
@@ -61,7 +66,7 @@ function* iterateFirstLots(sale: Sale): Generator<AuctionId> {
   yield* sale.lotsAfter(undefined, firstLotsSearched).slice(1)
 }
 
-/** A failure moves the lots, and leaves the sale's terms as they were announced. Undefined if the announced close holds. */
+/** A short failure moves the lots, and leaves the sale's terms as they were announced. Undefined if the announced close holds. */
 function findMovedClose({ auctions }: DomainState, sale: Sale): number | undefined {
   const { closesAtMs, closesEveryMs } = sale.terms
   if (closesAtMs === undefined || !auctions.hasLotsOf(sale.id)) return undefined
@@ -69,7 +74,12 @@ function findMovedClose({ auctions }: DomainState, sale: Sale): number | undefin
   for (const lotId of iterateFirstLots(sale)) {
     const lot = auctions.inMemory(lotId)
     if (lot === undefined || lot.status === 'cancelled' || lot.closesAtMs < closesAtMs) continue
-    if (lot.recoveredMs !== undefined) return findTurn(lot)
+    if (!followsSchedule(lot) || termsOfSection(sale.terms, lot.terms.section).closesAtMs !== closesAtMs)
+      continue
+
+    const hasEndedEarly = lot.hasEnded && lot.endedAtMs < closesAtMs
+    if (lot.recoveredMs !== undefined && !hasEndedEarly)
+      return findTurn(lot) > closesAtMs ? findTurn(lot) : undefined
     // Where all lots close together, one that was sold early says nothing about the others.
     if (!lot.hasEnded || closesEveryMs !== undefined) return undefined
   }
@@ -92,6 +102,8 @@ export function saleView(state: DomainState, sale: Sale): SaleView {
     ...(sale.isHidden && { isHidden: true }),
     ...(sale.pausedAtMs !== undefined && { pausedAtMs: sale.pausedAtMs }),
     ...(effectiveClosesAtMs !== undefined && { effectiveClosesAtMs }),
+    ...(sale.postponed && { postponed: sale.postponed }),
+    ...(sale.lostBids && { lostBids: sale.lostBids }),
     ...(sale.evening && { evening: sale.evening }),
     ...(stage === 'publishing' && { unpublishedLots: sale.drafts.size }),
   }

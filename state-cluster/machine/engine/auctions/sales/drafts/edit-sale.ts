@@ -3,11 +3,11 @@
  *
  * Input: the sale; its seller, an auctioneer or an operator; a patch; optionally the expected version, a reason,
  * and a new date, which applies before the patch.
- * Replies: sale · sale_not_found · not_the_seller · state_changed · terms_invalid · limit_exceeded · terms_locked ·
+ * Replies: sale · sale_progress · sale_not_found · not_the_seller · state_changed · terms_invalid · limit_exceeded · terms_locked ·
  * reason_required. Events: act_done; unless the sale is a draft, sale_edited and the edits of the lots that are affected.
  *
  * Invariant: the decision reads no maximum, absentee bid or sealed bid, so it is the same with and without them.
- * Source: docs/internals/spec.md DRAFT4, DRAFT5, DATE1 to DATE4.
+ * Source: docs/internals/spec.md DRAFT4, DRAFT5, DATE1 to DATE6, LONG4.
  */
 
 import { added, type Codec } from '../../../../../../lib/wire/codec.ts'
@@ -40,8 +40,16 @@ import { refusePastSection, refuseSectionEdit } from '../sections/edit-sections.
 import { termsOfSection } from '../sections/terms.ts'
 import { followEdit, isCorrectable } from '../whole-sale/follow-edit.ts'
 import { compareCloses, findNoticeEnd, listAdvanced, refuseClose } from '../whole-sale/move-back.ts'
-import { hasPublicBids, moveDraftLots, moveTerms, refuseShifts, takeCloses } from '../whole-sale/move-date.ts'
-import { dateMove } from '../whole-sale/task.ts'
+import {
+  hasPublicBids,
+  measureFromLots,
+  moveDraftLots,
+  moveTerms,
+  refuseShifts,
+  takeCloses,
+} from '../whole-sale/move-date.ts'
+import { advancePostponed } from '../whole-sale/postponed-lots.ts'
+import { dateMove, type MovedClose, type SaleTask } from '../whole-sale/task.ts'
 import { byStaff, type SalePatch, salePatch, version } from './commands.ts'
 
 type EditSale = CommandOf<'edit_sale'>
@@ -99,6 +107,7 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
 }).as({
   feature: ({ move, patch }) => {
     if (patch.showsCollection !== undefined) return 'public_pickup'
+    if ((move?.keepsDelays ?? move?.postponedToMs) !== undefined) return 'interruptions'
     if (patch.extendsAlone !== undefined || patch.allowsLowerMaximum !== undefined) return 'timed_sales'
     if (move !== undefined) return 'moved_dates'
     if (patch.charges?.taxesFee !== undefined) return 'traced_money'
@@ -134,6 +143,8 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
     if (version !== undefined && version !== sale.version) return refuseField('state_changed', 'version')
     if (sale.isBusy || (move && move.seenVersion !== sale.version))
       return refuseField('state_changed', 'busy')
+    if (move?.postponedToMs !== undefined) return closeSooner(context, sale, move.postponedToMs, command)
+
     const unusable = move && refuseShifts(context, move.shifts)
     if (unusable !== undefined) return unusable
     const moved = move
@@ -166,6 +177,12 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
   },
 })
 
+function closeSooner(context: ApplyContext, sale: Sale, toMs: number, command: EditSale): Reply {
+  const reply = advancePostponed(context, sale, toMs)
+  if (reply.ok) publishSaleAct(context, 'move_sale', command)
+  return reply
+}
+
 function replaceTerms({ changes }: DomainState, sale: Sale, terms: SaleTerms): void {
   sale.terms = terms
   sale.version++
@@ -195,7 +212,12 @@ function editPublished(
   const hasBids = hasPublicBid(sale, lots)
   const closes = compareCloses(sale.terms, terms)
   const advanced = state.group.has('moved_dates') ? listAdvanced(closes, lots, hasBids) : []
-  const isMove = move !== undefined || advanced.length > 0
+  const lotMove = planLotMove(context, move, closes, lots)
+  // A close that is later than announced can still be earlier than a failure has made it.
+  const undoesDelay = lotMove.closes.some(
+    ({ fromMs, toMs }, at) => toMs < fromMs && toMs > (closes[at]?.fromMs ?? toMs),
+  )
+  const isMove = move !== undefined || advanced.length > 0 || undoesDelay
   const noticeEndMs = findNoticeEnd(sale, advanced, atMs)
   if (typeof noticeEndMs !== 'number') return noticeEndMs
   const past = isMove && closes.find(({ fromMs, toMs }) => toMs < fromMs && toMs <= atMs)
@@ -256,9 +278,20 @@ function editPublished(
     applyEdit(context, lot, plan, reason)
     publishSaleAct(context, 'edit_auction', command, lot.id)
   }
-  const moving = isMove ? { sinceMs: noticeEndMs, move: { shifts: move?.shifts ?? [], closes } } : undefined
+  const moving = isMove ? { sinceMs: noticeEndMs, move: lotMove } : undefined
   followEdit(context, sale, { before, fields, lots, moving, sender: command })
   return undefined
+}
+
+function planLotMove(
+  { atMs, state }: ApplyContext,
+  move: EditSale['move'],
+  closes: readonly MovedClose[],
+  lots: readonly Auction[],
+): NonNullable<SaleTask['move']> {
+  const shifts = move?.shifts ?? []
+  if (!state.group.has('interruptions') || move?.keepsDelays) return { shifts, closes }
+  return { shifts, closes: measureFromLots(closes, lots, atMs), isExact: true }
 }
 
 /** `hadBids` covers archived lots, and `won` covers those that ended before the feature `catalogue` was on. */

@@ -23,6 +23,7 @@ import { findSection, noSection } from '../sections/terms.ts'
 import { findTurn, setTurn } from '../turns.ts'
 import { moveLotDate } from './move-date.ts'
 import { tellOfNewTimes } from './new-times.ts'
+import { refreshPostponed } from './postponed-lots.ts'
 import type { SaleTask } from './task.ts'
 
 /** A task counts all skipped lots, but names only this many. */
@@ -143,6 +144,7 @@ function updateSale(context: ApplyContext, sale: Sale, task: SaleTask): void {
     })
     tellOfNewTimes(context, sale, terms)
   }
+  refreshPostponed(context, sale)
   context.publish({
     type: 'sale_edited',
     saleId,

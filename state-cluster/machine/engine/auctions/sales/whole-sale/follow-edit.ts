@@ -12,7 +12,9 @@ import type { Sale } from '../sales.ts'
 import { followsSchedule, restartArrangement } from '../schedule.ts'
 import { termsOfSection } from '../sections/terms.ts'
 import { postponeLot } from './change-lots.ts'
+import { compareCloses, notePostponement } from './move-back.ts'
 import { tellOfNewTimes } from './new-times.ts'
+import { findUnsettled, settlePostponed } from './postponed-lots.ts'
 import { startTask } from './run-task.ts'
 import type { SaleTask } from './task.ts'
 
@@ -33,6 +35,15 @@ interface Edit {
   readonly moving: (Pick<SaleTask, 'sinceMs'> & Required<Pick<SaleTask, 'move'>>) | undefined
 }
 
+function replacesAutomaticClose(sale: Sale, before: SaleTerms, moving: Edit['moving']): boolean {
+  const postponed = findUnsettled(sale)
+  if (postponed === undefined) return false
+  if (moving !== undefined && moving.move.shifts.length > 0) return true
+  return compareCloses(before, sale.terms).some(
+    ({ fromMs, section, toMs }) => toMs !== fromMs && postponed.sections.includes(section),
+  )
+}
+
 /** Call once the sale has its new terms and versions. */
 export function followEdit(
   context: ApplyContext,
@@ -41,7 +52,13 @@ export function followEdit(
 ): void {
   const { atMs, state } = context
   if (!state.group.has('corrections')) return
-  tellOfNewTimes(context, sale, before)
+
+  const undoesInterruption = replacesAutomaticClose(sale, before, moving)
+  if (undoesInterruption) {
+    notePostponement(context, sale, before)
+    settlePostponed(context, sale)
+  } else tellOfNewTimes(context, sale, before)
+
   if (moving === undefined && (fields.includes('closesAt') || fields.includes('sections')))
     for (const lot of lots) {
       const [fromMs, toMs] = [before, sale.terms].map(
@@ -55,7 +72,11 @@ export function followEdit(
   const reprices = state.office.followSaleEdit(context, sale, { before, fields, by: sender.subject })
   if (moving !== undefined) {
     restartArrangement(context, sale)
-    const move = { ...moving.move, ...(reprices && { reprices }) }
+    const move = {
+      ...moving.move,
+      ...(reprices && { reprices }),
+      ...(undoesInterruption && { undoesInterruption }),
+    }
     startTask(context, sale, 'move', sender, { spanMs: 0, sinceMs: moving.sinceMs, move })
   } else if (reprices) startTask(context, sale, 'reprice', sender)
 }

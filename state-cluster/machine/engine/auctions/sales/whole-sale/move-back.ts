@@ -10,7 +10,7 @@ import type { SaleTerms } from '../commands.ts'
 import type { Sale } from '../sales.ts'
 import { findSection, noSection, termsOfSection } from '../sections/terms.ts'
 import { hasPublicBids } from './move-date.ts'
-import type { MovedClose } from './task.ts'
+import type { MovedClose, Postponement } from './task.ts'
 
 const noticeMsMax = 86_400_000
 /** A sale remembers its first postponement, and this many of the latest. */
@@ -26,10 +26,15 @@ export function compareCloses(before: SaleTerms, after: SaleTerms): MovedClose[]
 }
 
 /** Call once a published sale has its new terms. */
-export function notePostponement({ atMs, state }: ApplyContext, sale: Sale, before: SaleTerms): void {
+export function notePostponement(
+  { atMs, state }: ApplyContext,
+  sale: Sale,
+  before: SaleTerms,
+  cause: Pick<Postponement, 'isAutomatic'> = {},
+): void {
   const closes = state.group.has('moved_dates') ? compareCloses(before, sale.terms) : []
   if (!closes.some(({ fromMs, toMs }) => toMs > fromMs)) return
-  const all = [...(sale.postponements ?? []), { atMs, closes }]
+  const all = [...(sale.postponements ?? []), { atMs, closes, ...cause }]
   sale.postponements = [...all.slice(0, 1), ...all.slice(1).slice(-latestPostponements)]
   state.changes.touch(sale)
 }
@@ -53,12 +58,14 @@ export function refuseClose(code: Rejected['code'], { section }: MovedClose): Re
 
 /**
  * Returns the earliest time at which a lot with bids may close, or refuses the new closes. They may only undo a postponement,
- * and bidders get as much notice as the later date has stood, up to a day.
+ * and bidders get as much notice as the later date has stood, up to a day. Undoing only what an interruption did needs no notice.
  */
 export function findNoticeEnd(sale: Sale, advanced: readonly MovedClose[], atMs: number): number | Rejected {
   const [first] = advanced
-  if (first === undefined) return atMs + noticeMsMax
-  const undone = sale.postponements?.findLast(({ closes }) => {
+  const { postponed, postponements = [] } = sale
+  if (first === undefined) return postponed && postponed.stage !== 'settled' ? atMs : atMs + noticeMsMax
+
+  const undone = postponements.findLast(({ closes }) => {
     // A section that was added since then counts as having closed first.
     const earliestMs = Math.min(...closes.map(({ fromMs }) => fromMs))
     const formerMs = (id: string): number =>
@@ -66,7 +73,9 @@ export function findNoticeEnd(sale: Sale, advanced: readonly MovedClose[], atMs:
     return advanced.every(({ section, toMs }) => toMs >= formerMs(section))
   })
   if (undone === undefined) return refuseClose('terms_locked', first)
-  const untilMs = atMs + Math.min(noticeMsMax, Math.max(0, atMs - undone.atMs))
+
+  const byStaff = postponements.slice(postponements.indexOf(undone)).find(({ isAutomatic }) => !isAutomatic)
+  const untilMs = atMs + Math.min(noticeMsMax, Math.max(0, atMs - (byStaff?.atMs ?? atMs)))
   const sudden = advanced.find(({ toMs }) => toMs < untilMs)
   return sudden === undefined ? untilMs : refuseClose('terms_locked', sudden)
 }

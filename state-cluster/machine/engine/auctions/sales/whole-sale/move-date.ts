@@ -4,8 +4,9 @@
  * The server turns "the same time of day, four weeks later" into a table of shifts. The table is in the log, so no replica
  * needs time-zone data.
  *
- * Source: docs/internals/spec.md DATE1 to DATE3.
+ * Source: docs/internals/spec.md DATE1 to DATE3, DATE6.
  */
+
 import type { ApplyContext, Rejected, Reply } from '../../../../core/domain.ts'
 import { isWithin } from '../../../../core/limits.ts'
 import { refuse } from '../../../../core/refuse.ts'
@@ -21,7 +22,8 @@ import { publishSaleAct } from '../sale-acts.ts'
 import type { Sale } from '../sales.ts'
 import { followsSchedule } from '../schedule.ts'
 import { noSection, termsOfSection } from '../sections/terms.ts'
-import type { SaleTask, Shifts } from './task.ts'
+import { findFirstTurn, findTurn, setTurn } from '../turns.ts'
+import type { MovedClose, SaleTask, Shifts } from './task.ts'
 
 type Times = Pick<SaleTerms, 'opensAtMs' | 'closesAtMs'>
 
@@ -91,6 +93,31 @@ export function moveDraftLots({ state: { limits, sales } }: ApplyContext, sale: 
   }
 }
 
+/** Measures each changed close from where its lots really are, so that the first of them gets exactly the new time (DATE6). */
+export function measureFromLots(
+  closes: readonly MovedClose[],
+  lots: readonly Auction[],
+  atMs: number,
+): MovedClose[] {
+  return closes.map((close) => {
+    const { fromMs, section, toMs } = close
+    const turnMs = findFirstTurn(lots, section) ?? fromMs
+    if (toMs === fromMs || toMs <= atMs || turnMs <= fromMs) return close
+
+    // A later date takes back no time that bids or staff have added.
+    const mayAdvance =
+      toMs < fromMs || lots.some((lot) => lot.recoveredMs !== undefined && findTurn(lot) === turnMs)
+    return { ...close, fromMs: mayAdvance ? turnMs : Math.min(turnMs, toMs) }
+  })
+}
+
+/** A new turn that comes after a lot's close leaves no reason for the overtime that late bids gave it. */
+function findSpentOvertime(lot: Auction, closesAtMs: number, move: NonNullable<SaleTask['move']>): number {
+  const { overtimeMs = 0, terms } = lot
+  if (terms.closingGroup !== undefined) return 0
+  return move.isExact && closesAtMs - overtimeMs > lot.closesAtMs ? overtimeMs : 0
+}
+
 /** A lot of a schedule moves as far as its section's close, which keeps the lots in order across a clock change. */
 function findNewClose(lot: Auction, { closes, shifts }: NonNullable<SaleTask['move']>): number {
   const { closesAtMs, extensions, softExtensions, terms } = lot
@@ -114,7 +141,8 @@ export function moveLotDate(
   const { atMs, state } = context
   const { move, sender, sinceMs: noticeUntilMs, startedMs } = task
   if (move === undefined || lot.hasEnded || lot.terms.isLive || isPastClose(lot, startedMs)) return undefined
-  const closesAtMs = findNewClose(lot, move)
+  const shiftedMs = findNewClose(lot, move)
+  const closesAtMs = shiftedMs - findSpentOvertime(lot, shiftedMs, move)
   const isWaiting = lot.status === 'scheduled' && move.shifts.length > 0
   const opensAtMs = isWaiting ? Math.max(atMs, shiftTime(move.shifts, lot.opensAtMs)) : lot.opensAtMs
   const movesOpening = opensAtMs !== lot.opensAtMs
@@ -122,6 +150,7 @@ export function moveLotDate(
   if (closesAtMs > state.limits.opensAtMsMax) return refuse('limit_exceeded')
   if (closesAtMs > lot.closesAtMs && !movesOpening) {
     extend(context, lot, closesAtMs, 'operator')
+    if (closesAtMs < shiftedMs) setTurn(state, lot, closesAtMs)
     return { ok: true, type: 'done' }
   }
   if (closesAtMs <= Math.max(atMs, opensAtMs)) return refuse('terms_invalid')
@@ -132,7 +161,14 @@ export function moveLotDate(
   const fields = [movesOpening ? 'opensAt' : 'durationMs']
   const terms = { ...currentTerms(lot), opensAtMs }
   const keepsBids = { restartsClock: false, voidsBids: false, cutsReserve: false }
-  applyEdit(context, lot, { ok: true, terms, fields, opensAtMs, closesAtMs, ...keepsBids }, sender.reason)
+  const undoesInterruption =
+    move.undoesInterruption === true && lot.recoveredMs !== undefined && !movesOpening
+  applyEdit(
+    context,
+    lot,
+    { ok: true, terms, fields, opensAtMs, closesAtMs, ...keepsBids, undoesInterruption },
+    sender.reason,
+  )
   publishSaleAct(context, 'edit_auction', { ...sender, saleId: sale.id }, lot.id)
   return { ok: true, type: 'done' }
 }

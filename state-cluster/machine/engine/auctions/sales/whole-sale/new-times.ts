@@ -33,19 +33,28 @@ function listMoves({ terms, toldTimes = [] }: Sale, before: SaleTerms): { told: 
   )
 }
 
-/** Call once the sale has its new terms. The publisher finds the recipients. */
+/** Call once the sale has its new terms. */
 export function tellOfNewTimes(context: ApplyContext, sale: Sale, before: SaleTerms): void {
-  const { atMs, state } = context
+  const { state } = context
   notePostponement(context, sale, before)
+  // The message about the interruption will state these times.
+  if (sale.postponed?.stage === 'untold') return
 
   const moves = listMoves(sale, before)
-  const owner = state.group.has('own_records') ? state.servers.leastLoaded()?.id : undefined
-  const isMailed = owner !== undefined && moves.some(({ byMs }) => Math.abs(byMs) >= mailedFromMs)
   if (state.group.has('one_answer')) {
-    sale.toldTimes = isMailed || moves.length === 0 ? undefined : moves.map(({ told }) => told)
+    sale.toldTimes = moves.length === 0 ? undefined : moves.map(({ told }) => told)
     state.changes.touch(sale)
   }
-  if (!isMailed) return
+  if (moves.some(({ byMs }) => Math.abs(byMs) >= mailedFromMs)) queueNewTimes(context, sale)
+}
+
+/** The publisher finds the recipients. */
+export function queueNewTimes(context: ApplyContext, sale: Sale): void {
+  const { atMs, state } = context
+  const owner = state.group.has('own_records') ? state.servers.leastLoaded()?.id : undefined
+  if (owner === undefined) return
+  sale.toldTimes = undefined
+  state.changes.touch(sale)
 
   const auctionId = sale.id as string as AuctionId
   const none = { seq: undefined, recipient: undefined, price: undefined }

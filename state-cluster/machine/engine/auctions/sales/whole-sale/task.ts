@@ -34,8 +34,32 @@ export type Shifts = ValueOf<typeof shifts>
 const movedClose = record('moved close', { section: text(), fromMs: count, toMs: count })
 export type MovedClose = ValueOf<typeof movedClose>
 
-export const postponement = record('postponement', { atMs: count, closes: list(movedClose) })
+export const postponement = record('postponement', {
+  atMs: count,
+  closes: list(movedClose),
+  /** An interruption caused it. */
+  isAutomatic: added(mark),
+})
 export type Postponement = ValueOf<typeof postponement>
+
+/** A time in which nobody could bid, or whose bids a restore has lost. */
+export const gap = record('gap', { fromMs: count, untilMs: count })
+export type Gap = ValueOf<typeof gap>
+
+/** The latest move of a sale by whole days, after an interruption (postponed-lots.ts). */
+export const postponed = record('postponed lots', {
+  gap,
+  stage: word({ untold: 1, told: 2, settled: 3 }),
+  byMs: count,
+  /** How many lots moved, and how many of them were past their close. */
+  lots: count,
+  overdue: count,
+  /** The first close among them. It is kept current until the move is settled. */
+  closesAtMs: count,
+  /** The sections whose closes moved, including `noSection`. */
+  sections: list(text()),
+})
+export type Postponed = ValueOf<typeof postponed>
 
 /** An opening or a close of a sale, or of one of its sections, as its guests last heard it. */
 export const toldTime = record('told time', {
@@ -52,6 +76,10 @@ export const dateMove = record('new date', {
   seenVersion: count,
   /** Set if the move is the whole request. `wish` identifies it, because a retry may have other shifts. */
   request: optional(record('request to move', { act: word({ move_sale: 1, extend_sale: 2 }), wish: text() })),
+  /** Lots that run behind their schedule stay that far behind, because the request names no announced time. */
+  keepsDelays: added(mark),
+  /** Replaces `shifts`: only the lots that an interruption has postponed move, and the first closes at this time. */
+  postponedToMs: added(count),
 })
 
 export const saleTask = record('task on a sale', {
@@ -73,7 +101,15 @@ export const saleTask = record('task on a sale', {
   /** For `reprice`: the index of the next paddle and of its next purchase, and that paddle's last credited invoice. */
   cursor: optional(record('repricing', { paddle: count, purchase: count, invoiceId: optional(text()) })),
   section: added(text()),
-  /** With `reprices`, the task continues as `reprice`. */
-  move: added(record('move of lots', { shifts, closes: list(movedClose), reprices: optional(mark) })),
+  /** With `reprices`, the task continues as `reprice`. With `isExact`, staff have named the new close (DATE6). */
+  move: added(
+    record('move of lots', {
+      shifts,
+      closes: list(movedClose),
+      reprices: optional(mark),
+      isExact: added(mark),
+      undoesInterruption: added(mark),
+    }),
+  ),
 })
 export type SaleTask = ValueOf<typeof saleTask>

@@ -1,0 +1,82 @@
+/** Models the move by whole days after a long interruption. Source: docs/internals/spec.md LONG1 to LONG3. */
+import type { Command } from '../../../state-cluster/machine/index.ts'
+import type { ModelLot } from '../model-lot.ts'
+import { extendLot } from './deadlines.ts'
+import type { Model } from './model.ts'
+import { notify } from './outbox.ts'
+import { findLeastLoaded } from './owners.ts'
+
+const minuteMs = 60_000
+const hourMs = 60 * minuteMs
+const dayMs = 24 * hourMs
+
+/** Only blackout.ts has such gaps. It runs with every feature, and its lots are open and have their own durations. */
+export class LongInterruptions {
+  readonly #versions = new Map<string, number>()
+  readonly #untold = new Set<string>()
+  #tellAtMs = 0
+
+  beginEntry(model: Model, commands: readonly Command[]): void {
+    const isServed = commands.some(
+      (one) => one.type === 'conduct' || one.type === 'enlist_server' || 'auctionId' in one,
+    )
+    const sender = findLeastLoaded(model)
+    const gapMs = model.atMs - Math.max(...[...model.servers.values()].map((one) => one.lastConductedMs))
+    const isHandedOver = sender !== undefined && commands.some(({ type }) => type === 'reassign')
+    if (gapMs >= 10 * minuteMs && (isServed || isHandedOver))
+      this.#postpone(model, model.atMs + (gapMs >= 2 * hourMs ? hourMs : 0))
+
+    if (!isServed || sender === undefined || model.atMs < this.#tellAtMs) return
+    notify(model, sender, undefined, this.#untold.size)
+    this.#untold.clear()
+  }
+
+  #postpone(model: Model, untilMs: number): void {
+    const open = [...model.lots.values()].filter(({ status }) => status === 'open')
+    for (const lot of open) {
+      if (lot.closesAt > untilMs) continue
+      const sale = model.sales.ofLot(lot)
+      if (sale !== undefined)
+        this.#postponeSale(
+          model,
+          sale.id,
+          open.filter((one) => model.sales.ofLot(one) === sale),
+          untilMs,
+        )
+      else if (lot.terms.durationMs >= dayMs) {
+        this.#move(model, [lot])
+        notify(model, lot.owner, lot)
+      }
+    }
+  }
+
+  #postponeSale(model: Model, saleId: string, lots: readonly ModelLot[], untilMs: number): void {
+    const lastMs = Math.max(...lots.map(({ closesAt }) => closesAt).filter((ms) => ms <= untilMs))
+    this.#move(
+      model,
+      lots.filter(({ closesAt }) => closesAt < lastMs + 12 * hourMs),
+    )
+
+    const version = (this.#versions.get(saleId) ?? 1) + 1
+    this.#versions.set(saleId, version)
+    this.#untold.add(saleId)
+    model.events.push({
+      type: 'sale_edited',
+      saleId,
+      atMs: model.atMs,
+      version,
+      conditionsVersion: 1,
+      fields: ['closesAt'],
+    })
+  }
+
+  #move(model: Model, lots: readonly ModelLot[]): void {
+    let byMs = 0
+    while (lots.some(({ closesAt }) => closesAt + byMs < model.atMs + 12 * hourMs)) byMs += dayMs
+    for (const lot of lots) {
+      model.recovery.renewAllowances(lot)
+      extendLot(model, lot, lot.closesAt + byMs, 'outage')
+    }
+    this.#tellAtMs = model.atMs + 15 * minuteMs
+  }
+}
