@@ -5,6 +5,7 @@
  */
 
 import {
+  belowReserveBody,
   mergeBody,
   purchaseChangeBody,
   purchaseOfferBody,
@@ -129,6 +130,19 @@ export const resaleOperations = {
     status: 200,
     answer: underbidsBody,
     refusals: ['sale_not_found'],
+  },
+  listBelowReserve: {
+    method: 'GET',
+    path: '/sales/:id/below-reserve',
+    summary: 'Lists the open and unsold lots whose top bid is below the reserve, with their top bidders',
+    allow: staff,
+    resource: 'sale-book',
+    permission: 'purchases.correct',
+    audit: 'none',
+    status: 200,
+    answer: belowReserveBody,
+    refusals: ['sale_not_found'],
+    live: { urgency: 'low' },
   },
   listSaleOffers: {
     ...offers,

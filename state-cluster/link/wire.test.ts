@@ -357,6 +357,7 @@ describe('the link on the wire', () => {
       bookOffers: { bookId: 'spring', bidderId: 'bob' as SubjectId, nowMs: 5 },
       secondChance: { bookId: 'spring', purchaseId: 'spring:p1' },
       leftLots: { saleId: 'spring' as SaleId, after: '12A' },
+      belowReserve: { saleId: 'spring' as SaleId },
       underbids: { saleId: 'spring' as SaleId },
       deletedReceipts: { saleId: 'spring' as SaleId },
       paddlesToCopy: { saleId: 'spring' as SaleId, after: 7 },

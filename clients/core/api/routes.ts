@@ -104,6 +104,7 @@ export const routes: Readonly<Record<string, Route>> = {
   makeOffer: ['POST', '/auctions/:id/offers', 'json'],
   sellSecond: ['POST', '/auctions/:id/second', 'json'],
   listUnderbids: ['GET', '/sales/:id/underbids', 'json'],
+  listBelowReserve: ['GET', '/sales/:id/below-reserve', 'json'],
   listSaleOffers: ['GET', '/sales/:id/offers', 'json'],
   listAuctionOffers: ['GET', '/auctions/:id/offers', 'json'],
   listBuyerOffers: ['GET', '/buyers/:id/offers', 'json'],

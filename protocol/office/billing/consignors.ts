@@ -74,6 +74,9 @@ export const consignorBody = z.strictObject({
     .exactOptional()
     .describe("A short name that a lot's `consignor` field may use instead of the name"),
   commission,
+  mergedInto: subjectId
+    .exactOptional()
+    .describe('Only in the list: the listed consignor who is the same person, after a merge'),
 })
 export type ConsignorBody = z.infer<typeof consignorBody>
 

@@ -22,6 +22,7 @@ import {
   namedSubject,
   saleId,
   subjectId,
+  unitPrice,
 } from '../../values/fields.ts'
 import { dryRunPreview } from './previews.ts'
 
@@ -156,6 +157,21 @@ export const secondChanceBody = z.union([
   z.strictObject({ none: z.enum(noSecondChanceReasons).describe('Why nobody else would have won') }),
 ])
 export type SecondChanceBody = z.infer<typeof secondChanceBody>
+
+const belowReserveLot = z.strictObject({
+  lot: z.string(),
+  price: unitPrice.describe("The lot's public price for one unit, which may be below the bidder's maximum"),
+  quantity: count,
+  bidderId: subjectId.exactOptional().describe('Absent for a bid from the room without a paddle'),
+  paddle: count.exactOptional(),
+  name: z.string().exactOptional().describe('Like `email` and `phone`, only if the reader may see it'),
+  email: z.string().exactOptional(),
+  phone: z.string().exactOptional(),
+})
+export type BelowReserveLot = z.infer<typeof belowReserveLot>
+
+/** 200 of GET /sales/:id/below-reserve. */
+export const belowReserveBody = z.strictObject({ currency, lots: list(belowReserveLot) })
 
 export const offerStatuses = ['open', 'accepted', 'declined', 'withdrawn', 'expired'] as const
 

@@ -88,7 +88,13 @@ async function listConsignors(cluster: Cluster, scope: RegisterScope): Promise<H
       )
     ).map((one) => [one.id, one]),
   )
-  const consignors = shown.map((one) => describe(one, people.get(one.id))).sort(compareNames)
+  const listedIds = new Set(shown.map(({ id }) => id))
+  const consignors = shown
+    .map((one) => ({
+      ...describe(one, people.get(one.id)),
+      ...(one.mergedInto && listedIds.has(one.mergedInto) && { mergedInto: one.mergedInto }),
+    }))
+    .sort(compareNames)
   return jsonAnswer(200, { consignors } satisfies ConsignorsBody)
 }
 

@@ -36,6 +36,7 @@ import { readPaddleHolders } from '../directory/contacts.ts'
 import type { DebtSources } from '../directory/debts.ts'
 import { readOfferedBooks } from '../directory/person-books.ts'
 import type { ResolvedPerson } from '../directory/resolved-person.ts'
+import { listBelowReserve } from './below-reserve.ts'
 import { findBook, onBook, proposeToBook, sendToBook } from './find-book.ts'
 import { type InvoiceSender, issueReplacements } from './mail-invoices.ts'
 import { joinWithBids, previewJoin } from './paddle-links.ts'
@@ -120,6 +121,7 @@ export function resaleHandlers(context: ResaleContext) {
     },
     sellSecond: (call, body, book) => sellSecond(context, call, book, body),
     listUnderbids: (call, _, book) => listUnderbids(context, call, book),
+    listBelowReserve: (call, _, book) => listBelowReserve(context, call, book),
     listSaleOffers: listOfBook,
     listAuctionOffers: listOfBook,
     listBuyerOffers: (call, _, person) => listBuyerOffers(context, call, person),

@@ -415,6 +415,10 @@ class Api:
         """Ranks the sold lots by what a second one would raise."""
         return cast(models.ListUnderbidsResponse, await self._house.request("GET", path_of("sales", id, "underbids"), result="json"))
 
+    async def list_below_reserve(self, id: str) -> models.BelowReserveBody:
+        """Lists the open and unsold lots whose top bid is below the reserve, with their top bidders."""
+        return cast(models.BelowReserveBody, await self._house.request("GET", path_of("sales", id, "below-reserve"), result="json"))
+
     async def list_sale_offers(self, id: str) -> models.PurchaseOffersBody:
         """Lists the offers of a sale."""
         return cast(models.PurchaseOffersBody, await self._house.request("GET", path_of("sales", id, "offers"), result="json"))

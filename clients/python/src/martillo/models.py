@@ -1573,6 +1573,22 @@ ListUnderbidsResponse = TypedDict("ListUnderbidsResponse", {
     "lots": "list[_ListUnderbidsResponse_lots]",
 })
 
+_BelowReserveBody_lots = TypedDict("_BelowReserveBody_lots", {
+    "lot": "str",
+    "price": "int",
+    "quantity": "int",
+    "bidderId": "NotRequired[str]",
+    "paddle": "NotRequired[int]",
+    "name": "NotRequired[str]",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+})
+
+BelowReserveBody = TypedDict("BelowReserveBody", {
+    "currency": "str",
+    "lots": "list[_BelowReserveBody_lots]",
+})
+
 PurchaseOffersBody = TypedDict("PurchaseOffersBody", {
     "offers": "list[PurchaseOfferBody]",
     "relisted": "NotRequired[list[str]]",
@@ -1841,6 +1857,7 @@ ConsignorBody = TypedDict("ConsignorBody", {
     "postalAddress": "NotRequired[str]",
     "code": "NotRequired[str]",
     "commission": "_ShowPlatformFeeResponse_fee1",
+    "mergedInto": "NotRequired[str]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 

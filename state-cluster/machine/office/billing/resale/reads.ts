@@ -26,6 +26,7 @@ import { bookId, ofBook, recordId } from '../ids.ts'
 import { chargesFor, factsOfEndedLot } from '../purchases.ts'
 import { holderIn } from '../view.ts'
 import { countFreeUnits, refuseBuyer, refuseOverLimit } from './admission.ts'
+import { belowReserve } from './below-reserve.ts'
 import { isSecond, listOffers, offerShape, readResales } from './offers.ts'
 import { findNewWin, readStandingBids, replayWith } from './replay-without.ts'
 import { findStatus } from './resell.ts'
@@ -216,4 +217,4 @@ const relistedLots = readOfGroup({
   },
 })
 
-export const resaleReads = { bookOffers, secondChance, relistedLots }
+export const resaleReads = { bookOffers, secondChance, relistedLots, belowReserve }

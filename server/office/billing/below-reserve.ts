@@ -1,0 +1,37 @@
+/** Tells staff whom to call about the lots that are below their reserves. Source: docs/internals/spec.md RESALE10. */
+import { readPages } from '../../../lib/runtime/read-pages.ts'
+import type { SaleId } from '../../../protocol/ids.ts'
+import type { BelowReserveLot } from '../../../protocol/office/billing/resale.ts'
+import { type BillingBookView, reads } from '../../../state-cluster/index.ts'
+import { may } from '../../engine/access/policy.ts'
+import { jsonAnswer } from '../../engine/http/answers.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { pickContact, readPaddleHolders } from '../directory/contacts.ts'
+import type { DebtSources } from '../directory/debts.ts'
+
+export async function listBelowReserve(
+  { orderDesk }: DebtSources,
+  call: Call,
+  book: BillingBookView,
+): Promise<HttpAnswer> {
+  const { cluster } = call
+  const saleId = book.id as SaleId
+  const staff = identityOf(call)
+
+  const pages = await readPages(async (after?: string) => {
+    const page = await cluster.read(reads.belowReserve, { saleId, ...(after && { after }) })
+    const shown = page.lots.filter(({ isSecret }) => !isSecret || may(staff, 'reserves.read', book))
+    const bidders = shown.flatMap(({ bidder }) => bidder ?? [])
+    const holders = await readPaddleHolders({ cluster, orderDesk }, staff, saleId, bidders)
+
+    const lots = shown.map(({ bidder, lot, price, quantity }): BelowReserveLot => {
+      if (bidder === undefined) return { lot, price, quantity }
+      const { disclosure: _, ...holder } = bidder
+      return { lot, price, quantity, ...holder, ...pickContact(holders.get(bidder.bidderId)) }
+    })
+    return { ...page, lots }
+  })
+  return jsonAnswer(200, { currency: book.currency, lots: pages.flatMap(({ lots }) => lots) })
+}
