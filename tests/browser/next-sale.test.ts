@@ -122,6 +122,7 @@ test.runIf(here)('the desk sells a second one, and the ranking offers another', 
 })
 
 test.runIf(here)('unsold lots go home or into the next sale, and the old sale is hidden', async () => {
+  await findButton(page, 'More actions for lot 4').click()
   await findButton(page, 'Return to owner lot 4').click()
   await waitForText(findPanel(page, 'Moved and returned lots'), 'Its owner')
   await findPanel(page, 'Moved and returned lots').scrollIntoViewIfNeeded()
@@ -140,6 +141,7 @@ test.runIf(here)('unsold lots go home or into the next sale, and the old sale is
   await keepScreenshot(page, 'next-sale/publish')
   await page.goto(`${house.url}/#/manage/${id}/results`)
   await findButton(page, 'Bring back lot 4').click()
+  await findButton(page, 'More actions for lot 4').click()
   await findButton(page, 'Move lot 4').click()
   await page.getByLabel('Move to', { exact: true }).selectOption(next)
   await submitDialog(page, {}, 'Move the lots')

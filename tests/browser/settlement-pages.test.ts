@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { apiOf } from '../../clients/core/api/index.ts'
 import { issueInvoices } from '../../clients/core/billing/invoices.ts'
-import { answerOffer, listSaleOffers, voidPurchase } from '../../clients/core/billing/resale.ts'
+import { answerOffer, listSaleOffers, makeOffer, voidPurchase } from '../../clients/core/billing/resale.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -96,6 +96,58 @@ test.runIf(here)(
   },
 )
 
+test.runIf(here)(
+  'lots below their reserves are offered at the top bid, at a price for each, or all at the reserve',
+  async () => {
+    const { id, bob } = await sellLots(0)
+    const terms = {
+      openingBid: 750,
+      reserve: 1_000,
+      durationMs: 600_000,
+      private: { consignor: 'Hill Farm' },
+    }
+    for (const [at, title] of ['Vase', 'Mantel clock', 'Chairs', 'Panels', 'Rug', 'Lamp'].entries()) {
+      const units = title.endsWith('s') && { multiplier: 20 }
+      const lot = await http.createLot(id, { ...terms, ...units, title, lot: String(at + 1) })
+      await bob.placeBid({ auctionId: lot.id, amount: 987, ...units })
+      if (at > 0) await http.manage(lot.id, 'close')
+    }
+    const page = await open(`manage/${id}/results`)
+    await page.getByLabel('Show', { exact: true }).selectOption('Below reserve')
+    const panel = findPanel(page, 'Below reserve')
+    await expect.poll(() => findRow(panel, 'Vase').textContent()).toContain('Hill FarmPaddle 2$7.50$10.00')
+    expect(await findRow(panel, 'Rug').getByRole('button').allTextContents()).toEqual([
+      'More',
+      'Sell or offer',
+    ])
+
+    await findButton(page, 'Sell or offer lot 2').click()
+    await submitDialog(page, {}, 'Send offer')
+    await findButton(page, 'Sell or offer lot 3').click()
+    await submitDialog(page, { 'Price for each of the 20': '9' }, 'Send offer')
+    await waitForText(findRow(panel, 'Chairs'), 'Offer sent')
+    await keepScreenshot(page, 'settlement/below-reserve', { fullPage: true })
+    await findButton(page, 'Lower the reserve lot 1').click()
+    await submitDialog(page, {}, 'Lower the reserve')
+    await findRow(panel, 'Vase').waitFor({ state: 'detached' })
+
+    await findButton(page, 'Offer all at the reserve').click()
+    await waitForText(page, 'These lots have had an offer, and are left out: 2, 3.')
+    await page.getByRole('checkbox', { name: 'Lamp' }).uncheck()
+    await waitForText(page.getByRole('dialog'), '$210.00')
+    await expectAccessible(page, 'offer-all')
+    await makeOffer(http, lotIdOf(id, '5'), { paddle: 2, price: 800 })
+    await findButton(page, 'Send the offers').click()
+    await waitForText(page, 'Offers sent: 1. These lots could not be offered: 5.')
+    await findButton(page, 'Close').click()
+
+    const { offers } = await listSaleOffers(http, id)
+    expect(
+      offers.map(({ bidderId, lot, price, status }) => `${lot} ${bidderId} ${price} ${status}`).sort(),
+    ).toEqual(['2 bob 750 open', '3 bob 18000 open', '4 bob 20000 open', '5 bob 800 open'])
+  },
+)
+
 test.runIf(here)('staff close the remaining lots, and are told of one that has not opened', async () => {
   const { id, bob } = await sellLots(1)
   const terms = { title: 'Vase', openingBid: 1_000, durationMs: 600_000 }
@@ -158,6 +210,7 @@ test.runIf(here)('staff cancel a purchase, relist its lot, and join two paddles'
   await findButton(page, 'Underbidder lot 1').click()
   await waitForText(page.getByRole('dialog'), 'Paddle 2')
   await page.keyboard.press('Escape')
+  await findButton(page, 'More actions for lot 1').click()
   await findButton(page, 'Relist lot 1').click()
   await submitDialog(page, { 'Opening bid': '5' }, 'Relist')
   await findPanel(page, 'Unsold lots').waitFor({ state: 'detached' })

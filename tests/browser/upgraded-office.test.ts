@@ -50,7 +50,7 @@ test.runIf(hasChromium())(
     await findButton(seller, 'Add a lot').click()
     await seller.getByRole('dialog').getByLabel('Title').fill('Watch')
     await seller.getByRole('dialog').getByLabel('Opening bid').fill('10')
-    await findButton(seller, 'Add lot').click()
+    await findButton(seller, 'Save and close').click()
     await findButton(seller, 'Edit 2').waitFor()
 
     const guest = await open('account')

@@ -281,11 +281,11 @@ describe
       await submitDialog(organiser, { Title: 'Signed football' }, 'Save')
       await findButton(organiser, 'Edit 1').click()
       await organiser.getByLabel('Replace picture 1').setInputFiles(toPhotoFile('better.png', 512))
-      await organiser.getByText('Uploading pictures').waitFor({ state: 'detached' })
+      await organiser.getByText('Preparing pictures').waitFor({ state: 'detached' })
       await journey.screenshot(organiser, 'edit-lot')
       await submitDialog(organiser, {}, 'Save')
       await findButton(organiser, 'Add a lot').click()
-      await submitDialog(organiser, { Title: 'Weekend in a cabin', 'Opening bid': '300' }, 'Add lot')
+      await submitDialog(organiser, { Title: 'Weekend in a cabin', 'Opening bid': '300' }, 'Save and close')
 
       const visitor = await journey.visit('phone', journey.url)
       await waitForText(visitor, 'New auctions will appear here')

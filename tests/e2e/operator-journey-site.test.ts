@@ -125,7 +125,7 @@ describe.runIf(process.platform === 'linux' && hasChromium() && hasPebble() && h
         await waitForText(operator, 'Until then, only staff can see it.')
 
         await findButton(operator, 'Add a lot').click()
-        await submitDialog(operator, { Title: 'Sailing day', 'Opening bid': '10' }, 'Add lot')
+        await submitDialog(operator, { Title: 'Sailing day', 'Opening bid': '10' }, 'Save and close')
         await findButton(operator, 'Publish').click()
         await submitDialog(operator, {}, 'Publish now')
         saleAddress = await readSaleAddress(operator)

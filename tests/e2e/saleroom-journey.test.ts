@@ -268,7 +268,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     await submitDialog(
       manager,
       { 'Lot number': '12a', Title: 'A carriage clock', 'Opening bid': '80' },
-      'Add lot',
+      'Save and close',
     )
     await findRow(manager, 'A carriage clock').waitFor()
     await expect

@@ -19,6 +19,7 @@ import { ProblemsNotice, ProblemsPage } from './cards/problems.tsx'
 import { CardsOn } from './cards/state.ts'
 import { CataloguePage } from './catalogue/catalogue-page.tsx'
 import { EditPage } from './catalogue/lot-editor.tsx'
+import { UnsentNotice } from './catalogue/new-lot-dialog.tsx'
 import { SalesPage } from './catalogue/sales-page.tsx'
 import { CheckoutPage } from './checkout/checkout-page.tsx'
 import { InvoicesPage } from './checkout/invoices-page.tsx'
@@ -138,6 +139,7 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
           <PageHead title={listTitles()[pageName(route)] ?? ''} />
         ) : (
           <DialogHost>
+            <UnsentNotice />
             <Page route={route} />
           </DialogHost>
         )}
@@ -212,7 +214,7 @@ function ManagePage({
     case 'guests':
       return <GuestsPage saleId={id} show={show} />
     case 'results':
-      return <ResultsPage saleId={id} />
+      return <ResultsPage saleId={id} show={show} />
     case 'history':
       return <HistoryPage saleId={id} />
     case 'door':

@@ -14,24 +14,35 @@ const thumbnailSide = 480
 
 export const pictureTypes = 'image/jpeg,image/png,image/webp,image/avif'
 
-/** Resolves with an entry for `item.images`. Throws `InputError` for a file that the browser cannot decode. */
+/** Two JPEG files. */
+export interface ScaledPicture {
+  readonly full: Uint8Array<ArrayBuffer>
+  readonly thumbnail: Uint8Array<ArrayBuffer>
+}
+
+/** Resolves with an entry for `item.images`. */
+export async function uploadScaled(http: HouseHttp, { full, thumbnail }: ScaledPicture) {
+  const { height, url, width } = await http.uploadPicture(full, 'image/jpeg')
+  return { url, width, height, thumbnail: (await http.uploadPicture(thumbnail, 'image/jpeg')).url }
+}
+
 export async function uploadPicture(http: HouseHttp, file: File) {
+  return await uploadScaled(http, await scalePicture(file))
+}
+
+/** Throws `InputError` for a file that the browser cannot decode. */
+export async function scalePicture(file: File): Promise<ScaledPicture> {
   const bitmap = await createImageBitmap(file).catch(() => {
     throw new InputError(t`${file.name} cannot be read as a picture. Save it as JPEG and try again.`)
   })
-  const upload = async (side: number) => {
-    const blob = await scaled(bitmap, side)
-    return await http.uploadPicture(new Uint8Array(await blob.arrayBuffer()), blob.type)
-  }
   try {
-    const { height, url, width } = await upload(pictureSide)
-    return { url, width, height, thumbnail: (await upload(thumbnailSide)).url }
+    return { full: await scaled(bitmap, pictureSide), thumbnail: await scaled(bitmap, thumbnailSide) }
   } finally {
     bitmap.close()
   }
 }
 
-async function scaled(bitmap: ImageBitmap, side: number): Promise<Blob> {
+async function scaled(bitmap: ImageBitmap, side: number): Promise<Uint8Array<ArrayBuffer>> {
   const scale = Math.min(1, side / Math.max(bitmap.width, bitmap.height))
   const pixels = (length: number): number => Math.max(1, Math.round(length * scale))
   const canvas = new OffscreenCanvas(pixels(bitmap.width), pixels(bitmap.height))
@@ -42,5 +53,7 @@ async function scaled(bitmap: ImageBitmap, side: number): Promise<Blob> {
   context.imageSmoothingQuality = 'high'
   context.drawImage(bitmap, 0, 0, canvas.width, canvas.height)
   const blob = await canvas.convertToBlob({ type: 'image/jpeg', quality: 0.82 })
-  return blob.size <= pictureBytesMax ? blob : await scaled(bitmap, side * 0.75)
+  return blob.size <= pictureBytesMax
+    ? new Uint8Array(await blob.arrayBuffer())
+    : await scaled(bitmap, side * 0.75)
 }

@@ -11,7 +11,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Add a fact': 'Añadir un dato',
   'Add a lot': 'Añadir un lote',
   'Add a private field': 'Añadir un campo privado',
-  'Add lot': 'Añadir lote',
   'Add pictures': 'Añadir fotos',
   'Added to the winning bid.': 'Se suma a la puja ganadora.',
   'Amounts are in {0}. Only staff see the shaded columns.':
@@ -75,8 +74,6 @@ export const spanish: Readonly<Record<string, string>> = {
   Notes: 'Notas',
   'One former owner on each line.': 'Un dueño anterior en cada línea.',
   'Other private fields': 'Otros campos privados',
-  'Pictures are still being uploaded. Try again in a moment.':
-    'Aún se están subiendo fotos. Inténtalo de nuevo en un momento.',
   'Previous page': 'Página anterior',
   'Private field {0}': 'Campo privado {0}',
   'Public facts': 'Datos públicos',
@@ -121,8 +118,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Este lote tiene pujas. Puedes corregir su texto y sus fotos, y bajar su reserva. Se avisa de las correcciones a los postores.',
   'This lot no longer exists.': 'Este lote ya no existe.',
   'This name is already in use. Choose another.': 'Este nombre ya está en uso. Elige otro.',
-  'This sale is published, so bidders will see the lot as soon as you add it.':
-    'Este remate está publicado, así que los postores verán el lote en cuanto lo añadas.',
   'Time zone: {0}.': 'Zona horaria: {0}.',
   'Uploading pictures: {0} left.': 'Subiendo fotos. Pendientes: {0}.',
   'Use a letter, as in 12A, to put a lot between two others.':

@@ -89,7 +89,6 @@ export const spanish: Readonly<Record<string, string>> = {
   Join: 'Unir',
   'Join two paddles': 'Unir dos paletas',
   'Kept from the hammer price.': 'Se descuenta del precio de remate.',
-  'Last bid': 'Última puja',
   'Left to pay': 'Por abonar',
   'lot {0}': 'lote {0}',
   'Lot {0} is corrected.': 'Se corrigió el lote {0}.',

@@ -51,9 +51,13 @@ export interface Edits<Values> {
   clear(): void
 }
 
-/** `unsaved` is kept up to date for a dialog around the form. */
-export function useEdits<Values extends object>(stored: Values, unsaved?: Bound<boolean>): Edits<Values> {
-  const typed = useSignal<Partial<Values>>({})
+/** `unsaved` is kept up to date for a dialog around the form. `first` has edits that were made earlier. */
+export function useEdits<Values extends object>(
+  stored: Values,
+  unsaved?: Bound<boolean>,
+  first: Partial<Values> = {},
+): Edits<Values> {
+  const typed = useSignal(findChanges(stored, first))
   const changes = findChanges(stored, typed.value)
   const stopWarning = useLeaveWarning(!isEmpty(changes))
   if (unsaved !== undefined) unsaved.value = !isEmpty(changes)

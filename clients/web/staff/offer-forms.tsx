@@ -1,9 +1,15 @@
 /** The forms that find a new buyer for a lot: the underbidder, anyone after the sale, or a new auction. */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
-import type { NoSecondChance, OfferRequest } from '../../../protocol/office/billing/resale.ts'
+import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
+import type {
+  BelowReserveLot,
+  NoSecondChance,
+  OfferRequest,
+} from '../../../protocol/office/billing/resale.ts'
 import { findSecondChance, makeOffer, relistAuction } from '../../core/billing/resale.ts'
-import { money } from '../base/money-text.ts'
+import { bidMoney } from '../base/bid-money.ts'
+import { money, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { type Bound, Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
@@ -12,7 +18,7 @@ import { LotPriceField } from '../base/ui/lot-price-field.tsx'
 import { useSnapshot } from '../base/ui/use-snapshot.ts'
 import type { Catalogue, Lot } from './catalogue.ts'
 import { useCreateOnce } from './edits.ts'
-import { Name } from './parts.tsx'
+import { Contact, Name } from './parts.tsx'
 import { isLive, type RecordedPurchase } from './results.ts'
 import { SalePriceField } from './sale-price-field.tsx'
 import { Figures, HolderField, requireAmount, requirePaddle } from './settlement-parts.tsx'
@@ -21,11 +27,50 @@ import { formatAmountField, readAmountField } from './typed-values.ts'
 const hourMs = 3_600_000
 
 /** Returns milliseconds. */
-function readHours(typed: Bound<string>): number {
+export function readHours(typed: Bound<string>): number {
   const text = typed.value.trim().replace(',', '.')
   if (!/^\d{1,4}(\.\d{1,2})?$/.test(text) || Number(text) === 0)
     throw new FieldError('hours', t`Enter a number of hours, such as 48 or 0.5.`)
   return Math.round(Number(text) * hourMs)
+}
+
+export interface UnsoldLot extends Lot {
+  /** Present if the bidding is below the reserve. */
+  readonly top?: BelowReserveLot | undefined
+}
+
+export function nameBidder({ bidderId, name, paddle }: BelowReserveLot): string {
+  return name ?? (paddle === undefined ? (bidderId ?? t`A bidder without a paddle`) : t`Paddle ${paddle}`)
+}
+
+interface EachFieldProps {
+  readonly total: Bound<string>
+  readonly currency: string
+  readonly quantity: number
+}
+
+/** An offer names the price of all units. This field fills that in from the price of one. */
+function EachField({ total, currency, quantity }: EachFieldProps): JSX.Element | null {
+  const typed = useSignal({ each: '', total: '' })
+  if (quantity === 1) return null
+
+  const each = {
+    get value(): string {
+      if (typed.value.total === total.value) return typed.value.each
+      const all = typedAmount(total.value, currency)
+      return all.ok && all.amount % quantity === 0 ? formatAmountField(all.amount / quantity, currency) : ''
+    },
+    set value(text: string) {
+      const one = typedAmount(text, currency)
+      total.value = one.ok
+        ? formatAmountField(computeLotTotal({ multiplier: quantity }, one.amount), currency)
+        : ''
+      typed.value = { each: text, total: total.value }
+    },
+  }
+  return (
+    <TextField label={t`Price for each of the ${quantity}`} name="each" value={each} inputMode="decimal" />
+  )
 }
 
 interface OfferFormProps {
@@ -132,6 +177,7 @@ function UnderbidderForm({
           [t`Total`, money(found.total, found.currency)],
         ]}
       />
+      <EachField total={price} currency={found.currency} quantity={found.quantity} />
       <SalePriceField
         label={t`Price to offer`}
         means="all"
@@ -151,29 +197,53 @@ function UnderbidderForm({
 
 interface LotFormProps {
   readonly catalogue: Catalogue
-  readonly lot: Lot
+  readonly lot: UnsoldLot
   readonly onDone: () => void
 }
 
-export function AfterSaleForm({ catalogue: { sale }, lot, onDone }: LotFormProps): JSX.Element {
-  const paddle = useSignal('')
-  const price = useSignal('')
+/** A correction may have changed the number that the lot's terms name. */
+const countUnits = ({ top, view }: UnsoldLot): number => top?.quantity ?? view.multiplier ?? 1
+
+/** Whom to call about a lot that is below its reserve. */
+export function TopBid({ lot: { terms, top } }: Pick<LotFormProps, 'lot'>): JSX.Element | undefined {
   return (
-    <OfferForm
-      auctionId={lot.view.id}
-      readOffer={() => ({
-        paddle: requirePaddle('paddle', paddle),
-        price: requireAmount('price', price, sale.currency),
-      })}
-      onDone={onDone}
-    >
+    top && (
+      <div class="top-bid">
+        <p>{t`Top bid: ${bidMoney(top.price, { currency: terms.currency, multiplier: top.quantity })}`}</p>
+        <Name name={nameBidder(top)} />
+        <Contact {...top} />
+      </div>
+    )
+  )
+}
+
+/** Starts with the top bidder and their bid, if the lot ended below its reserve. */
+export function AfterSaleForm({ catalogue: { sale }, lot, onDone }: LotFormProps): JSX.Element {
+  const { top } = lot
+  const units = { currency: sale.currency, multiplier: countUnits(lot) }
+  const paddle = useSignal(String(top?.paddle ?? ''))
+  const price = useSignal(formatAmountField(top && computeLotTotal(units, top.price), sale.currency))
+
+  function readOffer(): OfferRequest {
+    const number = requirePaddle('paddle', paddle)
+    // Two people can share a paddle, and only the one who gets the offer can answer it.
+    const bidderId = number === top?.paddle ? top.bidderId : undefined
+    return {
+      ...(bidderId === undefined ? { paddle: number } : { bidderId }),
+      price: requireAmount('price', price, sale.currency),
+    }
+  }
+
+  return (
+    <OfferForm auctionId={lot.view.id} readOffer={readOffer} onDone={onDone}>
       <HolderField saleId={sale.id} label={t`Paddle number`} name="paddle" value={paddle} />
+      <EachField total={price} currency={sale.currency} quantity={units.multiplier} />
       <LotPriceField
         label={t`Hammer price`}
         name="price"
         value={price}
         means="all"
-        lot={lot.terms}
+        lot={units}
         reserve={lot.terms.reserve}
         hint={t`The sale’s charges, if it has any, are added.`}
       />
@@ -187,10 +257,12 @@ export function RelistForm({
   lot,
   replaces,
   onDone,
-}: LotFormProps & { readonly replaces?: string }): JSX.Element {
+}: LotFormProps & { readonly replaces?: RecordedPurchase }): JSX.Element {
   const app = useApp()
   const sendOnce = useCreateOnce()
   const { currency } = catalogue.sale
+  const { multiplier: listedUnits = 1 } = lot.terms
+  const units = { currency, multiplier: replaces?.quantity ?? countUnits(lot) }
   const openingBid = useSignal(formatAmountField(lot.terms.openingBid, currency))
   const reserve = useSignal(formatAmountField(lot.terms.reserve, currency))
   const hours = useSignal('24')
@@ -199,7 +271,7 @@ export function RelistForm({
       openingBid: requireAmount('openingBid', openingBid, currency, 0),
       ...(catalogue.showsReserves && { reserve: readAmountField('reserve', reserve.value, currency) }),
       durationMs: readHours(hours),
-      ...(replaces !== undefined && { replaces }),
+      ...(replaces !== undefined && { replaces: replaces.id }),
     }
     const relisted = await sendOnce(request, (key) => relistAuction(app.http, lot.view.id, request, key))
     app.say(t`Relisted as lot ${relisted.lot ?? relisted.auctionId}.`, 'good')
@@ -213,22 +285,12 @@ export function RelistForm({
           : t`The lot opens for bids again under a new number.`}{' '}
         {replaces !== undefined && t`This purchase is cancelled now.`} {t`This cannot be undone.`}
       </p>
-      <LotPriceField
-        label={t`Opening bid`}
-        lot={lot.terms}
-        means="each"
-        name="openingBid"
-        value={openingBid}
-      />
+      {units.multiplier !== listedUnits && (
+        <p class="office-warning">{t`The quantity was corrected from ${listedUnits} to ${units.multiplier}. The title and description are copied as they are, so edit the new lot if they name it.`}</p>
+      )}
+      <LotPriceField label={t`Opening bid`} lot={units} means="each" name="openingBid" value={openingBid} />
       {catalogue.showsReserves && (
-        <LotPriceField
-          label={t`Reserve`}
-          lot={lot.terms}
-          means="each"
-          name="reserve"
-          value={reserve}
-          optional
-        />
+        <LotPriceField label={t`Reserve`} lot={units} means="each" name="reserve" value={reserve} optional />
       )}
       {!lot.view.live && (
         <TextField label={t`Hours of bidding`} name="hours" value={hours} inputMode="decimal" />

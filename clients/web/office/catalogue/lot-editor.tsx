@@ -1,41 +1,37 @@
-/** Adds a lot to a sale, and edits a lot or a standalone auction. */
+/** Edits a lot or a standalone auction. */
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
-import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
+import type { LotImage } from '../../../../protocol/auctions/lot-details.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
-import type { CatalogueEntry, StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
+import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
-import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
-import { findTraits } from '../../../../protocol/sales/sale-kinds.ts'
+import { newId } from '../../../core/index.ts'
 import type { App } from '../../base/app.ts'
 import { InputError } from '../../base/errors.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { zoneName } from '../../base/local-moment.ts'
-import { isSaleroom } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { type Bound, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { type Bound, Form } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
-import { isSellerOrOperator, needsLotTimes } from '../../staff/catalogue.ts'
-import { isConflict, isEmpty, useCreateOnce, useEdits } from '../../staff/edits.ts'
+import { isSellerOrOperator, loadTerms } from '../../staff/catalogue.ts'
+import { isConflict, isEmpty, useEdits } from '../../staff/edits.ts'
 import { Link, PageHead } from '../../staff/parts.tsx'
-import { formatTimeField, formatZone, readTimeField, suggestClosing } from '../../staff/typed-values.ts'
-import { ClassChoice, LoadedClassChoice } from './class-fields.tsx'
+import { formatTimeField } from '../../staff/typed-values.ts'
+import { LoadedClassChoice } from './class-fields.tsx'
 import { ClosesWithField, planGroup } from './closes-with.tsx'
+import { ConsignorField, useRegister } from './consignor-field.tsx'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
-import { hasEnded, PrivateFields, PublicFields, SectionField } from './lot-fields.tsx'
-import {
-  formatLot,
-  listChangedFields,
-  needsReason,
-  readLotChanges,
-  readLotNumber,
-  suggestLotNumber,
-} from './lot-values.ts'
+import { ClosingField, hasEnded, PrivateFields, PublicFields, SectionField } from './lot-fields.tsx'
+import { formatLot, listChangedFields, needsReason, readClosing, readLotChanges } from './lot-values.ts'
+import { isTemporary } from './unsent/deliver.ts'
+import { uploadKept } from './unsent/pictures.ts'
+import { useSender } from './unsent/sender.ts'
+import { isUnsent, putEntry, releasePictures, type UnsentPictures } from './unsent/store.ts'
 
 /** The page at `#/edit/ID`, which the seller's controls on a lot's page link to. */
 export function EditPage({ id }: { readonly id: AuctionId }): JSX.Element {
@@ -85,36 +81,47 @@ export function LotEditor(props: LotEditorProps): JSX.Element {
   return <Loaded from={lot}>{(first) => <EditForm {...props} first={first} />}</Loaded>
 }
 
-function checkUploads(uploads: Bound<number>): void {
-  if (uploads.value > 0) throw new InputError(t`Pictures are still being uploaded. Try again in a moment.`)
-}
-
-function ClosingField({
+function LotConsignor({
+  view,
   value,
-  zone,
-  isLocked = false,
 }: {
+  readonly view: AuctionView
   readonly value: Bound<string>
-  readonly zone: string
-  readonly isLocked?: boolean
 }): JSX.Element {
-  return (
-    <TextField
-      label={t`Closes`}
-      name="closesAt"
-      type="datetime-local"
-      value={value}
-      whyDisabled={isLocked && t`Locked, because there are bids.`}
-      hint={t`Time zone: ${formatZone(zone)}.`}
-    />
-  )
+  const saleId = lotOfId(view.id)?.saleId
+  const register = useRegister()
+  const pages = useLive(async (http) => saleId && loadTerms(http, saleId), [saleId]).data ?? []
+  const used = pages.flatMap(({ lots }) => lots).map((lot) => lot.private?.['consignor'] ?? '')
+  return <ConsignorField value={value} register={register} used={used} currency={view.currency} />
 }
 
-function readDuration(closesAt: string, zone: string, opensAt: number, nowMs: number): number {
-  const atMs = readTimeField('closesAt', closesAt, zone)
-  if (atMs === null || atMs <= nowMs) throw new FieldError('closesAt', t`Choose a time in the future.`)
-  if (atMs <= opensAt) throw new FieldError('closesAt', t`Choose a time after bidding opens.`)
-  return Math.round(atMs - opensAt)
+/** Puts each upload in its stand-in's place, so that a second attempt continues where the first has failed. */
+async function uploadNewPictures({ http }: App, images: Bound<readonly LotImage[]>): Promise<void> {
+  for (let kept = images.value.find(isUnsent); kept; kept = images.value.find(isUnsent)) {
+    const uploaded = await uploadKept(http, kept)
+    images.value = images.value.map((one) => (one === kept ? uploaded : one))
+    await releasePictures([kept])
+  }
+}
+
+function queuePictures(
+  ownerId: string,
+  { terms, view }: StoredLot,
+  edit: Pick<UnsentPictures, 'images' | 'reason'>,
+): Promise<void> {
+  const id = newId()
+  return putEntry(id, {
+    kind: 'pictures',
+    state: 'waiting',
+    id,
+    ownerId,
+    savedAt: Date.now(),
+    auctionId: view.id,
+    lot: terms.lot ?? '',
+    title: terms.title,
+    before: formatLot(terms).images.map(({ url }) => url),
+    ...edit,
+  })
 }
 
 function EditForm({
@@ -131,6 +138,10 @@ function EditForm({
   const { terms, view } = stored.value
   const edits = useEdits({ ...formatLot(terms), closesAt: formatTimeField(view.closesAt, zone) }, unsaved)
   const isOver = !view.draft && hasEnded(terms)
+  const images = edits.bind('images')
+  const sender = useSender()
+  const saleId = lotOfId(id)?.saleId
+  const sections = useLive(async (http) => saleId && http.sale(saleId), [saleId]).data?.sections
 
   /** Takes over what is stored now. Throws if someone else has edited the lot. */
   async function refresh(): Promise<StaffTermsBody> {
@@ -141,9 +152,12 @@ function EditForm({
     return current
   }
 
-  async function save(): Promise<void> {
-    checkUploads(uploads)
-    const { closesAt, ...changes } = edits.changes
+  async function send(): Promise<AuctionView> {
+    await uploadNewPictures(app, images)
+    const { closesAt, ...changes } = {
+      ...edits.changes,
+      ...(edits.changes.images && { images: images.value }),
+    }
     // The version does not cover private fields or the first bid, so the lot is read again.
     const current = await refresh()
     const patch = readLotChanges(current, changes)
@@ -151,24 +165,39 @@ function EditForm({
       // The server moves the close by the change of the duration, which leaves out extensions and pauses.
       const now = stored.value.view
       const addedMs = now.closesAt - now.opensAt - (current.durationMs ?? 0)
-      patch['durationMs'] = readDuration(closesAt, zone, now.opensAt, app.session.serverNowMs()) - addedMs
+      const atMs = readClosing(closesAt, zone, now.opensAt, app.session.serverNowMs())
+      patch['durationMs'] = Math.round(atMs - now.opensAt) - addedMs
     }
-    let saved = view
-    if (!isEmpty(patch)) {
-      const group = await planGroup(app.http, lotOfId(id), changes.closingGroup)
-      const request = {
-        ...patch,
-        ...group.terms,
-        version: current.version,
-        ...readReason(reason.value, needsReason(current, patch)),
-      }
-      saved = await app.http.editAuction(id, request).catch(async (error: unknown) => {
-        if (isConflict(error)) await refresh()
-        throw error
+    if (isEmpty(patch)) return view
+
+    const group = await planGroup(app.http, lotOfId(id), changes.closingGroup)
+    const request = {
+      ...patch,
+      ...group.terms,
+      version: current.version,
+      ...readReason(reason.value, needsReason(current, patch)),
+    }
+    const saved = await app.http.editAuction(id, request).catch(async (error: unknown) => {
+      if (isConflict(error)) await refresh()
+      throw error
+    })
+    await group.joinOthers()
+    app.say(t`Saved.`, 'good')
+    return saved
+  }
+
+  async function save(): Promise<void> {
+    if (uploads.value > 0) throw new InputError(t`The pictures are not ready yet. Try again in a moment.`)
+    const saved = await send().catch(async (error: unknown) => {
+      // Other fields could overwrite a colleague's edit unseen, so they stay in the form.
+      if (!isTemporary(error) || Object.keys(edits.changes).join() !== 'images') throw error
+      await queuePictures(sender.ownerId, stored.value, {
+        images: images.value,
+        ...readReason(reason.value, terms.hasBids),
       })
-      await group.joinOthers()
-      app.say(t`Saved.`, 'good')
-    }
+      void sender.send()
+      return view
+    })
     edits.clear()
     onSaved(saved)
   }
@@ -194,11 +223,11 @@ function EditForm({
           uploads={uploads}
         />
       )}
-      {!isOver && <SectionField saleId={lotOfId(view.id)?.saleId} terms={terms} edits={edits} />}
+      {!isOver && <SectionField sections={sections} terms={terms} edits={edits} />}
       {!isOver && !view.live && terms.lot !== undefined && terms.format === 'english' && (
         <ClosesWithField value={edits.bind('closingGroup')} />
       )}
-      {!isOver && <LoadedClassChoice saleId={lotOfId(id)?.saleId} value={edits.bind('chargeClass')} />}
+      {!isOver && <LoadedClassChoice saleId={saleId} value={edits.bind('chargeClass')} />}
       {!isOver && !view.draft && !view.live && terms.durationMs !== undefined && (
         <ClosingField
           value={edits.bind('closesAt')}
@@ -206,86 +235,8 @@ function EditForm({
           isLocked={terms.hasBids && !('closesAt' in edits.changes)}
         />
       )}
-      <PrivateFields edits={edits} />
+      <PrivateFields edits={edits} consignor={<LotConsignor view={view} value={edits.bind('consignor')} />} />
       {!first.terms.hasBids && reasonField}
-    </Form>
-  )
-}
-
-interface NewLotProps {
-  readonly sale: SaleBody
-  readonly lots: readonly CatalogueEntry[]
-  readonly zone: string
-  readonly unsaved: Bound<boolean>
-  readonly onSaved: () => void
-}
-
-export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps): JSX.Element {
-  const app = useApp()
-  const uploads = useSignal(0)
-  const createOnce = useCreateOnce()
-  const hasCatalogue = isFeatureOn('catalogue')
-  const blank: StaffTermsBody = {
-    lot: suggestLotNumber(lots.map(({ lot }) => lot)),
-    title: '',
-    tags: [],
-    openingBid: 0,
-    currency: sale.currency,
-    format: 'english',
-    version: 1,
-    status: 'scheduled',
-    hasBids: false,
-  }
-  const closesAt = suggestClosing(app.session.serverNowMs(), zone)
-  const edits = useEdits({ ...formatLot(blank), openingBid: '', closesAt }, unsaved)
-
-  async function add(): Promise<void> {
-    checkUploads(uploads)
-    const { values } = edits
-    const lot = readLotNumber(values.lot)
-    if (lots.some((one) => one.lot === lot && one.status !== 'cancelled'))
-      throw new FieldError('lot', t`The sale already has a lot ${lot}. Choose another number.`)
-    const fields = Object.entries(readLotChanges(blank, values)).filter(([, value]) => value !== null)
-    const nowMs = app.session.serverNowMs()
-    const group = await planGroup(app.http, { saleId: sale.id, number: lot }, values.closingGroup)
-    const body = {
-      ...Object.fromEntries(fields),
-      ...group.terms,
-      ...(needsLotTimes(sale) &&
-        !values.section && {
-          durationMs: readDuration(values.closesAt, zone, Math.max(nowMs, sale.opensAt ?? 0), nowMs),
-        }),
-    } as HttpRequestOf<'createLot'>
-    await createOnce(body, (key) => app.http.createLot(sale.id, body, key))
-    await group.joinOthers()
-    app.say(t`Lot ${lot} was added.`, 'good')
-    edits.clear()
-    onSaved()
-  }
-
-  // An auction house names the consignor of nearly every lot.
-  const privateFields = hasCatalogue && <PrivateFields edits={edits} />
-  return (
-    <Form submit={t`Add lot`} onSubmit={add}>
-      {!sale.draft && (
-        <p class="office-warning">{t`This sale is published, so bidders will see the lot as soon as you add it.`}</p>
-      )}
-      <PublicFields
-        terms={blank}
-        edits={edits}
-        canRenumber
-        showsReserve={isSellerOrOperator(app, sale.sellerId)}
-        uploads={uploads}
-        folded={!isSaleroom() && privateFields}
-      >
-        <SectionField saleId={sale.id} terms={blank} edits={edits} />
-        {findTraits(sale).closing === 'in_turn' && <ClosesWithField value={edits.bind('closingGroup')} />}
-        <ClassChoice charges={sale.charges} value={edits.bind('chargeClass')} />
-        {needsLotTimes(sale) && !edits.values.section && (
-          <ClosingField value={edits.bind('closesAt')} zone={zone} />
-        )}
-      </PublicFields>
-      {isSaleroom() && privateFields}
     </Form>
   )
 }

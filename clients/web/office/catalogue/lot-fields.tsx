@@ -2,9 +2,9 @@
 
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { SaleId } from '../../../../protocol/ids.ts'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
 import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { type StoredField, storedFields } from '../../../spreadsheets/catalogue/fields.ts'
 import { isFeatureOn } from '../../base/features.ts'
 import { isCharity, isSaleroom } from '../../base/organisation.ts'
@@ -12,14 +12,15 @@ import { t, translated } from '../../base/text.ts'
 import { type Bound, TextField } from '../../base/ui/form.tsx'
 import { LotPriceField } from '../../base/ui/lot-price-field.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
-import { useLive } from '../../base/ui/use-live.ts'
 import { languageName } from '../../lot/lot-description.ts'
 import type { Edits } from '../../staff/edits.ts'
 import { More } from '../../staff/parts.tsx'
+import { formatZone } from '../../staff/typed-values.ts'
 import { Section } from './form-parts.tsx'
 import { formatLot, type LotText, type LotValues, lotLabels } from './lot-values.ts'
 import { bindPair, PairList } from './pair-list.tsx'
 import { PictureList } from './picture-list.tsx'
+import { keepPicture } from './unsent/pictures.ts'
 
 interface LotFieldsProps {
   readonly terms: StaffTermsBody
@@ -27,10 +28,6 @@ interface LotFieldsProps {
   readonly canRenumber: boolean
   readonly showsReserve: boolean
   readonly uploads: Bound<number>
-  /** If given, most fields are folded away, together with these. */
-  readonly folded?: ComponentChildren
-  /** Fields that follow the first ones. */
-  readonly children?: ComponentChildren
 }
 
 export const hasEnded = ({ status }: StaffTermsBody): boolean =>
@@ -102,50 +99,10 @@ function GroupFields({
   )
 }
 
-export function PublicFields({
-  terms,
-  edits,
-  canRenumber,
-  showsReserve,
-  uploads,
-  folded,
-  children,
-}: LotFieldsProps): JSX.Element {
-  const text = bindText(edits)
-  const price = bindPrice({ edits, terms })
+function Descriptions({ edits }: EditedLot): JSX.Element {
   const descriptions = edits.bind('descriptions')
-  const amount = { inputMode: 'decimal', optional: true } as const
-  const lock = (name: LotText): Options => lockAfterBid({ edits, terms }, name)
-  const number = {
-    hint: t`Use a letter, as in 12A, to put a lot between two others.`,
-    whyDisabled: !canRenumber && t`Locked, because the lot is published.`,
-  }
-  const reserveHint = terms.hasBids
-    ? `${t`This lot has bids, so its reserve can only be lowered.`} ${t`You cannot take that back.`}`
-    : t`Hidden from bidders. The item is not sold unless this price is reached.`
-  const estimates = (
-    <div class="field-pair">
-      {showsReserve && price('reserve', { optional: true, hint: reserveHint })}
-      {text('low', amount)}
-      {text('high', amount)}
-      {formatLot(terms).estimateWords !== '' && text('estimateWords', { optional: true })}
-    </div>
-  )
-  const otherAmounts = <GroupFields group="amounts" terms={terms} edits={edits} />
-  const rest = (
-    <>
-      {!isSaleroom() && estimates}
-      {!isSaleroom() && otherAmounts}
-      {terms.format === 'english' && price('buyNow', { optional: true, ...lock('buyNow') })}
-      <PublicFacts terms={terms} edits={edits} />
-    </>
-  )
   return (
     <>
-      <div class="field-pair">
-        {terms.lot !== undefined && text('lot', number)}
-        {text('title', { maxLength: titleLengthMax })}
-      </div>
       {descriptions.value.map(([language], at) => (
         <TextField
           key={language}
@@ -156,30 +113,91 @@ export function PublicFields({
           optional
         />
       ))}
-      <Section title={t`Amounts in ${terms.currency}`}>
-        <div class="field-pair">
-          {price('openingBid', lock('openingBid'))}
-          {!isSaleroom() &&
-            text('value', {
-              optional: true,
-              hint: t`For a charity sale. The receipt shows any price above it as a gift.`,
-            })}
-          {isSaleroom() && otherAmounts}
+    </>
+  )
+}
+
+type AmountsProps = EditedLot &
+  Pick<LotFieldsProps, 'showsReserve'> & { readonly children?: ComponentChildren }
+
+/** The optional amounts, after `children`. */
+function Amounts({ showsReserve, children, ...lot }: AmountsProps): JSX.Element {
+  const { edits, terms } = lot
+  const text = bindText(edits)
+  const price = bindPrice(lot)
+  const amount = { inputMode: 'decimal', optional: true } as const
+  const valueHint = t`For a charity sale. The receipt shows any price above it as a gift.`
+  const reserveHint = terms.hasBids
+    ? `${t`This lot has bids, so its reserve can only be lowered.`} ${t`You cannot take that back.`}`
+    : t`Hidden from bidders. The item is not sold unless this price is reached.`
+
+  return (
+    <Section title={t`Amounts in ${terms.currency}`}>
+      <div class="field-pair">
+        {children}
+        {!isSaleroom() && text('value', { optional: true, hint: valueHint })}
+        {showsReserve && price('reserve', { optional: true, hint: reserveHint })}
+        {text('low', amount)}
+        {text('high', amount)}
+        {formatLot(terms).estimateWords !== '' && text('estimateWords', { optional: true })}
+        <GroupFields group="amounts" {...lot} />
+        {terms.format === 'english' && price('buyNow', { optional: true, ...lockAfterBid(lot, 'buyNow') })}
+      </div>
+    </Section>
+  )
+}
+
+/** The fields that every new lot needs. `children` follow the title. */
+export function FirstFields({
+  children,
+  ...lot
+}: EditedLot & { readonly children: ComponentChildren }): JSX.Element {
+  const text = bindText(lot.edits)
+  return (
+    <>
+      {text('title', { maxLength: titleLengthMax })}
+      <div class="field-pair">
+        {children}
+        <div class="new-lot-numbers">
+          {bindPrice(lot)('openingBid', {})}
+          {text('lot')}
         </div>
-        {isSaleroom() && estimates}
-      </Section>
-      <Section title={t`Pictures`}>
-        <PictureList images={edits.bind('images')} uploads={uploads} />
-      </Section>
-      {children}
-      {folded === undefined ? (
-        rest
-      ) : (
-        <More>
-          {rest}
-          {folded}
-        </More>
-      )}
+      </div>
+    </>
+  )
+}
+
+/** A new lot's other public fields. */
+export function FurtherFields(props: AmountsProps): JSX.Element {
+  return (
+    <>
+      <Descriptions {...props} />
+      <Amounts {...props} />
+      <PublicFacts {...props} />
+    </>
+  )
+}
+
+/** All public fields of an existing lot. */
+export function PublicFields({ canRenumber, showsReserve, uploads, ...lot }: LotFieldsProps): JSX.Element {
+  const text = bindText(lot.edits)
+  const number = {
+    hint: t`Use a letter, as in 12A, to put a lot between two others.`,
+    whyDisabled: !canRenumber && t`Locked, because the lot is published.`,
+  }
+
+  return (
+    <>
+      <div class="field-pair">
+        {lot.terms.lot !== undefined && text('lot', number)}
+        {text('title', { maxLength: titleLengthMax })}
+      </div>
+      <PictureList images={lot.edits.bind('images')} uploads={uploads} keep={keepPicture} />
+      <Descriptions {...lot} />
+      <Amounts {...lot} showsReserve={showsReserve}>
+        {bindPrice(lot)('openingBid', lockAfterBid(lot, 'openingBid'))}
+      </Amounts>
+      <PublicFacts {...lot} />
     </>
   )
 }
@@ -207,11 +225,10 @@ function PublicFacts({ edits, terms }: EditedLot): JSX.Element {
 
 /** Shows nothing unless the lot's sale has sections. */
 export function SectionField({
-  saleId,
+  sections,
   edits,
   terms,
-}: Pick<LotFieldsProps, 'edits' | 'terms'> & { readonly saleId: SaleId | undefined }): JSX.Element | null {
-  const sections = useLive(async (http) => saleId && http.sale(saleId), [saleId]).data?.sections
+}: EditedLot & { readonly sections: SaleBody['sections'] }): JSX.Element | null {
   if (sections === undefined) return null
   return (
     <SelectField
@@ -226,20 +243,44 @@ export function SectionField({
   )
 }
 
-export function PrivateFields({ edits }: Pick<LotFieldsProps, 'edits'>): JSX.Element {
+export function ClosingField({
+  value,
+  zone,
+  isLocked = false,
+}: {
+  readonly value: Bound<string>
+  readonly zone: string
+  readonly isLocked?: boolean
+}): JSX.Element {
+  return (
+    <TextField
+      label={t`Closes`}
+      name="closesAt"
+      type="datetime-local"
+      value={value}
+      whyDisabled={isLocked && t`Locked, because there are bids.`}
+      hint={t`Time zone: ${formatZone(zone)}.`}
+    />
+  )
+}
+
+interface PrivateFieldsProps extends Pick<LotFieldsProps, 'edits'> {
+  /** The consignor's field, unless the form shows it elsewhere. */
+  readonly consignor: JSX.Element | false
+}
+
+export function PrivateFields({ edits, consignor }: PrivateFieldsProps): JSX.Element {
   const text = bindText(edits)
   const [foldsConsignor] = useState(isCharity() && edits.bind('consignor').value === '')
   return (
     <Section title={t`Staff only`} hint={t`Bidders never see these fields.`} isPrivate>
       <div class="field-pair">
-        {!foldsConsignor && text('consignor')}
+        {!foldsConsignor && consignor}
         {!isSaleroom() && text('donor', { hint: t`The name is public if the sale shows “Donated by”.` })}
-      </div>
-      {foldsConsignor && <More title={t`The owner gets a share of the price`}>{text('consignor')}</More>}
-      <div class="field-pair">
         {text('cost')}
         {text('location')}
       </div>
+      {foldsConsignor && consignor && <More title={t`The owner gets a share of the price`}>{consignor}</More>}
       {text('notes', { rows: 2 })}
       <PairList
         name="otherPrivate"

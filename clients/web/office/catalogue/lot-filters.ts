@@ -19,6 +19,15 @@ function awaitsFirstBid({ view }: Lot): boolean {
   return isOnSale && view.bidCount === 0 && !isSealed && direction !== 'falling'
 }
 
+/** The catalogue and the results share this name. */
+export const belowReserveFilter = 'below-reserve'
+
+function isBelowReserve({ terms: { reserve }, view }: Lot): boolean {
+  if (view.format !== 'english' || view.price === null || ['sold', 'cancelled'].includes(view.status))
+    return false
+  return reserve === undefined ? view.reserve === 'not_met' : view.price < reserve
+}
+
 export function listLotFilters({ sale }: Catalogue): readonly LotFilter[] {
   const byStatus = (['open', 'sold', 'passed', 'cancelled'] as const).map(
     (status): LotFilter => ({
@@ -27,6 +36,10 @@ export function listLotFilters({ sale }: Catalogue): readonly LotFilter[] {
       matches: ({ view }) => view.status === status,
     }),
   )
+  const byBids = [
+    { name: 'unbid', label: t`Without a bid`, matches: awaitsFirstBid },
+    { name: belowReserveFilter, label: t`Below reserve`, matches: isBelowReserve },
+  ]
   const bySection = (sale.sections ?? []).map(
     ({ id, title }): LotFilter => ({
       name: `section-${id}`,
@@ -36,7 +49,7 @@ export function listLotFilters({ sale }: Catalogue): readonly LotFilter[] {
   )
   return [
     { name: '', label: t`All lots`, matches: () => true },
-    ...(sale.draft ? [] : [{ name: 'unbid', label: t`Without a bid`, matches: awaitsFirstBid }, ...byStatus]),
+    ...(sale.draft ? [] : [...byBids, ...byStatus]),
     {
       name: 'no-picture',
       label: t`Without a picture`,

@@ -18,7 +18,12 @@ import { t, translated } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
 import { tagsOf } from '../../base/words.ts'
 import { findChanges } from '../../staff/edits.ts'
-import { formatAmountField, readAmountField, readCountField } from '../../staff/typed-values.ts'
+import {
+  formatAmountField,
+  readAmountField,
+  readCountField,
+  readTimeField,
+} from '../../staff/typed-values.ts'
 
 export type Pair = readonly [name: string, text: string]
 
@@ -31,6 +36,10 @@ export interface LotValues extends Readonly<Record<LotText, string>> {
   readonly images: readonly LotImage[]
   readonly facts: readonly Pair[]
   readonly otherPrivate: readonly Pair[]
+}
+
+export interface NewLotValues extends LotValues {
+  readonly closesAt: string
 }
 
 const mapStored = (toText: (field: StoredField) => string): Record<StoredName, string> =>
@@ -124,8 +133,24 @@ export function listChangedFields(before: StaffTermsBody, after: StaffTermsBody)
   return names.map((name) => lotLabels[name]).join(', ')
 }
 
-/** Suggests the number after the highest one. */
-export const suggestLotNumber = (numbers: readonly string[]): string => nextLotNumber(numbers)
+/** Returns `from`, or the first number after it that is not taken. */
+export function findFreeNumber(from: string, taken: readonly string[]): string {
+  const numbers = new Set(taken)
+  let number = from
+  while (numbers.has(number)) number = nextLotNumber([number])
+  return number
+}
+
+export const describeTakenNumber = (lot: string): string =>
+  t`The sale already has a lot ${lot}. Choose another number.`
+
+/** Returns epoch ms. */
+export function readClosing(text: string, zone: string, opensAt: number, nowMs: number): number {
+  const atMs = readTimeField('closesAt', text, zone)
+  if (atMs === null || atMs <= nowMs) throw new FieldError('closesAt', t`Choose a time in the future.`)
+  if (atMs <= opensAt) throw new FieldError('closesAt', t`Choose a time after bidding opens.`)
+  return atMs
+}
 
 export function readLotNumber(text: string): string {
   const number = text

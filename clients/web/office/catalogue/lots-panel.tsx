@@ -19,7 +19,7 @@ import { Link, ListPanel, Name } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { formatRowTime } from '../../staff/typed-values.ts'
 import { hasEnded } from './lot-fields.tsx'
-import { listLotFilters } from './lot-filters.ts'
+import { belowReserveFilter, listLotFilters } from './lot-filters.ts'
 import { LotGrid } from './lot-grid.tsx'
 import { Pager, takePage } from './pager.tsx'
 import type { CatalogueProps } from './with-catalogue.tsx'
@@ -68,6 +68,14 @@ export function LotsPanel(props: LotsPanelProps): JSX.Element {
             options={filters.map(({ label, name }) => [name, label])}
           />
         </ListBar>
+      )}
+      {filterName.value === belowReserveFilter && found.length > 0 && (
+        <div class="actions">
+          <Link
+            to={{ page: 'manage', id: catalogue.sale.id, section: 'results', show: belowReserveFilter }}
+            label={t`Top bidders and offers`}
+          />
+        </div>
       )}
       {isGrid.value ? (
         <LotGrid catalogue={catalogue} found={found} page={page} onDone={closeGrid} />

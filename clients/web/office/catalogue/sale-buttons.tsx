@@ -7,7 +7,7 @@ import { ActionButton } from '../../base/ui/form.tsx'
 import { unsavedForms } from '../../base/unsaved.ts'
 import { Link } from '../../staff/parts.tsx'
 import { EditDialog } from './form-parts.tsx'
-import { NewLotForm } from './lot-editor.tsx'
+import { useNewLotDialog } from './new-lot-dialog.tsx'
 import { PublishDialog } from './publish.tsx'
 import { EditSaleForm } from './sale-form.tsx'
 import type { CatalogueProps } from './with-catalogue.tsx'
@@ -44,30 +44,8 @@ function SaleDialog({ catalogue: { sale, lots }, zone, onClose }: CatalogueDialo
 }
 
 export function AddLotButton(props: ButtonProps): JSX.Element {
-  const open = useCatalogueDialog(props)
-  return (
-    <ActionButton
-      class={classOf(props.isPrimary)}
-      label={t`Add a lot`}
-      onPress={() => open((seen) => <NewLotDialog {...seen} />)}
-    />
-  )
-}
-
-function NewLotDialog({ catalogue: { sale, lots }, zone, onClose }: CatalogueDialogProps): JSX.Element {
-  return (
-    <EditDialog title={t`Add a lot`} onClose={onClose}>
-      {(unsaved) => (
-        <NewLotForm
-          sale={sale}
-          lots={lots.map(({ terms }) => terms)}
-          zone={zone}
-          unsaved={unsaved}
-          onSaved={onClose}
-        />
-      )}
-    </EditDialog>
-  )
+  const open = useNewLotDialog(props)
+  return <ActionButton class={classOf(props.isPrimary)} label={t`Add a lot`} onPress={open} />
 }
 
 /** Shows no button once every lot is published. */

@@ -128,10 +128,17 @@ interface ConsignorDialogProps {
   readonly consignor: Partial<ConsignorBody>
   /** Decides how many decimal places the amounts have. */
   readonly currency: Bound<string>
+  /** Gets the text for a lot's Consignor field. With it, the terms can be left for later, which needs no connection. */
+  readonly onChosen?: (text: string) => void
   readonly onClose: () => void
 }
 
-export function ConsignorDialog({ consignor, currency, onClose }: ConsignorDialogProps): JSX.Element {
+export function ConsignorDialog({
+  consignor,
+  currency,
+  onChosen,
+  onClose,
+}: ConsignorDialogProps): JSX.Element {
   const app = useApp()
   const sendOnce = useCreateOnce()
   const { id, commission: stored } = consignor
@@ -165,12 +172,25 @@ export function ConsignorDialog({ consignor, currency, onClose }: ConsignorDialo
         })
     ).catch(blameField)
     app.say(t`Saved ${saved.name}.`, 'good')
+    onChosen?.(saved.code ?? saved.name)
     onClose()
   }
+  const nameButton = onChosen && (
+    <Button
+      whyDisabled={details.name.value.trim() === '' && t`Enter a name.`}
+      onPress={() => {
+        onChosen(details.name.value.trim())
+        onClose()
+      }}
+    >{t`Use only the name`}</Button>
+  )
   return (
     <Dialog title={id === undefined ? t`Add a consignor` : t`Edit consignor`} onClose={onClose}>
       <div class="office-wide">
-        <Form submit={t`Save`} onSubmit={save}>
+        <Form submit={t`Save`} onSubmit={save} buttons={nameButton}>
+          {onChosen && (
+            <p class="hint">{t`Without a connection, use only the name. You can enter the terms before you settle.`}</p>
+          )}
           <div class="field-pair">
             <DetailFields details={details} />
             <TextField

@@ -7,7 +7,13 @@ import { SaleFrame } from '../frame/sale-frame.tsx'
 import { PlatformImport } from '../platforms/platforms-panel.tsx'
 import { SaleResults } from './results-panel.tsx'
 
-export function ResultsPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
+interface ResultsPageProps {
+  readonly saleId: SaleId
+  /** The name of the filter to start with. */
+  readonly show: string | undefined
+}
+
+export function ResultsPage({ saleId, show }: ResultsPageProps): JSX.Element {
   return (
     <WithCatalogue saleId={saleId}>
       {(props) => {
@@ -19,7 +25,7 @@ export function ResultsPage({ saleId }: { readonly saleId: SaleId }): JSX.Elemen
         )
         return (
           <SaleFrame saleId={saleId} sale={sale} current="results" beside={beside}>
-            {!sale.draft && <SaleResults {...props} />}
+            {!sale.draft && <SaleResults {...props} show={show} />}
           </SaleFrame>
         )
       }}

@@ -19,7 +19,7 @@ import { useLive } from '../../base/ui/use-live.ts'
 import { SecondOneButton } from '../../desk/second-one.tsx'
 import { describeStatus } from '../../invoices/words.ts'
 import type { Catalogue } from '../../staff/catalogue.ts'
-import { ListBar } from '../../staff/list-bar.tsx'
+import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
 import { Menu } from '../../staff/menu.tsx'
 import { Contact, Panel } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
@@ -33,19 +33,19 @@ import {
 } from '../../staff/results.ts'
 import { Figures, LotName, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { hasEnded } from '../catalogue/lot-fields.tsx'
+import { belowReserveFilter } from '../catalogue/lot-filters.ts'
 import { JoinDialog, PurchaseDialog } from './purchase-dialog.tsx'
 import { OffersPanel, UnsoldPanel } from './unsold-lots.tsx'
 
 interface ResultsProps {
   readonly catalogue: Catalogue
   readonly zone: string
+  readonly show: string | undefined
 }
 
-export function SaleResults({ catalogue, zone }: ResultsProps): JSX.Element {
+export function SaleResults({ catalogue, zone, show }: ResultsProps): JSX.Element {
   const { sale, lots } = catalogue
   const hasInvoices = isFeatureOn('invoices')
-  const ended = lots.filter(({ terms }) => hasEnded(terms)).length
   const results = useLive((http) => loadPurchases(http, sale.id, hasInvoices), [sale.id, hasInvoices])
   const offers = useLive<PurchaseOffersBody>(
     async (http) => (hasInvoices ? listSaleOffers(http, sale.id) : { offers: [] }),
@@ -53,6 +53,8 @@ export function SaleResults({ catalogue, zone }: ResultsProps): JSX.Element {
   )
   const changed = useSignal<RecordedPurchase | undefined>(undefined)
   const search = useSignal('')
+  const filter = useSignal<string>(show === belowReserveFilter ? show : '')
+  const isBelowReserveOnly = hasInvoices && filter.value === belowReserveFilter
   const isJoining = useSignal(false)
   async function openJoin(): Promise<void> {
     isJoining.value = true
@@ -70,34 +72,52 @@ export function SaleResults({ catalogue, zone }: ResultsProps): JSX.Element {
 
   return (
     <>
-      <Panel title={t`Results`} actions={<Menu about={t`Results`} beside={buttons} />}>
-        {ended + (results.data?.length ?? 0) > 0 && (
-          <ListBar label={t`Search results`} placeholder={t`Lot, paddle, name or title`} search={search} />
+      <ListBar label={t`Search results`} placeholder={t`Lot, paddle, name or title`} search={search}>
+        {hasInvoices && (
+          <ListFilter
+            label={t`Show`}
+            value={filter}
+            options={[
+              ['', t`All results`],
+              [belowReserveFilter, t`Below reserve`],
+            ]}
+          />
         )}
-        <Loaded from={results}>
-          {(purchases) => (
-            <Purchases
-              saleId={sale.id}
-              purchases={purchases}
-              search={search.value}
-              reserves={
-                new Map(
-                  lots
-                    .filter(({ view }) => view.format === 'english')
-                    .map(({ terms }) => [terms.lot, terms.reserve]),
-                )
-              }
-              currency={sale.currency}
-              onChange={(purchase) => {
-                changed.value = purchase
-              }}
-            />
-          )}
-        </Loaded>
-      </Panel>
+      </ListBar>
+      {!isBelowReserveOnly && (
+        <Panel title={t`Results`} actions={<Menu about={t`Results`} beside={buttons} />}>
+          <Loaded from={results}>
+            {(purchases) => (
+              <Purchases
+                saleId={sale.id}
+                purchases={purchases}
+                search={search.value}
+                reserves={
+                  new Map(
+                    lots
+                      .filter(({ view }) => view.format === 'english')
+                      .map(({ terms }) => [terms.lot, terms.reserve]),
+                  )
+                }
+                currency={sale.currency}
+                onChange={(purchase) => {
+                  changed.value = purchase
+                }}
+              />
+            )}
+          </Loaded>
+        </Panel>
+      )}
       {hasInvoices && results.data && (
         <>
-          <UnsoldPanel catalogue={catalogue} purchases={results.data} search={search.value} zone={zone} />
+          <UnsoldPanel
+            catalogue={catalogue}
+            purchases={results.data}
+            offers={offers.data?.offers ?? []}
+            isBelowReserveOnly={isBelowReserveOnly}
+            search={search.value}
+            zone={zone}
+          />
           <Loaded from={offers}>
             {(body) => <OffersPanel saleId={sale.id} offers={body.offers} zone={zone} />}
           </Loaded>

@@ -1,11 +1,13 @@
-/** The lots of a sale that ended without a buyer, and the offers that staff have made. */
+/** The lots of a sale that ended without a buyer or are below their reserves, and the offers that staff have made. */
 
-import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { matchPerson } from '../../../../protocol/auctions/search.ts'
 import type { PurchaseOffer } from '../../../../protocol/office/billing/resale.ts'
+import { isLotNumber } from '../../../../protocol/sales/lots.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { withdrawOffer } from '../../../core/billing/resale.ts'
-import { bidMoney } from '../../base/bid-money.ts'
+import { statusInWords } from '../../auction/auction-card.ts'
+import { unitMoney } from '../../base/bid-money.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -13,30 +15,53 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
-import type { Catalogue, Lot } from '../../staff/catalogue.ts'
+import type { Catalogue } from '../../staff/catalogue.ts'
+import { useOpenDialog } from '../../staff/dialog-host.tsx'
 import { Menu } from '../../staff/menu.tsx'
-import { AfterSaleForm, RelistForm, SecondChanceForm } from '../../staff/offer-forms.tsx'
+import {
+  AfterSaleForm,
+  nameBidder,
+  RelistForm,
+  SecondChanceForm,
+  TopBid,
+  type UnsoldLot,
+} from '../../staff/offer-forms.tsx'
 import { Name, Panel } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { isRecorded, type Purchase } from '../../staff/results.ts'
 import { LotName, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
+import { type Register, useRegister } from '../catalogue/consignor-field.tsx'
+import { hasEnded } from '../catalogue/lot-fields.tsx'
 import { LotLink } from '../copies/lot-link.tsx'
 import { DisposeButtons, GoneLotsPanel, WithdrawnLotsPanel } from '../copies/unsold-actions.tsx'
+import { LowerReserveForm } from './lower-reserve.tsx'
+import { findOffer, OfferAllButton } from './offer-all.tsx'
 
 interface UnsoldProps {
   readonly catalogue: Catalogue
   readonly purchases: readonly Purchase[]
+  readonly offers: readonly PurchaseOffer[]
+  /** Lists only the lots that are below their reserves, including the open ones. */
+  readonly isBelowReserveOnly: boolean
   /** The text in the page's search box. */
   readonly search: string
   readonly zone: string
 }
 
-type Action = 'offer' | 'underbidder' | 'relist'
-
 export function UnsoldPanel(props: UnsoldProps): JSX.Element {
-  const { catalogue, zone } = props
-  const left = useLive((http) => apiOf(http).listUnsoldLots({ id: catalogue.sale.id }), [catalogue.sale.id])
+  const { catalogue, isBelowReserveOnly, zone } = props
+  const { id } = catalogue.sale
+  const left = useLive((http) => apiOf(http).listUnsoldLots({ id }), [id])
+  const below = useLive((http) => apiOf(http).listBelowReserve({ id }), [id])
+  const tops = new Map(below.data?.lots.map((top) => [top.lot, top]))
+  const all = catalogue.lots.map((lot) => ({ ...lot, top: tops.get(lot.terms.lot) }))
+
+  // An older server names no top bidders, and its unsold lots are listed without them.
+  const isLoading = below.data === undefined && below.error === undefined
+  if (isBelowReserveOnly || isLoading)
+    return <Loaded from={below}>{() => <UnsoldLots {...props} lots={all.filter(({ top }) => top)} />}</Loaded>
+
   return (
     <Loaded from={left}>
       {({ lots }) => {
@@ -45,7 +70,9 @@ export function UnsoldPanel(props: UnsoldProps): JSX.Element {
         const numbers = new Set(lots.flatMap(({ lot, status }) => (status === 'unsold' ? [lot] : [])))
         return (
           <>
-            <UnsoldLots {...props} unsold={catalogue.lots.filter(({ terms }) => numbers.has(terms.lot))} />
+            {numbers.size > 0 && (
+              <UnsoldLots {...props} lots={all.filter(({ terms }) => numbers.has(terms.lot))} />
+            )}
             {withdrawn.length > 0 && <WithdrawnLotsPanel sale={catalogue.sale} withdrawn={withdrawn} />}
             {gone.length > 0 && <GoneLotsPanel sale={catalogue.sale} gone={gone} zone={zone} />}
           </>
@@ -55,74 +82,127 @@ export function UnsoldPanel(props: UnsoldProps): JSX.Element {
   )
 }
 
-function UnsoldLots({
-  catalogue,
-  purchases,
-  search,
-  unsold,
-}: UnsoldProps & { readonly unsold: readonly Lot[] }): JSX.Element | null {
-  const chosen = useSignal<{ readonly lot: Lot; readonly action: Action } | undefined>(undefined)
-  const firsts = purchases.filter(({ via }) => via !== 'second_one')
-  const cancelled = new Map(firsts.filter(isRecorded).map((one) => [one.lot, one]))
-  if (unsold.length === 0 && chosen.value === undefined) return null
+/** A number finds that lot or paddle exactly. */
+function matchLot(search: string, register: Register): (lot: UnsoldLot) => boolean {
   const text = search.trim().toUpperCase()
-  const found = unsold.filter(({ terms }) => terms.lot === text || terms.title.toUpperCase().includes(text))
-  function close(): void {
-    chosen.value = undefined
+  const matches = matchPerson(search)
+  return ({ terms, top }) => {
+    const consignor = terms.private?.['consignor']
+    if (isLotNumber(text)) return [terms.lot, String(top?.paddle), consignor?.toUpperCase()].includes(text)
+    return matches({ name: [terms.title, top?.name, consignor, register.find(consignor)?.name].join(' ') })
   }
-  const button = (label: string, lot: Lot, action: Action): JSX.Element => (
-    <RowButton
-      label={label}
-      about={t`lot ${lot.terms.lot}`}
-      onPress={() => {
-        chosen.value = { lot, action }
-      }}
-    />
-  )
-  const listButtons = (one: Lot): JSX.Element => (
+}
+
+function UnsoldLots({ lots, ...props }: UnsoldProps & { readonly lots: readonly UnsoldLot[] }): JSX.Element {
+  const { catalogue, isBelowReserveOnly, offers, search } = props
+  const { sale } = catalogue
+  const register = useRegister()
+  const title = isBelowReserveOnly ? t`Below reserve` : t`Unsold lots`
+  const found = lots.filter(matchLot(search, register))
+  const ended = found.filter(({ terms }) => hasEnded(terms)).map(({ terms }) => terms.lot)
+
+  function showConsignor({ terms }: UnsoldLot): JSX.Element | undefined {
+    const text = terms.private?.['consignor']
+    if (text === undefined) return undefined
+    const consignor = register.find(text)
+    return <PersonLink id={consignor?.id}>{consignor?.name ?? text}</PersonLink>
+  }
+  function showStatus({ terms, view }: UnsoldLot): JSX.Element | undefined {
+    if (!hasEnded(terms))
+      return (
+        <span class="pill" data-status={view.status}>
+          {statusInWords(view.status)}
+        </span>
+      )
+    const offer = findOffer(offers, view.id)
+    if (offer === undefined || offer.status === 'accepted') return undefined
+    return <span class="pill">{offer.status === 'open' ? t`Offer sent` : offerWords[offer.status]}</span>
+  }
+
+  const forAll = (
     <>
-      {cancelled.has(one.terms.lot) && button(t`Underbidder`, one, 'underbidder')}
-      {button(t`Sell or offer`, one, 'offer')}
-      {button(t`Relist`, one, 'relist')}
-      <DisposeButtons sale={catalogue.sale} lots={[one.terms.lot]} />
+      <OfferAllButton sale={sale} lots={found} offers={offers} />
+      {ended.length > 1 && (
+        <Menu about={title}>
+          <DisposeButtons sale={sale} lots={ended} isAll />
+        </Menu>
+      )}
     </>
   )
-  const { lot, action } = chosen.value ?? {}
-  const purchase = lot && cancelled.get(lot.terms.lot)
-  const forAll = found.length > 1 && (
-    <Menu
-      about={t`Unsold lots`}
-      beside={<DisposeButtons sale={catalogue.sale} lots={found.map(({ terms }) => terms.lot)} isAll />}
-    />
-  )
-
   return (
-    <Panel title={t`Unsold lots`} actions={forAll}>
+    <Panel title={title} actions={forAll}>
       <Table
         rows={found}
         keyOf={({ terms }) => terms.lot}
-        empty={t`No lot matches.`}
+        empty={lots.length === 0 ? t`No lot has a top bid below its reserve.` : t`No lot matches.`}
         columns={[
-          [t`Lot`, ({ terms }) => <LotLink saleId={catalogue.sale.id} {...terms} />, 'title'],
-          [t`Last bid`, ({ view }) => view.price !== null && bidMoney(view.price, view), 'labelled', 'end'],
-          catalogue.showsReserves && [
+          [t`Lot`, ({ terms }) => <LotLink saleId={sale.id} {...terms} />, 'title'],
+          [t`Consignor`, showConsignor, 'note', 'labelled'],
+          [
+            t`Top bidder`,
+            ({ top }) =>
+              top && (
+                <PersonLink id={top.bidderId} saleId={sale.id}>
+                  {nameBidder(top)}
+                </PersonLink>
+              ),
+            'note',
+            'labelled',
+          ],
+          [t`Top bid`, ({ view }) => view.price !== null && unitMoney(view.price, view), 'figure'],
+          [
             t`Reserve`,
-            ({ terms }) => terms.reserve !== undefined && bidMoney(terms.reserve, terms),
+            ({ terms }) => terms.reserve !== undefined && unitMoney(terms.reserve, terms),
             'labelled',
             'end',
           ],
-          [t`Actions`, (one) => <Menu about={t`lot ${one.terms.lot}`} beside={listButtons(one)} />, 'acts'],
+          [t`Status`, showStatus, 'status'],
+          [t`Actions`, (lot) => <LotActions {...props} lot={lot} />, 'acts'],
         ]}
       />
-      {lot && (
-        <Dialog title={t`Lot ${lot.terms.lot}`} onClose={close}>
-          <Name name={lot.terms.title} />
-          {action === 'offer' && <AfterSaleForm catalogue={catalogue} lot={lot} onDone={close} />}
-          {action === 'relist' && <RelistForm catalogue={catalogue} lot={lot} onDone={close} />}
-          {action === 'underbidder' && purchase && <SecondChanceForm purchase={purchase} onDone={close} />}
-        </Dialog>
-      )}
     </Panel>
+  )
+}
+
+/** The likeliest next step stands in the row, and the others are in its menu. */
+function LotActions({ catalogue, lot, purchases }: UnsoldProps & { readonly lot: UnsoldLot }): JSX.Element {
+  const open = useOpenDialog()
+  const { terms } = lot
+  const about = t`lot ${terms.lot}`
+
+  function button(label: string, renderForm: (close: () => void) => JSX.Element): JSX.Element {
+    const showDialog = (close: () => void): JSX.Element => (
+      <Dialog title={t`Lot ${terms.lot}`} onClose={close}>
+        <Name name={terms.title} />
+        <TopBid lot={lot} />
+        {renderForm(close)}
+      </Dialog>
+    )
+    return <RowButton key={label} label={label} about={about} onPress={() => open(showDialog)} />
+  }
+
+  if (!hasEnded(terms)) {
+    const lower = button(t`Lower the reserve`, (close) => <LowerReserveForm lot={lot} onDone={close} />)
+    return <Menu about={about} beside={terms.reserve !== undefined && lower} />
+  }
+
+  const cancelled = purchases
+    .filter(isRecorded)
+    .findLast((one) => one.lot === terms.lot && one.via !== 'second_one')
+  const underbidder =
+    cancelled && button(t`Underbidder`, (close) => <SecondChanceForm purchase={cancelled} onDone={close} />)
+  const offer = button(t`Sell or offer`, (close) => (
+    <AfterSaleForm catalogue={catalogue} lot={lot} onDone={close} />
+  ))
+  const [main, other] = underbidder && lot.top === undefined ? [underbidder, offer] : [offer, underbidder]
+  return (
+    <Menu about={about} beside={main}>
+      {other}
+      {button(t`Relist`, (close) => (
+        <RelistForm catalogue={catalogue} lot={lot} onDone={close} />
+      ))}
+      <DisposeButtons sale={catalogue.sale} lots={[terms.lot]} />
+    </Menu>
   )
 }
 

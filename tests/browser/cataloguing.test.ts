@@ -1,0 +1,226 @@
+/** Staff catalogue a sale on small phones, with a signal that comes and goes. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
+import { detailsOf } from '../../protocol/auctions/lot-details.ts'
+import type { SaleId } from '../../protocol/ids.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
+import { houseHttp } from '../support/bidder.ts'
+import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
+import { findButton, submitDialog, toPhotoFile, waitForText } from '../support/journey.ts'
+import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
+import { keepSignedInPages } from '../support/signed-in-pages.ts'
+import { findingsOn, tokenFor } from './views.ts'
+
+const here = hasChromium()
+const dataDir = temporaryFolder()
+const phone = { viewport: { width: 360, height: 640 }, hasTouch: true, locale: 'en-US' }
+const photo = toPhotoFile('IMG_1.png', 192)
+let house: House
+let browser: Browser
+let http: ReturnType<typeof houseHttp>
+
+const openPage = keepSignedInPages(() => ({ browser, url: house.url }))
+
+beforeAll(async () => {
+  if (!here) return
+  house = await startHouse({ dataDir })
+  http = houseHttp(house.url, house.operatorToken())
+  await apiOf(http).addConsignor({
+    body: { name: 'Hill Farm', commission: { bands: [{ from: 0, basisPoints: 1_000 }] } },
+  })
+  browser = await openChromium()
+})
+afterAll(async () => {
+  await browser?.close()
+  await house?.stop()
+  removeFolder(dataDir)
+})
+
+const createSale = () =>
+  http.createSale({ title: 'Barn sale', draft: true, closesAt: Date.now() + 86_400_000 })
+
+async function openCatalogue() {
+  const { id } = await createSale()
+  return { id, page: await openPage(house.operatorToken(), `manage/${id}/catalogue`, phone) }
+}
+
+async function startLots(page: Page): Promise<void> {
+  await findButton(page, 'Add a lot').click()
+  await page.getByLabel('Consignor').selectOption('Hill Farm')
+  await page.getByLabel('Opening bid').fill('5')
+}
+
+async function addLot(page: Page, title: string): Promise<void> {
+  await page.getByLabel('Take a picture').setInputFiles(photo)
+  await page.getByLabel('Title').fill(title)
+  await findButton(page, 'Save and next').click()
+  await expect.poll(() => page.getByLabel('Title').inputValue()).toBe('')
+}
+
+/** Each lot as its number, its title and the count of its pictures. */
+const listLots = async (id: SaleId) =>
+  (await http.catalogue(id)).lots.map(
+    ({ item, lot, title }) => `${lot} ${title} ${detailsOf(item).images?.length ?? 0}`,
+  )
+
+/** Unlike Playwright's own tap, this one never scrolls. */
+async function tap(page: Page, text: string): Promise<void> {
+  const { height = 0, width = 0, x = 0, y = 0 } = (await page.getByText(text).boundingBox()) ?? {}
+  expect(y + height).toBeLessThanOrEqual(phone.viewport.height)
+  await page.touchscreen.tap(x + width / 2, y + height / 2)
+}
+
+test.runIf(here)(
+  'after the first lot, one with a picture and a title takes two taps and no scrolling',
+  async () => {
+    const { id, page } = await openCatalogue()
+    await startLots(page)
+    await page.getByLabel('Consignor').selectOption('Add a consignor…')
+    await keepScreenshot(page, 'cataloguing/consignor')
+    await page.getByLabel('Name', { exact: true }).fill('Mill House')
+    await page.getByLabel('Commission (%)').fill('15')
+    await findButton(page, 'Save').click()
+    await findButton(page, 'Save').waitFor({ state: 'detached' })
+    await addLot(page, 'Oak table')
+    await waitForText(page, 'Lot 1 was added.')
+    await keepScreenshot(page, 'cataloguing/next')
+
+    const [camera] = await Promise.all([page.waitForEvent('filechooser'), tap(page, 'Take a picture')])
+    await camera.setFiles(photo)
+    await findButton(page, 'Remove picture 1').waitFor()
+    await page.keyboard.type('Milk churn')
+    await keepScreenshot(page, 'cataloguing/filled')
+    expect(await findingsOn(page)).toEqual([])
+    expect(await page.getByRole('dialog').evaluate((one) => one.scrollHeight - one.clientHeight)).toBe(0)
+    await tap(page, 'Save and next')
+
+    await waitForText(page, 'Lot 2 was added.')
+    expect(await listLots(id)).toEqual(['1 Oak table 1', '2 Milk churn 1'])
+    expect(await http.auctionTerms(lotIdOf(id, '2'))).toMatchObject({
+      openingBid: 500,
+      private: { consignor: 'Mill House' },
+    })
+    await findButton(page, 'Close').click()
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+  },
+)
+
+test.runIf(here)(
+  'lots wait without a signal and over a reload, while a colleague takes their numbers',
+  async () => {
+    const { id, page } = await openCatalogue()
+    await findButton(page, 'Add a lot').waitFor()
+    await page.context().setOffline(true)
+    await findButton(page, 'Add a lot').click()
+    await page.getByLabel('Opening bid').fill('5')
+    await addLot(page, 'Anvil')
+    await addLot(page, 'Bellows')
+    await page.getByLabel('Lot number').fill('50')
+    await addLot(page, 'Cart')
+    await page.getByLabel('Take a picture').setInputFiles(photo)
+    await findButton(page, 'Remove picture 1').waitFor()
+    await waitForText(page, 'Waiting to send: 3 lots, 3 pictures.')
+    await keepScreenshot(page, 'cataloguing/waiting')
+    for (const lot of ['1', '50']) await http.createLot(id, { lot, title: 'Theirs', openingBid: 100 })
+
+    await page.route('**/pictures', (route) => route.abort())
+    await page.context().setOffline(false)
+    page.once('dialog', (warning) => warning.accept())
+    await page.reload()
+    await waitForText(page, 'Waiting to send: 3 lots, 3 pictures. Not finished: 1.')
+    await page.unrouteAll()
+    await waitForText(page, 'Number 1 was taken, so this is now lot 3.')
+    await waitForText(page, 'The sale already has a lot 50.')
+    await keepScreenshot(page, 'cataloguing/refused')
+    expect(await findingsOn(page)).toEqual([])
+
+    await findButton(page, 'Got it lot 3').click()
+    await findButton(page, 'Add a lot').click()
+    await submitDialog(page, { Title: 'Drill' }, 'Save and close')
+    await findButton(page, 'Edit lot 50').click()
+    await submitDialog(page, { 'Lot number': '50a' }, 'Save and close')
+    await page.locator('.unsent').waitFor({ state: 'detached' })
+    expect(await listLots(id)).toEqual([
+      '1 Theirs 0',
+      '2 Bellows 1',
+      '3 Anvil 1',
+      '50 Theirs 0',
+      '50A Cart 1',
+      '51 Drill 1',
+    ])
+  },
+)
+
+test.runIf(here)('a picture for an existing lot waits too', async () => {
+  const { id, page } = await openCatalogue()
+  await http.createLot(id, { lot: '1', title: 'Plough', openingBid: 100 })
+  await findButton(page, 'Plough').click()
+  await page.route('**/pictures', (route) => route.abort())
+  await page.getByLabel('Add pictures').setInputFiles(photo)
+  await page.getByAltText('Picture 1 of 1').waitFor()
+  await keepScreenshot(page, 'cataloguing/edit')
+  await submitDialog(page, {}, 'Save')
+  await waitForText(page, 'Waiting to send: 1 lot, 1 picture.')
+
+  await page.unrouteAll()
+  await page.locator('.unsent').waitFor({ state: 'detached' })
+  expect(await listLots(id)).toEqual(['1 Plough 1'])
+})
+
+test.runIf(here)(
+  'after a lost response, another person sends nothing, and two tabs send each lot once',
+  async () => {
+    const { id } = await createSale()
+    const device = await browser.newContext(phone)
+    const page = await device.newPage()
+    async function signIn(token: string, address: string): Promise<void> {
+      await page.goto(`${house.url}/#/sign-in/${token}`)
+      await page.waitForURL((url) => !url.hash.includes('sign-in'))
+      await page.goto(`${house.url}/#/${address}`)
+    }
+    await signIn(house.operatorToken(), `manage/${id}/catalogue`)
+    await startLots(page)
+
+    // The server gets the first lot under another key, as if it had forgotten this one, and the page hears nothing more.
+    let hasArrived = false
+    await device.route('**/sales/*/lots', async (route) => {
+      if (!hasArrived) await http.createLot(id, route.request().postDataJSON())
+      hasArrived = true
+    })
+    for (const title of ['Anvil', 'Bellows', 'Bellows']) await addLot(page, title)
+    await expect.poll(() => hasArrived).toBe(true)
+    await http.editAuction(lotIdOf(id, '1'), { title: 'Large anvil' })
+
+    await signIn(await tokenFor(house, 'other', 'seller'), 'office')
+    await waitForText(page, 'Someone else has unsent lots on this device: 3.')
+    expect(await page.locator('main').textContent()).not.toContain('Bellows')
+    await page.reload()
+    await device.unrouteAll({ behavior: 'ignoreErrors' })
+    const tab = await device.newPage()
+    await tab.goto(`${house.url}/#/office`)
+    await waitForText(tab, 'Someone else has unsent lots')
+    expect(await listLots(id)).toEqual(['1 Large anvil 1'])
+
+    await signIn(house.operatorToken(), 'office')
+    await expect.poll(async () => (await listLots(id)).length).toBeGreaterThanOrEqual(3)
+    for (const one of [page, tab]) await one.locator('.unsent').waitFor({ state: 'detached' })
+    expect(await listLots(id)).toEqual(['1 Large anvil 1', '2 Bellows 1', '3 Bellows 1'])
+    await device.close()
+  },
+)
+
+test.runIf(here)('a device that cannot store a lot says so, and still sends it', async () => {
+  const { id, page } = await openCatalogue()
+  await startLots(page)
+  await page.evaluate("void (IDBDatabase.prototype.transaction = () => { throw new Error('full') })")
+  await page.route('**/pictures', (route) => route.abort())
+  await addLot(page, 'Anvil')
+  await waitForText(page, 'This device cannot store unsent lots.')
+
+  await page.unrouteAll()
+  await waitForText(page, 'Lot 1 was added.')
+  expect(await listLots(id)).toEqual(['1 Anvil 1'])
+  expect(await page.getByText('This device cannot store').count()).toBe(0)
+  await page.close()
+})
