@@ -8,13 +8,14 @@ import { randomBytes } from 'node:crypto'
 import type { Command } from 'commander'
 import type { AuctionView, Standing } from '../../protocol/auctions/auction-view.ts'
 import { factsOfFormat, isShortOfAskingBid, showsRanks } from '../../protocol/auctions/formats.ts'
-import type { AuctionId } from '../../protocol/ids.ts'
+import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import { rejections } from '../../protocol/rejection-codes.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
 import { callRoute } from '../core/api/call.ts'
 import {
   amountText,
   type BidOutcome,
+  ClientError,
   type HouseHttp,
   isEnded,
   SealedBids,
@@ -33,6 +34,7 @@ import { untilEnded } from './watch.ts'
 
 interface BidderOptions extends TargetOptions {
   readonly as?: string
+  readonly requestId?: RequestId
 }
 
 /** Clients that are authenticated as the bidder. */
@@ -56,6 +58,14 @@ interface BidOptions extends KeepOptions, MultiplierOptions {
 
 const withBidder = (command: Command): Command =>
   withTargetOptions(command.option('--as <name>', 'bid as this named bidder, who is registered on first use'))
+
+const requestIdOption = [
+  '--request-id <id>',
+  'repeat a request whose outcome was unknown; it counts once, and its outcome is printed',
+] as const
+
+const pickRequestId = ({ requestId }: BidderOptions): Pick<BidderOptions, 'requestId'> =>
+  requestId === undefined ? {} : { requestId }
 
 const withKeep = (command: Command): Command =>
   command.option(
@@ -84,6 +94,7 @@ function registerBid(program: Command, io: Io): void {
       .option('--keep-higher', 'refuse the bid if it would lower your absentee or sealed bid')
       .option('--quantity <count>', 'number of units in a multi-unit auction; the amount is per unit')
       .option(...multiplierOption)
+      .option(...requestIdOption)
       .option('--lot-version <number>', 'refuse the bid if the lot was edited after this version'),
   )
     .addHelpText(
@@ -138,6 +149,7 @@ function registerBid(program: Command, io: Io): void {
             ...units,
             ...confirmed,
             ...seen,
+            ...pickRequestId(options),
             ...(options.keepHigher && { mayLower: false }),
           })
         }
@@ -218,6 +230,7 @@ function registerOtherVerbs(program: Command, io: Io): void {
     program
       .command('buy-now')
       .description('buy at the buy-now price, while it is offered')
+      .option(...requestIdOption)
       .option(...multiplierOption)
       .argument('<id>', 'id of the auction'),
   )
@@ -226,7 +239,7 @@ function registerOtherVerbs(program: Command, io: Io): void {
       const auctionId = readAuctionId(id)
       await asBidder(options, io, auctionId, (view) => {
         const confirmed = confirmMultiplier(options, view, view.buyNow ?? view.askingBid)
-        return ({ session }) => session.buyNow({ auctionId, ...confirmed })
+        return ({ session }) => session.buyNow({ auctionId, ...confirmed, ...pickRequestId(options) })
       })
     })
 
@@ -252,6 +265,7 @@ function registerOtherVerbs(program: Command, io: Io): void {
         'withdraw a sealed or absentee bid or, after a correction of the lot, the unused part of your maximum',
       )
       .argument('<id>', 'id of the auction')
+      .option(...requestIdOption)
       .option('--amount <amount>', 'in a multi-unit auction, withdraw only the bid at this price'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo withdraw-bid ID')
@@ -259,7 +273,7 @@ function registerOtherVerbs(program: Command, io: Io): void {
       const auctionId = readAuctionId(id)
       await asBidder(options, io, auctionId, ({ currency }) => {
         const price = options.amount === undefined ? {} : { amount: readAmount(options.amount, currency) }
-        return ({ session }) => session.withdrawBid({ auctionId, ...price })
+        return ({ session }) => session.withdrawBid({ auctionId, ...price, ...pickRequestId(options) })
       })
     })
 }
@@ -281,6 +295,7 @@ async function asBidder(
   const view = await target.http(undefined, { isUrgent: true }).auction(auctionId)
   const ask = prepare(view)
   const bidder = await openAsBidder(target, options.as)
+  reportSlowBids(bidder.session, io)
   try {
     const outcome = await ask(bidder)
     // The response has no rank, because other bids can change it. Fetch the current rank separately.
@@ -288,14 +303,50 @@ async function asBidder(
     const you = isRanked ? (await bidder.http.auction(auctionId)).you : undefined
     const isNews = isRanked && you?.status === 'none'
     printOutcome(target, view, isNews ? { ...outcome, you } : outcome, io)
+  } catch (error) {
+    throw explainUnknownOutcome(error, view)
   } finally {
     bidder.session.close()
   }
 }
 
+/** Lots wait ten minutes for a slow server, and so does a bid. A server that is down ends the session much sooner. */
+const bidPatienceMs = 600_000
+const slowBidMs = 10_000
+
+/** Tells the user that a bid is still waiting, and lets Ctrl-C end the wait. */
+function reportSlowBids(session: Session, io: Io): void {
+  session.on('bid', ({ outcome }) => {
+    const timer = setTimeout(
+      () => note(io, 'no response yet; still trying (press Ctrl-C to stop)'),
+      slowBidMs,
+    )
+    const stop = (): void => session.close()
+    io.signal.addEventListener('abort', stop)
+
+    const end = (): void => {
+      clearTimeout(timer)
+      io.signal.removeEventListener('abort', stop)
+    }
+    outcome.then(end, end)
+  })
+}
+
+/** Says how to learn the outcome of a request that got no response. Returns any other error as it is. */
+function explainUnknownOutcome(error: unknown, { formatTerms }: AuctionView): unknown {
+  if (!(error instanceof ClientError) || error.code !== 'outcome_unknown') return error
+  const { code, frameCode, requestId } = error
+
+  // Each run makes a new commitment, so an earlier request id would not fit.
+  const canRepeat = requestId && frameCode === undefined && formatTerms?.['revealForMs'] === undefined
+  const repeat = canRepeat ? `, or repeat this command with --request-id ${requestId}` : ''
+  const text = `no decision arrived, so the request may or may not have counted: check with martillo bids${repeat}`
+  return new CliFailure(exitCodes.unreachable, text, { code, ...(canRepeat && { requestId }) })
+}
+
 async function openAsBidder(target: Target, name: string | undefined): Promise<Bidder> {
   // Behind a load balancer, an attempt may land on a frozen server and the next on a healthy one.
-  const urgent = { isUrgent: true, firstAttemptsMax: 5 }
+  const urgent = { isUrgent: true, firstAttemptsMax: 5, bidPatienceMs }
   const given = name === undefined ? target.givenToken : undefined
   const { token, session } =
     given === undefined

@@ -349,6 +349,24 @@ const bidding: readonly Scenario[] = [
     },
   },
   {
+    title: 'CLIENT45 a bid ends a long backoff, and is then tried every second',
+    async play(house, driver) {
+      driver.tell({ do: 'connect', url: house.url, token: 'a.b.c' })
+      const line = await house.greeted()
+      line.close(1013)
+      await driver.hear('state', { name: 'reconnecting', reason: 'overloaded' })
+
+      const sinceMs = performance.now()
+      driver.tell(bid)
+      const early = await house.line()
+      ok(performance.now() - sinceMs < 7_000, 'the bid has waited for the backoff')
+      early.drop()
+      const { retryInMs } = await driver.hear('state', { name: 'reconnecting', reason: 'connection_lost' })
+      ok(Number(retryInMs) <= 1_000, `it comes again after ${retryInMs} ms`)
+      await (await house.greeted()).next('place_bid')
+    },
+  },
+  {
     title: 'CLIENT8 an unanswered bid is sent again on the next socket, with its id and age',
     async play(house, driver) {
       driver.tell({ do: 'connect', url: house.url, token: 'a.b.c' })

@@ -79,7 +79,8 @@ export interface SessionOptions {
   /** Always races slow attempts, for a session that is opened in order to bid. */
   readonly isUrgent?: boolean
   /**
-   * How long a bid or order waits for a response, across reconnects, before it is rejected. Default: 60,000.
+   * How long a bid or order waits for a response, across reconnects, before it is rejected. Default: 600,000 for
+   * a bid, because lots wait that long for a slow server, and 60,000 for an order.
    */
   readonly bidPatienceMs?: number
 }

@@ -199,11 +199,13 @@ describe('connecting', () => {
       bidding.session.close()
     })
 
-    it('a bid does not hurry a house that is overloaded', () => {
+    it('a bid gets one immediate attempt even at an overloaded server', () => {
       const { session, transport } = crowded()
       transport.last.drop(1013)
       acts['a bid'](session).catch(() => undefined)
-      expect(transport.sockets).toHaveLength(1)
+      expect(transport.sockets).toHaveLength(2)
+      transport.last.drop(1013)
+      expect(session.state.retryInMs).toBeGreaterThanOrEqual(7_500)
       session.close()
     })
   })
@@ -507,6 +509,66 @@ describe('bids', () => {
     expect(result.error).toMatchObject({ code: 'outcome_unknown' })
     expect(result.error?.message).toContain('r1')
     expect(session.pendingBids).toBe(0)
+  })
+
+  it('CLIENT45 a bid ends any backoff, and is then tried every second without using up attempts', () => {
+    const { clock, session, transport } = start({ attemptsMax: 8 })
+    for (let attempt = 1; attempt < 7; attempt++) {
+      transport.last.drop()
+      clock.advance(session.state.retryInMs as number)
+    }
+    let failed = transport.last
+    failed.drop()
+    expect(session.state.retryInMs).toBeGreaterThan(10_000)
+
+    track(session.placeBid({ auctionId, amount: 500 }))
+    for (let second = 0; second < 10; second++) {
+      expect(transport.last).not.toBe(failed)
+      failed = transport.last
+      failed.drop()
+      clock.advance(1_000)
+    }
+    transport.last.hello()
+    expect(transport.last.sentOf('place_bid')).toHaveLength(1)
+  })
+
+  it('CLIENT45 a stream of bids does not hammer an overloaded server', () => {
+    const { clock, session, transport } = open()
+    const closed = transport.last
+    track(session.placeBid({ auctionId, amount: 500 }))
+    closed.drop(1013)
+    track(session.placeBid({ auctionId, amount: 600 }))
+    clock.advance(7_000)
+    expect(transport.last).toBe(closed)
+  })
+
+  it('CLIENT9 a bid waits as long as lots do', () => {
+    const { clock, session } = start()
+    track(session.placeBid({ auctionId, amount: 500 }))
+    clock.advance(599_999)
+    expect(session.pendingBids).toBe(1)
+    clock.advance(1)
+    expect(session.pendingBids).toBe(0)
+  })
+
+  it('CLIENT9 a bid that was given up is never sent again, even if two copies were refused', async () => {
+    const { clock, session, transport } = open({ bidPatienceMs: 100 })
+    const { settled } = track(session.placeBid({ auctionId, amount: 500 }))
+    const replyTo = transport.last.sentOf('place_bid')[0]?.id as number
+    for (const code of ['unavailable', 'overloaded'] as const)
+      transport.last.push({ type: 'error', replyTo, code, message: '' })
+    clock.advance(1_000)
+    await settled
+    expect(transport.last.sentOf('place_bid')).toHaveLength(1)
+  })
+
+  it('CLIENT9 a look-up stays too old to count on the next socket', () => {
+    const { clock, session, transport } = open()
+    void session.lookUpBid({ auctionId, amount: 500, requestId: 'lost' as RequestId })
+    transport.last.drop()
+    clock.advance(1_000)
+    transport.last.hello()
+    expect(transport.last.sentOf('place_bid')).toMatchObject([{ requestId: 'lost', ageMs: 86_400_000 }])
   })
 
   it('CLIENT9 an unknown outcome that is final ends a bid at once', async () => {

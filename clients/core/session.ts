@@ -46,7 +46,8 @@ import { type FollowListener, Streams } from './streams/streams.ts'
 
 export { socketUrl } from './connection/dialer.ts'
 
-const bidPatienceMsDefault = 60_000
+/** A server never carries out a request of this age. It only repeats its decision, if it has made one. */
+const lookUpAgeMs = 86_400_000
 
 type FeedFrame = Extract<
   ServerFrame,
@@ -100,7 +101,7 @@ export class Session extends Opaque {
     this.#bids = new PendingRequests({
       clock: options.clock,
       random: options.random,
-      patienceMs: options.bidPatienceMs ?? bidPatienceMsDefault,
+      patienceMs: options.bidPatienceMs,
       send: (frame) => this.#batcher.send(frame),
       onAccepted: (frame) => this.#subscriptions.onAccepted(frame),
     })
@@ -328,6 +329,17 @@ export class Session extends Opaque {
     return this.#place(requestId, (base) => ({ type: 'place_bid', ...base, ...bid }))
   }
 
+  /**
+   * Finds out what became of a bid that ended as `outcome_unknown`, and never places it. Pass the same fields and request id.
+   * Resolves with `undefined` if the server has no record of it.
+   */
+  lookUpBid(bid: BidRequest & { readonly requestId: RequestId }): Promise<BidOutcome | undefined> {
+    const retry = { ...bid, ageMs: lookUpAgeMs }
+    return this.placeBid(retry).catch((error: ClientError) =>
+      error.frameCode === 'outcome_unknown' ? undefined : Promise.reject(error),
+    )
+  }
+
   /** Buys at the buy-now price. Retried like `placeBid`. */
   buyNow({
     requestId,
@@ -375,7 +387,7 @@ export class Session extends Opaque {
   trade(request: OrderRequest): Promise<OrderOutcome> {
     if (this.state.name === 'closed') return Promise.reject(this.#closedError(this.state.reason))
     const id = this.#connection.nextFrameId()
-    this.#connection.hurry()
+    if (this.#bids.size === 0) this.#connection.hurry()
     // A trading session can have its orders cancelled when the socket closes.
     if (request.type === 'open_session') this.#demand?.hold()
     return this.#holdUntil(this.#bids.place(id, { ...request, id } as OrderFrame))

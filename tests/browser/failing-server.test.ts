@@ -321,7 +321,7 @@ describe.runIf(here)('with one server', () => {
 
   test.each([
     ['briefly', 0, 'Your bid was accepted', 1],
-    ['for minutes', 120_000, 'Your bid was not placed', 0],
+    ['for minutes', 600_000, 'Your bid was not placed', 0],
   ])(
     'ROOM7 the site is down %s: her page says so, and later what became of her bid',
     async (_, skipMs, words, bidCount) => {
@@ -343,6 +343,10 @@ describe.runIf(here)('with one server', () => {
       await waitForText(page, 'The site is not responding')
       await waitForText(page, 'Your bid is still being sent')
       await page.clock.fastForward(skipMs)
+      if (bidCount === 0) {
+        await waitForText(page, 'Your bid may not have arrived')
+        await page.clock.fastForward(61_000)
+      }
       await keepScreenshot(page, `failing-5-down-${bidCount}`)
 
       house = await start()

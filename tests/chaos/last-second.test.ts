@@ -20,8 +20,9 @@ test('FAIR10 lots wait for a starved server, and for a slow room', { timeout: 1_
   const failures = [
     ['owner', 'starve'],
     ['other server', 'slow return'],
+    ['other server', 'starved return'],
   ] as const
   const report = await playLastSeconds(failures, optionsOfTest(testSeed))
   expect(splitMisses(report).faults, describeReport(report)).toEqual([])
-  expect(report.counts).toMatchObject({ failures: 2, lost: 0, refusedAsLate: 0, neverJudged: 0 })
+  expect(report.counts).toMatchObject({ failures: 3, lost: 0, refusedAsLate: 0, neverJudged: 0 })
 })

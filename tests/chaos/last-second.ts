@@ -28,7 +28,7 @@ import { type Drill, type DrillOptions, type DrillReport, openLimits, tooSlow } 
 import { actingMonitor } from './faults.ts'
 import { pause } from './load.ts'
 import { Namespaces } from './network.ts'
-import { playSlowReturn } from './slow-return.ts'
+import { playSlowReturn, type ReturnKind } from './slow-return.ts'
 import { starve } from './starve.ts'
 
 const roles = ['owner', 'other server', 'leader', 'follower', 'monitor', 'machine'] as const
@@ -37,7 +37,7 @@ const kinds = ['kill', 'freeze', 'cut', 'cut incoming', 'cut outgoing', 'cut fro
 const serverKinds = ['stop', 'starve'] as const
 export type Failure = readonly [
   role: (typeof roles)[number],
-  kind: (typeof kinds)[number] | (typeof serverKinds)[number] | 'slow return',
+  kind: (typeof kinds)[number] | (typeof serverKinds)[number] | ReturnKind,
 ]
 
 const everyFailure: readonly Failure[] = [
@@ -47,6 +47,7 @@ const everyFailure: readonly Failure[] = [
     ['other server', kind],
   ]),
   ['other server', 'slow return'],
+  ['other server', 'starved return'],
 ]
 export const failureKinds: readonly string[] = [...new Set(everyFailure.map(([, kind]) => kind))]
 
@@ -87,6 +88,10 @@ export class LastSecondBidders {
     readonly record: BidRecord
   }[] = []
   #amount = 0
+  /** The longest that a bid has waited for its outcome. */
+  slowestBidMs = 0
+  /** Why bids got no outcome. It includes those that a busy test process sent too late for the record. */
+  readonly failures: string[] = []
 
   constructor(urls: readonly string[], operatorToken: string) {
     this.#urls = urls
@@ -136,10 +141,11 @@ export class LastSecondBidders {
   async #bid({ session, token }: Bidder, auctionId: AuctionId): Promise<void> {
     this.#amount += 1_000
     const bid = { amount: this.#amount, requestId: randomUUID() as RequestId }
-    // The record counts a bid that gets no outcome.
+    const sentMs = Date.now()
     const outcome = await this.#record
       .placeBid(session, { ...bid, auctionId, kind: 'exact' })
-      .catch(() => undefined)
+      .catch((error: unknown) => void this.failures.push(`a bid got no outcome: ${error}`))
+    this.slowestBidMs = Math.max(this.slowestBidMs, Date.now() - sentMs)
     if (outcome?.type === 'bid_accepted')
       this.#accepted.push({ token, auctionId, record: { ...bid, outcome: 'accepted', seq: outcome.seq } })
   }
@@ -214,12 +220,18 @@ export async function playLastSeconds(
     }
 
     const fairness = bidders.read()
+    missed.push(...bidders.failures)
     if (fairness.sentInTime === 0) missed.push('no bid was sent in time')
     if (fairness.longestStaleMs > staleMsMax)
       missed.push(
         `${tooSlow}an old price was shown as live for ${fairness.longestStaleMs} ms, at most ${staleMsMax} ms`,
       )
-    const counts = { failures: rounds.length, ...fairness, ...(await bidders.countLost()) }
+    const counts = {
+      failures: rounds.length,
+      ...fairness,
+      slowestBidMs: bidders.slowestBidMs,
+      ...(await bidders.countLost()),
+    }
     if (counts.lost > 0) missed.push(`${counts.lost} acknowledged bids are not in the history`)
     const passed = missed.length === 0
     return {
@@ -253,8 +265,8 @@ async function playRound(
 ): Promise<string[]> {
   const [role, kind] = failure
   const server = cluster.servers[role === 'owner' ? 0 : 1] as Station
-  if (kind === 'slow return')
-    return await playSlowReturn(cluster, (fail) => bidders.play(fail, closesAfterMs), note)
+  if (kind === 'slow return' || kind === 'starved return')
+    return await playSlowReturn(kind, cluster, (fail) => bidders.play(fail, closesAfterMs), note)
 
   if (kind === 'stop') {
     let restarted: Promise<unknown> | undefined

@@ -1,7 +1,8 @@
 /**
- * A round of the last-second chaos test: a room needs four times the recovery time to move to another server.
+ * Two rounds of the last-second chaos test, in which a room needs far longer than the recovery time to move to another server.
  *
- * The guests arrive at a fixed rate, so the round is the same on any machine. `bench room-slow` slows the server instead.
+ * In a slow return, the guests arrive at a fixed rate, so the round is the same on any machine. In a starved return, they all
+ * come together, to a server that runs for 2 ms in every 62.
  */
 
 import { randomUUID } from 'node:crypto'
@@ -16,10 +17,16 @@ import type { TestCluster } from '../support/cluster.ts'
 import { until } from '../support/processes.ts'
 import type { Station } from '../support/station.ts'
 import { pause } from './load.ts'
+import { starve } from './starve.ts'
 
-const guestCount = 600
+const sizes = {
+  'slow return': { guestCount: 600, lotCount: 2 },
+  // Enough lots for the return to outlast the five recovery times that the starved server's own silences can add.
+  'starved return': { guestCount: 800, lotCount: 50 },
+}
+export type ReturnKind = keyof typeof sizes
+
 const guestsPerSecond = 30
-const lotCount = 2
 const recoveryMs = 5_000
 const timeoutMs = 300_000
 
@@ -60,6 +67,7 @@ class Room {
  * resolves when its own bids have their outcomes.
  */
 export async function playSlowReturn(
+  kind: ReturnKind,
   cluster: TestCluster,
   bidThrough: (fail: () => Promise<void>) => Promise<void>,
   note: (text: string) => void,
@@ -68,9 +76,14 @@ export async function playSlowReturn(
   const operator = connectHttp(survivor.url, cluster.operatorToken())
   const balancer = new Balancer(victim.url, survivor.url)
   const { guests } = balancer
+  const { guestCount, lotCount } = sizes[kind]
+  const isStarved = kind === 'starved return'
+  const otherUrls = isStarved ? [survivor.url] : []
+  let endStarving: (() => Promise<void>) | undefined
 
   try {
-    while (guests.length < guestCount) await Promise.all(range(20).map(() => balancer.connectGuest()))
+    while (guests.length < guestCount)
+      await Promise.all(range(20).map(() => balancer.connectGuest(otherUrls)))
     // The lots get their real close only when the room has loaded them, however long that takes.
     const terms = { title: 'A lamp', openingBid: 1_000, durationMs: 3_600_000 }
     const lots = await Promise.all(range(lotCount).map(() => operator.createAuction(terms)))
@@ -88,7 +101,8 @@ export async function playSlowReturn(
       )
       victim.signal('SIGKILL')
       const failedMs = Date.now()
-      await balancer.moveInWaves()
+      if (isStarved) endStarving = starve(survivor, 2, 60)
+      else await balancer.moveInWaves()
       await until(
         'the room is back, or a lot has closed',
         () => room.waiting.size === 0 || room.hasClosed,
@@ -97,14 +111,16 @@ export async function playSlowReturn(
       returnMs = Date.now() - failedMs
     })
 
+    await endStarving?.()
     await until('a lot closes in the end', () => room.hasClosed, timeoutMs)
     await operator.configureHouse({ recoveryMs: recoveryMsDefault })
 
     if (room.waiting.size > 0)
       return [`${room.waiting.size} of ${guestCount} guests were not back before the close`]
     note(`the room was back after ${returnMs} ms, with a recovery time of ${recoveryMs} ms`)
-    return []
+    return returnMs > recoveryMs ? [] : ['the room was back too soon to show that lots wait']
   } finally {
+    await endStarving?.()
     for (const guest of guests) guest.close()
   }
 }
@@ -121,16 +137,16 @@ class Balancer {
     this.#toUrl = toUrl
   }
 
-  async connectGuest(): Promise<void> {
+  async connectGuest(otherUrls: readonly string[]): Promise<void> {
     const url = this.#fromUrl
     const { token } = await connectHttp(url).registerBuyer({ name: 'A guest' })
     const place = this.guests.length
     const transport: Transport = {
-      open: (_, ...rest) =>
-        nodeTransport.open(socketUrl(place < this.#movedCount ? this.#toUrl : url), ...rest),
+      open: (address, ...rest) =>
+        nodeTransport.open(place < this.#movedCount ? socketUrl(this.#toUrl) : address, ...rest),
     }
     const platform = { transport, clock: systemClock, random: Math.random, newId: randomUUID }
-    this.guests.push(new Session({ ...platform, url, token: () => token, batches: true }))
+    this.guests.push(new Session({ ...platform, url, otherUrls, token: () => token, batches: true }))
   }
 
   async moveInWaves(): Promise<void> {

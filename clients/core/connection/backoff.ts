@@ -16,6 +16,9 @@ export interface BackoffOptions {
 
 export const defaultBackoff: BackoffOptions = { baseMs: 250, topMs: 15_000 }
 
+/** The longest step while a bid is pending or a lot is about to close. */
+export const urgentStepMsMax = 4_000
+
 const soonMsMax = 50
 
 export class Backoff {

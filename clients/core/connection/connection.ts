@@ -17,15 +17,15 @@ import { type CloseMeaning, meaningOfClose } from '../../../protocol/socket/clos
 import type { ServerFrame, ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import type { SessionEvents, SessionOptions, SessionReason, SessionState } from '../session-types.ts'
 import { Addresses } from './addresses.ts'
-import { Backoff, defaultBackoff } from './backoff.ts'
+import { Backoff, defaultBackoff, urgentStepMsMax } from './backoff.ts'
 import { Dialer, type Line } from './dialer.ts'
 import { Heartbeat } from './heartbeat.ts'
 import type { PendingRequests } from './pending-requests.ts'
 import { SpareConnection } from './spare-connection.ts'
 import { limitWait, Tokens } from './tokens.ts'
 
-/** The longest step of the backoff while a bid is pending or a lot is about to close. */
-const urgentStepMsMax = 4_000
+/** While a bid is pending, the next attempt follows a failed one after between once and twice this time. */
+const bidRetryMs = 500
 /**
  * A connection that stayed open this long counts as healthy, so the session reconnects without backoff when
  * it is lost.
@@ -81,8 +81,12 @@ export class Connection {
   #nextFrameId = 1
   /** Consecutive attempts that ended without a `hello`. */
   #failures = 0
-  /** Set while a reconnect waits for its random time within the server's `spreadMs`. A new bid or order ends the wait. */
-  #isSpread = false
+  /** Set while the next attempt waits for its time. */
+  #isWaiting = false
+  /** When the backoff lets the next attempt begin (monotonic ms). */
+  #dueMs = 0
+  /** Whether the attempt comes before that, for a bid. It then counts neither for the backoff nor against `attemptsMax`. */
+  #isEarly = false
   /** Whether the last connection went over HTTP, so that the next attempt need not find out again. */
   #areSocketsBlocked = false
   #isOnline = true
@@ -185,9 +189,15 @@ export class Connection {
     this.#timers.add(cancel)
   }
 
-  /** Call when a bid or an order is waiting. It ends a wait that serves only to spread a crowd's reconnects. */
+  /** Call before a bid is placed. It ends any wait for a connection, unless an earlier bid is already setting the pace. */
   hurry(): void {
-    if (this.#isSpread) this.#reconnectNow()
+    if (this.isLive || this.#owner.bids.hasBids) return
+    this.#spare.hurry()
+    if (!this.#isWaiting) return
+
+    this.#cancelTimers()
+    this.#isEarly = true
+    this.connect()
   }
 
   networkChanged(isOnline: boolean): void {
@@ -220,7 +230,6 @@ export class Connection {
     this.#abandon('done')
     this.#backoff.reset()
     this.#failures = 0
-    this.#isSpread = false
     this.#enterRetry({ reason: 'idle' })
   }
 
@@ -235,7 +244,7 @@ export class Connection {
   /** Starts an attempt, as soon as there is a token for it. */
   connect(): void {
     if (this.state.name === 'closed') return
-    this.#isSpread = false
+    this.#isWaiting = false
     const generation = this.#generation
     const proceed = (token: string | undefined): void => {
       if (generation === this.#generation) this.#connectWith(token)
@@ -312,6 +321,8 @@ export class Connection {
   #cancelTimers(): void {
     for (const cancel of this.#timers) cancel()
     this.#timers.clear()
+    this.#isWaiting = false
+    this.#isEarly = false
   }
 
   /** Drops the socket and everything that belonged to it. Attempts to open another go on. */
@@ -393,13 +404,13 @@ export class Connection {
 
   /** Abandons the socket and schedules the next attempt, or closes the session if no attempts are left. */
   #lose(reason: SessionReason, { isLate = false, ...cause }: Loss = {}): void {
-    const { clock } = this.#options
+    const wasEarly = this.#isEarly
     this.#abandon(reason)
     if (this.state.name === 'open') {
       // The spare may have an attempt in flight, and has changed the order of the addresses.
       this.#dialer.disown()
       this.addresses.postpone(this.url)
-    } else this.#failures += 1
+    } else if (!wasEarly) this.#failures += 1
     if (this.#failures >= this.#attemptsMax) {
       this.end(reason === 'token' ? reason : 'unreachable')
       return
@@ -407,14 +418,33 @@ export class Connection {
 
     this.#attemptUrl = this.addresses.take()
 
-    const isSoon = !isLate && this.state.name === 'open' && clock.monotonicMs() - this.#openedMs >= steadyMs
-    // After a drain, clients have already left at random times. A pending bid must not wait either.
-    const spreadMs = reason === 'drain' || this.#owner.bids.size > 0 ? undefined : this.heartbeat.spreadMs
-    this.#isSpread = isSoon && spreadMs !== undefined
-    const stepMsMax = this.#isUrgent() ? urgentStepMsMax : undefined
-    const retryInMs = isSoon ? this.#backoff.soon(spreadMs) : this.#backoff.next(isLate, stepMsMax)
+    const { clock, random } = this.#options
+    const nowMs = clock.monotonicMs()
+    const backoffMs =
+      wasEarly && !isLate ? Math.max(0, this.#dueMs - nowMs) : this.#chooseDelay(reason, isLate)
+    this.#dueMs = nowMs + backoffMs
+
+    // More attempts would only burden an overloaded server, or the application's source of tokens.
+    const mayHurry = this.#owner.bids.hasBids && !isLate && !reason.startsWith('token')
+    const delayMs = mayHurry ? Math.min(backoffMs, bidRetryMs * (1 + random())) : backoffMs
+    this.#isEarly = delayMs < backoffMs
+    this.#isWaiting = true
+
+    const retryInMs = Math.round(delayMs)
     this.later(retryInMs, () => this.connect())
     this.#enterRetry({ reason, retryInMs, ...cause })
+  }
+
+  #chooseDelay(reason: SessionReason, isLate: boolean): number {
+    const wasSteady =
+      this.state.name === 'open' && this.#options.clock.monotonicMs() - this.#openedMs >= steadyMs
+    if (isLate || !wasSteady)
+      return this.#backoff.next(isLate, this.#isUrgent() ? urgentStepMsMax : undefined)
+
+    // After a drain, clients have already left at random times. A pending bid must not wait either.
+    return this.#backoff.soon(
+      reason === 'drain' || this.#owner.bids.size > 0 ? undefined : this.heartbeat.spreadMs,
+    )
   }
 
   /** The peer does not speak the protocol. That ends the session only at an address that the caller chose. */
@@ -471,7 +501,6 @@ export class Connection {
     this.#cancelTimers()
     this.#backoff.reset()
     this.#failures = 0
-    this.#isSpread = false
     const generation = ++this.#generation
 
     this.#line = line

@@ -34,6 +34,9 @@ interface Pending {
   isHeldBack: boolean
 }
 
+/** Lots wait this long for a slow server, and the server remembers a request id for as long. */
+const bidPatienceMs = 600_000
+const orderPatienceMs = 60_000
 const pendingMax = 10_000
 const retryBaseMs = 200
 const retryTopMs = 5_000
@@ -45,7 +48,7 @@ const copiesMax = 16
 export interface PendingRequestsOptions {
   readonly clock: Clock
   readonly random: Random
-  readonly patienceMs: number
+  readonly patienceMs: number | undefined
   /** Sends a frame. Returns false if no socket is open. */
   readonly send: (frame: RequestFrame) => boolean
   /** Called before the bid's promise resolves, whichever connection has brought the response. */
@@ -89,7 +92,7 @@ export class PendingRequests {
         isCopied: false,
         isHeldBack: false,
       }
-      const { clock, patienceMs } = this.#options
+      const { clock, patienceMs = 'requestId' in frame ? bidPatienceMs : orderPatienceMs } = this.#options
       bid.cancelTimers.push(clock.setTimer(patienceMs, () => this.#giveUp(id, 'the request timed out')))
       this.#pending.set(id, bid)
       this.#send(bid)
@@ -104,12 +107,16 @@ export class PendingRequests {
   #withAge({ frame, sentMs }: Pending): RequestFrame {
     if (sentMs === undefined || !('requestId' in frame)) return frame
     // A retry's age is at least 1 ms, because 0 means a first attempt.
-    return { ...frame, ageMs: Math.max(1, Math.ceil(this.#options.clock.monotonicMs() - sentMs)) }
+    return {
+      ...frame,
+      ageMs: Math.max(frame.ageMs || 1, Math.ceil(this.#options.clock.monotonicMs() - sentMs)),
+    }
   }
 
   /** Whether a bid is pending, as opposed to only orders. */
   get hasBids(): boolean {
-    return [...this.#pending.values()].some(({ frame }) => 'requestId' in frame)
+    for (const { frame } of this.#pending.values()) if ('requestId' in frame) return true
+    return false
   }
 
   /** Whether a bid is due to be sent over a second connection. None is while an earlier copy is unanswered. */
@@ -182,7 +189,9 @@ export class PendingRequests {
     const bid = this.#pending.get(error.replyTo as number)
     if (bid === undefined) return false
     if (error.final === true && error.code === 'outcome_unknown') {
-      this.#take(error.replyTo)?.settle(new ClientError('outcome_unknown', error.message))
+      this.#take(error.replyTo)?.settle(
+        new ClientError('outcome_unknown', error.message, { frameCode: error.code }),
+      )
       return true
     }
     bid.isHeldBack ||= error.code === 'overloaded' || error.code === 'rate_limited'
@@ -200,7 +209,10 @@ export class PendingRequests {
     const step = retryAfterMs ?? Math.min(retryTopMs, retryBaseMs * 2 ** Math.min(bid.retries, 20))
     bid.retries += 1
     const delayMs = Math.round(step * (1 + random() / 2))
-    const [patience] = bid.cancelTimers as [() => void]
+
+    // A forgotten timer would send the request after its caller has been told that it failed.
+    const [patience, cancelRetry] = bid.cancelTimers as [() => void, (() => void)?]
+    cancelRetry?.()
     bid.cancelTimers = [patience, clock.setTimer(delayMs, () => this.#send(bid))]
   }
 

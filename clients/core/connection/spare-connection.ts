@@ -14,7 +14,7 @@
 import type { ServerFrame, ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import type { Clock, Random } from '../ports.ts'
 import type { Addresses } from './addresses.ts'
-import { Backoff, defaultBackoff } from './backoff.ts'
+import { Backoff, defaultBackoff, urgentStepMsMax } from './backoff.ts'
 import type { Line } from './dialer.ts'
 import type { PendingRequests } from './pending-requests.ts'
 
@@ -135,7 +135,12 @@ export class SpareConnection {
   retry(isLate = false): void {
     this.#cancelWait?.()
     this.#failures += 1
-    this.#openLater(this.#backoff.next(isLate))
+    this.#openLater(this.#backoff.next(isLate, this.#options.bids.hasBids ? urgentStepMsMax : undefined))
+  }
+
+  /** Starts an attempt that is waiting for its time. */
+  hurry(): void {
+    if (this.#cancelWait !== undefined) this.#open()
   }
 
   #openLater(delayMs: number): void {

@@ -24,7 +24,6 @@ export interface SentBid {
   readonly title: string | undefined
   /** The amount or the commitment. Absent for a purchase at a set price. */
   readonly offer: number | string | undefined
-  readonly atMs: number
   readonly status: 'sending' | 'unconfirmed' | 'accepted' | 'not_placed'
   readonly reason?: string
 }
@@ -108,7 +107,6 @@ export class SentBids {
       auctionId: frame.auctionId,
       title: auction?.title,
       offer,
-      atMs: Date.now(),
       status: 'sending',
     }
     const page = location.hash
@@ -168,8 +166,11 @@ export class SentBids {
   async #lookUp(bid: SentBid): Promise<void> {
     const { http, session } = this.#app
     if (this.#isLatest(bid)) this.#show({ ...bid, status: 'unconfirmed' })
+
+    // The session may have sent the bid again just before it gave up, or before the reload.
+    const lastSentMs = Date.now()
     while (this.#isLatest(bid)) {
-      const isLate = Date.now() - bid.atMs > inTransitMs
+      const isLate = Date.now() - lastSentMs > inTransitMs
       const mayBeStale = watchForStaleReads()
       try {
         const auction = await http.auction(bid.auctionId)

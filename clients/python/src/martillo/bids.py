@@ -39,6 +39,8 @@ class ClientError(Exception):
         self.code = code
         self.request_id = request_id
         self.key: str | None = None
+        # The server itself ended the request, so sending it again would not help.
+        self.is_final = False
 
 
 class _Bid:
@@ -56,7 +58,7 @@ class _Bid:
         if self.sent_ms is None:
             return self.frame
         # A retry's age is at least 1 ms, because 0 means a first attempt.
-        return {**self.frame, "ageMs": max(1, math.ceil(monotonic_ms() - self.sent_ms))}
+        return {**self.frame, "ageMs": max(self.frame.get("ageMs", 1), math.ceil(monotonic_ms() - self.sent_ms))}
 
 
 class PendingBids:
@@ -126,10 +128,12 @@ class PendingBids:
             bid.retry.cancel()
         return bid
 
-    def _fail(self, frame_id: Any, code: str, message: str) -> None:
+    def _fail(self, frame_id: Any, code: str, message: str, is_final: bool = False) -> None:
         bid = self._take(frame_id)
         if bid is not None and not bid.outcome.done():
-            bid.outcome.set_exception(ClientError(code, message, request_id=bid.frame.get("requestId")))
+            error = ClientError(code, message, request_id=bid.frame.get("requestId"))
+            error.is_final = is_final
+            bid.outcome.set_exception(error)
 
     def _give_up(self, frame_id: Any, why: str, code_if_unsent: str = "unreachable") -> None:
         bid = self._pending.get(frame_id)
@@ -158,9 +162,12 @@ class PendingBids:
                 step_s = error["retryAfterMs"] / 1000
             bid.retries += 1
             pause_s = step_s * (1 + random.random() / 2)
+            # A forgotten timer would send the bid after its caller has been told that it failed.
+            if bid.retry is not None:
+                bid.retry.cancel()
             bid.retry = asyncio.get_running_loop().call_later(pause_s, self._transmit, bid)
         else:
-            self._fail(frame_id, code, error["message"])
+            self._fail(frame_id, code, error["message"], is_final=True)
         return True
 
     def close(self, why: str, code_if_unsent: str) -> None:

@@ -27,7 +27,7 @@ from .codes import PRIVATE_EVENTS, PUBLIC_EVENTS, RETRIED_ERRORS
 from .line import Line
 from .spare import Spare
 from .standing import find_standing, has_stake
-from .timing import TOP_S, Backoff, HouseClock, monotonic_ms
+from .timing import TOP_S, URGENT_STEP_S_MAX, Backoff, HouseClock, monotonic_ms
 from .watches import Frame, Subscription, Watch
 
 HELLO_S = 10.0
@@ -35,7 +35,10 @@ TOKEN_S = 10.0
 # The time for a socket to open, if there are other servers or no time to lose. It grows after every third failure.
 OPEN_S = 2.0
 ATTEMPTS_PER_TIMEOUT = 3
-URGENT_STEP_S_MAX = 4.0
+# While a bid is pending, the next attempt follows a failed one after between once and twice this time.
+BID_RETRY_S = 0.5
+# A server never carries out a request of this age. It only repeats its decision, if it has made one.
+LOOK_UP_AGE_MS = 86_400_000
 STEADY_MS = 1_000
 SYNC_BURST = 4
 SUBSCRIBES_MAX = 16
@@ -74,7 +77,7 @@ class Session:
         *,
         token: Token = None,
         other_urls: Sequence[str] = (),
-        bid_patience_s: float = 60.0,
+        bid_patience_s: float = 600.0,
         on_state: Callable[[State], object] | None = None,
         on_private: Callable[[Frame], object] | None = None,
     ) -> None:
@@ -117,7 +120,11 @@ class Session:
         self._was_open = False
         self._opened_ms = 0.0
         self._spread_s: float | None = None
-        self._is_spread = False
+        # Whether the next attempt waits for its time, and when the backoff lets it begin.
+        self._is_waiting = False
+        self._due_s = 0.0
+        # An attempt that comes before that, for a bid, does not count for the backoff.
+        self._is_early = False
         self._is_first = asyncio.Event()
 
     async def __aenter__(self) -> Session:
@@ -193,6 +200,21 @@ class Session:
         fields: Frame = {"auctionId": auction_id, "amount": amount, "kind": kind, "multiplier": multiplier}
         return await self._place("place_bid", fields, request_id)
 
+    async def look_up_bid(
+        self, auction_id: str, amount: int, *, request_id: str, kind: str | None = None, multiplier: int | None = None
+    ) -> Frame | None:
+        """Finds out what became of a bid that ended as `outcome_unknown`, and never places it.
+
+        Pass the same arguments and request id. Returns None if the server has no record of it.
+        """
+        fields: Frame = {"auctionId": auction_id, "amount": amount, "kind": kind, "multiplier": multiplier}
+        try:
+            return await self._place("place_bid", {**fields, "ageMs": LOOK_UP_AGE_MS}, request_id)
+        except ClientError as error:
+            if error.code == "outcome_unknown" and error.is_final:
+                return None
+            raise
+
     async def buy_now(self, auction_id: str, *, multiplier: int | None = None, request_id: str | None = None) -> Frame:
         """Buys at the buy-now price. Retried like `place_bid`."""
         return await self._place("buy_now", {"auctionId": auction_id, "multiplier": multiplier}, request_id)
@@ -201,16 +223,24 @@ class Session:
         if self.state.name == "closed":
             raise self._closed()
         request = request_id or str(uuid.uuid4())
-        if self._is_spread:
-            self._abandon()
-            self._connect()
+        self._hurry()
         given = {name: value for name, value in fields.items() if value is not None}
         return await self._bids.place({"type": kind, "id": self._next_id(), **given, "requestId": request})
 
     # Connecting and losing connections.
 
+    def _hurry(self) -> None:
+        """Ends any wait for a connection, unless an earlier bid is already setting the pace."""
+        if self.is_live or len(self._bids) > 0:
+            return
+        self._spare.hurry()
+        if self._is_waiting:
+            self._abandon()
+            self._is_early = True
+            self._connect()
+
     def _connect(self) -> None:
-        self._is_spread = False
+        self._is_waiting = False
         try:
             token = self._token() if callable(self._token) else self._token
         except Exception:
@@ -314,18 +344,29 @@ class Session:
     def _lose(self, reason: str, is_late: bool = False) -> None:
         """Abandons the socket, and schedules the next attempt."""
         was_open = self.state.name == "open"
+        was_early = self._is_early
         self._abandon()
-        self._failures += 0 if was_open else 1
+        self._failures += 0 if was_open or was_early else 1
         self._attempt_url = self._addresses.take()
 
-        is_soon = was_open and monotonic_ms() - self._opened_ms >= STEADY_MS and not is_late
-        # After a drain, clients have already left at random times. A pending bid must not wait either.
-        spread_s = self._spread_s if reason != "drain" and len(self._bids) == 0 else None
-        self._is_spread = is_soon and spread_s is not None
-        step_s_max = URGENT_STEP_S_MAX if self._is_urgent() else TOP_S
-        pause_s = self._backoff.soon(spread_s) if is_soon else self._backoff.next(is_late, step_s_max)
+        now_s = monotonic_ms() / 1000
+        backoff_s = max(0.0, self._due_s - now_s) if was_early and not is_late else self._choose_delay(reason, is_late)
+        self._due_s = now_s + backoff_s
+
+        # More attempts would only burden an overloaded server, or the application's source of tokens.
+        may_hurry = len(self._bids) > 0 and not is_late and reason != "token_unavailable"
+        pause_s = min(backoff_s, BID_RETRY_S * (1 + random.random())) if may_hurry else backoff_s
+        self._is_early = pause_s < backoff_s
+        self._is_waiting = True
         self._later(pause_s, self._connect)
         self._enter(State("reconnecting" if self._was_open else "connecting", reason, pause_s * 1000))
+
+    def _choose_delay(self, reason: str, is_late: bool) -> float:
+        was_steady = self.state.name == "open" and monotonic_ms() - self._opened_ms >= STEADY_MS
+        if is_late or not was_steady:
+            return self._backoff.next(is_late, URGENT_STEP_S_MAX if self._is_urgent() else TOP_S)
+        # After a drain, clients have already left at random times. A pending bid must not wait either.
+        return self._backoff.soon(self._spread_s if reason != "drain" and len(self._bids) == 0 else None)
 
     def _move(self, line: Line, hello: Frame) -> None:
         """Continues on the spare connection, whose server has sent `hello`."""
@@ -357,6 +398,7 @@ class Session:
         for timer in self._timers:
             timer.cancel()
         self._timers.clear()
+        self._is_waiting = self._is_early = False
         self._spare.close()
         if self._line is not None:
             self._line.close()
@@ -374,7 +416,6 @@ class Session:
     def _end(self, reason: str) -> None:
         if self._fetching is not None:
             self._fetching.cancel()
-        self._is_spread = False
         self._abandon()
         for watch in self._watches.values():
             watch.end()
@@ -462,6 +503,7 @@ class Session:
             timer.cancel()
         self._timers.clear()
         self._backoff.reset()
+        self._is_early = False
         self._was_open = True
         self._opened_ms = monotonic_ms()
         self._clock.greeted(hello["serverTime"])

@@ -13,7 +13,7 @@ from collections.abc import Callable
 
 from .bids import PendingBids
 from .line import Line
-from .timing import Backoff
+from .timing import TOP_S, URGENT_STEP_S_MAX, Backoff
 from .watches import Frame
 
 BASE_S = 1.0
@@ -86,7 +86,12 @@ class Spare:
         self._drop()
         if was_attempt:
             self._failures += 1
-            self._open_later(self._backoff.next(is_late))
+            self._open_later(self._backoff.next(is_late, URGENT_STEP_S_MAX if len(self._bids) > 0 else TOP_S))
+
+    def hurry(self) -> None:
+        """Starts an attempt that is waiting for its time."""
+        if self._wait is not None:
+            self._open()
 
     def _open_later(self, delay_s: float) -> None:
         self._wait = asyncio.get_running_loop().call_later(delay_s, self._open)

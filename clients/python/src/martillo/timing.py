@@ -11,6 +11,8 @@ import time
 
 BASE_S = 0.25
 TOP_S = 15.0
+# The longest step while a bid is pending or a lot is about to close.
+URGENT_STEP_S_MAX = 4.0
 SOON_S = 0.05
 SAMPLES_MAX = 8
 BEST_MAX = 3
