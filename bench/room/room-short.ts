@@ -81,10 +81,11 @@ export function compareEndings(current: readonly Ending[], released: readonly En
   const ratios =
     before && mapValues(before.costs, (_, name) => round(findMedian(own, name) / findMedian(others, name), 2))
 
+  const movedLots = sumBy(own, (run) => run.movedLots)
   const missed = [
     own.some(({ failed }) => failed > 0) && 'no bid, read or page that fails',
-    own.some(({ movedLots }) => movedLots > 0) && 'no close that moves without a failure',
+    movedLots > 0 && 'no close that moves without a failure',
     [...own, ...others].some(({ generator }) => generator.isOverloaded) && 'a load generator that keeps up',
   ].filter((target) => target !== false)
-  return { passed: missed.length === 0, missed, now: pickMiddle(own), before, ratios }
+  return { passed: missed.length === 0, missed, movedLots, now: pickMiddle(own), before, ratios }
 }

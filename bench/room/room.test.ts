@@ -81,3 +81,8 @@ it('the short form compares medians, and holds only a late generator of the rele
     missed: ['a load generator that keeps up'],
   })
 })
+
+it('the short form fails if a close moved before the failure, in any round', () => {
+  const runs = [0, 0, 3].map((movedLots) => ({ ...createEvening({}), movedLots }))
+  expect(compareEndings(runs, [])).toMatchObject({ passed: false, movedLots: 3 })
+})
