@@ -74,5 +74,7 @@ export {
   movingBiddersMax,
   type SentAway,
 } from './machine/engine/owners/commands.ts'
+export { type ClosingRoom, lostBiddersMin } from './machine/engine/owners/lost-room.ts'
+export type { RefusedBid } from './machine/engine/owners/viable-bids.ts'
 export { reads } from './machine/engine-reads.ts'
 export type { OutboxEntry } from './machine/outbox.ts'

@@ -37,11 +37,13 @@ import type { Route } from './http/route.ts'
 import { Corrections } from './jobs/corrections.ts'
 import { GroupDuties } from './jobs/group-duties.ts'
 import { HouseTime } from './jobs/house-time.ts'
+import { RoomWatch } from './jobs/room-watch.ts'
 import { Prover } from './ledger/prover.ts'
 import { Backlog } from './limits/backlog.ts'
 import { clientOf } from './limits/budget.ts'
 import { ExportPace } from './limits/export-pace.ts'
 import { ReadQueue } from './limits/read-queue.ts'
+import { RefusedBids } from './limits/refused-bids.ts'
 import { Tally } from './limits/tally.ts'
 import { type Listener, listen } from './listener.ts'
 import { LiveUpdates } from './live-updates.ts'
@@ -148,7 +150,7 @@ class Server<O extends Office> {
     this.#scheduler = findScheduler({ clock })
     this.#scheduler.needsReplicas = cluster.confirmReads !== undefined
     this.#service = new ServiceWatch(clock)
-    this.#backlog = new Backlog(clock, this.#scheduler.bids, (bidder) => this.#service.noteRefusal(bidder))
+    this.#backlog = this.#newBacklog()
     this.#following = new Following(options.traces ?? passingTraces, clock, config.logRequests)
     this.#exportPace = new ExportPace(clock)
     this.#houseTime = new HouseTime(clock)
@@ -191,8 +193,8 @@ class Server<O extends Office> {
     this.#tokens.merges.listeners.add(({ intoId }) => this.#live.touchPerson(intoId))
     const { findStaffed } = this.office
     const own = openFeatures<EngineWithOffice>(engineFeatures, { ...engine, findStaffed })
-    this.#jobs = [...own.jobs, ...this.office.jobs]
     this.#groups = cluster.groups.map((groupId) => this.#newDuties(groupId))
+    this.#jobs = [...own.jobs, ...this.office.jobs, ...this.#groups.map((group) => this.#newRoomWatch(group))]
     const { handlers, policies } = this.office
     this.#http = this.#newHttp(
       page,
@@ -370,6 +372,28 @@ class Server<O extends Office> {
       windowMax: config.publishWindow,
       mail: this.office.mail,
       ...(config.publicUrl !== undefined && { publicUrl: config.publicUrl }),
+    })
+  }
+
+  #newBacklog(): Backlog {
+    const { clock, cluster } = this.#options
+    const refused = new RefusedBids({ clock, cluster, service: this.#service, fault: this.#faults.report })
+    return new Backlog(clock, this.#scheduler.bids, (bidder, bid) => refused.add(bidder, bid))
+  }
+
+  #newRoomWatch(group: GroupDuties): RoomWatch {
+    const { cluster, config, logger } = this.#options
+    return new RoomWatch({
+      cluster,
+      clock: this.#houseTime,
+      logger,
+      serverId: config.serverId as ServerId,
+      groupId: group.groupId,
+      findSockets: (bidderId) => this.#delivery.fanOut.findSessions(bidderId),
+      countSockets: () => this.#gateway.sessionCount,
+      readNextDueMs: () => group.groupDueMs,
+      isSendingAway: () => this.#isDraining || this.#cutOff.isCutOff,
+      fault: this.#faults.report,
     })
   }
 

@@ -108,14 +108,14 @@ describe('an overload', () => {
   test('FAIR15 holds lots while an ordinary bidder retries, but not for ever', () => {
     const bench = new Bench()
     const backlog = fill(bench, (at) => `guest-${at}`)
-    expect(bench.countHeld(200, () => backlog.noteRefusal(ann))).toBe(65)
+    expect(bench.countHeld(200, () => backlog.noteRefusal(ann, () => undefined))).toBe(65)
   })
 
   test('FAIR15 a flood that meets its own limit holds nothing', () => {
     const bench = new Bench()
     const backlog = fill(bench, () => 'ann')
     expect(backlog.isFullFor('ann')).toBe(true)
-    expect(bench.countHeld(10, () => backlog.noteRefusal(ann))).toBe(0)
+    expect(bench.countHeld(10, () => backlog.noteRefusal(ann, () => undefined))).toBe(0)
   })
 
   test('FAIR15 accounts that are newer than the overload hold nothing', () => {

@@ -8,7 +8,13 @@
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { WaitReason } from '../../protocol/auctions/recovery.ts'
 import { hashBidder, movingBiddersMax, type SentAway } from '../../state-cluster/engine.ts'
-import type { BidderClaims } from './limits/backlog.ts'
+
+/** The claims of a token that say whether lots wait for its owner. */
+export interface BidderClaims {
+  readonly subject: string
+  readonly roles: readonly string[]
+  readonly issuedAtMs: number
+}
 
 /** How far a new socket has come. It is `silent` until it asks for something. */
 export type SocketProgress = 'silent' | 'waiting' | 'served' | 'closed'
@@ -28,6 +34,7 @@ interface Visit {
 const slowReturnMs = 1_000
 /** One bidder's wait, or one refusal, marks the server as not serving for this long. */
 const holdMs = 2_000
+const freshMs = 250
 /** If this many bidders return within `holdMs`, more are probably in queues that the server cannot see, such as the kernel's. */
 const crowdBidders = 20
 /** Refusals of one bidder that count in one overload. A client's retries need fewer, and a flood uses them up immediately. */
@@ -72,6 +79,11 @@ export class ServiceWatch {
     return this.#polls.size > 0 || this.#clock.monotonicMs() - this.#requestedMs <= requestCountsMs
   }
 
+  /** Whether a refusal has just been counted, so that another would add next to nothing. */
+  get hasFreshRefusal(): boolean {
+    return this.#heldUntilMs.busy - this.#clock.monotonicMs() > holdMs - freshMs
+  }
+
   /** Set once this server has begun to stop, if it had bidders. */
   get sentAway(): SentAway | undefined {
     return this.#sentAway
@@ -107,7 +119,7 @@ export class ServiceWatch {
     if (isBidder(person)) this.#requestedMs = this.#clock.monotonicMs()
   }
 
-  /** Call when a bid was refused because of other people's bids. */
+  /** Call when a bid that could have been accepted was refused because of other people's bids. */
   noteRefusal(person: BidderClaims): void {
     const nowMs = this.#clock.monotonicMs()
     this.#overload ??= { sinceMs: this.#clock.nowMs(), lastMs: nowMs, refusals: new Map() }

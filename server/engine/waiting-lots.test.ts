@@ -1,10 +1,13 @@
 /** Checks that a whole server's sockets, routes and drain reach its heartbeats. service-watch.test.ts has the rules. */
+import { range } from 'es-toolkit'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
 import { ClusterError, hashBidder, reads } from '../../state-cluster/engine.ts'
-import { eventually, TestHouse } from '../testing/test-server.ts'
+import { eventually, type TestClient, TestHouse } from '../testing/test-server.ts'
+import { readRecovery } from './auctions/read-recovery.ts'
 import { Backlog } from './limits/backlog.ts'
+import { ServiceWatch } from './service-watch.ts'
 
 const groupId = 0 as GroupId
 
@@ -46,6 +49,51 @@ test.each([
   await untilReported(house, 'busy')
   await expect.poll(() => house.logLines.find((line) => line.includes('closes_held'))).toBeDefined()
   expect((await house.ask(`/auctions/${auctionId}`)).body).toMatchObject({ extendedByOutage: true })
+})
+
+test('FAIR18 refused bids that could not have been accepted hold nothing, but a newcomer’s real one does', async () => {
+  const { house, token, auctionId } = await openHouse()
+  const flooder = await house.client({ token })
+  vi.spyOn(Backlog.prototype, 'isFullFor').mockReturnValue(true)
+  const noteRefusal = vi.spyOn(ServiceWatch.prototype, 'noteRefusal')
+  const read = vi.spyOn(house.cluster, 'read')
+  onTestFinished(() => void vi.restoreAllMocks())
+
+  await flooder.ask({ type: 'place_bid', requestId: 'cent', auctionId, amount: 1 })
+  await house.ask('/bids', { token, body: { auctionId, amount: 1 } })
+  await eventually(() => read.mock.calls.some(([{ code }]) => code === reads.viableBids.code))
+
+  const newcomer = await house.client({ token: await house.tokenFor('ben', 'bidder') })
+  await newcomer.ask({ type: 'place_bid', requestId: 'first', auctionId, amount: 500 })
+  await untilReported(house, 'busy')
+  expect(noteRefusal.mock.calls).toMatchObject([[{ subject: 'ben' }]])
+})
+
+test('FAIR17 a sale whose bidders all go silent stays open, and its staff are warned', async () => {
+  const { house, auctionId: unrelatedId } = await openHouse()
+  const { operatorToken } = house
+  const { id } = await house.call(operatorToken, 'createSale', { body: { title: 'A gala' } })
+  const lot = { lot: '1', title: 'A cake', openingBid: 100, durationMs: 110_000 }
+  const { id: auctionId } = await house.call(operatorToken, 'createLot', { id, body: lot })
+
+  const pingCounts = new Map<TestClient, number>()
+  for (const at of range(1, 21)) {
+    const token = await house.tokenFor(`guest-${at}`, 'bidder')
+    await house.call(token, 'enterSale', { id, body: {} })
+    await house.call(token, 'placeBid', { body: { auctionId, amount: 1_000 * at, kind: 'exact' } })
+    const guest = await house.client({ token })
+    onTestFinished(() => guest.terminate())
+    pingCounts.set(guest, 0)
+    guest.socket.on('ping', () => pingCounts.set(guest, (pingCounts.get(guest) ?? 0) + 1))
+  }
+  await eventually(() => Math.min(...pingCounts.values()) >= 2)
+  for (const { socket } of pingCounts.keys()) socket.pause()
+
+  await expect
+    .poll(async () => (await house.ask(`/auctions/${auctionId}`)).body)
+    .toMatchObject({ extendedByOutage: true })
+  expect(await readRecovery(house.cluster, id)).toHaveProperty('until')
+  expect(await readRecovery(house.cluster, unrelatedId)).toBeNull()
 })
 
 async function failOtherServer({ cluster }: TestHouse): Promise<void> {

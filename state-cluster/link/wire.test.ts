@@ -427,6 +427,14 @@ describe('the link on the wire', () => {
       lotHistories: { bookId: 'spring', lots: [{ id: 'spring:12A' as AuctionId, afterSeq: 3 }] },
       accountTail: { groupId: group(1), key: 'ann', limit: 64 },
       archivedTexts: { saleId: 'spring' as never, after: '12A' },
+      closingRooms: { groupId: group(1), withinMs: 120_000 },
+      roomRecovery: { saleId: 'spring' as never },
+      viableBids: {
+        groupId: group(1),
+        bids: [
+          { type: 'place_bid', subject: 'bob' as SubjectId, auctionId: 'spring:1' as AuctionId, amount: 1 },
+        ],
+      },
       isSaleArchived: { saleId: 'spring' as never },
       newestAuctions: { status: 'sold', after: '300', limit: 5 },
       bookSummaries: { groupId: group(1), personId: 'bob' as SubjectId, after: 7 },

@@ -86,6 +86,13 @@ function entries(count = 1_500, seed = 1) {
     atMs: startMs,
     commands: [
       { type: 'mark_trace', trace },
+      {
+        type: 'report_lost_bidders',
+        saleId: 'spring' as never,
+        serverId: 's1' as ServerId,
+        bidders: 20,
+        noticedMs: startMs,
+      },
       { type: 'open_ledger', seed: 'seed' },
       { type: 'write_shared_record', expected: 0, sealed: 'sealed' },
       ...consignorCommands,
@@ -337,6 +344,7 @@ describe('entries', () => {
       acknowledge_positions: 51,
       acquire_monitor_lease: 52,
       reassign: 53,
+      report_lost_bidders: 62,
       create_auction: 64,
       place_bid: 65,
       buy_now: 66,

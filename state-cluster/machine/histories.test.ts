@@ -17,6 +17,7 @@ import { decodeEntry, type EntryTuple, encodeEntry, type MachineEntry } from './
 import type { Command } from './core/domain.ts'
 import { decodeEvent, encodeEvent } from './core/events.ts'
 import { hashPlain, hexOf } from './core/plain.ts'
+import { bySchedule } from './engine/auctions/commands.ts'
 import { domains } from './registry.ts'
 import { buildStandIn } from './stand-in.ts'
 import { stateHash } from './state.ts'
@@ -41,7 +42,7 @@ import { recordOwnRecords } from './testing/own-records.ts'
 import { recordPaddleSwap } from './testing/paddle-swap.ts'
 import { PeopleStream } from './testing/people.ts'
 import { recordResale } from './testing/resale.ts'
-import { saleId, standard } from './testing/room.ts'
+import { Room, saleId as roomSaleId, saleId, standard } from './testing/room.ts'
 import { Sale } from './testing/sale.ts'
 import { recordSiteUsers } from './testing/site-users.ts'
 import { Stream } from './testing/streams.ts'
@@ -724,6 +725,18 @@ function incidents(): EntryTuple[] {
   })
 }
 
+/** A staggered sale loses its room again and again, in parts that two servers report. */
+function lostRoom(): EntryTuple[] {
+  const room = new Room({ closesAtMs: new Sale().atMs + 20_000, closesEveryMs: 5_000 })
+  for (const number of ['1', '2', '3']) room.lot(number, { durationMs: bySchedule })
+  for (let at = 0; at < 24; at++) {
+    room.pass(at % 2 === 0 ? 15_000 : 500)
+    const part = { serverId: `s${at % 2}` as ServerId, bidders: 8 + at, noticedMs: room.atMs }
+    room.ask({ type: 'report_lost_bidders', saleId: roomSaleId, ...part })
+  }
+  return room.entries
+}
+
 /** Writes of the members' record, every third one from an old version. */
 function sharedRecord(): EntryTuple[] {
   const scene = new Sale()
@@ -787,6 +800,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-handovers': () => withFeatures(42, playHandovers),
   'v1-lot-totals': () => playLotTotals().entries,
   'v1-incidents': incidents,
+  'v1-lost-room': () => withFeatures(44, lostRoom),
   'v1-shared-record': sharedRecord,
   'v1-staff-jobs': playStaffJobs,
   'v1-site-users': () => withFeatures(35, recordSiteUsers),

@@ -61,7 +61,7 @@ async function bid(
   const identity = identityOf(call)
   const refusal = refusalNow(context, identity)
   if (refusal !== undefined) {
-    context.backlog.noteRefusal(identity)
+    context.backlog.noteRefusal(identity, request)
     return refusal
   }
 
@@ -70,7 +70,7 @@ async function bid(
   const reply = await proposeCounted(context, cluster.groupOf(auctionId), command, call.span).catch(
     (error: unknown) => {
       if (error instanceof ClusterError && error.code === 'overloaded')
-        context.backlog.noteFullQueue(identity)
+        context.backlog.noteFullQueue(identity, request)
       throw error
     },
   )

@@ -24,6 +24,7 @@ import type { HttpAnswer } from '../transport/socket.ts'
 import { listAuctions } from './auction-lists.ts'
 import { buildPrivate, buildTerms } from './auction-terms.ts'
 import { BidList } from './bid-list.ts'
+import { readRecovery } from './read-recovery.ts'
 
 export interface AuctionContext {
   readonly config: ServerConfig
@@ -267,8 +268,7 @@ async function refuseWhileReconnecting(
 ): Promise<HttpAnswer | undefined> {
   if (!unlessReconnecting) return undefined
   const auctionId = params['id'] as AuctionId
-  const { reconnectingUntilMs } = await cluster.read(reads.owners, { groupId: cluster.groupOf(auctionId) })
-  if (reconnectingUntilMs === undefined) return undefined
+  if ((await readRecovery(cluster, auctionId)) === null) return undefined
 
   // The retry of a request that has ended the lot must get its first response.
   const auction = await cluster.read(reads.auction, { auctionId })

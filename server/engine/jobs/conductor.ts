@@ -89,6 +89,11 @@ export class Conductor {
     return this.#epoch
   }
 
+  /** The next deadline of any owner, as of the last heartbeat. `Infinity` if there is none, or if deadlines are hard. */
+  get groupDueMs(): number {
+    return this.#asked?.reply.nextDueMs ?? Number.POSITIVE_INFINITY
+  }
+
   start(): void {
     this.#arm(0)
   }

@@ -56,6 +56,11 @@ export class GroupDuties {
     return this.#conductor.epoch
   }
 
+  /** See `Conductor`. */
+  get groupDueMs(): number {
+    return this.#conductor.groupDueMs
+  }
+
   start(): void {
     this.#conductor.start()
   }

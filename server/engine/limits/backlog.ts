@@ -15,13 +15,13 @@
 import type { BidWaits } from '../../../lib/runtime/bid-waits.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
+import type { RefusedBid } from '../../../state-cluster/engine.ts'
+import type { Identity } from '../auth/auth.ts'
 
-/** The claims of a token that say whether lots wait for its owner. */
-export interface BidderClaims {
-  readonly subject: string
-  readonly roles: readonly string[]
-  readonly issuedAtMs: number
-}
+type BidFields = Omit<RefusedBid, 'subject'>
+
+/** A refused bid, or a function that decodes it. The function is valid only during the call that it is passed to. */
+export type UnjudgedBid = BidFields | (() => BidFields | undefined)
 
 /**
  * The longest expected wait of a bid once the queue has been long for two seconds. Beyond it, bids get `overloaded`. A
@@ -56,7 +56,7 @@ const silentWaitMsMax = 2_000
 export class Backlog {
   readonly #clock: Clock
   readonly #waits: Pick<BidWaits, 'begin' | 'end'>
-  readonly #onCrowdedOut: ((bidder: BidderClaims) => void) | undefined
+  readonly #onCrowdedOut: ((bidder: Identity, bid: UnjudgedBid) => void) | undefined
   readonly #byBidder = new KeyedCounts()
   #waiting = 0
   /** The waiting bids beyond the first `fewBids` of each bidder. */
@@ -75,7 +75,7 @@ export class Backlog {
   constructor(
     clock: Clock,
     waits: Pick<BidWaits, 'begin' | 'end'>,
-    onCrowdedOut?: (bidder: BidderClaims) => void,
+    onCrowdedOut?: (bidder: Identity, bid: UnjudgedBid) => void,
   ) {
     this.#clock = clock
     this.#waits = waits
@@ -102,13 +102,13 @@ export class Backlog {
   }
 
   /** Call when this server has refused a bid unjudged, for whatever reason. */
-  noteRefusal(bidder: BidderClaims | undefined): void {
-    if (bidder !== undefined && this.isFullFor(bidder.subject)) this.noteFullQueue(bidder)
+  noteRefusal(bidder: Identity | undefined, bid: UnjudgedBid): void {
+    if (bidder !== undefined && this.isFullFor(bidder.subject)) this.noteFullQueue(bidder, bid)
   }
 
   /** Call when a full queue has refused a bid. Reports the bidder, unless their own bids have filled it. */
-  noteFullQueue(bidder: BidderClaims): void {
-    if (this.#byBidder.get(bidder.subject) < fewBids) this.#onCrowdedOut?.(bidder)
+  noteFullQueue(bidder: Identity, bid: UnjudgedBid): void {
+    if (this.#byBidder.get(bidder.subject) < fewBids) this.#onCrowdedOut?.(bidder, bid)
   }
 
   /** Counts a bid that starts waiting. */

@@ -1,6 +1,7 @@
 /** The engine's own topics: a bidder's bids, the recovery from a failed server, and incidents. */
-import { type AuctionId, isId } from '../../../protocol/ids.ts'
-import { compact, type Key, reads, type StreamEvent } from '../../../state-cluster/engine.ts'
+import { isId } from '../../../protocol/ids.ts'
+import type { Key, StreamEvent } from '../../../state-cluster/engine.ts'
+import { readRecovery } from '../auctions/read-recovery.ts'
 import { countOwnChanges, runOperation, type TopicSet } from './topic-set.ts'
 
 const publicBidKey = (subject: string): Key => `public-bid ${subject}`
@@ -15,16 +16,7 @@ export const listPublicBids = (events: readonly StreamEvent[]): Key[] =>
 export const engineTopics = {
   sources: {
     bids: countOwnChanges((subject) => [publicBidKey(subject)]),
-    recovery: {
-      async read({ cluster, id }) {
-        if (!isId(id)) return null
-        // A sale and its lots are in one group.
-        const groupId = cluster.groupOf(id as AuctionId)
-        const { reconnectingUntilMs, service } = await cluster.read(reads.owners, { groupId })
-        if (reconnectingUntilMs === undefined) return null
-        return compact({ until: reconnectingUntilMs, waitsFor: service === 'serving' ? undefined : service })
-      },
-    },
+    recovery: { read: async ({ cluster, id }) => (isId(id) ? await readRecovery(cluster, id) : null) },
     incidents: { isPrivate: true, read: (reading) => runOperation('listIncidents', reading) },
   },
 } satisfies TopicSet

@@ -22,7 +22,8 @@ export function bidAnswer({ backlog, clock, metrics }: CommandContext): Answer<B
 
     // The cluster returned an error code instead of the state machine's reply.
     if (typeof outcome === 'string') {
-      if (outcome === 'overloaded' && session.identity !== undefined) backlog.noteFullQueue(session.identity)
+      if (outcome === 'overloaded' && session.identity !== undefined)
+        backlog.noteFullQueue(session.identity, frame)
       const code = faultOf(outcome)
       metrics.bids.add(1, { outcome: code })
       refuse(session, id, { code, message: faultMessage(outcome) })

@@ -349,7 +349,7 @@ function bid(context: FrameContext, answer: Answer<BidFrame>, session: SocketSes
   }
   const refusal = refusalOf(context, session, identity)
   if (refusal !== undefined) {
-    context.backlog.noteRefusal(identity)
+    context.backlog.noteRefusal(identity, frame)
     refuse(session, id, refusal)
   } else {
     const span = following.begin(frame.type, frame.traceparent)

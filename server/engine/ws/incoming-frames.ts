@@ -125,7 +125,7 @@ export class IncomingFrames {
     const isFull =
       backlog.isFullFor(session.holder.key) || session.commandCount >= config.commandsPerSocketMax
     if (waitMs === 0 && isFull && !isEnding() && this.#shedder.refuse(session, bytes, isBinary)) {
-      backlog.noteRefusal(session.identity)
+      this.#noteShed(session, bytes, isBinary)
       return
     }
 
@@ -144,6 +144,13 @@ export class IncomingFrames {
       if (this.#frames.mayPass(session) && opensLot(incoming)) this.#frames.pass(session)
     } else if (this.#isHeartbeat(session)) this.#act(session, incoming)
     else this.#timeRequests.take(session, incoming, bytes.length)
+  }
+
+  #noteShed(session: SocketSession, bytes: Uint8Array, isBinary: boolean): void {
+    this.#context.backlog.noteRefusal(session.identity, () => {
+      const read = this.#decode(session, bytes, isBinary)
+      return read.ok && 'requestId' in read.frame ? read.frame : undefined
+    })
   }
 
   /** Finds a frame's type. A frame that may have to wait is not decoded, if it begins with its type. */

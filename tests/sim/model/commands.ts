@@ -54,6 +54,7 @@ const unsimulated = [
   'note_texted',
   'note_reply',
   'note_push',
+  'report_lost_bidders',
   'edit_sale',
   'announce_sale',
   'end_announcement',

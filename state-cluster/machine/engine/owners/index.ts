@@ -15,6 +15,7 @@ import { conducted, lease, reassigned, serverEnlisted } from './commands.ts'
 import { conductCommand } from './conduct.ts'
 import { enlistServerCommand } from './enlist-server.ts'
 import { noticeLongInterruption, noticeRestore, undoFalseInterruption } from './long-interruption.ts'
+import { reportLostBiddersCommand } from './lost-room.ts'
 import { leaseKind, MonitorLease } from './monitor-lease.ts'
 import { reassignCommand } from './reassign.ts'
 import { includeOpenedLots } from './recovery.ts'
@@ -40,6 +41,7 @@ const commands = [
   acknowledgePositionsCommand,
   acquireMonitorLeaseCommand,
   reassignCommand,
+  reportLostBiddersCommand,
 ] as const
 
 export const owners: Domain = {

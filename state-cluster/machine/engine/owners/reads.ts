@@ -8,6 +8,8 @@ import { type Codec, count, record } from '../../../../lib/wire/codec.ts'
 import type { GroupId } from '../../../../protocol/ids.ts'
 import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
+import { closingRooms, roomRecovery } from './lost-room.ts'
+import { viableBids } from './viable-bids.ts'
 import { ownersView, ownersViewCodec } from './view.ts'
 
 const groupId = count as Codec<GroupId>
@@ -22,4 +24,4 @@ const owners = readOfGroup({
   run: ({ state }) => ownersView(state),
 })
 
-export const ownerReads = { owners }
+export const ownerReads = { closingRooms, owners, roomRecovery, viableBids }

@@ -13,14 +13,21 @@ export function findRecoveryMs({ group, house }: DomainState): number {
   return group.has('fair_closes') ? (house.settings.recoveryMs ?? recoveryMsDefault) : 0
 }
 
-/** Each has its own allowance, so that a slow server cannot use up what a lot needs after a crash. */
-export type DelayCause = 'failure' | 'wait'
+/**
+ * Failures have their own allowance, so that a slow server cannot use up what a lot needs after a crash. Bidders can stage a lost
+ * room, so it spends the allowance of waits, and no more of that than failures get.
+ */
+export type DelayCause = 'failure' | 'wait' | 'lost_room'
 
 /** How much time this cause may still add to an auction. Unlimited while deadlines are hard. */
 export function findAllowanceMs(state: DomainState, auction: Auction, cause: DelayCause): number {
   const recoveryMs = findRecoveryMs(state)
   if (recoveryMs === 0) return Number.POSITIVE_INFINITY
   if (cause === 'wait') return Math.max(0, state.limits.waitMsMax - (auction.waitedMs ?? 0))
+  if (cause === 'lost_room') {
+    const limitMs = Math.min(state.limits.waitMsMax, state.limits.recoveriesMax * recoveryMs)
+    return Math.max(0, limitMs - (auction.waitedMs ?? 0))
+  }
 
   const longestMs = Math.max(recoveryMs, state.house.settings.outageExtensionMinMs)
   return Math.max(0, state.limits.recoveriesMax * longestMs - (auction.recoveredMs ?? 0))
@@ -34,7 +41,7 @@ export function spendAllowance(
 ): void {
   if (addedMs <= 0 || findRecoveryMs(state) === 0) return
   auction.recoveredMs ??= 0
-  if (cause === 'wait') auction.waitedMs = (auction.waitedMs ?? 0) + addedMs
-  else auction.recoveredMs += addedMs
+  if (cause === 'failure') auction.recoveredMs += addedMs
+  else auction.waitedMs = (auction.waitedMs ?? 0) + addedMs
   state.changes.touch(auction)
 }

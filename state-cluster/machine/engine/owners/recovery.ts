@@ -2,7 +2,7 @@
  * Keeps every lot open for a while after a server has failed, whoever owns the lot, so that bidders can reconnect.
  *
  * silence.ts decides when a server has failed. Call `beginRecovery` then, and `continueRecovery` until it has finished.
- * waits.ts lengthens a recovery for servers that are slow or busy.
+ * waits.ts lengthens a recovery for servers that are slow or busy, and lost-room.ts holds the lots of one sale.
  * Events: auction_extended (outage).
  *
  * Invariant: a recovery keeps the order of a sale's closes, and never reopens an auction.
@@ -17,7 +17,16 @@ import { listUnfinishedLots, termsOfLot } from '../auctions/sales/sections/terms
 import { Batch, extendClocked, extendForOutage } from './outage.ts'
 import { type DelayCause, findAllowanceMs, findRecoveryMs, spendAllowance } from './recovery-time.ts'
 
-const findCause = ({ recovery }: DomainState): DelayCause => (recovery.isWait ? 'wait' : 'failure')
+/** Lots up to `lastOrdinal` stay open until `untilMs`, as far as their allowance for `cause` reaches. */
+interface Hold {
+  readonly cause: DelayCause
+  readonly untilMs: number
+  readonly lastOrdinal: number
+}
+
+function findGroupHold({ recovery: { isWait, lastOrdinal, untilMs } }: DomainState): Hold {
+  return { cause: isWait ? 'wait' : 'failure', untilMs, lastOrdinal }
+}
 
 /** Starts or lengthens a recovery. Without clients to wait for, lots get only the minimum of an outage. */
 export function beginRecovery({ atMs, state }: ApplyContext, hasClients: boolean): void {
@@ -71,57 +80,66 @@ function extendBatch(context: ApplyContext): boolean {
   if (owners.some(({ outageGapMs }) => outageGapMs > 0)) return false
 
   const affected = owners.flatMap(({ running }) => running.listBefore(recovery.untilMs))
-  for (const auction of affected.sort((x, y) => x.dueMs - y.dueMs || x.ordinal - y.ordinal)) {
-    const earliestMs = findEarliestDue(context, auction)
+  return extendLots(context, affected, findGroupHold(context.state), batch)
+}
+
+/** Extends open lots in the order in which they fall due. Returns false if the batch is full before the last. */
+export function extendLots(context: ApplyContext, lots: Auction[], hold: Hold, batch: Batch): boolean {
+  for (const auction of lots.sort((x, y) => x.dueMs - y.dueMs || x.ordinal - y.ordinal)) {
+    const earliestMs = findEarliestDue(context, auction, hold)
     if (earliestMs === undefined) continue
     if (!batch.take(auction)) return false
-    if (auction.clock === undefined) extendWithLaterLots(context, auction, earliestMs, batch)
-    else holdPrice(context, auction, earliestMs)
+    if (auction.clock === undefined) extendWithLaterLots(context, auction, earliestMs, hold, batch)
+    else holdPrice(context, auction, earliestMs, hold)
   }
   return true
 }
 
 function extendNamedLots(context: ApplyContext, commands: readonly Command[]): void {
+  const hold = findGroupHold(context.state)
   for (const command of commands) {
     const id = 'auctionId' in command ? command.auctionId : undefined
     const auction = id === undefined ? undefined : context.state.auctions.inMemory(id)
     if (auction === undefined || !isPastClose(auction, context.atMs)) continue
 
-    const earliestMs = findEarliestDue(context, auction)
+    const earliestMs = findEarliestDue(context, auction, hold)
     if (earliestMs === undefined) continue
-    if (auction.clock !== undefined) holdPrice(context, auction, earliestMs)
+    if (auction.clock !== undefined) holdPrice(context, auction, earliestMs, hold)
     else {
-      moveClose(context, auction, earliestMs)
+      moveClose(context, auction, earliestMs, hold)
       makeRoom(context, auction)
     }
   }
 }
 
 /** When the recovery lets an open auction close, or lower its price. `undefined` if the auction stays as it is. */
-function findEarliestDue({ atMs, state }: ApplyContext, auction: Auction): number | undefined {
-  if (auction.ordinal > state.recovery.lastOrdinal) return undefined
+function findEarliestDue({ atMs, state }: ApplyContext, auction: Auction, hold: Hold): number | undefined {
+  if (auction.ordinal > hold.lastOrdinal) return undefined
   const fromMs = Math.max(auction.dueMs, atMs)
-  const earliestMs = Math.min(
-    state.recovery.untilMs,
-    fromMs + findAllowanceMs(state, auction, findCause(state)),
-  )
+  const earliestMs = Math.min(hold.untilMs, fromMs + findAllowanceMs(state, auction, hold.cause))
   return earliestMs > fromMs ? earliestMs : undefined
 }
 
 /** A Dutch auction keeps the price that its clock shows, and its schedule continues afterwards. */
-function holdPrice(context: ApplyContext, auction: Auction, untilMs: number): void {
+function holdPrice(context: ApplyContext, auction: Auction, untilMs: number, hold: Hold): void {
   const { atMs, state } = context
-  spendAllowance(state, auction, findCause(state), untilMs - Math.max(auction.dueMs, atMs))
+  spendAllowance(state, auction, hold.cause, untilMs - Math.max(auction.dueMs, atMs))
   extendClocked(context, auction, atMs - clockTimeOf(auction, atMs), untilMs - atMs)
 }
 
 /** Extends a lot. The lots that close after it keep their distance from each other, up to the sale's stagger. */
-function extendWithLaterLots(context: ApplyContext, first: Auction, closesAtMs: number, batch: Batch): void {
+function extendWithLaterLots(
+  context: ApplyContext,
+  first: Auction,
+  closesAtMs: number,
+  hold: Hold,
+  batch: Batch,
+): void {
   const { state } = context
   const staggerMs = termsOfLot(state, first)?.closesEveryMs ?? findRecoveryMs(state)
-  const laterLots = listLaterLots(state, first)
+  const laterLots = listLaterLots(state, first, hold)
   let previous = { fromMs: first.closesAtMs, toMs: closesAtMs }
-  moveClose(context, first, closesAtMs)
+  moveClose(context, first, closesAtMs, hold)
 
   for (const lot of laterLots) {
     const fromMs = lot.closesAtMs
@@ -129,13 +147,13 @@ function extendWithLaterLots(context: ApplyContext, first: Auction, closesAtMs: 
     if (toMs <= fromMs || toMs > state.limits.closesAtMsMax) break
     // These lots count against the batch, but a full batch does not part them from the first.
     batch.take(lot)
-    moveClose(context, lot, toMs)
+    moveClose(context, lot, toMs, hold)
     previous = { fromMs, toMs }
   }
 
   // The schedule also places the lots that are paused, not open yet, or too many for one step.
   makeRoom(context, first)
-  if (findCause(state) === 'wait') shareWait(state, first)
+  if (hold.cause !== 'failure') shareWait(state, first)
 }
 
 /**
@@ -152,12 +170,12 @@ function shareWait(state: DomainState, held: Auction): void {
 }
 
 /** The next open lots of the same section of a sale, in order of their closes. */
-function listLaterLots(state: DomainState, first: Auction): Auction[] {
+function listLaterLots(state: DomainState, first: Auction, hold: Hold): Auction[] {
   const sale = state.sales.ofLot(first)
   if (sale === undefined) return []
   // A lot that this recovery has already moved may have been the earlier one.
   const isHeld = ({ closesAtMs, recoveredMs = 0, waitedMs = 0 }: Auction): boolean =>
-    recoveredMs + waitedMs > 0 && closesAtMs === state.recovery.untilMs
+    recoveredMs + waitedMs > 0 && closesAtMs === hold.untilMs
   return listUnfinishedLots(state, sale)
     .filter(({ clock, status, terms }) => status === 'open' && clock === undefined && !terms.isLive)
     .filter((lot) => lot !== first && lot.terms.section === first.terms.section)
@@ -170,10 +188,14 @@ function listLaterLots(state: DomainState, first: Auction): Auction[] {
  * After a failure, only the time within the recovery counts against the lot's limit, so that a lot far down a sale keeps its
  * own. A wait counts in full, because bidders could otherwise hold each lot of a sale in turn.
  */
-function moveClose(context: ApplyContext, auction: Auction, closesAtMs: number): void {
+function moveClose(
+  context: ApplyContext,
+  auction: Auction,
+  closesAtMs: number,
+  { cause, untilMs }: Hold,
+): void {
   const { atMs, state } = context
-  const cause = findCause(state)
-  const countedUntilMs = cause === 'wait' ? closesAtMs : Math.min(closesAtMs, state.recovery.untilMs)
+  const countedUntilMs = cause === 'failure' ? Math.min(closesAtMs, untilMs) : closesAtMs
   spendAllowance(state, auction, cause, countedUntilMs - Math.max(auction.closesAtMs, atMs))
   extend(context, auction, closesAtMs, 'outage')
 }

@@ -25,7 +25,7 @@ import {
   type ValueOf,
   word,
 } from '../../../../../lib/wire/codec.ts'
-import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
+import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { Charges } from '../../../../../protocol/sales/charges.ts'
 import { isLotNumber, lotIdOf, numberAtPlace, placeOfLot } from '../../../../../protocol/sales/lots.ts'
@@ -69,6 +69,15 @@ const lotNumber: Codec<string> = {
 /** A sale that has no stage is published, with all its lots. */
 export const saleStage = word({ draft: 1, publishing: 2 })
 
+/** The latest time that servers lost most of the sale's bidders (owners/lost-room.ts). */
+const roomLoss = record('loss of the room', {
+  noticedMs: count,
+  reports: list(record('lost bidders', { serverId: id<ServerId>(), bidders: count })),
+  /** The end of the latest recovery time that a loss gave the sale, or 0. */
+  heldUntilMs: count,
+})
+export type RoomLoss = ValueOf<typeof roomLoss>
+
 /** key: sale id */
 export const saleRow = record('sale', {
   sellerId: id<SubjectId>(),
@@ -93,6 +102,7 @@ export const saleRow = record('sale', {
   toldTimes: added(list(toldTime)),
   postponed: added(postponed),
   lostBids: added(gap),
+  roomLoss: added(roomLoss),
 })
 
 export const acceptance = record('accepted conditions', { conditionsVersion: count, atMs: count })
@@ -187,6 +197,7 @@ export class Sale extends Stored {
   /** Change it only with `Sales.setTask`. */
   task: SaleTask | undefined
   evening: Evening | undefined
+  roomLoss: RoomLoss | undefined
   /** The closes to which the sale may be moved back, oldest first. */
   postponements: readonly Postponement[] | undefined
   /** Only for the times that have since moved, by too little for a message. */
@@ -231,6 +242,7 @@ export class Sale extends Stored {
     this.arrangement = row.arrangement
     this.pausedAtMs = row.pausedAtMs
     this.task = row.task
+    this.roomLoss = row.roomLoss
     this.evening = row.evening
     this.postponements = row.postponements
     this.toldTimes = row.toldTimes
@@ -379,6 +391,7 @@ export class Sale extends Stored {
       ...(this.pausedAtMs !== undefined && { pausedAtMs: this.pausedAtMs }),
       ...(this.task !== undefined && { task: this.task }),
       ...(this.evening && { evening: this.evening }),
+      ...(this.roomLoss && { roomLoss: this.roomLoss }),
       ...(this.isHidden && { isHidden: true }),
       ...(this.postponements && { postponements: this.postponements }),
       ...(this.toldTimes && { toldTimes: this.toldTimes }),

@@ -1,0 +1,96 @@
+/**
+ * Follows a sample of one sale's connected bidders, and tells when most of them vanish together.
+ *
+ * Time is counted in checks, not by the clock. The server reads its sockets between two checks, so its own stall makes nobody
+ * look silent. Source: docs/internals/spec.md FAIR17.
+ */
+
+export interface PingedSocket {
+  readonly isOpen: boolean
+  /** True from a ping until anything arrives. */
+  readonly isPinged: boolean
+  ping(): void
+}
+
+/** The time between two checks. */
+export const checkMs = 250
+const pingChecks = 1_000 / checkMs
+/** A bidder who leaves a ping unanswered for this long has vanished. */
+const silentChecks = 2_000 / checkMs
+/** Bidders have vanished together if all of them were heard this recently. */
+export const togetherChecks = 6_000 / checkMs
+/** They must also outnumber those who left in this time before. Otherwise the last guests to go home would count. */
+const earlierChecks = 15_000 / checkMs
+/** A bidder who has left keeps their place in the sample for this long, so that the sample empties at the rate of the room. */
+const keptChecks = 60_000 / checkMs
+/** The bidders of one sale that a server pings near a close. A larger room is judged by this many. */
+const sampledBiddersMax = 200
+
+/** Times are numbers of checks. */
+interface SampledBidder {
+  pingedAt: number
+  /** Absent until the first response, because an open socket may belong to a phone that was locked a while ago. */
+  heardAt?: number
+  isPresent: boolean
+}
+
+export class RoomSample {
+  readonly #findSockets: (bidderId: string) => Iterable<PingedSocket>
+  #sample = new Map<string, SampledBidder>()
+  #now = 0
+
+  constructor(findSockets: (bidderId: string) => Iterable<PingedSocket>) {
+    this.#findSockets = findSockets
+  }
+
+  /** Call every `checkMs`. The sample is taken from the front of `bidderIds`, so their order must be stable. */
+  check(bidderIds: readonly string[]): void {
+    this.#now += 1
+    const sample = new Map<string, SampledBidder>()
+    for (const id of bidderIds) {
+      const bidder = this.#follow(id)
+      if (bidder !== undefined) sample.set(id, bidder)
+      if (sample.size === sampledBiddersMax) break
+    }
+    this.#sample = sample
+  }
+
+  /** The bidders who have just vanished together, or none if they were not most of the room. */
+  listLost(): string[] {
+    const lost: string[] = []
+    let presentCount = 0
+    let earlierCount = 0
+    for (const [id, { heardAt = Number.NEGATIVE_INFINITY, isPresent }] of this.#sample) {
+      if (isPresent) presentCount += 1
+      else if (this.#now - heardAt <= togetherChecks) lost.push(id)
+      else if (this.#now - heardAt <= togetherChecks + earlierChecks) earlierCount += 1
+    }
+    return lost.length > Math.max(presentCount, earlierCount) ? lost : []
+  }
+
+  isPresent(bidderId: string): boolean {
+    return this.#sample.get(bidderId)?.isPresent === true
+  }
+
+  /** Returns `undefined` for a bidder who has not been connected lately. */
+  #follow(id: string): SampledBidder | undefined {
+    const now = this.#now
+    const known = this.#sample.get(id)
+    const sockets = [...this.#findSockets(id)].filter(({ isOpen }) => isOpen)
+    if (sockets.length === 0) {
+      const isKept = known?.heardAt !== undefined && now - known.heardAt <= keptChecks
+      return isKept ? { ...known, isPresent: false } : undefined
+    }
+
+    const bidder = known ?? { pingedAt: Number.NEGATIVE_INFINITY, isPresent: false }
+    const answering = sockets.filter(({ isPinged }) => !isPinged)
+    if (known !== undefined && answering.length > 0) bidder.heardAt = now
+    bidder.isPresent = bidder.heardAt !== undefined && now - bidder.heardAt < silentChecks
+
+    if (now - bidder.pingedAt >= pingChecks) {
+      bidder.pingedAt = now
+      for (const socket of answering) socket.ping()
+    }
+    return bidder
+  }
+}

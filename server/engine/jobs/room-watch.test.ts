@@ -1,0 +1,146 @@
+import { range } from 'es-toolkit'
+import { expect, test } from 'vitest'
+import { ManualClock } from '../../../lib/runtime/clock.ts'
+import type { GroupId, ServerId } from '../../../protocol/ids.ts'
+import { lostBiddersMin } from '../../../state-cluster/engine.ts'
+import { checkMs } from './room-sample.ts'
+import { RoomWatch } from './room-watch.ts'
+
+class Phone {
+  state: 'awake' | 'silent' | 'closed' = 'awake'
+  isPinged = false
+  pingCount = 0
+
+  get isOpen(): boolean {
+    return this.state !== 'closed'
+  }
+
+  ping(): void {
+    this.pingCount += 1
+    this.isPinged = this.state !== 'awake'
+  }
+}
+
+/** Times are in ms from the close, so they are negative before it. */
+class Evening {
+  readonly #clock = new ManualClock()
+  readonly #closeMs = this.#clock.nowMs() + 125_000
+  readonly phones: Phone[]
+  /** When losses were noticed that are large enough to hold the sale. */
+  readonly losses: number[] = []
+  isSendingAway = false
+
+  constructor(size: number) {
+    this.phones = range(size).map(() => new Phone())
+    // The order of ids has nothing to do with the order in which guests leave.
+    const bidders = range(size).map((at) => String((at * 3_089) % size))
+    const room = { saleId: 'gala', dueMs: this.#closeMs, recoveryMs: 30_000, lotCount: 10, bidders }
+    const propose = async (_: GroupId, report: { bidders: number; noticedMs: number }) => {
+      if (report.bidders >= lostBiddersMin) this.losses.push(report.noticedMs - this.#closeMs)
+      return { ok: true, type: 'conducted', more: false }
+    }
+    new RoomWatch({
+      cluster: { read: async () => [room], propose } as never,
+      clock: this.#clock,
+      logger: { warn: () => undefined },
+      serverId: 's1' as ServerId,
+      groupId: 0 as GroupId,
+      findSockets: (id) => [this.phones[Number(id)] as Phone],
+      countSockets: () => size,
+      readNextDueMs: () => this.#closeMs,
+      isSendingAway: () => this.isSendingAway,
+      fault: (error) => expect.unreachable(String(error)),
+    }).start()
+  }
+
+  async runUntil(ms: number): Promise<void> {
+    while (this.#clock.nowMs() < this.#closeMs + ms) {
+      this.#clock.advance(checkMs)
+      await Promise.resolve()
+    }
+  }
+
+  async change(atMs: number, state: Phone['state'], phones = this.phones): Promise<void> {
+    await this.runUntil(atMs)
+    for (const phone of phones) phone.state = state
+  }
+}
+
+const rooms = [20, 100, 5_000].flatMap((size) =>
+  (['closed', 'silent'] as const).map((state) => ({ size, state })),
+)
+
+test.each(rooms)(
+  'FAIR17 $size sockets that are $state together are reported once, in time',
+  async ({ size, state }) => {
+    const evening = new Evening(size)
+    await evening.change(-8_000, state)
+    await evening.runUntil(30_000)
+
+    expect(evening.losses).toHaveLength(1)
+    expect(evening.losses[0]).toBeLessThanOrEqual(-8_000 + (state === 'closed' ? 250 : 3_000))
+  },
+)
+
+test.each(rooms)(
+  'FAIR17 $size guests who lock their phones over a minute move no close ($state)',
+  async ({ size, state }) => {
+    const evening = new Evening(size)
+    for (const [at, phone] of evening.phones.entries())
+      await evening.change(-65_000 + (60_000 * at) / size, state, [phone])
+    await evening.runUntil(0)
+    expect(evening.losses).toEqual([])
+  },
+)
+
+test.each([
+  [100, 50, 0],
+  [100, 51, 1],
+  [25, 19, 0],
+  [5_000, 2_000, 0],
+  [5_000, 3_000, 1],
+])('FAIR17 in a room of %i, the loss of %i counts %i times', async (size, lost, times) => {
+  const evening = new Evening(size)
+  await evening.change(-8_000, 'silent', evening.phones.slice(0, lost))
+  await evening.runUntil(0)
+  expect(evening.losses).toHaveLength(times)
+})
+
+test('FAIR17 phones that were locked earlier neither make a loss nor hide one', async () => {
+  const evening = new Evening(100)
+  await evening.change(-125_000, 'silent', evening.phones.slice(0, 70))
+  await evening.change(-8_000, 'closed')
+  await evening.runUntil(0)
+  expect(evening.losses).toEqual([-7_750])
+})
+
+test.each([
+  ['closed', [-39_750, -10_000]],
+  ['awake', [-39_750]],
+] as const)(
+  'FAIR17 an early loss counts at the close only if the room is not back (%s)',
+  async (state, losses) => {
+    const evening = new Evening(100)
+    await evening.change(-40_000, 'closed')
+    await evening.change(-20_000, state)
+    await evening.runUntil(60_000)
+    expect(evening.losses).toEqual(losses)
+  },
+)
+
+test('FAIR17 bidders whom the server sends away are not lost', async () => {
+  const evening = new Evening(100)
+  await evening.change(-8_000, 'closed')
+  evening.isSendingAway = true
+  await evening.runUntil(0)
+  expect(evening.losses).toEqual([])
+})
+
+test('FAIR17 only a sample is pinged, and only near the close', async () => {
+  const evening = new Evening(5_000)
+  const countPinged = () => evening.phones.filter(({ pingCount }) => pingCount > 0).length
+  await evening.runUntil(-120_000)
+  expect(countPinged()).toBe(0)
+  await evening.runUntil(0)
+  expect(countPinged()).toBe(200)
+})

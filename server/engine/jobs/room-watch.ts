@@ -1,0 +1,174 @@
+/**
+ * Watches the bidders of a group's sales near a close, and reports a room that has been cut off from this server.
+ *
+ * It works from a timer and a read, so it adds nothing to a bid or a connection. room-sample.ts decides what a loss is, and the
+ * state machine's lost-room.ts what follows. Source: docs/internals/spec.md FAIR17.
+ */
+import { clamp, sumBy } from 'es-toolkit'
+import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
+import type { Logger } from '../../../lib/runtime/logger.ts'
+import type { GroupId, SaleId, ServerId } from '../../../protocol/ids.ts'
+import {
+  type ClosingRoom,
+  type Cluster,
+  ClusterError,
+  lostBiddersMin,
+  reads,
+} from '../../../state-cluster/engine.ts'
+import { checkMs, type PingedSocket, RoomSample, togetherChecks } from './room-sample.ts'
+
+/** A sale is watched from this long before its next close. */
+const watchedMs = 120_000
+/** The close waits for a room that was lost up to this long before it. By then, the sample has a history to compare with. */
+const awaitedMs = 90_000
+/** The smallest part of a room that a server reports. Five servers with this many make `lostBiddersMin`. */
+const reportedMin = 4
+/** The bidders are read again after a millisecond for each bidder and lot, within this range. */
+const refreshMs = { least: 1_000, most: 10_000 }
+/** After a stall of this length, bidders may have left because of this server, which the group counts by itself. */
+const stalledMs = 2_000
+
+export interface RoomWatchContext {
+  readonly cluster: Pick<Cluster, 'propose' | 'read'>
+  /** Tells the cluster's time. */
+  readonly clock: Clock
+  readonly logger: Pick<Logger, 'warn'>
+  readonly serverId: ServerId
+  readonly groupId: GroupId
+  readonly findSockets: (bidderId: string) => Iterable<PingedSocket>
+  readonly countSockets: () => number
+  /** The group's next deadline, as of the last heartbeat. */
+  readonly readNextDueMs: () => number
+  /** Whether this server is stopping or cut off, so that its bidders are meant to leave. */
+  readonly isSendingAway: () => boolean
+  readonly fault: (error: unknown, where: string) => void
+}
+
+interface Loss {
+  readonly noticedMs: number
+  readonly noticedCheck: number
+  bidders: readonly string[]
+  /** When to report the bidders who are still missing. It is shortly before the close that was next at the loss. */
+  renewAtMs: number | undefined
+}
+
+interface WatchedRoom {
+  readonly sale: ClosingRoom
+  readonly sample: RoomSample
+  loss?: Loss
+}
+
+export class RoomWatch {
+  readonly #context: RoomWatchContext
+  #rooms = new Map<SaleId, WatchedRoom>()
+  #checkCount = 0
+  #refreshAtCheck = 0
+  #cancel: CancelTimer | undefined
+
+  constructor(context: RoomWatchContext) {
+    this.#context = context
+  }
+
+  start(): void {
+    const { clock, isSendingAway } = this.#context
+    const sinceMs = clock.monotonicMs()
+    this.#cancel = clock.setTimer(checkMs, () => {
+      this.start()
+      if (isSendingAway() || clock.monotonicMs() - sinceMs > stalledMs) this.#forgetRooms()
+      else this.#check()
+    })
+  }
+
+  stop(): void {
+    this.#cancel?.()
+  }
+
+  #forgetRooms(): void {
+    if (this.#rooms.size > 0) this.#refreshAtCheck = 0
+    this.#rooms.clear()
+  }
+
+  #check(): void {
+    const { clock, countSockets, readNextDueMs } = this.#context
+    this.#checkCount += 1
+    for (const room of this.#rooms.values()) {
+      room.sample.check(room.sale.bidders)
+      this.#noticeLoss(room)
+      this.#renewLoss(room)
+    }
+
+    const mayHaveRoom = countSockets() >= reportedMin && readNextDueMs() < clock.nowMs() + watchedMs
+    if (this.#checkCount >= this.#refreshAtCheck && (mayHaveRoom || this.#rooms.size > 0))
+      void this.#refresh()
+  }
+
+  async #refresh(): Promise<void> {
+    const { cluster, fault, findSockets, groupId } = this.#context
+    this.#refreshAtCheck = Number.POSITIVE_INFINITY
+    try {
+      const sales = await cluster.read(reads.closingRooms, { groupId, withinMs: watchedMs })
+      const known = this.#rooms
+      this.#rooms = new Map()
+      for (const sale of sales) {
+        const room = known.get(sale.saleId) ?? { sample: new RoomSample(findSockets) }
+        this.#rooms.set(sale.saleId, { ...room, sale })
+      }
+    } catch (error) {
+      if (!(error instanceof ClusterError)) fault(error, 'room watch')
+    }
+
+    const size = sumBy([...this.#rooms.values()], ({ sale }) => sale.bidders.length + sale.lotCount)
+    this.#refreshAtCheck = this.#checkCount + clamp(size, refreshMs.least, refreshMs.most) / checkMs
+  }
+
+  #noticeLoss(room: WatchedRoom): void {
+    const lost = room.sample.listLost()
+    if (lost.length < reportedMin) return
+
+    if (room.loss === undefined || this.#checkCount - room.loss.noticedCheck > togetherChecks)
+      room.loss = this.#beginLoss(room.sale)
+    const { loss, sale } = room
+    if (lost.length <= loss.bidders.length) return
+
+    // Sockets fail over a second or two, so the count may still grow to the minimum.
+    if (loss.bidders.length < lostBiddersMin) void this.#report(sale, lost.length, loss.noticedMs)
+    loss.bidders = lost
+  }
+
+  #beginLoss({ dueMs, recoveryMs }: ClosingRoom): Loss {
+    const noticedMs = Math.floor(this.#context.clock.nowMs())
+    const renewAtMs = dueMs - recoveryMs / 3
+    const isAwaited = renewAtMs > noticedMs && dueMs - noticedMs <= awaitedMs
+    return {
+      noticedMs,
+      noticedCheck: this.#checkCount,
+      bidders: [],
+      renewAtMs: isAwaited ? renewAtMs : undefined,
+    }
+  }
+
+  /** Otherwise a room that was lost a recovery time before the close would gain nothing. The close still moves by less than one. */
+  #renewLoss({ loss, sale, sample }: WatchedRoom): void {
+    const nowMs = Math.floor(this.#context.clock.nowMs())
+    if (loss?.renewAtMs === undefined || nowMs < loss.renewAtMs) return
+    loss.renewAtMs = undefined
+
+    const missing = loss.bidders.filter((id) => !sample.isPresent(id))
+    if (missing.length > loss.bidders.length / 2) void this.#report(sale, missing.length, nowMs)
+  }
+
+  async #report({ saleId }: ClosingRoom, bidders: number, noticedMs: number): Promise<void> {
+    const { cluster, fault, groupId, logger, serverId } = this.#context
+    const report = { type: 'report_lost_bidders', saleId, serverId, bidders, noticedMs } as const
+    logger.warn('bidders_lost', { saleId, bidders })
+    try {
+      for (let hasMore = true; hasMore; ) {
+        const reply = await cluster.propose(groupId, report)
+        hasMore = reply.ok && reply.type === 'conducted' && reply.more
+      }
+    } catch (error) {
+      // Heartbeats take the same way, so the group then holds its lots for this server.
+      if (!(error instanceof ClusterError)) fault(error, 'room watch')
+    }
+  }
+}

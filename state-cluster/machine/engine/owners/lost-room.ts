@@ -1,0 +1,144 @@
+/**
+ * report_lost_bidders: most of a sale's bidders on one server have vanished together, as when a proxy or a venue's Wi-Fi fails.
+ *
+ * Input: sale, server, the number of bidders, and when the server noticed. Replies: conducted · sale_not_found.
+ * Events: auction_extended (outage). One command extends a batch of lots, and the same command again continues.
+ *
+ * Invariant: only that sale's lots move, because its bidders can stage such a loss. So the group's `Recovery` stays as it is.
+ * Source: docs/internals/spec.md FAIR16.
+ */
+import {
+  type Codec,
+  count,
+  id,
+  list,
+  message,
+  optional,
+  record,
+  type ValueOf,
+} from '../../../../lib/wire/codec.ts'
+import type { AuctionId, GroupId, SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import { declareCommand } from '../../core/command.ts'
+import type { ApplyContext, CommandOf, DomainState, Reply } from '../../core/domain.ts'
+import { keys } from '../../core/keys.ts'
+import { readOfGroup } from '../../core/read.ts'
+import { refuse } from '../../core/refuse.ts'
+import type { RoomLoss, Sale } from '../auctions/sales/sales.ts'
+import { listUnfinishedLots } from '../auctions/sales/sections/terms.ts'
+import { Batch } from './outage.ts'
+import { extendLots } from './recovery.ts'
+import { findRecoveryMs } from './recovery-time.ts'
+
+type Report = CommandOf<'report_lost_bidders'>
+
+/** The fewest bidders, on all servers together, whose loss counts as a failure. */
+export const lostBiddersMin = 20
+/** Reports that are at most this far apart describe one loss. */
+const sameLossMs = 5_000
+
+export const reportLostBiddersCommand = declareCommand('report_lost_bidders', 62, {
+  saleId: id<SaleId>(),
+  serverId: id<ServerId>(),
+  bidders: count,
+  /** The recovery time runs from here (cluster time), so that a repeated command adds nothing. */
+  noticedMs: count,
+}).as({ feature: 'interruptions', mayRepeat: true, run: reportLostBidders })
+
+function reportLostBidders(context: ApplyContext, report: Report): Reply {
+  const { atMs, state } = context
+  const sale = state.sales.get(report.saleId)
+  if (sale === undefined) return refuse('sale_not_found')
+
+  const loss = addReport(sale.roomLoss, { ...report, noticedMs: Math.min(report.noticedMs, atMs) })
+  sale.roomLoss = loss
+  state.changes.touchQuietly(sale)
+
+  const untilMs = loss.noticedMs + findRecoveryMs(state)
+  const lostCount = loss.reports.reduce((sum, { bidders }) => sum + bidders, 0)
+  if (lostCount < lostBiddersMin || untilMs <= atMs) return { ok: true, type: 'conducted', more: false, atMs }
+
+  sale.roomLoss = { ...loss, heldUntilMs: untilMs }
+  state.changes.touch(sale)
+
+  const lots = listUnfinishedLots(state, sale).filter(
+    ({ dueMs, status }) => status === 'open' && dueMs < untilMs,
+  )
+  const hold = { cause: 'lost_room', untilMs, lastOrdinal: state.auctions.made.auctions } as const
+  const hasFinished = extendLots(context, lots, hold, new Batch(context))
+  context.conducting = undefined
+  return { ok: true, type: 'conducted', more: !hasFinished, atMs }
+}
+
+/** A room may be spread over several servers, each of which reports its own part. */
+function addReport(known: RoomLoss | undefined, { bidders, noticedMs, serverId }: Report): RoomLoss {
+  if (known === undefined || Math.abs(noticedMs - known.noticedMs) > sameLossMs)
+    return { noticedMs, reports: [{ serverId, bidders }], heldUntilMs: known?.heldUntilMs ?? 0 }
+
+  const others = known.reports.filter((report) => report.serverId !== serverId)
+  return { ...known, reports: [...others, { serverId, bidders }] }
+}
+
+const closingRoom = message('closing room', {
+  saleId: id<SaleId>(),
+  /** When the sale's next lot is due. */
+  dueMs: count,
+  recoveryMs: count,
+  lotCount: count,
+  /** The people with an accepted bid in the sale, in order of id. Some of those bids are secret. */
+  bidders: list(id<SubjectId>()),
+})
+export type ClosingRoom = ValueOf<typeof closingRoom>
+
+/** The sales that have a lot due within `withinMs`, and enough bidders for a loss to count. */
+export const closingRooms = readOfGroup({
+  code: 62,
+  args: record('closing rooms', { groupId: count as Codec<GroupId>, withinMs: count }),
+  answer: list(closingRoom),
+  scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [keys.auctions, keys.allBids, keys.allPaddles, keys.moment],
+  run: ({ state }, { withinMs }) => listClosingRooms(state, state.group.lastAtMs + withinMs),
+})
+
+function listClosingRooms(state: DomainState, beforeMs: number): ClosingRoom[] {
+  const { group, sales, servers } = state
+  const recoveryMs = findRecoveryMs(state)
+  if (recoveryMs === 0 || sales.size === 0 || !group.has('interruptions')) return []
+
+  const dueTimes = new Map<Sale, number>()
+  for (const lot of servers.sorted().flatMap(({ running }) => running.listBefore(beforeMs))) {
+    const sale = sales.ofLot(lot)
+    if (sale !== undefined) dueTimes.set(sale, Math.min(lot.dueMs, dueTimes.get(sale) ?? beforeMs))
+  }
+
+  return [...dueTimes].flatMap(([sale, dueMs]) => {
+    const bidders = listBidders(state, sale)
+    if (bidders.length < lostBiddersMin) return []
+    return { saleId: sale.id, dueMs, recoveryMs, lotCount: sale.lots.size, bidders }
+  })
+}
+
+/** People who share a paddle share its bids. A merged person is listed once, under the id that their sockets have. */
+function listBidders({ auctions }: DomainState, sale: Sale): SubjectId[] {
+  const biddingIds = new Set<SubjectId>()
+  for (const lotId of sale.lotsAfter(undefined, sale.lots.size))
+    for (const bidder of auctions.inMemory(lotId)?.bidders ?? []) biddingIds.add(bidder.id)
+
+  const paddles = [...biddingIds].flatMap((bidderId) => sale.paddleOf(bidderId)?.party ?? [])
+  return [...new Set(paddles.map(({ person }) => person.bidderId))].sort()
+}
+
+/** Until when a sale waits for the room that it has lost. The result is empty if it does not. */
+export const roomRecovery = readOfGroup({
+  code: 61,
+  args: record('room recovery', { saleId: id<SaleId>() }),
+  answer: message('recovery of a room', { untilMs: optional(count), leftMs: optional(count) }),
+  scope: ({ saleId }) => ({ auctionId: saleId as string as AuctionId }),
+  dependsOn: ({ saleId }) => [keys.sale(saleId)],
+  validForMs: (_, recovery) => recovery.leftMs,
+  run({ state }, { saleId }) {
+    const untilMs = state.sales.get(saleId)?.roomLoss?.heldUntilMs ?? 0
+    const leftMs = untilMs - state.group.lastAtMs
+    // More than a recovery time is left only if the clock has been set back since.
+    return leftMs > 0 && leftMs <= findRecoveryMs(state) ? { untilMs, leftMs } : {}
+  },
+})

@@ -1,0 +1,42 @@
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import type { AuctionId, GroupId } from '../../../../protocol/ids.ts'
+import type { Command } from '../../core/domain.ts'
+import { lot, Room } from '../../testing/room.ts'
+import { viableBids } from './viable-bids.ts'
+
+function openRoom(): Room {
+  const room = new Room()
+  room.enter('ann', 'ben')
+  room.admit('cy', 'approved', 3_000)
+  room.lot('1', { buyNow: 5_000 })
+  room.lot('2', { multiplier: 4 })
+  room.lot('3', { opensAtMs: room.atMs + 60_000 })
+  room.auction('tender', { format: 'reverse', openingBid: 4_000 })
+  return room
+}
+
+const anyBid = fc.record({
+  type: fc.constantFrom('place_bid', 'place_bid', 'buy_now'),
+  bidder: fc.constantFrom('ann', 'ben', 'cy', 'sam', 'stranger'),
+  auctionId: fc.constantFrom(...([lot('1'), lot('2'), lot('3'), 'tender', 'unknown'] as AuctionId[])),
+  amount: fc.constantFrom(1, 500, 1_000, 2_000, 6_000),
+  kind: fc.constantFrom('max', 'exact'),
+  seen: fc.constantFrom({}, {}, { multiplier: 4 }, { version: 2 }),
+})
+
+it('FAIR18 a bid is viable exactly if it would be accepted', () => {
+  const acceptedOn = new Set<string>()
+  const agrees = fc.property(fc.array(anyBid, { minLength: 30 }), (bids) => {
+    const room = openRoom()
+    for (const { bidder, ...fields } of bids) {
+      const bid = { ...fields, ...room.by(bidder) }
+      const args = { groupId: 0 as GroupId, bids: [{ ...bid, ...bid.seen }] }
+      const [isViable] = viableBids.run([room.group.source], args)
+      expect(room.ask(bid as Command).ok).toBe(isViable)
+      if (isViable) acceptedOn.add(bid.auctionId)
+    }
+  })
+  fc.assert(agrees, { numRuns: 40 })
+  expect(acceptedOn.size).toBe(4)
+})
