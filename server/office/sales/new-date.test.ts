@@ -133,3 +133,17 @@ test('DATE5: a small edit moves the rest only with moveAll, and a retry moves no
   }
   expect(await readTimes(other)).toEqual(november)
 })
+
+test.each([
+  ['announced', '10-06 20:00'],
+  ['own', '10-06 20:10'],
+])('DATE6: the next lot closes at the new time, if the request names its %s close', async (_, from) => {
+  const terms = { title: 'Tools', timeZone, closesAt: at('10-06 20:00'), closesEveryMs: 600_000 }
+  const { id } = (await post('/sales', terms)).body as SaleBody
+  for (const lot of ['1', '2']) await post(`/sales/${id}/lots`, { lot, title: 'Saw', openingBid: 1_000 })
+  await post(`/auctions/${id}:1/close`)
+
+  await post(`/sales/${id}/move`, { from: at(from), to: at('10-08 12:00') })
+  expect((await house.ask(`/auctions/${id}:2`)).body).toMatchObject({ closesAt: at('10-08 12:00') })
+  expect((await post(`/sales/${id}/move`, { to: at('10-07 12:00') })).text).toContain('so give `from`')
+})

@@ -13,7 +13,7 @@ import type { UnitPrice } from '../../../protocol/money.ts'
 import { fillWording, hasGreeting, splitParagraphs } from '../../../protocol/office/billing/letter-terms.ts'
 import { writeCollection, writeNextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { MailNotice } from '../../../protocol/office/mail.ts'
-import { describeNewClose } from '../../../protocol/office/new-close.ts'
+import { describeNewClose, type NewClose } from '../../../protocol/office/new-close.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { listCloses } from '../../../protocol/sales/sale-modes.ts'
@@ -364,6 +364,14 @@ function writeAboutSale(
   }
 }
 
+function writeNewClose(close: NewClose, language: Language, { baseUrl }: Notice): Letter {
+  const words = language === 'es' ? spanish : english
+  return {
+    subject: words.rescheduled(isolate(close.title)),
+    blocks: [describeNewClose(close, language), { button: words.seeTimes, url: baseUrl + close.path }],
+  }
+}
+
 function writeAboutLots(
   news: Exclude<News, SaleNews>,
   language: Language,
@@ -371,14 +379,7 @@ function writeAboutLots(
   findTimeZone: (lot: Lot) => string,
 ): Letter {
   const words = language === 'es' ? spanish : english
-  if (news.kind === 'NEW_CLOSE') {
-    const { close } = news
-    const button = { button: words.seeTimes, url: notice.baseUrl + close.path }
-    return {
-      subject: words.rescheduled(isolate(close.title)),
-      blocks: [describeNewClose(close, language), button],
-    }
-  }
+  if (news.kind === 'NEW_CLOSE') return writeNewClose(news.close, language, notice)
 
   const listLot = (lot: Lot, details = describeBidding(lot, findTimeZone(lot), language)) => {
     const number = lotOfId(lot.id)?.number

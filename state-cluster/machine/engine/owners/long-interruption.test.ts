@@ -221,3 +221,15 @@ it.each([{}, { extendsAlone: true } as const])(
     expect(sale.closes()).toEqual([day, day + 1, day + 2])
   },
 )
+
+it('DATE6: lots that close together do so again on the new date', () => {
+  const sale = new WholeSaleRoom({
+    closesAtMs: startMs + 1_000,
+    softClose: { windowMs: minuteMs, extensionMs: minuteMs },
+  })
+  sale.addScheduled('1', '2')
+  sale.enter('ann')
+  sale.accept('ann', 500, 'max', lot('1'))
+  sale.move(day * minuteMs - 1_000)
+  expect(['1', '2'].map((one) => sale.view(lot(one)).closesAt)).toEqual([at(0), at(0)])
+})

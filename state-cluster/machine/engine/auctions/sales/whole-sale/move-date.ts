@@ -111,11 +111,12 @@ export function measureFromLots(
   })
 }
 
-/** A new turn that comes after a lot's close leaves no reason for the overtime that late bids gave it. */
-function findSpentOvertime(lot: Auction, closesAtMs: number, move: NonNullable<SaleTask['move']>): number {
-  const { overtimeMs = 0, terms } = lot
-  if (terms.closingGroup !== undefined) return 0
-  return move.isExact && closesAtMs - overtimeMs > lot.closesAtMs ? overtimeMs : 0
+/** The new close without the time that this lot alone had gained, unless that would take time from its bidders. */
+function dropOwnDelay(sale: Sale, lot: Auction, shiftedMs: number): number {
+  const { closesAtMs = shiftedMs, closesEveryMs } = termsOfSection(sale.terms, lot.terms.section)
+  if (!followsSchedule(lot) || lot.terms.closingGroup !== undefined) return shiftedMs
+  const turnMs = closesEveryMs === undefined ? closesAtMs : shiftedMs - (lot.overtimeMs ?? 0)
+  return turnMs > lot.closesAtMs ? turnMs : shiftedMs
 }
 
 /** A lot of a schedule moves as far as its section's close, which keeps the lots in order across a clock change. */
@@ -142,7 +143,7 @@ export function moveLotDate(
   const { move, sender, sinceMs: noticeUntilMs, startedMs } = task
   if (move === undefined || lot.hasEnded || lot.terms.isLive || isPastClose(lot, startedMs)) return undefined
   const shiftedMs = findNewClose(lot, move)
-  const closesAtMs = shiftedMs - findSpentOvertime(lot, shiftedMs, move)
+  const closesAtMs = move.isExact ? dropOwnDelay(sale, lot, shiftedMs) : shiftedMs
   const isWaiting = lot.status === 'scheduled' && move.shifts.length > 0
   const opensAtMs = isWaiting ? Math.max(atMs, shiftTime(move.shifts, lot.opensAtMs)) : lot.opensAtMs
   const movesOpening = opensAtMs !== lot.opensAtMs
