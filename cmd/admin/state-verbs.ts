@@ -193,11 +193,13 @@ function registerCopyVerbs(state: Command, shell: Shell): void {
       asFailures(async () => {
         const { restore } = await import('./copies.ts')
         const { data: dataDir, nodeId, cluster, members } = options
-        const { groups, takenAtMs } = await restore({ file, dataDir, nodeId, cluster, members })
+        const { groups, overdueLots, takenAtMs } = await restore({ file, dataDir, nodeId, cluster, members })
         for (const group of groups) {
           const text = `group ${group.groupId}: entry ${group.index}, state ${group.stateHash}`
-          print(shell, options, { text, facts: { event: 'restored', takenAtMs, ...group } })
+          print(shell, options, { text, facts: { event: 'restored', takenAtMs, ...group, overdueLots } })
         }
+        if (options.json !== true)
+          print(shell, options, { text: describeOverdueLots(overdueLots).join('\n'), facts: {} })
       }),
     )
 }
