@@ -64,6 +64,14 @@ const listLots = async (id: SaleId) =>
     ({ item, lot, title }) => `${lot} ${title} ${detailsOf(item).images?.length ?? 0}`,
   )
 
+const countStoredLots = (page: Page) =>
+  page.evaluate(`new Promise((resolve) => {
+    indexedDB.open('martillo.unsent:/').onsuccess = ({ target }) => {
+      const request = target.result.transaction('entries').objectStore('entries').count()
+      request.onsuccess = () => resolve(request.result)
+    }
+  })`)
+
 /** Unlike Playwright's own tap, this one never scrolls. */
 async function tap(page: Page, text: string): Promise<void> {
   const { height = 0, width = 0, x = 0, y = 0 } = (await page.getByText(text).boundingBox()) ?? {}
@@ -121,6 +129,7 @@ test.runIf(here)(
     await page.getByLabel('Take a picture').setInputFiles(photo)
     await findButton(page, 'Remove picture 1').waitFor()
     await waitForText(page, 'Waiting to send: 3 lots, 3 pictures.')
+    await expect.poll(() => countStoredLots(page)).toBe(4)
     await keepScreenshot(page, 'cataloguing/waiting')
     for (const lot of ['1', '50']) await http.createLot(id, { lot, title: 'Theirs', openingBid: 100 })
 
@@ -141,14 +150,9 @@ test.runIf(here)(
     await findButton(page, 'Edit lot 50').click()
     await submitDialog(page, { 'Lot number': '50a' }, 'Save and close')
     await page.locator('.unsent').waitFor({ state: 'detached' })
-    expect(await listLots(id)).toEqual([
-      '1 Theirs 0',
-      '2 Bellows 1',
-      '3 Anvil 1',
-      '50 Theirs 0',
-      '50A Cart 1',
-      '51 Drill 1',
-    ])
+    await expect
+      .poll(() => listLots(id))
+      .toEqual(['1 Theirs 0', '2 Bellows 1', '3 Anvil 1', '50 Theirs 0', '50A Cart 1', '51 Drill 1'])
   },
 )
 
@@ -221,6 +225,6 @@ test.runIf(here)('a device that cannot store a lot says so, and still sends it',
   await page.unrouteAll()
   await waitForText(page, 'Lot 1 was added.')
   expect(await listLots(id)).toEqual(['1 Anvil 1'])
-  expect(await page.getByText('This device cannot store').count()).toBe(0)
+  await page.getByText('This device cannot store').waitFor({ state: 'detached' })
   await page.close()
 })
