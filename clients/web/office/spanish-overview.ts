@@ -104,10 +104,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'Complete your invoices and receipts': 'Completa tus facturas y recibos',
   'Fill in': 'Completar',
   'Closing is delayed': 'El cierre se retrasa',
-  'Guests are reconnecting after an interruption, and some are still waiting for their lots.':
-    'Los invitados se están reconectando tras una interrupción, y algunos aún esperan sus lotes.',
-  'The server is too busy for some bids, and guests need time to send them again.':
-    'El servidor está demasiado ocupado para algunas pujas, y los invitados necesitan tiempo para reenviarlas.',
+  'Bidders are reconnecting after an interruption, and some are still waiting for their lots.':
+    'Los postores se están reconectando tras una interrupción, y algunos aún esperan sus lotes.',
+  'The server is too busy for some bids, and bidders need time to send them again.':
+    'El servidor está demasiado ocupado para algunas pujas, y los postores necesitan tiempo para reenviarlas.',
   'There was an interruption, so everybody gets a little more time to bid.':
     'Hubo una interrupción, así que todos tienen un poco más de tiempo para pujar.',
   'Lots will close by themselves. You can also close or extend them here.':

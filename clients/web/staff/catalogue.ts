@@ -3,6 +3,7 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { CatalogueBody, CatalogueEntry } from '../../../protocol/sales/catalogue-answers.ts'
 import type { LotsBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { otherLots } from '../../../protocol/sales/sale-modes.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
@@ -57,8 +58,7 @@ export const isSellerOrOperator = ({ identity }: App, sellerId: string): boolean
   identity?.id === sellerId || identity?.roles.includes('operator') === true
 
 /** New lots need times of their own, unless the sale has a closing time or an auctioneer closes them. */
-export const needsLotTimes = ({ closesAt, mode }: SaleBody): boolean =>
-  closesAt === undefined && mode !== 'live'
+export const needsLotTimes = (sale: SaleBody): boolean => sale.closesAt === undefined && !hasAuctioneer(sale)
 
 /** A charity is shown premiums and tax only in a sale that has some. */
 export const showsTrade = ({ charges }: Pick<SaleBody, 'charges'>): boolean =>

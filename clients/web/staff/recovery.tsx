@@ -13,8 +13,8 @@ type Recovery = TopicValues['recovery']
 const nearMs = 30_000
 
 const reasons = {
-  returning: t`Guests are reconnecting after an interruption, and some are still waiting for their lots.`,
-  busy: t`The server is too busy for some bids, and guests need time to send them again.`,
+  returning: t`Bidders are reconnecting after an interruption, and some are still waiting for their lots.`,
+  busy: t`The server is too busy for some bids, and bidders need time to send them again.`,
   recovering: t`There was an interruption, so everybody gets a little more time to bid.`,
 }
 

@@ -3,6 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { findTraits } from '../../../../protocol/sales/sale-kinds.ts'
 import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -95,7 +96,7 @@ function Lots({ show, ...props }: CatalogueProps & Pick<CataloguePageProps, 'sho
       <LotsPanel {...props} show={show} isGrid={isGrid} onEdit={edit} />
       <CatalogueImport app={app} sale={sale} />
       <SectionsPanel {...props} />
-      {sale.mode !== 'silent' && (
+      {!findTraits(sale).isFundraiser && (
         <Permitted to="results.import">
           <PlatformExport sale={sale} />
         </Permitted>

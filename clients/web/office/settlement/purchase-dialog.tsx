@@ -18,6 +18,7 @@ import { SecondOne } from '../../desk/second-one.tsx'
 import { ActPreview } from '../../staff/act-preview.tsx'
 import type { Catalogue } from '../../staff/catalogue.ts'
 import { isEmpty, useCreateOnce } from '../../staff/edits.ts'
+import { tGuests } from '../../staff/house-words.ts'
 import { RelistForm, SecondChanceForm } from '../../staff/offer-forms.tsx'
 import { SelectField } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
@@ -245,7 +246,7 @@ export function JoinDialog({
       <Form submit={t`Join`} onSubmit={join}>
         <p>
           {t`For a person who registered twice. All their purchases go to one paddle.`}{' '}
-          {t`For a couple, link the two people under Guests instead.`} {t`This cannot be undone.`}
+          {tGuests`For a couple, link the two people under Guests instead.`} {t`This cannot be undone.`}
         </p>
         <HolderField saleId={saleId} label={t`Paddle to give up`} name="from" value={from} />
         <HolderField saleId={saleId} label={t`Paddle to keep`} name="into" value={into} />

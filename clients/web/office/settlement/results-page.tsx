@@ -1,6 +1,7 @@
 /** The view of a sale's money that lists its results, lot by lot. */
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { findTraits } from '../../../../protocol/sales/sale-kinds.ts'
 import { Permitted } from '../../staff/permissions.tsx'
 import { WithCatalogue } from '../catalogue/with-catalogue.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
@@ -18,7 +19,7 @@ export function ResultsPage({ saleId, show }: ResultsPageProps): JSX.Element {
     <WithCatalogue saleId={saleId}>
       {(props) => {
         const { sale } = props.catalogue
-        const beside = !sale.draft && sale.mode !== 'silent' && (
+        const beside = !sale.draft && !findTraits(sale).isFundraiser && (
           <Permitted to="results.import">
             <PlatformImport sale={sale} />
           </Permitted>
