@@ -15,6 +15,6 @@ export const findHomeId = (id: string): string => bookIdOfRecord(id) ?? bookIdOf
 
 /** Whether a token may be used for this sale, lot or record. */
 export const reaches = (
-  identity: { readonly link?: LinkScope | undefined } | undefined,
+  identity: { readonly link?: Pick<LinkScope, 'saleId'> | undefined } | undefined,
   id: string,
 ): boolean => identity?.link === undefined || findHomeId(id) === identity.link.saleId

@@ -15,8 +15,15 @@
 import type { BidWaits } from '../../../lib/runtime/bid-waits.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
+import type { SaleId, TokenSubject } from '../../../protocol/ids.ts'
 import type { RefusedBid } from '../../../state-cluster/engine.ts'
-import type { Identity } from '../auth/auth.ts'
+import type { BidderClaims } from '../service-watch.ts'
+
+export interface RefusedBidder extends BidderClaims {
+  readonly subject: TokenSubject
+  /** Present if the token is confined to one sale. */
+  readonly link?: { readonly saleId: SaleId } | undefined
+}
 
 type BidFields = Omit<RefusedBid, 'subject'>
 
@@ -56,7 +63,7 @@ const silentWaitMsMax = 2_000
 export class Backlog {
   readonly #clock: Clock
   readonly #waits: Pick<BidWaits, 'begin' | 'end'>
-  readonly #onCrowdedOut: ((bidder: Identity, bid: UnjudgedBid) => void) | undefined
+  readonly #onCrowdedOut: ((bidder: RefusedBidder, bid: UnjudgedBid) => void) | undefined
   readonly #byBidder = new KeyedCounts()
   #waiting = 0
   /** The waiting bids beyond the first `fewBids` of each bidder. */
@@ -75,7 +82,7 @@ export class Backlog {
   constructor(
     clock: Clock,
     waits: Pick<BidWaits, 'begin' | 'end'>,
-    onCrowdedOut?: (bidder: Identity, bid: UnjudgedBid) => void,
+    onCrowdedOut?: (bidder: RefusedBidder, bid: UnjudgedBid) => void,
   ) {
     this.#clock = clock
     this.#waits = waits
@@ -102,12 +109,12 @@ export class Backlog {
   }
 
   /** Call when this server has refused a bid unjudged, for whatever reason. */
-  noteRefusal(bidder: Identity | undefined, bid: UnjudgedBid): void {
+  noteRefusal(bidder: RefusedBidder | undefined, bid: UnjudgedBid): void {
     if (bidder !== undefined && this.isFullFor(bidder.subject)) this.noteFullQueue(bidder, bid)
   }
 
   /** Call when a full queue has refused a bid. Reports the bidder, unless their own bids have filled it. */
-  noteFullQueue(bidder: Identity, bid: UnjudgedBid): void {
+  noteFullQueue(bidder: RefusedBidder, bid: UnjudgedBid): void {
     if (this.#byBidder.get(bidder.subject) < fewBids) this.#onCrowdedOut?.(bidder, bid)
   }
 

@@ -4,14 +4,13 @@
  * Registering is free, and so is a bid that must fail. A refusal has to stay cheaper than a bid, so only a few of each bidder's
  * are decoded, and one read checks many. Source: docs/internals/spec.md FAIR18.
  */
-import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
-import type { GroupId } from '../../../protocol/ids.ts'
-import { type Cluster, ClusterError, type RefusedBid, reads } from '../../../state-cluster/engine.ts'
-import type { Identity } from '../auth/auth.ts'
-import { subjectOf } from '../auth/caller.ts'
-import { reaches } from '../auth/link-scope.ts'
-import type { ServiceWatch } from '../service-watch.ts'
-import type { UnjudgedBid } from './backlog.ts'
+import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
+import type { GroupId } from '../../protocol/ids.ts'
+import { type Cluster, ClusterError, type RefusedBid, reads } from '../../state-cluster/engine.ts'
+import { subjectOf } from './auth/caller.ts'
+import { reaches } from './auth/link-scope.ts'
+import type { RefusedBidder, UnjudgedBid } from './limits/backlog.ts'
+import type { ServiceWatch } from './service-watch.ts'
 
 const windowMs = 1_000
 /** One bidder's refused bids that are checked per second. Further ones hold no lot until the client retries them. */
@@ -25,7 +24,7 @@ const timeoutMs = 600
 const timeoutStepMs = 50
 
 interface Refusal {
-  readonly bidder: Identity
+  readonly bidder: RefusedBidder
   readonly bid: RefusedBid
 }
 
@@ -47,7 +46,7 @@ export class RefusedBids {
   }
 
   /** Call when a bid was refused because of other people's bids. */
-  add(bidder: Identity, given: UnjudgedBid): void {
+  add(bidder: RefusedBidder, given: UnjudgedBid): void {
     const { clock, cluster, service } = this.#context
     if (service.hasFreshRefusal || !this.#takeCheck(bidder)) return
 
@@ -63,7 +62,7 @@ export class RefusedBids {
     else if (batch.length === refusalsPerReadMax) void this.#check(groupId)
   }
 
-  #takeCheck({ subject }: Identity): boolean {
+  #takeCheck({ subject }: RefusedBidder): boolean {
     const nowMs = this.#context.clock.monotonicMs()
     if (nowMs - this.#windowFromMs >= windowMs) {
       this.#windowFromMs = nowMs

@@ -1,9 +1,9 @@
 import { expect, test, vi } from 'vitest'
-import { ManualClock } from '../../../lib/runtime/clock.ts'
-import type { AuctionId } from '../../../protocol/ids.ts'
-import { ClusterError } from '../../../state-cluster/engine.ts'
-import type { Identity } from '../auth/auth.ts'
-import { toTokenSubject } from '../auth/caller.ts'
+import { ManualClock } from '../../lib/runtime/clock.ts'
+import type { AuctionId } from '../../protocol/ids.ts'
+import { ClusterError } from '../../state-cluster/engine.ts'
+import type { Identity } from './auth/auth.ts'
+import { toTokenSubject } from './auth/caller.ts'
 import { RefusedBids } from './refused-bids.ts'
 
 const ann = { subject: toTokenSubject('ann') } as Identity
