@@ -2,7 +2,7 @@
  * Benchmark: the time until both sides of a trade are notified. Needs a build.
  *
  * It runs three state nodes and two servers, with the two traders of a trade on different servers. Orders are
- * sent on schedule at 10,000, 60,000 and 1,000,000 per minute. Latency counts from when an order was due, so
+ * sent on schedule at 1,000 to 1,000,000 per minute. Latency counts from when an order was due, so
  * a stall shows in every trade that it delays.
  *
  * It passes only if both sides are notified of every trade and no rare event occurred (docs/internals/spec.md
@@ -15,7 +15,7 @@ import type { BenchOptions } from './report.ts'
 
 const traders = 256
 const servers = 2
-const ordersPerMinute = [10_000, 60_000, 1_000_000] as const
+const ordersPerMinute = [1_000, 10_000, 60_000, 1_000_000] as const
 
 export interface AtRate extends TradeReport {
   readonly ordersPerMinute: number

@@ -84,7 +84,7 @@ const benches: readonly Bench[] = [
   {
     name: 'exchange',
     description:
-      'how long it takes until both sides know of a trade, at 10,000 to 1,000,000 orders a minute (needs a build)',
+      'how long it takes until both sides know of a trade, at 1,000 to 1,000,000 orders a minute (needs a build)',
     run: async (options) => (await import('./exchange.ts')).exchange(options),
   },
   {
@@ -134,6 +134,16 @@ const benches: readonly Bench[] = [
     name: 'steady-orders',
     description: '1,000 orders a minute for ten minutes (--seconds): p99 of the last tenth against the first',
     run: async (options) => (await import('./after-sale.ts')).steadyOrders(options),
+  },
+  {
+    name: 'service-outage',
+    description: 'sold lots (--auctions, 100,000) while payments is down, and their delivery once it starts',
+    run: async (options) => (await import('./service-outage.ts')).serviceOutage(options),
+  },
+  {
+    name: 'api',
+    description: '1,000 calls in sequence and 100 in parallel, also while a provider hangs (needs a build)',
+    run: async () => (await import('./api.ts')).api(),
   },
   {
     name: 'relay-outage',

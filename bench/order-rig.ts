@@ -133,7 +133,8 @@ export async function untilDelivered({ orders, reporting }: Required<Running>, s
   await untilZero('events are unreported', async () => 4 * sales.count - (await count(reporting, 'events')))
 }
 
-async function untilZero(what: string, read: () => Promise<number>): Promise<void> {
+/** Resolves when `read` returns 0. Rejects if its value stops changing. */
+export async function untilZero(what: string, read: () => Promise<number>): Promise<void> {
   let last = { left: Number.NaN, atMs: 0 }
   for (let left = await read(); left !== 0; left = await read()) {
     if (left !== last.left) last = { left, atMs: clock.monotonicMs() }

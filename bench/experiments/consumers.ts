@@ -1,14 +1,14 @@
 /**
- * Experiment: sends confirmations through the FIFO queue with one consumer, and with ten.
+ * Experiment: sends 1,000 notifications per minute through the FIFO queue with one consumer, and with ten.
  *
  * It uses the real notifier and SQS protocol. The receiver takes 180 ms to respond, like a slow mail or
- * payment service. Each buyer has its own message group, so its confirmations stay in order. A confirmation
- * counts once, when the receiver has responded.
+ * payment service. Source: docs/reference/experiments.md, "Ten consumers".
  */
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { systemClock } from '../../lib/runtime/clock.ts'
+import { range } from 'es-toolkit'
+import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import { loadConfig } from '../../lib/runtime/config.ts'
 import { silentLogger } from '../../lib/runtime/logger.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
@@ -23,38 +23,46 @@ import { type Spread, spreadOf } from '../report.ts'
 const receiverMs = 180
 const buyers = 100
 const consumerCounts = [1, 10] as const
-const confirmationCounts = [1_000, 10_000] as const
+const perMinute = 1_000
+const intervalMs = 60_000 / perMinute
+const targetMs = 200
+/** How long a run goes on after its last notification. One consumer would need minutes for its backlog. */
+const graceMs = 1_000
 
 export interface ConsumersFigures {
   readonly receiverMs: number
-  readonly buyers: number
-  readonly runs: readonly ConsumersRun[]
-  readonly missed: readonly string[]
-}
-
-interface ConsumersRun {
-  readonly consumers: number
-  readonly confirmations: number
+  readonly perMinute: number
   readonly seconds: number
-  readonly perSecond: number
-  /** Time from the start of publishing to the response to each confirmation. */
+  /** Notifications in each run. */
+  readonly sent: number
+  readonly runs: readonly ConsumersRun[]
+}
+
+interface ConsumersRun extends Deliveries {
+  readonly consumers: number
+}
+
+interface Deliveries {
+  readonly delivered: number
+  /** Notifications that reached the receiver within the target. */
+  readonly inTime: number
+  /** Notifications to which the receiver had also responded by then. */
+  readonly answeredInTime: number
+  /** From when a notification was due until it arrived, for those that did. */
   readonly waits: Spread
-  /** Duplicate deliveries, which a queue is allowed to make. */
-  readonly repeated: number
 }
 
-/** Skips runs with more than `most` confirmations. 10,000 with one consumer take half an hour. */
-export async function consumers(most = Number.POSITIVE_INFINITY): Promise<ConsumersFigures> {
+export async function consumers(seconds = 30): Promise<ConsumersFigures> {
+  const sent = Math.round((seconds * perMinute) / 60)
   const runs: ConsumersRun[] = []
-  for (const confirmations of confirmationCounts.filter((count) => count <= most))
-    for (const count of consumerCounts) {
-      runs.push(await confirm(count, confirmations))
-      process.stderr.write(`consumers: ${JSON.stringify(runs.at(-1))}\n`)
-    }
-  return { receiverMs, buyers, runs, missed: [] }
+  for (const count of consumerCounts) {
+    runs.push({ consumers: count, ...(await measure(count, sent)) })
+    process.stderr.write(`consumers: ${JSON.stringify(runs.at(-1))}\n`)
+  }
+  return { receiverMs, perMinute, seconds, sent, runs }
 }
 
-async function confirm(count: number, confirmations: number): Promise<ConsumersRun> {
+async function measure(count: number, sent: number): Promise<Deliveries> {
   const local = await startLocalQueue()
   const dataFolder = temporaryFolder()
   const receiver = await startReceiver()
@@ -76,29 +84,11 @@ async function confirm(count: number, confirmations: number): Promise<ConsumersR
       random: Math.random,
       metrics: createMetrics({ withProcess: false }),
     })
-    const publish = (from: number, number: number): Promise<void> =>
-      notifier.sink.publish(
-        Array.from({ length: number }, (_, at) =>
-          confirmationTo(from + at, `${receiver.url}/${nameOf(from + at)}`),
-        ),
-      )
-    // Warm up each webhook, because its first post may be slow and so does not occupy a consumer.
-    await publish(0, buyers)
-    await until(() => receiver.answeredMs.size >= buyers)
-    receiver.answeredMs.clear()
-    const beganMs = performance.now()
-    await publish(buyers, confirmations)
-    await until(() => receiver.answeredMs.size >= confirmations)
-    const seconds = (performance.now() - beganMs) / 1_000
+    const deliveries = await sendOnSchedule(receiver, sent, (number) =>
+      notifier.sink.publish([confirmationTo(number, `${receiver.url}/${nameOf(number)}`)]),
+    )
     await notifier.stop()
-    return {
-      consumers: count,
-      confirmations,
-      seconds: Math.round(seconds * 10) / 10,
-      perSecond: Math.round((10 * confirmations) / seconds) / 10,
-      waits: spreadOf([...receiver.answeredMs.values()].map((ms) => ms - beganMs)),
-      repeated: receiver.repeated,
-    }
+    return deliveries
   } finally {
     receiver.stop()
     await local.stop()
@@ -106,41 +96,72 @@ async function confirm(count: number, confirmations: number): Promise<ConsumersR
   }
 }
 
+async function sendOnSchedule(
+  { answeredMs, arrivedMs }: Receiver,
+  sent: number,
+  publish: (number: number) => Promise<void>,
+): Promise<Deliveries> {
+  // Warm up each webhook, because its first post may be slow and so does not occupy a consumer.
+  await Promise.all(range(buyers).map(publish))
+  await until(() => answeredMs.size >= buyers)
+
+  const beganMs = performance.now()
+  const findDueMs = (number: number): number => beganMs + (number - buyers) * intervalMs
+  const published: Promise<void>[] = []
+  for (const number of range(buyers, buyers + sent)) {
+    await sleep(systemClock, Math.max(0, Math.ceil(findDueMs(number) - performance.now())))
+    published.push(publish(number))
+  }
+  await Promise.all([...published, sleep(systemClock, graceMs)])
+
+  const listWaits = (times: ReadonlyMap<number, number>): number[] =>
+    [...times].filter(([number]) => number >= buyers).map(([number, ms]) => ms - findDueMs(number))
+  const waits = listWaits(arrivedMs)
+  return {
+    delivered: waits.length,
+    inTime: waits.filter((ms) => ms <= targetMs).length,
+    answeredInTime: listWaits(answeredMs).filter((ms) => ms <= targetMs).length,
+    waits: spreadOf(waits),
+  }
+}
+
 interface Receiver {
   readonly url: string
-  /** The time of the first response to each confirmation, by id. */
-  readonly answeredMs: Map<string, number>
-  repeated: number
+  /** When each notification first arrived, and first got its response, by its number. */
+  readonly arrivedMs: ReadonlyMap<number, number>
+  readonly answeredMs: ReadonlyMap<number, number>
   stop(): void
 }
 
 /** Starts a receiver that responds slowly to confirmations, and immediately to webhook challenges. */
 async function startReceiver(): Promise<Receiver> {
-  const answeredMs = new Map<string, number>()
+  const arrivedMs = new Map<number, number>()
+  const answeredMs = new Map<number, number>()
   const server = createServer(async (request, response) => {
     const id = String(request.headers['webhook-id'])
-    const body = await text(request)
+    const { data } = JSON.parse(await text(request))
     if (id.startsWith('challenge-')) {
-      response.end(JSON.stringify({ challenge: JSON.parse(body).data.challenge }))
+      response.end(JSON.stringify({ challenge: data.challenge }))
       return
     }
+
+    const number = data.price - 1
+    if (!arrivedMs.has(number)) arrivedMs.set(number, performance.now())
     setTimeout(() => {
       response.writeHead(204).end()
-      if (answeredMs.has(id)) receiver.repeated++
-      else answeredMs.set(id, performance.now())
+      if (!answeredMs.has(number)) answeredMs.set(number, performance.now())
     }, receiverMs)
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  const receiver: Receiver = {
+  return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    arrivedMs,
     answeredMs,
-    repeated: 0,
     stop() {
       server.closeAllConnections()
       server.close()
     },
   }
-  return receiver
 }
 
 const nameOf = (at: number): string => `buyer-${at % buyers}`

@@ -8,24 +8,21 @@ import { asJson } from '../report.ts'
 
 const help = `Usage: npm run --silent tool -- experiments consumers | replicas [options]
 
-  consumers   1,000 and 10,000 confirmations through the FIFO queue by one consumer and by ten (38 minutes)
-  replicas    orders through 1, 2, 4 and 12 servers on three state nodes (8 minutes; needs a build)
+  consumers   1,000 notifications per minute through the FIFO queue, by one consumer and by ten (90 seconds)
+  replicas    1,000 and 10,000 orders per minute through one server and through twelve (4 minutes; needs a build)
 
 Options:
-  --most N      leaves out runs with more confirmations, or more orders per minute
-  --seconds N   for replicas: how long each rate takes (20)
+  --seconds N   how long each run takes (30)
   --help        this text
 
 It prints one line of JSON, in the form that bench/results/ holds. Exit codes: 0 measured, 1 it failed, 2 wrong usage.\n`
 
 const experiments = {
-  consumers: async (options: Options) => await (await import('./consumers.ts')).consumers(options.most),
-  replicas: async (options: Options) =>
-    await (await import('./replicas.ts')).replicas(options.seconds, options.most),
+  consumers: async (options: Options) => await (await import('./consumers.ts')).consumers(options.seconds),
+  replicas: async (options: Options) => await (await import('./replicas.ts')).replicas(options.seconds),
 }
 
 interface Options {
-  readonly most?: number | undefined
   readonly seconds?: number | undefined
 }
 
@@ -41,7 +38,6 @@ async function main(): Promise<number> {
     const { positionals, values } = parseArgs({
       allowPositionals: true,
       options: {
-        most: { type: 'string' },
         seconds: { type: 'string' },
         help: { type: 'boolean', default: false },
       },
@@ -53,9 +49,7 @@ async function main(): Promise<number> {
     const [asked = ''] = positionals
     if (positionals.length !== 1 || !Object.hasOwn(experiments, asked)) throw new Error('which experiment?')
     name = asked as keyof typeof experiments
-    options = { most: numberOf(values.most), seconds: numberOf(values.seconds) }
-    const least = name === 'replicas' ? 10_000 : 1_000
-    if (options.most !== undefined && options.most < least) throw new Error(`--most is at least ${least}`)
+    options = { seconds: numberOf(values.seconds) }
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n\n${help}`)
     return 2

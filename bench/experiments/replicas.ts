@@ -1,23 +1,24 @@
 /**
- * Experiment: orders on three state nodes, through 1, 2, 4 and 12 servers. Needs a build.
+ * Experiment: orders on three state nodes, through one server and through twelve. Needs a build.
  *
- * Each server count gets a new cluster, where traders send 10,000, 60,000, 200,000 and 1,000,000 orders per
- * minute. As in the `exchange` benchmark, latency runs from when an order was due until both sides are
- * notified of the trade.
+ * Each server count gets a new cluster. Source: docs/reference/experiments.md, "Twelve replicas".
  */
+import { sum } from 'es-toolkit'
 import { tradeAt } from '../exchange.ts'
 import { LoadedHouse } from '../load/house.ts'
 import type { Spread } from '../report.ts'
 
-const serverCounts = [1, 2, 4, 12] as const
-const ordersPerMinute = [10_000, 60_000, 200_000, 1_000_000] as const
+const serverCounts = [1, 12] as const
+/** The light load comes last, so that code that is still cold cannot make it an easy baseline. */
+const ordersPerMinute = [10_000, 1_000] as const
+/** The warm-up is heavier than either rate, and its checkpoint takes this long. */
+const settleSeconds = 8
 const traders = 256
 
 export interface ReplicasFigures {
   readonly traders: number
   readonly seconds: number
   readonly runs: readonly ReplicasRun[]
-  readonly missed: readonly string[]
 }
 
 interface ReplicasRun {
@@ -27,19 +28,21 @@ interface ReplicasRun {
   readonly tradesPerSecond: number
   /** Trades of which one side was not notified within ten seconds, which indicates overload. */
   readonly withoutNotice: number
+  readonly refused: number
   /** CPU time per order, over all of the cluster's processes. */
   readonly cpuMicros: number | null
 }
 
-/** `seconds` is the time spent at each rate. Rates above `most` orders per minute are left out. */
-export async function replicas(seconds = 20, most = Number.POSITIVE_INFINITY): Promise<ReplicasFigures> {
+/** `seconds` is the time spent at each rate. The default includes one checkpoint. */
+export async function replicas(seconds = 30): Promise<ReplicasFigures> {
   const runs: ReplicasRun[] = []
   for (const servers of serverCounts) {
     const house = await LoadedHouse.open('cluster', 0, { servers })
     try {
       await house.openMarket(traders)
       await house.warmUp()
-      for (const perMinute of ordersPerMinute.filter((rate) => rate <= most)) {
+      await tradeAt(house, ordersPerMinute[0], Math.min(seconds, settleSeconds))
+      for (const perMinute of ordersPerMinute) {
         const cpuBefore = house.cpuMs
         const report = await tradeAt(house, perMinute, seconds)
         const cpuMs = house.cpuMs
@@ -50,6 +53,7 @@ export async function replicas(seconds = 20, most = Number.POSITIVE_INFINITY): P
           waits: report.waits,
           tradesPerSecond: Math.round(report.trades / report.seconds),
           withoutNotice: report.withoutNotice,
+          refused: sum(Object.values(report.refused)),
           cpuMicros: cpu === null ? null : Math.round((1_000 * cpu) / report.orders),
         })
         process.stderr.write(`replicas: ${JSON.stringify(runs.at(-1))}\n`)
@@ -58,5 +62,5 @@ export async function replicas(seconds = 20, most = Number.POSITIVE_INFINITY): P
       await house.close()
     }
   }
-  return { traders, seconds, runs, missed: [] }
+  return { traders, seconds, runs }
 }

@@ -16,21 +16,23 @@ export interface Chapter {
 }
 
 /** Gets a benchmark's runs, the latest first. Returns the chapter, with the runs that it shows. */
-export type Write = (results: readonly Result[]) => Chapter & { readonly shown: readonly Result[] }
+export type Write<Written = Chapter> = (
+  results: readonly Result[],
+) => Written & { readonly shown: readonly Result[] }
 
 /** For a chapter that sets several runs side by side. `schema` describes the figures that `write` needs. */
-export function defineChapterOfRuns<Figures>(
+export function defineChapterOfRuns<Figures, Written = Chapter>(
   schema: z.ZodType<Figures>,
-  write: (runs: readonly Figures[]) => Chapter,
-): Write {
+  write: (runs: readonly Figures[]) => Written,
+): Write<Written> {
   return (shown) => ({ ...write(shown.map((result) => checked(schema, result, result.where))), shown })
 }
 
 /** For a chapter on a benchmark's latest run. */
-export function defineChapter<Figures>(
+export function defineChapter<Figures, Written = Chapter>(
   schema: z.ZodType<Figures>,
-  write: (figures: Figures) => Chapter,
-): Write {
+  write: (figures: Figures) => Written,
+): Write<Written> {
   const writeRuns = defineChapterOfRuns(schema, ([latest]) => write(latest as Figures))
   return (results) => writeRuns(results.slice(0, 1))
 }

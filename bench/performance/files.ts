@@ -1,8 +1,8 @@
-/** Reads and writes the result files, and the performance page that is built from them. */
+/** Reads the result files, and writes the pages that are built from them. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { buildPage } from './page.ts'
+import { buildPages } from './page.ts'
 import { svgOf } from './picture.ts'
 import { type ResultFile, readResults } from './results.ts'
 
@@ -10,8 +10,7 @@ const results = fileURLToPath(new URL('../results', import.meta.url))
 const docs = fileURLToPath(new URL('../../docs', import.meta.url))
 const pictureFolder = join(docs, 'reference', 'performance')
 export const pageFile: string = `${pictureFolder}.md`
-/** The results folder relative to the project root, for messages. */
-export const resultFolder = relative(join(docs, '..'), results)
+export const experimentsFile: string = join(docs, 'reference', 'experiments.md')
 
 /** Reads all result files, sorted by name. */
 export function readFolder(): readonly ResultFile[] {
@@ -21,16 +20,19 @@ export function readFolder(): readonly ResultFile[] {
     .map((name) => ({ name, text: readFileSync(join(results, name), 'utf8') }))
 }
 
-/** Writes the page and its pictures, unless there are no results. Returns the benchmarks that have no chapter. */
-export function writePage(): { readonly isWritten: boolean; readonly leftOut: readonly string[] } {
-  const all = readResults(readFolder())
-  const { leftOut, markdown, pictures } = buildPage(all)
-  if (leftOut.length === all.length) return { isWritten: false, leftOut }
+/** Writes the pages and their pictures. Returns the benchmarks that have no chapter. Throws if a required result is missing. */
+export function writePages(): readonly string[] {
+  const { experiments, leftOut, missing, performance, pictures } = buildPages(readResults(readFolder()))
+  if (missing.length > 0)
+    throw new Error(
+      `These required results are missing from ${results}: ${missing.join(', ')}. See its README.`,
+    )
 
   const drawn = [...pictures].map(([name, picture]) => ({ name, svg: svgOf(picture) }))
   rmSync(pictureFolder, { recursive: true, force: true })
   mkdirSync(pictureFolder)
   for (const { name, svg } of drawn) writeFileSync(join(pictureFolder, name), svg)
-  writeFileSync(pageFile, markdown)
-  return { isWritten: true, leftOut }
+  writeFileSync(pageFile, performance)
+  writeFileSync(experimentsFile, experiments)
+  return leftOut
 }

@@ -1,22 +1,15 @@
 /**
- * `npm run tool -- bench:report`: builds the performance page from the result files.
+ * `npm run tool -- bench:report`: builds the performance page and the page of experiments from the result files.
  *
- * Exit codes: 0 written, 1 a result file is invalid and nothing was written, 2 there are no results.
+ * Exit codes: 0 written, 1 a result is invalid or missing and nothing was written.
  */
-import { pageFile, resultFolder, writePage } from './files.ts'
+import { experimentsFile, pageFile, writePages } from './files.ts'
 
 function main(): number {
   try {
-    const { isWritten, leftOut } = writePage()
-    for (const bench of leftOut) process.stderr.write(`${bench} has no chapter, and was left out\n`)
-    if (isWritten) {
-      process.stdout.write(`${pageFile}\n`)
-      return 0
-    }
-    process.stderr.write(
-      `There is no result. A bench makes one:\n\n  npm run --silent bench -- commit --json > ${resultFolder}/commit.jsonl\n`,
-    )
-    return 2
+    for (const bench of writePages()) process.stderr.write(`${bench} has no chapter, and was left out\n`)
+    process.stdout.write(`${pageFile}\n${experimentsFile}\n`)
+    return 0
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n`)
     return 1

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { omit } from 'es-toolkit'
 import { expect, it } from 'vitest'
+import type { ApiFigures } from '../api.ts'
 import type { CloseFigures } from '../close.ts'
 import type { CommitFigures } from '../commit.ts'
 import type { ExchangeFigures } from '../exchange.ts'
@@ -11,12 +12,15 @@ import type { FailoverFigures } from '../failover.ts'
 import type { FanoutFigures } from '../fanout.ts'
 import type { Spread } from '../report.ts'
 import type { ScaleFigures } from '../scale.ts'
+import type { ServiceOutageFigures } from '../service-outage.ts'
 import type { SocketFigures } from '../sockets.ts'
 import type { StrangersFigures } from '../strangers.ts'
 import { chapters } from './chapters.ts'
-import { pageFile, readFolder } from './files.ts'
-import { buildPage } from './page.ts'
+import { experiments } from './experiments.ts'
+import { experimentsFile, pageFile, readFolder } from './files.ts'
+import { buildPages } from './page.ts'
 import { readResults } from './results.ts'
+import { targets } from './targets.ts'
 
 const waits: Spread = { p50Ms: 1, p99Ms: 2, p999Ms: 3, maxMs: 4 }
 const good = { passed: true, rare: {}, missed: [], leftOut: [] }
@@ -48,6 +52,21 @@ const evening = {
 }
 const room = { guests: 50, lots: 30, seconds: 30, weeks: 0, hasTls: false, now: evening }
 const manyLots = { ...of, workload: '1,000 lots', acceptedPerSecond: 890, deliveryP99Ms: 0 }
+const delivering = { consumers: 10, delivered: 500, inTime: 500, answeredInTime: 400, waits }
+const trading = {
+  servers: 12,
+  ordersPerMinute: 10_000,
+  waits,
+  tradesPerSecond: 83,
+  withoutNotice: 0,
+  refused: 0,
+  cpuMicros: null,
+}
+const otherTrading = [
+  { ...trading, servers: 1, ordersPerMinute: 1_000 },
+  { ...trading, servers: 1 },
+  { ...trading, ordersPerMinute: 1_000 },
+]
 
 /** Made-up figures, typed like the benchmarks' output so that a changed field is a type error here. */
 const figures = {
@@ -125,30 +144,27 @@ const figures = {
   } satisfies StrangersFigures,
   consumers: {
     receiverMs: 180,
-    buyers: 100,
-    missed: [],
-    runs: [1, 10].map((consumers) => ({
-      consumers,
-      confirmations: 1_000,
-      seconds: consumers === 1 ? 180 : 20,
-      perSecond: 5,
-      waits,
-      repeated: 0,
-    })),
+    perMinute: 1_000,
+    seconds: 30,
+    sent: 500,
+    runs: [{ ...delivering, consumers: 1, delivered: 170, inTime: 2 }, delivering],
   } satisfies ConsumersFigures,
-  replicas: {
-    traders: 256,
-    seconds: 20,
-    missed: [],
-    runs: [1, 12].map((servers) => ({
-      servers,
-      ordersPerMinute: 10_000,
-      waits,
-      tradesPerSecond: 83,
-      withoutNotice: 0,
-      cpuMicros: null,
-    })),
-  } satisfies ReplicasFigures,
+  replicas: { traders: 256, seconds: 20, runs: [...otherTrading, trading] } satisfies ReplicasFigures,
+  api: {
+    passed: true,
+    inSequence: 1_000,
+    inParallel: 100,
+    working: { sequence: waits, parallel: waits, failed: 0 },
+    hanging: { sequence: waits, parallel: waits, failed: 0 },
+    ordersHeldUp: 60,
+  } satisfies ApiFigures,
+  'service-outage': {
+    passed: true,
+    orders: 1_000,
+    createdSeconds: 1,
+    catchUpSeconds: 2,
+    faults: [],
+  } satisfies ServiceOutageFigures,
   exhaust: {
     ...good,
     houses: [
@@ -211,11 +227,12 @@ const read = (...lines: readonly string[]) => readResults([{ name: 'a.jsonl', te
 const names = Object.keys(figures) as (keyof typeof figures)[]
 
 it('every benchmark gets its figures, its command and its machine', () => {
-  expect([...names].sort()).toEqual(Object.keys(chapters).sort())
-  const { markdown, pictures, leftOut } = buildPage(read(...names.map((name) => lineOf(name))))
+  expect([...names].sort()).toEqual(Object.keys({ ...chapters, ...targets, ...experiments }).sort())
+  const { pictures, leftOut, ...pages } = buildPages(read(...names.map((name) => lineOf(name))))
+  const markdown = pages.performance + pages.experiments
   expect(leftOut).toEqual([])
   for (const name of names) expect(markdown).toContain(`\`${name}\`, Node 20.20.2`)
-  expect(markdown).toContain('from 2 × Some processor with 16 GiB')
+  expect(markdown).toContain('2 × Some processor with 16 GiB')
   expect(markdown).toContain('etcd 3.7.5')
   expect(markdown).toContain('| etcd | 780 (1, 2) |')
   expect(markdown, 'a missing figure stays missing').toContain('| Socket.IO | 5,000 | 5 | 120 ms | – |')
@@ -227,47 +244,92 @@ it('every benchmark gets its figures, its command and its machine', () => {
 it('each room has a column, which shows its failures and a load generator that was late', () => {
   const now = { ...evening, failed: 45, generator: { share: 0.5, lateP99Ms: 400, isOverloaded: true } }
   const larger = lineOf('room-short', { now, guests: 900, hasTls: true, nodeVersion: 'v24.1.0' })
-  const { markdown } = buildPage(read(larger, lineOf('room-short')))
+  const { performance: markdown } = buildPages(read(larger, lineOf('room-short')))
 
   expect(markdown).toContain('| 50 guests, Node 20 | 900 guests, Node 24, TLS |')
   expect(markdown).toContain('| 30%; 5 ms | 50%; 400 ms. **It fell behind')
   expect(markdown).toContain('| Failed reads, bids or pages | 0 | 45 |')
 })
 
-it('each crowd has its times, and failed bids and elections are counted', () => {
+it('the worst crowd has its times, and failed bids and elections are counted', () => {
   const crowd = {
     strangers: '1,000 search',
     bids: { ...waits, p99Ms: 9 },
     failed: 55,
     rare: { elections_won: 2 },
   }
-  const { markdown } = buildPage(read(lineOf('strangers', { crowds: [...figures.strangers.crowds, crowd] })))
+  const mild = { strangers: 'Mild', bids: waits, failed: 1, rare: {} }
+  const { performance: markdown } = buildPages(
+    read(lineOf('strangers', { crowds: [...figures.strangers.crowds, mild, crowd] })),
+  )
+  expect(markdown).not.toContain('Mild')
   expect(markdown).toContain('| 1,000 search | 1 ms; 9 ms |')
-  expect(markdown).toContain('Failed bids: 55. Elections: 2.')
+  expect(markdown).toContain('Failed bids: 56. Elections: 2.')
 })
 
 it('the page says where the other stack wins', () => {
-  const { markdown } = buildPage(read(lineOf('stack')))
+  const { performance: markdown } = buildPages(read(lineOf('stack')))
   expect(markdown).toMatch(/one node: .* 0\.9 times .* loses on rate and p99\.$/m)
   expect(markdown).toMatch(/three nodes: .* 2 times as many bids, and accepts 1 times as many\.$/m)
 })
 
-it('results may differ in their Node and commit, but not in their machine', () => {
-  const buildWith = (origin: object) => buildPage(read(lineOf('sockets'), lineOf('payments', origin)))
-  expect(buildWith({ nodeVersion: 'v24.1.0' }).markdown).toContain('`payments`, Node 24.1.0')
-  expect(buildWith({ revision: 'def5678' }).markdown).toMatch(/`sockets`.*abc1234.*\n.*`payments`.*def5678/)
-  expect(() => buildWith({ cpuCount: 4 })).toThrow(/2 ×.*4 ×/)
+it('each result names its own Node, commit and machine, and says if that was busy', () => {
+  const text = lineOf('payments', { nodeVersion: 'v24.1.0', revision: 'def5678', cpuCount: 4 })
+  const files = [
+    { name: 'a.jsonl', text: lineOf('sockets') },
+    { name: 'b.busy.jsonl', text },
+  ]
+  const { performance: markdown } = buildPages(readResults(files))
+  expect(markdown).toContain('`sockets`, Node 20.20.2, abc1234, 2 × Some processor with 16 GiB |')
+  expect(markdown).toContain('`payments`, Node 24.1.0, def5678, 4 × Some processor with 16 GiB, **busy')
+})
+
+it.each([
+  [{}, 'holds'],
+  [{ waits: { ...waits, p50Ms: 1.6 } }, 'does not hold'],
+  [{ waits: { ...waits, p99Ms: 3.1 } }, 'does not hold'],
+  [{ refused: 1 }, 'does not hold'],
+  [{ withoutNotice: 1 }, 'does not hold'],
+  [{ tradesPerSecond: 80 }, 'does not hold'],
+])('with twelve replicas and %j, the hypothesis %s', (change, verdict) => {
+  const line = lineOf('replicas', { runs: [...otherTrading, { ...trading, ...change }] })
+  expect(buildPages(read(line)).experiments).toContain(`the hypothesis ${verdict}.`)
+})
+
+it('without a light load, the experiment on replicas decides nothing', () => {
+  const line = lineOf('replicas', { runs: [{ ...trading, servers: 1 }, trading] })
+  expect(buildPages(read(line)).experiments).toContain('undecided')
+})
+
+it.each([
+  [{ inTime: 495 }, 'holds'],
+  [{ inTime: 494 }, 'does not hold'],
+  [{ inTime: 499, delivered: 499 }, 'does not hold'],
+])('with ten consumers and %j, the hypothesis %s', (change, verdict) => {
+  const line = lineOf('consumers', { runs: [figures.consumers.runs[0], { ...delivering, ...change }] })
+  expect(buildPages(read(line)).experiments).toContain(`the hypothesis ${verdict}.`)
+})
+
+it('a required benchmark needs a result, or the reason why it was not run', () => {
+  const others = names.filter((name) => name !== 'api').map((name) => lineOf(name))
+  expect(buildPages(read(...others)).missing).toEqual(['api'])
+
+  const explained = buildPages(read(...others, '{"bench":"api","notRun":"It needs a machine."}'))
+  expect(explained.missing).toEqual([])
+  expect(explained.performance).toContain('**Not run.** It needs a machine.')
 })
 
 it('a failed audit of orders appears on the page', () => {
-  const { markdown } = buildPage(read(lineOf('steady-orders', { faults: ['order 7 is missing'] })))
+  const { performance: markdown } = buildPages(
+    read(lineOf('steady-orders', { faults: ['order 7 is missing'] })),
+  )
   expect(markdown).toContain('order 7 is missing')
   expect(markdown).not.toContain('None was lost')
 })
 
 it('the same results give the same page and pictures', () => {
   const results = read(...names.map((name) => lineOf(name)))
-  expect(buildPage(results)).toEqual(buildPage(results))
+  expect(buildPages(results)).toEqual(buildPages(results))
 })
 
 it('of two runs the latest counts, wherever it stands', () => {
@@ -276,16 +338,35 @@ it('of two runs the latest counts, wherever it stands', () => {
     [later, lineOf('sockets')],
     [lineOf('sockets'), later],
   ])
-    expect(buildPage(read(...lines)).markdown).toContain('3,456 bytes')
+    expect(buildPages(read(...lines)).performance).toContain('3,456 bytes')
 })
 
 it('a line that no bench printed is an error with its file, its line and the field', () => {
   expect(() => read(lineOf('commit'), 'round 1 of 5')).toThrow('a.jsonl:2 is no line of JSON')
   expect(() => read('{"bench":"commit"}')).toThrow(/a\.jsonl:1 is no result of this version: command: /)
   const old = read('', lineOf('close', { seenLate: { ...waits, p99Ms: 'slow' } }))
-  expect(() => buildPage(old)).toThrow(/a\.jsonl:2 .*seenLate\.p99Ms: /)
+  expect(() => buildPages(old)).toThrow(/a\.jsonl:2 .*seenLate\.p99Ms: /)
 })
 
-it('the page in docs is what the result files give', () => {
-  expect(readFileSync(pageFile, 'utf8')).toBe(buildPage(readResults(readFolder())).markdown)
+it('the pages in docs are what the result files give, and no required result is missing', () => {
+  const pages = buildPages(readResults(readFolder()))
+  expect(pages.missing).toEqual([])
+  expect(readFileSync(pageFile, 'utf8')).toBe(pages.performance)
+  expect(readFileSync(experimentsFile, 'utf8')).toBe(pages.experiments)
+})
+
+it('every requirement has its code, a command and a result, and its benchmark is a required one', () => {
+  const page = readFileSync(new URL('../../docs/reference/requirements.md', import.meta.url), 'utf8')
+  const rows = page.split('\n').filter((line) => line.startsWith('| ') && !line.startsWith('| Requirement'))
+  for (const row of rows) {
+    const [, code, command, result] = row.split(' | ')
+    expect(code, row).toContain('`')
+    expect(command, row).toContain('`')
+    expect(result, row).toMatch(/\]\(|\*\*Not run:\*\* \w/)
+  }
+
+  const benches = [...page.matchAll(/npm run (?:bench --|tool -- experiments) ([\w-]+)/g)]
+  expect(new Set(benches.map(([, name]) => name))).toEqual(
+    new Set(Object.keys({ ...targets, ...experiments })),
+  )
 })

@@ -1,7 +1,8 @@
 /**
  * Reads result files, whose lines are the `--json` output of benchmarks. Only the latest run of each
- * command on each version of Node is used.
+ * command on each version of Node is used. A line with `notRun` gives the reason why a benchmark has no result.
  */
+import { uniqBy } from 'es-toolkit'
 import { z } from 'zod'
 import type { Origin } from '../report.ts'
 
@@ -16,10 +17,21 @@ const origin: z.ZodType<Origin> = z.looseObject({
   memoryBytes: z.int().positive(),
 })
 
+const absence = z.object({ bench: z.string(), notRun: z.string().min(1) })
+
 /** A benchmark's figures, with their origin. */
 export interface Result extends Origin {
   /** File and line, for error messages. */
   readonly where: string
+  /** Whether the machine had other work, which the file's name says. */
+  readonly wasBusy: boolean
+}
+
+export interface Results {
+  /** The latest first. */
+  readonly runs: readonly Result[]
+  /** Reasons, by benchmark. */
+  readonly notRun: ReadonlyMap<string, string>
 }
 
 export interface ResultFile {
@@ -27,28 +39,30 @@ export interface ResultFile {
   readonly text: string
 }
 
-/** Returns the results, the latest first. Throws, naming the file, if a line is invalid. */
-export function readResults(files: readonly ResultFile[]): readonly Result[] {
-  const latest = new Map<string, Result>()
+/** Throws, naming the file, if a line is invalid. */
+export function readResults(files: readonly ResultFile[]): Results {
+  const runs: Result[] = []
+  const notRun = new Map<string, string>()
   for (const { name, text } of files)
     for (const [at, line] of text.split('\n').entries()) {
       if (line.trim() === '') continue
-      const result = parse(line, `${name}:${at + 1}`)
-      const key = [result.bench, result.command, result.nodeVersion].join()
-      const before = latest.get(key)
-      if (before === undefined || before.measuredAt < result.measuredAt) latest.set(key, result)
+      const where = `${name}:${at + 1}`
+      const value = parse(line, where)
+      const absent = absence.safeParse(value)
+      if (absent.success) notRun.set(absent.data.bench, absent.data.notRun)
+      else runs.push({ ...checked(origin, value, where), where, wasBusy: name.endsWith('.busy.jsonl') })
     }
-  return [...latest.values()].sort((one, other) => other.measuredAt.localeCompare(one.measuredAt))
+
+  runs.sort((one, other) => other.measuredAt.localeCompare(one.measuredAt))
+  return { runs: uniqBy(runs, (run) => [run.bench, run.command, run.nodeVersion].join()), notRun }
 }
 
-function parse(line: string, where: string): Result {
-  let value: unknown
+function parse(line: string, where: string): unknown {
   try {
-    value = JSON.parse(line)
+    return JSON.parse(line)
   } catch {
     throw new Error(`${where} is no line of JSON`)
   }
-  return { ...checked(origin, value, where), where }
 }
 
 /** Validates a value, or throws an error that names the invalid fields. */

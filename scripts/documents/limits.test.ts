@@ -6,7 +6,9 @@ import { findLimits, internalStateLimits, writeLimitsPage } from './limits-page.
 
 test('LIMIT5 the page has the limits that concern users, with values and descriptions', () => {
   const page = writeLimitsPage()
-  const forUsers = Object.entries({ ...limits, ...contract }).filter(([name]) => !internalStateLimits.includes(name))
+  const forUsers = Object.entries({ ...limits, ...contract }).filter(
+    ([name]) => !internalStateLimits.includes(name),
+  )
   for (const [name, value] of forUsers)
     expect(page).toMatch(new RegExp(`^\\| \`${name}\` \\| ${value.toLocaleString('en')} \\| \\S.+ \\|$`, 'm'))
   for (const name of [

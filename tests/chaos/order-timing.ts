@@ -15,7 +15,7 @@ import { type Drill, type DrillOptions, openLimits } from './drill.ts'
 
 const terms = { title: 'A clock', openingBid: 100, buyNow: 500, durationMs: 3_600_000 }
 
-interface Shop {
+export interface Shop {
   readonly url: string
   readonly seller: HouseHttp
   readonly buyer: HouseHttp
@@ -44,6 +44,11 @@ async function withShop<Result>(
     await house?.stop()
     removeFolder(dataDir)
   }
+}
+
+export async function sellLot({ buyer, seller }: Shop): Promise<void> {
+  const { id } = await seller.createAuction(terms)
+  await buyer.direct(id, 'buy-now', {})
 }
 
 async function timeFirstOrder({ buyer, buyerToken: token, seller, url }: Shop): Promise<number> {
@@ -112,7 +117,9 @@ async function compare(shops: readonly Shop[], forMs: number, { seed, signal }: 
   }
 }
 
-async function withProvider<Result>(use: (shop: Shop, provider: Door) => Promise<Result>): Promise<Result> {
+export async function withProvider<Result>(
+  use: (shop: Shop, provider: Door) => Promise<Result>,
+): Promise<Result> {
   const provider = await Door.open(
     (request, response) => void request.resume().on('end', () => response.end('{}')),
   )
