@@ -116,6 +116,11 @@ test.runIf(here)('the panels go from a spreadsheet to a corrected bill', async (
   await submitDialog(page, { Reason: 'One is missing' }, 'Save correction')
   await look(phone, 'Price: $95.00 · Quantity: 19', 'won')
   await waitForText(phone, '$95 for 19')
+  await waitForText(page, 'Quantity: 19')
+  await findButton(page, 'Change lot 1').click()
+  await page.getByLabel('What do you want to do?').selectOption('Relist the lot')
+  await waitForText(page, 'The quantity was corrected from 20 to 19.')
+  await page.getByLabel('Opening bid (each of 19)').press('Escape')
 
   await openCheckout(id)
   await findButton(page, 'Exempt from tax').click()

@@ -201,9 +201,6 @@ interface LotFormProps {
   readonly onDone: () => void
 }
 
-/** A correction may have changed the number that the lot's terms name. */
-const countUnits = ({ top, view }: UnsoldLot): number => top?.quantity ?? view.multiplier ?? 1
-
 /** Whom to call about a lot that is below its reserve. */
 export function TopBid({ lot: { terms, top } }: Pick<LotFormProps, 'lot'>): JSX.Element | undefined {
   return (
@@ -219,10 +216,9 @@ export function TopBid({ lot: { terms, top } }: Pick<LotFormProps, 'lot'>): JSX.
 
 /** Starts with the top bidder and their bid, if the lot ended below its reserve. */
 export function AfterSaleForm({ catalogue: { sale }, lot, onDone }: LotFormProps): JSX.Element {
-  const { top } = lot
-  const units = { currency: sale.currency, multiplier: countUnits(lot) }
+  const { terms, top } = lot
   const paddle = useSignal(String(top?.paddle ?? ''))
-  const price = useSignal(formatAmountField(top && computeLotTotal(units, top.price), sale.currency))
+  const price = useSignal(formatAmountField(top && computeLotTotal(terms, top.price), sale.currency))
 
   function readOffer(): OfferRequest {
     const number = requirePaddle('paddle', paddle)
@@ -237,13 +233,13 @@ export function AfterSaleForm({ catalogue: { sale }, lot, onDone }: LotFormProps
   return (
     <OfferForm auctionId={lot.view.id} readOffer={readOffer} onDone={onDone}>
       <HolderField saleId={sale.id} label={t`Paddle number`} name="paddle" value={paddle} />
-      <EachField total={price} currency={sale.currency} quantity={units.multiplier} />
+      <EachField total={price} currency={sale.currency} quantity={terms.multiplier ?? 1} />
       <LotPriceField
         label={t`Hammer price`}
         name="price"
         value={price}
         means="all"
-        lot={units}
+        lot={lot.terms}
         reserve={lot.terms.reserve}
         hint={t`The sale’s charges, if it has any, are added.`}
       />
@@ -257,12 +253,12 @@ export function RelistForm({
   lot,
   replaces,
   onDone,
-}: LotFormProps & { readonly replaces?: RecordedPurchase }): JSX.Element {
+}: LotFormProps & { readonly replaces?: string }): JSX.Element {
   const app = useApp()
   const sendOnce = useCreateOnce()
   const { currency } = catalogue.sale
-  const { multiplier: listedUnits = 1 } = lot.terms
-  const units = { currency, multiplier: replaces?.quantity ?? countUnits(lot) }
+  const units = lot.terms.multiplier ?? 1
+  const listedUnits = (lot.view.atClose ?? lot.view).multiplier ?? 1
   const openingBid = useSignal(formatAmountField(lot.terms.openingBid, currency))
   const reserve = useSignal(formatAmountField(lot.terms.reserve, currency))
   const hours = useSignal('24')
@@ -271,7 +267,7 @@ export function RelistForm({
       openingBid: requireAmount('openingBid', openingBid, currency, 0),
       ...(catalogue.showsReserves && { reserve: readAmountField('reserve', reserve.value, currency) }),
       durationMs: readHours(hours),
-      ...(replaces !== undefined && { replaces: replaces.id }),
+      ...(replaces !== undefined && { replaces }),
     }
     const relisted = await sendOnce(request, (key) => relistAuction(app.http, lot.view.id, request, key))
     app.say(t`Relisted as lot ${relisted.lot ?? relisted.auctionId}.`, 'good')
@@ -285,12 +281,25 @@ export function RelistForm({
           : t`The lot opens for bids again under a new number.`}{' '}
         {replaces !== undefined && t`This purchase is cancelled now.`} {t`This cannot be undone.`}
       </p>
-      {units.multiplier !== listedUnits && (
-        <p class="office-warning">{t`The quantity was corrected from ${listedUnits} to ${units.multiplier}. The title and description are copied as they are, so edit the new lot if they name it.`}</p>
+      {units !== listedUnits && (
+        <p class="office-warning">{t`The quantity was corrected from ${listedUnits} to ${units}. The title and description are copied as they are, so edit the new lot if they name it.`}</p>
       )}
-      <LotPriceField label={t`Opening bid`} lot={units} means="each" name="openingBid" value={openingBid} />
+      <LotPriceField
+        label={t`Opening bid`}
+        lot={lot.terms}
+        means="each"
+        name="openingBid"
+        value={openingBid}
+      />
       {catalogue.showsReserves && (
-        <LotPriceField label={t`Reserve`} lot={units} means="each" name="reserve" value={reserve} optional />
+        <LotPriceField
+          label={t`Reserve`}
+          lot={lot.terms}
+          means="each"
+          name="reserve"
+          value={reserve}
+          optional
+        />
       )}
       {!lot.view.live && (
         <TextField label={t`Hours of bidding`} name="hours" value={hours} inputMode="decimal" />

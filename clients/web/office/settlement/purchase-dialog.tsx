@@ -85,7 +85,7 @@ export function PurchaseDialog(props: PurchaseProps): JSX.Element {
       {action.value === 'value' && <ValueForm {...props} />}
       {action.value === 'underbidder' && <SecondChanceForm purchase={purchase} onDone={onClose} />}
       {action.value === 'relist' && lot && (
-        <RelistForm catalogue={catalogue} lot={lot} replaces={purchase} onDone={onClose} />
+        <RelistForm catalogue={catalogue} lot={lot} replaces={purchase.id} onDone={onClose} />
       )}
       {action.value === 'second' && <SecondOne sale={catalogue.sale} lot={purchase.lot} onDone={onClose} />}
       {action.value === 'cancel' && <CancelForm {...props} />}
