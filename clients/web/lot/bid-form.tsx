@@ -68,7 +68,7 @@ function describeOutcome(state: LotState, { auction, you }: BidContext, nowMs: n
 }
 
 /** The form's state, and what a press of its button does. */
-function useBidForm({ feed, context, sale, onJoin, isLoading, isCompact }: BidFormProps) {
+function useBidForm({ feed, context, sale, paddle, onJoin, isLoading, isCompact }: BidFormProps) {
   const { auction } = context
   const state = feed.state.value
   const draft = useBidDraft(context, state.outcome, isCompact)
@@ -111,6 +111,11 @@ function useBidForm({ feed, context, sale, onJoin, isLoading, isCompact }: BidFo
     if (held.version === auction.version) send(held)
     else fault.value = sentenceOf('state_changed')
   }, [isFree, onJoin === undefined])
+
+  // A refusal may no longer be true under a new limit.
+  useLayoutEffect(() => {
+    if (state.outcome?.type === 'bid_rejected' && state.outcome.code === 'over_limit') clearMessage()
+  }, [paddle?.limit])
 
   const outcome =
     state.outcome === dismissed.value

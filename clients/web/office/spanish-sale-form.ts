@@ -59,6 +59,8 @@ export const spanish: Readonly<Record<string, string>> = {
   '{0}: from': '{0}: desde',
   '{0}: increment': '{0}: incremento',
   'Show this to everybody before the sale': 'Mostrarlo a todos antes del remate',
+  'The pickup does not move. Check it under “Edit details”: {0}':
+    'La recogida no cambia. Revísala en los datos del remate: {0}',
   'Not copied: {0}': 'No se copia: {0}',
   'Check the places and dates': 'Revisa los lugares y las fechas',
   'The sale does not say where to collect.': 'El remate no indica dónde recoger.',

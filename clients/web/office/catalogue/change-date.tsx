@@ -158,6 +158,9 @@ function DateForm({ catalogue: { lots, sale }, zone, times, main, retake, onClos
         hint={t`All sections and lots move with it, by the clocks in ${formatZone(zone)}. Bids stay, and open lots stay open.`}
       />
       <Figures figures={times.map(({ atMs, label }) => [label, formatMoved(atMs)])} />
+      {sale.collection !== undefined && (
+        <p class="office-warning">{t`The pickup does not move. Check it under “Edit details”: ${sale.collection}`}</p>
+      )}
       {!sale.draft && (
         <>
           <ReasonField reason={reason} isRequired={needsReason} />
