@@ -8,7 +8,6 @@ import { saleBreakMs } from '../sales/sale-kinds.ts'
 import { email, language } from '../values/contact-fields.ts'
 import { instantMs, saleId, subjectId } from '../values/fields.ts'
 import { isAlwaysSent, type MailKind, mailKinds } from './mail-kinds.ts'
-import type { NewClose } from './new-close.ts'
 
 /** The `kind` of a failure to mail a sign-in code. It is no dead letter: the person requests a new code instead. */
 export const signInCodeKind = 'SIGN_IN_CODE'
@@ -225,4 +224,17 @@ function buildMessage(
   const event = { specversion: '1.0', id, source, type: 'martillo.mail.v1', data } as const
   const signers = data.kind === 'DONOR_THANKS' ? [donorSigner, recipient] : [recipient]
   return { id, recipient, endpoint, line, signers, event }
+}
+
+/** The close that a sale or a single item has after a long interruption. */
+export interface NewClose {
+  readonly title: string
+  /** The page of the sale or the item, relative to the site. */
+  readonly path: string
+  readonly closesAtMs: number
+  /** Other lots close later. */
+  readonly isFirst: boolean
+  readonly timeZone: string
+  /** Present after a restore. */
+  readonly bidsMissingFromMs?: number
 }

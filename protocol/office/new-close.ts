@@ -1,17 +1,6 @@
 /** The close that a sale or a single item has after a long interruption, as e-mail, texts and push state it. */
 import { formatTime } from '../values/local-formats.ts'
-
-export interface NewClose {
-  readonly title: string
-  /** The page of the sale or the item, relative to the site. */
-  readonly path: string
-  readonly closesAtMs: number
-  /** Other lots close later. */
-  readonly isFirst: boolean
-  readonly timeZone: string
-  /** Present after a restore. */
-  readonly bidsMissingFromMs?: number
-}
+import type { NewClose } from './mail.ts'
 
 // The Spanish avoids the accents that the cheaper encoding of texts lacks.
 const words = {

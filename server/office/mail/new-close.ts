@@ -1,7 +1,7 @@
 /** Finds what bidders are told about a close that a long interruption has moved. Source: docs/internals/spec.md LONG3. */
 import { readPages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId, GroupId, SaleId } from '../../../protocol/ids.ts'
-import type { NewClose } from '../../../protocol/office/new-close.ts'
+import type { NewClose } from '../../../protocol/office/mail.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
 
 const lotsPerRead = 100
