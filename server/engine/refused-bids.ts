@@ -1,5 +1,5 @@
 /**
- * Screens the bids that a full queue has refused, so that lots wait only for one that could have been accepted.
+ * Checks the bids that were refused as `overloaded`. A refusal delays closes only if the bid was otherwise valid.
  *
  * Registering is free, and so is a bid that must fail. A refusal has to stay cheaper than a bid, so only a few of each bidder's
  * are decoded, and one read checks many. Source: docs/internals/spec.md FAIR18.
@@ -17,9 +17,9 @@ const windowMs = 1_000
 const refusalChecksMax = 2
 /** Refusals are collected for this long. */
 const batchMs = 20
-/** The refused bids that one read checks. More take another read. */
+/** The largest number of refused bids that one read of the state checks. */
 const refusalsPerReadMax = 1_000
-/** Bids that cannot be checked in this time count, because a close may be only a second away. */
+/** A bid that cannot be checked in this time counts as valid, because a close may be only a second away. */
 const timeoutMs = 600
 const timeoutStepMs = 50
 

@@ -133,7 +133,10 @@ async function addsCharges(
   return Boolean(lot.lotFee) || (charges !== undefined && billOf(charges, price)?.total !== price)
 }
 
-/** A lot that is being called is sold before anybody reads a message, so it gets one only to correct an earlier one. */
+/**
+ * An auctioneer sells a live lot before anybody could read "outbid". Its bidder therefore gets that message only if it
+ * corrects an earlier message.
+ */
 function isOutbidNews(own: OwnBid, { standings }: MailHistory): boolean {
   if (!isStillTrue({ told: 'outbid' }, own)) return false
   if (!own.auction.live) return true
