@@ -41,34 +41,43 @@ const tradingRun = z.object({
   waits: spread,
   tradesPerSecond: count,
   withoutNotice: count,
-  refused: count.optional(),
+  refused: count,
+  cpuMicros: count.nullable(),
 })
 type TradingRun = z.infer<typeof tradingRun>
 
-function concludeReplicas(runs: readonly TradingRun[]): string {
-  const findRun = (servers: number, rate: number): TradingRun | undefined =>
-    runs.find((run) => run.servers === servers && run.ordersPerMinute === rate)
-  const loaded = findRun(12, 10_000)
-  const light = findRun(12, 1_000)
-  const single = findRun(1, 10_000)
-  if (loaded === undefined || single === undefined)
-    throw new Error('replicas needs runs of one server and of twelve at 10,000 orders per minute')
+function findRun(runs: readonly TradingRun[], servers: number, ordersPerMinute: number): TradingRun {
+  const run = runs.find((one) => one.servers === servers && one.ordersPerMinute === ordersPerMinute)
+  if (run === undefined)
+    throw new Error(`replicas lacks the run of ${servers} servers at ${ordersPerMinute} orders per minute`)
+  return run
+}
 
+/** Returns how many times longer a trade takes under the full load than under the light one. */
+function findSlowdown(runs: readonly TradingRun[], servers: number): { median: number; tail: number } {
+  const loaded = findRun(runs, servers, 10_000).waits
+  const light = findRun(runs, servers, 1_000).waits
+  return { median: loaded.p50Ms / light.p50Ms, tail: loaded.p99Ms / light.p99Ms }
+}
+
+function formatCores({ cpuMicros, ordersPerMinute }: TradingRun): string {
+  return formatMeasured(cpuMicros === null ? null : (cpuMicros * ordersPerMinute) / 60e6)
+}
+
+function concludeReplicas(runs: readonly TradingRun[]): string {
+  const loaded = findRun(runs, 12, 10_000)
   // Two orders make a trade.
   const hasFullRate = loaded.tradesPerSecond >= Math.floor(loaded.ordersPerMinute / 60 / 2)
-  const hasFailures = runs.some(
-    ({ refused = 0, servers, withoutNotice }) => servers === 12 && refused + withoutNotice > 0,
-  )
+  const hasFailures = runs.some((run) => run.servers === 12 && run.refused + run.withoutNotice > 0)
   if (!hasFullRate || hasFailures)
     return `${formatVerdict(false)} Twelve servers did not complete every trade.`
 
-  const beside = `Under the full load, their median was ${formatMeasured(loaded.waits.p50Ms / single.waits.p50Ms)} times that of one server.`
-  if (light === undefined)
-    return `The hypothesis is undecided. Twelve servers held the rate, but this run has no light load to compare with. ${beside}`
-
-  const median = loaded.waits.p50Ms / light.waits.p50Ms
-  const tail = loaded.waits.p99Ms / light.waits.p99Ms
-  return `${formatVerdict(Math.max(median, tail) <= slowdownMax)} Twelve servers completed every trade. Ten times the load multiplied their median by ${median.toFixed(2)}, and their p99 by ${tail.toFixed(2)}. ${beside}`
+  const twelve = findSlowdown(runs, 12)
+  const one = findSlowdown(runs, 1)
+  const single = findRun(runs, 1, 10_000)
+  return `${formatVerdict(Math.max(twelve.median, twelve.tail) <= slowdownMax)} Twelve servers completed every trade. Ten times the load multiplied their median by ${twelve.median.toFixed(2)}, and their p99 by ${twelve.tail.toFixed(2)}.
+With one server, those factors were ${one.median.toFixed(2)} and ${one.tail.toFixed(2)}. Under the full load, the cluster kept ${formatCores(loaded)} cores busy with twelve servers, and ${formatCores(single)} with one.
+All orders of a market pass through one log, so further replicas add capacity for connections, not for matching.`
 }
 
 const replicas: Experiment = {
@@ -90,13 +99,14 @@ A time runs from when that order was due until both traders know of the trade. T
       setup: `Each rate ran for ${seconds} s.`,
       conclusion: concludeReplicas(runs),
       comparison: {
-        heads: ['Servers', 'Orders per minute', 'Trades per second', 'Median', 'p99'],
-        rows: runs.map(({ ordersPerMinute, servers, tradesPerSecond, waits }) => [
-          format(servers),
-          format(ordersPerMinute),
-          format(tradesPerSecond),
-          formatTime(waits.p50Ms),
-          formatTime(waits.p99Ms),
+        heads: ['Servers', 'Orders per minute', 'Trades per second', 'Median', 'p99', 'Busy cores'],
+        rows: runs.map((run) => [
+          format(run.servers),
+          format(run.ordersPerMinute),
+          format(run.tradesPerSecond),
+          formatTime(run.waits.p50Ms),
+          formatTime(run.waits.p99Ms),
+          formatCores(run),
         ]),
         picture: {
           title: 'Time until both traders know, in ms',

@@ -296,9 +296,14 @@ it.each([
   expect(buildPages(read(line)).experiments).toContain(`the hypothesis ${verdict}.`)
 })
 
-it('without a light load, the experiment on replicas decides nothing', () => {
+it('a run of the experiment on replicas is refused without its light load', () => {
   const line = lineOf('replicas', { runs: [{ ...trading, servers: 1 }, trading] })
-  expect(buildPages(read(line)).experiments).toContain('undecided')
+  expect(() => buildPages(read(line))).toThrow('lacks the run of 12 servers at 1000 orders per minute')
+})
+
+it('the experiment on replicas gives the CPU time of an order as busy cores', () => {
+  const line = lineOf('replicas', { runs: [...otherTrading, { ...trading, cpuMicros: 9_000 }] })
+  expect(buildPages(read(line)).experiments).toContain('| 12 | 10,000 | 83 | 1 ms | 2 ms | 1.5 |')
 })
 
 it.each([

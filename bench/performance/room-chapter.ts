@@ -31,6 +31,7 @@ function formatGenerator({ isOverloaded, lateP99Ms, share }: z.infer<typeof gene
 const ending = z.object({
   ...size,
   nodeVersion: z.string(),
+  revision: z.string(),
   hasTls: z.boolean(),
   now: z.object({
     costs: z.object({ outbidP99Ms: count, ownBytes: count }),
@@ -44,6 +45,7 @@ type Ending = z.infer<typeof ending>
 const endingRows: Readonly<
   Record<string, (run: Ending & Ending['now'] & Ending['now']['phases']) => string>
 > = {
+  Commit: ({ revision }) => revision,
   Lots: ({ lots }) => format(lots),
   'Bidding before and after the restart': ({ seconds }) => `${seconds} s each`,
   'Bidding: CPU of all threads, as a share of one core': ({ lastMinute, seconds }) =>
