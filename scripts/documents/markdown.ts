@@ -26,3 +26,29 @@ export function formatRoles(roles: readonly RoleName[]): string {
   if (!afterSaleRoles.every((role) => roles.includes(role))) return roles.join(', ')
   return [...roles.filter((role) => !afterSaleRoles.includes(role)), 'after-sale'].join(', ')
 }
+
+/** With fewer rows, a sentence and a table of their own are longer than the roles that they replace. */
+const groupedRowsMin = 10
+
+/**
+ * Formats rows whose last cell lists roles. Roles that all rows share, or many of them, are named once, in a
+ * sentence that starts with `lead`. The remaining rows follow in a table that has the last column.
+ */
+export function formatRoleTables(
+  lead: string,
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+): string {
+  const groups = [...new Set(rows.map((row) => row.at(-1)))]
+    .map((roles) => ({ roles, members: rows.filter((row) => row.at(-1) === roles) }))
+    .filter(({ members }) => members.length >= Math.min(groupedRowsMin, rows.length))
+  if (groups.length === 0) return formatTable(head, rows)
+
+  const parts = groups.flatMap(({ roles, members }) => {
+    const shortRows = members.map((row) => row.slice(0, -1))
+    return [`${lead} ${roles}:`, formatTable(head.slice(0, -1), shortRows)]
+  })
+  const remaining = rows.filter((row) => !groups.some(({ members }) => members.includes(row)))
+  if (remaining.length > 0) parts.push('These have other roles:', formatTable(head, remaining))
+  return parts.join('\n\n')
+}

@@ -24,7 +24,7 @@ import { measureOrderServices } from '../../server/office/after-sale/health.ts'
 import { measureIntents } from '../../server/office/intents.ts'
 import { backlogGauges, deadLetterGauge, orderCounters } from '../../services/after-sale/after-sale.ts'
 import { notifierCounters } from '../../services/notifier/counters.ts'
-import { afterSaleRoles, formatCode, formatRoles, formatTable, generatedNote } from './markdown.ts'
+import { afterSaleRoles, formatCode, formatRoles, formatRoleTables, generatedNote } from './markdown.ts'
 
 interface Source {
   readonly topic: string
@@ -145,7 +145,8 @@ export function writeMetricsPage(): string {
       const allRoles = [...(rows.get(name)?.slice(-1) ?? []), roles].join(', ')
       rows.set(name, [formatCode(name), type, formatLabels(labels), help.replace(/\.?$/, '.'), allRoles])
     }
-    return `## ${topic}\n\n${formatTable(['name', 'type', 'labels', 'meaning', 'served by'], [...rows.values()])}`
+    const head = ['name', 'type', 'labels', 'meaning', 'served by']
+    return `## ${topic}\n\n${formatRoleTables('Served by', head, [...rows.values()])}`
   })
   return `# Metrics
 

@@ -2,7 +2,7 @@
 import { type RoleName, roleNames, roles } from '../../cmd/roles.ts'
 import { assert } from '../../lib/runtime/assert.ts'
 import { type ConfigLine, describeConfig, variableOf } from '../../lib/runtime/config.ts'
-import { formatCode, formatRoles, formatTable, generatedNote } from './markdown.ts'
+import { formatCode, formatRoles, formatRoleTables, formatTable, generatedNote } from './markdown.ts'
 
 /** The settings that a production deployment sets, by key, and when it needs them. */
 const production: Readonly<Record<string, string>> = {
@@ -90,7 +90,8 @@ export async function writeSettingsPage(): Promise<string> {
     const own = rows.filter(
       ({ section, key }) => topics.find(([, pattern]) => pattern.test(`${section}.${key}`)) === topic,
     )
-    return `## ${topic[0]}\n\n${formatTable(['variable', 'type', 'default', 'description', 'roles'], own.map(formatRow))}`
+    const head = ['variable', 'type', 'default', 'description', 'roles']
+    return `## ${topic[0]}\n\n${formatRoleTables('Read by', head, own.map(formatRow))}`
   })
   const ofStart = Object.values((await roles.start.load()).sections).flatMap(({ settings }) =>
     Object.entries(settings),
