@@ -32,16 +32,19 @@ const production: Readonly<Record<string, string>> = {
 
 /** A setting belongs to the first topic that matches `section.key`. The last topic takes the rest. */
 const topics: readonly (readonly [title: string, pattern: RegExp])[] = [
-  ['Addresses and data', /\.(host|port|publicUrl|dataDir|carrier|serverTls\w+|defaultCurrency)$/],
+  ['Addresses and data', /\.(host|port|publicUrl|serverUrls|dataDir|carrier|serverTls\w+|defaultCurrency)$/],
+  ['Automatic HTTPS', /^domain\./],
   ['Proxies and browsers', /\.(trustedProxies|forwardedHeader|corsOrigins)$/],
   ['Tokens and sign-in', /\.(jwt|jwks|token|oidc|authority|registrationOpen)/],
   ['E-mail', /\.(smtp|mail)/],
   ['Text messages', /\.(twilio|texts)/],
   ['Notifications', /^notifier\.|\.publishWindow$/],
   ['Pictures', /\.picture/],
+  ['Office and card payments', /^setup\.|\.(stripe|paymentsUrl|pdfFonts|invoiceRecipientDays)/],
   ['Backup', /^backup\./],
   ['Health, logs and traces', /^(process|logs|traces)\.(?!timeoutScale)|\.(logRequests|operatorNetworks)$/],
   ['Cluster', /^(state|cluster|secret|tls|link|watch|monitor)\b|\.(serverId|timeoutScale)$/],
+  ['Members', /^member\./],
   ['After-sale services', /^after-sale/],
   ['FIX gateway', /^fix\./],
   ['Limits and timeouts', /./],
