@@ -8,7 +8,7 @@
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import type { GroupId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
-import { type Cluster, ClusterError, reads } from '../../state-cluster/index.ts'
+import { type Cluster, ClusterError, type Rejected, reads } from '../../state-cluster/index.ts'
 import { derive } from '../engine/http/derived-ids.ts'
 
 const checkEveryMs = 3_000
@@ -71,6 +71,12 @@ export const deriveIntentId = (kind: string, subject: SubjectId, requestId: Requ
 /** A request id that is the same whenever a step runs. */
 export const deriveStepRequest = (intentId: string, label: string): RequestId =>
   derive('step', intentId, label) as RequestId
+
+/** Throws if an incident has held the command back. Nothing was decided then, so the step must be retried rather than skipped. */
+export function retryAfterIncident(reply: { readonly ok: true } | Rejected): void {
+  if (!reply.ok && reply.code === 'set_aside')
+    throw new ClusterError('overloaded', 'an incident holds this work back')
+}
 
 interface IntentContext {
   readonly cluster: Cluster

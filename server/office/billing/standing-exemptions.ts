@@ -11,7 +11,7 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/an
 import { actorOf, invalid } from '../../engine/http/call-parts.ts'
 import type { Handlers } from '../../engine/http/route.ts'
 import { type ResolvedPerson, resolvePerson } from '../directory/resolved-person.ts'
-import { deriveIntentId, type Intents } from '../intents.ts'
+import { deriveIntentId, type Intents, retryAfterIncident } from '../intents.ts'
 
 type Decisions = Extract<Command, { type: 'set_standing_exemptions' }>['decisions']
 
@@ -35,6 +35,7 @@ async function sendDecisions(
   for (const groupId of cluster.groups)
     for (const personId of [id, ...mergedIds]) {
       const reply = await cluster.propose(groupId, { type: 'set_standing_exemptions', personId, decisions })
+      retryAfterIncident(reply)
       if (!reply.ok) return reply
     }
   return undefined

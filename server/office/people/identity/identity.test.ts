@@ -323,6 +323,31 @@ test('PERSON5 a merge that stops after one of three groups finishes after the re
   for (const { token } of [one, two]) expect(await venue.readBids(token)).toHaveLength(3)
 }, 120_000)
 
+test('PERSON5 a merge that an incident holds back in one sale joins that sale once the incident is over', async () => {
+  const sales = [await venue.createSale(0), sale]
+  const one = await venue.register(ann, ...sales)
+  const two = await venue.register(ann, ...sales)
+  const readAll = () => Promise.all(sales.map((each) => venue.readPaddles(each)))
+
+  const { cluster } = venue.house
+  const propose = cluster.propose.bind(cluster)
+  let refusals = 0
+  cluster.propose = (async (groupId, command) => {
+    if (command.type !== 'link_paddles' || groupId !== 1) return propose(groupId, command)
+    refusals++
+    return { ok: false, code: 'set_aside' }
+  }) as typeof propose
+  try {
+    const merged = await merge(one.id, two.id)
+    expect(merged.sales.flatMap(({ problem }) => problem ?? [])).toEqual(['set_aside'])
+    await expect.poll(() => refusals).toBeGreaterThanOrEqual(2)
+    expect(await readAll()).toEqual([[1], [1, 2]])
+  } finally {
+    cluster.propose = propose
+  }
+  await expect.poll(readAll).toEqual([[1], [1]])
+}, 120_000)
+
 test('PERSON6 an erased person can neither bid nor join until they register again', async () => {
   const { id, token } = await venue.register(ann, sale)
   await venue.must(token, `/buyers/${id}`, undefined, 'DELETE')

@@ -17,7 +17,7 @@ import { linkPaddles } from '../../billing/paddle-links.ts'
 import { mergeExemptions } from '../../billing/standing-exemptions.ts'
 import { readHeldPaddles } from '../../directory/account-use.ts'
 import { resolvePerson } from '../../directory/resolved-person.ts'
-import { deriveStepRequest, type IntentJob, type Intents } from '../../intents.ts'
+import { deriveStepRequest, type IntentJob, type Intents, retryAfterIncident } from '../../intents.ts'
 import { type BarrierContext, MergeBarrier } from './merge-barrier.ts'
 import type { MergePlan } from './merge-plan.ts'
 
@@ -36,6 +36,8 @@ interface Merge extends MergePlan {
   readonly stage: typeof recordsStage | 'late' | 'sales'
   /** The paddles of merged ids that are still to be joined. */
   readonly left: readonly Paddle[]
+  /** Set in the stage `sales` of the late pass, for which no request waits. */
+  readonly isLate?: boolean
   readonly refusal?: Rejected['code']
   readonly problems: Readonly<Record<string, string>>
 }
@@ -122,7 +124,7 @@ export class Merger {
       if (!saved.ok && saved.code === 'state_changed')
         throw new ClusterError('overloaded', 'the consignor was changed meanwhile')
     }
-    return { ...merge, stage: 'sales', left }
+    return { ...merge, stage: 'sales', left, isLate: stage === 'late' }
   }
 
   /** A concurrent merge may have chosen the other direction. */
@@ -143,13 +145,15 @@ export class Merger {
       ...(block.reason !== undefined && { reason: block.reason }),
     } as const
     for (const groupId of cluster.groups.toReversed())
-      for (const bidderId of [personId, mergedId])
-        await cluster.propose(groupId, {
+      for (const bidderId of [personId, mergedId]) {
+        const reply = await cluster.propose(groupId, {
           ...command,
           requestId: newRequestId(),
           bidderId,
           isBlocked: bidderId === personId,
         })
+        retryAfterIncident(reply)
+      }
   }
 
   async #joinNextSale(merge: Merge): Promise<Merge> {
@@ -169,6 +173,8 @@ export class Merger {
       reason: 'Two records of one person were merged',
       ...(merge.prefersFrom && bidderId === merge.fromId && { keepsNumber: true }),
     })
+    // The first pass tells the caller which sale is held up. The late pass stays unfinished until it can join that sale.
+    if (merge.isLate) retryAfterIncident(reply)
     if (!reply.ok) return { ...merge, left, problems: { ...merge.problems, [bookId]: reply.code } }
     // The charges have gone to the partner's bill, if the person shares one.
     for (const payerId of isInvoiced ? await withBilledPayers(cluster, bookId, [intoId]) : [])
