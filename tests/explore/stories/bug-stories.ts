@@ -42,7 +42,8 @@ export const bugStories: readonly BugStory[] = [
     law: 5,
     bug: 'creditedCountsAsPaid',
     rule: 'a paid invoice holds money',
-    moves: writeStory([...invoiced, { name: 'voidPurchase' }]),
+    // Without the bug, the rule needs the second purchase to have a paid invoice to check.
+    moves: writeStory([...invoiced, { name: 'voidPurchase' }, { name: 'win' }, { name: 'payAtDesk' }]),
   },
   {
     law: 6,
