@@ -72,6 +72,17 @@ async function openCheckout(id: SaleId): Promise<void> {
   await page.keyboard.press('Enter')
 }
 
+test.runIf(here)('staff who cannot see reserves are warned when they change a quantity', async () => {
+  const closesAt = Date.now() + 86_400_000
+  const { id } = await http.createSale({ title: 'Barn sale', closesAt, auctioneers: ['colin'] })
+  await http.createLot(id, { lot: '1', title: 'Gates', openingBid: 10_00, reserve: 90_00 })
+
+  const phone = await signIn(await tokenFor(house, 'colin', 'seller'), screens.phone)
+  await phone.goto(`${house.url}/#/edit/${lotIdOf(id, '1')}`)
+  await phone.getByLabel('Times the money').fill('4')
+  await look(phone, 'may have a reserve that you cannot see', 'unseen-reserve')
+})
+
 test.runIf(here)('the panels go from a spreadsheet to a corrected bill', async () => {
   const { id } = await http.createSale({ title: 'Farm sale', charges, closesAt: Date.now() + 86_400_000 })
   await page.goto(`${house.url}/#/manage/${id}/catalogue`)

@@ -120,6 +120,7 @@ test.runIf(here)('a premium is lowered when half the invoices are paid', async (
   await findButton(page, 'Edit details').click()
   await page.getByLabel('Buyer’s premium (%)').fill('20')
   await page.getByLabel('Reason for the change').fill('Mistyped')
+  await waitForText(page, 'To charge the new rates, withdraw the offer and make it again.')
   await expectAccessible(page, 'rates')
   await submitDialog(page, {}, 'Save')
   await page.goto(`${house.url}/#/manage/${id}/results`)

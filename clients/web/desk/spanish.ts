@@ -77,6 +77,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'This lot': 'Este lote',
   'This paddle already has the highest bid.': 'Esta paleta ya tiene la puja más alta.',
   'This sale has no lots yet.': 'Este remate aún no tiene lotes.',
+  'This paddle is linked to the lot’s consignor, so it cannot buy the lot.':
+    'Esta paleta está vinculada al consignante del lote, así que no puede comprarlo.',
   'This would take the paddle over its limit. You can raise the limit in the office.':
     'La paleta superaría su límite. Puedes subirlo en la oficina.',
   'Type a number first: 250 R bids 250, 250 A asks for it, and 214 H sells to paddle 214.':

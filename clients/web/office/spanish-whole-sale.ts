@@ -49,6 +49,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Tras una puja, el cierre se puede aplazar, o volver a una fecha anterior que ya tuvo. Para terminar antes, usa «Cerrar ahora».',
   'Lots already sold are recalculated, and their invoices are replaced and sent again. Payments carry over. A higher premium or fee applies only to new bids; the tax applies to all.':
     'Se recalculan los lotes ya vendidos, y sus facturas se sustituyen y se envían de nuevo. Los pagos se conservan. Una comisión o un cargo mayor solo se aplica a las pujas nuevas; el impuesto se aplica a todas.',
+  'A buyer who accepts an open offer pays no more than it said. To charge the new rates, withdraw the offer and make it again.':
+    'Quien acepte una oferta abierta no paga más de lo que esta indicaba. Para cobrar las nuevas tarifas, retira la oferta y vuelve a hacerla.',
   'A change applies to new paddles. Existing paddles and bids stay valid.':
     'El cambio se aplica a las paletas nuevas. Las paletas y pujas existentes siguen siendo válidas.',
 }

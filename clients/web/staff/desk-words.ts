@@ -85,6 +85,7 @@ const refusals: Readonly<Record<string, string>> = {
   sale_moved_on: t`The sale has moved on. Ask a manager to correct this lot under Money, in Results.`,
   already_leading: t`This paddle already has the highest bid.`,
   not_admitted: t`There is no approved paddle with this number.`,
+  related_account: t`This paddle is linked to the lot’s consignor, so it cannot buy the lot.`,
   over_limit: t`This would take the paddle over its limit. You can raise the limit in the office.`,
 }
 

@@ -138,6 +138,7 @@ function EditForm({
   const { terms, view } = stored.value
   const edits = useEdits({ ...formatLot(terms), closesAt: formatTimeField(view.closesAt, zone) }, unsaved)
   const isOver = !view.draft && hasEnded(terms)
+  const showsReserve = isSellerOrOperator(app, view.sellerId)
   const images = edits.bind('images')
   const sender = useSender()
   const saleId = lotOfId(id)?.saleId
@@ -219,9 +220,14 @@ function EditForm({
           terms={terms}
           edits={edits}
           canRenumber={view.draft === true}
-          showsReserve={isSellerOrOperator(app, view.sellerId)}
+          showsReserve={showsReserve}
           uploads={uploads}
         />
+      )}
+      {!showsReserve && 'multiplier' in edits.changes && (
+        <p class="office-warning" role="status">
+          {t`This lot may have a reserve that you cannot see. A reserve is for one unit, so ask whoever sets reserves to check it.`}
+        </p>
       )}
       {!isOver && <SectionField sections={sections} terms={terms} edits={edits} />}
       {!isOver && !view.live && terms.lot !== undefined && terms.format === 'english' && (

@@ -205,10 +205,10 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
         <Checkbox label={t`Move the opening, sections and lots with the new date`} checked={movesAll} />
       )}
       {!sale.draft && canCorrect && rateFields.some((name) => name in edits.changes) && (
-        <p
-          class="office-warning"
-          role="status"
-        >{t`Lots already sold are recalculated, and their invoices are replaced and sent again. Payments carry over. A higher premium or fee applies only to new bids; the tax applies to all.`}</p>
+        <p class="office-warning" role="status">
+          {t`Lots already sold are recalculated, and their invoices are replaced and sent again. Payments carry over. A higher premium or fee applies only to new bids; the tax applies to all.`}{' '}
+          {t`A buyer who accepts an open offer pays no more than it said. To charge the new rates, withdraw the offer and make it again.`}
+        </p>
       )}
       {!sale.draft && needsReason(edits.changes) && <ReasonField reason={reason} isRequired={hasBids} />}
     </Form>
