@@ -22,12 +22,12 @@ import { language, t } from './base/text.ts'
 import { askTwice, declineQuestions } from './base/ui/confirm.tsx'
 import { askToDiscard, unsavedForms } from './base/unsaved.ts'
 import { revealElsewhere } from './lot/reveal-elsewhere.ts'
+import { toast } from './notices/toasts.tsx'
 import { mayBeFromCache, prepareForFailover, recallAddresses } from './preload.ts'
 import { applyBrand } from './shell/brand.ts'
 import { leavePage, showFrame, showPage } from './shell/frame.tsx'
 import { keepFocus } from './shell/keep-focus.ts'
 import { checkRelease, reloadWhileAway } from './shell/release.ts'
-import { toast } from './shell/toasts.tsx'
 
 // Starting up in one task would block a slow phone for a fifth of a second.
 await waitForNextTask()

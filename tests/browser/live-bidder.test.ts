@@ -145,3 +145,55 @@ test.runIf(here)(
     await keepScreenshot(page, 'live/lot')
   },
 )
+
+/** Scrolls through the page, and lists the positions at which a notice or a toast lies over a bid button, or is out of sight. */
+const findCoveredButtons = (page: Page) =>
+  page.evaluate(`(async () => {
+    const nextFrame = () => new Promise(requestAnimationFrame)
+    const measure = (selector) => [...document.querySelectorAll(selector)].map((one) => one.getBoundingClientRect())
+    const faults = []
+    for (let y = 0; y < document.documentElement.scrollHeight; y += 23) {
+      scrollTo({ top: y, behavior: 'instant' })
+      await nextFrame()
+      await nextFrame()
+      const [masthead] = measure('.masthead')
+      for (const notice of measure('.notice-stack, .toast:not(:empty)')) {
+        if (notice.height < 40 || notice.top < 0 || notice.bottom > innerHeight) faults.push('out of sight at ' + y)
+        for (const button of measure('main .notice-action')) {
+          const height = Math.min(notice.bottom, button.bottom) - Math.max(notice.top, button.top, masthead.bottom)
+          const width = Math.min(notice.right, button.right) - Math.max(notice.left, button.left)
+          if (height > 0 && width > 0) faults.push('covered at ' + y)
+        }
+      }
+    }
+    return faults
+  })()`)
+
+test.runIf(here).each([
+  ['phone', phone.viewport],
+  ['tablet', { width: 900, height: 600 }],
+])(
+  'TAP16 no notice covers a bid button in My bids on a %s, however far it is scrolled',
+  async (name, viewport) => {
+    const { id, lots } = await createSale({ closesAt: Date.now() + 5 * hourMs })
+    for (const lot of lots) for (const bidder of [ada, rival]) await raise(bidder, lot)
+    const page = await open(token, 'bids', { ...phone, viewport })
+    await page.locator(`[data-row="${lots[5]}"] .notice-action`).waitFor()
+
+    await operator.editSale(id, { conditions: 'Pay within a week.', reason: 'They were missing' })
+    await operator.editAuction(lots[0] as AuctionId, { title: 'Bracket clock, restored', reason: 'It was' })
+    await page.locator('#notices .notice-more').waitFor()
+    await keepScreenshot(page, `live/my-bids-${name}`)
+    expect(await findCoveredButtons(page)).toEqual([])
+
+    await page.evaluate('scrollTo(0, 330)')
+    await keepScreenshot(page, `live/my-bids-scrolled-${name}`)
+    await page.locator(`[data-row="${lots[4]}"] .notice-action[aria-disabled=false]`).tap()
+    await page.locator('.toast:not(:empty)').waitFor()
+    await keepScreenshot(page, `live/my-bids-toast-${name}`)
+    await page.evaluate(
+      `Promise.all([...document.querySelectorAll('.toast')].flatMap((one) => one.getAnimations()).map((one) => one.finished))`,
+    )
+    expect(await findCoveredButtons(page)).toEqual([])
+  },
+)

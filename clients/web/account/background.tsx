@@ -1,6 +1,6 @@
 /** Everything that accompanies a session on every page: notices, the prompt for the mailed code, and token renewal. */
 
-import { useSignal } from '@preact/signals'
+import { type Signal, useSignal } from '@preact/signals'
 import { type JSX, render } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { mergeWatchList, shareWatchList } from '../auction/account-watch-list.ts'
@@ -16,6 +16,7 @@ import { BidNotices } from '../notices/bid-notices.ts'
 import { DismissButton, NoticeList } from '../notices/notice-list.tsx'
 import { SentBidList } from '../notices/sent-bid-list.tsx'
 import { SentBids } from '../notices/sent-bids.ts'
+import { hasToast } from '../notices/toasts.tsx'
 import { CodePrompt } from './code-prompt.tsx'
 import { keepSignedIn } from './renewal.ts'
 import '../notices/notices.css'
@@ -69,26 +70,43 @@ function Notices({
   readonly tracker: BidNotices | undefined
 }): JSX.Element {
   const page = usePage()
+  const hasFollowed = useSignal(false)
+  useNoticePlaces(
+    hasEnded || hasFollowed.value || (sent !== undefined && (sent.shown.value.length > 0 || hasToast())),
+  )
   return (
     // The saleroom display is seen by everybody in the room.
     <section class="notice-stack" aria-label={t`Notices`} hidden={page === 'room'}>
       {hasEnded && <SessionEnded isOnAccountPage={page === 'account'} />}
       {sent && <SentBidList bids={sent} />}
       {tracker && <NoticeList tracker={tracker} hidesStandings={page === 'bids'} />}
-      {tracker && <SpokenNews tracker={tracker} />}
+      {tracker && <SpokenNews tracker={tracker} hasFollowed={hasFollowed} />}
     </section>
   )
 }
 
+/** A guest who follows no lot, and has had no message, needs none of the code that keeps notices off bid buttons. */
+function useNoticePlaces(isNeeded: boolean): void {
+  const wasNeeded = useRef(false)
+  wasNeeded.current ||= isNeeded
+  const code = useModule(wasNeeded.current, () => import('../notices/notice-places.ts'))
+  useLayoutEffect(() => code?.keepNoticesClear(), [code])
+}
+
+interface SpokenNewsProps {
+  readonly tracker: BidNotices
+  /** Set here, once the guest has bid on a lot or watches one. */
+  readonly hasFollowed: Signal<boolean>
+}
+
 /** A guest who follows no lot has no news, and needs none of the announcer's code. */
-function SpokenNews({ tracker }: { readonly tracker: BidNotices }): JSX.Element | undefined {
+function SpokenNews({ tracker, hasFollowed }: SpokenNewsProps): JSX.Element | undefined {
   const app = useApp()
   const notices = tracker.notices.value
   const running = useShared(() => shareRunningBids(app)).auctions.value
   const watched = useShared(() => shareWatchList(app)).ids.value
-  const hasFollowed = useRef(false)
-  hasFollowed.current ||= notices.length + running.size + watched.length > 0
-  const code = useModule(hasFollowed.current, () => import('../notices/announcer.tsx'))
+  if (notices.length + running.size + watched.length > 0) hasFollowed.value = true
+  const code = useModule(hasFollowed.value, () => import('../notices/announcer.tsx'))
   return code && <code.Announcer notices={notices} running={running} watched={watched} />
 }
 

@@ -7,20 +7,15 @@ import { isStale, type LotState } from '../auction/lot-model.ts'
 import { t } from '../base/text.ts'
 import { LotPrice } from '../base/ui/money.tsx'
 
-/** Tells the styles how tall the bar is, and whether it is in the lower half of the screen, so that notices avoid it. */
-function reportPlace(bar: HTMLElement | null): (() => void) | undefined {
+/** Tells the styles how tall the bar is, so that notices stand above a pinned one. */
+function reportHeight(bar: HTMLElement | null): (() => void) | undefined {
   if (!bar?.closest('.page')) return undefined
 
-  const observers = [
-    new ResizeObserver(() => document.body.style.setProperty('--bid-bar-height', `${bar.clientHeight}px`)),
-    new IntersectionObserver((entries) => bar.toggleAttribute('data-low', entries.at(-1)?.isIntersecting), {
-      rootMargin: '-50% 0px 0px',
-    }),
-  ]
-  for (const observer of observers) observer.observe(bar)
-  return () => {
-    for (const observer of observers) observer.disconnect()
-  }
+  const observer = new ResizeObserver(() =>
+    document.body.style.setProperty('--bid-bar-height', `${bar.clientHeight}px`),
+  )
+  observer.observe(bar)
+  return () => observer.disconnect()
 }
 
 interface BidBarProps {
@@ -32,7 +27,7 @@ interface BidBarProps {
 
 export function BidBar({ auction, isTyped, children }: BidBarProps): JSX.Element {
   return (
-    <div class="bid-bar" ref={reportPlace} data-live={auction.live} data-typed={isTyped || undefined}>
+    <div class="bid-bar" ref={reportHeight} data-live={auction.live} data-typed={isTyped || undefined}>
       {children}
     </div>
   )

@@ -10,12 +10,12 @@ import { followRehearsal } from '../base/rehearsal.ts'
 import type { Route } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { AppContext } from '../base/ui/app-context.ts'
+import { Toasts } from '../notices/toasts.tsx'
 import { loadPage } from '../pages.tsx'
 import { CodeSign } from './code-sign.tsx'
 import { Footer } from './footer.tsx'
 import { Masthead } from './masthead.tsx'
 import { reloadIfSafe } from './release.ts'
-import { Toasts } from './toasts.tsx'
 
 const fill = (id: string, content: ComponentChildren): void =>
   render(content, document.getElementById(id) as HTMLElement)

@@ -11,6 +11,8 @@ const toastsMax = 3
 const shown = signal<readonly { readonly id: string; readonly text: string; readonly tone: Tone }[]>([])
 let count = 0
 
+export const hasToast = (): boolean => shown.value.length > 0
+
 /** Shows a message for a few seconds. It stays while the pointer is on it. */
 export function toast(text: string, tone: Tone): void {
   const id = `toast-${++count}`
