@@ -228,3 +228,112 @@ test.runIf(here)('a device that cannot store a lot says so, and still sends it',
   await page.getByText('This device cannot store').waitFor({ state: 'detached' })
   await page.close()
 })
+
+test.runIf(here)('a picture that the device fails to read is sent once it can be read', async () => {
+  const { id, page } = await openCatalogue()
+  await startLots(page)
+  await page.evaluate(`{
+    const { get } = IDBObjectStore.prototype
+    window.isFailing = true
+    IDBObjectStore.prototype.get = function (key) {
+      if (isFailing && this.name === 'pictures') throw new Error('The connection is lost')
+      return get.call(this, key)
+    }
+  }`)
+  await addLot(page, 'Anvil')
+  await page.getByText('Waiting to send: 1 lot, 1 picture.').click()
+  await waitForText(page, 'This device could not read a picture just now.')
+  await keepScreenshot(page, 'cataloguing/unread')
+
+  await page.evaluate('isFailing = false')
+  await waitForText(page, 'Lot 1 was added.')
+  expect(await listLots(id)).toEqual(['1 Anvil 1'])
+  await page.close()
+})
+
+async function addLotWithoutPicture(page: Page, title: string): Promise<void> {
+  await page.getByLabel('Title').fill(title)
+  await findButton(page, 'Save and next').click()
+  await expect.poll(() => page.getByLabel('Title').inputValue()).toBe('')
+}
+
+const listPrivateFields = async (id: SaleId) => (await http.catalogue(id)).lots.map((lot) => lot.private)
+
+test.runIf(here).each(['late', 'lost'])(
+  'two identical lots without pictures both count, although the request for one is %s',
+  async (mishap) => {
+    const { id, page } = await openCatalogue()
+    const colleague = await browser.newPage(phone)
+    await colleague.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
+    await colleague.waitForURL((url) => !url.hash.includes('sign-in'))
+    await colleague.goto(`${house.url}/#/manage/${id}/catalogue`)
+    for (const one of [page, colleague]) await startLots(one)
+
+    // Both have found number 1 free, and the colleague's request arrives first.
+    let release: (() => Promise<void>) | undefined
+    await page.route('**/sales/*/lots', async (route) => {
+      if (release === undefined) release = () => route.continue()
+      else await route.continue()
+    })
+    await addLotWithoutPicture(page, 'Box of tools')
+    await expect.poll(() => release).toBeDefined()
+    await addLotWithoutPicture(colleague, 'Box of tools')
+    await waitForText(colleague, 'Lot 1 was added.')
+    await (mishap === 'late' ? release?.() : page.reload())
+
+    await expect.poll(() => listLots(id)).toEqual(['1 Box of tools 0', '2 Box of tools 0'])
+    await expect
+      .poll(() => listPrivateFields(id))
+      .toEqual([{ consignor: 'Hill Farm' }, { consignor: 'Hill Farm' }])
+    await waitForText(page, 'Added with a change: 1.')
+    for (const one of [page, colleague]) await one.close()
+  },
+)
+
+test.runIf(here)('a lot without pictures counts once after a lost response and a correction', async () => {
+  const { id, page } = await openCatalogue()
+  await startLots(page)
+  // The server gets the lot under another key, as if it had forgotten this one.
+  let hasArrived = false
+  await page.route('**/sales/*/lots', async (route) => {
+    if (!hasArrived) await http.createLot(id, route.request().postDataJSON())
+    hasArrived = true
+  })
+  await addLotWithoutPicture(page, 'Anvil')
+  await expect.poll(() => hasArrived).toBe(true)
+  await http.editAuction(lotIdOf(id, '1'), { title: 'Large anvil' })
+
+  await page.reload()
+  await expect.poll(() => listPrivateFields(id)).toEqual([{ consignor: 'Hill Farm' }])
+  expect(await countStoredLots(page)).toBe(0)
+  expect(await listLots(id)).toEqual(['1 Large anvil 0'])
+  await page.close()
+})
+
+test.runIf(here)('unsent lots follow their owner into a merged record', async () => {
+  const register = () => http.registerBuyer({ name: 'Cat Weller', interests: [] })
+  const kept = await register()
+  const duplicate = await register()
+  const { id } = await createSale()
+  const page = await browser.newPage(phone)
+  async function signIn(subject: string): Promise<void> {
+    await http.send('PUT', `/sales/${id}/staff/${subject}`, { jobs: ['manager'] })
+    await page.goto(`${house.url}/#/sign-in/${await tokenFor(house, subject, 'seller')}`)
+    await page.waitForURL((url) => !url.hash.includes('sign-in'))
+    await page.goto(`${house.url}/#/manage/${id}/catalogue`)
+  }
+
+  await signIn(duplicate.id)
+  await page.route('**/pictures', (route) => route.abort())
+  await findButton(page, 'Add a lot').click()
+  await page.getByLabel('Opening bid').fill('5')
+  await addLot(page, 'Anvil')
+  await waitForText(page, 'Waiting to send: 1 lot, 1 picture.')
+  await findButton(page, 'Close').click()
+
+  await http.send('POST', `/buyers/${kept.id}/merge`, { duplicateId: duplicate.id })
+  await signIn(kept.id)
+  await page.unrouteAll()
+  await expect.poll(() => listLots(id)).toEqual(['1 Anvil 1'])
+  await page.close()
+})

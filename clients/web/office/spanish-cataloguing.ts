@@ -29,6 +29,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Discard what was not sent of “{0}”? This cannot be undone.':
     '¿Descartar lo que no se envió de «{0}»? No se puede deshacer.',
   Discard: 'Descartar',
+  'This device could not read a picture just now.':
+    'Este dispositivo no ha podido leer una imagen por ahora.',
   'This lot is being sent. Change it in the catalogue.':
     'Este lote se está enviando. Cámbialo en el catálogo.',
   'Someone else has unsent lots on this device: {0}. They are sent when that person opens the office here again.':

@@ -8,6 +8,7 @@ import { detailsOf, type LotImage } from '../../../../../protocol/auctions/lot-d
 import type { HttpRequestOf } from '../../../../../protocol/http/http-bodies.ts'
 import type { RequestId } from '../../../../../protocol/ids.ts'
 import type { CatalogueEntry } from '../../../../../protocol/sales/catalogue-answers.ts'
+import { lotIdOf } from '../../../../../protocol/sales/lots.ts'
 import { type HouseHttp, newId, ProblemError } from '../../../../core/index.ts'
 import type { App } from '../../../base/app.ts'
 import { InputError, messageOf } from '../../../base/errors.ts'
@@ -18,7 +19,8 @@ import { isSame } from '../../../staff/edits.ts'
 import { isOutcomeUnknown } from '../../../staff/failures.ts'
 import { planGroup } from '../closes-with.tsx'
 import { describeTakenNumber, findFreeNumber, readLotChanges } from '../lot-values.ts'
-import { uploadKept } from './pictures.ts'
+import { addMark, hasMark, needsMark, removeMark } from './marks.ts'
+import { PictureReadError, uploadKept } from './pictures.ts'
 import {
   type Attempt,
   isUnsent,
@@ -32,7 +34,7 @@ import {
 
 /** Whether the same step may succeed later. */
 export function isTemporary(error: unknown): boolean {
-  if (isOutcomeUnknown(error)) return true
+  if (isOutcomeUnknown(error) || error instanceof PictureReadError) return true
   if (!(error instanceof ProblemError)) return false
   const { code, status } = error.problem
   return [401, 408, 429].includes(status) || ['outcome_unknown', 'duplicate_request_differs'].includes(code)
@@ -67,12 +69,22 @@ async function sendPicture(http: HouseHttp, entry: Unsent, picture: LotImage): P
 
 const listAddresses = (images: readonly LotImage[] = []): string[] => images.map(({ url }) => url)
 
+/** Whether the lot was edited so much that it may once have been the entry. */
+function mayBeCorrected(lot: CatalogueEntry, { title }: UnsentLot, { afterVersion }: Attempt): boolean {
+  const edits = lot.version - afterVersion - 1
+  // A colleague's lot without pictures has had one edit, which removed its mark.
+  const isColleagues = edits === 1 && lot.title !== title && !detailsOf(lot.item).images?.length
+  return edits > 0 && !isColleagues
+}
+
 /** Finds the lot that an attempt without a response has created. Throws if only a person can tell. */
 function findCreated(
   entry: UnsentLot,
   attempt: Attempt,
   lots: readonly CatalogueEntry[],
 ): string | undefined {
+  if (needsMark(entry)) return lots.find((lot) => hasMark(lot, attempt))?.lot
+
   const { images, request, title } = entry
   const hasPictures = ({ item }: CatalogueEntry): boolean =>
     isSame(listAddresses(detailsOf(item).images), listAddresses(images))
@@ -80,7 +92,7 @@ function findCreated(
     lot.title === title && lot.openingBid === request?.openingBid && hasPictures(lot)
 
   const holder = lots.find(({ lot, version }) => lot === attempt.number && version > attempt.afterVersion)
-  if (holder !== undefined && (isAlike(holder) || holder.version > attempt.afterVersion + 1)) {
+  if (holder !== undefined && (isAlike(holder) || mayBeCorrected(holder, entry, attempt))) {
     // A colleague may have corrected the lot since. Its pictures still identify it.
     const hasConsignor = holder.private?.['consignor'] === request?.private?.['consignor']
     if (images.length > 0 ? hasPictures(holder) : isAlike(holder) && hasConsignor) return holder.lot
@@ -111,8 +123,21 @@ function chooseNumber(entry: UnsentLot, lots: readonly CatalogueEntry[]): Omit<A
   return { number: findFreeNumber(number, [...numbers, ...taken]), afterVersion: 0 }
 }
 
+/** Reads the lots that the entry must be compared with. On a first attempt under an unused number, there are none. */
+async function readRivals(http: HouseHttp, entry: UnsentLot): Promise<readonly CatalogueEntry[]> {
+  const { attempt, lot, saleId, taken } = entry
+  if (attempt === undefined && taken === undefined) {
+    const isUnused = await http.auctionTerms(lotIdOf(saleId, lot)).then(
+      () => false,
+      (error: unknown) => error instanceof ProblemError && error.problem.code === 'auction_not_found',
+    )
+    if (isUnused) return []
+  }
+  return (await loadTerms(http, saleId)).flatMap((page) => page.lots)
+}
+
 async function sendLot(app: App, seen: UnsentLot): Promise<void> {
-  const lots = (await loadTerms(app.http, seen.saleId)).flatMap((page) => page.lots)
+  const lots = await readRivals(app.http, seen)
   const created = seen.attempt && findCreated(seen, seen.attempt, lots)
   if (created !== undefined) return await finishLot(app.http, seen, created)
 
@@ -126,7 +151,11 @@ async function sendLot(app: App, seen: UnsentLot): Promise<void> {
   try {
     const request = await buildRequest(app, entry, attempt.number)
     if (app.session.state.name === 'closed') return
-    await app.http.createLot(entry.saleId, request, attempt.key)
+    await app.http.createLot(
+      entry.saleId,
+      needsMark(entry) ? addMark(request, attempt) : request,
+      attempt.key,
+    )
   } catch (error) {
     // The server would have recognised a new attempt by its key. An earlier one stays, to be compared with that lot.
     const isTaken = error instanceof ProblemError && error.problem.code === 'auction_exists'
@@ -168,6 +197,9 @@ async function finishLot(http: HouseHttp, entry: UnsentLot, number: string): Pro
 
   const note = [renumbering, groupFault].filter(Boolean).join(' ')
   await replaceEntry(entry, note === '' ? undefined : { ...entry, lot: number, state: 'sent', note })
+
+  // The mark must outlast the attempt, which finds the lot by it. A mark that stays is only a field that staff can delete.
+  if (needsMark(entry)) await removeMark(http, lotIdOf(entry.saleId, number)).catch(() => undefined)
 }
 
 async function attachPictures(http: HouseHttp, entry: UnsentPictures): Promise<void> {

@@ -13,9 +13,14 @@ export async function keepPicture(file: File): Promise<LotImage> {
   return { url: await putPicture(picture), thumbnail: `data:image/jpeg;base64,${btoa(bytes)}` }
 }
 
+/** The device's storage failed to respond. The picture may still be there. */
+export class PictureReadError extends InputError {}
+
 /** The server names a picture after its bytes, so a repeated upload stores nothing more. */
 export async function uploadKept(http: HouseHttp, { url }: LotImage): Promise<LotImage> {
-  const picture = await readPicture(url)
+  const picture = await readPicture(url).catch((cause: unknown) => {
+    throw new PictureReadError(t`This device could not read a picture just now.`, { cause })
+  })
   if (picture === undefined)
     throw new InputError(t`This device could not keep a picture. Remove it, and take it again.`)
   return await uploadScaled(http, picture)

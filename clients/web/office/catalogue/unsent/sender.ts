@@ -4,6 +4,7 @@ import type { App } from '../../../base/app.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { useApp } from '../../../base/ui/app-context.ts'
 import { deliver } from './deliver.ts'
+import { adoptMergedEntries } from './merged-owners.ts'
 import { deleteOrphans, reloadEntries, storeName, unsentEntries } from './store.ts'
 
 const retryMs = 5_000
@@ -28,12 +29,16 @@ class Sender {
 
     const ending = new AbortController()
     const options = { signal: ending.signal }
-    app.session.on('live', () => this.#resume())
+    app.session.on('live', () => {
+      this.#resume()
+      void this.#followMerges()
+    })
     app.session.on('state', ({ name }) => name === 'closed' && ending.abort())
     document.addEventListener('visibilitychange', () => this.#resume(), options)
     window.addEventListener('storage', ({ key }) => key === storeName && this.#followOtherTab(), options)
 
     void this.send().then(deleteOrphans)
+    void this.#followMerges()
   }
 
   /** Resolves when nothing waits any more, or the server is out of reach. */
@@ -45,6 +50,11 @@ class Sender {
   /** Hidden tabs leave the work to the visible one, which saves a weak connection from repeated uploads. */
   #resume(): void {
     if (!document.hidden) void this.send()
+  }
+
+  async #followMerges(): Promise<void> {
+    await reloadEntries()
+    if (await adoptMergedEntries(this.#app.http, this.ownerId)) this.#resume()
   }
 
   /** The other tab sends what it has saved. This one takes over if that tab falls silent. */

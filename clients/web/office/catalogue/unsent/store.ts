@@ -196,8 +196,9 @@ export async function putPicture(picture: ScaledPicture): Promise<string> {
   return url
 }
 
+/** Resolves with `undefined` if the picture is lost. Rejects if the storage fails, because a later read may still find it. */
 export const readPicture = async (url: string): Promise<ScaledPicture | undefined> =>
-  unstoredPictures.get(url) ?? (await transact('pictures', (store) => store.get(url)).catch(() => undefined))
+  unstoredPictures.get(url) ?? (await transact('pictures', (store) => store.get(url)))
 
 /** Deletes those of the pictures that no entry needs. */
 export async function releasePictures(images: readonly LotImage[]): Promise<void> {
