@@ -7,13 +7,16 @@
  */
 
 import type { z } from 'zod'
-import type { SaleMode } from './sale-modes.ts'
+import type { IncrementTable } from '../money.ts'
+import { incrementsForMode, type SaleMode } from './sale-modes.ts'
 import type { saleBodies } from './sale-terms.ts'
 
 export type SaleKind = SaleMode | 'timed'
 
 /** A timed sale is stored and sent without a `mode`, as programs of every release expect. */
 export const findSaleKind = (sale: { readonly mode?: SaleMode | undefined }): SaleKind => sale.mode ?? 'timed'
+
+export const findSaleMode = (kind: SaleKind): SaleMode | undefined => (kind === 'timed' ? undefined : kind)
 
 /** How a kind is presented. This holds for every sale of the kind, however it was created. */
 interface SaleTraits {
@@ -61,12 +64,23 @@ const saleKinds: Readonly<Record<SaleKind, SaleTraits>> = {
 /** Closes that are further apart than this belong to different days of a sale, and each day has its own messages. */
 export const saleBreakMs = 6 * 3_600_000
 
+export const findKindTraits = (kind: SaleKind): SaleTraits => saleKinds[kind]
+
 export const findTraits = (sale: { readonly mode?: SaleMode | undefined }): SaleTraits =>
   saleKinds[findSaleKind(sale)]
 
 /** Whether the lots of a sale or a section are called from the desk, and so have no times of their own. */
 export const hasAuctioneer = (part: { readonly mode?: SaleMode | undefined }): boolean =>
   findTraits(part).closing === 'by_hammer'
+
+/** The same for a kind that a form holds. */
+export const isCalledKind = (kind: SaleKind): boolean => saleKinds[kind].closing === 'by_hammer'
+
+/** The default increments of a kind. A timed sale has none, and follows the deployment's table. */
+export function findKindIncrements(kind: SaleKind, currency: string): IncrementTable | undefined {
+  const mode = findSaleMode(kind)
+  return mode && incrementsForMode(mode, currency)
+}
 
 type SaleDefaults = Omit<z.input<typeof saleBodies.createSale>, 'title'>
 

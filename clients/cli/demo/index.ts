@@ -11,7 +11,7 @@ import type { Command } from 'commander'
 import { Random } from '../../../lib/runtime/random.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import type { SaleKind } from '../../../protocol/sales/sale-kinds.ts'
+import { isCalledKind, type SaleKind } from '../../../protocol/sales/sale-kinds.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { usageFailure } from '../failure.ts'
 import { type Io, printJson, printLine } from '../io.ts'
@@ -94,7 +94,7 @@ export async function playDemo(options: TargetOptions & Partial<DemoOptions>, io
   }
   async function holdSales(kind: SaleKind, first: SaleBody): Promise<void> {
     for (let sale = first; ; sale = await open(kind)) {
-      await Promise.all([bidInSale(demo, sale), kind === 'live' && callLots(demo, sale)])
+      await Promise.all([bidInSale(demo, sale), isCalledKind(kind) && callLots(demo, sale)])
       if (demo.signal.aborted) return
     }
   }

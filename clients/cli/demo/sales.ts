@@ -2,7 +2,13 @@
 
 import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { findSaleDefaults, type SaleKind } from '../../../protocol/sales/sale-kinds.ts'
+import {
+  findKindTraits,
+  findSaleDefaults,
+  hasAuctioneer,
+  isCalledKind,
+  type SaleKind,
+} from '../../../protocol/sales/sale-kinds.ts'
 import { incrementsForMode } from '../../../protocol/sales/sale-modes.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { saveAppeal, saveItem, setGiving } from '../../core/billing/giving.ts'
@@ -57,9 +63,16 @@ const terms: Readonly<Record<SaleKind, HttpRequestOf<'createSale'>>> = {
 
 const imageOf = (name: string, width = 400) => ({ url: `/pictures/demo/${name}.svg`, width, height: 300 })
 
-function listLots(kind: SaleKind, lotCount: number): readonly Thing[] {
-  if (kind === 'timed') return things.toReversed().slice(0, lotCount)
-  return (kind === 'silent' ? prizes : things.slice(0, liveLotCount)).slice(0, lotCount)
+interface Stock {
+  readonly things: readonly Thing[]
+  /** The opening bid as a share of the low estimate. */
+  readonly openingShare: number
+}
+
+const stocks: Readonly<Record<SaleKind, Stock>> = {
+  timed: { things: things.toReversed(), openingShare: 1 / 4 },
+  silent: { things: prizes, openingShare: 1 / 4 },
+  live: { things: things.slice(0, liveLotCount), openingShare: 1 / 2 },
 }
 
 /**
@@ -68,12 +81,13 @@ function listLots(kind: SaleKind, lotCount: number): readonly Thing[] {
  */
 function setPace(kind: SaleKind, everyMs: number) {
   // Nobody is there to approve a visitor.
-  if (kind === 'live') return { needsApproval: false }
+  if (isCalledKind(kind)) return { needsApproval: false }
 
+  const closesInTurn = findKindTraits(kind).closing === 'in_turn'
   const softCloseMs = Math.min(softCloseMsMax, everyMs)
   return {
-    closesAt: Date.now() + (kind === 'timed' ? firstTurn : 20) * everyMs,
-    ...(kind === 'timed' && { closesEveryMs: everyMs }),
+    closesAt: Date.now() + (closesInTurn ? firstTurn : 20) * everyMs,
+    ...(closesInTurn && { closesEveryMs: everyMs }),
     softClose: { windowMs: softCloseMs, extensionMs: softCloseMs },
   }
 }
@@ -81,7 +95,7 @@ function setPace(kind: SaleKind, everyMs: number) {
 /** A live sale from an earlier run would wait for its auctioneer for ever, so the demo goes on with it. */
 async function findUnfinished(seller: HouseHttp): Promise<SaleBody | undefined> {
   const { sales } = await apiOf(seller).listSales({ query: { staffed: 'true', limit: 1_000 } })
-  for (const sale of sales.filter(({ mode }) => mode === 'live').slice(-1))
+  for (const sale of sales.filter(hasAuctioneer).slice(-1))
     if (!(await seller.lots(sale.id)).lots.every(isEnded)) return sale
   return undefined
 }
@@ -92,16 +106,18 @@ export async function openSale(
   { features, lotCount }: Plan,
 ): Promise<SaleBody> {
   const seller = await as(sellerId, ['seller'])
-  const unfinished = kind === 'live' ? await findUnfinished(seller) : undefined
+  const unfinished = isCalledKind(kind) ? await findUnfinished(seller) : undefined
   if (unfinished !== undefined) return unfinished
 
   const hasFeature = (name: string): boolean => features.includes(name)
   const hasKinds = hasFeature('sale_day')
+  const { isFundraiser } = findKindTraits(kind)
+  const stock = stocks[kind]
   const { description: _, increments: __, ...plain } = terms[kind]
   const { id } = await seller.createSale({
     ...(hasKinds
       ? {
-          ...findSaleDefaults(kind, { hasFeature, isAuctionHouse: kind !== 'silent' }),
+          ...findSaleDefaults(kind, { hasFeature, isAuctionHouse: !isFundraiser }),
           ...terms[kind],
           ...setPace(kind, everyMs),
           coverPicture: imageOf(`cover-${kind}`, 820),
@@ -109,12 +125,12 @@ export async function openSale(
       : { ...plain, closesEveryMs: everyMs }),
     currency: 'EUR',
   })
-  for (const [at, { description, high, low, picture, title }] of listLots(kind, lotCount).entries())
+  for (const [at, { description, high, low, picture, title }] of stock.things.slice(0, lotCount).entries())
     await seller.createLot(id, {
       lot: String(at + 1),
       title,
       tags: ['demo'],
-      openingBid: roundOpening(low / (kind === 'live' ? 2 : 4)) * cents,
+      openingBid: roundOpening(low * stock.openingShare) * cents,
       ...(!hasKinds && { durationMs: (firstTurn + at) * everyMs }),
       item: {
         description,
@@ -122,7 +138,7 @@ export async function openSale(
         images: [{ ...imageOf(picture), alt: title }],
       },
     })
-  if (kind === 'silent') await askForGifts(seller, id)
+  if (isFundraiser) await askForGifts(seller, id)
   return await seller.sale(id)
 }
 

@@ -3,8 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useId } from 'preact/hooks'
 import { defaultIncrements } from '../../../../protocol/money.ts'
-import type { SaleKind } from '../../../../protocol/sales/sale-kinds.ts'
-import { incrementsForMode } from '../../../../protocol/sales/sale-modes.ts'
+import { findKindIncrements, type SaleKind } from '../../../../protocol/sales/sale-kinds.ts'
 import { messageOf } from '../../base/errors.ts'
 import { shortMoney } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
@@ -137,7 +136,8 @@ interface IncrementsEditorProps {
 }
 
 export function IncrementsEditor({ rows, kind, currency, hasBids }: IncrementsEditorProps): JSX.Element {
-  const standard = kind === 'timed' ? defaultIncrements(currency) : incrementsForMode(kind, currency)
+  const ofKind = findKindIncrements(kind, currency)
+  const standard = ofKind ?? defaultIncrements(currency)
   const isStandard = rows.value.length === 0
   return (
     <Section
@@ -165,8 +165,8 @@ export function IncrementsEditor({ rows, kind, currency, hasBids }: IncrementsEd
         </div>
       )}
       {/* A timed sale follows the deployment's table, which most staff cannot read. */}
-      {isStandard && kind === 'timed' && <p>{t`The standard increments apply.`}</p>}
-      {isStandard && kind !== 'timed' && (
+      {isStandard && ofKind === undefined && <p>{t`The standard increments apply.`}</p>}
+      {isStandard && ofKind !== undefined && (
         <ul class="sale-steps">
           {standard.map(({ from, step }) => (
             <li key={from}>

@@ -7,6 +7,7 @@ import {
   saleDescriptionLengthMax,
   titleLengthMax,
 } from '../../../../protocol/limits.ts'
+import { findKindTraits, isCalledKind } from '../../../../protocol/sales/sale-kinds.ts'
 import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import type { WhyDisabled } from '../../base/ui/button.tsx'
@@ -80,7 +81,7 @@ export function DateField(props: FieldProps): JSX.Element {
   const { sale, edits } = props
   const { every, kind, timeZone } = edits.values
   const zone = props.askedFirst ? ` ${t`Time zone: ${formatZone(timeZone)}.`}` : ''
-  return kind === 'live' ? (
+  return findKindTraits(kind).mainTime === 'opensAt' ? (
     <TextField
       {...bindField(props, 'opensAt')}
       type="datetime-local"
@@ -134,7 +135,7 @@ export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX
         <CollectionFields text={edits.bind('collection')} isPublic={edits.bind('showsCollection')} />
       )}
       {hasKinds && <CoverField cover={edits.bind('coverPicture')} upload={upload} />}
-      {(kind === 'live' || videoUrl !== '' || sale.videoUrl !== undefined) && (
+      {(isCalledKind(kind) || videoUrl !== '' || sale.videoUrl !== undefined) && (
         <TextField
           {...field('videoUrl')}
           maxLength={endpointLengthMax}
@@ -146,7 +147,7 @@ export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX
       <Section
         title={t`Schedule`}
         hint={
-          hasBids && kind !== 'live'
+          hasBids && !isCalledKind(kind)
             ? t`After a bid, the close can be postponed, or go back to an earlier date that it had. To end early, use “Close now”.`
             : undefined
         }
@@ -223,7 +224,7 @@ function AdmissionFields(props: FieldProps): JSX.Element {
       }
     >
       <Checkbox label={saleLabels.needsApproval} checked={edits.bind('needsApproval')} whyDisabled={lock} />
-      {edits.values.kind !== 'live' && isFeatureOn('timed_sales') && (
+      {!isCalledKind(edits.values.kind) && isFeatureOn('timed_sales') && (
         <Checkbox label={saleLabels.allowsLowerMaximum} checked={edits.bind('allowsLowerMaximum')} />
       )}
       {(hasCards || sale.requiresCard) && (
@@ -247,7 +248,7 @@ function ScheduleFields(props: FieldProps): JSX.Element {
       options={listTimeZones(edits.values.timeZone)}
     />
   )
-  if (edits.values.kind === 'live')
+  if (isCalledKind(edits.values.kind))
     return (
       <div class="field-pair">
         {isLeft(props, 'opensAt') && <DateField {...props} />}

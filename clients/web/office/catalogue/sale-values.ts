@@ -3,7 +3,12 @@
 import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
 import { formatPercent } from '../../../../protocol/sales/charges.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
-import { findSaleKind, type SaleKind } from '../../../../protocol/sales/sale-kinds.ts'
+import {
+  findSaleKind,
+  findSaleMode,
+  isCalledKind,
+  type SaleKind,
+} from '../../../../protocol/sales/sale-kinds.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
 import {
@@ -136,10 +141,10 @@ export function readSaleChanges(
   if (has('title')) patch.title = values.title.trim()
   for (const name of ['place', 'description', 'conditions', 'collection'] as const)
     if (has(name)) patch[name] = values[name].trim() || null
-  if (has('kind')) patch.mode = values.kind === 'timed' ? null : values.kind
+  if (has('kind')) patch.mode = findSaleMode(values.kind) ?? null
   if (has('coverPicture')) patch.coverPicture = values.coverPicture
   if (has('videoUrl')) patch.videoUrl = readVideoUrl(values.videoUrl)
-  Object.assign(patch, values.kind === 'live' ? readStart(values, has) : readSchedule(values, has, nowMs))
+  Object.assign(patch, isCalledKind(values.kind) ? readStart(values, has) : readSchedule(values, has, nowMs))
   for (const name of ['extendsAlone', 'refusesImplausibleBids', 'showsCollection'] as const)
     if (has(name)) patch[name] = values[name] || null
   if (has('currency')) patch.currency = values.currency

@@ -2,6 +2,7 @@
 import { placeOfLot } from '../../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
+import type { SaleMode } from '../../../../protocol/sales/sale-modes.ts'
 import type { SectionBody } from '../../../../protocol/sales/sections.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
@@ -9,7 +10,7 @@ import { formatTimeField, readTimeField } from '../../staff/typed-values.ts'
 
 export interface SectionValues {
   readonly title: string
-  readonly mode: string
+  readonly mode: SaleMode
   readonly opensAt: string
   readonly closesAt: string
   readonly extendsTogether: boolean
@@ -60,7 +61,7 @@ export function readSection(
       : (readTimeField(name, values[name], zone) ?? undefined)
   const opensAt = readTime('opensAt')
   const shared = { id: old?.id ?? createId(title, sale), title, ...(opensAt !== undefined && { opensAt }) }
-  if (values.mode === 'live')
+  if (hasAuctioneer(values))
     return { ...shared, mode: 'live', ...(!values.takesOnlineBids && { roomOnly: true }) }
   const closesAt = readTime('closesAt')
   const dueAt = closesAt ?? sale.closesAt

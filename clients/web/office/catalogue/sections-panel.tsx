@@ -100,7 +100,7 @@ function SectionForm({ catalogue, zone, id, unsaved, retake, onClose }: FormProp
   const { lots, sale } = catalogue
   const old = findSection(sale, edited.value)
   const own = old && narrowCatalogue(catalogue, old.id)
-  const isBidOn = own !== undefined && old?.mode === 'silent' && hasBids(own)
+  const isBidOn = own !== undefined && old !== undefined && !hasAuctioneer(old) && hasBids(own)
   const edits = useEdits(formatSection(sale, old, zone), unsaved)
   const reason = useSignal('')
   async function save(): Promise<void> {
@@ -182,7 +182,7 @@ interface SectionFieldsProps {
 
 function SectionFields({ edits, isBidOn, isOnSale, hasSoftClose }: SectionFieldsProps): JSX.Element {
   const field = (name: 'title' | 'mode' | 'opensAt' | 'closesAt') => ({ name, value: edits.bind(name) })
-  const isLive = edits.values.mode === 'live'
+  const isLive = hasAuctioneer(edits.values)
   return (
     <>
       <div class="field-pair">

@@ -13,6 +13,7 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
+import { findTraits } from '../../../../../protocol/sales/sale-kinds.ts'
 import { keys, listBookKeys, listShareKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { listBilledInvoices, sumOpenInvoices } from '../cards/charge.ts'
@@ -90,7 +91,8 @@ const ownBill = readOfGroup({
     const paddle = book?.paddleOf(guestId)?.main
     const account = book && viewAccount(state, book, resolveParty(book, guestId).billedId)
     if (book === undefined || account === undefined) return undefined
-    const { appeals, donations = appeals.size > 0 || book.sale?.terms.mode === 'silent' } = givingOf(book)
+    const { isFundraiser } = findTraits(book.sale?.terms ?? {})
+    const { appeals, donations = appeals.size > 0 || isFundraiser } = givingOf(book)
     const unpaidCover = (paddle && findUnpaidCover(book, paddle.bidderId)?.total) ?? 0
     const party = resolveParty(book, account.bidderId)
     const invoices = listBilledInvoices(book, party).map((one) => viewInvoice(state, book, one))
