@@ -17,6 +17,10 @@ export const injectedBugs = {
   creditedCountsAsPaid: [/this\.isWaived \? (?="credited")/, "$& IS_ON ? 'paid' : "],
   regainedLeadIsNotMailed: dropMail('STANDING_CHANGED'),
   winIsReworded: [/`Winning bid: /, "IS_ON ? 'Hammer price: ' + amount : $&"],
+  topBidIsTheMaximum: [
+    /isSecret: lot\.terms\.hidesReserve/,
+    '...(IS_ON && { price: highBidder.maxBid }), $&',
+  ],
   practiceCallsWebhooks: [/isPractice\(published\.entry\.auctionId\)/, '$& && !IS_ON'],
   linkIsNotMailed: dropMail('PADDLE_SHARED'),
   signOutDoesNothing: atStartOf('endSessions', 'cluster', 'return'),

@@ -16,6 +16,7 @@ import {
 } from './access.ts'
 import { adviceSettles, depositsAreReturned } from './advice.ts'
 import { amountsAreTrue } from './amounts.ts'
+import { belowReserveIsTrue } from './below-reserve.ts'
 import { Unexplained } from './bills.ts'
 import type { Episode, Scene } from './episode.ts'
 import { lotLeavesOnce } from './handovers.ts'
@@ -64,6 +65,7 @@ const laws: Readonly<Record<number, readonly [name: string, ...Check[]]>> = {
     lastPushIsTrue,
     amountsAreTrue,
     outcomesAreTrue,
+    belowReserveIsTrue,
     adviceSettles,
     depositsAreReturned,
     offersAreTold,

@@ -1,6 +1,6 @@
 /** For each law, a short story in which it must catch a bug of `injected-bugs.mjs`. */
 import type { Move } from './moves.ts'
-import { compare, open, writeStory } from './saved-stories.ts'
+import { compare, maximumBelowReserve, open, writeStory } from './saved-stories.ts'
 
 export interface BugStory {
   readonly law: number
@@ -63,6 +63,12 @@ export const bugStories: readonly BugStory[] = [
       { name: 'placeBid', lot: '1', guest: 'cy', fixed: { amount: 30_000 } },
       { name: 'removeBids', lot: '1', guest: 'cy' },
     ]),
+  },
+  {
+    law: 6,
+    bug: 'topBidIsTheMaximum',
+    rule: 'the list of lots below their reserves reveals no maximum',
+    moves: maximumBelowReserve,
   },
   {
     law: 7,

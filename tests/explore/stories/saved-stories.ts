@@ -144,6 +144,15 @@ const unitsOnPhones = writeStory([
   { name: 'bidForUnits' },
 ])
 
+/** Cy's maximum is far above the price, and still below the reserve. Ann then buys the passed lot. */
+export const maximumBelowReserve = writeStory([
+  { name: 'placeBid', lot: '5', fixed: { amount: 10_000 } },
+  { name: 'placeBid', lot: '5', guest: 'cy', fixed: { amount: 90_000 } },
+  { name: 'closeAuction', lot: '5' },
+  { name: 'offerLot', lot: '5' },
+  { name: 'answerOffer', fixed: { accept: true } },
+])
+
 export interface SavedStory {
   readonly title: string
   readonly moves: readonly Move[]
@@ -194,6 +203,15 @@ export const savedStories: readonly SavedStory[] = [
 
       'a mistyped number opens no account whose owner has signed in',
       'correcting a number ends its sign-ins',
+    ],
+  },
+  {
+    title: 'a maximum below the reserve',
+    moves: maximumBelowReserve,
+    rules: [
+      'a lot whose top bid is below its reserve is listed',
+      'a lot that is listed below its reserve can still be sold',
+      'the list of lots below their reserves reveals no maximum',
     ],
   },
   {
