@@ -41,6 +41,7 @@ async function openGala() {
   ] as const
   const { id } = await http.createSale({
     title: 'Gala',
+    collection: 'The hall, on 7 October',
     timeZone,
     closesAt: at('22:00'),
     sections: [...sections],
@@ -85,6 +86,7 @@ test.runIf(here)('a gala with early bids is put off too far, and then moved back
 
   await page.getByText('Change the date, copy').click()
   await findButton(page, 'Change the date').click()
+  await waitForText(page.getByRole('dialog'), /The pickup does not move.*The hall, on 7 October/)
   await page.getByLabel('Wine wall closes').fill('2040-10-01T19:30')
   await page.getByLabel('Reason for the change').fill('The wrong year')
   await findButton(page, 'Move the sale').click()

@@ -248,7 +248,12 @@ test.runIf(here)(
     await front.getByText('Your limit for this sale lets you bid up to $2,000.00 on this lot.').waitFor()
     await front.getByRole('button', { name: 'Place bid' }).click()
     await tab.getByRole('button', { name: 'Bid $3,000.00' }).click()
-    await front.getByText('ask the seller for a higher limit').waitFor()
+    const refusal = front.getByText('ask the seller for a higher limit')
+    await refusal.waitFor()
+    // The refusal goes when staff raise the limit.
+    await seller.admitBidder(sale.id, { bidderId, status: 'approved', limit: 400_000 })
+    await refusal.waitFor({ state: 'detached' })
+    await seller.admitBidder(sale.id, { bidderId, status: 'approved', limit: 200_000 })
     await amount.fill('1000')
     await front.getByText('You would pay at most $1,300.00').waitFor()
     await front.getByRole('button', { name: 'Place bid' }).click()
