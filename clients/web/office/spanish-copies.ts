@@ -37,6 +37,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Create the copy': 'Crear la copia',
   'A practice sale has the same lots without their reserves, and copies of the guests. Only people with its link find it. It mails only staff, takes no cards, and counts in no accounts. Publish it to begin.':
     'Un remate de prueba tiene los mismos lotes, sin sus reservas, y copias de los invitados. Solo lo encuentra quien tiene su enlace. Solo envía correos al personal, no acepta tarjetas y no entra en la contabilidad. Publícalo para empezar.',
+  'The copy is a draft with the same settings and staff.':
+    'La copia es un borrador con los mismos ajustes y personal.',
   'The copy is a draft with the same settings, staff and appeals.':
     'La copia es un borrador con los mismos ajustes, personal y colectas.',
   'Leave it empty to close in an hour.': 'Déjalo vacío para cerrar dentro de una hora.',

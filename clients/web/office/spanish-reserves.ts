@@ -6,6 +6,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'These lots have had an offer, and are left out: {0}.':
     'Estos lotes ya tuvieron una oferta y quedan fuera: {0}.',
   'Someone else has just offered this lot.': 'Otra persona acaba de ofrecer este lote.',
+  'The reserve is now {0}. Once lowered, it cannot be raised again.':
+    'La reserva es ahora de {0}. Una vez bajada, no se puede volver a subir.',
   'Tick at least one lot.': 'Marca al menos un lote.',
   'Offers sent: {0}.': 'Ofertas enviadas: {0}.',
   'These lots could not be offered: {0}.': 'No se pudieron ofrecer estos lotes: {0}.',

@@ -6,6 +6,7 @@ import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { findTraits, hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { isFeatureOn } from '../../base/features.ts'
+import { isSaleroom } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -116,12 +117,15 @@ function CopyForm({
     reportSkipped(app, copied)
     app.go(hashOf({ page: 'manage', id: copied.id }))
   }
+  const copyWords = isSaleroom()
+    ? t`The copy is a draft with the same settings and staff.`
+    : t`The copy is a draft with the same settings, staff and appeals.`
   return (
     <Form submit={practice ? t`Create the practice sale` : t`Create the copy`} onSubmit={copy}>
       <p>
         {practice
           ? tGuests`A practice sale has the same lots without their reserves, and copies of the guests. Only people with its link find it. It mails only staff, takes no cards, and counts in no accounts. Publish it to begin.`
-          : t`The copy is a draft with the same settings, staff and appeals.`}
+          : copyWords}
       </p>
       <TextField label={t`Title`} name="title" value={title} maxLength={titleLengthMax} />
       <TextField

@@ -1,6 +1,7 @@
 /** Lowers the reserve of an open lot, by default to its top bid. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { bidMoney } from '../../base/bid-money.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Form } from '../../base/ui/form.tsx'
@@ -41,7 +42,11 @@ export function LowerReserveForm({ lot: { terms, top, view }, onDone }: LowerRes
         value={reserve}
         lot={terms}
         means="each"
-        hint={t`You cannot take that back.`}
+        hint={
+          terms.reserve === undefined
+            ? ''
+            : t`The reserve is now ${bidMoney(terms.reserve, terms)}. Once lowered, it cannot be raised again.`
+        }
       />
       <ReasonField reason={reason} isRequired />
     </Form>
