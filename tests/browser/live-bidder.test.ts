@@ -189,10 +189,10 @@ test.runIf(here).each([
     await page.evaluate('scrollTo(0, 330)')
     await keepScreenshot(page, `live/my-bids-scrolled-${name}`)
     await page.locator(`[data-row="${lots[4]}"] .notice-action[aria-disabled=false]`).tap()
-    await page.locator('.toast:not(:empty)').waitFor()
+    await waitForText(page.locator('#toasts'), 'You are in the lead')
     await keepScreenshot(page, `live/my-bids-toast-${name}`)
     await page.evaluate(
-      `Promise.all([...document.querySelectorAll('.toast')].flatMap((one) => one.getAnimations()).map((one) => one.finished))`,
+      `Promise.allSettled([...document.querySelectorAll('.toast')].flatMap((one) => one.getAnimations()).map((one) => one.finished))`,
     )
     expect(await findCoveredButtons(page)).toEqual([])
   },
