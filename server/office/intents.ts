@@ -75,7 +75,7 @@ export const deriveStepRequest = (intentId: string, label: string): RequestId =>
 /** Throws if an incident has held the command back. Nothing was decided then, so the step must be retried rather than skipped. */
 export function retryAfterIncident(reply: { readonly ok: true } | Rejected): void {
   if (!reply.ok && reply.code === 'set_aside')
-    throw new ClusterError('overloaded', 'an incident holds this work back')
+    throw new ClusterError('unknown', 'an incident holds this work back')
 }
 
 interface IntentContext {
