@@ -80,7 +80,12 @@ test.runIf(here)('staff who cannot see reserves are warned when they change a qu
   const phone = await signIn(await tokenFor(house, 'colin', 'seller'), screens.phone)
   await phone.goto(`${house.url}/#/edit/${lotIdOf(id, '1')}`)
   await phone.getByLabel('Times the money').fill('4')
+  await findButton(phone, 'Save').click()
   await look(phone, 'may have a reserve that you cannot see', 'unseen-reserve')
+  expect((await http.auctionTerms(lotIdOf(id, '1'))).multiplier).toBeUndefined()
+
+  await findButton(phone, 'Change the quantity').click()
+  await expect.poll(async () => (await http.auctionTerms(lotIdOf(id, '1'))).multiplier).toBe(4)
 })
 
 test.runIf(here)('the panels go from a spreadsheet to a corrected bill', async () => {

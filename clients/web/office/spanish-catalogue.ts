@@ -10,6 +10,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'Un programa guardó estos detalles en un formato que esta página no puede editar.',
   'This lot may have a reserve that you cannot see. A reserve is for one unit, so ask whoever sets reserves to check it.':
     'Este lote puede tener un precio de reserva que no ves. La reserva es por unidad, así que pide que la revise quien fija las reservas.',
+  'Change the quantity': 'Cambiar la cantidad',
   'Add a fact': 'Añadir un dato',
   'Add a lot': 'Añadir un lote',
   'Add a private field': 'Añadir un campo privado',

@@ -189,6 +189,11 @@ function EditForm({
 
   async function save(): Promise<void> {
     if (uploads.value > 0) throw new InputError(t`The pictures are not ready yet. Try again in a moment.`)
+    if (!showsReserve && 'multiplier' in edits.changes) {
+      const question = t`This lot may have a reserve that you cannot see. A reserve is for one unit, so ask whoever sets reserves to check it.`
+      if (!(await app.ask(question, t`Change the quantity`))) return
+    }
+
     const saved = await send().catch(async (error: unknown) => {
       // Other fields could overwrite a colleague's edit unseen, so they stay in the form.
       if (!isTemporary(error) || Object.keys(edits.changes).join() !== 'images') throw error
@@ -223,11 +228,6 @@ function EditForm({
           showsReserve={showsReserve}
           uploads={uploads}
         />
-      )}
-      {!showsReserve && 'multiplier' in edits.changes && (
-        <p class="office-warning" role="status">
-          {t`This lot may have a reserve that you cannot see. A reserve is for one unit, so ask whoever sets reserves to check it.`}
-        </p>
       )}
       {!isOver && <SectionField sections={sections} terms={terms} edits={edits} />}
       {!isOver && !view.live && terms.lot !== undefined && terms.format === 'english' && (
