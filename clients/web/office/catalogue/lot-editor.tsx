@@ -124,6 +124,12 @@ function queuePictures(
   })
 }
 
+/** Asked whether or not the lot has a reserve, so that the question reveals nothing. */
+function confirmQuantity(app: App): Promise<boolean> {
+  const question = t`This lot may have a reserve that you cannot see. A reserve is for one unit, so ask whoever sets reserves to check it.`
+  return app.ask(question, t`Change the quantity`)
+}
+
 function EditForm({
   id,
   zone,
@@ -189,10 +195,7 @@ function EditForm({
 
   async function save(): Promise<void> {
     if (uploads.value > 0) throw new InputError(t`The pictures are not ready yet. Try again in a moment.`)
-    if (!showsReserve && 'multiplier' in edits.changes) {
-      const question = t`This lot may have a reserve that you cannot see. A reserve is for one unit, so ask whoever sets reserves to check it.`
-      if (!(await app.ask(question, t`Change the quantity`))) return
-    }
+    if (!showsReserve && 'multiplier' in edits.changes && !(await confirmQuantity(app))) return
 
     const saved = await send().catch(async (error: unknown) => {
       // Other fields could overwrite a colleague's edit unseen, so they stay in the form.
