@@ -83,7 +83,10 @@ test('MEMBERS2: a join that was interrupted can be repeated, even with an emptie
     fixedKeys: {},
     clock: systemClock,
   })
-  expect((await first.list()).members[1]).toMatchObject({ name: 'member-2', state: 'down' })
+  // A greeting may have met the listener of the join, and then the list changes only with the next greeting.
+  await expect
+    .poll(async () => (await first.list()).members[1])
+    .toMatchObject({ name: 'member-2', state: 'down' })
 
   rmSync(dataDir, { recursive: true })
   await guest.start({ args: ['--join', invitation] })
