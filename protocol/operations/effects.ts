@@ -19,7 +19,7 @@ export type AmountsKind =
   | 'named-record'
   /** The same, for the record that the request creates. */
   | 'new-record'
-  /** The total of an after-sale order, if the mark moves its money. */
+  /** The payment or refund that a mark on an after-sale order records. */
   | 'order'
   | 'sale-invoiced'
   | 'sale-charged'

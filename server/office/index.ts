@@ -10,6 +10,7 @@ import type { ServerConfig } from '../engine/config.ts'
 import { type Engine, type Feature, type Office, openFeatures } from '../engine/feature.ts'
 import type { Notifications } from '../engine/jobs/notification-routes.ts'
 import { watchOrderServices } from './after-sale/health.ts'
+import { meterOrderMarks } from './after-sale/audit-amounts.ts'
 import { afterSaleHandlers, type OrderDesk } from './after-sale/routes.ts'
 import { markConsignors } from './billing/bidding-consignors.ts'
 import { type Cards, createCards } from './billing/cards/cards.ts'
@@ -101,7 +102,11 @@ export const officeFeatures = [
   { routes: [pictureHandlers, reportHandlers, setupHandlers, readinessHandlers] },
   { routes: [unfinishedWorkHandlers], topics: unfinishedWorkTopics },
   { routes: [searchHandlers] },
-  { routes: [({ orderDesk }: OfficeContext) => afterSaleHandlers(orderDesk)], jobs: watchOrderServices },
+  {
+    routes: [({ orderDesk }: OfficeContext) => afterSaleHandlers(orderDesk)],
+    policy: ({ orderDesk }: OfficeContext) => ({ meters: { order: meterOrderMarks(orderDesk) } }),
+    jobs: watchOrderServices,
+  },
 ] as const satisfies readonly Feature<OfficeContext>[]
 
 export function openOffice(engine: Engine, options: OfficeOptions): Office & OfficeControls {

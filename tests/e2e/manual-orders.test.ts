@@ -132,6 +132,18 @@ test.skipIf(!hasPostgres)(
         .toMatchObject([money])
     expect(await operator.parkedOrders()).toEqual({ parked: [] })
 
+    // The audit trail has each payment and refund once, and no amount for a repeat or another mark.
+    const { events } = await operator.stream('house', { limit: 1_000 })
+    const listMarkedAmounts = (id: string) =>
+      events.flatMap(({ event }) =>
+        event.type === 'act_done' && event.act === 'mark_order' && event.object === id
+          ? (event.amounts ?? [])
+          : [],
+      )
+    const paid = { name: 'paid', before: 0, after: 500 }
+    expect(listMarkedAmounts(sent)).toEqual([paid])
+    expect(listMarkedAmounts(lost)).toEqual([paid, { name: 'refunded', before: 0, after: 500 }])
+
     // A warehouse that is connected later gets the orders that were waiting for staff.
     await markOrder(operator, later, { status: 'paid' })
     await house.stop()

@@ -109,7 +109,7 @@ export const owedMeter: OwedMeter = async (call, bookId, { sellsAnyLot, voids })
   }
 }
 
-export const billingMeters: Omit<Meters, keyof typeof engineMeters> = {
+export const billingMeters: Omit<Meters, keyof typeof engineMeters | 'order'> = {
   'lot-commission': async (call, body) => (body['private'] === undefined ? undefined : meterLot(call, body)),
   'named-record': compare((call) => measureRecord(call, Object.values(call.params).at(-1))),
   'new-record': compare((call, _, response) => measureRecord(call, response?.['id'])),
@@ -151,10 +151,6 @@ export const billingMeters: Omit<Meters, keyof typeof engineMeters> = {
       ...(await measureStatement(call, body['repriceSaleId'], id)),
     }
   }),
-  order: async (_, body) => async (response) => {
-    const movesMoney = body['status'] !== 'packed' && body['status'] !== 'delivered'
-    return [{ amounts: movesMoney ? listChanges({}, { total: Number(response['total']) }) : [] }]
-  },
   transfer: meterTransfer(false),
   'undone-transfer': meterTransfer(true),
   merge: async () => async (response) =>
