@@ -100,7 +100,7 @@ export function registerLedgerVerbs(program: Command, io: Io): void {
     .action((id: string, options: Options) => showReceipt(id, options, io))
   withTargetOptions(withKeyOption(program.command('audit <id>')))
     .description(
-      'print the verified timeline of an auction, sale, book, bidder, actor, order or request; use `house` for all audit events',
+      'print the verified timeline of an auction, sale, book, bidder, actor, order or request (except one that created an auction); use `house` for all audit events',
     )
     .option(
       '--export <file>',
