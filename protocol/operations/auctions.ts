@@ -291,6 +291,7 @@ export const auctionOperations = {
     query: 'ownBids',
     status: 200,
     answer: auctionsBody,
+    refusals: ['sale_not_found'],
     live: { urgency: 'low' },
   },
   placeBid: {

@@ -18,8 +18,8 @@ ${drills.map(({ name, description }) => `  ${name.padEnd(24)}${description}`).jo
 Options:
   --runs N      how often each fault is made
   --minutes M   how long, for all
-  --auctions N  how many there are at the beginning, for lag and stall; how many lots, for sale
-  --clients N   how many there are, for dutch
+  --auctions N  how many there are at the beginning, for lag, stall and notifications; how many lots, for sale
+  --clients N   how many there are, for dutch and notifications
   --bids N      how many there are, for sealed
   --orders N    how many there are, for after-sale
   --processes N for after-sale: processes for each service; with 2 or more, some are also added, paused and removed
