@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, lstatSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { range, withTimeout } from 'es-toolkit'
+import { range } from 'es-toolkit'
 import pLimit from 'p-limit'
 import { houseHttp } from '../../tests/support/bidder.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../../tests/support/processes.ts'
@@ -19,7 +19,7 @@ import { type Cost, type Pair, reportRound, runBoth } from './pair.ts'
 const lotCount = 1_200
 const cardsShown = 20
 const returnsPerSecond = 800
-const returnMsMax = 300_000
+const returnMsMax = 150_000
 /** Enough for a response's type, id and status. */
 const headBytes = 64
 
@@ -59,7 +59,7 @@ export async function measureReturns(
       })
       running.forEach(pinToFirstCore)
 
-      const cost = await runBoth(houses, (house) => withTimeout(() => bringBack(house, room), returnMsMax))
+      const cost = await runBoth(houses, (house) => bringBack(house, room))
       reportRound('returning room', cost)
       costs.push(cost)
       await stopAll('SIGKILL')
@@ -136,11 +136,17 @@ function reconnect(url: string, saleId: string, guest: Account, place: number): 
 
   return new Promise((resolve, reject) => {
     let awaitedCount = paths.length + Number(bids)
+    const heads: string[] = []
+    const giveUp = setTimeout(() => {
+      reject(new Error(`guest ${place} still lacks ${awaitedCount} responses after:\n${heads.join('\n')}`))
+    }, returnMsMax).unref()
+
     const opening = RawSocket.open(new URL('/ws', url), guest.token, {
       closed: (code) => reject(new Error(`a guest's socket closed with ${code}`)),
       text(bytes, from, to) {
         const head = bytes.toString('latin1', from, Math.min(to, from + headBytes))
         const type = head.split('"')[3] ?? ''
+        if (type !== 'tick') heads.push(head)
         const request = requestsAfter[type]
         if (request !== undefined) void opening.then((socket) => socket.send(JSON.stringify(request)))
 
@@ -148,7 +154,9 @@ function reconnect(url: string, saleId: string, guest: Account, place: number): 
           awaitedCount -= 1
         else if (['error', 'bid_rejected', 'read_result'].includes(type))
           reject(new Error(`a guest's request failed: ${bytes.toString('utf8', from, to)}`))
-        if (awaitedCount === 0) resolve()
+        if (awaitedCount > 0) return
+        clearTimeout(giveUp)
+        resolve()
       },
     })
     opening.catch(reject)
