@@ -11,6 +11,7 @@ import type { AddressInfo } from 'node:net'
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
 import { sleep } from '../lib/runtime/clock.ts'
+import type { Changes, PurchaseState } from '../services/after-sale/books/books.ts'
 import { decodeBatch, encodeBatch, encodeFacts, fullType } from '../services/after-sale/schema/events.ts'
 import { read } from '../tests/chaos/audit-orders.ts'
 import { builtMain, freePort, until } from '../tests/support/processes.ts'
@@ -27,8 +28,30 @@ const token = 't'.repeat(32)
 const patienceMs = 600_000
 
 const bookAnswers: Readonly<Record<string, object>> = {
-  '/books/readChanges': { cursor: '', timeline: '', isOn: true, payerIds: [], isGeneral: false },
-  '/books/readStanding': { status: 'due', purchaseId: 'p', payerId: 'buyer', due: 100, hasConsent: true },
+  '/books/readChanges': {
+    cursor: '',
+    timeline: '',
+    isOn: true,
+    takesShipments: true,
+    lotIds: [],
+    payerIds: [],
+    isGeneral: false,
+  } satisfies Changes,
+  '/books/readStanding': {
+    status: 'due',
+    purchaseId: 'p',
+    payerId: 'buyer',
+    title: 'Lot',
+    due: 100,
+    spare: 0,
+    hasConsent: true,
+    earlierIds: [],
+    laterIds: [],
+    mayLeave: false,
+    isReleased: false,
+    isHandedOver: false,
+    shipment: 'none',
+  } satisfies PurchaseState,
   '/books/beginCharge': { outcome: 'begun', attempt: { id: 'a', amount: 100 } },
 }
 
