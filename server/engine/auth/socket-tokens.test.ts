@@ -6,16 +6,21 @@ import type { Admission } from './admission.ts'
 import type { Tokens } from './auth.ts'
 import { SocketTokens } from './socket-tokens.ts'
 
-test('AUTH19 no token of a returning room waits for the scheduler', () => {
+test.each([
+  { server: 'a single server', needsReplicas: false, promptCount: 5_000 },
+  { server: "a cluster's server", needsReplicas: true, promptCount: 200 },
+])('AUTH19 $server verifies $promptCount of 5,000 tokens at once', ({ needsReplicas, promptCount }) => {
   const clock = new ManualClock()
+  const scheduler = new Scheduler({ clock })
+  scheduler.needsReplicas = needsReplicas
   const verify = vi.fn()
   const socketTokens = new SocketTokens({
     admission: { heldBytes: { hold: () => false } } as unknown as Admission,
     clock,
-    scheduler: new Scheduler({ clock }),
+    scheduler,
     tokens: { verify } as unknown as Tokens,
   })
 
   for (let at = 0; at < 5_000; at++) void socketTokens.verify(`token-${at}`, { key: 'venue' } as Holder)
-  expect(verify).toHaveBeenCalledTimes(5_000)
+  expect(verify).toHaveBeenCalledTimes(promptCount)
 })

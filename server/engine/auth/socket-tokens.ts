@@ -1,8 +1,8 @@
 /**
  * Verifies the uncached tokens of new sockets. When a server dies, all its bidders arrive with such tokens.
  *
- * A client sends nothing before its `hello`, so the server cannot tell which of them wants to bid. It therefore verifies a whole
- * room's tokens immediately, and only a lasting flood waits for the scheduler.
+ * A client sends nothing before its `hello`, so the server cannot tell which of them wants to bid. A single server therefore verifies
+ * a whole room's tokens immediately. A cluster's server has bidders of its own, whose bids would wait behind such a crowd.
  * Source: docs/internals/spec.md AUTH19.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
@@ -13,7 +13,10 @@ import type { Admission } from './admission.ts'
 import type { TokenCheck, Tokens } from './auth.ts'
 
 /** The tokens of all new sockets that need no turn. */
-export const promptTokenRate = { perSecond: 500, burst: 10_000 }
+export const promptTokenRates = {
+  single: { perSecond: 500, burst: 10_000 },
+  cluster: { perSecond: 500, burst: 200 },
+}
 /** The memory of a socket whose token waits to be verified, excluding the token. */
 const waitingSocketBytes = 512
 
@@ -30,9 +33,11 @@ export class SocketTokens {
   readonly #prompt: TokenBucket
 
   constructor(context: SocketTokensContext) {
+    const { clock, scheduler } = context
+    const rate = scheduler.needsReplicas ? promptTokenRates.cluster : promptTokenRates.single
     this.#context = context
-    this.#queue = context.scheduler.openQueue()
-    this.#prompt = new TokenBucket(promptTokenRate, context.clock.monotonicMs())
+    this.#queue = scheduler.openQueue()
+    this.#prompt = new TokenBucket(rate, clock.monotonicMs())
   }
 
   async verify(token: string, holder: Holder): Promise<TokenCheck> {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { Scheduler } from '../../../lib/runtime/scheduler.ts'
 import { TestHouse } from '../../testing/test-server.ts'
-import { promptTokenRate } from '../auth/socket-tokens.ts'
+import { promptTokenRates } from '../auth/socket-tokens.ts'
 
 let house: TestHouse
 /** While this is set, the scheduler has no time, and its tasks collect here. */
@@ -80,13 +80,14 @@ test('LOAD10 a bid and a probe overtake waiting requests', async () => {
 })
 
 test('AUTH19 the first new tokens need no turn, and the others wait as far as their address has room for them', async () => {
-  vi.spyOn(promptTokenRate, 'burst', 'get').mockReturnValue(20)
+  const burst = 20
+  for (const rate of Object.values(promptTokenRates)) vi.spyOn(rate, 'burst', 'get').mockReturnValue(burst)
   await house.close()
   house = await TestHouse.open({ settings: { heldBytesPerAddressMax: 64 * 1024 } })
   const token = await house.tokenFor('ann', 'bidder')
 
   held = []
-  for (let at = 0; at < promptTokenRate.burst; at++)
+  for (let at = 0; at < burst; at++)
     expect(await house.socket({ token: `${token}${at}` }).closed()).toBe(4401)
 
   const sockets = Array.from({ length: 128 }, () => house.socket({ token }))
