@@ -1,5 +1,4 @@
 /** The targets of docs/reference/requirements.md, and what the performance page says about each. */
-import { sum } from 'es-toolkit'
 import { z } from 'zod'
 import { count, defineChapter, format, formatMeasured, formatTime, spread, type Write } from './chapter.ts'
 
@@ -16,16 +15,20 @@ function defineTarget<Figures>(
   return { target, write: defineChapter(schema, (figures) => ({ text: describe(figures) })) }
 }
 
+const failoverMissed =
+  '**The run missed its goal,** which is that all reconnect at the first attempt, and that no bid fails or waits over a second.'
+
 const failover = defineTarget(
   "Another server takes over a failed server's bidders",
   z.object({
     bidders: count,
     lotsEach: count,
     rounds: count,
+    passed: z.boolean(),
     now: z.object({ currentMs: count, bidMs: count, residentMsMax: count }),
   }),
-  ({ bidders, lotsEach, now, rounds }) =>
-    `${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server. At the median, a bid sent immediately took ${formatTime(now.bidMs)}, and lots were current after ${formatTime(now.currentMs)}. That server's own bidders waited up to ${formatTime(now.residentMsMax)}. ${rounds === 1 ? 'One round' : `Medians of ${rounds} rounds`}.`,
+  ({ bidders, lotsEach, now, passed, rounds }) =>
+    `${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server. At the median, a bid sent immediately took ${formatTime(now.bidMs)}, and lots were current after ${formatTime(now.currentMs)}. That server's own bidders waited up to ${formatTime(now.residentMsMax)}. ${rounds === 1 ? 'One round' : `Medians of ${rounds} rounds`}.${passed ? '' : ` ${failoverMissed}`}`,
 )
 
 const exchange = defineTarget(
@@ -37,11 +40,10 @@ const exchange = defineTarget(
   }),
   ({ rates, servers, traders }) => {
     const results = rates.map(({ ordersPerMinute, refused, waits }) => {
-      const total = sum(Object.values(refused))
-      return `${formatTime(waits.p50Ms)} and ${formatTime(waits.p99Ms)} at ${format(ordersPerMinute)}${total === 0 ? '' : ` (${format(total)} orders refused)`}`
+      const errors = Object.entries(refused).map(([code, orders]) => `${format(orders)} got \`${code}\``)
+      return `${formatTime(waits.p50Ms)} and ${formatTime(waits.p99Ms)} at ${format(ordersPerMinute)}${errors.length === 0 ? '' : `, where ${errors.join(', ')}`}`
     })
-    const hasLightLoad = rates.some(({ ordersPerMinute }) => ordersPerMinute === 1_000)
-    return `With ${traders} traders on ${servers} servers, the median and p99 were ${results.join('; ')}.${hasLightLoad ? '' : ' This run left out 1,000 per minute.'}`
+    return `With ${traders} traders on ${servers} servers, the median and p99 were ${results.join('; ')}.`
   },
 )
 
