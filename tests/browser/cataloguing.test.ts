@@ -324,7 +324,9 @@ test.runIf(here)('unsent lots follow their owner into a merged record', async ()
   }
 
   await signIn(duplicate.id)
-  await page.route('**/pictures', (route) => route.abort())
+  // Removing a route can strand an upload that has just begun.
+  let hasSignal = false
+  await page.route('**/pictures', (route) => (hasSignal ? route.continue() : route.abort()))
   await findButton(page, 'Add a lot').click()
   await page.getByLabel('Opening bid').fill('5')
   await addLot(page, 'Anvil')
@@ -333,7 +335,8 @@ test.runIf(here)('unsent lots follow their owner into a merged record', async ()
 
   await http.send('POST', `/buyers/${kept.id}/merge`, { duplicateId: duplicate.id })
   await signIn(kept.id)
-  await page.unrouteAll()
+  await waitForText(page, 'Waiting to send: 1 lot, 1 picture.')
+  hasSignal = true
   await expect.poll(() => listLots(id)).toEqual(['1 Anvil 1'])
   await page.close()
 })
