@@ -79,6 +79,15 @@ async function tap(page: Page, text: string): Promise<void> {
   await page.touchscreen.tap(x + width / 2, y + height / 2)
 }
 
+/** Returns a function that lets uploads through again. The route stays, because removing it can strand one that has just begun. */
+async function cutUploads(page: Page): Promise<() => void> {
+  let isCut = true
+  await page.route('**/pictures', (route) => (isCut ? route.abort() : route.continue()))
+  return () => {
+    isCut = false
+  }
+}
+
 test.runIf(here)(
   'after the first lot, one with a picture and a title takes two taps and no scrolling',
   async () => {
@@ -133,12 +142,12 @@ test.runIf(here)(
     await keepScreenshot(page, 'cataloguing/waiting')
     for (const lot of ['1', '50']) await http.createLot(id, { lot, title: 'Theirs', openingBid: 100 })
 
-    await page.route('**/pictures', (route) => route.abort())
+    const restoreUploads = await cutUploads(page)
     await page.context().setOffline(false)
     page.once('dialog', (warning) => warning.accept())
     await page.reload()
     await waitForText(page, 'Waiting to send: 3 lots, 3 pictures. Not finished: 1.')
-    await page.unrouteAll()
+    restoreUploads()
     await waitForText(page, 'Number 1 was taken, so this is now lot 3.')
     await waitForText(page, 'The sale already has a lot 50.')
     await keepScreenshot(page, 'cataloguing/refused')
@@ -160,14 +169,14 @@ test.runIf(here)('a picture for an existing lot waits too', async () => {
   const { id, page } = await openCatalogue()
   await http.createLot(id, { lot: '1', title: 'Plough', openingBid: 100 })
   await findButton(page, 'Plough').click()
-  await page.route('**/pictures', (route) => route.abort())
+  const restoreUploads = await cutUploads(page)
   await page.getByLabel('Add pictures').setInputFiles(photo)
   await page.getByAltText('Picture 1 of 1').waitFor()
   await keepScreenshot(page, 'cataloguing/edit')
   await submitDialog(page, {}, 'Save')
   await waitForText(page, 'Waiting to send: 1 lot, 1 picture.')
 
-  await page.unrouteAll()
+  restoreUploads()
   await page.locator('.unsent').waitFor({ state: 'detached' })
   expect(await listLots(id)).toEqual(['1 Plough 1'])
 })
@@ -218,11 +227,11 @@ test.runIf(here)('a device that cannot store a lot says so, and still sends it',
   const { id, page } = await openCatalogue()
   await startLots(page)
   await page.evaluate("void (IDBDatabase.prototype.transaction = () => { throw new Error('full') })")
-  await page.route('**/pictures', (route) => route.abort())
+  const restoreUploads = await cutUploads(page)
   await addLot(page, 'Anvil')
   await waitForText(page, 'This device cannot store unsent lots.')
 
-  await page.unrouteAll()
+  restoreUploads()
   await waitForText(page, 'Lot 1 was added.')
   expect(await listLots(id)).toEqual(['1 Anvil 1'])
   await page.getByText('This device cannot store').waitFor({ state: 'detached' })
@@ -324,9 +333,7 @@ test.runIf(here)('unsent lots follow their owner into a merged record', async ()
   }
 
   await signIn(duplicate.id)
-  // Removing a route can strand an upload that has just begun.
-  let hasSignal = false
-  await page.route('**/pictures', (route) => (hasSignal ? route.continue() : route.abort()))
+  const restoreUploads = await cutUploads(page)
   await findButton(page, 'Add a lot').click()
   await page.getByLabel('Opening bid').fill('5')
   await addLot(page, 'Anvil')
@@ -336,7 +343,7 @@ test.runIf(here)('unsent lots follow their owner into a merged record', async ()
   await http.send('POST', `/buyers/${kept.id}/merge`, { duplicateId: duplicate.id })
   await signIn(kept.id)
   await waitForText(page, 'Waiting to send: 1 lot, 1 picture.')
-  hasSignal = true
+  restoreUploads()
   await expect.poll(() => listLots(id)).toEqual(['1 Anvil 1'])
   await page.close()
 })
