@@ -79,7 +79,10 @@ async function tap(page: Page, text: string): Promise<void> {
   await page.touchscreen.tap(x + width / 2, y + height / 2)
 }
 
-/** Returns a function that lets uploads through again. The route stays, because removing it can strand one that has just begun. */
+/**
+ * Makes picture uploads fail, as they do without a signal. Returns a function that lets them succeed again.
+ * It does not remove Playwright's request handler, because an upload that starts at that moment can hang.
+ */
 async function cutUploads(page: Page): Promise<() => void> {
   let isCut = true
   await page.route('**/pictures', (route) => (isCut ? route.abort() : route.continue()))
