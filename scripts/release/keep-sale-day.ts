@@ -9,7 +9,7 @@ import { Random } from '../../lib/runtime/random.ts'
 import { bidders, clerk, Player, seller } from '../../tests/sim/billing/player.ts'
 import { createLot, untilShipped } from '../../tests/support/backups.ts'
 import { hasTexts, type KeptSaleDay, toSaleDaySettings } from '../../tests/support/kept-sale-day.ts'
-import { exchange, type KeptRequest } from '../../tests/support/kept-start.ts'
+import { exchange, type KeptRequest, setClockAfter } from '../../tests/support/kept-start.ts'
 import {
   call,
   collect,
@@ -45,7 +45,10 @@ const shipped = join(folder, 'shipped')
 const stripe = await FakeStripe.start()
 const twilio = hasTexts(release.version) ? await LocalTwilio.start() : undefined
 const env = { ...toSaleDaySettings(stripe, twilio), MARTILLO_GROUP_COUNT: '2', MARTILLO_BACKUP_TO: shipped }
-let house: House = await startHouse({ dataDir, env, main })
+const hasOutage = isAtLeast(release.version, '0.10.0')
+const outageStartMs = Date.now() - 3 * 3_600_000
+const firstClock = hasOutage ? setClockAfter(outageStartMs, folder) : {}
+let house: House = await startHouse({ dataDir, env: { ...env, ...firstClock }, main })
 const reads = ['/sales', '/people', '/staff', '/consignors']
 
 const ask = (path: string, body?: object, token = house.operatorToken(), method = body ? 'POST' : 'GET') =>
@@ -59,6 +62,23 @@ async function must(...request: Parameters<typeof ask>): Promise<Json> {
 
 const issueToken = async (subject: string, role: string): Promise<string> =>
   (await must('/tokens', { subject, roles: [role] }))['token']
+
+/** A sale whose close passes while no server runs, which moves it by a day. The server returns with the right clock. */
+async function missClose(): Promise<string> {
+  const closesAt = outageStartMs + 3_600_000
+  const { id: saleId } = await must('/sales', { title: 'Interrupted sale', closesAt })
+  const sale = `/sales/${saleId}`
+  const { id: auctionId } = await must(`${sale}/lots`, { lot: '1', title: 'Plough', openingBid: 1_000 })
+  const { id } = await must('/people', { name: 'Ida', saleId })
+  await must('/bids', { auctionId, amount: 2_000 }, await issueToken(id, 'bidder'))
+
+  await house.stop()
+  house = await startHouse({ dataDir, env, main })
+  await until('the sale has moved', async () => (await must(sale))['postponed'] !== undefined)
+
+  reads.push(`/auctions/${auctionId}`)
+  return sale
+}
 
 /** Guests, a draft that is edited and published, absentee and written bids, and a paper result. */
 async function holdLiveSale(): Promise<string> {
@@ -174,6 +194,7 @@ async function listReads(sales: readonly string[]): Promise<KeptRequest[]> {
 }
 
 try {
+  const sales = hasOutage ? [await missClose()] : []
   const tokens = new Map<string, string>()
   for (const id of [seller, clerk]) tokens.set(id, await issueToken(id, 'seller'))
   for (const id of bidders) tokens.set(id, await issueToken(id, 'bidder'))
@@ -182,7 +203,7 @@ try {
     return { ...response, text: JSON.stringify(response.body) }
   }, new Random(1))
   await player.setUp()
-  const sales = [...player.books.map(({ path }) => path), await holdLiveSale(), await takeCards()]
+  sales.push(...player.books.map(({ path }) => path), await holdLiveSale(), await takeCards())
   if (twilio) sales.push(await sendTexts(twilio))
   if (isAtLeast(release.version, '0.9.0')) sales.push(await holdTimedSale())
   const { picture } = await createLot(house.url, house.operatorToken())

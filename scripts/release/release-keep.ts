@@ -107,6 +107,9 @@ async function keep(version: string): Promise<number> {
     const args = ['--import', 'tsx', script, version]
     if (spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' }).status !== 0) return 1
   }
+  const recordSchemas = ['--import', 'tsx', 'scripts/release/schemas-check.ts', '--release']
+  if (isRelease && spawnSync(process.execPath, recordSchemas, { cwd: root, stdio: 'inherit' }).status !== 0)
+    return 1
   // A release replaces the fixtures of its prereleases.
   for (const other of readdirSync(releasesFolder))
     if (isRelease && other.startsWith(`${version}-`)) rmSync(join(releasesFolder, other), { recursive: true })

@@ -1,6 +1,6 @@
 /**
  * Release fixtures of the after-sale services, from 0.9.0 on: orders that wait at each step, are parked, or are delivered.
- * Payment and delivery have providers, and staff mark the packing.
+ * From 0.10.0 on, they have every state. Payment and delivery have providers, and staff mark the packing.
  *
  *   orders-stopped   the data directory after SIGTERM, with the services' PostgreSQL
  *   orders-answers   `KeptOrders` as JSON
@@ -12,10 +12,11 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { call, type House } from './processes.ts'
+import { isAtLeast } from './releases.ts'
 import type { Json } from './stripe/account.ts'
 
 /** The lots, in the order of their numbers, named for what happened to them. Every lot has a buyer of its own. */
-export const keptLots = [
+const keptLots = [
   // The provider has been asked for the money, and has not answered.
   'charging',
   'packing',
@@ -29,8 +30,19 @@ export const keptLots = [
   // Delivered, and then merged into another record or lowered in price. Release 0.9.0 parks each, and makes a second order.
   'merged',
   'corrected',
+  // From 0.10.0 on. Paid, and then raised to 110.00, so the books hold the lot.
+  'held',
+  // Sold on paper, so nothing is charged, and released unpaid.
+  'released',
+  // Paid, and collected at the desk.
+  'collected',
+  // Paid, voided and refunded.
+  'cancelled',
 ] as const
 export type KeptLot = (typeof keptLots)[number]
+
+export const listKeptLots = (version: string): readonly KeptLot[] =>
+  isAtLeast(version, '0.10.0') ? keptLots : keptLots.slice(0, keptLots.indexOf('held'))
 
 export const toLotNumber = (lot: KeptLot): string => String(keptLots.indexOf(lot) + 1)
 

@@ -1,6 +1,7 @@
 /**
  * Release fixtures of a whole deployment, from 0.4.0 on: guests, drafts, live lots, invoices, cards, donations and a picture.
- * From 0.8.0 on, they also have texts and consent, and from 0.9.0 on closing groups and multiplied lots.
+ * From 0.8.0 on, they also have texts and consent, from 0.9.0 on closing groups and multiplied lots, and from 0.10.0 on
+ * a sale that an outage moved.
  *
  *   sale-day-killed       the data directory after SIGKILL: a checkpoint, and log entries after it
  *   sale-day-archive      the archive that `martillo backup` wrote just before
