@@ -51,11 +51,15 @@ async function unpackMembers(version: string) {
   return { folder: members.folder, kept, lot, machines, start }
 }
 
-async function expectWhole(machine: Machine, lot: Lot, bidCount: number): Promise<void> {
+async function expectWhole(machine: Machine, lot: Lot, bidCount: number, user = 'house'): Promise<void> {
   await expect.poll(() => readLot(machine.url, lot)).toEqual({ bidCount, hasPicture: true })
-  await expect
-    .poll(() => machine.ask('GET', '/house/setup'))
-    .toMatchObject({ body: { mail: { user: 'house' } } })
+  await expect.poll(() => machine.ask('GET', '/house/setup')).toMatchObject({ body: { mail: { user } } })
+}
+
+async function saveMailSettings(machine: Machine, user: string): Promise<void> {
+  const account = { host: '127.0.0.1', port: keptMailPort, user, password: 'a password for tests' }
+  const body = { ...account, from: 'sales@example.org', testTo: 'staff@example.org' }
+  await expect.poll(() => machine.ask('POST', '/house/setup/mail', body)).toMatchObject({ status: 200 })
 }
 
 /** Bidders on different members outbid each other until `stop`, which resolves with their acknowledged bids. */
@@ -112,10 +116,11 @@ test.each(keptReleases().filter(({ version }) => hasPart(version, 'members-kille
   },
 )
 
-test('COMPAT4: three members of the last release upgrade one at a time while bids arrive, and lose nothing', async () => {
+test('COMPAT4: three members of the last release upgrade one at a time while bids arrive, can go back, and lose nothing', async () => {
   const release = lastRelease()
   const { folder, kept, lot, machines, start } = await unpackMembers(release.version)
-  await start(machines, unpackRelease(release, join(folder, 'release')))
+  const previous = unpackRelease(release, join(folder, 'release'))
+  await start(machines, previous)
   const auctionId = lot.id as AuctionId
   const bidding = startBidding(machines, kept.bidders, auctionId)
 
@@ -128,6 +133,18 @@ test('COMPAT4: three members of the last release upgrade one at a time while bid
     // A picture needs a majority, so members of both versions must take it.
     newLots.push(await createLot(machine.url, machine.house.operatorToken()))
   }
+
+  // One member goes back, to the files and the settings that this build has written.
+  const [, , returning] = machines
+  await saveMailSettings(returning, 'upgraded')
+  await returning.stop()
+  await start([returning], previous)
+  await bidding.untilMoreBids()
+  for (const newLot of newLots) await expectWhole(returning, newLot, 0, 'upgraded')
+  await saveMailSettings(returning, 'house')
+  await returning.stop()
+  await start([returning])
+
   await expect
     .poll(() => machines[0].ask('POST', '/house', { features: 'all' }))
     .toMatchObject({ status: 200 })

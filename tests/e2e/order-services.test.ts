@@ -1,4 +1,5 @@
-/** The after-sale services as separate processes on the direct bus, behind a server. */
+/** The after-sale services as separate processes on the direct bus, behind a server. One of them goes back to the last release. */
+import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { Webhook } from 'standardwebhooks'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -8,6 +9,7 @@ import { openLimits } from '../chaos/drill.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { openOrderServices } from '../support/order-services.ts'
 import { call, freePort, martillo, succeeded } from '../support/processes.ts'
+import { lastRelease, unpackRelease } from '../support/releases.ts'
 
 const patience = { timeout: 120_000, interval: 200 }
 const secret = `whsec_${'A'.repeat(32)}`
@@ -51,7 +53,7 @@ async function open(broke: ReadonlySet<string>) {
 }
 
 test.runIf(hasPostgres)(
-  'AFTER19 AFTER23 across five processes, an unpaid lot goes to the underbidder or is listed again',
+  'AFTER19 AFTER23 COMPAT4 across five processes, an unpaid lot goes to the underbidder or is listed again',
   async () => {
     const broke = new Set<string>()
     const { house, reportDelivered } = await open(broke)
@@ -77,6 +79,8 @@ test.runIf(hasPostgres)(
     await sell('A clock', [third, second, first])
     await sell('A vase', [first])
     expect(await call(house.url, 'GET', '/after-sale/parked', { token })).toMatchObject({ status: 503 })
+    // The last release opens this build's database, and exchanges events with this build's other services.
+    house.stations.payments.runsNext(unpackRelease(lastRelease(), join(house.cluster.folder, 'last')))
     await house.stations.payments.start()
 
     const underbidder = houseHttp(house.url, second.token)
