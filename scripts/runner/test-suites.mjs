@@ -25,19 +25,16 @@ export const unitFolders = [
 ]
 
 /**
- * Tests against heavy outside programs, which only `npm run test:peers` runs. .ci/setup.sh installs the programs. The exchange and
- * the after-sale services are complete, so their long tests are here too, and `test:all` passes once over each of their main paths.
+ * Tests against heavy outside programs, which only `npm run test:peers` runs. .ci/setup.sh installs the programs. The exchange
+ * is complete, so its long tests are here too, and `test:all` passes once over each of its main paths.
  */
 const peers = [
-  'cmd/wiring/order-books.test.ts',
   'scripts/exchange/matching.test.ts',
-  'services/after-sale/after-sale.test.ts',
   'services/after-sale/bus/amqp.test.ts',
   'services/after-sale/bus/pulsar.test.ts',
-  'services/after-sale/kit/',
+  'services/after-sale/kit/database.test.ts',
   'tests/browser/order-page.test.ts',
   'tests/browser/other-browsers.test.ts',
-  'tests/chaos/after-sale-house.test.ts',
   'tests/chaos/books.test.ts',
   'tests/chaos/linearizability/',
   'tests/e2e/cluster-members.test.ts',
@@ -46,7 +43,6 @@ const peers = [
   'tests/e2e/member-https.test.ts',
   'tests/e2e/member-mistakes.test.ts',
   'tests/e2e/members-journey.test.ts',
-  'tests/e2e/order-services.test.ts',
   'tests/e2e/proxies.test.ts',
   'tests/e2e/quickfix-sessions.test.ts',
   'tests/e2e/quickfix.test.ts',
@@ -68,12 +64,9 @@ const long = [
   'tests/browser/platforms.test.ts',
   'tests/chaos/dutch.test.ts',
   'tests/chaos/grow.test.ts',
-  'tests/chaos/last-second.test.ts',
   'tests/chaos/mail.test.ts',
   'tests/chaos/slow-disk.test.ts',
-  'tests/e2e/after-sale.test.ts',
   'tests/e2e/cluster-command.test.ts',
-  'tests/e2e/committed-bids.test.ts',
   'tests/e2e/container.test.ts',
   'tests/e2e/copies.test.ts',
   'tests/e2e/data-file.test.ts',
@@ -85,7 +78,6 @@ const long = [
   'tests/e2e/install.test.ts',
   'tests/e2e/ledger.test.ts',
   'tests/e2e/lost-disk.test.ts',
-  'tests/e2e/members.test.ts',
   'tests/e2e/next-sale.test.ts',
   'tests/e2e/operator-journey.test.ts',
   'tests/e2e/operator-journey-site.test.ts',
@@ -102,6 +94,25 @@ const long = [
   'tests/sim/history.test.ts',
 ]
 
+/** Office pages whose rules the API's tests check in `test:all`. These browser tests are left to `npm run test:peers` too. */
+const repeatedByApi = [
+  'tests/browser/card-pages.test.ts',
+  'tests/browser/checkout-pages.test.ts',
+  'tests/browser/couples.test.ts',
+  'tests/browser/giving-pages.test.ts',
+  'tests/browser/letters-page.test.ts',
+  'tests/browser/mail-pages.test.ts',
+  'tests/browser/new-date.test.ts',
+  'tests/browser/next-sale.test.ts',
+  'tests/browser/office-search.test.ts',
+  'tests/browser/people-pages.test.ts',
+  'tests/browser/person-page.test.ts',
+  'tests/browser/settlement-pages.test.ts',
+  'tests/browser/staff-jobs.test.ts',
+  'tests/browser/tax-pages.test.ts',
+  'tests/browser/ways-in.test.ts',
+]
+
 /** These only read the source and the docs, so they run with the linter, and fail first. */
 const sourceChecks = [
   'clients/web/base/newer-fields.test.ts',
@@ -111,6 +122,7 @@ const sourceChecks = [
   'scripts/documents/limits.test.ts',
   'scripts/fuzz/attack.test.ts',
   'scripts/lint/',
+  'scripts/release/go-back.test.ts',
   'scripts/release/release.test.ts',
   'scripts/release/schemas-check.test.ts',
   'server/office/directory/resolved-person.test.ts',
@@ -219,7 +231,7 @@ const readSource = (file) => readFileSync(join(root, file), 'utf8')
 
 function chooseStep(file) {
   const isIn = (list) => list.some((entry) => covers(entry, file))
-  if (isIn(peers) || isIn(long)) return 'peers'
+  if (isIn(peers) || isIn(long) || isIn(repeatedByApi)) return 'peers'
   if (isIn(sourceChecks)) return 'source'
 
   const source = readSource(file)

@@ -14,6 +14,7 @@ import {
   toStripeSettings,
   waitForText,
 } from '../support/journey.ts'
+import { isLongRun } from '../support/long-run.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 import { testCards } from '../support/stripe/account.ts'
@@ -84,38 +85,41 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     expect(await findingsOn(page)).toEqual([])
   }
 
-  test('a volunteer needs one search and two taps, and names a placeholder on the spot', async () => {
-    const page = await open(
-      `${house.url}/#/sign-in/${await tokenFor(house, 'dora', 'seller')}`,
-      `manage/${saleId}/door`,
-    )
-    await page.getByLabel('Find a guest').fill('hill')
-    await press(page, /Zoë Hill/)
-    await press(page, 'Check in')
-    await page.getByRole('img', { name: 'Sign-in code for Zoë Hill' }).waitFor()
-    await look(page, 'code')
-    // Opening the guest again cancels no code.
-    for (const name of ['Next guest', /Zoë Hill/]) await press(page, name)
-    await waitForText(page, 'It replaces any earlier sign-in code')
-    expect(await page.locator('.qr-code').count()).toBe(0)
-    await press(page, 'Show a new code')
-    await page.getByRole('img', { name: 'Sign-in code for Zoë Hill' }).waitFor()
-    await press(page, 'Next guest')
-    await page.getByLabel('Show').selectOption('Not arrived')
-    await press(page, /Guest of Hill/)
-    await page.getByLabel('Name').fill('<b>Ivo</b> Marsh')
-    await look(page, 'details')
-    await press(page, 'Check in')
-    await waitForText(office, '2 of 9 guests have arrived')
-    const { people } = await http.people({ saleId, q: 'ivo' })
-    expect(people.map(({ email, table }) => [email, table])).toEqual([[undefined, '7']])
-    await press(page, 'Undo check-in')
-    await waitForText(page, '1 of 9 guests have arrived')
-    await look(page, 'list')
-    await page.close()
-  })
+  test.runIf(isLongRun)(
+    'a volunteer needs one search and two taps, and names a placeholder on the spot',
+    async () => {
+      const page = await open(
+        `${house.url}/#/sign-in/${await tokenFor(house, 'dora', 'seller')}`,
+        `manage/${saleId}/door`,
+      )
+      await page.getByLabel('Find a guest').fill('hill')
+      await press(page, /Zoë Hill/)
+      await press(page, 'Check in')
+      await page.getByRole('img', { name: 'Sign-in code for Zoë Hill' }).waitFor()
+      await look(page, 'code')
+      // Opening the guest again cancels no code.
+      for (const name of ['Next guest', /Zoë Hill/]) await press(page, name)
+      await waitForText(page, 'It replaces any earlier sign-in code')
+      expect(await page.locator('.qr-code').count()).toBe(0)
+      await press(page, 'Show a new code')
+      await page.getByRole('img', { name: 'Sign-in code for Zoë Hill' }).waitFor()
+      await press(page, 'Next guest')
+      await page.getByLabel('Show').selectOption('Not arrived')
+      await press(page, /Guest of Hill/)
+      await page.getByLabel('Name').fill('<b>Ivo</b> Marsh')
+      await look(page, 'details')
+      await press(page, 'Check in')
+      await waitForText(office, '2 of 9 guests have arrived')
+      const { people } = await http.people({ saleId, q: 'ivo' })
+      expect(people.map(({ email, table }) => [email, table])).toEqual([[undefined, '7']])
+      await press(page, 'Undo check-in')
+      await waitForText(page, '1 of 9 guests have arrived')
+      await look(page, 'list')
+      await page.close()
+    },
+  )
 
-  test('a returning customer keeps the number that was typed', async () => {
+  test.runIf(isLongRun)('a returning customer keeps the number that was typed', async () => {
     await http.send('POST', '/people', { name: 'Rita Regular' })
     await press(office, 'Add a person')
     await office.getByLabel('Name').fill('Rita Regular')
@@ -124,36 +128,39 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     expect((await http.people({ saleId, q: 'rita' })).people).toMatchObject([{ paddle: 214 }])
   })
 
-  test('a substitute does not get the address of the absent guest, but a corrected name keeps it', async () => {
-    const people = ['Sam Absent', 'Kate Typo'].map((name, at) => ({
-      name,
-      paddle: 220 + at,
-      email: `guest${at}@example.org`,
-      phone: `555 010 001${at}`,
-    }))
-    await http.send('POST', '/people/import', { saleId, people })
-    for (const [listed, name, email, phone] of [
-      ['Sam Absent', 'Tina Instead', undefined, undefined],
-      ['Kate Typo', 'Katherine Typo', 'guest1@example.org', expect.stringContaining('0011')],
-    ]) {
-      await press(office, new RegExp(listed))
-      await office.locator('dialog[open] [type=submit]:focus').waitFor()
-      await office.getByLabel('Name', { exact: true }).fill(name)
-      await office.getByRole('checkbox', { name: /^Somebody else/, checked: email === undefined }).waitFor()
-      await look(office, 'substitute')
-      for (const button of ['Check in', 'Next guest']) await press(office, button)
-      const [found] = (await http.people({ saleId, q: name })).people
-      expect([found?.email, found?.phone]).toEqual([email, phone])
-    }
-    await waitForText(office, 'Tina Instead has come instead')
-    for (const button of [/^Tina Instead/, 'Undo check-in']) await press(office, button)
-    await waitForText(office, 'Sam Absent has the seat again')
-    expect((await http.people({ saleId, q: 'absent' })).people).toMatchObject([
-      { paddle: 220, email: 'guest0@example.org' },
-    ])
-  })
+  test.runIf(isLongRun)(
+    'a substitute does not get the address of the absent guest, but a corrected name keeps it',
+    async () => {
+      const people = ['Sam Absent', 'Kate Typo'].map((name, at) => ({
+        name,
+        paddle: 220 + at,
+        email: `guest${at}@example.org`,
+        phone: `555 010 001${at}`,
+      }))
+      await http.send('POST', '/people/import', { saleId, people })
+      for (const [listed, name, email, phone] of [
+        ['Sam Absent', 'Tina Instead', undefined, undefined],
+        ['Kate Typo', 'Katherine Typo', 'guest1@example.org', expect.stringContaining('0011')],
+      ]) {
+        await press(office, new RegExp(listed))
+        await office.locator('dialog[open] [type=submit]:focus').waitFor()
+        await office.getByLabel('Name', { exact: true }).fill(name)
+        await office.getByRole('checkbox', { name: /^Somebody else/, checked: email === undefined }).waitFor()
+        await look(office, 'substitute')
+        for (const button of ['Check in', 'Next guest']) await press(office, button)
+        const [found] = (await http.people({ saleId, q: name })).people
+        expect([found?.email, found?.phone]).toEqual([email, phone])
+      }
+      await waitForText(office, 'Tina Instead has come instead')
+      for (const button of [/^Tina Instead/, 'Undo check-in']) await press(office, button)
+      await waitForText(office, 'Sam Absent has the seat again')
+      expect((await http.people({ saleId, q: 'absent' })).people).toMatchObject([
+        { paddle: 220, email: 'guest0@example.org' },
+      ])
+    },
+  )
 
-  test('a large gift is approved, and two taps undo a prankster', async () => {
+  test.runIf(isLongRun)('a large gift is approved, and two taps undo a prankster', async () => {
     await go(office, `manage/${saleId}/guests`)
     await pressInMore(office, 'Numbers and limits for guests')
     await office.getByLabel('First number').fill('500')
@@ -187,50 +194,56 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
       .toMatchObject({ raised: 200_000, withoutBids: 3 })
   })
 
-  test('a guest with a flat battery bids through staff, and then on a borrowed phone', async () => {
-    await go(office, `manage/${saleId}/door`)
-    for (const name of [/Rita Regular/, 'Show a new code']) await press(office, name)
-    const link = await office.getByLabel('Link', { exact: true }).inputValue()
-    await findLink(office, 'Open this guest’s page').click()
-    await pressInMore(office, 'Bid for this guest')
-    await office.getByLabel('Lot number').fill('3')
-    for (const name of ['Place bid', 'Bid $150.00']) await press(office, name)
-    await waitForText(office, 'Paddle 214 has bid $150.00.')
-    const phone = await open(link, 'bids')
-    await waitForText(phone, 'Your bid: $150.00')
-    await phone.close()
-  })
+  test.runIf(isLongRun)(
+    'a guest with a flat battery bids through staff, and then on a borrowed phone',
+    async () => {
+      await go(office, `manage/${saleId}/door`)
+      for (const name of [/Rita Regular/, 'Show a new code']) await press(office, name)
+      const link = await office.getByLabel('Link', { exact: true }).inputValue()
+      await findLink(office, 'Open this guest’s page').click()
+      await pressInMore(office, 'Bid for this guest')
+      await office.getByLabel('Lot number').fill('3')
+      for (const name of ['Place bid', 'Bid $150.00']) await press(office, name)
+      await waitForText(office, 'Paddle 214 has bid $150.00.')
+      const phone = await open(link, 'bids')
+      await waitForText(phone, 'Your bid: $150.00')
+      await phone.close()
+    },
+  )
 
-  test('a guest leaves early and pays one total, and the desk follows a return', async () => {
-    await go(office, `manage/${saleId}/checkout`)
-    await pressInMore(office, 'Guests who pay on their phones')
-    await office.getByLabel('Where to collect').fill('The school office, Monday from 9.')
-    await press(office, 'Save')
-    await waitForText(office, 'Saved.')
-    const tia = await join('Tia Taxi')
-    for (const lot of ['1', '2']) await tia.bid(lot)
-    await http.manage(lotIdOf(saleId, '1'), 'close')
-    const [invoice] = (await issueInvoices(http, saleId, { bidderId: tia.bidderId })).invoices
-    const phone = await open(tia.url, 'bids')
-    await findButton(phone, 'Pay $150.00').waitFor()
-    await donate(tia.own, saleId, { amount: 5_000 })
-    await phone.getByLabel('Donate $6.28 to cover the card fee').check()
-    await waitForText(phone, 'Your bids on open lots still stand.')
-    await look(phone, 'bill')
-    await press(phone, 'Pay $206.28')
-    await enterCard(phone, testCards.works)
-    await waitForText(phone, 'Your card payment has been recorded.')
-    await waitForText(phone, 'The school office')
-    await look(phone, 'paid')
+  test.runIf(isLongRun)(
+    'a guest leaves early and pays one total, and the desk follows a return',
+    async () => {
+      await go(office, `manage/${saleId}/checkout`)
+      await pressInMore(office, 'Guests who pay on their phones')
+      await office.getByLabel('Where to collect').fill('The school office, Monday from 9.')
+      await press(office, 'Save')
+      await waitForText(office, 'Saved.')
+      const tia = await join('Tia Taxi')
+      for (const lot of ['1', '2']) await tia.bid(lot)
+      await http.manage(lotIdOf(saleId, '1'), 'close')
+      const [invoice] = (await issueInvoices(http, saleId, { bidderId: tia.bidderId })).invoices
+      const phone = await open(tia.url, 'bids')
+      await findButton(phone, 'Pay $150.00').waitFor()
+      await donate(tia.own, saleId, { amount: 5_000 })
+      await phone.getByLabel('Donate $6.28 to cover the card fee').check()
+      await waitForText(phone, 'Your bids on open lots still stand.')
+      await look(phone, 'bill')
+      await press(phone, 'Pay $206.28')
+      await enterCard(phone, testCards.works)
+      await waitForText(phone, 'Your card payment has been recorded.')
+      await waitForText(phone, 'The school office')
+      await look(phone, 'paid')
 
-    await office.getByLabel('Paddle number or name').fill('Tia')
-    await press(office, 'Find')
-    const balance = office.locator('.invoice-balance')
-    await waitForText(balance, '$0.00')
-    await http.send('POST', `/purchases/${invoice?.lines[0]?.id}/void`, { reason: 'Returned' })
-    await waitForText(balance, '$150.00')
-    await expect.poll(() => balance.textContent()).toBe('Refund due $150.00')
-  })
+      await office.getByLabel('Paddle number or name').fill('Tia')
+      await press(office, 'Find')
+      const balance = office.locator('.invoice-balance')
+      await waitForText(balance, '$0.00')
+      await http.send('POST', `/purchases/${invoice?.lines[0]?.id}/void`, { reason: 'Returned' })
+      await waitForText(balance, '$150.00')
+      await expect.poll(() => balance.textContent()).toBe('Refund due $150.00')
+    },
+  )
 
   test('a check-in shows and keeps the number that a colleague gave while the form was open', async () => {
     const { bidderId } = await join('Nora Number')

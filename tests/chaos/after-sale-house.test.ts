@@ -3,12 +3,13 @@
  */
 import { expect, test } from 'vitest'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
+import { isLongRun } from '../support/long-run.ts'
 import { testSeed as seed } from '../support/seed.ts'
 import { afterSaleDesk } from './after-sale-desk.ts'
 import { afterSaleHouse } from './after-sale-house.ts'
 import { describeReport, optionsOfTest } from './drill.ts'
 
-test.skipIf(!hasPostgres)(
+test.runIf(hasPostgres && isLongRun)(
   `AFTER15 every sale ends once, whatever is killed, paused, silent or wrong meanwhile (seed ${seed})`,
   async () => {
     const report = await afterSaleHouse.run({ ...optionsOfTest(seed), orders: 800 })
@@ -25,8 +26,9 @@ test.skipIf(!hasPostgres)(
 test.skipIf(!hasPostgres)(
   `AFTER15 no lot leaves twice while staff work and services are killed (seed ${seed})`,
   async () => {
-    const report = await afterSaleDesk.run({ ...optionsOfTest(seed), orders: 250 })
+    const orders = isLongRun ? 250 : 100
+    const report = await afterSaleDesk.run({ ...optionsOfTest(seed), orders })
     expect(report.missed, describeReport(report)).toEqual([])
-    expect(report.counts).toMatchObject({ orders: 250, deskWork: 25, charges: 250 })
+    expect(report.counts).toMatchObject({ orders, deskWork: orders / 10, charges: orders })
   },
 )
