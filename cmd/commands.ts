@@ -87,6 +87,7 @@ Example:
     )
     .action((options: ClusterOptions) =>
       asFailures(async () => {
+        shell.becomeServer('cluster')
         const { runCluster } = await import('./cluster/command.ts')
         await runCluster(options, shell)
       }),
@@ -186,6 +187,7 @@ function registerRole(program: Command, name: RoleName, shell: Shell): Command {
             return setting === undefined ? [] : [[setting, value]]
           }),
         )
+        shell.becomeServer(name)
         const { runRole } = await import('./admin/run-role.ts')
         const { demo = false, json = false, lan = false } = given
         await runRole(

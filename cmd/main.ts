@@ -3,10 +3,10 @@
  * The entry point of the `martillo` command.
  *
  * Client commands come from clients/cli, and the commands that run roles from commands.ts. No other file in the
- * process reads the environment, handles signals or exits.
+ * process reads the environment, handles signals or decides to exit.
  *
  * Exit codes: 0 done, 1 refused or failed, 2 wrong usage, 3 no server responds. A signal that arrives during
- * startup, or a second signal, exits with 128 plus the signal's number.
+ * startup, or a second SIGINT or SIGTERM, exits with 128 plus the signal's number.
  *
  * Source: docs/reference/protocol.md, "Command line".
  */
@@ -20,6 +20,7 @@ import { listServiceLinks } from '../deployment/process/service-links.ts'
 import { runInBackground } from '../lib/runtime/background.ts'
 import { limitHeapGrowth } from '../lib/runtime/heap-growth.ts'
 import { keepNextTickFast } from '../lib/runtime/next-tick.ts'
+import { bufferOutput, exitWithError, flushOutput } from '../lib/runtime/output/server-output.ts'
 import { ProcessOutput } from '../lib/runtime/process-output.ts'
 import type { Shell } from './admin/shell.ts'
 import { createServerModule } from './command-module.ts'
@@ -37,12 +38,9 @@ const argv = process.argv.slice(2)
 const stopping = new AbortController()
 /** Whether the command handles a signal itself. A role that is still starting exits immediately. */
 let stopsItself = !(roleNames as readonly string[]).includes(argv[0] ?? '')
-let isServing = false
+let hasStopSignal = false
 let isExiting = false
 let hasLostOutput = false
-
-/** How long a server that has stopped waits for a stalled reader, so that the reader cannot hold up a restart. */
-const serverFlushMs = 10_000
 
 const stdout = new ProcessOutput(process.stdout, (error) => {
   // A reader that has seen enough (`| head`) is no error.
@@ -50,20 +48,19 @@ const stdout = new ProcessOutput(process.stdout, (error) => {
     hasLostOutput = true
     stderr.write(`martillo: cannot write to standard output: ${error.message}\n`)
   }
-  if (isServing) stopping.abort()
   // A command that is about to fail gets the chance to set its own exit code.
-  else setImmediate(() => void exitAfterFlush(exitCodes.done))
+  setImmediate(() => void exitAfterFlush(exitCodes.done))
 })
 const stderr = new ProcessOutput(process.stderr, (error) => {
   if (error.code !== 'EPIPE') hasLostOutput = true
 })
 
-/** Exits once all output is written. The first call decides the exit code, but lost output is never a success. */
+/** Exits once all output is written. The first call decides the exit code, but a lost result is never a success. */
 async function exitAfterFlush(code: number): Promise<void> {
   if (isExiting) return
   isExiting = true
   stopsItself = false
-  if (isServing) setTimeout(() => process.exit(code || exitCodes.refused), serverFlushMs)
+  await flushOutput()
   await stdout.flush()
   await stderr.flush()
   process.exit(code === exitCodes.done && hasLostOutput ? exitCodes.refused : code)
@@ -83,6 +80,17 @@ async function prompt(question: string): Promise<string> {
   return answer
 }
 
+/** A server stops with its terminal. Without one it goes on, as `nohup` intends: Node resets what `nohup` has set. */
+function handleHangUps(): void {
+  const hasTerminal = isatty(1) || isatty(2)
+  process.on('SIGHUP', () => {
+    // A terminal that closes sends several, through the shell and the kernel.
+    if (!hasTerminal || stopping.signal.aborted) return
+    if (!stopsItself) process.exit(128 + constants.signals.SIGHUP)
+    stopping.abort()
+  })
+}
+
 const shell: Shell = {
   io: {
     stdout,
@@ -92,9 +100,14 @@ const shell: Shell = {
     runInBackground,
     ...([0, 1, 2].every(isatty) && { prompt }),
   },
+  becomeServer(role) {
+    bufferOutput(role)
+    handleHangUps()
+    // A role must not keep running after a bug.
+    if (!stopsItself) process.on('uncaughtException', exitWithError)
+  },
   serving() {
     stopsItself = true
-    isServing = true
     // Only these roles serve crowds. In a state node, more collections would add to the cost of a bid.
     if (argv[0] === 'start' || argv[0] === 'server') limitHeapGrowth()
   },
@@ -107,7 +120,8 @@ const shell: Shell = {
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.on(signal, () => {
-    if (stopping.signal.aborted || !stopsItself) process.exit(128 + constants.signals[signal])
+    if (hasStopSignal || !stopsItself) process.exit(128 + constants.signals[signal])
+    hasStopSignal = true
     stopping.abort()
   })
 }
@@ -116,7 +130,7 @@ if (process.env['STOPS_WITH_PARENT'] === '1') {
   process.on('disconnect', () => process.exit(exitCodes.refused))
   if (!process.connected) process.exit(exitCodes.refused)
 }
-// A client command reports a bug after the output so far. A role must not keep running, so Node ends it immediately.
+// A client command reports a bug after the output so far.
 if (stopsItself)
   process.on('uncaughtException', (error) => {
     stderr.write(`${inspect(error)}\n`)

@@ -9,13 +9,15 @@ import { CliFailure, exitCodes, type Io } from '../../clients/cli/index.ts'
 
 export interface Shell {
   readonly io: Io
+  /** Marks the process as a server, which its output can neither block nor end. Lines may be lost instead. */
+  becomeServer(role: string): void
   /** Marks the role as started. From now on a signal triggers a graceful stop, not an immediate exit. */
   serving(): void
   /** Sets a variable in `io.env`. */
   setEnv(name: string, value: string): void
   /** The file and line of each variable that `--config` has set. */
   readonly origins: Map<string, string>
-  /** Exits immediately, without waiting for a slow reader of the output. */
+  /** Exits without running any more work. A slow reader of a server's output gets half a second. */
   exit(code: number): never
 }
 

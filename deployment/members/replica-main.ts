@@ -4,6 +4,7 @@
  * It takes its orders from its parent alone, and exits as soon as the parent is gone.
  */
 import { keepNextTickFast } from '../../lib/runtime/next-tick.ts'
+import { bufferOutput, exitWithError } from '../../lib/runtime/output/server-output.ts'
 import { ParentLink } from './parent-link.ts'
 import { describeFailure, type FromReplica, type ToReplica } from './replica-messages.ts'
 import { startReplica } from './replica-process.ts'
@@ -11,8 +12,11 @@ import { startReplica } from './replica-process.ts'
 keepNextTickFast()
 process.title = 'martillo replica'
 
-// Ctrl-C reaches the whole process group, but the server needs its replica until it has drained.
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => undefined)
+bufferOutput('state')
+process.on('uncaughtException', exitWithError)
+
+// Ctrl-C and a hang-up reach the whole process group, but the server needs its replica until it has drained.
+for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) process.on(signal, () => undefined)
 process.on('disconnect', () => process.exit(1))
 if (!process.connected) process.exit(1)
 

@@ -1,7 +1,7 @@
 /**
  * The logs of a process: standard error, rolling files and an OTLP collector.
  *
- * Invariant: a full disk or a dead collector loses lines and delays nothing. Files are written only once the role has started,
+ * Invariant: a full disk, a paused terminal or a dead collector loses lines and delays nothing. Files are written only once the role has started,
  * so a refused start leaves its data folder untouched. Source: docs/operating/logs.md; docs/internals/spec.md LOG5, LOG8.
  */
 import { join } from 'node:path'
@@ -10,6 +10,7 @@ import { type ConfigOf, configSection, integer, isHttpUrl, list, text } from '..
 import { createLogger, type Logger, type LogLevel } from '../../lib/runtime/logger.ts'
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import { NoteLimit } from '../../lib/runtime/note-limit.ts'
+import { watchOutputLoss } from '../../lib/runtime/output/server-output.ts'
 import { RollingFile } from '../../lib/runtime/rolling-file.ts'
 import { chooseOtlpProtocol, otlpProtocolSetting } from './otlp-protocol.ts'
 
@@ -73,18 +74,20 @@ interface Logs {
 
 const startLinesMax = 1_000
 
+const destinations = ['file', 'otlp', 'stdout', 'stderr'] as const
+
 export const logFailuresMetric = {
   name: 'martillo_log_write_failures_total',
   help: 'Times that log lines were lost, by destination.',
-  labels: { to: ['file', 'otlp'] },
+  labels: { to: destinations },
 }
 
 export async function openLogs(options: LogOptions): Promise<Logs> {
   const { clock, config, dataDir, level, metrics, process, role } = options
   const { logDir: folder = join(dataDir ?? '.', 'logs'), logMegabytesMax, otlpLogsEndpoint: url } = config
   const failures = metrics.counter(logFailuresMetric)
-  const notes = new NoteLimit({ clock, everyMs: 600_000, kindsMax: 3 })
-  const lost = (to: 'file' | 'otlp') => (error: Error | undefined) => {
+  const notes = new NoteLimit({ clock, everyMs: 600_000, kindsMax: destinations.length })
+  const lost = (to: (typeof destinations)[number]) => (error: Error | undefined) => {
     failures.add(1, { to })
     if (notes.pass(to) !== undefined) logger.warn('log_lines_lost', { to, reason: error?.message })
   }
@@ -111,6 +114,7 @@ export async function openLogs(options: LogOptions): Promise<Logs> {
   }
   const logger: Logger = createLogger({ level, role, copy: { write } })
   if (collector !== undefined && warning !== undefined) logger.warn('otlp_protocol_unsupported', warning)
+  const unwatchOutput = watchOutputLoss((stream, error) => lost(stream)(error))
   return {
     logger,
     places: { folder, peers: config.logPeers },
@@ -119,6 +123,7 @@ export async function openLogs(options: LogOptions): Promise<Logs> {
       early = undefined
     },
     async close() {
+      unwatchOutput()
       await Promise.all([file?.close(), collector?.close()])
     },
   }

@@ -46,7 +46,7 @@ const redactedPaths = redactedFields.flatMap((field) => [field, `*.${field}`])
 
 /**
  * A logger for a process or a role in it. Lines go to `destination` (default: standard error, so that standard
- * output stays free for what a command prints).
+ * output stays free for what a command prints). A server buffers that stream, in output/server-output.ts.
  */
 export function createLogger(options: {
   readonly level: LogLevel
@@ -55,7 +55,7 @@ export function createLogger(options: {
   /** Also gets the lines, from `info` up even if `level` is higher. */
   readonly copy?: LogDestination
 }): Logger {
-  const { copy, destination = pino.destination({ fd: 2, sync: true }), level } = options
+  const { copy, destination = process.stderr, level } = options
   const copyLevel = level === 'debug' ? 'debug' : 'info'
   const own = level === 'silent' ? [] : [{ level, stream: destination }]
   const base = pino(

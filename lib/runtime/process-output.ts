@@ -2,20 +2,20 @@
  * Standard output or standard error, for a process that must know whether everything was written.
  *
  * Node queues what a pipe cannot take yet, and `process.exit` discards that queue. For a file, Node ignores a short
- * write, which is how a disk that fills up first shows itself.
+ * write, which is how a disk that fills up first shows itself. In a server, the text goes to the buffer instead, which never fails.
  */
-import { fstatSync, writeFileSync } from 'node:fs'
-
-type Stream = NodeJS.WriteStream & { readonly fd: number }
+import { writeFileSync } from 'node:fs'
+import { isFile, isOutputBuffered } from './output/server-output.ts'
+import type { StandardStream } from './output/sinks.ts'
 
 export class ProcessOutput {
-  readonly #stream: Stream
+  readonly #stream: StandardStream
   readonly #isFile: boolean
   readonly #onFailure: (error: NodeJS.ErrnoException) => void
   #hasFailed = false
 
   /** `onFailure` is called for the first write that fails. Later text is dropped. */
-  constructor(stream: Stream, onFailure: (error: NodeJS.ErrnoException) => void) {
+  constructor(stream: StandardStream, onFailure: (error: NodeJS.ErrnoException) => void) {
     this.#stream = stream
     this.#isFile = isFile(stream.fd)
     this.#onFailure = onFailure
@@ -37,7 +37,7 @@ export class ProcessOutput {
   write(text: string): void {
     if (this.#hasFailed) return
     try {
-      if (this.#isFile) writeFileSync(this.#stream.fd, text)
+      if (this.#isFile && !isOutputBuffered()) writeFileSync(this.#stream.fd, text)
       else this.#stream.write(text)
     } catch (error) {
       this.#fail(error as Error)
@@ -57,14 +57,5 @@ export class ProcessOutput {
     if (this.#hasFailed) return
     this.#hasFailed = true
     this.#onFailure(error)
-  }
-}
-
-/** On Windows, `fstat` can fail for an inherited handle that accepts writes. */
-function isFile(fd: number): boolean {
-  try {
-    return fstatSync(fd).isFile()
-  } catch {
-    return false
   }
 }

@@ -41,7 +41,7 @@ test('a reader that stops early is no error', async () => {
   })
 })
 
-test.runIf(existsSync('/dev/full')).each(['--version', 'start --port 0'])(
+test.runIf(existsSync('/dev/full')).each(['--version', 'start --help'])(
   'martillo %s exits 1 with one line when the disk is full',
   async (command) => {
     const { code, stderr } = await bash(`martillo ${command} > /dev/full`)
