@@ -1,9 +1,12 @@
 /** Fetches the state of a cluster from the first of its nodes that has caught up. */
+import { bytesPerSecondMin } from '../../lib/runtime/request-deadline.ts'
 import { BackupError, describeError } from './backup-error.ts'
 import type { Bytes } from './streams.ts'
 
 /** A node needs a few seconds at most to decide whether it has caught up. A frozen one never responds. */
 const responseTimeoutMs = 15_000
+/** How long the state may stall or trickle. A busy node puts bids first, so much less could fail a good backup. */
+const stallMsMax = 120_000
 
 export interface StateNodes {
   /** Health addresses, such as `http://127.0.0.1:9090`. */
@@ -26,7 +29,7 @@ export async function withNodeState<Result>(
       if (!response.ok || response.body === null)
         throw new Error(`${response.status} ${(await response.text()).slice(0, 300)}`)
       clearTimeout(timer)
-      return await use(response.body)
+      return await use(requireProgress(response.body, request))
     } catch (error) {
       request.abort()
       const { name, syscall } = error as NodeJS.ErrnoException
@@ -40,4 +43,23 @@ export async function withNodeState<Result>(
   throw new BackupError(
     `no state node gave a backup (--health takes their health ports): ${reasons.join('; ')}`,
   )
+}
+
+/** Aborts the request if the body stalls or trickles. Only the time that its reader spends waiting counts. */
+function requireProgress(body: ReadableStream<Uint8Array>, request: AbortController): Bytes {
+  const reader = body.getReader()
+  let allowedMs = stallMsMax
+  return new ReadableStream<Uint8Array>({
+    async pull(stream) {
+      const sinceMs = performance.now()
+      const timer = setTimeout(() => request.abort(new Error('the state stopped arriving')), allowedMs)
+      const { done, value } = await reader.read().finally(() => clearTimeout(timer))
+      if (done) return stream.close()
+
+      const earnedMs = (1_000 * value.length) / bytesPerSecondMin
+      allowedMs = Math.min(stallMsMax, allowedMs - (performance.now() - sinceMs) + earnedMs)
+      stream.enqueue(value)
+    },
+    cancel: (reason) => reader.cancel(reason),
+  })
 }

@@ -3,6 +3,7 @@
 import { dirname } from 'node:path'
 import acme from 'acme-client'
 import { checkCertificates } from '../../lib/runtime/certificates.ts'
+import { limitRequests } from '../../lib/runtime/request-deadline.ts'
 import { ClusterError } from '../../state-cluster/index.ts'
 import { createFolder, publishFile, streamOf } from '../backup/streams.ts'
 import type { AccountStore, AcmeAccount } from './account.ts'
@@ -11,7 +12,11 @@ import { RetryAfter } from './retry-after.ts'
 // The library's own retries wait silently, for days after a rate limit, and lose the cause of a network error.
 acme.axios.interceptors.request.clear()
 acme.axios.interceptors.response.clear()
-acme.axios.defaults.timeout = 30_000
+
+const timeoutMs = 30_000
+acme.axios.defaults.timeout = timeoutMs
+// That timeout begins again with every byte of a response.
+limitRequests((request) => String(request.getHeader('user-agent')).startsWith('node-acme-client/'), timeoutMs)
 
 const accountGone = /account.*(not found|not exist|deactivated)/i
 const backoff = { backoffMin: 500, backoffMax: 10_000, backoffAttempts: 15 }

@@ -21,6 +21,7 @@ import { OTLPTraceExporter as ProtobufTraceExporter } from '@opentelemetry/expor
 import { detectResources, envDetector, type Resource, resourceFromAttributes } from '@opentelemetry/resources'
 import { BatchLogRecordProcessor, LoggerProvider, type LogRecordExporter } from '@opentelemetry/sdk-logs'
 import { BatchSpanProcessor, type SpanExporter, TracerProvider } from '@opentelemetry/sdk-trace'
+import { limitRequests } from './request-deadline.ts'
 import { isFollowed, type Span, type Traces } from './traces.ts'
 
 const waitingMax = 2_048
@@ -33,6 +34,15 @@ export type OtlpProtocol = 'http/json' | 'http/protobuf'
 /** `OTEL_SERVICE_NAME` and `OTEL_RESOURCE_ATTRIBUTES` override the defaults. */
 function describeResource(defaults: Readonly<Record<string, string>>): Resource {
   return resourceFromAttributes(defaults).merge(detectResources({ detectors: [envDetector] }))
+}
+
+/** An exporter sends nothing more once 30 responses are unfinished. An agent of ours would lose its TLS settings. */
+function limitExports(url: string): () => void {
+  const { host, pathname, search } = new URL(url)
+  return limitRequests(
+    (request) => request.getHeader('host') === host && request.path === pathname + search,
+    exportTimeoutMs,
+  )
 }
 
 export interface OtlpOptions {
@@ -53,17 +63,16 @@ export interface OtlpOptions {
 export function otlpTraces(options: OtlpOptions): Traces {
   const { endpoint, every, onLost, random, service } = options
   const Exporter = options.protocol === 'http/protobuf' ? ProtobufTraceExporter : OTLPTraceExporter
-  const inner = new Exporter({
-    url: `${endpoint.replace(/\/$/, '')}/v1/traces`,
-    timeoutMillis: exportTimeoutMs,
-  })
+  const url = `${endpoint.replace(/\/$/, '')}/v1/traces`
+  const inner = new Exporter({ url, timeoutMillis: exportTimeoutMs })
+  const endLimit = limitExports(url)
   const exporter: SpanExporter = {
     export: (spans, done) =>
       inner.export(spans, (result) => {
         if (result.code !== 0) onLost(spans.length, result.error)
         done(result)
       }),
-    shutdown: () => inner.shutdown(),
+    shutdown: () => inner.shutdown().finally(endLimit),
   }
   const provider = new TracerProvider({
     resource: describeResource({ 'service.name': `martillo-${service}` }),
@@ -123,6 +132,7 @@ interface OtlpLogOptions {
 export function otlpLogs({ onLost, process, protocol, service, url }: OtlpLogOptions) {
   const Exporter = protocol === 'http/protobuf' ? ProtobufLogExporter : OTLPLogExporter
   const inner = new Exporter({ url, timeoutMillis: exportTimeoutMs })
+  const endLimit = limitExports(url)
   const exporter: LogRecordExporter = {
     export: (records, done) =>
       inner.export(records, (result) => {
@@ -130,7 +140,7 @@ export function otlpLogs({ onLost, process, protocol, service, url }: OtlpLogOpt
         done(result)
       }),
     forceFlush: () => inner.forceFlush(),
-    shutdown: () => inner.shutdown(),
+    shutdown: () => inner.shutdown().finally(endLimit),
   }
   const provider = new LoggerProvider({
     resource: describeResource({

@@ -8,6 +8,7 @@ import { createHash } from 'node:crypto'
 import type { Readable } from 'node:stream'
 import { S3 } from '@aws-sdk/client-s3'
 import { Upload } from '@aws-sdk/lib-storage'
+import { limitAwsRequests } from './request-deadline.ts'
 
 export type { S3 }
 
@@ -19,6 +20,7 @@ export interface S3Access {
 
 /** `endpoint` is the address of an S3-compatible store; without it the client talks to AWS. */
 export function createS3Client(endpoint: string | undefined, access?: S3Access): S3 {
+  limitAwsRequests()
   let region: Promise<string> | undefined
   const s3 = new S3({
     // Without a configured region, the first response redirects to the bucket's own.

@@ -9,6 +9,7 @@ import { Agent as HttpsAgent } from 'node:https'
 import Stripe from 'stripe'
 import type { Amount } from '../../protocol/money.ts'
 import type { StripePermission } from '../../protocol/office/stripe-permissions.ts'
+import { limitRequests } from '../runtime/request-deadline.ts'
 import { type AmountRefusal, amountMessages, toStripeCharge, toStripeRefund } from './amounts.ts'
 import { StripeCallError } from './errors.ts'
 import {
@@ -74,11 +75,13 @@ export class StripeAdapter {
   readonly #closing = new AbortController()
   readonly #stripe: Stripe
   readonly #agent: HttpAgent
+  readonly #endLimit: () => void
 
   constructor({ key, timeoutMs = 80_000, url = 'https://api.stripe.com' }: StripeOptions) {
     const { hostname, port, protocol } = new URL(url)
     const isPlain = protocol === 'http:'
     this.#agent = new (isPlain ? HttpAgent : HttpsAgent)({ keepAlive: true })
+    this.#endLimit = limitRequests((request) => Reflect.get(request, 'agent') === this.#agent, timeoutMs)
     this.isLive = isLiveKey(key)
     const limit = shareRateLimit(`${url} ${key}`, this.isLive)
     this.#stripe = new Stripe(key, {
@@ -99,6 +102,7 @@ export class StripeAdapter {
     // The `stripe` package retries a request once when its connection is reset. This stops that retry too.
     this.#closing.abort()
     this.#agent.destroy()
+    this.#endLimit()
   }
 
   /** Creates a Checkout page for one payment. The page and its payment both get the metadata. */

@@ -111,6 +111,7 @@ export class Consumer {
       await lines.untilRoom()
       try {
         const received = await queue.receive({ waitS: pollWaitS, holdS }, signal)
+        if (this.#hasFailed) this.#parts.logger.info('notification_queue_resumed')
         this.#hasFailed = false
         backoff.reset()
         for (const one of received) this.#take(one)

@@ -16,12 +16,14 @@ import {
   type Message,
   QueueDoesNotExist,
   ReceiveMessageCommand,
+  type ReceiveMessageResult,
   SendMessageBatchCommand,
   SendMessageCommand,
   SQSClient,
   SQSServiceException,
 } from '@aws-sdk/client-sqs'
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
+import { limitAwsRequests } from '../../lib/runtime/request-deadline.ts'
 import {
   batchEntriesMax,
   type HeldLetter,
@@ -62,7 +64,7 @@ const requestTimeoutMs = 10_000
  * Concurrent requests to the queue, including long polls. This is more than the sender and the consumer make together.
  */
 const socketsMax = 32
-/** A long poll waits 20 s at most; a connection that is silent for longer is dead. */
+/** A long poll waits 20 s at most; a connection that takes longer is dead. */
 const pollTimeoutMs = 30_000
 /** Delays before the entries of a batch that failed on the side of SQS are sent again. */
 const entryRetryDelaysMs = [50, 250]
@@ -105,6 +107,7 @@ async function withDefaults(
 
 /** Opens the queue and finds or creates its dead-letter queue. Rejects with `QueueError`. */
 export async function openQueue(options: QueueOptions): Promise<Queue> {
+  limitAwsRequests()
   const name = queueNameOf(options.queueUrl)
   const given = options.endpoint === undefined ? options : await withDefaults(options, options.endpoint)
   const region = given.region ?? regionOf(options.queueUrl)
@@ -114,8 +117,6 @@ export async function openQueue(options: QueueOptions): Promise<Queue> {
     ...(given.credentials === undefined ? {} : { credentials: given.credentials }),
     requestHandler: {
       connectionTimeout: 5_000,
-      requestTimeout: pollTimeoutMs,
-      throwOnRequestTimeout: true,
       httpAgent: { keepAlive: true, maxSockets: socketsMax },
       httpsAgent: { keepAlive: true, maxSockets: socketsMax },
     },
@@ -185,9 +186,7 @@ function queueOver(client: SQSClient, url: string, deadLetterUrl: string | undef
         MessageAttributeNames: [endpointAttribute, retryAttribute, signersAttribute],
         MessageSystemAttributeNames: ['ApproximateReceiveCount', 'MessageGroupId', 'MessageDeduplicationId'],
       })
-      const { Messages = [] } = await client
-        .send(command, { abortSignal: stop })
-        .catch((error) => Promise.reject(queueError(error)))
+      const { Messages = [] } = await poll(client, command, stop)
       return Messages.map((message) => ({
         message: messageOf(message),
         receives: Number(message.Attributes?.ApproximateReceiveCount ?? 1),
@@ -229,6 +228,29 @@ function queueOver(client: SQSClient, url: string, deadLetterUrl: string | undef
     },
     ...lettersOver(client, deadLetterUrl),
     close: () => client.destroy(),
+  }
+}
+
+/** The deadline covers the response's body, and the SDK's retries. Rejects with `QueueError`. */
+async function poll(
+  client: SQSClient,
+  command: ReceiveMessageCommand,
+  stop: AbortSignal,
+): Promise<ReceiveMessageResult> {
+  // Node 20 would keep a signal from `AbortSignal.any` for as long as `stop` lives.
+  const request = new AbortController()
+  const abort = (): void => request.abort()
+  const cancel = systemClock.setTimer(pollTimeoutMs, abort)
+  stop.addEventListener('abort', abort)
+  if (stop.aborted) abort()
+
+  try {
+    return await client.send(command, { abortSignal: request.signal })
+  } catch (cause) {
+    throw queueError(cause)
+  } finally {
+    cancel()
+    stop.removeEventListener('abort', abort)
   }
 }
 
@@ -431,7 +453,8 @@ const hopeless =
 export function queueError(cause: unknown): QueueError {
   if (cause instanceof Error) Reflect.deleteProperty(cause, '$response')
   const name = cause instanceof Error ? cause.name : 'unknown'
-  const text = cause instanceof Error ? cause.message : String(cause)
+  const message = cause instanceof Error ? cause.message : String(cause)
+  const text = name === 'AbortError' ? 'no complete response in time' : message
   const fault = cause instanceof SQSServiceException && cause.$fault === 'client' && !throttled(name)
   return new QueueError(name, `queue: ${text || name}`, !(hopeless.test(name) || fault), { cause })
 }

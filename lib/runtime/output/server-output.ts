@@ -77,7 +77,7 @@ function openBuffer(name: StreamName, role: string): OutputBuffer {
 
 /** Replaces the stream's lowest layer, so that even a saved reference to its `write` leads to the buffer. */
 function divert(stream: StandardStream, buffer: OutputBuffer): void {
-  stream._writev = undefined
+  Object.assign(stream, { _writev: undefined })
   stream._write = (chunk: string | Buffer, _encoding, done) => {
     buffer.write(chunk.toString())
     done()

@@ -89,11 +89,11 @@ abstract class Socket {
   protected readonly clock: Clock
   readonly #socket: WebSocket
   #unansweredPings = 0
-  #cancelPing: (() => void) | undefined
+  #cancelTimer: () => void
 
   constructor(access: PulsarAccess, url: URL) {
     this.clock = access.clock
-    const options = { ...toRequestOptions(access), handshakeTimeout: timeoutMs, perMessageDeflate: false }
+    const options = { ...toRequestOptions(access), perMessageDeflate: false }
     this.#socket = new WebSocket(url, options)
       .on('unexpected-response', (_, { statusCode }) => this.close(new PulsarRefusal(url, statusCode)))
       .on('error', (error) => this.close(error))
@@ -110,6 +110,10 @@ abstract class Socket {
           this.close(new Error('Pulsar sent an invalid frame', { cause }))
         }
       })
+    // The timeout of `ws` would begin again with every byte of the handshake.
+    this.#cancelTimer = this.clock.setTimer(timeoutMs, () =>
+      this.close(new Error(`Pulsar did not open the connection within ${timeoutMs} ms`)),
+    )
     this.opened = new Promise((resolve, reject) => {
       this.#socket.on('open', resolve).on('close', () => reject(this.failure))
     })
@@ -118,7 +122,7 @@ abstract class Socket {
   close(failure = new Error('the connection to Pulsar was closed')): void {
     if (this.failure !== undefined) return
     this.failure = failure
-    this.#cancelPing?.()
+    this.#cancelTimer()
     this.#socket.terminate()
     this.onClose(failure)
   }
@@ -133,7 +137,8 @@ abstract class Socket {
 
   /** Pings detect a silent broker, and keep the broker from closing an idle connection. */
   #ping(): void {
-    this.#cancelPing = this.clock.setTimer(pingMs, () => {
+    this.#cancelTimer()
+    this.#cancelTimer = this.clock.setTimer(pingMs, () => {
       if (this.#unansweredPings++ * pingMs >= timeoutMs)
         return this.close(new Error(`Pulsar was silent for ${timeoutMs} ms`))
       this.#socket.ping()

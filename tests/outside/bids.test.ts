@@ -1,0 +1,45 @@
+/** Real servers start and sell a lot while every outside service that they call has the same fault. */
+import { expect, onTestFinished, test } from 'vitest'
+import { folderForTest } from '../support/backups.ts'
+import { sellToHighestBidder } from '../support/competing-bids.ts'
+import { startHouse } from '../support/processes.ts'
+import { awsEnv, type OutsideService, outsideServices } from './services.ts'
+import { type Fault, faults, StandIn } from './stand-in.ts'
+
+async function startFailing({ inServer, name, protocol }: OutsideService, fault: Fault) {
+  const standIn = await StandIn.start(protocol)
+  standIn.fault = fault
+  const drips = setInterval(() => standIn.drip(), 200)
+  onTestFinished(() => {
+    clearInterval(drips)
+    standIn.close()
+  })
+  return { name, standIn, env: inServer?.env(standIn.url), provoke: inServer?.provoke }
+}
+
+async function sellDespite(fault: Fault, services: readonly OutsideService[]): Promise<void> {
+  const failing = await Promise.all(services.map((service) => startFailing(service, fault)))
+  const env = Object.assign({}, awsEnv, ...failing.map((service) => service.env))
+  const house = await startHouse({ dataDir: folderForTest(), env })
+  onTestFinished(async () => void (await house.stop('SIGKILL')))
+
+  const server = { url: house.url, token: house.operatorToken() }
+  // Some of these requests wait for the service, and end only with the server.
+  for (const { provoke, standIn } of failing) provoke?.(server, standIn.url).catch(() => undefined)
+  const listUncalled = () => failing.filter(({ standIn }) => standIn.faultCount === 0).map(({ name }) => name)
+  await expect.poll(listUncalled, { message: fault }).toEqual([])
+
+  await sellToHighestBidder(server.token, server.url)
+}
+
+test('WAIT1 bids go on while every outside service refuses, hangs or trickles', async () => {
+  const called = outsideServices.filter(({ inServer }) => inServer !== undefined)
+  const apart = called.filter(({ inServer }) => inServer?.needsOwnServer)
+  const servers = [called.filter((service) => !apart.includes(service)), ...apart.map((service) => [service])]
+
+  // Concurrently, because each start waits 3 s for the queue or the backup.
+  const sales = faults.flatMap((fault) => servers.map((services) => sellDespite(fault, services)))
+  // A server that started after a failure had ended the test would never be stopped.
+  await Promise.allSettled(sales)
+  await Promise.all(sales)
+})
