@@ -25,7 +25,7 @@ async function startDownload() {
   return { sent, received }
 }
 
-test('WAIT1 a large download may take many timeouts while it moves, and fails once it trickles', async () => {
+test('SERVICE6 a large download may take many timeouts while it moves, and fails once it trickles', async () => {
   const { received, sent } = await startDownload()
   async function receive(bytes: number): Promise<void> {
     sent.write(Buffer.alloc(bytes))
@@ -44,7 +44,7 @@ test('WAIT1 a large download may take many timeouts while it moves, and fails on
   expect(received.errored).toMatchObject({ code: 'ETIMEDOUT' })
 })
 
-test('WAIT1 the time that our own reader takes does not count', async () => {
+test('SERVICE6 the time that our own reader takes does not count', async () => {
   const { received, sent } = await startDownload()
   sent.write('unread')
   await once(received, 'readable')

@@ -2,7 +2,7 @@
  * A deadline for the whole of an HTTP request that a library makes for us.
  *
  * The libraries' own timeouts end with the response's headers, or begin again with every byte, so a response that
- * trickles would never end. Source: docs/internals/spec.md WAIT1.
+ * trickles would never end. Source: docs/internals/spec.md SERVICE6.
  */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import type { ClientRequest, IncomingMessage } from 'node:http'

@@ -32,7 +32,7 @@ async function sellDespite(fault: Fault, services: readonly OutsideService[]): P
   await sellToHighestBidder(server.token, server.url)
 }
 
-test('WAIT1 bids go on while every outside service refuses, hangs or trickles', async () => {
+test('SERVICE6 bids go on while every outside service refuses, hangs or trickles', async () => {
   const called = outsideServices.filter(({ inServer }) => inServer !== undefined)
   const apart = called.filter(({ inServer }) => inServer?.needsOwnServer)
   const servers = [called.filter((service) => !apart.includes(service)), ...apart.map((service) => [service])]

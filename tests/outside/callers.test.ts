@@ -96,7 +96,7 @@ test.each([
   expect(usesNetwork(source)).toBe(expected)
 })
 
-test('WAIT1 each file that uses the network has a row in services.ts, or a reason here', () => {
+test('SERVICE6 each file that uses the network has a row in services.ts, or a reason here', () => {
   const found = folders
     .flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map(

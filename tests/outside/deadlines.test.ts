@@ -48,7 +48,7 @@ function watch(work: Promise<unknown>): { outcome?: unknown } {
   return watched
 }
 
-describe.each(outsideServices)('WAIT1 $name', ({ deadlineS, open, protocol }) => {
+describe.each(outsideServices)('SERVICE6 $name', ({ deadlineS, open, protocol }) => {
   test.each(faults)('%s: the call ends with a reason, and works again later', async (fault) => {
     const standIn = await StandIn.start(protocol)
     onTestFinished(() => standIn.close())
