@@ -56,7 +56,7 @@ export class Roster {
     if (failover.kind === 'server') this.#loseClient(`server:${failover.from}`).hasFailed = true
   }
 
-  /** `connected` are the principals of the node's open sessions. */
+  /** `connected` are the principals of the node's open sessions that are not silent. */
   report(connected: readonly string[]): Omit<NodeReport, 'groups'> {
     const oldestMs = this.#clock.nowMs() - lostClientMsMax
     const lost = [...this.#lostClients]

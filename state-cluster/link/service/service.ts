@@ -115,9 +115,9 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     return this.#sessions.size
   }
 
-  /** The principals of the connected clients. */
+  /** The principals of the clients that are connected and not silent. */
   listClients(): string[] {
-    return [...this.#sessions].map(({ name }) => name)
+    return [...this.#sessions].filter(({ isSilent }) => !isSilent).map(({ name }) => name)
   }
 
   /** Requests of all clients that are being answered. */
@@ -184,9 +184,14 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     for (const groupId of groups) session.push(frameKinds.linkLeader, this.#encodeLeader(groupId))
   }
 
+  silenceChanged({ isSilent, name }: LinkSession): void {
+    this.roster.noteClient(name, !isSilent)
+  }
+
   ended(session: LinkSession, cause: TransportError): void {
     this.#sessions.delete(session)
-    this.roster.noteClient(session.name, false)
+    // A silent client has been noted as lost, and may be back on another connection.
+    if (!session.isSilent) this.roster.noteClient(session.name, false)
     if (cause.code !== 'closed' && cause.code !== 'stopped') this.#options.fault(session.remote, cause)
   }
 
@@ -422,7 +427,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
   #watchersBesides(asker: LinkSession, auctionId: AuctionId): number {
     const oldestMs = this.clock.monotonicMs() - 3 * presenceReportMs
     return sumOf(this.#sessions, (session) =>
-      session === asker || session.watchers.atMs < oldestMs
+      session === asker || session.isSilent || session.watchers.atMs < oldestMs
         ? 0
         : (session.watchers.counts.get(auctionId) ?? 0),
     )
