@@ -3,6 +3,7 @@
  * real processes and disks, and needs a build.
  */
 import { TestCluster } from '../../tests/support/cluster.ts'
+import { countDroppedLinks } from '../../tests/support/dropped-links.ts'
 import { Members } from '../../tests/support/members.ts'
 import { listProcessTree } from '../../tests/support/process-tree.ts'
 import { removeFolder, startHouse, temporaryFolder, until } from '../../tests/support/processes.ts'
@@ -59,6 +60,7 @@ export class LoadedHouse {
   readonly urls: readonly string[]
   readonly operatorToken: string
   readonly processes: readonly Named[]
+  readonly #countDroppedLinks: Processes['countDroppedLinks']
   readonly #metrics: () => Promise<string>
   readonly #close: () => Promise<unknown>
 
@@ -84,6 +86,7 @@ export class LoadedHouse {
     this.urls = processes.urls
     this.operatorToken = processes.operatorToken
     this.processes = processes.all
+    this.#countDroppedLinks = processes.countDroppedLinks
     this.#metrics = processes.metrics
     this.#close = processes.close
   }
@@ -115,6 +118,12 @@ export class LoadedHouse {
       if ((neverInHealth as readonly string[]).includes(name))
         counts[name] = (counts[name] ?? 0) + Number(value)
     return counts
+  }
+
+  async countDroppedLinks(): Promise<number> {
+    if (this.#countDroppedLinks === undefined)
+      throw new Error('dropped links are counted only for separate roles')
+    return await this.#countDroppedLinks()
   }
 
   /** `endsAt` gives each auction's end in epoch ms. Default: in one day. */
@@ -185,6 +194,7 @@ interface Processes {
   readonly urls: readonly string[]
   readonly operatorToken: string
   readonly all: readonly Named[]
+  readonly countDroppedLinks?: () => Promise<number>
   readonly metrics: () => Promise<string>
   readonly close: () => Promise<unknown>
 }
@@ -197,6 +207,7 @@ async function ofCluster(options: HouseOptions): Promise<Processes> {
     all: cluster.all.map(({ name, pid }) => ({ name, pid: pid as number })),
     metrics: async () =>
       (await Promise.all(cluster.nodes.map((node: Station) => cluster.metricsOf(node)))).join('\n'),
+    countDroppedLinks: () => countDroppedLinks(cluster),
     close: async () => await cluster.close(),
   }
 }

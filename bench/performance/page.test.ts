@@ -129,7 +129,8 @@ const figures = {
     bidders: 5_000,
     lotsEach: 4,
     rounds: 3,
-    now: { currentMs: 4_000, bidMs: 200, residentMsMax: 300 },
+    copiesEach: 9,
+    now: { currentMs: 4_000, allCurrentMs: 5_000, bidMs: 200, residentMsMax: 300, eachRound: [] },
   } satisfies FailoverFigures,
   'old-house': omit(
     JSON.parse(readFileSync(new URL('./testdata/old-house.jsonl', import.meta.url), 'utf8')),

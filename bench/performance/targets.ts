@@ -23,12 +23,13 @@ const failover = defineTarget(
   z.object({
     bidders: count,
     lotsEach: count,
+    copiesEach: count.default(0),
     rounds: count,
     passed: z.boolean(),
     now: z.object({ currentMs: count, bidMs: count, residentMsMax: count }),
   }),
-  ({ bidders, lotsEach, now, passed, rounds }) =>
-    `${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server. At the median, a bid sent immediately took ${formatTime(now.bidMs)}, and lots were current after ${formatTime(now.currentMs)}. That server's own bidders waited up to ${formatTime(now.residentMsMax)}. ${rounds === 1 ? 'One round' : `Medians of ${rounds} rounds`}.${passed ? '' : ` ${failoverMissed}`}`,
+  ({ bidders, copiesEach, lotsEach, now, passed, rounds }) =>
+    `${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server${copiesEach === 0 ? '' : '; most were replayed'}. At the median, a bid sent immediately took ${formatTime(now.bidMs)}, and lots were current after ${formatTime(now.currentMs)}. That server's own bidders waited up to ${formatTime(now.residentMsMax)}. ${rounds === 1 ? 'One round' : `Medians of ${rounds} rounds`}.${passed ? '' : ` ${failoverMissed}`}`,
 )
 
 const exchange = defineTarget(
