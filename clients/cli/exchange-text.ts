@@ -5,7 +5,9 @@
  * Amounts of other assets are integers in their smallest unit. Source: docs/guides/exchange.md.
  */
 import type { BookEvent } from '../../protocol/exchange/exchange.ts'
+import type { OrderOutcome } from '../../protocol/exchange/exchange-answers.ts'
 import type { Amount } from '../../protocol/money.ts'
+import { rejections } from '../../protocol/rejection-codes.ts'
 import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import type { Execution, OrderEndReason } from '../core/exchange/executions.ts'
 import { amountText } from '../core/index.ts'
@@ -29,7 +31,7 @@ export const quantityText = (amount: Amount, asset: string): string =>
 const countLots = (lots: number): string => (lots === 1 ? '1 lot' : `${lots} lots`)
 
 /** What an order traded, and what became of the rest. `left` is from the order's response. */
-export function describeExecution(execution: Execution | undefined, left: number, quote: string): string {
+function describeExecution(execution: Execution | undefined, left: number, quote: string): string {
   if (execution === undefined)
     return `${countLots(left)} resting; for its trades, run martillo stream account`
   const { averagePrice, cancelled, fee, filled, limit, resting, side, total } = execution
@@ -55,6 +57,41 @@ export function describeExecution(execution: Execution | undefined, left: number
   ]
   if (resting > 0) parts.push(`${countLots(resting)} resting`)
   return parts.join('; ')
+}
+
+/** The parts of an order's response that describe it. */
+interface Placed {
+  readonly left: number
+  readonly repeated?: true
+  readonly outcome?: OrderOutcome
+}
+
+/** Like `describeExecution`, but a retry says what became of the first request. */
+export function describePlaced(
+  { left, outcome, repeated }: Placed,
+  execution: Execution | undefined,
+  quote: string,
+  prefix = '',
+): string {
+  const executed = prefix + describeExecution(execution, left, quote)
+  if (repeated !== true) return executed
+
+  const { cancelledLots = 0, code = '', reason, status = 'unknown' } = outcome ?? {}
+  const title = Object.hasOwn(rejections, code)
+    ? rejections[code as keyof typeof rejections].title
+    : plain(code)
+  const seeTrades = 'for its trades, run martillo stream account'
+  const withoutExecution: Record<OrderOutcome['status'], string> = {
+    refused: `refused, ${title}`,
+    resting: executed,
+    filled: `${prefix}filled; ${seeTrades}`,
+    cancelled: `${prefix}${countLots(cancelledLots)} cancelled (${reason}); ${seeTrades}`,
+    accepted: `${prefix}accepted, and no longer resting; ${seeTrades}`,
+    unknown: `outcome unknown; ${countLots(left)} resting; ${seeTrades}`,
+  }
+  // An execution ends at the next replacement, so it can be out of date about what rests.
+  const isCurrent = execution !== undefined && execution.resting === left
+  return `order number already used; ${isCurrent ? executed : withoutExecution[status]}`
 }
 
 export type ExchangeEvent = Extract<

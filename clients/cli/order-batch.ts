@@ -15,7 +15,7 @@ import { rejections } from '../../protocol/rejection-codes.ts'
 import { apiOf } from '../core/api/index.ts'
 import { type Execution, readExecutions } from '../core/exchange/executions.ts'
 import type { HouseHttp } from '../core/index.ts'
-import { describeExecution, readQuantityOf } from './exchange-text.ts'
+import { describePlaced, readQuantityOf } from './exchange-text.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { readSmallTextFile } from './text-file.ts'
@@ -49,8 +49,12 @@ export async function sendBatch(
     if (isJson) printJson(io, { number: request.number, ...answer, execution })
     else printLine(io, answerText(request, answer, execution, quote))
   }
-  const refused = answers.filter((answer) => 'code' in answer).length
+  const refused = answers.filter(isRefused).length
   if (refused > 0) throw new CliFailure(exitCodes.refused, `refused: ${refused} of ${answers.length}`)
+}
+
+function isRefused(answer: BatchAnswers[number]): boolean {
+  return 'code' in answer || ('outcome' in answer && answer.outcome?.status === 'refused')
 }
 
 async function nextNumber(http: HouseHttp, bookId: string): Promise<number> {
@@ -119,7 +123,6 @@ function answerText(
 ): string {
   if ('code' in answer) return `${number}: refused, ${rejections[answer.code].title}`
   if ('count' in answer) return `${number}: cancelled`
-  const known = answer.repeated === true ? 'order number already used; ' : ''
   const what = type === 'replace_order' ? 'replaced, ' : ''
-  return `${number}: ${known}${what}${describeExecution(execution, answer.left, quote)}`
+  return `${number}: ${describePlaced(answer, execution, quote, what)}`
 }

@@ -9,7 +9,7 @@ import { type bookDepths, type Side, sides } from '../../protocol/exchange/excha
 import { apiOf } from '../core/api/index.ts'
 import { readExecutions } from '../core/exchange/executions.ts'
 import { type BookWatchEvent, placeOrder } from '../core/index.ts'
-import { describeExecution, quantityText, readQuantityOf } from './exchange-text.ts'
+import { describePlaced, quantityText, readQuantityOf } from './exchange-text.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { sendBatch } from './order-batch.ts'
@@ -127,13 +127,14 @@ async function place(side: Side, bookId: string, lots: string, options: PlaceOpt
 
   const execution = (await readExecutions(http, bookId, [number])).get(number)
   if (target.isJson) printJson(io, { number, ...answer, execution })
-  else {
-    const known = 'repeated' in answer ? 'order number already used; ' : ''
-    printLine(
-      io,
-      `order ${number}: ${known}${describeExecution(execution, 'left' in answer ? answer.left : 0, quote)}`,
-    )
-  }
+  else if ('left' in answer) printLine(io, `order ${number}: ${describePlaced(answer, execution, quote)}`)
+
+  // A retry exits as its first attempt did.
+  const outcome = 'outcome' in answer ? answer.outcome : undefined
+  if (outcome?.status === 'refused')
+    throw new CliFailure(exitCodes.refused, `refused: order ${number}, when it was first sent`, {
+      ...(outcome.code !== undefined && { code: outcome.code }),
+    })
 }
 
 async function list(marketId: string, options: TraderOptions, io: Io): Promise<void> {

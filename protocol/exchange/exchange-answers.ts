@@ -7,7 +7,7 @@
  */
 import { z } from 'zod'
 import { count, instantMs, list, rejectionCode } from '../values/fields.ts'
-import { levels, phase, side, timeInForce } from './exchange.ts'
+import { accountEvents, levels, phase, side, timeInForce } from './exchange.ts'
 
 const bookFields = {
   id: z.string(),
@@ -82,11 +82,27 @@ const ownOrder = z.strictObject({
 })
 export type OwnOrderBody = z.infer<typeof ownOrder>
 
+/** What became of an order or a replacement. After a replacement, the status is that of the changed order. */
+export const orderOutcome = z
+  .strictObject({
+    status: z
+      .enum(['refused', 'resting', 'filled', 'cancelled', 'accepted', 'unknown'])
+      .describe(
+        '`accepted`: it has ended, and the stream `account` says how. `unknown`: no record was found',
+      ),
+    code: z.string().exactOptional().describe('Why it was refused'),
+    reason: accountEvents.order_ended.shape.reason.exactOptional().describe('Why it was cancelled'),
+    cancelledLots: count.exactOptional().describe('The lots that had not traded by then'),
+  })
+  .describe('With `repeated`: what became of the first request with this number')
+export type OrderOutcome = z.infer<typeof orderOutcome>
+
 /** 200 of POST /orders and /orders/replace. */
 export const orderPlaced = z.strictObject({
   orderId: count,
   left: count,
   repeated: z.literal(true).exactOptional().describe('The number was already used, so nothing was done'),
+  outcome: orderOutcome.exactOptional(),
 })
 /** 200 of POST /orders/cancel and /orders/cancel-all. */
 export const ordersCancelled = z.strictObject({ count })
@@ -100,6 +116,24 @@ export type BatchAnswers = z.infer<typeof batchAnswers>
 /** 200 of POST /orders/batch. */
 export const batchBody = z.strictObject({ answers: batchAnswers })
 export type BatchBody = z.infer<typeof batchBody>
+
+const ownTrade = z.strictObject({
+  seq: count.describe('The `seq` of its `order_filled` in the stream `account`'),
+  serverTime: instantMs,
+  session: count,
+  number: count,
+  side,
+  price: count,
+  quantity: count,
+  fee: count.describe('Minor units of the quote asset'),
+  isMaker: z.boolean().describe('Whether the order was resting in the book'),
+  isLater: z.boolean().describe('Whether the trade happened after its order was placed'),
+})
+export type OwnTradeBody = z.infer<typeof ownTrade>
+
+/** 200 of GET /books/:id/own-trades. */
+export const ownTradesBody = z.strictObject({ trades: list(ownTrade).describe('The latest first') })
+export type OwnTradesBody = z.infer<typeof ownTradesBody>
 
 /** The response to an operator's change to a market, book or account. */
 export const done = z.strictObject({ done: z.literal(true) })

@@ -14,6 +14,7 @@ import {
   orderPlaced,
   ordersBody,
   ordersCancelled,
+  ownTradesBody,
 } from '../exchange/exchange-answers.ts'
 import type { HttpBodyName } from '../http/http-bodies.ts'
 import { byCommand, outsideSales, plain } from './effects.ts'
@@ -182,6 +183,18 @@ export const exchangeOperations = {
     status: 200,
     answer: accountBody,
     refusals: ['token_missing', 'role_missing', 'account_not_found'],
+  },
+  listOwnTrades: {
+    method: 'GET',
+    path: '/books/:id/own-trades',
+    summary: 'Lists the caller’s last 50 trades in a book',
+    resource: 'none',
+    permission: 'token',
+    link: 'none',
+    audit: 'none',
+    status: 200,
+    answer: ownTradesBody,
+    refusals: ['token_missing', 'book_not_found'],
   },
   showAccount: {
     method: 'GET',

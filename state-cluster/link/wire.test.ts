@@ -425,6 +425,8 @@ describe('the link on the wire', () => {
       lotShares: { bookId: 'spring', after: '12A' },
       pledgeShares: { bookId: 'spring', after: 500 },
       lotHistories: { bookId: 'spring', lots: [{ id: 'spring:12A' as AuctionId, afterSeq: 3 }] },
+      orderOutcomes: { bookId: 'nyx:gold', subject: 'ann' as SubjectId, session: 1, numbers: [7, 9] },
+      ownTrades: { bookId: 'nyx:gold', subject: 'ann' as SubjectId, after: 7, upTo: 90, limit: 50 },
       accountTail: { groupId: group(1), key: 'ann', limit: 64 },
       archivedTexts: { saleId: 'spring' as never, after: '12A' },
       closingRooms: { groupId: group(1), withinMs: 120_000 },

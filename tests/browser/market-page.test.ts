@@ -89,6 +89,11 @@ test.runIf(here)(
     await announced
     await bob.locator('.own-trade').getByText('Bought 4').waitFor()
     await ana.locator('.own-order').getByText('6 / 10').waitFor()
+    // A laptop shows the trade without scrolling, also beside an open order.
+    await ana.setViewportSize({ width: 1_366, height: 760 })
+    await ana.evaluate('scrollTo(0, 0)')
+    const trade = await ana.locator('.own-trade').boundingBox()
+    expect(trade && trade.y + trade.height).toBeLessThan(760)
     await ana.locator('.tape-row').getByText('12,50').waitFor()
     for (const page of [ana, bob]) await page.locator('.trade-charts canvas').nth(1).waitFor()
 

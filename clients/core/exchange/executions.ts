@@ -1,7 +1,9 @@
 /** Works out from a trader's stream what their orders traded, because the response to an order says only what is left. */
 import type { Side } from '../../../protocol/exchange/exchange.ts'
+import type { OwnTradeBody } from '../../../protocol/exchange/exchange-answers.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
+import { callRoute } from '../api/call.ts'
 import { ClientError, ProblemError } from '../errors.ts'
 import type { HouseHttp, StreamQuery } from '../http/http.ts'
 
@@ -27,16 +29,13 @@ export interface Execution extends Traded {
   readonly cancelled: readonly { readonly lots: number; readonly reason: OrderEndReason }[]
 }
 
-export interface OwnTrade extends OrderFilled, Pick<Traded, 'side'> {
-  /** The order had been waiting, so its response did not cover this trade. */
-  readonly isLater: boolean
-}
+export type OwnTrade = Omit<OwnTradeBody, 'side'> & Pick<Traded, 'side'>
 
 /** Enough for nearly every order that was just placed. */
 const latestEvents = 50
 /** A server responds to an order or a batch well within this time. */
 const longestOrderMs = 10_000
-/** The number of an account's events in which its recent trades are found. */
+/** The number of an account's events in which an older server's client looks for trades. */
 const recentEvents = 500
 
 async function readEvents(
@@ -54,7 +53,10 @@ async function readEvents(
   }
 }
 
-export function sumFills(fills: readonly OrderFilled[], side: Side | undefined): Traded {
+export function sumFills(
+  fills: readonly Pick<OrderFilled, 'fee' | 'price' | 'quantity'>[],
+  side: Side | undefined,
+): Traded {
   const filled = fills.reduce((sum, { quantity }) => sum + quantity, 0)
   const total = fills.reduce((sum, { price, quantity }) => sum + price * quantity, 0)
   const fee = fills.reduce((sum, fill) => sum + fill.fee, 0)
@@ -119,7 +121,18 @@ export async function readExecutions(
 }
 
 /** A trader's recent trades in a book, the latest first. */
-export async function readOwnTrades(http: Pick<HouseHttp, 'stream'>, bookId: string): Promise<OwnTrade[]> {
+export async function readOwnTrades(http: HouseHttp, bookId: string): Promise<readonly OwnTrade[]> {
+  try {
+    return (await callRoute(http, 'GET /books/:id/own-trades', { id: bookId })).trades
+  } catch (error) {
+    // During an upgrade from 0.10.0, a server may lack the route, or its state nodes the read.
+    const isOlder = error instanceof ProblemError && ['not_found', 'unavailable'].includes(error.code)
+    if (isOlder) return await readTradesFromEvents(http, bookId)
+    throw error
+  }
+}
+
+async function readTradesFromEvents(http: Pick<HouseHttp, 'stream'>, bookId: string): Promise<OwnTrade[]> {
   const placed = new Map<string, { readonly side: Side; readonly serverTime: number }>()
   const trades: OwnTrade[] = []
   for (const event of await readEvents(http, bookId, { last: recentEvents })) {

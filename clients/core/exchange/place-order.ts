@@ -2,8 +2,8 @@
  * Places an order over HTTP, using the trader's next order number.
  *
  * Retries keep the same number, so the order takes effect at most once. The response is `repeated` both for
- * such a retry and when another client of the same trader has just used the number. Read the account to tell
- * the two cases apart. Source: docs/guides/exchange.md; spec ORDER1, CLIENT26.
+ * such a retry and when another client of the same trader has just used the number. Its `outcome` is that of
+ * whichever order came first. Source: docs/guides/exchange.md; spec ORDER1, CLIENT26.
  */
 import type { OrderAnswer } from '../../../protocol/exchange/exchange-answers.ts'
 import { ClientError } from '../errors.ts'

@@ -7,6 +7,7 @@ import { InputError } from '../base/errors.ts'
 import { locale } from '../base/text.ts'
 import { Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { SelectField } from '../base/ui/select-field.tsx'
+import { sentenceOf } from '../base/words.ts'
 import { describeExecution } from './execution-words.ts'
 import { costOf, figure, readOrder } from './trade-model.ts'
 import { words } from './trade-words.ts'
@@ -54,10 +55,11 @@ export function OrderTicket({ book, trader, price }: OrderTicketProps): JSX.Elem
     if (!trader.isConnected.value) throw new InputError(words.disconnected)
     isPending.value = true
     try {
-      const { execution, isKnown } = await trader.requests.place(read.order)
-      return isKnown ? words.decided : describeExecution(execution, book.quote)
+      const { execution, isInDoubt, refusal } = await trader.requests.place(read.order)
+      if (refusal !== undefined) throw new InputError(sentenceOf(refusal))
+      return isInDoubt ? words.decided : describeExecution(execution, book.quote)
     } catch (error) {
-      throw new InputError(words.failure(error))
+      throw error instanceof InputError ? error : new InputError(words.failure(error))
     } finally {
       isPending.value = false
       trader.isRetrying.value = false

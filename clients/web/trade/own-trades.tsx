@@ -10,8 +10,6 @@ import { useLive } from '../base/ui/use-live.ts'
 import { momentInWords } from '../base/words.ts'
 import { describeQuantity, describeTraded, formatQuoted } from './execution-words.ts'
 
-const tradesShown = 50
-
 export function OwnTrades({ book }: { readonly book: BookBody }): JSX.Element {
   const trades = useLive((http) => readOwnTrades(http, book.id), [book.id])
   return (
@@ -43,8 +41,9 @@ function TradeList({
 
   if (trades.length === 0) return <p class="hint">{t`You have no recent trades.`}</p>
   return (
-    <ul class="own-trades">
-      {trades.slice(0, tradesShown).map(({ fee, price, quantity, seq, serverTime, side }) => (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the list scrolls, so the keyboard must reach it
+    <ul class="own-trades" tabIndex={0}>
+      {trades.map(({ fee, price, quantity, seq, serverTime, side }) => (
         <li key={seq} class="own-trade" data-side={side}>
           <span class="own-side">{describeQuantity(side, quantity)}</span>
           <span class="own-price">{formatQuoted(price, quote)}</span>

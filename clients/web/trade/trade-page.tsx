@@ -55,9 +55,9 @@ function Book({ book }: { readonly book: BookBody }): JSX.Element {
       <Heading feed={feed} />
       <div class="trade">
         <div class="trade-main">
-          <Charts feed={feed} />
-          {hasAccount && <OwnOrders book={book} trader={trader} />}
           {hasAccount && <OwnTrades key={book.id} book={book} />}
+          {hasAccount && <OwnOrders book={book} trader={trader} />}
+          <Charts feed={feed} />
         </div>
         <div class="trade-book">
           <Ladder feed={feed} onChoose={choosePrice} />

@@ -4,6 +4,7 @@
  * An order without a response is retried for a while under the same number, so it is placed only once.
  */
 import type { OwnOrderBody } from '../../../protocol/exchange/exchange-answers.ts'
+import type { RejectionCode } from '../../../protocol/rejection-codes.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { type Execution, readExecutions } from '../../core/exchange/executions.ts'
 import { ClientError, placeOrder } from '../../core/index.ts'
@@ -17,16 +18,25 @@ const patienceMs = 30_000
 export interface OrderOutcome {
   /** Absent if it could not be read. */
   readonly execution: Execution | undefined
-  /**
-   * The order number was already used, either by this order before its response was lost or by another tab.
-   */
-  readonly isKnown: boolean
+  /** The order number was already used, and nothing shows that it was by this order and not by another tab's. */
+  readonly isInDoubt: boolean
+  /** Why the order was refused before its response was lost. */
+  readonly refusal?: RejectionCode
 }
 
 export interface TradeRequestsOptions {
   readonly marketId: string
   /** Called when an order got no response and is being retried. */
   readonly onSilence: () => void
+}
+
+function isExecutionOf({ price, quantity, side }: NewOrder, execution: Execution | undefined): boolean {
+  if (execution === undefined) return false
+  const lots = execution.cancelled.reduce(
+    (sum, part) => sum + part.lots,
+    execution.filled + execution.resting,
+  )
+  return execution.side === side && lots === quantity && (price === undefined || execution.limit === price)
 }
 
 export class TradeRequests {
@@ -47,8 +57,13 @@ export class TradeRequests {
       this.#options.onSilence()
       await new Promise((resolve) => window.setTimeout(resolve, repeatMs))
     })
-    const executions = await readExecutions(this.#app.http, order.bookId, [number])
-    return { execution: executions.get(number), isKnown: 'repeated' in answer }
+
+    const outcome = 'outcome' in answer ? answer.outcome : undefined
+    if (outcome?.status === 'refused')
+      return { execution: undefined, isInDoubt: false, refusal: outcome.code as RejectionCode }
+
+    const execution = (await readExecutions(this.#app.http, order.bookId, [number])).get(number)
+    return { execution, isInDoubt: 'repeated' in answer && !isExecutionOf(order, execution) }
   }
 
   async cancel({ bookId, number, session }: OwnOrderBody): Promise<void> {

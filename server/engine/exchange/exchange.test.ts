@@ -52,7 +52,11 @@ describe('the exchange', () => {
     const first = await house.ask('/orders', { token: ann, body })
     expect(first.status, first.text).toBe(200)
     expect(first.body).toEqual({ orderId: expect.any(Number), left: 2 })
-    expect((await house.ask('/orders', { token: ann, body })).body).toEqual({ ...first.body, repeated: true })
+    expect((await house.ask('/orders', { token: ann, body })).body).toEqual({
+      ...first.body,
+      repeated: true,
+      outcome: { status: 'resting' },
+    })
     const socket = await client({ token: ann })
     expect(await socket.ask({ type: 'place_order', ...body })).toMatchObject({ repeated: true, left: 2 })
     expect(

@@ -13,6 +13,7 @@ import type {
   CandlesBody,
   MarketsBody,
   OrdersBody,
+  OwnTradesBody,
 } from '../../../protocol/exchange/exchange-answers.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { type AuctionId, isId, type SubjectId } from '../../../protocol/ids.ts'
@@ -57,6 +58,8 @@ import type { Backlog } from '../limits/backlog.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { Candles } from './candles.ts'
+import { readOutcomes } from './outcomes.ts'
+import { OwnTrades } from './own-trades.ts'
 
 export interface ExchangeContext {
   readonly cluster: Cluster
@@ -111,7 +114,9 @@ function marketHandlers({ cluster }: ExchangeContext) {
 }
 
 function orderHandlers(context: ExchangeContext) {
+  const ownTrades = new OwnTrades()
   return {
+    listOwnTrades: (call) => listOwnTrades(ownTrades, call),
     showOwnAccount: showAccount,
     showAccount,
     placeOrder: (call, body) => order(context, call, { type: 'place_order', ...body }),
@@ -209,6 +214,15 @@ async function showAccount({
   return jsonAnswer(200, answer)
 }
 
+async function listOwnTrades(ownTrades: OwnTrades, call: Call): Promise<HttpAnswer> {
+  const bookId = call.params['id']
+  const subject = subjectOf(identityOf(call))
+  const trades = isId(bookId) ? await ownTrades.list(call.cluster, bookId, subject) : undefined
+  if (trades === undefined) return problemAnswer('book_not_found')
+  const answer: OwnTradesBody = { trades }
+  return jsonAnswer(200, answer)
+}
+
 async function order(
   context: ExchangeContext,
   call: Call,
@@ -227,7 +241,11 @@ async function order(
   metrics.orders.add(1, { outcome: reply.ok ? 'accepted' : reply.code })
   metrics.orderSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)
   if (!reply.ok) return rejectionAnswer(reply)
-  return jsonAnswer(200, orderAnswer(reply))
+  if (asked.type === 'cancel_orders') return jsonAnswer(200, orderAnswer(reply))
+
+  const alone = { bookId: asked.bookId, session: asked.session, requests: [asked] }
+  const [outcome] = await readOutcomes(call.cluster, subjectOf(identity), alone, [reply])
+  return jsonAnswer(200, orderAnswer(reply, outcome))
 }
 
 /** Proposes a whole batch in one event-loop iteration, so that it shares one log entry. */
@@ -257,6 +275,8 @@ async function batch(context: ExchangeContext, call: Call, asked: OrderBatch): P
     metrics.orders.add(1, { outcome: reply.ok ? 'accepted' : reply.code })
     metrics.orderSeconds.observe(seconds)
   }
-  const answer: BatchBody = { answers: batchAnswers(replies) }
+
+  const outcomes = await readOutcomes(call.cluster, subjectOf(identity), asked, replies)
+  const answer: BatchBody = { answers: batchAnswers(replies, outcomes) }
   return jsonAnswer(200, answer)
 }

@@ -14,6 +14,7 @@ import type {
   BookBody,
   MarketBody,
   OrderAnswer,
+  OrderOutcome,
   OwnOrderBody,
   RestingOrder,
 } from '../../../protocol/exchange/exchange-answers.ts'
@@ -187,17 +188,23 @@ export function batchCommands(subject: SubjectId, batch: OrderBatch, epoch = 0):
   return requests.map((request) => orderCommand(subject, { bookId, session, ...request }, epoch))
 }
 
-export function batchAnswers(replies: readonly Reply[]): BatchAnswers {
-  return replies.map((reply) => (reply.ok ? orderAnswer(reply) : { code: reply.code }))
+export function batchAnswers(
+  replies: readonly Reply[],
+  outcomes: readonly (OrderOutcome | undefined)[] = [],
+): BatchAnswers {
+  return replies.map((reply, at) => (reply.ok ? orderAnswer(reply, outcomes[at]) : { code: reply.code }))
 }
 
-/** Builds the response to an accepted request, for HTTP and for batches. */
-export function orderAnswer(reply: Extract<Reply, { readonly ok: true }>): OrderAnswer {
+/** Builds the response to an accepted request, for HTTP and for batches. Only a retry shows its `outcome`. */
+export function orderAnswer(
+  reply: Extract<Reply, { readonly ok: true }>,
+  outcome: OrderOutcome = { status: 'unknown' },
+): OrderAnswer {
   if (reply.type === 'orders_cancelled') return { count: reply.count }
   if (reply.type !== 'order' && reply.type !== 'order_known')
     throw new InvariantError(`${reply.type} is no reply to an order`)
   const { left, orderId } = reply
-  return reply.type === 'order' ? { orderId, left } : { orderId, left, repeated: true }
+  return reply.type === 'order' ? { orderId, left } : { orderId, left, repeated: true, outcome }
 }
 
 export type OrderRequest = ClientFrameOf<'place_order' | 'replace_order' | 'cancel_order' | 'cancel_orders'>

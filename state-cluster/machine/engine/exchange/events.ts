@@ -59,7 +59,7 @@ const orderFilled = ofTrader(
     isMaker: flag,
   }),
 )
-const endReason = word<EndReason>({
+export const endReason = word<EndReason>({
   cancelled: 1,
   expired: 2,
   day_over: 3,

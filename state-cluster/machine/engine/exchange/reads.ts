@@ -26,6 +26,7 @@ import { keys } from '../../core/keys.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
 import type { Book } from './book.ts'
 import { bookTerms, type Force, forceCodes, phasePlan, phaseWord } from './commands.ts'
+import { traderHistoryReads } from './history-reads.ts'
 import type { Ladder } from './ladder.ts'
 import type { Market } from './market.ts'
 import type { Order } from './order.ts'
@@ -225,4 +226,4 @@ function ownOrderOf(order: Order): OwnOrder {
   return { orderId, bookId: order.book.id, ...terms }
 }
 
-export const exchangeReads = { account, book, markets, orders }
+export const exchangeReads = { account, book, markets, orders, ...traderHistoryReads }
