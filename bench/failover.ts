@@ -86,7 +86,8 @@ export async function failover({
   }
 
   // Waiting times need the whole machine, so the builds alternate.
-  const sides = [() => play('current', builtMain(), own)]
+  const currentMain = builtMain()
+  const sides = [() => play('current', currentMain, own)]
   if (baseline !== 'none') sides.unshift(() => withServer(baseline, (main) => play(baseline, main, others)))
   while (own.length < rounds) {
     for (const side of sides) await side()

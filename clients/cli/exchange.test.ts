@@ -116,6 +116,19 @@ it('a market is opened, traded in and shown, in units of its currency', async ()
 
   const refused = await martillo('order', 'buy', 'nyx:gold', '1', '--price', '12.51', '--token', bo)
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('not on a tick')])
+  const retried = await martillo(
+    'order',
+    'buy',
+    'nyx:gold',
+    '1',
+    '--price',
+    '12.51',
+    '--number',
+    '12',
+    '--token',
+    bo,
+  )
+  expect([retried.code, retried.stdout]).toEqual([1, expect.stringMatching(/already used; refused, .*tick/)])
   expect((await martillo('order', 'buy', 'nyx:gold', '1', '--price', '1,250', '--token', bo)).code).toBe(2)
 })
 

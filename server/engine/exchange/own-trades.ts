@@ -11,7 +11,7 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, reads } from '../../../state-cluster/engine.ts'
 
 /** The trades in a trader's list. Older ones are only in the account's stream. */
-const tradesMax = 50
+const listedTradesMax = 50
 /** The reads of one search for trades. Each looks at 4,096 events, so a search covers about 200,000. */
 const readsPerSearchMax = 50
 /** Lists that a server remembers. The next request for a forgotten one searches again. */
@@ -31,7 +31,7 @@ export class OwnTrades {
     const key = `${bookId} ${subject}`
     const known = this.#lists.get(key)
     const range = { bookId, subject, after: known?.end ?? 0 }
-    const first = await cluster.read(reads.ownTrades, { ...range, limit: tradesMax })
+    const first = await cluster.read(reads.ownTrades, { ...range, limit: listedTradesMax })
     if (first === undefined) return undefined
 
     // After a restore from a backup, positions mean other events.
@@ -44,10 +44,14 @@ export class OwnTrades {
     let upTo = first.next
     for (
       let count = 1;
-      upTo !== undefined && found.length < tradesMax && count < readsPerSearchMax;
+      upTo !== undefined && found.length < listedTradesMax && count < readsPerSearchMax;
       count++
     ) {
-      const page = await cluster.read(reads.ownTrades, { ...range, upTo, limit: tradesMax - found.length })
+      const page = await cluster.read(reads.ownTrades, {
+        ...range,
+        upTo,
+        limit: listedTradesMax - found.length,
+      })
       found.push(...(page?.trades ?? []))
       upTo = page?.next
     }
@@ -56,7 +60,7 @@ export class OwnTrades {
     const earlier = upTo === undefined ? (known?.trades ?? []) : []
     const trades = [...found, ...earlier]
       .filter(({ position }) => position > first.removed)
-      .slice(0, tradesMax)
+      .slice(0, listedTradesMax)
     this.#lists.set(key, { ...first, trades, end: Math.max(first.end, range.after) })
     return trades.map(formatTrade)
   }

@@ -4,7 +4,6 @@
  *
  * Source: docs/internals/spec.md ORDER2, TRADER6.
  */
-import { assert } from '../../../../lib/runtime/assert.ts'
 import {
   count,
   flag,
@@ -20,6 +19,7 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import { type AuctionId, type SubjectId, timelineOf } from '../../../../protocol/ids.ts'
 import { ordersPerBatchMax } from '../../../../protocol/limits.ts'
+import { fail } from '../../core/assert.ts'
 import type { StreamEvent } from '../../core/domain.ts'
 import type { PlacedEvent } from '../../core/events.ts'
 import { keys } from '../../core/keys.ts'
@@ -197,7 +197,7 @@ type OwnTrade = ValueOf<typeof ownTrade>
 function isPurchase(source: ReadSource, { bookId, isMaker }: OrderFilled, position: number): boolean {
   const tradePosition = position - (isMaker ? 1 : 2)
   const [trade] = source.eventsAfter({ kind: streamCodes.book, key: bookId }, tradePosition - 1, 1)
-  assert(trade?.event.type === 'trade_made', 'a fill follows its trade')
+  if (trade?.event.type !== 'trade_made') fail('a fill follows its trade')
   return trade.event.isBuy !== isMaker
 }
 
