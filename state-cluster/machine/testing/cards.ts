@@ -3,12 +3,14 @@
 import type { GroupId } from '../../../protocol/ids.ts'
 import { decodeEntry, type EntryTuple } from '../commands.ts'
 import type { Command, Reply } from '../core/domain.ts'
+import { featureNumbers } from '../core/feature-numbers.ts'
 import type { ChargeDecided, ReturnDecided } from '../office/billing/cards/commands.ts'
 import { cardReads } from '../office/billing/cards/reads.ts'
 import type { PaymentProblemView, PurchaseStanding } from '../office/billing/cards/view.ts'
 import { consignor } from './consignors.ts'
 import { InvoiceRoom } from './invoices.ts'
 import { saleId } from './room.ts'
+import { Sale } from './sale.ts'
 
 export class CardRoom extends InvoiceRoom {
   tell(type: string, fields: object): Reply {
@@ -113,6 +115,26 @@ export function playHandovers(): EntryTuple[] {
   return room.entries
 }
 
+/** Uses the command and the event of the feature `simulation_undo`, on an invoiced lot and on two that are not. */
+export function playSimulationUndo(): EntryTuple[] {
+  const upgrade = new Sale()
+  const released = Array.from({ length: featureNumbers.public_pickup }, (_, at) => at + 1)
+  const settings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
+  upgrade.ask({ type: 'configure_house', settings, features: [...released, featureNumbers.simulation_undo] })
+
+  const room = new CardRoom()
+  const purchaseIds = ['ann', 'bob', 'bob'].map((buyer, at) => {
+    const purchase = room.sell(String(at + 1), buyer)
+    room.paid(room.charge(purchase, { provider: 'simulated' }), `pay-${at}`, { provider: 'simulated' })
+    room.tell('record_shipment', { purchaseId: purchase.id, status: 'delivered' })
+    return purchase.id
+  })
+  room.invoice('ann')
+  for (const [at, purchaseId] of purchaseIds.entries())
+    room.onBook('undo_simulation', { purchaseId, reason: 'Only simulated', deliveredBy: `order-${at}` })
+  return [...upgrade.entries, ...room.entries]
+}
+
 /** Uses every command and event of the feature `traced_money`. */
 export function playTracedMoney(): EntryTuple[] {
   const premium = [{ from: 0, basisPoints: 2_000 }]
@@ -153,6 +175,6 @@ export function playTracedMoney(): EntryTuple[] {
 }
 
 export const cardCommands = (): Command[] =>
-  [...playCards(), ...playTracedMoney(), ...playHandovers()]
+  [...playCards(), ...playTracedMoney(), ...playHandovers(), ...playSimulationUndo()]
     .flatMap((entry) => decodeEntry(entry).commands)
     .filter((command) => 'bookId' in command)

@@ -433,7 +433,9 @@ export class Bookkeeper {
     }
   }
 
-  #draftPayment(payment: Omit<EventOf<'payment_recorded'>, 'type' | 'id'>): Draft {
+  #draftPayment(
+    payment: Omit<EventOf<'payment_recorded'>, 'type' | 'id'> & { readonly isSimulated?: true },
+  ): Draft {
     const { amount, invoiceId, kind, method, payerId, reference } = payment
     const invoice = this.invoices.get(invoiceId) as KeptInvoice
     const { personId, postOwed, sign } = findSides(invoice.issued)
@@ -450,8 +452,8 @@ export class Bookkeeper {
       deposit: post(accounts.deposits, paid, payerId),
       credit: post(accounts.transit, sign * paid),
     }
-    const source =
-      method === 'deposit' || method === 'credit' ? sources[method] : postMoney(sign * paid, method)
+    const money = payment.isSimulated ? post(accounts.simulated, sign * paid) : postMoney(sign * paid, method)
+    const source = method === 'deposit' || method === 'credit' ? sources[method] : money
     return {
       description:
         method === 'set_off'

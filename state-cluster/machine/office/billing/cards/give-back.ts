@@ -137,7 +137,11 @@ const recordReturnCommand = declareCommand('record_return', 308, {
   },
 })
 
-type Change = Pick<ReturnRecorded, 'amount' | 'status'> & Partial<ReturnRecorded>
+type Change = Pick<ReturnRecorded, 'amount' | 'status'> &
+  Partial<ReturnRecorded> & {
+    /** The payment never happened, so the payer's card may still be charged for the debt. */
+    readonly isUndo?: true
+  }
 
 /** The money comes off `preferred` before other invoices that hold it. */
 export function writeReturn(
@@ -145,7 +149,7 @@ export function writeReturn(
   book: Book,
   payment: Payment,
   known: Return | undefined,
-  change: Change,
+  { isUndo, ...change }: Change,
   preferred?: Invoice,
 ): Return {
   const { amount, status } = change
@@ -153,7 +157,7 @@ export function writeReturn(
   const moved = (hasLeft(status) ? amount : 0) - (known && hasLeft(known.last.status) ? amount : 0)
   const first = known?.last ?? {
     ...compact({ payerId, provider, currency, method, paymentId, purchaseId, livemode }),
-    ...(amount > spareOf(book, payment) && { wasOwed: true as const }),
+    ...(!isUndo && amount > spareOf(book, payment) && { wasOwed: true as const }),
     id: context.state.books.newId(book, 'r'),
     kind: kindOf(status),
   }

@@ -216,12 +216,16 @@ function suggestRefund(book: Book, invoice: Invoice, origin: Origin): Pick<FundV
   return suggestedRefund > 0 ? { suggestedRefund } : {}
 }
 
+const isUndoneSimulation = (payment: Payment | undefined): boolean =>
+  payment?.isUndone === true && payment.recorded.provider === 'simulated'
+
 /** A provider's payment stays listed after its money has moved on, because it can still be refunded from here. */
 export const viewFunds = (book: Book, invoice: Invoice): FundView[] =>
   listFunds(book, invoice.id)
     .filter(
       ({ held, origin, returned }) => held !== 0 || returned !== 0 || origin.providerPaymentId !== undefined,
     )
+    .filter(({ held, origin }) => held !== 0 || !isUndoneSimulation(findProviderPayment(book, origin)))
     .map(({ held, origin, returned }) => ({
       ...viewOrigin(book, origin),
       amount: held,

@@ -20,9 +20,18 @@ export const purchaseReleased = bookEvent('purchase_released', 833, {
   reason: optional(text()),
 }).concerns({ records: ['purchaseId'] })
 
+/** The delivery that an order had only simulated no longer counts. */
+export const deliveryUndone = bookEvent('delivery_undone', 834, {
+  purchaseId: recordId,
+  orderId: text(128),
+  by: id<SubjectId>(),
+  reason: text(),
+}).concerns({ records: ['purchaseId'] })
+
+export type DeliveryUndone = VariantOf<typeof deliveryUndone>
 export type ShipmentRecorded = VariantOf<typeof shipmentRecorded>
 
-export const handoverEvents = [shipmentRecorded, purchaseReleased] as const
+export const handoverEvents = [shipmentRecorded, purchaseReleased, deliveryUndone] as const
 
 declare module '../../../core/domain.ts' {
   interface BookEventTypes extends ByType<typeof handoverEvents> {}

@@ -5,6 +5,7 @@
  * |---|---|---|
  * | record_shipment | done · sale_not_found | shipment_recorded, collection_recorded, prepayment_moved, payment_recorded |
  * | release_purchase | done · sale_not_found · state_changed (the purchase is void, or the lot is lost) | purchase_released |
+ * | undo_simulation | see undo-simulation.ts | |
  *
  * Source: docs/internals/spec.md AFTER34, AFTER35.
  */
@@ -21,10 +22,11 @@ import { writeCollection } from '../invoices/collect.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { reason } from '../resale/commands.ts'
 import { handoverEvents, purchaseReleased, shipmentRecorded, shipmentStatus } from './events.ts'
+import { undoSimulationCommand } from './undo-simulation.ts'
 
 const done = { ok: true, type: 'done' } as const
 
-/** It records what has happened, so it does not ask whether the lot could leave. A delivery is final. */
+/** It records what has happened, so it does not ask whether the lot could leave. A delivery is final, unless it was simulated. */
 const recordShipmentCommand = declareCommand('record_shipment', 832, {
   bookId,
   purchaseId: recordId,
@@ -71,7 +73,7 @@ const releasePurchaseCommand = declareBookCommand('release_purchase', 833, {
   },
 })
 
-const commands = [recordShipmentCommand, releasePurchaseCommand] as const
+const commands = [recordShipmentCommand, releasePurchaseCommand, undoSimulationCommand] as const
 
 declare module '../../../core/domain.ts' {
   interface CommandTypes extends ByType<typeof commands> {}

@@ -6,7 +6,7 @@
  * Source: docs/internals/spec.md AFTER33.
  */
 import type { BookEvent } from '../../../core/domain.ts'
-import type { ShipmentRecorded } from './events.ts'
+import type { DeliveryUndone, ShipmentRecorded } from './events.ts'
 
 type EventOf<Type> = Extract<BookEvent, { readonly type: Type }>
 
@@ -15,6 +15,8 @@ interface Lineage {
   readonly purchaseIds: string[]
   shipment: ShipmentRecorded | undefined
   isReleased: boolean
+  /** Oldest first. */
+  undoneDeliveries?: readonly DeliveryUndone[]
 }
 
 export class Lineages {
@@ -56,6 +58,13 @@ export class Lineages {
     else if (event.type === 'purchase_moved') this.extend(this.findPurchase(event.purchaseId))
     else if (event.type === 'shipment_recorded') this.open(event.purchaseId).shipment = event
     else if (event.type === 'purchase_released') this.open(event.purchaseId).isReleased = event.isReleased
+    else if (event.type === 'delivery_undone') this.undoDelivery(event)
+  }
+
+  private undoDelivery(event: DeliveryUndone): void {
+    const lineage = this.open(event.purchaseId)
+    lineage.shipment = undefined
+    lineage.undoneDeliveries = [...(lineage.undoneDeliveries ?? []), event]
   }
 
   /** An offer can also replace a purchase that was voided earlier. That is a new sale, even to the same buyer. */

@@ -1,5 +1,6 @@
 /** The reads through which after-sale orders follow the books. They need no feature. */
 import {
+  added,
   type Codec,
   count,
   flag,
@@ -53,6 +54,8 @@ const soldLotView = message('sold lot', {
   /** The attempts to pay for its purchases or its invoice, oldest first. */
   attempts: list(attemptView),
   payments: list(providerPaymentView),
+  /** The orders whose simulated delivery was undone. */
+  undoneOrderIds: added(list(text())),
 })
 export type SoldLotView = ValueOf<typeof soldLotView>
 
@@ -66,17 +69,20 @@ function findShownPosition(book: Book, { bidderId, id, payerId }: Purchase): Pos
 
 function viewSoldLot(state: DomainState, book: Book, purchaseId: string, withPosition: boolean): SoldLotView {
   const invoices = invoicesOf(book)
-  const { isReleased, purchaseIds } = invoices.lineages.get(purchaseId)
+  const { isReleased, purchaseIds, undoneDeliveries } = invoices.lineages.get(purchaseId)
   const latest = book.purchase(invoices.lineages.findLatestId(purchaseId)) as Purchase
   const clearance = findClearance(book, latest)
   const invoiceId = invoiceOf(book, latest.id)?.id
 
   const payments = listLotPayments(book, purchaseId)
+  // The lot's next order must not take an earlier order's charge for its own.
+  const undoneMs = undoneDeliveries?.at(-1)?.atMs ?? -1
   const attempts = listPayers(book, purchaseIds)
     .flatMap((payer) => payer.attempts)
     .filter(({ last }) =>
       last.purchaseId === undefined ? last.invoiceId === invoiceId : purchaseIds.includes(last.purchaseId),
     )
+    .filter(({ begunAtMs, last }) => last.status !== 'succeeded' || begunAtMs > undoneMs)
     .sort((one, other) => one.begunAtMs - other.begunAtMs)
   const isGone = clearance.refusal === 'void' || clearance.hold === 'lost'
   const hasCredit = purchaseIds.some((one) => (invoiceOf(book, one)?.balance ?? 0) < 0)
@@ -93,6 +99,7 @@ function viewSoldLot(state: DomainState, book: Book, purchaseId: string, withPos
     isRefundDue: isGone && (hasCredit || payments.some((one) => spareOf(book, one) > 0)),
     attempts: attempts.map((one) => viewAttempt(book, one)),
     payments: payments.map((one) => viewProviderPayment(book, one)),
+    undoneOrderIds: undoneDeliveries?.map(({ orderId }) => orderId),
   })
 }
 

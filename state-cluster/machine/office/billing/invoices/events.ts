@@ -175,6 +175,8 @@ export const paymentUndone = bookEvent('payment_undone', 264, {
   method: settlementMethod,
   cause: undoCause,
   reason: text(),
+  /** A simulated provider had reported the payment, so no money leaves. */
+  isSimulated: added(mark),
 }).concerns({ people: ['payerId'], records: ['invoiceId'] })
 
 /** The part of a credit note or a discount that belongs to one line. Negative amounts take an earlier one back. */

@@ -31,7 +31,7 @@ import { reviveDebt } from './write-off.ts'
 
 type UndoPayment = CommandOf<'undo_payment'>
 
-type Why = Pick<PaymentUndone, 'cause' | 'reason' | 'by'>
+type Why = Pick<PaymentUndone, 'cause' | 'reason' | 'by' | 'isSimulated'>
 
 export const undoPaymentCommand = declareBookCommand('undo_payment', 263, {
   invoiceId: recordId,
