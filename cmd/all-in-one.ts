@@ -19,7 +19,7 @@ import { describeDeployment } from '../deployment/backup/settings.ts'
 import { UpgradeBackup } from '../deployment/backup/upgrade-backup.ts'
 import { listFeaturesOff, warnOfFeaturesOff } from '../deployment/process/features-off.ts'
 import { readVersion } from '../deployment/process/installation.ts'
-import type { Providers } from '../deployment/process/order-providers.ts'
+import { chooseProviders, type Providers, saveProviders } from '../deployment/process/order-providers.ts'
 import { defineRole } from '../deployment/process/role.ts'
 import { deadlines, loadDeadlineMs, webDir } from '../deployment/process/settings.ts'
 import { OfficeSettings } from '../deployment/settings/office-settings.ts'
@@ -42,7 +42,7 @@ import { startAlarms } from './start/alarms.ts'
 import { type Options, sections } from './start/settings.ts'
 import { startSingleServer } from './start/single-server.ts'
 import type { StartTopology, Topology } from './start/topology.ts'
-import { startOrders } from './wiring/after-sale.ts'
+import { connectStoredSimulations, startOrders } from './wiring/after-sale.ts'
 import { formatBanner } from './wiring/banner.ts'
 import { buyersIn } from './wiring/buyer-source.ts'
 import { FollowedOrders } from './wiring/followed-orders.ts'
@@ -67,6 +67,7 @@ export const allInOne = defineRole({
         ...topology.facts,
         ...(providers && { providers }),
         ...(drill && { drill }),
+        ...(config.process.demo && { demo: true }),
       },
       stop,
     }
@@ -125,9 +126,14 @@ async function startHouse(
     readRenewalProblem: () => certificate?.problem,
     ...backups.forServer,
     traces: tracesOf('server'),
+    isDemo: config.process.demo,
+    readStoredSimulations: connectStoredSimulations(dataDir),
     ...(config.afterSale.afterSale && { orderDesk: () => orders?.desk }),
   })
   await warnOfFeaturesOff(cluster, logger)
+
+  // Otherwise `doctor` would go on reporting the providers of an earlier start.
+  if (!config.afterSale.afterSale) await saveProviders(dataDir, chooseProviders(config.afterSale))
 
   // Orders may share their databases and brokers with the original, so in drill mode they do not run at all.
   await startUnlessDrill(start, drill, options, async (start) => {

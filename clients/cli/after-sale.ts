@@ -16,7 +16,7 @@ import {
   orderSteps,
   orderWaits,
 } from '../../protocol/office/order-marks.ts'
-import { markOrder } from '../core/billing/orders.ts'
+import { markOrder, undoSimulation } from '../core/billing/orders.ts'
 import { formatAmount } from './amounts.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
@@ -33,6 +33,10 @@ interface MarkOptions extends TargetOptions {
   readonly method?: PaymentMethod
   readonly tracking?: string
   readonly reason?: string
+}
+
+interface UndoOptions extends TargetOptions {
+  readonly dryRun?: true
 }
 
 export function registerAfterSaleVerbs(program: Command, io: Io): void {
@@ -103,6 +107,37 @@ export function registerAfterSaleVerbs(program: Command, io: Io): void {
       if (target.isJson) printJson(io, retried)
       else printLine(io, `retrying ${plain(retried.id)} in ${retried.services.join(', ')}`)
     })
+  withTargetOptions(
+    verb
+      .command('undo-simulation')
+      .description(
+        'take back the simulated payments and deliveries of real lots, for good; also without --after-sale',
+      )
+      .argument('[id]', 'a sale, lot, invoice or order (default: all real lots)')
+      .option('--dry-run', 'only list the lots'),
+  )
+    .addHelpText('after', '\nExample:\n  $ martillo after-sale undo-simulation --dry-run')
+    .action((of: string | undefined, options: UndoOptions) => undoSimulated(of, options, io))
+}
+
+async function undoSimulated(of: string | undefined, options: UndoOptions, io: Io): Promise<void> {
+  const { dryRun = false } = options
+  const target = new Target(options, io)
+  const http = target.http(await target.requireManagingToken())
+  const { lots } = await undoSimulation(http, { ...(of !== undefined && { of }), dryRun })
+  if (target.isJson) return printJson(io, { lots })
+  if (lots.length === 0)
+    return printLine(io, `no real lot${of ? ` of ${plain(of)}` : ''} has a simulated payment or delivery`)
+
+  const columns = ['lot', 'title', 'payment', 'delivery'].map((title) => ({ title }))
+  const rows = lots.map(({ amount, auctionId, currency, delivery, title }) => [
+    plain(auctionId),
+    plain(title),
+    amount > 0 ? formatAmount(amount, currency) : '-',
+    delivery ? 'simulated' : '-',
+  ])
+  printLine(io, table(columns, rows))
+  printLine(io, dryRun ? 'nothing was changed' : 'these payments and deliveries are undone')
 }
 
 function buyerText({ buyerId, buyerName }: Pick<SaleOrderBody, 'buyerId' | 'buyerName'>): string {

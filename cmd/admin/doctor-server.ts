@@ -2,6 +2,7 @@
 
 import { describeDrill, type Io, Target } from '../../clients/cli/index.ts'
 import type { ServersBody } from '../../protocol/http/page-answers.ts'
+import type { SimulatedLotsBody } from '../../protocol/office/after-sale.ts'
 import { type ClearingBody, describeClearing } from '../../protocol/office/billing/clearing.ts'
 import type { UnsentRefundsBody } from '../../protocol/office/billing/payment-problems.ts'
 import type { BackupStatusBody } from '../../protocol/operating/backup.ts'
@@ -22,7 +23,7 @@ import type { Finding } from './doctor-stripe.ts'
 const responseWaitMs = 5_000
 /** The server first waits for a leader and for a commit, both of which may time out. */
 const clusterWaitMs = 20_000
-/** The search for unsent refunds reads every book. */
+/** The searches for unsent refunds and simulated lots read every book or order. */
 const searchWaitMs = 60_000
 
 const notSignedIn: Finding = {
@@ -42,10 +43,14 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
   let isRefused = false
   /** The paths for which a running server gave an error of its own, or nothing in time. */
   const failed = new Set<string>()
-  async function read<Body>(path: string, waitMs = responseWaitMs): Promise<Body | undefined> {
+  async function read<Body>(path: string, waitMs = responseWaitMs, body?: object): Promise<Body | undefined> {
     const token = new Target({ url, data }, io).managingToken
     const response = await fetch(url + path, {
-      headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
+      ...(body && { method: 'POST', body: JSON.stringify(body) }),
+      headers: {
+        ...(body && { 'content-type': 'application/json' }),
+        ...(token !== undefined && { authorization: `Bearer ${token}` }),
+      },
       signal: AbortSignal.timeout(waitMs),
     }).catch((error: Error) => {
       if (error.name === 'TimeoutError') failed.add(path)
@@ -65,6 +70,11 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
   ])
   const unsent =
     open && (await read<UnsentRefundsBody>('/unsent-refunds', searchWaitMs).catch(() => undefined))
+  const simulated =
+    open &&
+    (await read<SimulatedLotsBody>('/after-sale/undo-simulation', searchWaitMs, { dryRun: true }).catch(
+      () => undefined,
+    ))
   return [
     ...(isRefused ? [notSignedIn] : []),
     ...checks,
@@ -74,6 +84,7 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     ...(open?.incidents ?? []).map(judgeIncident),
     ...(unfinished?.work ?? []).map(judgeWork),
     ...(unsent?.refunds ?? []).map(judgeUnsentRefund),
+    ...(simulated?.lots ?? []).map(judgeSimulatedLot),
   ]
 }
 
@@ -142,6 +153,14 @@ function judgeIncident({
     : 'Please report the log line with this id, then close the incident in the office'
   const text = `${failure}. ${advice}`.replace(/\p{C}/gu, '')
   return { name: 'incident', state: held ? 'fault' : 'warning', text }
+}
+
+function judgeSimulatedLot(lot: SimulatedLotsBody['lots'][number]): Finding {
+  const { amount, auctionId, currency, delivery, title } = lot
+  const steps = [amount > 0 && `payment of ${formatMoney(amount, currency, 'en')}`, delivery && 'delivery']
+  const problem = `${title} (${auctionId}) is a real lot with a simulated ${steps.filter(Boolean).join(' and ')}`
+  const text = `${problem}. Undo that with martillo after-sale undo-simulation ${auctionId}`
+  return { name: 'simulation', state: 'warning', text: text.replace(/\p{C}/gu, '') }
 }
 
 function judgeUnsentRefund({

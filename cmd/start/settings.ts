@@ -30,6 +30,11 @@ const processSection = configSection('process', {
     scope: 'machine',
     doc: 'Minimum log level. Default: warn for `martillo start`',
   },
+  demo: {
+    is: flag().default(false),
+    scope: 'machine',
+    doc: 'Every page says that it is a demo. `--demo` sets this in its own folder, and in a new one',
+  },
   healthToken: roleSection.settings.healthToken,
   timeoutScale: roleSection.settings.timeoutScale,
 })

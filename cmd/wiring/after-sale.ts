@@ -27,7 +27,7 @@ import type { ConfigOf } from '../../lib/runtime/config.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import type { StartService } from '../../lib/runtime/services.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
-import { describeDelivery } from '../../protocol/office/after-sale.ts'
+import { describeDelivery, type SimulatedOrder } from '../../protocol/office/after-sale.ts'
 import type {
   AfterSaleOptions,
   Bus,
@@ -80,15 +80,16 @@ export async function startOrders(
   options: Options & { readonly dataDir: string; readonly isShared?: boolean },
 ): Promise<{ readonly desk: Desk; readonly providers: Providers }> {
   const { clock, config, dataDir, isShared = false, logger } = options
-  const { consumerNames, databaseNames, directBus, hasSimulated, localDesk, startEmbedded } =
-    await loadAfterSale()
+  const { consumerNames, databaseNames, directBus, localDesk, startEmbedded } = await loadAfterSale()
   const urls = new Map(databaseNames.map((name) => [name, config[settingOfDatabase(name)]]))
   const missing = databaseNames.filter((name) => urls.get(name) === undefined)
   const folder = join(dataDir, 'after-sale')
-  let simulates = wantsSimulation(config)
+  const simulates = wantsSimulation(config)
   // Reporting is optional, so embedded PostgreSQL is not started for it alone.
   const isNeeded = (name: DatabaseName): boolean =>
-    name === 'ledger' ? simulates === true || existsSync(join(folder, 'postgres')) : name !== 'reporting'
+    name === 'ledger'
+      ? simulates || (!isShared && existsSync(join(folder, 'postgres')))
+      : name !== 'reporting'
   if (missing.some(isNeeded)) {
     const server = await start({
       ...deadlines,
@@ -98,16 +99,34 @@ export async function startOrders(
       start: () => startEmbedded(folder, clock, (error) => logger.error('postgres_down', { error })),
       stop: (server) => server.stop(),
     })
-    simulates ??= (await server.hasDatabase('ledger')) && (await hasSimulated(await server.urlOf('ledger')))
     for (const name of missing) if (name !== 'ledger' || simulates) urls.set(name, await server.urlOf(name))
   }
-  const providers = chooseProviders(config, simulates)
+  const providers = chooseProviders(config)
   await saveProviders(dataDir, providers)
   const names = consumerNames.filter((name) => urls.get(name) !== undefined)
   const bus = (await openBroker(start, options, names)) ?? directBus(names)
   const urlOf = (name: DatabaseName): string => urls.get(name) as string
   const running = await startConfigured(start, options, { names, bus, urlOf, providers, isShared })
   return { desk: localDesk(running, clock), providers }
+}
+
+/** For `martillo start` without the services. Their databases then stand still, so one successful read is enough. */
+export function connectStoredSimulations(dataDir: string): () => Promise<readonly SimulatedOrder[]> {
+  const folder = join(dataDir, 'after-sale')
+  let stored: Promise<readonly SimulatedOrder[]> | undefined
+  async function read(): Promise<readonly SimulatedOrder[]> {
+    try {
+      return await (await loadAfterSale()).readStoredSimulations(folder, systemClock)
+    } catch (error) {
+      stored = undefined
+      throw error
+    }
+  }
+  return async () => {
+    if (!existsSync(join(folder, 'postgres', 'PG_VERSION'))) return []
+    stored ??= read()
+    return await stored
+  }
 }
 
 /** Resolves with undefined if no broker is configured. Only `consumers` get a queue. */
@@ -157,6 +176,7 @@ export async function startConfigured(
     books: linked?.books ?? (options.ordersPeer && remoteBooks(options.ordersPeer)),
     stripe: layout.names.includes('payments') ? await openStripe(start, options) : undefined,
     unpaid: linked?.unpaid,
+    simulatesDemo: config.providers !== 'manual',
     parties: await openParties(start, options, layout.names),
     cdcLagBytesMax: config.outboxRelay === 'cdc' ? config.cdcLagMbMax * 2 ** 20 : undefined,
     clock,

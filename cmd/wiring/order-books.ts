@@ -106,7 +106,7 @@ function nameStatus({ hold, refusal }: SoldLotView) {
 
 async function describeStanding(
   cluster: Cluster,
-  { order }: NamedOrder,
+  { order, orderId }: NamedOrder,
   firstId: string,
   lot: SoldLotView,
 ): Promise<Standing> {
@@ -146,6 +146,7 @@ async function describeStanding(
     amendment: amend(latest),
     earlierIds: ids.slice(0, firstAt),
     laterIds: ids.slice(firstAt + 1),
+    ...(lot.undoneOrderIds?.includes(orderId) && { isDeliveryUndone: true }),
     ...(charged && attempt?.kind === 'charge' && { attempt: { ...attempt, amendment: amend(charged) } }),
     ...(card && { card: { customerId: card.customerId, cardId: card.cardId, livemode: card.livemode } }),
   }

@@ -92,12 +92,10 @@ function refuseLostState({ isOldCopy, nodeId, stage }: MemberFile, dataDir: stri
   )
 }
 
-function refuseEmbeddedPostgres({ afterSale, server }: MemberOptions['config']): void {
+function refuseEmbeddedPostgres({ afterSale }: MemberOptions['config']): void {
   if (!afterSale.afterSale) return
   const names = ['orders', 'payments', 'distribution', 'delivery'] as const
-  const needsProviders =
-    wantsSimulation(afterSale) || existsSync(join(server.dataDir, 'after-sale', 'postgres'))
-  const missing = [...names, ...(needsProviders ? (['providers'] as const) : [])]
+  const missing = [...names, ...(wantsSimulation(afterSale) ? (['providers'] as const) : [])]
     .filter((name) => afterSale[`${name}DatabaseUrl`] === undefined)
     .map((name) => `MARTILLO_${name.toUpperCase()}_DATABASE_URL`)
   if (missing.length === 0) return

@@ -39,7 +39,7 @@ export const afterSaleSection = configSection(
     reportingDatabaseUrl: databaseOf('reporting'),
     providers: {
       is: choice(['manual', 'simulated']).optional(),
-      doc: 'What happens to a step of an order that has no provider: staff mark it, or it is simulated. Default: manual, but simulated with --demo, with MARTILLO_PROVIDERS_DATABASE_URL, and in a data folder that has simulated orders',
+      doc: 'What happens to a step of an order that has no provider: staff mark it, or it is simulated. Default: manual, but simulated in the demo’s own sales, and in all with MARTILLO_PROVIDERS_DATABASE_URL',
     },
     providersDatabaseUrl: databaseOf('the simulated providers; setting it turns them on'),
     ...stripeAccountSettings,

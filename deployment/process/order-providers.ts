@@ -11,16 +11,15 @@ type Config = ConfigOf<typeof afterSaleSection.settings>
 const stepNames = { payments: 'payment', distribution: 'packing', delivery: 'delivery' } as const
 export type Providers = Readonly<Record<keyof typeof stepNames, OrderProvider>>
 
-/** Undefined if the settings leave it open. A data folder that has simulated orders then goes on simulating. */
-export function wantsSimulation({ providers, providersDatabaseUrl }: Config): boolean | undefined {
-  if (providers !== undefined) return providers === 'simulated'
-  return providersDatabaseUrl === undefined ? undefined : true
+/** Whether the orders of real lots are simulated. Only the operator's settings can ask for that. */
+export function wantsSimulation({ providers, providersDatabaseUrl }: Config): boolean {
+  return providers === undefined ? providersDatabaseUrl !== undefined : providers === 'simulated'
 }
 
-export function chooseProviders(config: Config, simulates = wantsSimulation(config)): Providers {
+export function chooseProviders(config: Config): Providers {
   const choose = (url: string | undefined): OrderProvider => {
     if (url !== undefined) return 'http'
-    return simulates === true ? 'simulated' : 'staff'
+    return wantsSimulation(config) ? 'simulated' : 'staff'
   }
   return {
     payments: config.stripeKey === undefined ? choose(config.paymentsUrl) : 'stripe',
@@ -74,14 +73,13 @@ export async function examineProviders(
   dataDir: string,
 ): Promise<{ readonly state: 'well' | 'warning'; readonly text: string } | undefined> {
   const hasOrders = existsSync(dirname(pathIn(dataDir)))
-  const wanted = wantsSimulation(config)
-  if (!config.afterSale && !hasOrders && wanted !== true) return undefined
+  if (!config.afterSale && !hasOrders && !wantsSimulation(config)) return undefined
   const saved = await readSavedProviders(dataDir)
-  // A folder without the file was restored, or written by a release that always simulated.
-  const providers = chooseProviders(config, wanted ?? (saved === undefined ? hasOrders : isSimulated(saved)))
+  const providers = chooseProviders(config)
   // The server may have been started with other settings than `doctor`.
   const differs = saved !== undefined && describeProviders(saved) !== describeProviders(providers)
-  const shown = differs && wanted === undefined && !config.afterSale ? saved : providers
+  const isOpen = !config.afterSale && (config.providers ?? config.providersDatabaseUrl) === undefined
+  const shown = differs && isOpen ? saved : providers
   const when = shown === saved ? 'at the last start: ' : ''
   return { state: isSimulated(shown) ? 'warning' : 'well', text: `${when}${describeProviders(shown)}` }
 }

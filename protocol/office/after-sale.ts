@@ -7,7 +7,7 @@
 import { z } from 'zod'
 import { amount, count, instantMs, line, list } from '../values/fields.ts'
 import { paymentProviders } from './billing/card-terms.ts'
-import { paymentMethods } from './billing/invoice-terms.ts'
+import { invoiceTextLengthMax, paymentMethods } from './billing/invoice-terms.ts'
 import { positionBody } from './billing/position.ts'
 import { lotHolds, orderMarks, orderSteps, orderWaits } from './order-marks.ts'
 
@@ -145,6 +145,43 @@ export type OrderMarkRequest = z.infer<typeof orderMarkRequest>
 /** A mark with the id of its order and of the member of staff. */
 export type StaffMark = OrderMarkRequest & { readonly id: string; readonly by: string }
 export type MarkOutcome = { readonly order: SaleOrderBody } | { readonly conflict: string }
+
+/** An order of a real lot whose payment or delivery was simulated. */
+export interface SimulatedOrder {
+  readonly orderId: string
+  readonly auctionId: string
+  readonly buyerId: string
+  /** Absent for a sale from before invoices were switched on. */
+  readonly purchaseId?: string | undefined
+  readonly isDeliverySimulated: boolean
+}
+
+/** POST /after-sale/undo-simulation */
+export const undoSimulationRequest = z.object({
+  of: line(256)
+    .exactOptional()
+    .describe('The id of a sale, a lot, an invoice or an order. Default: all real lots'),
+  reason: line(invoiceTextLengthMax).exactOptional().describe('Invoices show it beside the undone payment'),
+  dryRun: z.boolean().exactOptional().describe('Lists the lots, and changes nothing'),
+})
+export type UndoSimulationRequest = z.infer<typeof undoSimulationRequest>
+
+/** 200 of POST /after-sale/undo-simulation. */
+export const simulatedLotsBody = z.strictObject({
+  lots: list(
+    z.strictObject({
+      auctionId: z.string(),
+      title: z.string(),
+      purchaseId: z.string(),
+      orderId: z.string(),
+      invoiceId: z.string().exactOptional(),
+      currency: z.string(),
+      amount: count.describe('The simulated payment. It is 0 if the lot was really paid'),
+      delivery: z.boolean().describe('Whether the delivery was simulated. A real one stays'),
+    }),
+  ),
+})
+export type SimulatedLotsBody = z.infer<typeof simulatedLotsBody>
 
 /** 200 of GET /after-sale/orders, newest first. */
 export const saleOrdersBody = z.strictObject({

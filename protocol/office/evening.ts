@@ -32,5 +32,6 @@ export const eveningBody = z.strictObject({
     .exactOptional()
     .describe('The latest announcement, unless it was taken down'),
   projector: screen,
+  demo: z.literal(true).exactOptional().describe('The sale is one of the demo’s'),
 })
 export type EveningBody = z.infer<typeof eveningBody>

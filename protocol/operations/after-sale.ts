@@ -1,5 +1,5 @@
 /**
- * Operations on after-sale orders. A deployment without after-sale responds to each with "not found".
+ * Operations on after-sale orders. A deployment without after-sale responds with "not found", except to `undoSimulation`.
  *
  * Source: docs/guides/after-sale.md; docs/internals/spec.md AFTER11, HTTP30.
  */
@@ -12,9 +12,10 @@ import {
   parkedOrdersBody,
   saleOrderBody,
   saleOrdersBody,
+  simulatedLotsBody,
 } from '../office/after-sale.ts'
 import { byDispatcher, outsideSales, plain } from './effects.ts'
-import type { Operation } from './operation.ts'
+import { decided, type Operation } from './operation.ts'
 
 const everybody = ['bidder', 'seller', 'operator'] as const
 
@@ -94,6 +95,22 @@ export const afterSaleOperations = {
     body: 'retryOrder',
     status: 200,
     answer: orderRetriedBody,
+  },
+  undoSimulation: {
+    method: 'POST',
+    path: '/after-sale/undo-simulation',
+    summary: 'Takes back the simulated payments and deliveries of real lots, for good. Real ones stay',
+    allow: ['operator'],
+    resource: 'none',
+    permission: 'orders.manage',
+    audit: byDispatcher('Undid simulated payments and deliveries', {
+      ...plain,
+      amounts: 'undone-simulation',
+    }),
+    body: 'undoSimulation',
+    status: 200,
+    answer: simulatedLotsBody,
+    refusals: [...decided, 'not_found', 'state_changed', 'limit_exceeded'],
   },
   showOrderSaga: {
     method: 'GET',

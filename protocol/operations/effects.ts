@@ -21,6 +21,8 @@ export type AmountsKind =
   | 'new-record'
   /** The payment or refund that a mark on an after-sale order records. */
   | 'order'
+  /** The simulated money that is taken back. Each sale that it reaches gets an event with its own part. */
+  | 'undone-simulation'
   | 'sale-invoiced'
   | 'sale-charged'
   /** The sum of a sale's deposits that are due back. */

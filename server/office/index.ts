@@ -11,7 +11,7 @@ import { type Engine, type Feature, type Office, openFeatures } from '../engine/
 import type { Notifications } from '../engine/jobs/notification-routes.ts'
 import { meterOrderMarks } from './after-sale/audit-amounts.ts'
 import { watchOrderServices } from './after-sale/health.ts'
-import { afterSaleHandlers, type OrderDesk } from './after-sale/routes.ts'
+import { afterSaleHandlers, type OrderDesk, type ReadStoredSimulations } from './after-sale/routes.ts'
 import { markConsignors } from './billing/bidding-consignors.ts'
 import { type Cards, createCards } from './billing/cards/cards.ts'
 import type { ChangePerson } from './billing/consignor-routes.ts'
@@ -51,6 +51,10 @@ export interface OfficeOptions {
    * Returns the client for after-sale queries, or `undefined` until it is ready. Absent if after-sale is off.
    */
   readonly orderDesk?: () => OrderDesk | undefined
+  /** For a server whose after-sale services are off. */
+  readonly readStoredSimulations?: ReadStoredSimulations
+  /** The whole deployment is a demo, which every page says. */
+  readonly isDemo?: boolean
   /** Absent if this server has no access to logs. */
   readonly searchLogs?: SearchLogs
   /** Absent if the office cannot change this server's settings. */
@@ -103,7 +107,10 @@ export const officeFeatures = [
   { routes: [unfinishedWorkHandlers], topics: unfinishedWorkTopics },
   { routes: [searchHandlers] },
   {
-    routes: [({ orderDesk }: OfficeContext) => afterSaleHandlers(orderDesk)],
+    routes: [
+      ({ orderDesk, readStoredSimulations }: OfficeContext) =>
+        afterSaleHandlers(orderDesk, readStoredSimulations),
+    ],
     policy: ({ orderDesk }: OfficeContext) => ({ meters: { order: meterOrderMarks(orderDesk) } }),
     jobs: watchOrderServices,
   },

@@ -83,6 +83,8 @@ export interface AfterSaleOptions {
   readonly parties?: { readonly [Service in Exclude<ServiceName, 'orders'>]?: Party }
   /** The kind of each provider. `simulated` starts the built-in one for a service that is not in `parties`. */
   readonly providers?: { readonly [Service in Exclude<ServiceName, 'orders'>]?: OrderProvider }
+  /** Simulates the steps without a provider for the orders of the demo's sales, and for no others. It needs `books`. */
+  readonly simulatesDemo?: boolean
   /** Decides the built-in provider's replies. Default: every request succeeds. */
   readonly decide?: (request: Request) => Reply
   /** Called for each event that a service has committed. */
@@ -198,6 +200,9 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
   return running
 }
 
+/** Its replies never vary, so it needs no database. */
+const demoParty: Party = { ask: async (requests) => requests.map(allDone) }
+
 /** A service's tables and its provider, and the way in which it follows the books. */
 async function chooseOwnOptions(
   start: StartService,
@@ -219,15 +224,23 @@ async function chooseOwnOptions(
     parties?.[name] ?? (provider === 'simulated' ? await startBuiltInParty(start, options) : undefined)
   const migrations = name === 'payments' ? paymentsMigrations : goodsMigrations
   if (books === undefined) return { migrations, party, provider }
+
+  const ofDemo = options.simulatesDemo ? demoParty : undefined
   if (name !== 'payments')
-    return { migrations, party: new Gate(books, party, clock), provider: party ? provider : 'staff' }
+    return {
+      migrations,
+      party: new Gate(books, { usual: party, ofDemo }, clock),
+      provider: party ? provider : 'staff',
+      demoProvider: !party && ofDemo ? 'simulated' : undefined,
+    }
 
   const bank = stripe ?? (party && wrapParty(provider === 'simulated' ? 'simulated' : 'http', party))
   return {
     migrations,
     onPublish: noteUnreported,
-    party: new Collector(books, bank, clock),
+    party: new Collector(books, { usual: bank, ofDemo: ofDemo && wrapParty('simulated', ofDemo) }, clock),
     provider: bank?.name ?? 'staff',
+    demoProvider: !bank && ofDemo ? 'simulated' : undefined,
   }
 }
 

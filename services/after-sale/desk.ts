@@ -5,13 +5,14 @@
  */
 import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
 import { withDeadline } from '../../lib/runtime/services.ts'
-import type { StaffMark } from '../../protocol/office/after-sale.ts'
+import type { SaleOrderBody, StaffMark } from '../../protocol/office/after-sale.ts'
+import { isOfDemo } from '../../protocol/sales/demo.ts'
 import { type ConsumerName, type Running, serviceNames } from './after-sale.ts'
 import { collectHealth } from './health.ts'
 import { CallError } from './kit/http-client.ts'
 import type { Peer } from './kit/peers.ts'
 import { markOrder, serviceOfStep } from './marks.ts'
-import { addProviders, includesSimulation, watchProviders } from './providers.ts'
+import { addProviders, includesSimulation, type StepProviders, watchProviders } from './providers.ts'
 import { queries } from './queries.ts'
 
 type Query = keyof typeof queries
@@ -25,16 +26,22 @@ function deskOn(transport: Transport, clock: Clock) {
   const ask = <Name extends Query>(service: ConsumerName, query: Name, args: ArgsOf<Name>) =>
     transport(service, query, args) as ReturnType<(typeof queries)[Name]>
   const readCurrent = watchProviders((step) => ask(serviceOfStep[step], 'provider', null), clock)
+  const readForDemo = watchProviders((step) => ask(serviceOfStep[step], 'demoProvider', null), clock)
+  const withProviders = async (order: SaleOrderBody, current: StepProviders) =>
+    addProviders(order, isOfDemo(order) ? { ...current, ...(await readForDemo()) } : current)
   async function readOrder(id: string) {
     const [order, current] = await Promise.all([ask('orders', 'order', id), readCurrent()])
-    return order && addProviders(order, current)
+    return order && (await withProviders(order, current))
   }
   return {
     order: readOrder,
     async orders(wanted: ArgsOf<'orders'>) {
       const [orders, current] = await Promise.all([ask('orders', 'orders', wanted), readCurrent()])
-      return orders.map((order) => addProviders(order, current))
+      return await Promise.all(orders.map((order) => withProviders(order, current)))
     },
+    /** The real lots' orders that have a simulated step. Undefined while the operator has all orders simulated. */
+    simulated: async () =>
+      includesSimulation(await readCurrent()) ? undefined : await ask('orders', 'simulated', null),
     mark: (mark: StaffMark) =>
       markOrder(
         { readOrder, answerTask: (service, answer) => ask(service, 'answerTask', answer) },

@@ -11,6 +11,7 @@ import { RequestError } from './kit/http-server.ts'
 import { readOrders, readStuck } from './kit/tables.ts'
 import { answerTask, taskAnswer } from './marks.ts'
 import { readOrderRecords, wantedRecords } from './orders/report.ts'
+import { listSimulatedOrders } from './orders/simulated.ts'
 import { answerOffer, offersOf } from './orders/unpaid.ts'
 import { showOrders } from './orders/views.ts'
 import { dismissLateChange, listLateChanges } from './orders/waits.ts'
@@ -84,6 +85,8 @@ export const queries = {
     return true
   }),
   provider: query(withProvider, z.null(), async ({ provider }) => provider),
+  demoProvider: query(withProvider, z.null(), async ({ demoProvider }) => demoProvider),
+  simulated: query(['orders'], z.null(), ({ reader }) => listSimulatedOrders(reader)),
   answerTask: query(withProvider, taskAnswer, (service, answer, _, { books }) =>
     answerTask(service, answer, books),
   ),

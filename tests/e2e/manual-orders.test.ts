@@ -169,7 +169,7 @@ test.skipIf(!hasPostgres)(
 )
 
 test.skipIf(!hasPostgres)(
-  'AFTER31 a data folder of 0.3.0 goes on simulating, says so, and can stop',
+  'AFTER31 a data folder of 0.3.0 stops simulating, and its simulated order can be undone',
   async () => {
     const release = keptReleases().find(({ version }) => version === '0.3.0')
     const dataDir = newFolder()
@@ -185,13 +185,14 @@ test.skipIf(!hasPostgres)(
     const providers = { payment: 'simulated', packing: 'simulated', delivery: 'simulated' }
     const simulated = { state: 'delivered', simulated: true, providers }
     house = await start(dataDir)
-    const next = await sell(house, token)
-    await expect.poll(() => read(next), patience).toMatchObject(simulated)
-    expect(await run(house, 'doctor')).toMatch(/^warn +orders .*payment, packing and delivery simulated/m)
-    await house.stop()
-
-    house = await start(dataDir, { env: { MARTILLO_PROVIDERS: 'manual' } })
     expect(await read(await sell(house, token))).toMatchObject({ state: 'created', waitsForStaff: true })
-    for (const id of [old, next]) expect(await read(id)).toMatchObject(simulated)
+    expect(await read(old)).toMatchObject(simulated)
+
+    await run(house, 'house', 'configure', '--upgrade')
+    await expect
+      .poll(() => run(house, 'doctor'), patience)
+      .toMatch(/^warn +simulation +A clock .* payment of \$5.00 and delivery/m)
+    await run(house, 'after-sale', 'undo-simulation')
+    await expect.poll(() => read(old), patience).toMatchObject({ state: 'cancelled' })
   },
 )

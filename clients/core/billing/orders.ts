@@ -1,8 +1,17 @@
 /** HTTP calls with which staff move an after-sale order on. */
-import type { OrderMarkRequest, SaleOrderBody } from '../../../protocol/office/after-sale.ts'
+import type {
+  OrderMarkRequest,
+  SaleOrderBody,
+  SimulatedLotsBody,
+  UndoSimulationRequest,
+} from '../../../protocol/office/after-sale.ts'
 import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http/http.ts'
 
 /** Marks a step that has no provider. Repeating a mark changes nothing. */
 export const markOrder = (http: HouseHttp, id: string, mark: OrderMarkRequest): Promise<SaleOrderBody> =>
   callRoute(http, 'POST /after-sale/orders/:id/mark', { id, body: mark })
+
+/** Takes back the simulated payments and deliveries of real lots. With `dryRun`, it only lists the lots. */
+export const undoSimulation = (http: HouseHttp, body: UndoSimulationRequest): Promise<SimulatedLotsBody> =>
+  callRoute(http, 'POST /after-sale/undo-simulation', { body })

@@ -93,6 +93,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Imported results': 'Importó resultados',
   'Set off credit against a debt': 'Compensó una deuda con saldo a favor',
   'Marked an order': 'Marcó un pedido',
+  'Undid simulated payments and deliveries': 'Anuló pagos y entregas simulados',
   'Imported guests': 'Importó invitados',
   'Sent an invitation': 'Envió una invitación',
   'Created a sign-in link': 'Creó un enlace de acceso',

@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact'
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
+import { isOfDemo } from '../../../protocol/sales/demo.ts'
 import { buildPath } from '../../core/api/call.ts'
 import { findAuction } from '../base/auction-lookup.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
@@ -16,6 +17,7 @@ import { sentenceOf } from '../base/words.ts'
 import { DownloadButton } from '../documents/download-button.tsx'
 import { NextAction } from './next-action.tsx'
 import { OrderView } from './order-view.tsx'
+import { UndoSimulationButton } from './undo-simulation.tsx'
 import './orders.css'
 
 export function OrderPage({ id }: { readonly id: string }): JSX.Element {
@@ -54,6 +56,10 @@ function Order({ order }: { readonly order: SaleOrderBody }): JSX.Element {
   const { auctionId, invoiceId, item, sellerId, title = item } = order
   const { id: readerId, roles = [] } = useApp().identity ?? {}
   const isStaff = roles.includes('operator') || (roles.includes('seller') && readerId === sellerId)
+  const mayHaveSimulation =
+    !isOfDemo(order) &&
+    order.state !== 'cancelled' &&
+    Object.values(order.providers ?? {}).includes('simulated')
   const auction = useLive((http) => findAuction(http, auctionId), [auctionId]).data
   return (
     <>
@@ -81,6 +87,7 @@ function Order({ order }: { readonly order: SaleOrderBody }): JSX.Element {
             </>
           )}
           <a class="button" href={hashOf({ page: 'auction', id: auctionId })}>{t`View auction`}</a>
+          {mayHaveSimulation && <UndoSimulationButton of={order.id} />}
         </div>
       </section>
       {isStaff && order.waitsFor !== undefined && (

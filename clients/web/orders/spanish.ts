@@ -1,5 +1,11 @@
 /** Spanish for after-sale orders: their steps, their holds and the office's list. */
 export const spanish: Readonly<Record<string, string>> = {
+  'Undo the simulation': 'Anular la simulación',
+  'No real lot here has a simulated payment or delivery.':
+    'Ningún lote real tiene aquí un pago o una entrega simulados.',
+  'Take back the simulated payment and delivery of {0}? Real ones stay. This is final.':
+    '¿Anular el pago y la entrega simulados de {0}? Los reales se mantienen. Es definitivo.',
+  'The simulation is undone.': 'La simulación está anulada.',
   'Mark as paid': 'Marcar como pagado',
   'Mark as packed': 'Marcar como embalado',
   'Mark as delivered': 'Marcar como entregado',

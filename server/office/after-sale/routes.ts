@@ -16,6 +16,7 @@ import type {
   ParkedOrdersBody,
   SaleOrderBody,
   SaleOrdersBody,
+  SimulatedOrder,
   StaffMark,
 } from '../../../protocol/office/after-sale.ts'
 import type { OrderWait } from '../../../protocol/office/order-marks.ts'
@@ -30,6 +31,7 @@ import type { OrderRecordSource } from '../reports/order-export.ts'
 import type { OrderHealthSource } from './health.ts'
 import { nameBuyers } from './order-names.ts'
 import { refuseMark } from './policy.ts'
+import { undoSimulation } from './undo-simulation.ts'
 
 /** A filter for orders. An absent field matches all. */
 export interface WantedOrders {
@@ -63,11 +65,17 @@ export interface OrderDesk extends OrderHealthSource, OrderRecordSource {
   }): Promise<OfferBody | undefined>
   mark(mark: StaffMark): Promise<MarkOutcome | undefined>
   retry(id: string): Promise<OrderRetriedBody | undefined>
+  /** Undefined while the operator has all orders simulated. */
+  simulated(): Promise<readonly SimulatedOrder[] | undefined>
 }
+
+/** Reads the simulated orders that the data folder keeps from an earlier start. */
+export type ReadStoredSimulations = () => Promise<readonly SimulatedOrder[]>
 
 /** `desk` returns `undefined` until the services have started. Without `desk`, after-sale is disabled. */
 export function afterSaleHandlers(
   desk: (() => OrderDesk | undefined) | undefined,
+  readStored: ReadStoredSimulations = async () => [],
 ): Pick<Handlers, keyof typeof afterSaleOperations> {
   const asked = async (ask: (desk: OrderDesk) => Promise<HttpAnswer>): Promise<HttpAnswer> => {
     if (desk === undefined) return noOrder('orders are not enabled: start the server with `--after-sale`')
@@ -106,6 +114,10 @@ export function afterSaleHandlers(
       ),
     retryOrder: ({ params }) =>
       byId(params['id'], 'no order with this id is parked', (found, id) => found.retry(id)),
+    undoSimulation: async (call, body) =>
+      desk === undefined
+        ? undoSimulation(call, body, await readStored())
+        : asked(async (found) => undoSimulation(call, body, await found.simulated())),
     showOrderSaga: ({ params }) =>
       byId(params['id'], 'reporting has no events of this order', (found, id) => found.saga(id)),
     showOrderTotals: ({ query }) =>

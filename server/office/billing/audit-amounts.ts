@@ -2,6 +2,7 @@
 
 import { groupBy, pick, sumBy } from 'es-toolkit'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
+import type { SimulatedLotsBody } from '../../../protocol/office/after-sale.ts'
 import type { CustomerTransferBody } from '../../../protocol/office/billing/customers.ts'
 import type { InvoiceBody, PaymentBody } from '../../../protocol/office/billing/invoices.ts'
 import type { PeopleMergedBody } from '../../../protocol/office/identity.ts'
@@ -153,6 +154,13 @@ export const billingMeters: Omit<Meters, keyof typeof engineMeters | 'order'> = 
   }),
   transfer: meterTransfer(false),
   'undone-transfer': meterTransfer(true),
+  'undone-simulation': async () => async (response) => {
+    const byBook = groupBy((response as SimulatedLotsBody).lots, ({ purchaseId }) => findHomeId(purchaseId))
+    return Object.entries(byBook).map(([home, lots]) => ({
+      home,
+      amounts: listChanges({ paid: sumBy(lots, ({ amount }) => amount) }, { paid: 0 }),
+    }))
+  },
   merge: async () => async (response) =>
     (response as PeopleMergedBody).sales.map(({ saleId }) => ({ home: saleId, amounts: [] })),
 }

@@ -2,6 +2,7 @@
 
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { EveningBody } from '../../../protocol/office/evening.ts'
+import { isOfDemo } from '../../../protocol/sales/demo.ts'
 import type { Command, SaleView } from '../../../state-cluster/index.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
 import type { ServerConfig } from '../../engine/config.ts'
@@ -25,13 +26,14 @@ export function eveningHandlers(config: Pick<ServerConfig, 'smtpUrl'>) {
   } satisfies Partial<Handlers>
 }
 
-function show({ evening = {} }: SaleView): HttpAnswer {
-  const { announcement, projector = 'totals' } = evening
-  if (announcement === undefined) return jsonAnswer(200, { projector } satisfies EveningBody)
+function show(sale: SaleView): HttpAnswer {
+  const { announcement, projector = 'totals' } = sale.evening ?? {}
+  const always = { projector, ...(isOfDemo(sale) && { demo: true as const }) }
+  if (announcement === undefined) return jsonAnswer(200, always satisfies EveningBody)
   const { atMs: at, lot, text, untilMs: until } = announcement
   return jsonAnswer(200, {
     announcement: { text, at, until, ...(lot && { lot }) },
-    projector,
+    ...always,
   } satisfies EveningBody)
 }
 

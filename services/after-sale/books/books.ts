@@ -62,6 +62,8 @@ export interface PurchaseState {
   readonly isSuperseded?: boolean
   /** An earlier order has left its payment to this one. */
   readonly wasPaidEarlier?: boolean
+  /** Staff have undone this order's simulated delivery, so the lot belongs to a later order. */
+  readonly isDeliveryUndone?: boolean
   readonly mayLeave: boolean
   /** Why the lot does not count as paid, even if it is released or has left. */
   readonly hold?: LotHold | undefined

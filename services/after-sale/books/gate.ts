@@ -8,7 +8,14 @@ import type { Clock } from '../../../lib/runtime/clock.ts'
 import { holdReasons } from '../../../protocol/office/order-marks.ts'
 import { callsAtOnce } from '../kit/http-client.ts'
 import type { Migration } from '../kit/migrations.ts'
-import type { Host, Party, Reply, Request } from '../kit/party.ts'
+import {
+  chooseProvider,
+  type Host,
+  type Party,
+  type ProviderChoice,
+  type Reply,
+  type Request,
+} from '../kit/party.ts'
 import type { Facts, Order } from '../schema/events.ts'
 import type { OrderAccounting, Standing } from './books.ts'
 import { hasHeard, parkOnce, unknown, waitFor } from './replies.ts'
@@ -71,17 +78,16 @@ interface Cleared {
 export class Gate implements Party {
   readonly requestsMax: number
   readonly #books: OrderAccounting
-  /** Undefined if staff mark the step. */
-  readonly #provider: Party | undefined
+  readonly #providers: ProviderChoice<Party>
   readonly #waker: Waker
   /** Each round of tasks has its own. */
   #host: Host | undefined
 
-  constructor(books: OrderAccounting, provider: Party | undefined, clock: Clock) {
+  constructor(books: OrderAccounting, providers: ProviderChoice<Party>, clock: Clock) {
     this.#books = books
-    this.#provider = provider
+    this.#providers = providers
     this.#waker = new Waker(books, clock)
-    this.requestsMax = provider?.requestsMax ?? 2 * callsAtOnce
+    this.requestsMax = providers.usual?.requestsMax ?? 2 * callsAtOnce
   }
 
   async prepare(host: Host): Promise<boolean> {
@@ -103,20 +109,21 @@ export class Gate implements Party {
 
   async #decide(request: Request): Promise<Reply | Cleared> {
     const { facts, state } = request
+    const hasProvider = chooseProvider(this.#providers, request) !== undefined
     const isLeaving = state !== 'unpreparing'
     if (isLeaving && !facts.isAsked && hasHeard(request, 'OrderWithdrawn'))
       return { answer: 'refused', reason: facts.reason ?? 'the sale was undone' }
-    if (!isLeaving) return this.#provider ? { request } : waitFor('mark')
+    if (!isLeaving) return hasProvider ? { request } : waitFor('mark')
 
-    const standing = await this.#consultBooks(request)
-    if (facts.isAsked) return this.#provider ? { request } : waitFor('mark')
+    const standing = await this.#consultBooks(request, hasProvider)
+    if (facts.isAsked) return hasProvider ? { request } : waitFor('mark')
 
     const timeline = this.#waker.seen?.timeline ?? ''
     const parked = parkAfterRestore(request, standing, timeline)
     if (parked !== undefined) return parked
     const collectedIn = 'isHandedOver' in standing && standing.isHandedOver ? timeline : null
     if (findObstacle(facts, standing) !== undefined) return waitFor('clearance', { collectedIn })
-    if (this.#provider === undefined) return waitFor('mark', { collectedIn })
+    if (!hasProvider) return waitFor('mark', { collectedIn })
 
     const amendment = 'amendment' in standing ? standing.amendment : undefined
     return { request, news: { isAsked: true, ...(amendment && { amendment }) } }
@@ -127,14 +134,15 @@ export class Gate implements Party {
       news ? { orderId, state, facts: news } : [],
     )
     if (notes.length > 0) await host.note(notes)
-    return await (this.#provider as Party).ask(cleared.map(toProviderRequest))
+    const { ofDemo, usual = ofDemo } = this.#providers
+    return await (usual as Party).ask(cleared.map(toProviderRequest))
   }
 
   /** The desk is warned of a shipment before the last look at the books, so that it cannot hand the lot over unawares. */
-  async #consultBooks(request: Request): Promise<Standing> {
+  async #consultBooks(request: Request, hasProvider: boolean): Promise<Standing> {
     const { facts, state } = request
     const first = await readStandingOf(this.#books, request)
-    if (state !== 'delivering' || this.#provider === undefined || !('shipment' in first)) return first
+    if (state !== 'delivering' || !hasProvider || !('shipment' in first)) return first
 
     const { payerId, purchaseId } = first
     const record = (status: 'with_carrier' | 'failed') =>

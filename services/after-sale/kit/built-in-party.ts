@@ -27,16 +27,6 @@ export interface BuiltInPartyOptions {
   readonly decide: (request: Request) => Reply
 }
 
-/** Whether the built-in provider has ever answered a request with this database. */
-export async function hasSimulated(url: string): Promise<boolean> {
-  const database = new Database({ url, migrations: [tables] })
-  try {
-    return (await database.rows('select 1 from acts limit 1')).length > 0
-  } finally {
-    await database.close()
-  }
-}
-
 export class BuiltInParty implements Party {
   readonly #database: Database
   readonly #options: BuiltInPartyOptions

@@ -46,6 +46,7 @@ export const ownTypes = [
   'SaleUndone',
   'LotCollected',
   'CollectionUndone',
+  'DeliveryUndone',
   'CommandRejected',
 ] as const
 export type OwnType = (typeof ownTypes)[number]

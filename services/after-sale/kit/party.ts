@@ -5,6 +5,7 @@
  * no reply, and relies on this so that nothing is done twice.
  */
 import type { OrderDelivery, OrderProvider } from '../../../protocol/office/after-sale.ts'
+import { isOfDemo } from '../../../protocol/sales/demo.ts'
 import type { Facts } from '../schema/events.ts'
 import type { Share } from './partitions.ts'
 import type { Session } from './session.ts'
@@ -56,6 +57,17 @@ export function partyOf(requestsMax: number, ask: (request: Request) => Promise<
     },
   }
 }
+
+/** A service's provider, or none if staff mark its step. `ofDemo` gets the orders of the demo's sales and no others. */
+export interface ProviderChoice<Provider> {
+  readonly usual: Provider | undefined
+  readonly ofDemo?: Provider | undefined
+}
+
+export const chooseProvider = <Provider>(
+  { ofDemo, usual }: ProviderChoice<Provider>,
+  { facts }: Request,
+): Provider | undefined => usual ?? (isOfDemo(facts.order) ? ofDemo : undefined)
 
 /** The fact that records who carried out the task of this state. Refunds and returns to stock have none. */
 export function creditStep(state: string, provider: OrderProvider): Facts {

@@ -15,6 +15,7 @@ import type { Logger } from '../../../lib/runtime/logger.ts'
 import { Loop } from '../../../lib/runtime/loop.ts'
 import { withDeadline } from '../../../lib/runtime/services.ts'
 import type { OrderProvider } from '../../../protocol/office/after-sale.ts'
+import { isOfDemo } from '../../../protocol/sales/demo.ts'
 import { type Bus, ConsumerAway } from '../bus/bus.ts'
 import { type Envelope, shortType } from '../schema/events.ts'
 import { type AnsweredTask, Batch, type Saved } from './batch.ts'
@@ -42,6 +43,8 @@ export interface ServiceOptions {
   readonly party?: Party | undefined
   /** The kind of `party`. Default: `http`. */
   readonly provider?: OrderProvider | undefined
+  /** The kind of `party` for the orders of the demo's sales, if it differs. */
+  readonly demoProvider?: OrderProvider | undefined
   /** If set, the relay reads the write-ahead log, and may lag by this many bytes. */
   readonly cdcLagBytesMax?: number | undefined
   /** Writes more in the transaction that publishes these events, and changes these orders. */
@@ -290,10 +293,19 @@ export class Service {
     return party === undefined ? 'staff' : provider
   }
 
+  /** Who carries out the tasks of the demo's orders. */
+  get demoProvider(): OrderProvider {
+    return this.#options.demoProvider ?? this.provider
+  }
+
+  #findProvider({ facts }: OrderRow): OrderProvider {
+    return isOfDemo(facts.order) ? this.demoProvider : this.provider
+  }
+
   /** Whether staff carry out this order's task. They always handle the money of an order that a command started. */
-  isForStaff({ facts }: OrderRow): boolean {
-    const isUnbooked = this.#options.machine.name === 'payments' && facts.order?.commandId !== undefined
-    return this.provider === 'staff' || isUnbooked
+  isForStaff(row: OrderRow): boolean {
+    const isUnbooked = this.#options.machine.name === 'payments' && row.facts.order?.commandId !== undefined
+    return this.#findProvider(row) === 'staff' || isUnbooked
   }
 
   /** Recently changed orders that have not settled. */
@@ -530,7 +542,7 @@ export class Service {
         orderId,
         state,
         answer: 'done',
-        facts: Object.assign(creditStep(state, this.provider), reply.facts),
+        facts: Object.assign(creditStep(state, this.#findProvider(row)), reply.facts),
       }
     if (reply.answer === 'deferred') return { orderId, state, ...reply }
     if (reply.answer === 'refused')

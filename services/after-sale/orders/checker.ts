@@ -18,6 +18,7 @@ import type { Session } from '../kit/session.ts'
 import { type OrderRow, readOrders } from '../kit/tables.ts'
 import type { Envelope } from '../schema/events.ts'
 import { findHold, findLateChange, findWait, isCollected } from './progress.ts'
+import { replaceOrder } from './replace-order.ts'
 import { type KnownWait, readWaits, writeWaits } from './waits.ts'
 
 /** `checked` has the place in the books' feed. An order can be in `unchecked` several times, so a change during its check is not lost. */
@@ -91,6 +92,11 @@ async function check(
   const hold = findHold(row, standing)
   const wait = { orderId: row.orderId, waitsFor: findWait(row, hold), hold }
   if (!('purchaseId' in standing)) return wait
+
+  if (standing.isDeliveryUndone) {
+    if (row.state === 'delivered') await replaceOrder(orders, row, standing, clock.nowMs())
+    return wait
+  }
 
   const { payerId, purchaseId } = standing
   const status = findUnreported(row, standing)

@@ -26,7 +26,8 @@ export function withEarlierCorrections(
         return standing
 
       const others = await database.rows<OtherOrder>(
-        `select purchase_id as "purchaseId", position('"OrderDelivered"' in coalesce(path::text, '')) > 0 as "isDelivered"
+        `select purchase_id as "purchaseId", position('"OrderDelivered"' in coalesce(path::text, '')) > 0
+           and position('"DeliveryUndone"' in path::text) = 0 as "isDelivered"
          from purchases left join orders using (order_id) where auction_id = $1 and order_id <> $2`,
         [named.order.auctionId, named.orderId],
       )

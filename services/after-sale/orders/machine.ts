@@ -38,6 +38,7 @@ export const orders = defineMachine({
     SaleReplaced: stay('OrderAmended'),
     LotCollected: stay('OrderCollected'),
     CollectionUndone: stay('OrderResumed'),
+    DeliveryUndone: { delivered: { to: 'cancelled', says: 'OrderCancelled' } },
     SaleUndone: {
       created: { to: 'created', says: withdrawn },
       paid: { to: 'paid', says: withdrawn },
@@ -71,6 +72,8 @@ export const orders = defineMachine({
       prepared: 'early',
       returning: { to: 'cancelled', says: 'OrderCancelled' },
       delivered: { to: 'cancelled', says: 'OrderCancelled' },
+      // The order was recalled, and then its simulated delivery was undone.
+      cancelled: 'ignored',
     },
   },
   settled: ['delivered', 'cancelled', 'rejected'],

@@ -104,6 +104,7 @@ function describeBooks(state: string, standing: PurchaseState): Partial<SaleOrde
   const due = measureAsked(standing)
   const { invoiceId, isReleased, position, shipment, title } = standing
   // The bill of a later order may be another person's.
+  if (standing.isDeliveryUndone) return { title }
   if (standing.isSuperseded !== undefined) return { due, title }
   const unpaidReason = state === 'created' && explainUnpaid(standing)
   return {

@@ -8,7 +8,15 @@ import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { OrderAccounting } from '../books/books.ts'
 import { Waker } from '../books/waker.ts'
 import { callsAtOnce } from '../kit/http-client.ts'
-import { type Host, type Party, partyOf, type Reply, type Request } from '../kit/party.ts'
+import {
+  chooseProvider,
+  type Host,
+  type Party,
+  type ProviderChoice,
+  partyOf,
+  type Reply,
+  type Request,
+} from '../kit/party.ts'
 import { readOrders } from '../kit/tables.ts'
 import type { Order } from '../schema/events.ts'
 import { fenceProvider, type PaymentProvider } from './provider.ts'
@@ -23,13 +31,16 @@ const stripeTasksAtOnce = 25
 export class Collector implements Party {
   readonly requestsMax: number
   readonly #parts: Pick<Task, 'books' | 'provider' | 'clock'>
+  readonly #providers: ProviderChoice<PaymentProvider>
   #payments: Host | undefined
   readonly #waker: Waker
   #mayHaveReports = false
   /** An order has ended, so another order of its lot may go on. */
   #hasEnded = false
 
-  constructor(books: OrderAccounting, provider: PaymentProvider | undefined, clock: Clock) {
+  constructor(books: OrderAccounting, providers: ProviderChoice<PaymentProvider>, clock: Clock) {
+    const provider = providers.usual
+    this.#providers = providers
     this.#parts = { books, provider, clock }
     this.#waker = new Waker(books, clock)
     this.requestsMax = provider?.name === 'stripe' ? stripeTasksAtOnce : 2 * callsAtOnce
@@ -60,7 +71,7 @@ export class Collector implements Party {
 
   #carryOut(request: Request): Promise<Reply> {
     const { isHeld, reader } = this.#payments as Host
-    const { provider } = this.#parts
+    const provider = chooseProvider(this.#providers, request)
     const task: Task = {
       ...this.#parts,
       provider: provider && fenceProvider(provider, isHeld),

@@ -143,7 +143,10 @@ async function findFate(
   row: OrderRow,
 ): Promise<'live' | 'void' | 'forgotten'> {
   const earlier = row.facts.order as Order
-  const { status } = await books.readStanding({ orderId: row.orderId, order: earlier })
+  const standing = await books.readStanding({ orderId: row.orderId, order: earlier })
+  const { status } = standing
+  // Such an order holds nothing up. The order that replaced it answers for the lot.
+  if ('purchaseId' in standing && standing.isDeliveryUndone) return 'live'
   if (status === 'void' || hasHeard(row, 'OrderWithdrawn')) return 'void'
   if (status !== 'off' && status !== 'missing') return 'live'
   if (timeline !== '') return 'forgotten'

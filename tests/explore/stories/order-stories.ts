@@ -38,7 +38,7 @@ const markAndBounce = [
   { name: 'markNextStep', lot: '1' },
 ]
 
-/** Ann's cheque bounces, so packing is refused until staff release the lot. It is collected by mistake, corrected and delivered. */
+/** Ann's cheque bounces, so packing is refused until staff release the lot. It is collected by mistake, corrected and delivered for good. */
 export const dayWithMarks: SavedStory = {
   title: 'a day with marks by staff',
   moves: writeStory([
@@ -51,6 +51,7 @@ export const dayWithMarks: SavedStory = {
     { name: 'correctPrice', lot: '1', fixed: { price: 11_000 } },
     { name: 'payAtDesk' },
     { name: 'markNextStep', lot: '1' },
+    { name: 'undoSimulation', fixed: { of: undefined, dryRun: false } },
   ]),
   refused: ['markNextStep'],
   rules: [

@@ -23,6 +23,7 @@ import {
   StatusPill,
 } from '../../invoices/invoice-parts.tsx'
 import { describeLine } from '../../invoices/words.ts'
+import { UndoSimulationButton } from '../../orders/undo-simulation.tsx'
 import { DebtWarning } from '../../staff/debt-warning.tsx'
 import { type SnapshotControls, useSnapshotDialog } from '../../staff/dialog-host.tsx'
 import { Menu } from '../../staff/menu.tsx'
@@ -221,6 +222,9 @@ function MoneyActions({ invoice, open }: ActionsProps): JSX.Element {
           />
         )}
         <DisputedPaymentButton invoice={invoice} />
+        {invoice.funds?.some(({ amount, provider }) => provider === 'simulated' && amount > 0) && (
+          <UndoSimulationButton of={invoice.id} />
+        )}
         {invoice.payUrl !== undefined && (
           <>
             <ActionButton label={t`Show a code to pay by card`} onPress={open({ form: 'code' })} />

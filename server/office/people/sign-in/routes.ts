@@ -33,6 +33,7 @@ const signInCodesMax = 100
 interface SignInContext {
   /** Present if the after-sale services are on. */
   readonly orderDesk?: unknown
+  readonly isDemo?: boolean
   readonly config: ServerConfig
   readonly admission: Admission
   readonly clock: Clock
@@ -66,6 +67,7 @@ export function signInHandlers(context: SignInContext) {
           cards: features.map(featureNameOf).includes('cards'),
         }),
         ...(context.orderDesk !== undefined && { orders: true }),
+        ...(context.isDemo && { demo: true }),
         required,
         ...(context.config.publicUrl !== undefined && { publicUrl: context.config.publicUrl }),
         organisation: {

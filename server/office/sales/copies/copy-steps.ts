@@ -2,6 +2,7 @@
 
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { letterKinds } from '../../../../protocol/office/billing/letter-terms.ts'
+import { isOfDemo } from '../../../../protocol/sales/demo.ts'
 import { belongsTo, formatPracticeGuestId } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, type Command, type Rejected, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
@@ -62,7 +63,8 @@ async function copySettings(cluster: Cluster, work: Copying) {
     saleId: to,
     sender,
     from,
-    sellerId: sale.sellerId,
+    // A copy of the demo's sale is a real one.
+    sellerId: isOfDemo(sale) ? sender.subject : sale.sellerId,
     giving,
     terms: copySaleTerms(sale.terms, wishes, askedAtMs, await findZone(cluster, sale)),
   })

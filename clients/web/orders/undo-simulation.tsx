@@ -1,0 +1,24 @@
+/** Lets an operator take back the simulated payments and deliveries of an invoice or an order. */
+import type { JSX } from 'preact'
+import { undoSimulation } from '../../core/billing/orders.ts'
+import { t } from '../base/text.ts'
+import { useApp } from '../base/ui/app-context.ts'
+import { ActionButton } from '../base/ui/form.tsx'
+
+export function UndoSimulationButton({ of }: { readonly of: string }): JSX.Element | null {
+  const app = useApp()
+  if (app.identity?.roles.includes('operator') !== true) return null
+
+  const label = t`Undo the simulation`
+  async function undo(): Promise<void> {
+    const { lots } = await undoSimulation(app.http, { of, dryRun: true })
+    if (lots.length === 0) return app.say(t`No real lot here has a simulated payment or delivery.`, 'good')
+
+    const titles = lots.map(({ title }) => title).join(', ')
+    const question = t`Take back the simulated payment and delivery of ${titles}? Real ones stay. This is final.`
+    if (!(await app.ask(question, label))) return
+    await undoSimulation(app.http, { of })
+    app.say(t`The simulation is undone.`, 'good')
+  }
+  return <ActionButton label={label} onPress={undo} />
+}
