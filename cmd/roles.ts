@@ -95,7 +95,7 @@ const start: RoleEntry = {
       setting: 'afterSale',
     },
     { flags: '--drill', doc: 'send, charge, ship and back up nothing', setting: 'drill' },
-    { flags: '--demo', doc: 'run demo sales with sample pictures and simulated bidders' },
+    { flags: '--demo', doc: 'run demo sales with simulated bidders, by default in ./demo-data' },
   ],
   load: async () => (await import('./all-in-one.ts')).allInOne,
 }

@@ -6,6 +6,7 @@
  * Source: docs/reference/protocol.md, "Command line".
  */
 
+import { resolve } from 'node:path'
 import { CliFailure, exitCodes, type Io, operatorLink, playDemo } from '../../clients/cli/index.ts'
 import { fetchFromSelf } from '../../deployment/certificates/own-fetch.ts'
 import { planDomain } from '../../deployment/certificates/settings.ts'
@@ -15,6 +16,7 @@ import { listLanAddresses } from '../../lib/runtime/lan-addresses.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
 import type { StartProgress } from '../../state-cluster/index.ts'
 import { listOtherVariables, type RoleName, roles } from '../roles.ts'
+import { lendToken, planDemo, takeTokenBack } from './demo-folder.ts'
 import { planLocalNetwork } from './local-network.ts'
 import { openBrowser } from './open-browser.ts'
 import type { Shell } from './shell.ts'
@@ -35,7 +37,10 @@ export async function runRole(
   const { hasDemo, isJson } = flags
   const role = await roles[name].load()
   const known = await listOtherVariables(role, io.env)
-  const simulation = hasDemo && !io.env['MARTILLO_PROVIDERS'] ? { providers: 'simulated' } : {}
+  const namedFolder =
+    (overrides['dataDir'] as string | undefined) ?? (io.env['MARTILLO_DATA_DIR'] || undefined)
+  const ofDemo = hasDemo ? planDemo(namedFolder) : {}
+  const lendsToken = hasDemo && namedFolder === undefined
   const { domain, lan } = name === 'start' ? planAddress(overrides, flags, io) : {}
   const start = (more = {}) =>
     role.start(
@@ -43,7 +48,7 @@ export async function runRole(
         env: io.env,
         origins: shell.origins,
         known,
-        overrides: { ...simulation, ...overrides, ...lan?.settings, ...domain, ...more },
+        overrides: { ...ofDemo, ...overrides, ...lan?.settings, ...domain, ...more },
       },
       {
         clock: systemClock,
@@ -56,8 +61,12 @@ export async function runRole(
         },
       },
     )
+  // A demo that was killed has left its token behind.
+  if (name === 'start' && (lendsToken || resolve(namedFolder ?? 'data') === resolve('data'))) takeTokenBack()
+  if (lendsToken) lendToken()
   const addsOrders = hasDemo && overrides['afterSale'] === undefined && !io.env['MARTILLO_AFTER_SALE']
   const running = addsOrders ? await startWithOrders(start, io) : await start()
+  if (lendsToken) lendToken()
   shell.serving()
   const listening = {
     ...running.facts,
@@ -74,6 +83,7 @@ export async function runRole(
     io.stderr.write('martillo: informing bidders and stopping; Ctrl-C again to stop immediately\n')
   await demo
   const faults = await running.stop()
+  if (lendsToken) takeTokenBack()
   if (faults.length > 0)
     throw new CliFailure(exitCodes.refused, faults.map((fault) => fault.message).join('; '))
 }
@@ -146,8 +156,8 @@ function progressLine({ io }: Shell): (progress: StartProgress) => void {
 }
 
 async function aborted(signal: AbortSignal): Promise<void> {
-  await new Promise<void>((resolve) => {
-    if (signal.aborted) resolve()
-    signal.addEventListener('abort', () => resolve(), { once: true })
+  await new Promise<void>((done) => {
+    if (signal.aborted) done()
+    signal.addEventListener('abort', () => done(), { once: true })
   })
 }

@@ -8,6 +8,7 @@ import { nameCommand, quoteForShell } from './command-name.ts'
 /** The example commands name the URL and the data folder unless the command line finds them by default. */
 export function formatBanner({
   dataDir,
+  demo,
   drill,
   member,
   providers,
@@ -30,7 +31,10 @@ export function formatBanner({
   run it  ${signIn}
           opens the office; works once, on ${publicUrl === undefined ? 'this machine' : 'any computer'}, within 10 minutes
           for a new link, run ${martillo} sign-in${target}`
-  const orders = providers === undefined ? '' : `Orders: ${describeProviders(providers as Providers)}.\n`
+  const orders =
+    providers === undefined
+      ? ''
+      : `${demo ? 'Orders outside the demo’s sales' : 'Orders'}: ${describeProviders(providers as Providers)}.\n`
   const endDrill = `run ${martillo} house end-drill${target}`
   const toEnd =
     drill === 'setting'
@@ -51,7 +55,7 @@ Martillo is open at ${url}
   bid     ${martillo} bid ID 12.50${target}
   watch   ${martillo} watch ID${target}
 
-${drillMode}${members}${orders}Data is stored in ${folder}. Press Ctrl-C to stop.
+${drillMode}${members}${orders}${demo ? 'This is a demo. Its data' : 'Data'} is stored in ${folder}. Press Ctrl-C to stop.
 
 `
 }

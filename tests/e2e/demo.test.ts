@@ -77,7 +77,7 @@ test.runIf(isLongRun)('a demo holds a sale of each kind, lets a newcomer win, an
   )
   demo.kill('SIGINT')
   const { code, stderr, stdout } = await exit
-  expect([code, stderr]).toEqual([0, ''])
+  expect([code, stderr]).toEqual([0, expect.stringMatching(/^warning: .* is not a demo.*\n.*\n$/)])
   expect(JSON.parse(stdout.split('\n')[0] ?? '')).toMatchObject({ event: 'sale', lots: 3 })
 })
 

@@ -1,11 +1,12 @@
 /** The demo's auctioneer. It opens one lot after another, takes bids from the room, and sells when the bidding stops. */
 import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { demoSellerId } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { isEnded } from '../../core/index.ts'
 import { hammerLot, passLot, placeFloorBid, readDesk } from '../../core/live-sales.ts'
-import { type Demo, isPerson, refusable, seatBidders, sellerId } from './bidders.ts'
+import { type Demo, isPerson, refusable, seatBidders } from './bidders.ts'
 
 /** The steps of one lot, in each of which the room may bid. */
 const rounds = 6
@@ -13,7 +14,7 @@ const rounds = 6
 /** Somebody may use the desk at the same time, so every refusal is ignored and the next lot is looked up afresh. */
 export async function callLots(demo: Demo, sale: SaleBody): Promise<void> {
   const { as, everyMs, random, signal } = demo
-  const seller = await as(sellerId, ['seller'])
+  const seller = await as(demoSellerId, ['seller'])
   const room = await seatBidders(demo, sale)
   const pause = (): Promise<unknown> => sleep(systemClock, everyMs / rounds, signal)
 

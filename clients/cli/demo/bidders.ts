@@ -8,6 +8,7 @@ import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
 import type { Random } from '../../../lib/runtime/random.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { demoSellerId } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { findTraits, hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { donate, getGiving } from '../../core/billing/giving.ts'
@@ -16,7 +17,6 @@ import { acceptConditions, readDesk } from '../../core/live-sales.ts'
 
 export const cents = 100
 const prefix = 'demo-'
-export const sellerId = `${prefix}seller`
 
 const names = ['Ana', 'Ben', 'Carla', 'Dmitri', 'Elif', 'Farid', 'Greta', 'Hugo'] as const
 
@@ -51,7 +51,7 @@ export async function seatBidders({ as }: Demo, sale: SaleBody) {
 export async function bidInSale(demo: Demo, sale: SaleBody): Promise<void> {
   const { as, everyMs, random, signal } = demo
   const room = await seatBidders(demo, sale)
-  const seller = await as(sellerId, ['seller'])
+  const seller = await as(demoSellerId, ['seller'])
   /** The most that anybody here pays for each lot. It is 0 once a person has been outbid on it. */
   const worth = new Map<AuctionId, number>()
   const appeal = findTraits(sale).isFundraiser ? (await getGiving(seller, sale.id)).appeals[0] : undefined

@@ -10,11 +10,12 @@
 import type { Command } from 'commander'
 import { Random } from '../../../lib/runtime/random.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
+import { isOfDemo } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { isCalledKind, type SaleKind } from '../../../protocol/sales/sale-kinds.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { usageFailure } from '../failure.ts'
-import { type Io, printJson, printLine } from '../io.ts'
+import { type Io, note, printJson, printLine } from '../io.ts'
 import { Target, type TargetOptions, withTargetOptions } from '../target.ts'
 import { readDuration, readInteger } from '../values.ts'
 import { callLots } from './auctioneer.ts'
@@ -58,6 +59,20 @@ export function registerDemoVerb(program: Command, io: Io): void {
     .action((options: DemoOptions) => playDemo(options, io))
 }
 
+/** A person at a terminal must agree. A script goes on. */
+async function warnOfRealHouse(operator: HouseHttp, url: string, io: Io): Promise<void> {
+  const { sales } = await operator.sales({ limit: 1_000 })
+  if (sales.length > 0 && sales.every(isOfDemo)) return
+
+  note(
+    io,
+    `warning: ${url} is not a demo. The demo adds public sales and invented bidders, which stay there.\n` +
+      'For a separate demo, run martillo start --demo without --data.',
+  )
+  const answer = await io.prompt?.('Add them all the same? [y/N] ')
+  if (answer !== undefined && !/^y(es)?$/i.test(answer.trim())) throw usageFailure('nothing was added')
+}
+
 /**
  * Runs sales until `io.signal` is aborted. Rejects if the server refuses a sale or stays
  * unreachable.
@@ -74,6 +89,9 @@ export async function playDemo(options: TargetOptions & Partial<DemoOptions>, io
   const { features, settings } = await target.http(token).house()
   const hasKinds = features.includes('sale_day')
   const operator = houseFor(token)
+  const isDemoHouse = (await operator.signInMethods()).demo === true
+  if (!isDemoHouse) await warnOfRealHouse(operator, target.url, io)
+
   const seed = Date.now()
   const ending = new AbortController()
   const demo: Demo = {
@@ -99,12 +117,7 @@ export async function playDemo(options: TargetOptions & Partial<DemoOptions>, io
     }
   }
   try {
-    // Keep the organisation's name and look if they are already set.
-    if (
-      hasKinds &&
-      settings.organisationName === undefined &&
-      (await operator.sales({ limit: 1 })).sales.length === 0
-    )
+    if (hasKinds && isDemoHouse && settings.organisationName === undefined)
       await operator.configureHouse({ organisationName: 'Harbour Auctions (demo)' })
     await openMarket(operator, String(seed))
     const opened: (readonly [SaleKind, SaleBody])[] = []

@@ -1,6 +1,7 @@
 /** Creates the demo's three kinds of sale. */
 
 import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
+import { demoSellerId } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import {
   findKindTraits,
@@ -13,7 +14,7 @@ import { incrementsForMode } from '../../../protocol/sales/sale-modes.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { saveAppeal, saveItem, setGiving } from '../../core/billing/giving.ts'
 import { type HouseHttp, isEnded } from '../../core/index.ts'
-import { cents, type Demo, sellerId } from './bidders.ts'
+import { cents, type Demo } from './bidders.ts'
 import { prizes } from './prizes.ts'
 import { type Thing, things } from './things.ts'
 
@@ -105,7 +106,7 @@ export async function openSale(
   kind: SaleKind,
   { features, lotCount }: Plan,
 ): Promise<SaleBody> {
-  const seller = await as(sellerId, ['seller'])
+  const seller = await as(demoSellerId, ['seller'])
   const unfinished = isCalledKind(kind) ? await findUnfinished(seller) : undefined
   if (unfinished !== undefined) return unfinished
 

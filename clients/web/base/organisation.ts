@@ -25,6 +25,9 @@ export const takesCards = signal(false)
 /** Whether guests can get text messages. */
 export const sendsTexts = signal(false)
 
+/** Whether the whole deployment is a demo. */
+export const isDemo = signal(false)
+
 /** Pages set it with `useTitle`. */
 export const pageTitle = signal('')
 
@@ -34,6 +37,7 @@ export function setOrganisation(site: SignInMethodsBody): void {
   publicUrl.value = site.publicUrl
   takesCards.value = site.cards === true
   sendsTexts.value = site.texts === true
+  isDemo.value = site.demo === true
 }
 
 /** Keeps these signals up to date for as long as the session lasts. */

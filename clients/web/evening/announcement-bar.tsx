@@ -1,4 +1,7 @@
-/** Shows a sale's announcement above every page. Pages that belong to no sale, such as My bids, follow the last one visited. */
+/**
+ * Shows a sale's announcement above every page. Pages that belong to no sale, such as My bids, follow the last one visited.
+ * It also marks the demo's pages.
+ */
 
 import { useSignal } from '@preact/signals'
 import { type JSX, render } from 'preact'
@@ -7,6 +10,7 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { lastNoteShown } from '../auction/announcements.tsx'
 import type { App } from '../base/app.ts'
+import { isDemo } from '../base/organisation.ts'
 import type { Route } from '../base/route.ts'
 import { localStore, sessionStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
@@ -36,7 +40,13 @@ export function showAnnouncements(app: App, route: Route): void {
   if (lastSession !== app.session) render(null, home)
   lastSession = app.session
   render(
-    <AppContext.Provider value={app}>{saleId && <Bar key={saleId} saleId={saleId} />}</AppContext.Provider>,
+    <AppContext.Provider value={app}>
+      {saleId ? (
+        <Bar key={saleId} saleId={saleId} isOwnPage={'id' in route && route.id?.split(':')[0] === saleId} />
+      ) : (
+        <DemoMark />
+      )}
+    </AppContext.Provider>,
     home,
   )
 }
@@ -52,28 +62,39 @@ export function useAnnouncement(evening: EveningBody | undefined): EveningBody['
   return isOver ? undefined : evening?.announcement
 }
 
-function Bar({ saleId }: { readonly saleId: string }): JSX.Element | null {
+/** Outside a demo deployment, only the pages of the demo's own sales have the mark. */
+function DemoMark({ isOfSale }: { readonly isOfSale?: boolean | undefined }): JSX.Element | null {
+  return isOfSale || isDemo.value ? (
+    <p class="practice-mark">{t`Demo: nothing here is really sold.`}</p>
+  ) : null
+}
+
+function Bar({ isOwnPage, saleId }: { readonly saleId: string; readonly isOwnPage: boolean }): JSX.Element {
   const evening = useLive((http) => callRoute(http, 'GET /sales/:id/evening', { id: saleId }), [saleId], {
     waitsForSocket: true,
   })
   const announcement = useAnnouncement(evening.data)
+  const mark = <DemoMark isOfSale={isOwnPage && evening.data?.demo} />
   const hiddenKey = `martillo.announcementRead:${saleId}`
   const hiddenAt = useSignal(Number(sessionStore.getItem(hiddenKey)))
   if (announcement === undefined || [hiddenAt.value, lastNoteShown.value].includes(announcement.at))
-    return null
+    return mark
   const { at, lot, text } = announcement
   const hide = (): void => {
     sessionStore.setItem(hiddenKey, String(at))
     hiddenAt.value = at
   }
   return (
-    <div class="announcement" role="alert" key={at} data-long={text.length > 80}>
-      <p>
-        {lot !== undefined && `${t`Lot ${lot}`}: `}
-        <strong dir="auto">{text}</strong>{' '}
-        <time dateTime={new Date(at).toISOString()}>{momentInWords(at, undefined, 'minute')}</time>
-      </p>
-      <button type="button" class="button" onClick={hide}>{t`Got it`}</button>
-    </div>
+    <>
+      {mark}
+      <div class="announcement" role="alert" key={at} data-long={text.length > 80}>
+        <p>
+          {lot !== undefined && `${t`Lot ${lot}`}: `}
+          <strong dir="auto">{text}</strong>{' '}
+          <time dateTime={new Date(at).toISOString()}>{momentInWords(at, undefined, 'minute')}</time>
+        </p>
+        <button type="button" class="button" onClick={hide}>{t`Got it`}</button>
+      </div>
+    </>
   )
 }

@@ -1,5 +1,6 @@
 /** Spanish for sections, announcements and the page that runs the evening. */
 export const spanish: Readonly<Record<string, string>> = {
+  'Demo: nothing here is really sold.': 'Demostración: aquí no se vende nada de verdad.',
   'A late bid extends all lots of this section':
     'Una puja de última hora prolonga todos los lotes de esta sección',
   'A section was removed.': 'Se quitó una sección.',

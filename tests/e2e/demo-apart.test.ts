@@ -1,0 +1,72 @@
+/** The demo and a real deployment share a working folder, and then a data folder. */
+import { spawn } from 'node:child_process'
+import { chmodSync, existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { houseHttp } from '../support/bidder.ts'
+import {
+  builtMain,
+  collect,
+  freePort,
+  removeFolder,
+  temporaryFolder,
+  until,
+} from '../support/processes.ts'
+
+const patience = { timeout: 120_000 }
+
+test('AFTER38 the demo and a real deployment do not meet, in either order', async () => {
+  const cwd = temporaryFolder()
+  chmodSync(cwd, 0o755)
+  onTestFinished(() => removeFolder(cwd))
+  const port = String(await freePort())
+  const url = `http://127.0.0.1:${port}`
+  const visitor = houseHttp(url)
+  const readToken = (): string => readFileSync(join(cwd, 'data', 'operator.token'), 'utf8').trim()
+  const countSales = async (): Promise<number> => (await visitor.sales()).sales.length
+
+  async function start(...args: string[]) {
+    const env = { ...process.env, MARTILLO_AFTER_SALE: 'false' }
+    const child = spawn(process.execPath, [builtMain(), 'start', '--port', port, ...args], { cwd, env })
+    const { exit } = collect(child)
+    onTestFinished(() => void child.kill('SIGKILL'))
+    await until(
+      'the server is ready',
+      () =>
+        fetch(`${url}/readyz`).then(
+          ({ ok }) => ok,
+          () => false,
+        ),
+      patience.timeout,
+    )
+    return (signal: NodeJS.Signals = 'SIGINT') => {
+      child.kill(signal)
+      return exit
+    }
+  }
+
+  let stop = await start('--demo')
+  expect((await houseHttp(url, readToken()).house()).features).not.toEqual([])
+  await expect.poll(countSales, patience).toBeGreaterThan(0)
+  expect(await visitor.signInMethods()).toMatchObject({ demo: true })
+  expect((await stop('SIGKILL')).stdout).toContain('This is a demo. Its data is stored in ./demo-data')
+
+  stop = await start()
+  const realToken = readToken()
+  expect(await countSales()).toBe(0)
+  expect(await visitor.signInMethods()).not.toHaveProperty('demo')
+  await houseHttp(url, realToken).createSale({ title: 'Our first sale' })
+  expect((await stop()).stderr).not.toContain('token_secret_lost')
+
+  stop = await start('--demo')
+  expect(JSON.stringify(await visitor.sales())).not.toContain('Our first sale')
+  await stop()
+  expect(readToken()).toBe(realToken)
+  expect(existsSync(join(cwd, 'demo-data', 'state'))).toBe(true)
+
+  stop = await start('--demo', '--data', 'data')
+  await expect.poll(countSales, patience).toBeGreaterThan(1)
+  const site = await visitor.signInMethods()
+  expect([site.demo, site.organisation.name]).toEqual([undefined, undefined])
+  expect((await stop()).stderr).toContain('is not a demo')
+})
