@@ -18,7 +18,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 
-export const demoFolder = './demo-data'
+const demoFolder = './demo-data'
 const usualFolder = './data'
 
 const demoToken = join(demoFolder, 'operator.token')

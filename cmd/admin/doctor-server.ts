@@ -38,6 +38,14 @@ const clusterUnknown: Finding = {
   text: 'the server cannot report on its state nodes, so bids probably fail too: read its log, or run martillo state members',
 }
 
+const simulationPath = '/after-sale/undo-simulation'
+
+const simulationUnknown: Finding = {
+  name: 'simulation',
+  state: 'warning',
+  text: 'orders were not checked for simulated steps: martillo after-sale undo-simulation --dry-run says why',
+}
+
 /** Leaves a check out if the server does not respond or is too old to have its route. */
 export async function checkServer(url: string, data: string, io: Io): Promise<readonly Finding[]> {
   let isRefused = false
@@ -72,9 +80,7 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     open && (await read<UnsentRefundsBody>('/unsent-refunds', searchWaitMs).catch(() => undefined))
   const simulated =
     open &&
-    (await read<SimulatedLotsBody>('/after-sale/undo-simulation', searchWaitMs, { dryRun: true }).catch(
-      () => undefined,
-    ))
+    (await read<SimulatedLotsBody>(simulationPath, searchWaitMs, { dryRun: true }).catch(() => undefined))
   return [
     ...(isRefused ? [notSignedIn] : []),
     ...checks,
@@ -85,6 +91,7 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     ...(unfinished?.work ?? []).map(judgeWork),
     ...(unsent?.refunds ?? []).map(judgeUnsentRefund),
     ...(simulated?.lots ?? []).map(judgeSimulatedLot),
+    ...(failed.has(simulationPath) ? [simulationUnknown] : []),
   ]
 }
 

@@ -4,14 +4,7 @@ import { chmodSync, existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { houseHttp } from '../support/bidder.ts'
-import {
-  builtMain,
-  collect,
-  freePort,
-  removeFolder,
-  temporaryFolder,
-  until,
-} from '../support/processes.ts'
+import { builtMain, collect, freePort, removeFolder, temporaryFolder, until } from '../support/processes.ts'
 
 const patience = { timeout: 120_000 }
 

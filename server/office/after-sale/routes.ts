@@ -116,7 +116,11 @@ export function afterSaleHandlers(
       byId(params['id'], 'no order with this id is parked', (found, id) => found.retry(id)),
     undoSimulation: async (call, body) =>
       desk === undefined
-        ? undoSimulation(call, body, await readStored())
+        ? readStored().then(
+            (orders) => undoSimulation(call, body, orders),
+            (error: Error) =>
+              problemAnswer('unavailable', { detail: `the stored orders cannot be read: ${error.message}` }),
+          )
         : asked(async (found) => undoSimulation(call, body, await found.simulated())),
     showOrderSaga: ({ params }) =>
       byId(params['id'], 'reporting has no events of this order', (found, id) => found.saga(id)),
