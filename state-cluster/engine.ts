@@ -3,7 +3,7 @@
  *
  * It names the file that declares each export, so that scripts/lint/imports.test.ts can see that none is in machine/office/.
  *
- * Source: ARCHITECTURE.md, "The engine".
+ * Source: ARCHITECTURE.md, "The folders".
  */
 
 export * from './cluster.ts'

@@ -1,7 +1,7 @@
 /**
  * The entry point of the state cluster for the server's office: all that the engine has, and the office's reads, views and sums.
  *
- * Source: ARCHITECTURE.md, "The office".
+ * Source: docs/internals/office.md.
  */
 
 export * from './engine.ts'

@@ -2,7 +2,7 @@
  * What the parts of a member's main process know of the cluster: who the members are, how to call them, what they
  * share, and which of them runs the jobs that must run only once.
  *
- * Source: ARCHITECTURE.md, "Members".
+ * Source: docs/internals/members.md.
  */
 
 import type { Readable } from 'node:stream'

@@ -5,7 +5,7 @@
  * The other members are asked first, so a removed member or a copy ends before it has opened its data. If none responds,
  * the member starts anyway, because it can change nothing without a majority.
  *
- * Source: ARCHITECTURE.md, "Members"; docs/internals/spec.md MEMBERS1.
+ * Source: docs/internals/members.md; docs/internals/spec.md MEMBERS1.
  */
 
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'

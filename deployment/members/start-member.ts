@@ -3,7 +3,7 @@
  *
  * None of them waits for a majority, except at a join, so members start in any order.
  *
- * Source: ARCHITECTURE.md, "Members"; docs/internals/spec.md MEMBERS1.
+ * Source: docs/internals/members.md; docs/internals/spec.md MEMBERS1.
  */
 import { randomBytes } from 'node:crypto'
 import { sleep } from '../../lib/runtime/clock.ts'
