@@ -6,6 +6,9 @@ export type WaitReason = 'returning' | 'busy'
 
 export const dayMs = 86_400_000
 
+/** An interruption of this length is long: its bidders have left. */
+export const longInterruptionMs = 600_000
+
 /** After a long interruption, a close moves by the fewest whole days that leave at least this long. */
 export const postponedNoticeMs = 12 * 3_600_000
 

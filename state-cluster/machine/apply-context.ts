@@ -112,7 +112,8 @@ export class EntryContext implements ApplyContext {
     group.shifts++
     this.state.changes.keys.add(keys.everything)
     group.archiveBusyUntilMs = 0
-    for (const domain of domains) domain.shiftClock?.(this, fromMs)
+    const settled = new Set<AuctionId>()
+    for (const domain of domains) domain.shiftClock?.(this, fromMs, settled)
     requests.shift(fromMs, toMs)
     refusals.shift(fromMs, toMs)
   }

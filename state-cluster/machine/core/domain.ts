@@ -248,8 +248,8 @@ export interface Domain {
   beginEntry?(context: ApplyContext, silentMs: number, commands: readonly Command[]): void
   /** At the end of each entry. */
   endEntry?(context: ApplyContext): void
-  /** Runs when cluster time jumps from `fromMs` to `context.atMs`. */
-  shiftClock?(context: ApplyContext, fromMs: number): void
+  /** Runs when cluster time jumps from `fromMs` to `context.atMs`. Auctions that a domain adds to `settled` keep their close. */
+  shiftClock?(context: ApplyContext, fromMs: number, settled: Set<AuctionId>): void
   /** The highest epoch or lease token that the domain has issued. */
   highestEpoch?(state: DomainState): number
   /** Runs after a restore or recovery. Invalidates all epochs and tokens; new ones start at `firstEpoch`. */

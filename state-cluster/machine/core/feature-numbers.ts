@@ -100,4 +100,6 @@ export const featureNumbers = {
   interruptions: 44,
   /** A sale's pages can say where to collect before anybody bids. */
   public_pickup: 45,
+  /** A lost room waits for a visitor, a clock that is set ahead moves passed closes by days, and staff can end a restore's notice. */
+  unseen_closes: 46,
 } as const satisfies Readonly<Record<string, number>>

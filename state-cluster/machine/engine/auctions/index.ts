@@ -4,6 +4,7 @@
  * Source: docs/internals/spec.md AUCTION1 to AUCTION7, BID1 to BID13, CLOSE1 to CLOSE8.
  */
 
+import type { AuctionId } from '../../../../protocol/ids.ts'
 import { type ByType, defineCommand } from '../../core/command.ts'
 import type { ApplyContext, Domain } from '../../core/domain.ts'
 import { archiveDue } from './archive-due.ts'
@@ -184,10 +185,11 @@ export const auctions: Domain = {
 }
 
 /** Open auctions keep their remaining time. End times in the future are reset so that archiving works. */
-function shiftClock(context: ApplyContext, fromMs: number): void {
+function shiftClock(context: ApplyContext, fromMs: number, settled: ReadonlySet<AuctionId>): void {
   const { atMs, state } = context
   for (const auction of state.auctions.all()) {
-    if (auction.status === 'open' && !auction.terms.isLive) shiftClose(context, auction, fromMs)
+    if (auction.status === 'open' && !auction.terms.isLive && !settled.has(auction.id))
+      shiftClose(context, auction, fromMs)
     if (auction.endedAtMs > atMs) state.auctions.noteEnd(auction, atMs)
   }
 }

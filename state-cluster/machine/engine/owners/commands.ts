@@ -19,7 +19,7 @@ import {
   type ValueOf,
   type VariantOf,
 } from '../../../../lib/wire/codec.ts'
-import type { ServerId } from '../../../../protocol/ids.ts'
+import type { SaleId, ServerId } from '../../../../protocol/ids.ts'
 import { accepted } from '../../core/domain.ts'
 import { hashPlain } from '../../core/plain.ts'
 
@@ -54,6 +54,10 @@ export const conducted = accepted('conducted', 49, {
   troubleAtMs: added(count),
   /** When a server sent away bidders who have not all arrived elsewhere. */
   departureAtMs: added(count),
+  /** A sale has lost its room, so heartbeats should say when the server last had a visitor. */
+  awaitsVisitor: added(mark),
+  /** The sales that have waited for a visitor for a whole recovery time. Absent if there are none. */
+  unreachableSales: added(list(id<SaleId>())),
 })
 
 /** The lease's holder until `untilMs` (cluster time), which may not be the monitor that asked. */

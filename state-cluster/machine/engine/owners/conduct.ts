@@ -8,10 +8,10 @@
  *
  * Invariant: after an outage, nothing is opened or closed until every affected auction has been extended,
  * even if that takes several heartbeats.
- * Source: docs/internals/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3, FAIR2, FAIR10.
+ * Source: docs/internals/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3, FAIR2, FAIR10, FAIR19.
  */
 
-import { added, mark } from '../../../../lib/wire/codec.ts'
+import { added, count, mark } from '../../../../lib/wire/codec.ts'
 import { declareCommand } from '../../core/command.ts'
 import { compact } from '../../core/compact.ts'
 import type { ApplyContext, CommandOf, Reply } from '../../core/domain.ts'
@@ -27,6 +27,7 @@ import { pauseForSale } from '../incidents/holds.ts'
 import { type Conducted, enlisted, movingBidders, sentAway } from './commands.ts'
 import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage.ts'
 import { findConfirmedTime, findNextConfirmation, noteHeartbeat } from './silence.ts'
+import { followRoomHolds, listUnreachable } from './unreachable.ts'
 import { findWaitReason, followReport } from './waits.ts'
 
 type Conduct = CommandOf<'conduct'>
@@ -44,11 +45,14 @@ export const conductCommand = declareCommand('conduct', 49, {
   sentAway: added(sentAway),
   /** The bidders who have come to this server since `departureAtMs` of the last reply. */
   arrived: added(movingBidders),
+  /** When this server last had a visitor (cluster time), if the last reply had `awaitsVisitor`. */
+  visitedAtMs: added(count),
 }).as({
-  feature: (command) =>
-    (command.service ?? command.sentAway ?? command.arrived)
-      ? 'served_closes'
-      : command.hasClients && 'fair_closes',
+  feature(command) {
+    if (command.visitedAtMs !== undefined) return 'unseen_closes'
+    if (command.service ?? command.sentAway ?? command.arrived) return 'served_closes'
+    return command.hasClients && 'fair_closes'
+  },
   mayRepeat: true,
   run: conduct,
 })
@@ -71,6 +75,7 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
   const isMovingLots = tasks.some(({ action }) => action !== 'close' && action !== 'reprice')
   const batch = new Batch(context)
   extendForOutage(context, server, batch)
+  followRoomHolds(context, command.visitedAtMs, batch)
   let isUnconfirmed = false
   if (server.outageGapMs === 0 && !recovery.isExtending && !isMovingLots) {
     openScheduled(context, server, batch)
@@ -87,6 +92,7 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
     office.isCatchingUp(context.state) ||
     server.outageGapMs > 0 ||
     recovery.isExtending ||
+    recovery.roomHolds?.some(({ isExtending }) => isExtending) === true ||
     nextDueMs <= context.atMs
   setPulseTimeout(context, server, gapMs)
   const reply = {
@@ -95,6 +101,7 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
     more,
     atMs: context.atMs,
     ...askForReport(context, server),
+    ...askForVisitors(context),
   } as const
   return nextDueMs === Number.POSITIVE_INFINITY ? reply : { ...reply, nextDueMs }
 }
@@ -114,6 +121,12 @@ function askForReport(
     troubleAtMs: atMs < reconnectingUntilMs ? troubleAtMs : undefined,
     departureAtMs: departure?.sinceMs,
   })
+}
+
+function askForVisitors({ state }: ApplyContext): Pick<Conducted, 'awaitsVisitor' | 'unreachableSales'> {
+  if (!state.recovery.roomHolds?.some(({ stage }) => stage !== 'visited')) return {}
+  const saleIds = listUnreachable(state).map(({ saleId }) => saleId)
+  return { awaitsVisitor: true, ...(saleIds.length > 0 && { unreachableSales: saleIds }) }
 }
 
 /** An auction that opens late by more than the outage threshold, or too late to run, gets its whole duration (OPEN3). */

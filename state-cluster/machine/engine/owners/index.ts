@@ -14,7 +14,12 @@ import { acquireMonitorLeaseCommand } from './acquire-monitor-lease.ts'
 import { conducted, lease, reassigned, serverEnlisted } from './commands.ts'
 import { conductCommand } from './conduct.ts'
 import { enlistServerCommand } from './enlist-server.ts'
-import { noticeLongInterruption, noticeRestore, undoFalseInterruption } from './long-interruption.ts'
+import {
+  noticeLongInterruption,
+  noticeRestore,
+  noticeSkippedTime,
+  undoFalseInterruption,
+} from './long-interruption.ts'
 import { reportLostBiddersCommand } from './lost-room.ts'
 import { leaseKind, MonitorLease } from './monitor-lease.ts'
 import { reassignCommand } from './reassign.ts'
@@ -87,9 +92,10 @@ export const owners: Domain = {
     includeOpenedLots(context)
     servers.dropIdle((id) => outbox.lengthOf(id))
   },
-  shiftClock(context, fromMs) {
+  shiftClock(context, fromMs, settled) {
     shiftClock(context, fromMs)
     undoFalseInterruption(context)
+    for (const id of noticeSkippedTime(context, fromMs)) settled.add(id)
   },
   highestEpoch: ({ epochs, lease, servers }) =>
     servers.sorted().reduce((most, { epoch }) => Math.max(most, epoch), Math.max(epochs.gone, lease.token)),

@@ -193,6 +193,40 @@ it('LONG5: a restore postpones overdue lots however short the gap, in its own ti
   expect(sale.shown.effectiveClosesAtMs ?? sale.shown.terms.closesAtMs).toBe(at(11))
 })
 
+it('LONG5: staff end the notice of missing bids, and nobody else can', () => {
+  const sale = new Evening().beat(-6)
+  sale.apply({ type: 'begin_timeline', timeline: 'restored' })
+  const endNotice = (by: string): Reply =>
+    sale.ask({ type: 'edit_sale', ...sale.by(by), operator: false, saleId, patch: {}, endsLostBids: true })
+
+  expect(endNotice('ann')).toMatchObject({ code: 'not_the_seller' })
+  expect(sale.shown).toHaveProperty('lostBids')
+  expect(endNotice('sam')).toMatchObject({ ok: true })
+  expect(sale.shown).not.toHaveProperty('lostBids')
+})
+
+it.each([
+  ['past the close, to dawn', -6, 600, day],
+  ['two hours, into the last hour', -180, -30, day],
+  ['to the morning before the close', -1_200, -600, 0],
+  ['to just before the close', -20, -1, 19],
+  ['less than ten minutes', -6, 3, 9],
+])('LONG7: the clock is set ahead %s', (_, from, until, first) => {
+  const sale = new Evening().beat(from)
+  sale.ask({ type: 'shift_clock', toMs: at(until) })
+  expect(sale.closes()).toEqual([first, first + 1, first + 2])
+  expect(sale.shown.postponed?.lots).toBe(first === day ? 3 : undefined)
+  sale.check()
+})
+
+it('LONG7: without the feature, lots keep the time that they had left', () => {
+  const sale = new Evening().beat(-6)
+  const { group } = sale.state
+  group.features = group.features.filter((one) => one !== featureNumbers.unseen_closes)
+  sale.ask({ type: 'shift_clock', toMs: at(600) })
+  expect(sale.closes()).toEqual([606, 607, 608])
+})
+
 it('LONG6: a sale returns to its date when a clock that was ahead is set back', () => {
   const sale = new Evening().fail(-300, 20 * day)
   sale.ask({ type: 'shift_clock', toMs: at(-290) })

@@ -4,18 +4,22 @@
  *
  *     no server for ten minutes, or a restore of any length ──► closes that have passed
  *     no server for two hours ────────────────────────────────► also those of the next hour
+ *     a clock that is set ahead by as much ───────────────────► the same
+ *     no visitor for ten minutes after a lost room ───────────► that sale's closes
  *
  * This runs before the rules for short failures, which then find these lots far from their close. All lots move in one entry,
  * as after a clock shift: no bid has been possible, and none may find its lot overdue.
  *
- * Source: docs/internals/spec.md LONG1 to LONG6.
+ * Source: docs/internals/spec.md LONG1 to LONG7, FAIR21.
  */
-import { dayMs } from '../../../../protocol/auctions/recovery.ts'
+import { dayMs, longInterruptionMs } from '../../../../protocol/auctions/recovery.ts'
+import type { AuctionId } from '../../../../protocol/ids.ts'
 import { isPractice } from '../../../../protocol/sales/practice.ts'
 import type { ApplyContext, Command, DomainState } from '../../core/domain.ts'
 import type { Auction } from '../auctions/auction.ts'
 import { notify } from '../auctions/publish.ts'
 import type { Sale } from '../auctions/sales/sales.ts'
+import { followsSchedule } from '../auctions/sales/schedule.ts'
 import { listUnfinishedLots } from '../auctions/sales/sections/terms.ts'
 import {
   advancePostponed,
@@ -30,9 +34,10 @@ import type { Gap } from '../auctions/sales/whole-sale/task.ts'
 import { findRecoveryMs } from './recovery-time.ts'
 import { isFromServer } from './silence.ts'
 
-const longMs = 600_000
 const veryLongMs = 2 * 3_600_000
 const lastHourMs = 3_600_000
+/** Sales whose holds end at most this far apart have waited for the same failure. */
+const sameFailureMs = 10_000
 const job = { name: 'postpone_lots' }
 
 const movesByDays = (state: DomainState): boolean =>
@@ -60,7 +65,7 @@ function endsSilence({ servers }: DomainState, commands: readonly Command[]): bo
 export function noticeLongInterruption(context: ApplyContext, commands: readonly Command[]): void {
   const { atMs, state } = context
   const fromMs = findLastService(state)
-  if (atMs - fromMs >= longMs && endsSilence(state, commands))
+  if (atMs - fromMs >= longInterruptionMs && endsSilence(state, commands))
     postponeLots(context, { fromMs, untilMs: atMs })
 
   // Only a live server can publish the message.
@@ -90,6 +95,47 @@ export function noticeRestore(context: ApplyContext): void {
     state.changes.touch(sale)
   }
   postponeLots(context, gap)
+}
+
+/**
+ * Runs when the clock is set ahead. The skipped time has really passed, so the time that a lot had left would end at any hour of
+ * the night. Returns the auctions that now have the right close, and must not move with the clock.
+ */
+export function noticeSkippedTime(context: ApplyContext, fromMs: number): AuctionId[] {
+  const { atMs, state } = context
+  if (atMs - fromMs < longInterruptionMs || !state.group.has('unseen_closes') || !movesByDays(state))
+    return []
+
+  const closesBefore = [...state.auctions.all()].map((lot) => ({ lot, closesAtMs: lot.closesAtMs }))
+  postponeLots(context, { fromMs, untilMs: atMs })
+  const postponed = closesBefore.flatMap(({ closesAtMs, lot }) => (lot.closesAtMs === closesAtMs ? [] : lot))
+
+  // A schedule keeps its announced times only as a whole, so that its lots stay in order.
+  const announced = listSales(state).flatMap((sale) => {
+    const lots = listUnfinishedLots(state, sale).filter(
+      (lot) => lot.status === 'open' && followsSchedule(lot),
+    )
+    return lots.every(({ closesAtMs }) => closesAtMs >= atMs + longInterruptionMs) ? lots : []
+  })
+  return [...postponed, ...announced].map(({ id }) => id)
+}
+
+/** Moves the closes that a sale has held since `fromMs`, because no server has had a visitor. */
+export function postponeUnreachable(context: ApplyContext, sale: Sale, fromMs: number): void {
+  const { atMs, state } = context
+  const heldUntilMs = atMs + findRecoveryMs(state)
+  const held = listUnfinishedLots(state, sale).filter(
+    (lot) => lot.status === 'open' && lot.closesAtMs <= heldUntilMs && mayMove(state, lot, atMs),
+  )
+  if (held.length === 0) return
+
+  context.runJob(job, () => {
+    const gap = { fromMs, untilMs: atMs }
+    const earlier = state.recovery.longInterruption
+    const isSameFailure = earlier?.wasUnreachable && Math.abs(atMs - earlier.gap.untilMs) <= sameFailureMs
+    const lots = postponeSale(context, sale, held, gap) + (isSameFailure ? earlier.lots : 0)
+    state.recovery.notePostponement({ gap, lots, singles: 0, wasUnreachable: true })
+  })
 }
 
 function postponeLots(context: ApplyContext, gap: Gap): void {
@@ -138,7 +184,7 @@ export function undoFalseInterruption(context: ApplyContext): void {
   const { atMs, state } = context
   for (const sale of listSales(state)) {
     const postponed = findUnsettled(sale)
-    if (postponed === undefined || postponed.gap.untilMs < atMs + longMs) continue
+    if (postponed === undefined || postponed.gap.untilMs < atMs + longInterruptionMs) continue
     const formerMs = postponed.closesAtMs - postponed.byMs
     advancePostponed(
       context,

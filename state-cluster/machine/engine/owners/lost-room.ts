@@ -3,15 +3,18 @@
  *
  * Input: sale, server, the number of bidders, and when the server noticed. Replies: conducted · sale_not_found.
  * Events: auction_extended (outage). One command extends a batch of lots, and the same command again continues.
+ * unreachable.ts goes on from here while no server has a visitor.
  *
  * Invariant: only that sale's lots move, because its bidders can stage such a loss. So the group's `Recovery` stays as it is.
  * Source: docs/internals/spec.md FAIR16.
  */
 import {
+  added,
   type Codec,
   count,
   id,
   list,
+  mark,
   message,
   optional,
   record,
@@ -24,10 +27,10 @@ import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { refuse } from '../../core/refuse.ts'
 import type { RoomLoss, Sale } from '../auctions/sales/sales.ts'
-import { listUnfinishedLots } from '../auctions/sales/sections/terms.ts'
 import { Batch } from './outage.ts'
 import { extendLots } from './recovery.ts'
 import { findRecoveryMs } from './recovery-time.ts'
+import { beginRoomHold, listOpenLots } from './unreachable.ts'
 
 type Report = CommandOf<'report_lost_bidders'>
 
@@ -42,7 +45,13 @@ export const reportLostBiddersCommand = declareCommand('report_lost_bidders', 62
   bidders: count,
   /** The recovery time runs from here (cluster time), so that a repeated command adds nothing. */
   noticedMs: count,
-}).as({ feature: 'interruptions', mayRepeat: true, run: reportLostBidders })
+  /** The sale then waits for a visitor. A server sets it only for a new loss, because a visitor may have come since an old one. */
+  awaitsVisitor: added(mark),
+}).as({
+  feature: ({ awaitsVisitor }) => (awaitsVisitor ? 'unseen_closes' : 'interruptions'),
+  mayRepeat: true,
+  run: reportLostBidders,
+})
 
 function reportLostBidders(context: ApplyContext, report: Report): Reply {
   const { atMs, state } = context
@@ -59,10 +68,9 @@ function reportLostBidders(context: ApplyContext, report: Report): Reply {
 
   sale.roomLoss = { ...loss, heldUntilMs: untilMs }
   state.changes.touch(sale)
+  if (report.awaitsVisitor) beginRoomHold(state, sale.id, loss.noticedMs)
 
-  const lots = listUnfinishedLots(state, sale).filter(
-    ({ dueMs, status }) => status === 'open' && dueMs < untilMs,
-  )
+  const lots = listOpenLots(state, sale, untilMs)
   const hold = { cause: 'lost_room', untilMs, lastOrdinal: state.auctions.made.auctions } as const
   const hasFinished = extendLots(context, lots, hold, new Batch(context))
   context.conducting = undefined
@@ -86,6 +94,8 @@ const closingRoom = message('closing room', {
   lotCount: count,
   /** The people with an accepted bid in the sale, in order of id. Some of those bids are secret. */
   bidders: list(id<SubjectId>()),
+  /** A report of its loss may have this field too. */
+  awaitsVisitor: added(mark),
 })
 export type ClosingRoom = ValueOf<typeof closingRoom>
 
@@ -110,10 +120,11 @@ function listClosingRooms(state: DomainState, beforeMs: number): ClosingRoom[] {
     if (sale !== undefined) dueTimes.set(sale, Math.min(lot.dueMs, dueTimes.get(sale) ?? beforeMs))
   }
 
+  const feature = group.has('unseen_closes') && ({ awaitsVisitor: true } as const)
   return [...dueTimes].flatMap(([sale, dueMs]) => {
     const bidders = listBidders(state, sale)
     if (bidders.length < lostBiddersMin) return []
-    return { saleId: sale.id, dueMs, recoveryMs, lotCount: sale.lots.size, bidders }
+    return { saleId: sale.id, dueMs, recoveryMs, lotCount: sale.lots.size, bidders, ...feature }
   })
 }
 
@@ -131,14 +142,21 @@ function listBidders({ auctions }: DomainState, sale: Sale): SubjectId[] {
 export const roomRecovery = readOfGroup({
   code: 61,
   args: record('room recovery', { saleId: id<SaleId>() }),
-  answer: message('recovery of a room', { untilMs: optional(count), leftMs: optional(count) }),
+  answer: message('recovery of a room', {
+    untilMs: optional(count),
+    leftMs: optional(count),
+    /** `untilMs` keeps moving until a server has a visitor. */
+    awaitsVisitor: added(mark),
+  }),
   scope: ({ saleId }) => ({ auctionId: saleId as string as AuctionId }),
-  dependsOn: ({ saleId }) => [keys.sale(saleId)],
+  dependsOn: ({ saleId }) => [keys.sale(saleId), keys.recovery],
   validForMs: (_, recovery) => recovery.leftMs,
   run({ state }, { saleId }) {
-    const untilMs = state.sales.get(saleId)?.roomLoss?.heldUntilMs ?? 0
+    const hold = state.recovery.findRoomHold(saleId)
+    const untilMs = Math.max(state.sales.get(saleId)?.roomLoss?.heldUntilMs ?? 0, hold?.untilMs ?? 0)
     const leftMs = untilMs - state.group.lastAtMs
     // More than a recovery time is left only if the clock has been set back since.
-    return leftMs > 0 && leftMs <= findRecoveryMs(state) ? { untilMs, leftMs } : {}
+    if (leftMs <= 0 || leftMs > findRecoveryMs(state)) return {}
+    return { untilMs, leftMs, ...(hold?.stage === 'unseen' && { awaitsVisitor: true }) }
   },
 })

@@ -12,7 +12,7 @@
  *     any state ── notePostponement ──► guests are untold ── noteAnnounced ──► guests are told
  *
  * Nothing closes while it is extending. silence.ts and waits.ts detect short interruptions, and recovery.ts moves the closes.
- * long-interruption.ts does both for long ones.
+ * long-interruption.ts does both for long ones. The row also has the holds of single sales, which unreachable.ts runs.
  *
  * Invariant: the row changes only through these transitions, and only a clock shift makes `untilMs` earlier.
  * Source: docs/internals/spec.md FAIR1, FAIR9 to FAIR12.
@@ -22,13 +22,17 @@ import {
   added,
   count,
   flag,
+  id,
   list,
   mark,
+  optional,
   type Plain,
   record,
   type ValueOf,
+  word,
 } from '../../../../lib/wire/codec.ts'
 import { postponedChoiceMs } from '../../../../protocol/auctions/recovery.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
 import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { gap } from '../auctions/sales/whole-sale/task.ts'
@@ -40,8 +44,28 @@ export const recoveryKind = 51
 const departure = record('departure', { sinceMs: count, untilMs: count, bidders: list(count) })
 
 /** How many lots of sales, and how many other auctions, an interruption has moved by whole days. */
-export const longInterruption = record('long interruption', { gap, lots: count, singles: count })
+export const longInterruption = record('long interruption', {
+  gap,
+  lots: count,
+  singles: count,
+  /** Servers were running, but had no visitor. */
+  wasUnreachable: added(mark),
+})
 type LongInterruption = ValueOf<typeof longInterruption>
+
+/** A sale that has lost its room, and stays open until `untilMs`. */
+const roomHold = record('hold of a room', {
+  saleId: id<SaleId>(),
+  stage: word({ lost: 1, unseen: 2, visited: 3 }),
+  /** The first loss, from which the ten minutes count. */
+  sinceMs: count,
+  /** The latest loss. Only a later visitor counts. */
+  lostAtMs: count,
+  untilMs: count,
+  /** Some of its lots may still need their extension. */
+  isExtending: optional(mark),
+})
+export type RoomHold = ValueOf<typeof roomHold>
 
 /** key: recovery */
 const row = record('recovery', {
@@ -56,6 +80,8 @@ const row = record('recovery', {
   // These need the feature `interruptions`.
   longInterruption: added(longInterruption),
   announceAtMs: added(count),
+  // This needs the feature `unseen_closes`.
+  roomHolds: added(list(roomHold)),
 })
 
 /** Auctions up to `lastOrdinal` stay open until `untilMs`. */
@@ -81,6 +107,8 @@ export class Recovery extends Stored {
   readonly longInterruption: LongInterruption | undefined = undefined
   /** When the guests of postponed sales are told. */
   readonly announceAtMs: number | undefined = undefined
+  /** Absent if there are none. */
+  readonly roomHolds: readonly RoomHold[] | undefined = undefined
   private readonly changes: Changes
 
   constructor(changes: Changes) {
@@ -149,15 +177,37 @@ export class Recovery extends Stored {
     this.change({ announceAtMs: undefined })
   }
 
+  findRoomHold(saleId: SaleId): RoomHold | undefined {
+    return this.roomHolds?.find((hold) => hold.saleId === saleId)
+  }
+
+  /** Begins or replaces the hold of a sale. */
+  noteRoomHold(hold: RoomHold): void {
+    const others = this.roomHolds?.filter(({ saleId }) => saleId !== hold.saleId) ?? []
+    this.change({ roomHolds: [...others, hold] })
+  }
+
+  endRoomHold(saleId: SaleId): void {
+    const others = this.roomHolds?.filter((hold) => hold.saleId !== saleId) ?? []
+    this.change({ roomHolds: others.length === 0 ? undefined : others })
+  }
+
   /** Keeps the remaining times when cluster time jumps. */
   shiftClock(fromMs: number, toMs: number): void {
     if (this.flags === 0) return
     const shift = (endMs: number): number => (endMs > fromMs ? toMs + endMs - fromMs : 0)
+    const keepAge = (atMs: number): number => Math.max(0, toMs + atMs - fromMs)
     this.change({
       untilMs: shift(this.untilMs),
       reconnectingUntilMs: shift(this.reconnectingUntilMs),
       troubleAtMs: this.troubleAtMs && toMs,
       announceAtMs: this.announceAtMs && shift(this.announceAtMs),
+      roomHolds: this.roomHolds?.map((hold) => ({
+        ...hold,
+        sinceMs: keepAge(hold.sinceMs),
+        lostAtMs: keepAge(hold.lostAtMs),
+        untilMs: shift(hold.untilMs),
+      })),
       departure: this.departure && {
         ...this.departure,
         sinceMs: toMs,

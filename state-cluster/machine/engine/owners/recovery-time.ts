@@ -13,16 +13,20 @@ export function findRecoveryMs({ group, house }: DomainState): number {
   return group.has('fair_closes') ? (house.settings.recoveryMs ?? recoveryMsDefault) : 0
 }
 
+/** A wait moves closes again when this much of the recovery time is left. Each renewal costs an event for each lot. */
+export const findRenewalLeadMs = (state: DomainState): number => Math.min(10_000, findRecoveryMs(state) / 2)
+
 /**
  * Failures have their own allowance, so that a slow server cannot use up what a lot needs after a crash. Bidders can stage a lost
- * room, so it spends the allowance of waits, and no more of that than failures get.
+ * room, so it spends the allowance of waits, and no more of that than failures get. They cannot stage a server that has no
+ * visitor, so `unreachable` spends nothing.
  */
-export type DelayCause = 'failure' | 'wait' | 'lost_room'
+export type DelayCause = 'failure' | 'wait' | 'lost_room' | 'unreachable'
 
 /** How much time this cause may still add to an auction. Unlimited while deadlines are hard. */
 export function findAllowanceMs(state: DomainState, auction: Auction, cause: DelayCause): number {
   const recoveryMs = findRecoveryMs(state)
-  if (recoveryMs === 0) return Number.POSITIVE_INFINITY
+  if (recoveryMs === 0 || cause === 'unreachable') return Number.POSITIVE_INFINITY
   if (cause === 'wait') return Math.max(0, state.limits.waitMsMax - (auction.waitedMs ?? 0))
   if (cause === 'lost_room') {
     const limitMs = Math.min(state.limits.waitMsMax, state.limits.recoveriesMax * recoveryMs)
@@ -42,6 +46,6 @@ export function spendAllowance(
   if (addedMs <= 0 || findRecoveryMs(state) === 0) return
   auction.recoveredMs ??= 0
   if (cause === 'failure') auction.recoveredMs += addedMs
-  else auction.waitedMs = (auction.waitedMs ?? 0) + addedMs
+  else if (cause !== 'unreachable') auction.waitedMs = (auction.waitedMs ?? 0) + addedMs
   state.changes.touch(auction)
 }

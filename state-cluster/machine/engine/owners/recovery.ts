@@ -2,7 +2,7 @@
  * Keeps every lot open for a while after a server has failed, whoever owns the lot, so that bidders can reconnect.
  *
  * silence.ts decides when a server has failed. Call `beginRecovery` then, and `continueRecovery` until it has finished.
- * waits.ts lengthens a recovery for servers that are slow or busy, and lost-room.ts holds the lots of one sale.
+ * waits.ts lengthens a recovery for servers that are slow or busy, and lost-room.ts and unreachable.ts hold the lots of one sale.
  * Events: auction_extended (outage).
  *
  * Invariant: a recovery keeps the order of a sale's closes, and never reopens an auction.
@@ -175,7 +175,7 @@ function listLaterLots(state: DomainState, first: Auction, hold: Hold): Auction[
   if (sale === undefined) return []
   // A lot that this recovery has already moved may have been the earlier one.
   const isHeld = ({ closesAtMs, recoveredMs = 0, waitedMs = 0 }: Auction): boolean =>
-    recoveredMs + waitedMs > 0 && closesAtMs === hold.untilMs
+    (recoveredMs + waitedMs > 0 || hold.cause === 'unreachable') && closesAtMs === hold.untilMs
   return listUnfinishedLots(state, sale)
     .filter(({ clock, status, terms }) => status === 'open' && clock === undefined && !terms.isLive)
     .filter((lot) => lot !== first && lot.terms.section === first.terms.section)

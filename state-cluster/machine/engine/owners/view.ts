@@ -5,10 +5,11 @@
  */
 
 import { added, count, id, list, message, optional, type ValueOf } from '../../../../lib/wire/codec.ts'
-import type { ServerId } from '../../../../protocol/ids.ts'
+import type { SaleId, ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { serverStanding, service } from '../auctions/servers.ts'
 import { longInterruption } from './recovery-row.ts'
+import { listUnreachable } from './unreachable.ts'
 import { findWaitReason } from './waits.ts'
 
 /** A server as an owner of auctions of one group. */
@@ -39,6 +40,8 @@ export const ownersViewCodec = message('owners', {
   service: added(service),
   /** The latest one that has moved a close. */
   longInterruption: added(longInterruption),
+  /** The sales that have waited for a visitor for a whole recovery time, and when their waits began. */
+  unreachableSales: added(list(message('unreachable sale', { saleId: id<SaleId>(), sinceMs: count }))),
 })
 export type OwnersView = ValueOf<typeof ownersViewCodec>
 
@@ -48,6 +51,7 @@ export function ownersView(state: DomainState): OwnersView {
   const reason = findWaitReason(state)
   const { monitorId, token, untilMs } = lease
   const { reconnectingUntilMs } = recovery
+  const unreachableSales = listUnreachable(state).map(({ saleId, sinceMs }) => ({ saleId, sinceMs }))
   return {
     atMs: group.lastAtMs,
     servers: servers.sorted().map((server) => ({
@@ -62,5 +66,6 @@ export function ownersView(state: DomainState): OwnersView {
     ...(group.lastAtMs < reconnectingUntilMs && { reconnectingUntilMs }),
     ...(reason && { service: reason }),
     ...(recovery.longInterruption && { longInterruption: recovery.longInterruption }),
+    ...(unreachableSales.length > 0 && { unreachableSales }),
   }
 }

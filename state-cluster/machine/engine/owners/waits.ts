@@ -13,11 +13,8 @@ import type { ApplyContext, Command, CommandOf, DomainState } from '../../core/d
 import { bidTypes } from '../auctions/archive-pace.ts'
 import { isPastClose } from '../auctions/lifecycle.ts'
 import { beginRecovery, continueRecovery } from './recovery.ts'
-import { findAllowanceMs, findRecoveryMs } from './recovery-time.ts'
+import { findAllowanceMs, findRecoveryMs, findRenewalLeadMs } from './recovery-time.ts'
 import { countOwnersOutages, findDeliveredTime, isFromServer } from './silence.ts'
-
-/** Closes move again when this much of the recovery time is left, or half of it. Each renewal costs an event for each lot. */
-const renewBeforeMs = 10_000
 
 /** Why some server is not serving its bidders, or `undefined` if all are. */
 export function findWaitReason({ servers }: DomainState): WaitReason | undefined {
@@ -76,8 +73,7 @@ function renewWait(context: ApplyContext, commands?: readonly Command[]): void {
 
   // A returning room waits for the lots that it had. A busy server refuses bids on newer ones too.
   const lastOrdinal = reason === 'busy' ? auctions.made.auctions : recovery.lastOrdinal
-  const isRunningOut =
-    recovery.reconnectingUntilMs - atMs < Math.min(renewBeforeMs, findRecoveryMs(state) / 2)
+  const isRunningOut = recovery.reconnectingUntilMs - atMs < findRenewalLeadMs(state)
   if (!isRunningOut && lastOrdinal === recovery.lastOrdinal) return
 
   if (isRunningOut) recovery.restartClientsTime(atMs, findRecoveryMs(state))

@@ -7,10 +7,10 @@
  * reason_required. Events: act_done; unless the sale is a draft, sale_edited and the edits of the lots that are affected.
  *
  * Invariant: the decision reads no maximum, absentee bid or sealed bid, so it is the same with and without them.
- * Source: docs/internals/spec.md DRAFT4, DRAFT5, DATE1 to DATE6, LONG4.
+ * Source: docs/internals/spec.md DRAFT4, DRAFT5, DATE1 to DATE6, LONG4, LONG5.
  */
 
-import { added, type Codec } from '../../../../../../lib/wire/codec.ts'
+import { added, type Codec, mark } from '../../../../../../lib/wire/codec.ts'
 import { defaultIncrements, flattenTable, type IncrementTable } from '../../../../../../protocol/money.ts'
 import {
   chargesOn,
@@ -104,8 +104,11 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
   ...resent,
   reason,
   move: added(dateMove),
+  /** Replaces the patch: ends the notice that a restore may have lost bids. */
+  endsLostBids: added(mark),
 }).as({
-  feature: ({ move, patch }) => {
+  feature: ({ endsLostBids, move, patch }) => {
+    if (endsLostBids) return 'unseen_closes'
     if (patch.showsCollection !== undefined) return 'public_pickup'
     if ((move?.keepsDelays ?? move?.postponedToMs) !== undefined) return 'interruptions'
     if (patch.extendsAlone !== undefined || patch.allowsLowerMaximum !== undefined) return 'timed_sales'
@@ -121,11 +124,12 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
     return hasFineTaxRate(patch.charges) ? 'invoices' : 'catalogue'
   },
   request: {
-    content: ({ move, patch, saleId, version }) => [
+    content: ({ endsLostBids, move, patch, saleId, version }) => [
       saleId,
       salePatch.encode(patch),
       version ?? null,
       ...(move?.request ? [move.request.act, move.request.wish] : []),
+      ...(endsLostBids ? ['endsLostBids'] : []),
     ],
     isOwnRow: false,
     lastReply: () => undefined,
@@ -144,6 +148,7 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
     if (sale.isBusy || (move && move.seenVersion !== sale.version))
       return refuseField('state_changed', 'busy')
     if (move?.postponedToMs !== undefined) return closeSooner(context, sale, move.postponedToMs, command)
+    if (command.endsLostBids) return endLostBids(context, sale, command)
 
     const unusable = move && refuseShifts(context, move.shifts)
     if (unusable !== undefined) return unusable
@@ -181,6 +186,28 @@ function closeSooner(context: ApplyContext, sale: Sale, toMs: number, command: E
   const reply = advancePostponed(context, sale, toMs)
   if (reply.ok) publishSaleAct(context, 'move_sale', command)
   return reply
+}
+
+/** The sale gets a new version, so that its open pages follow, and an old retry cannot end the notice of a later restore. */
+function endLostBids(context: ApplyContext, sale: Sale, command: EditSale): Reply {
+  const { atMs, state } = context
+  const done: Reply = { ok: true, type: 'sale', saleId: sale.id }
+  if (sale.lostBids === undefined) return done
+
+  sale.lostBids = undefined
+  replaceTerms(state, sale, sale.terms)
+  const { conditionsVersion, id: saleId, version } = sale
+  if (sale.stage === undefined)
+    context.publish({
+      type: 'sale_edited',
+      saleId,
+      atMs,
+      version,
+      conditionsVersion,
+      fields: ['missingBids'],
+    })
+  publishSaleAct(context, sale.stage === undefined ? 'edit_sale' : 'edit_draft', command)
+  return done
 }
 
 function replaceTerms({ changes }: DomainState, sale: Sale, terms: SaleTerms): void {
