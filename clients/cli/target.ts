@@ -164,7 +164,9 @@ export class Target {
     return new HouseHttp({
       url: this.url,
       ...(token === undefined ? {} : { token: () => token }),
-      fetch: this.#servers.fetch,
+      // A server must not take an operator's anonymous read for a visitor (FAIR20).
+      fetch: (url, request) =>
+        this.#servers.fetch(url, { ...request, headers: { ...request.headers, 'user-agent': 'martillo' } }),
       failover: options.session ? undefined : this.#servers.failover,
       clock: systemClock,
       random: Math.random,

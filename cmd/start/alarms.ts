@@ -1,6 +1,6 @@
 /** Wires the server's checks to the operators' mail. */
-import { AlarmMail } from '../../deployment/alarms/alarm-mail.ts'
-import { findPostponedCloses } from '../../deployment/alarms/postponed-closes.ts'
+import { AlarmMail, type AlarmParts } from '../../deployment/alarms/alarm-mail.ts'
+import { PostponedCloses } from '../../deployment/alarms/postponed-closes.ts'
 import {
   type Check,
   type ReadinessAlarmParts,
@@ -8,11 +8,12 @@ import {
 } from '../../deployment/alarms/readiness-alarms.ts'
 import { checkStuckWork } from '../../deployment/alarms/stuck-work.ts'
 import { openToldFile } from '../../deployment/alarms/told-file.ts'
+import { findUnreachableSales } from '../../deployment/alarms/unreachable-sales.ts'
 import { deadlines } from '../../deployment/process/settings.ts'
 import { Loop } from '../../lib/runtime/loop.ts'
 import type { StartService } from '../../lib/runtime/services.ts'
 import type { Readiness } from '../../protocol/operating/readiness.ts'
-import { type Cluster, ClusterError } from '../../state-cluster/index.ts'
+import { type Cluster, ClusterError, reads } from '../../state-cluster/index.ts'
 import type { Options } from './settings.ts'
 
 /** A fault is checked about this many times before it is reported. */
@@ -45,22 +46,31 @@ export async function startAlarms(
   await startChecking('alarms', idleMs, (stopping) => alarms.check(stopping))
 
   const { cluster, findMailer, shared } = parts
-  const postponedMail = new AlarmMail({
+  const mailParts: Omit<AlarmParts, 'afterMs'> = {
     cluster,
     clock,
-    afterMs: postponedCheckMs / 2,
     told: shared?.told ?? told,
     findMailer: () => (shared?.isSender() === false ? undefined : findMailer()),
     onFailure: (check, reason) => logger.warn('alarm_mail_failed', { check, reason }),
-  })
+  }
+  const postponedMail = new AlarmMail({ ...mailParts, afterMs: postponedCheckMs / 2 })
+  const unreachableMail = new AlarmMail({ ...mailParts, afterMs: 0 })
+
   let siteUrl: string | undefined
   async function readSiteUrl(): Promise<string | undefined> {
     siteUrl ??= (await parts.checkReadiness()).checks.find(({ name }) => name === 'address')?.detail
     return siteUrl
   }
+
+  const postponedCloses = new PostponedCloses(cluster, readSiteUrl)
   await startChecking('closing alarms', postponedCheckMs, async (stopping) => {
-    const findings = findMailer() && (await findPostponedCloses(cluster, readSiteUrl))
-    if (findings !== undefined) await postponedMail.report(findings, stopping)
+    if (findMailer() === undefined) return
+    const views = await Promise.all(cluster.groups.map((groupId) => cluster.read(reads.owners, { groupId })))
+
+    const unreachable = await findUnreachableSales(cluster, views, readSiteUrl)
+    if (unreachable !== undefined) await unreachableMail.report(unreachable, stopping)
+    const postponed = await postponedCloses.find(views)
+    if (postponed !== undefined) await postponedMail.report(postponed, stopping)
   })
 
   async function startChecking(

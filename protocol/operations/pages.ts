@@ -195,6 +195,7 @@ export const pageOperations = {
     audit: 'none',
     status: 200,
     answer: connectionSeen,
+    isDiagnosis: true,
   },
   listReachedLimits: {
     method: 'GET',

@@ -19,6 +19,7 @@ export function serverMetrics(
     readonly sockets: () => number
     readonly subscriptions: () => number
     readonly ready: () => boolean
+    readonly unreachableSales?: () => number
     /** Gets the latency of every bid and order. */
     readonly onLatency?: (seconds: number) => void
   },
@@ -37,6 +38,11 @@ export function serverMetrics(
     name: 'martillo_server_ready_ratio',
     help: '1 while a leader is reachable and the server is not draining, else 0',
     read: () => (read.ready() ? 1 : 0),
+  })
+  metrics.gauge({
+    name: 'martillo_server_unreachable_sales_items',
+    help: 'Sales that stay open because no server has had a visitor since their bidders vanished',
+    read: () => read.unreachableSales?.() ?? 0,
   })
   return {
     requests: metrics.counter({

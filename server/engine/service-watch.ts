@@ -8,6 +8,7 @@
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { WaitReason } from '../../protocol/auctions/recovery.ts'
 import { hashBidder, movingBiddersMax, type SentAway } from '../../state-cluster/engine.ts'
+import { Visitors } from './visitors.ts'
 
 /** The claims of a token that say whether lots wait for its owner. */
 export interface BidderClaims {
@@ -56,6 +57,7 @@ const isBidder = (person: BidderClaims | undefined): person is BidderClaims =>
   person?.roles.includes('bidder') === true
 
 export class ServiceWatch {
+  readonly visitors: Visitors
   readonly #clock: Pick<Clock, 'monotonicMs' | 'nowMs'>
   readonly #startedMs: number
   readonly #visits = new Map<string, Visit>()
@@ -70,6 +72,7 @@ export class ServiceWatch {
   #requestedMs = Number.NEGATIVE_INFINITY
 
   constructor(clock: Pick<Clock, 'monotonicMs' | 'nowMs'>) {
+    this.visitors = new Visitors(clock)
     this.#clock = clock
     this.#startedMs = clock.monotonicMs()
   }
@@ -91,6 +94,7 @@ export class ServiceWatch {
 
   /** Call when a socket is admitted. `waitedMs` is the time that its token took to be verified. */
   noteSocket(person: BidderClaims | undefined, readProgress: () => SocketProgress, waitedMs = 0): void {
+    this.visitors.noteArrival(person)
     if (!isBidder(person)) return
     // A person's further sockets wait behind each other, which is their own doing.
     const earlier = this.#visits.get(person.subject)
@@ -116,6 +120,7 @@ export class ServiceWatch {
    * have no connection to move, and may have nothing more to ask.
    */
   noteRequest(person: BidderClaims): void {
+    this.visitors.noteArrival(person)
     if (isBidder(person)) this.#requestedMs = this.#clock.monotonicMs()
   }
 

@@ -225,6 +225,17 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="MartilloHouseTimeOff", alertstate="firing", severity="warning", namespace="prd", pod="a"}'
             value: 1
+  - name: no visitor reaches a sale
+    interval: 1m
+    input_series:
+      - series: 'martillo_server_unreachable_sales_items{namespace="prd",pod="a"}'
+        values: "0x4 1x8"
+    promql_expr_test:
+      - expr: ALERTS{alertname="MartilloSaleUnreachable"}
+        eval_time: 6m
+        exp_samples:
+          - labels: 'ALERTS{alertname="MartilloSaleUnreachable", alertstate="firing", severity="critical", namespace="prd"}'
+            value: 1
   - name: no monitor is active
     interval: 1m
     input_series:

@@ -23,6 +23,14 @@ spec:
           annotations:
             summary: "No server is ready: nobody can bid."
             runbook: docs/operating/alerts.md#martillonoserverready
+        - alert: MartilloSaleUnreachable
+          expr: |-
+            max by (namespace) (martillo_server_unreachable_sales_items) > 0
+          labels:
+            severity: critical
+          annotations:
+            summary: "A sale's bidders have vanished, and no visitor reaches any server. Its lots wait up to ten minutes."
+            runbook: docs/operating/alerts.md#martillosaleunreachable
         - alert: MartilloPodsMissing
           expr: |-
             kube_statefulset_replicas{statefulset=~"martillo-.*"} > kube_statefulset_status_replicas_ready

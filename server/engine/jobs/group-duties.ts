@@ -61,6 +61,11 @@ export class GroupDuties {
     return this.#conductor.groupDueMs
   }
 
+  /** See `Conductor`. */
+  get unreachableCount(): number {
+    return this.#conductor.unreachableCount
+  }
+
   start(): void {
     this.#conductor.start()
   }

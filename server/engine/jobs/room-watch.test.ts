@@ -28,14 +28,27 @@ class Evening {
   readonly phones: Phone[]
   /** When losses were noticed that are large enough to hold the sale. */
   readonly losses: number[] = []
+  /** Those of them after which the sale is to wait for a visitor. */
+  readonly awaited: number[] = []
   isSendingAway = false
 
   constructor(size: number) {
     this.phones = range(size).map(() => new Phone())
     // The order of ids has nothing to do with the order in which guests leave.
     const bidders = range(size).map((at) => String((at * 3_089) % size))
-    const room = { saleId: 'gala', dueMs: this.#closeMs, recoveryMs: 30_000, lotCount: 10, bidders }
-    const propose = async (_: GroupId, report: { bidders: number; noticedMs: number }) => {
+    const room = {
+      saleId: 'gala',
+      dueMs: this.#closeMs,
+      recoveryMs: 30_000,
+      lotCount: 10,
+      bidders,
+      awaitsVisitor: true,
+    }
+    const propose = async (
+      _: GroupId,
+      report: { bidders: number; noticedMs: number; awaitsVisitor?: true },
+    ) => {
+      if (report.awaitsVisitor) this.awaited.push(report.noticedMs - this.#closeMs)
       if (report.bidders >= lostBiddersMin) this.losses.push(report.noticedMs - this.#closeMs)
       return { ok: true, type: 'conducted', more: false }
     }
@@ -125,6 +138,7 @@ test.each([
     await evening.change(-20_000, state)
     await evening.runUntil(60_000)
     expect(evening.losses).toEqual(losses)
+    expect(evening.awaited).toEqual([-39_750])
   },
 )
 

@@ -12,6 +12,7 @@ import {
   type ClosingRoom,
   type Cluster,
   ClusterError,
+  compact,
   lostBiddersMin,
   reads,
 } from '../../../state-cluster/engine.ts'
@@ -131,7 +132,8 @@ export class RoomWatch {
     if (lost.length <= loss.bidders.length) return
 
     // Sockets fail over a second or two, so the count may still grow to the minimum.
-    if (loss.bidders.length < lostBiddersMin) void this.#report(sale, lost.length, loss.noticedMs)
+    if (loss.bidders.length < lostBiddersMin)
+      void this.#report(sale, lost.length, loss.noticedMs, sale.awaitsVisitor)
     loss.bidders = lost
   }
 
@@ -157,9 +159,21 @@ export class RoomWatch {
     if (missing.length > loss.bidders.length / 2) void this.#report(sale, missing.length, nowMs)
   }
 
-  async #report({ saleId }: ClosingRoom, bidders: number, noticedMs: number): Promise<void> {
+  async #report(
+    { saleId }: ClosingRoom,
+    bidders: number,
+    noticedMs: number,
+    awaitsVisitor?: true,
+  ): Promise<void> {
     const { cluster, fault, groupId, logger, serverId } = this.#context
-    const report = { type: 'report_lost_bidders', saleId, serverId, bidders, noticedMs } as const
+    const report = compact({
+      type: 'report_lost_bidders',
+      saleId,
+      serverId,
+      bidders,
+      noticedMs,
+      awaitsVisitor,
+    } as const)
     logger.warn('bidders_lost', { saleId, bidders })
     try {
       for (let hasMore = true; hasMore; ) {
