@@ -33,6 +33,7 @@ export const pageFeatures = [
   'timed_sales',
   'lot_handovers',
   'public_pickup',
+  'unseen_closes',
 ] as const
 export type PageFeature = (typeof pageFeatures)[number]
 

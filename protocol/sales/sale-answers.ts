@@ -88,7 +88,9 @@ export const saleBody = z.strictObject({
   missingBids: z
     .strictObject({ from: instantMs, until: instantMs })
     .exactOptional()
-    .describe('Present if the sale was restored while it ran. Bids and results of this time may be missing'),
+    .describe(
+      'Present if the sale was restored while it ran, until staff clear it. Bids and results of this time may be missing',
+    ),
   pausedAt: instantMs.exactOptional().describe('Present while the whole sale is paused'),
   softClose: softClose.exactOptional(),
   currency,

@@ -220,6 +220,11 @@ export const saleBodies = {
       needsApproval: needsApproval.exactOptional(),
       auctioneers: auctioneers.exactOptional(),
       ...mayBeNull,
+      clearMissingBids: yesOrNo
+        .exactOptional()
+        .describe(
+          'Removes `missingBids` for good, and with it the notice to bidders. Send no other change with it',
+        ),
       moveAll: yesOrNo
         .exactOptional()
         .describe(

@@ -20,6 +20,7 @@ const dataDir = join(folder, 'data')
 const backup = join(folder, 'backup.tar.gz')
 const gapMs = 15 * 60_000
 const closesAt = Date.now() - 5 * 60_000
+const collection = 'At the hall, tomorrow at nine'
 const timeZone = 'America/New_York'
 const mail = await startMailServer()
 const push = await startPushService()
@@ -38,7 +39,7 @@ beforeAll(async () => {
   house = await startHouse({ dataDir, env: { ...env, NODE_OPTIONS } })
   const http = operator()
   await http.send('POST', '/house', { contactEmail: 'olga@example.org' })
-  id = (await http.createSale({ title: 'Gala', mode: 'silent', timeZone, closesAt })).id
+  id = (await http.createSale({ title: 'Gala', mode: 'silent', timeZone, closesAt, collection })).id
   for (const lot of ['1', '2']) await http.createLot(id, { lot, title: 'Hamper', openingBid: 1_000 })
 
   const details = { name: 'Ann', email: 'ann@example.org', phone: '+12025550100', saleId: id }
@@ -81,9 +82,12 @@ test.runIf(here)(
     const guest = await openPage(`/sale/${id}`, 'This time may still change', 'sale')
     expect((await operator().sale(id)).closesAt).toBe(closesAt + 86_400_000)
     const listMail = (subject: RegExp) => mail.messages.filter((one) => subject.test(one.subject))
-    await expect.poll(() => listMail(/^Closing times have moved/)).toMatchObject([{ to: 'olga@example.org' }])
+    await expect
+      .poll(() => listMail(/^Closing times have moved/))
+      .toMatchObject([{ to: 'olga@example.org', text: expect.stringContaining(collection) }])
 
     const office = await openPage('/office', 'Overdue lots: 2', 'office', house.operatorToken())
+    await waitForText(office.locator('main'), collection)
     await office.getByRole('button', { name: /Close in ten minutes/ }).click()
     await guest.getByText('This time may still change').waitFor({ state: 'detached' })
     const lot = await operator().auction(lotIdOf(id, '1'))
@@ -98,20 +102,35 @@ test.runIf(here)(
   },
 )
 
-test.runIf(here)('LONG5 after a restore, staff enter the result that they know', async () => {
-  const restored = join(folder, 'restored')
-  const { stdout } = await martillo(['restore', backup, '--data', restored])
-  expect(stdout).toContain('2 overdue lots will close on a later day')
-  house = await startHouse({ dataDir: restored })
-  await openPage(`/auction/${lotIdOf(id, '1')}`, 'may be missing', 'restored-lot')
+test.runIf(here)(
+  'LONG5 after a restore, staff enter the known result and take down the warning',
+  async () => {
+    const restored = join(folder, 'restored')
+    const { stdout } = await martillo(['restore', backup, '--data', restored])
+    expect(stdout).toContain('2 overdue lots will close on a later day')
+    house = await startHouse({ dataDir: restored })
+    const guest = await openPage(`/auction/${lotIdOf(id, '2')}`, 'may be missing', 'restored-lot')
 
-  const office = await openPage(`/manage/${id}`, 'Overdue lots: 2', 'restored-office', house.operatorToken())
-  await findLink(office, 'Enter known results').click()
-  for (const [name, value] of Object.entries({ lot: '1', paddle: '1', amount: '50' }))
-    await office.locator(`input[name=${name}]`).fill(value)
-  await keepScreenshot(office, 'interruption/restored-desk')
-  await office.getByRole('button', { name: 'Record the sale' }).click()
-  await expect
-    .poll(() => operator().auction(lotIdOf(id, '1')))
-    .toMatchObject({ status: 'sold', hammerPrice: 5_000 })
-})
+    const office = await openPage(
+      `/manage/${id}`,
+      'Overdue lots: 2',
+      'restored-office',
+      house.operatorToken(),
+    )
+    await findLink(office, 'Enter known results').click()
+    for (const [name, value] of Object.entries({ lot: '1', paddle: '1', amount: '50' }))
+      await office.locator(`input[name=${name}]`).fill(value)
+    await keepScreenshot(office, 'interruption/restored-desk')
+    await office.getByRole('button', { name: 'Record the sale' }).click()
+    await expect
+      .poll(() => operator().auction(lotIdOf(id, '1')))
+      .toMatchObject({ status: 'sold', hammerPrice: 5_000 })
+
+    await office.goto(`${house.url}/#/manage/${id}`)
+    const takeDown = { name: /Take down the warning/ }
+    await office.getByRole('button', takeDown).click()
+    await keepScreenshot(office, 'interruption/take-down')
+    await office.locator('dialog').getByRole('button', takeDown).click()
+    await guest.getByText('may be missing').waitFor({ state: 'detached' })
+  },
+)

@@ -43,6 +43,7 @@ const harmless = {
     'PATCH /sales/{id} extendsAlone',
     'POST /sales extendsAlone',
   ],
+  'pages offer it only with the feature `unseen_closes`': ['PATCH /sales/{id} clearMissingBids'],
   'pages offer these only with the feature `public_pickup`': [
     'PATCH /sales/{id} showsCollection',
     'POST /sales showsCollection',

@@ -110,6 +110,14 @@ export const spanish: Readonly<Record<string, string>> = {
     'El servidor está demasiado ocupado para algunas pujas, y los postores necesitan tiempo para reenviarlas.',
   'There was an interruption, so everybody gets a little more time to bid.':
     'Hubo una interrupción, así que todos tienen un poco más de tiempo para pujar.',
+  'The bidders have lost their connections, and no visitor has reached the server since. After ten minutes, timed lots move to a later day.':
+    'Los postores han perdido la conexión, y desde entonces ningún visitante ha llegado al servidor. A los diez minutos, los lotes con hora de cierre pasan a otro día.',
+  'The sale’s pages warn bidders that bids may be missing.':
+    'Las páginas del remate avisan a los postores de que pueden faltar pujas.',
+  'Take down the warning': 'Quitar el aviso',
+  'Take down the warning only if no bids are missing, or if you have entered the known results. You cannot put it back.':
+    'Quita el aviso solo si no faltan pujas, o si ya has anotado los resultados conocidos. No podrás volver a ponerlo.',
+  'Bidders no longer see the warning.': 'Los postores ya no ven el aviso.',
   'Lots will close by themselves. You can also close or extend them here.':
     'Los lotes se cerrarán solos. También puede cerrarlos o prorrogarlos aquí.',
   'Time for checkout': 'Es hora de cobrar',

@@ -15,6 +15,7 @@ const nearMs = 30_000
 const reasons = {
   returning: t`Bidders are reconnecting after an interruption, and some are still waiting for their lots.`,
   busy: t`The server is too busy for some bids, and bidders need time to send them again.`,
+  unreachable: t`The bidders have lost their connections, and no visitor has reached the server since. After ten minutes, timed lots move to a later day.`,
   recovering: t`There was an interruption, so everybody gets a little more time to bid.`,
 }
 
@@ -38,7 +39,9 @@ export function RecoveryNotice({
   if (recovery === null || nextClosesAt > recovery.until + nearMs) return null
   return (
     <Panel title={t`Closing is delayed`}>
-      <p role="status">{reasons[recovery.waitsFor ?? 'recovering']}</p>
+      <p role="status">
+        {reasons[recovery.awaitsVisitor ? 'unreachable' : (recovery.waitsFor ?? 'recovering')]}
+      </p>
       <p>{t`Lots will close by themselves. You can also close or extend them here.`}</p>
     </Panel>
   )

@@ -54,8 +54,11 @@ async function run(
 }
 
 async function editSale(call: Call, before: SaleView, body: HttpBodyOf<'editSale'>): Promise<HttpAnswer> {
-  const { moveAll: _, reason, version, ...changes } = body
+  const { clearMissingBids, moveAll: _, reason, version, ...changes } = body
   const saleId = before.id
+  if (clearMissingBids && Object.keys(changes).length > 0)
+    return problemAnswer('terms_invalid', { detail: 'send clearMissingBids without other changes' })
+
   const detail = findTimeZoneFault(changes) ?? (await findTaxRateFault(call.cluster, changes))
   if (detail !== undefined) return problemAnswer('terms_invalid', { detail })
   const charges = changes.charges && keepTaxRules(changes.charges, before)
@@ -68,6 +71,7 @@ async function editSale(call: Call, before: SaleView, body: HttpBodyOf<'editSale
     ...(version !== undefined && { version }),
     ...(reason !== undefined && { reason }),
     ...(move && { move }),
+    ...(clearMissingBids && { endsLostBids: true }),
   })
   if (problem !== undefined) return problem
   const mayHaveTask = [move, changes.charges, changes.closesAt, changes.sections].some(

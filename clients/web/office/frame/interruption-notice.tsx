@@ -1,9 +1,9 @@
 /** Tells staff that an interruption has postponed a sale's lots, or that a restore may have lost results, and what they can do. */
 import type { JSX } from 'preact'
-import { dayMs } from '../../../../protocol/auctions/recovery.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { usePostponed } from '../../auction/use-postponed.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
@@ -22,12 +22,13 @@ interface NoticeProps {
 export function InterruptionNotice(props: NoticeProps): JSX.Element | null {
   const { missingBids, postponed } = props.sale
   const nowMs = useApp().session.serverNowMs()
-  const isRecent = nowMs < (postponed?.closesAt ?? 0) || nowMs < (missingBids?.until ?? 0) + dayMs
-  return isRecent ? <Notice {...props} /> : null
+  // Staff see the warning of missing bids for as long as bidders do.
+  const isCurrent = nowMs < (postponed?.closesAt ?? 0) || missingBids !== undefined
+  return isCurrent ? <Notice {...props} /> : null
 }
 
 function Notice({ namesSale, sale }: NoticeProps): JSX.Element | null {
-  const { id, missingBids, permissions = [], timeZone, title } = sale
+  const { collection, id, missingBids, permissions = [], timeZone, title } = sale
   const postponed = usePostponed(sale)
   const summary = useLive((http) => apiOf(http).searchLots({ id }), [id]).data?.summary
   if (summary === undefined || summary.over === summary.count || !(postponed ?? missingBids)) return null
@@ -43,8 +44,14 @@ function Notice({ namesSale, sale }: NoticeProps): JSX.Element | null {
             <strong>{t`The first now closes ${at(postponed.closesAt)}.`}</strong>
           </p>
         )}
+        {postponed && collection !== undefined && (
+          <p>{t`The pickup does not move. Check it under “Edit details”: ${collection}`}</p>
+        )}
         {missingBids && (
-          <p>{t`The data was restored as of ${at(missingBids.from)}. Lots that were sold after that are for sale again, so enter the results that you know.`}</p>
+          <p>
+            {t`The data was restored as of ${at(missingBids.from)}. Lots that were sold after that are for sale again, so enter the results that you know.`}{' '}
+            {t`The sale’s pages warn bidders that bids may be missing.`}
+          </p>
         )}
         {postponed && <p>{t`Close sooner only if your bidders are still there.`}</p>}
         {postponed?.announcesAt !== undefined && (
@@ -55,12 +62,29 @@ function Notice({ namesSale, sale }: NoticeProps): JSX.Element | null {
         {missingBids && permissions.includes('lots.call') && (
           <Link to={{ page: 'desk', id }} label={t`Enter known results`} />
         )}
+        {missingBids && isFeatureOn('unseen_closes') && permissions.includes('sale.edit') && (
+          <TakeDownButton sale={sale} />
+        )}
         {postponed && sale.pausedAt === undefined && permissions.includes('sale.edit') && (
           <CloseSoonerButton sale={sale} postponed={postponed} />
         )}
       </div>
     </Panel>
   )
+}
+
+function TakeDownButton({ sale: { id, title } }: { readonly sale: SaleBody }): JSX.Element {
+  const app = useApp()
+  const label = t`Take down the warning`
+
+  async function takeDown(): Promise<void> {
+    const question = t`Take down the warning only if no bids are missing, or if you have entered the known results. You cannot put it back.`
+    if (!(await app.ask(question, label))) return
+    await apiOf(app.http).editSale({ id, body: { clearMissingBids: true } })
+    app.say(t`Bidders no longer see the warning.`, 'good')
+  }
+
+  return <ActionButton label={label} about={title} onPress={takeDown} />
 }
 
 function CloseSoonerButton({
