@@ -31,6 +31,7 @@ Options:
   --last-second     one failure in the last seconds of a lot, judged by bidders with the real client; ${seedsPerMoment} seeds in a
                     row try every role and kind of failure at one moment
   --blackouts       the whole cluster is down for minutes, hours and days as lots are about to close
+  --lost-room       a sale's bidders vanish before its close; four seeds in a row try every ending
   --planted         plants every known fault (or the one of --plant), one by one, and tries up to ${huntSeedsMax} seeds, from
                     --seed on, until one finds it; then plays that world without the fault, which must break
                     no rule
@@ -52,6 +53,7 @@ interface Options {
   readonly isPlanted: boolean
   readonly isLastSecond: boolean
   readonly hasBlackouts: boolean
+  readonly hasLostRoom: boolean
   readonly history: string | undefined
   readonly workers: number
   readonly json: boolean
@@ -85,6 +87,7 @@ function parse(args: string[]): Options | undefined {
       planted: { type: 'boolean', default: false },
       'last-second': { type: 'boolean', default: false },
       blackouts: { type: 'boolean', default: false },
+      'lost-room': { type: 'boolean', default: false },
       plant: { type: 'string' },
       world: { type: 'string' },
       history: { type: 'string' },
@@ -131,6 +134,7 @@ function parse(args: string[]): Options | undefined {
     isPlanted: values.planted,
     isLastSecond: values['last-second'],
     hasBlackouts: values.blackouts,
+    hasLostRoom: values['lost-room'],
     history: values.history,
     workers: Math.max(
       1,
@@ -157,8 +161,12 @@ function print(isJson: boolean, record: Record<string, unknown>, text: () => str
   process.stdout.write(isJson ? `${JSON.stringify(record)}\n` : `${text()}\n`)
 }
 
-function again({ minutes, faults, hasBlackouts, isLastSecond, plant, world }: Options, seed: number): string {
+function again(
+  { minutes, faults, hasBlackouts, hasLostRoom, isLastSecond, plant, world }: Options,
+  seed: number,
+): string {
   if (hasBlackouts) return `npm run --silent sim -- --blackouts --seed ${seed}`
+  if (hasLostRoom) return `npm run --silent sim -- --lost-room --seed ${seed}`
   if (isLastSecond) return `npm run --silent sim -- --last-second --seed ${seed}`
   const named = faults?.length === 0 ? ['none'] : (faults ?? [])
   const rest = named.map((fault) => ` --fault ${fault}`).join('')
@@ -187,6 +195,7 @@ async function runOne(options: Options): Promise<number> {
     plant,
     world,
     hasBlackouts: options.hasBlackouts,
+    hasLostRoom: options.hasLostRoom,
     lastSecond: options.isLastSecond ? planLastSecond(seed) : undefined,
     ...(file === undefined ? {} : { writeHistory: (line) => writeSync(file, `${line}\n`) }),
     onOptions: (drawn) =>
@@ -217,9 +226,18 @@ function describe({ counts, violation, ...rest }: RunResult, command: string): s
 }
 
 /** The options that every batch gets. */
-function shared({ minutes, faults, hasBlackouts, isLastSecond, plant, world }: Options): string[] {
+function shared({
+  minutes,
+  faults,
+  hasBlackouts,
+  hasLostRoom,
+  isLastSecond,
+  plant,
+  world,
+}: Options): string[] {
   const args = ['--minutes', String(minutes)]
   if (hasBlackouts) args.push('--blackouts')
+  if (hasLostRoom) args.push('--lost-room')
   if (isLastSecond) args.push('--last-second')
   for (const fault of faults?.length === 0 ? ['none'] : (faults ?? [])) args.push('--fault', fault)
   if (plant !== undefined) args.push('--plant', plant.name)
@@ -280,6 +298,7 @@ async function playSeeds(
       world,
       lastSecond,
       hasBlackouts: options.hasBlackouts,
+      hasLostRoom: options.hasLostRoom,
     })
     process.stderr.write(`seed ${seed}: ${steps} steps, ${stateHash} ${violation?.rule ?? 'ok'}\n`)
     if (violation !== null) onRecord({ event: 'violation', seed, ...violation, again: again(options, seed) })

@@ -16,6 +16,7 @@ import { isOfExchange } from './exchange-rule.ts'
 import { alignGroup, endSilence, extendLot, holdPrice } from './model/deadlines.ts'
 import { countPasses } from './model/house.ts'
 import { LongInterruptions } from './model/long-interruption.ts'
+import { LostRooms } from './model/lost-room.ts'
 import { Model, type ReportedEvent } from './model/model.ts'
 import { notify } from './model/outbox.ts'
 import { dropIdle, findLeastLoaded } from './model/owners.ts'
@@ -36,7 +37,8 @@ export class Auditor extends Model {
     extend: (lot, closesAt) => extendLot(this, lot, closesAt, 'outage'),
     holdPrice: (lot, holdMs) => holdPrice(this, lot, this.atMs - this.readClock(lot), holdMs),
   })
-  readonly #longInterruptions = new LongInterruptions()
+  readonly longInterruptions = new LongInterruptions()
+  readonly lostRooms = new LostRooms()
 
   /** Applies one committed entry; returns the replies that it expects. */
   apply(
@@ -53,7 +55,7 @@ export class Auditor extends Model {
     this.events = []
     this.outboxCount = 0
     this.exchange.see(commands, events)
-    this.#longInterruptions.beginEntry(this, proposed)
+    this.longInterruptions.beginEntry(this, proposed)
     this.recovery.beginEntry(silentMs, proposed)
     const expected = commands.map((command, at) =>
       isOfExchange(command) ? (replies[at] as Reply) : predictReply(this, command, replies[at]),

@@ -8,3 +8,17 @@ test('LONG1 every lot closes in the end, after blackouts of minutes, hours and d
   expect(violation, 'npm run --silent sim -- --blackouts --seed 2').toBeNull()
   expect(counts['blackout.movedByDays']).toBeGreaterThanOrEqual(6)
 }, 300_000)
+
+test.each([
+  [4, 'returns'],
+  [1, 'stays away'],
+  [2, 'goes home'],
+])(
+  'FAIR19 no lot sells unseen and every lot closes in the end, with seed %i and a room that %s',
+  async (seed, ending) => {
+    const { counts, violation } = await play({ seed, minutes: 1, hasLostRoom: true })
+    expect(violation, `npm run --silent sim -- --lost-room --seed ${seed}`).toBeNull()
+    expect(counts[`lostRoom.${ending}`]).toBe(1)
+  },
+  300_000,
+)

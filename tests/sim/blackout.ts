@@ -59,6 +59,11 @@ export async function playBlackouts(context: RunParts, random: Random): Promise<
   }
 
   await approachClose(context, lots, random)
+  await closeAll(context, lots)
+}
+
+/** Runs until the lots have closed, which they must within seven minutes. */
+export async function closeAll({ checks, world }: RunParts, lots: readonly ModelLot[]): Promise<void> {
   const endMs = world.elapsedMs + 7 * minuteMs
   while (checks.violation === undefined && world.elapsedMs < endMs && listOpen(lots).length > 0)
     await world.runUntil(world.elapsedMs + 5_000)
@@ -72,7 +77,11 @@ export async function playBlackouts(context: RunParts, random: Random): Promise<
 const listOpen = (lots: readonly ModelLot[]): ModelLot[] => lots.filter(({ status }) => status === 'open')
 
 /** Passes the time until five minutes before the sale's close. A blackout in a lot's last five minutes would move it. */
-async function approachClose(context: RunParts, lots: readonly ModelLot[], random: Random): Promise<void> {
+export async function approachClose(
+  context: RunParts,
+  lots: readonly ModelLot[],
+  random: Random,
+): Promise<void> {
   const { world } = context
   const nextMs = (lots[0] as ModelLot).closesAt - beginningMs
   for (const leadMs of [90 * minuteMs, 5 * minuteMs + settleMs])

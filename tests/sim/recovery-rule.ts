@@ -25,6 +25,12 @@ type Heartbeat = Extract<Command, { type: 'conduct' }>
 
 const bids = ['place_bid', 'buy_now', 'withdraw_bid', 'lower_maximum', 'commit_bid', 'reveal_bid']
 
+interface Hold {
+  readonly untilMs: number
+  /** The allowance that the added time counts against. */
+  readonly spends: 'failure' | 'wait' | 'nothing'
+}
+
 interface Awaited {
   readonly heardMs: number
   readonly hasClients: boolean
@@ -281,11 +287,12 @@ export class RecoveryRule {
     this.#hasWork = false
     const nowMs = this.#auditing.nowMs()
     const open = this.#openLots(this.#auditing.servers.values())
+    const hold: Hold = { untilMs: this.#untilMs, spends: this.#isWait ? 'wait' : 'failure' }
     for (const lot of open.sort((a, b) => dueOf(a) - dueOf(b) || a.ordinal - b.ordinal)) {
       const fromMs = Math.max(dueOf(lot), nowMs)
       const toMs = Math.min(this.#untilMs, fromMs + this.leftMs(lot))
       if (toMs <= fromMs || lot.ordinal > this.#lastOrdinal) continue
-      if (lot.falling === undefined) this.#extendInOrder(lot, toMs, open)
+      if (lot.falling === undefined) this.#extendInOrder(lot, toMs, open, hold)
       else {
         this.add(lot, toMs - fromMs)
         this.#auditing.holdPrice(lot, toMs - nowMs)
@@ -293,15 +300,29 @@ export class RecoveryRule {
     }
   }
 
-  #extendInOrder(first: ModelLot, firstMs: number, open: readonly ModelLot[]): void {
+  /** Keeps the open lots of one sale open until `untilMs`. None of them has a falling price. */
+  extendRoom(open: readonly ModelLot[], untilMs: number, cause: 'lost room' | 'unreachable'): void {
+    for (const lot of open.toSorted((a, b) => a.closesAt - b.closesAt || a.ordinal - b.ordinal)) {
+      const fromMs = Math.max(lot.closesAt, this.#auditing.nowMs())
+      const leftMs = 5 * this.#recoveryMs - (this.#waitedMs.get(lot) ?? 0)
+      const toMs = cause === 'unreachable' ? untilMs : Math.min(untilMs, fromMs + leftMs)
+      if (toMs <= fromMs) continue
+      this.#extendInOrder(lot, toMs, open, { untilMs, spends: cause === 'unreachable' ? 'nothing' : 'wait' })
+    }
+  }
+
+  #extendInOrder(
+    first: ModelLot,
+    firstMs: number,
+    open: readonly ModelLot[],
+    { spends, untilMs }: Hold,
+  ): void {
     const { sales } = this.#auditing
     const sale = sales.ofLot(first)
     const later = open
       .filter((lot) => sale !== undefined && lot !== first && sales.ofLot(lot) === sale)
       .filter((lot) => lot.falling === undefined && lot.closesAt >= first.closesAt)
-      .filter(
-        (lot) => !((this.#addedMs.has(lot) || this.#waitedMs.has(lot)) && lot.closesAt === this.#untilMs),
-      )
+      .filter((lot) => !((this.#addedMs.has(lot) || this.#waitedMs.has(lot)) && lot.closesAt === untilMs))
       .sort((a, b) => a.closesAt - b.closesAt || a.ordinal - b.ordinal)
 
     let lastOldMs = first.closesAt
@@ -310,8 +331,9 @@ export class RecoveryRule {
       lastNewMs += Math.min(lot.closesAt - lastOldMs, sale?.terms.closesEveryMs ?? this.#recoveryMs)
       lastOldMs = lot.closesAt
       if (lastNewMs <= lot.closesAt) return
-      const countedMs = this.#isWait ? lastNewMs : Math.min(lastNewMs, this.#untilMs)
-      this.add(lot, countedMs - Math.max(lot.closesAt, this.#auditing.nowMs()))
+      const countedMs = spends === 'failure' ? Math.min(lastNewMs, untilMs) : lastNewMs
+      if (spends !== 'nothing')
+        this.add(lot, countedMs - Math.max(lot.closesAt, this.#auditing.nowMs()), spends === 'wait')
       this.#auditing.extend(lot, lastNewMs)
     }
   }

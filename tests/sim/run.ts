@@ -38,6 +38,7 @@ import { History } from './history.ts'
 import { Hosts } from './hosts.ts'
 import { fitOptions, type LastSecondPlan, playLastSecond } from './last-second.ts'
 import { Ledger } from './ledger.ts'
+import { playLostRoom } from './lost-room.ts'
 import { Network } from './network.ts'
 import type { SimNode } from './node.ts'
 import { Operator } from './operator.ts'
@@ -68,6 +69,8 @@ export interface RunRequest {
   readonly lastSecond?: LastSecondPlan | undefined
   /** Replaces them with a few lots, and gaps of minutes, hours and days. */
   readonly hasBlackouts?: boolean | undefined
+  /** Replaces them with one sale, whose bidders vanish before its close. */
+  readonly hasLostRoom?: boolean | undefined
   readonly settlePromises: SettlePromises
   /** Receives each line of the history. */
   readonly writeHistory?: ((line: string) => void) | undefined
@@ -97,13 +100,16 @@ const restMsMax = 60_000
 
 export async function run(request: RunRequest): Promise<RunResult> {
   const { seed, minutes, plant, lastSecond } = request
-  if (lastSecond !== undefined || request.hasBlackouts) {
-    const role = lastSecond?.role ?? (seed % 2 === 0 ? 'only server' : 'owner')
+  if (lastSecond !== undefined || request.hasBlackouts || request.hasLostRoom) {
+    // A lost room's seeds go through its four endings first.
+    const shape = request.hasLostRoom ? Math.floor(seed / 4) : seed
+    const role = lastSecond?.role ?? (shape % 2 === 0 ? 'only server' : 'owner')
     const options = fitOptions(drawOptions(new Random(seed, 1), { seed, minutes, faults: [] }), { role })
     request.onOptions?.(options)
-    return await new Simulation(request, options).runScript((context, random) =>
-      lastSecond ? playLastSecond(context, lastSecond, random) : playBlackouts(context, random),
-    )
+    return await new Simulation(request, options).runScript((context, random) => {
+      if (lastSecond) return playLastSecond(context, lastSecond, random)
+      return request.hasLostRoom ? playLostRoom(context, seed, random) : playBlackouts(context, random)
+    })
   }
 
   const world = plant ?? request.world

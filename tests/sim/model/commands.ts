@@ -54,7 +54,6 @@ const unsimulated = [
   'note_texted',
   'note_reply',
   'note_push',
-  'report_lost_bidders',
   'edit_sale',
   'announce_sale',
   'end_announcement',
@@ -114,6 +113,8 @@ export function runCommand(
       return commitOrReveal(model, command)
     case 'conduct':
       return applyHeartbeat(model, command)
+    case 'report_lost_bidders':
+      return model.lostRooms.report(model, command)
     case 'acknowledge_positions':
       return acknowledge(model, command, ({ position }) => command.positions.includes(position))
     case 'configure_house':

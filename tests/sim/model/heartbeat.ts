@@ -15,6 +15,7 @@ export function applyHeartbeat(model: Model, heartbeat: Extract<Command, { type:
   const { outageThresholdMs } = model.settings
   const gapMs = model.atMs - (model.recovery.awaitedOf(server)?.heardMs ?? server.lastConductedMs)
   model.recovery.heard(server, heartbeat, gapMs)
+  const ofLostRooms = model.lostRooms.heard(model, heartbeat.visitedAtMs)
   const lots = [...server.lots]
   // Order matters: it decides which lot of a sale opened last, and who is notified first.
   const byOpening = [...lots].sort((a, b) => a.opensAt - b.opensAt || a.ordinal - b.ordinal)
@@ -53,6 +54,7 @@ export function applyHeartbeat(model: Model, heartbeat: Extract<Command, { type:
     atMs: model.atMs,
     ...(isAwaited && { isAwaited }),
     ...model.recovery.ask(server),
+    ...ofLostRooms,
   } as const
   let nextDueMs = model.recovery.nextDueMs()
   for (const lot of lots) {

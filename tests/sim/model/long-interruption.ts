@@ -10,7 +10,7 @@ const minuteMs = 60_000
 const hourMs = 60 * minuteMs
 const dayMs = 24 * hourMs
 
-/** Only blackout.ts has such gaps. It runs with every feature, and its lots are open and have their own durations. */
+/** Only blackout.ts and lost-room.ts have such gaps. They run with every feature, and their lots are open and have their own durations. */
 export class LongInterruptions {
   readonly #versions = new Map<string, number>()
   readonly #untold = new Set<string>()
@@ -37,7 +37,7 @@ export class LongInterruptions {
       if (lot.closesAt > untilMs) continue
       const sale = model.sales.ofLot(lot)
       if (sale !== undefined)
-        this.#postponeSale(
+        this.postponeSale(
           model,
           sale.id,
           open.filter((one) => model.sales.ofLot(one) === sale),
@@ -50,7 +50,7 @@ export class LongInterruptions {
     }
   }
 
-  #postponeSale(model: Model, saleId: string, lots: readonly ModelLot[], untilMs: number): void {
+  postponeSale(model: Model, saleId: string, lots: readonly ModelLot[], untilMs: number): void {
     const lastMs = Math.max(...lots.map(({ closesAt }) => closesAt).filter((ms) => ms <= untilMs))
     this.#move(
       model,

@@ -10,6 +10,8 @@ import type { RecoveryRule } from '../recovery-rule.ts'
 import { RememberedRequests } from '../remembered.ts'
 import { RemovalRule } from '../removal-rule.ts'
 import { SaleBook } from '../sale-book.ts'
+import type { LongInterruptions } from './long-interruption.ts'
+import type { LostRooms } from './lost-room.ts'
 
 export interface About {
   readonly kind: string
@@ -50,8 +52,10 @@ export abstract class Model {
   readonly archive: ArchiveRule
   readonly removal: RemovalRule
   readonly exchange: ExchangeRule
-  /** The auditor supplies this rule, because it calls functions that need the model. */
+  /** The auditor supplies these rules, because they call functions that need the model. */
   abstract readonly recovery: RecoveryRule
+  abstract readonly longInterruptions: LongInterruptions
+  abstract readonly lostRooms: LostRooms
   /** Bids that were set aside. Nobody resumes an incident, but a seller may resume its lot. */
   readonly incidents: { id: string; subject: string; auctionId: string; pausedAt: number | undefined }[] = []
   restoresLastMinutes = false
