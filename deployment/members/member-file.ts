@@ -11,6 +11,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { jsonOf } from '../../lib/runtime/log-search.ts'
 import type { Address } from '../../lib/wire/stream.ts'
+import { checkFolderAccess } from '../../state-cluster/index.ts'
 import { publishFile, streamOf } from '../backup/streams.ts'
 import { MemberError } from './settings.ts'
 
@@ -75,7 +76,10 @@ export function replaceKeys(file: MemberFile, keys: readonly string[]): MemberFi
 export async function readMemberFile(dataDir: string): Promise<MemberFile | undefined> {
   const path = join(dataDir, fileName)
   const text = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== 'ENOENT' && error.code !== 'ENOTDIR') throw error
+    if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return
+    // A start reads this file first, so it finds a folder that belongs to another user.
+    checkFolderAccess(dataDir)
+    throw error
   })
   if (text === undefined) return undefined
 

@@ -20,6 +20,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { makeFolder } from './folder.ts'
 import { StoreError } from './store.ts'
+import { isFolderError, storeError } from './store-error.ts'
 
 interface Holder {
   readonly pid: number
@@ -86,9 +87,19 @@ export async function lockFolder(folder: string, options: FolderLockOptions): Pr
     }
   } catch (error) {
     await server?.close()
-    throw lockError(error, folder)
+    throw storeError(error, folder)
   } finally {
     await rm(draft, { force: true }).catch(() => undefined)
+  }
+}
+
+/** The id of the process that holds the folder, if it runs on this machine and is visible to this one. */
+export async function findLockingProcess(folder: string): Promise<number | undefined> {
+  try {
+    const holder = await readHolder(folder, Math.max(0, ...(await numbersIn(folder))))
+    return holder?.run && holder.run === runOf(holder.pid) ? holder.pid : undefined
+  } catch {
+    return undefined
   }
 }
 
@@ -209,8 +220,7 @@ async function listen(folder: string, name: string): Promise<ListeningServer | u
     })
   } catch (error) {
     address.close()
-    const code = codeOf(error) ?? ''
-    if (code in codesOfErrno) throw error
+    if (isFolderError(error)) throw error
     return undefined
   }
   return {
@@ -262,24 +272,6 @@ function inUse(folder: string, { pid, host, sinceMs }: Holder): StoreError {
   )
 }
 
-const codesOfErrno = {
-  EACCES: 'disk_read_only',
-  EPERM: 'disk_read_only',
-  EROFS: 'disk_read_only',
-  ENOTDIR: 'disk_read_only',
-  ENOENT: 'disk_read_only',
-  ENOSPC: 'disk_full',
-  EDQUOT: 'disk_full',
-} as const
-
 function codeOf(error: unknown): string | undefined {
   return (error as { code?: string }).code
-}
-
-function lockError(error: unknown, folder: string): Error {
-  if (error instanceof StoreError) return error
-  const code = codesOfErrno[codeOf(error) as keyof typeof codesOfErrno] ?? 'disk_failed'
-  const text = code === 'disk_full' ? 'there is no space left for' : 'cannot write to'
-  const cause = error instanceof Error ? error.message : String(error)
-  return new StoreError(code, `${text} ${folder}: ${cause}`, { cause: error })
 }

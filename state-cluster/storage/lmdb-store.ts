@@ -13,17 +13,19 @@
 import { statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { open, type RootDatabase } from 'lmdb'
+import { readFreeAddressBytes } from '../../lib/runtime/process-limits.ts'
 import { syncFolder } from '../../lib/runtime/sync-path.ts'
 import { CommitQueue } from './commit-queue.ts'
 import { checkDataFile, isMade, markMade } from './data-file.ts'
 import { type AskDiskSpace, askDiskSpace, SpaceWatch } from './disk-space.ts'
 import { makeFolder } from './folder.ts'
+import { checkGrowth, chooseMapBytes } from './map-size.ts'
 import { allocate } from './slab.ts'
 import type { Store, StoreRange, StoreReader, StoreRow, StoreStats, StoreView, StoreWrite } from './store.ts'
 import { storeError } from './store-error.ts'
 
-/** Reserved address space, which limits the size of a data folder. The file itself grows as needed. */
-const mapBytesMax = 256 * 2 ** 30
+/** A 32-bit process cannot map a large file whole. */
+const remapChunks = process.arch === 'arm' || process.arch === 'ia32'
 
 type Database = RootDatabase<Uint8Array, Uint8Array>
 type ReadTransaction = ReturnType<Database['useReadTransaction']>
@@ -55,26 +57,42 @@ function copyOut(source: Uint8Array, from: number, to: number): Uint8Array {
 export interface LmdbStoreOptions {
   /** Lets tests fake the free space. Default: ask the file system. */
   readonly diskSpace?: AskDiskSpace
+  /** Lets tests start with a small memory map. */
+  readonly mapBytesMin?: number
+}
+
+interface LmdbStats {
+  readonly pageSize: number
+  readonly lastPageNumber: number
+  readonly mapSize: number
+  readonly entryCount: number
+  readonly treeBranchPageCount: number
+  readonly treeLeafPageCount: number
+  readonly overflowPages: number
 }
 
 /**
- * Opens or creates the LMDB environment in `folder`. Throws StoreError `disk_read_only`, `disk_full` or
- * `disk_failed`. Throws `data_lost` or `data_damaged` before anything is mapped or written.
+ * Opens or creates the LMDB environment in `folder`. Throws StoreError `disk_read_only`, `disk_full`,
+ * `machine_limit` or `disk_failed`. Throws `data_lost` or `data_damaged` before anything is mapped or written.
  */
-export function openLmdbStore(folder: string, { diskSpace = askDiskSpace }: LmdbStoreOptions = {}): Store {
+export function openLmdbStore(folder: string, options: LmdbStoreOptions = {}): Store {
+  const { diskSpace = askDiskSpace, mapBytesMin } = options
   try {
     makeFolder(folder)
     const space = new SpaceWatch(folder, diskSpace)
     space.check(0)
     // Restore the marker if the folder was moved without it.
     if (checkDataFile(folder) && !isMade(folder)) markMade(folder)
+
+    const fileBytes = statSync(join(folder, 'data.mdb'), { throwIfNoEntry: false })?.size ?? 0
     const database: Database = open({
       path: folder,
       noSubdir: false,
       ...rawBytes,
       cache: false,
       maxDbs: 1,
-      mapSize: mapBytesMax,
+      mapSize: chooseMapBytes(fileBytes, readFreeAddressBytes(), mapBytesMin),
+      remapChunks,
       overlappingSync: false,
       eventTurnBatching: false,
     })
@@ -92,6 +110,7 @@ class LmdbStore implements Store {
   readonly #database: Database
   readonly #space: SpaceWatch
   readonly #queue: CommitQueue
+  readonly #hasAddressLimit = Number.isFinite(readFreeAddressBytes())
   /** Whether the marker file exists (see data-file.ts). */
   #isMade: boolean
   #isClosed = false
@@ -151,14 +170,7 @@ class LmdbStore implements Store {
 
   stats(): StoreStats {
     this.#assertOpen()
-    const stats = this.#database.getStats() as {
-      pageSize: number
-      lastPageNumber: number
-      entryCount: number
-      treeBranchPageCount: number
-      treeLeafPageCount: number
-      overflowPages: number
-    }
+    const stats = this.#database.getStats() as LmdbStats
     const pages = stats.treeBranchPageCount + stats.treeLeafPageCount + stats.overflowPages
     return {
       fileBytes: statSync(join(this.#folder, 'data.mdb')).size,
@@ -185,12 +197,19 @@ class LmdbStore implements Store {
   async #transact(writes: readonly StoreWrite[], byteCount: number): Promise<void> {
     try {
       this.#space.check(byteCount)
+      if (this.#hasAddressLimit) this.#checkGrowth(byteCount)
       await this.#write(writes)
       if (!this.#isMade) markMade(this.#folder)
       this.#isMade = true
     } catch (error) {
       throw storeError(error, this.#folder)
     }
+  }
+
+  #checkGrowth(byteCount: number): void {
+    const { lastPageNumber, mapSize, pageSize } = this.#database.getStats() as LmdbStats
+    const fileBytes = (lastPageNumber + 1) * pageSize
+    checkGrowth(this.#folder, { mapBytes: mapSize, fileBytes, freeBytes: readFreeAddressBytes() }, byteCount)
   }
 
   async #write(writes: readonly StoreWrite[]): Promise<void> {

@@ -15,6 +15,8 @@ export type StoreErrorCode =
   | 'disk_read_only'
   /** A write or a sync failed: the state of the disk is no longer known. */
   | 'disk_failed'
+  /** The process has run out of address space or of file descriptors. */
+  | 'machine_limit'
   /** A commit has taken far too long. */
   | 'disk_stalled'
   /** A value does not match its checksum or its layout. */
