@@ -307,7 +307,7 @@ export const serverSection = configSection(
 
     bodyTimeoutMs: {
       is: integer(100, 600_000).default(10_000),
-      doc: 'Timeout for receiving a request body and, with the node transport, a WebSocket message. A late body gets 408',
+      doc: 'Timeout for receiving a request body and, with the node transport, a WebSocket message. A late body gets 408. A signed-in upload may take half an hour, unless it stalls for this long',
     },
     bufferedBytesMax: {
       is: integer(4096, 64 * 1024 * 1024).default(64 * 1024),

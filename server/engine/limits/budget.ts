@@ -43,15 +43,18 @@ export class Budget {
     return this.#held.total
   }
 
-  /** Reserves the amount until `release`. Returns false, reserving nothing, if a limit would be exceeded. */
-  hold(holder: Holder, amount = 1): boolean {
+  /**
+   * Reserves the amount until `release`. Returns false, reserving nothing, if a limit would be exceeded. With a
+   * `totalShare` below 1, the rest of the total stays free for other uses.
+   */
+  hold(holder: Holder, amount = 1, totalShare = 1): boolean {
     if (holder.isExempt) return true
     const { key, network } = holder
     const { onRefused, perHolderMax, totalMax } = this.#bounds
     const isOwn = this.#held.get(key) + amount > perHolderMax
     const isNetworkFull =
       network !== undefined && this.#heldByNetwork.get(network) + amount > this.#networkMax
-    if (isOwn || isNetworkFull || this.#held.total + amount > totalMax) {
+    if (isOwn || isNetworkFull || this.#held.total + amount > totalMax * totalShare) {
       onRefused?.(isOwn)
       return false
     }

@@ -4,8 +4,11 @@
  * Behaviour that only one transport has is in its own tests. WebSockets are in `socket-contract.ts`.
  * Source: docs/internals/spec.md EDGE.
  */
+import { once } from 'node:events'
+import { Agent, type IncomingMessage, request } from 'node:http'
 import { connect } from 'node:net'
 import { Readable } from 'node:stream'
+import { text as readText } from 'node:stream/consumers'
 import { describe, expect, test } from 'vitest'
 import { discardedBytesMax, tokenLengthMax } from '../../../protocol/limits.ts'
 import { RawClient, upgradeRequest } from '../../../tests/support/raw-client.ts'
@@ -21,7 +24,8 @@ export function carrierContract(openEdge: OpenEdge): void {
       const { edge } = await open()
       expect(edge.port).toBeGreaterThan(0)
       await expect(open({}, { port: edge.port })).rejects.toBeInstanceOf(ListenError)
-      await expect(open({}, { host: '192.0.2.1' })).rejects.toThrow('cannot listen on 192.0.2.1:0')
+      await expect(open({}, { port: edge.port })).rejects.toThrow(/the port is in use.*--port/)
+      await expect(open({}, { host: '192.0.2.1' })).rejects.toThrow(/cannot listen on 192.0.2.1:0.*--host/)
       expect((await fetch(`http://127.0.0.1:${edge.port}/`)).status).toBe(200)
     })
 
@@ -449,20 +453,39 @@ export function carrierContract(openEdge: OpenEdge): void {
       expect(await raw(edge.port, `${socket}${keys}`, 'GET ')).toMatch(/^HTTP\/1\.1 200 /)
     })
 
-    test('EDGE9 who asks before it sends its body is asked for it', async () => {
-      const { edge } = await open({
-        http: async (exchange) => {
-          const read = await exchange.readBody(1000, 5000)
-          return { ...ok, body: `read ${read.ok ? read.bytes.length : read.why}` }
-        },
-      })
-      const client = await RawClient.open(`http://127.0.0.1:${edge.port}`)
-      client.write('POST / HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 5\r\n\r\n')
-      await client.until((text) => text.startsWith('HTTP/1.1 100 Continue\r\n\r\n'))
-      client.write('hello')
-      await client.until((text) => text.endsWith('read 5'))
-      client.destroy()
-    })
+    test.for(['100-continue', '100-Continue', '100-CONTINUE'])(
+      'EDGE9 a client that expects %s is asked for its body, and keeps its connection',
+      async (expectation) => {
+        const { url } = await open({
+          http: async (exchange) => {
+            const read = await exchange.readBody(1000, 5000)
+            if (exchange.request.path === '/bare') return { status: 204, headers: {}, body: '' }
+            return { ...ok, status: 201, body: `read ${read.ok ? read.bytes.length : read.why}` }
+          },
+        })
+        const agent = new Agent({ keepAlive: true, maxSockets: 1 })
+        const headers = { expect: expectation, 'content-length': 5 }
+
+        const seen: unknown[] = []
+        for (const path of ['/', '/bare', '/']) {
+          const sent = request(url + path, { method: 'POST', agent, headers })
+          await once(sent, 'continue')
+          const [response] = (await once(sent.end('hello'), 'response')) as [IncomingMessage]
+          seen.push([
+            response.statusCode,
+            response.headers['content-type'],
+            await readText(response),
+            sent.reusedSocket,
+          ])
+        }
+        agent.destroy()
+        expect(seen).toEqual([
+          [201, 'text/plain', 'read 5', false],
+          [204, undefined, '', true],
+          [201, 'text/plain', 'read 5', true],
+        ])
+      },
+    )
 
     test('EDGE9 a client that sends its request and then nothing more gets its answer', async () => {
       const { edge } = await open({ http: () => new Promise((resolve) => setTimeout(() => resolve(ok), 50)) })

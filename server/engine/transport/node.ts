@@ -17,10 +17,12 @@ import type { Server as TlsServer } from 'node:tls'
 import { WebSocketServer } from 'ws'
 import { assert } from '../../../lib/runtime/assert.ts'
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
-import { discardedBytesMax, headerBytesMax } from '../../../protocol/limits.ts'
+import { headerBytesMax } from '../../../protocol/limits.ts'
+import { BodyReader } from './body-reader.ts'
 import { carrierProblem, internalProblem, problemOfParser } from './carrier-problems.ts'
 import { isMisframed } from './framing.ts'
 import { Later } from './later.ts'
+import { toListenError } from './listen-error.ts'
 import { NodeSocket, type NodeSocketContext, Topics } from './node-socket.ts'
 import {
   type BodyRead,
@@ -31,7 +33,6 @@ import {
   type HttpExchange,
   type HttpRequest,
   type KeptHeader,
-  ListenError,
   streamIdleMs,
   type UpgradeDecision,
 } from './socket.ts'
@@ -101,35 +102,25 @@ class NodeExchange implements HttpExchange {
     })
   }
 
-  readBody(bytesMax: number, deadlineMs: number): Promise<BodyRead> {
+  readBody(bytesMax: number, deadlineMs: number, grantMs?: () => number): Promise<BodyRead> {
     return new Promise((resolve) => {
       if (this.#response === undefined) return resolve({ ok: false, why: 'aborted' })
       if (this.#isContinueOwed) this.#response.writeContinue()
+
       const body = this.#body
-      let chunks: Uint8Array[] = []
-      let length = 0
-      const finish = (read: BodyRead): void => {
-        cancel()
+      const onDone = (read: BodyRead): void => {
         body.off('data', take)
         body.off('end', end)
         // The rest of a body that was given up is read and dropped until the connection ends.
         if (!read.ok) body.resume()
         resolve(read)
       }
-      const take = (chunk: Uint8Array): void => {
-        length += chunk.byteLength
-        if (length <= bytesMax) chunks.push(chunk)
-        else {
-          chunks = []
-          if (length > discardedBytesMax) finish({ ok: false, why: 'too_large' })
-        }
-      }
-      const end = (): void =>
-        finish(
-          length > bytesMax ? { ok: false, why: 'too_large' } : { ok: true, bytes: Buffer.concat(chunks) },
-        )
-      const cancel = this.#clock.setTimer(deadlineMs, () => finish({ ok: false, why: 'too_slow' }))
-      this.#onAborted = () => finish({ ok: false, why: 'aborted' })
+      const { request } = this
+      const reader = new BodyReader({ request, clock: this.#clock, bytesMax, deadlineMs, grantMs, onDone })
+      const take = (chunk: Uint8Array): void => reader.add(chunk)
+      const end = (): void => reader.end()
+
+      this.#onAborted = () => reader.abort()
       body.on('data', take)
       body.on('end', end)
     })
@@ -251,13 +242,7 @@ class NodeEdge<SocketSession> implements Edge {
   async listen(): Promise<void> {
     const { host, port } = this.#options
     await new Promise<void>((resolve, reject) => {
-      const failed = (cause: Error): void =>
-        reject(
-          new ListenError(
-            `cannot listen on ${host}:${port}: the port is in use, or the address is not this machine's`,
-            { cause },
-          ),
-        )
+      const failed = (cause: Error): void => reject(toListenError(host, port, cause))
       this.#server.once('error', failed)
       this.#server.listen({ host, port, backlog, exclusive: true }, () => {
         this.#server.off('error', failed)

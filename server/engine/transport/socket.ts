@@ -109,8 +109,11 @@ export interface HttpExchange {
   /**
    * The whole body, at most `bytesMax`. The rest of a bigger one is read and dropped, up to `discardedBytesMax`: a
    * client whose connection ends while it sends seldom reads the answer. Call it once, before the first await.
+   *
+   * `grantMs` returns how much longer than `deadlineMs` the body may take, provided that it never stalls for
+   * `deadlineMs`. It is asked while the body arrives, because the client's token may not be verified yet.
    */
-  readBody(bytesMax: number, deadlineMs: number): Promise<BodyRead>
+  readBody(bytesMax: number, deadlineMs: number, grantMs?: () => number): Promise<BodyRead>
 }
 
 /** What to do with a request to open a WebSocket: refuse it as HTTP, or take it with this session. */

@@ -27,10 +27,12 @@ import type {
 } from 'uws-node20'
 import { assert } from '../../../lib/runtime/assert.ts'
 import { type CancelTimer, type Clock, sleep, systemClock } from '../../../lib/runtime/clock.ts'
-import { discardedBytesMax, headerBytesMax } from '../../../protocol/limits.ts'
+import { headerBytesMax } from '../../../protocol/limits.ts'
+import { BodyReader } from './body-reader.ts'
 import { carrierProblem, internalProblem } from './carrier-problems.ts'
 import { isMisframed } from './framing.ts'
 import { Later } from './later.ts'
+import { findListenError } from './listen-error.ts'
 import type {
   BodyRead,
   Edge,
@@ -232,6 +234,8 @@ class NativeExchange<SocketSession> implements HttpExchange {
   #onAborted: (() => void) | undefined
   #isReading = false
   #isHeld = false
+  /** Whether `#askForBody` has used up the response's `writeStatus`. */
+  #hasContinued = false
   #cancelCheck: CancelTimer | undefined
 
   constructor(
@@ -304,37 +308,45 @@ class NativeExchange<SocketSession> implements HttpExchange {
   }
 
   /** Resolves only after this event-loop iteration, when it is certain that a response can be sent. */
-  readBody(bytesMax: number, deadlineMs: number): Promise<BodyRead> {
+  readBody(bytesMax: number, deadlineMs: number, grantMs?: () => number): Promise<BodyRead> {
     this.#isReading = true
     return new Promise((resolve) => {
       const response = this.#response
       if (response === undefined) return resolve({ ok: false, why: 'aborted' })
-      let chunks: Uint8Array[] = []
-      let length = 0
-      let isDone = false
-      const finish = (read: BodyRead): void => {
-        if (isDone) return
-        isDone = true
-        cancel()
-        resolve(read)
-      }
-      const cancel = this.#clock.setTimer(deadlineMs, () => finish({ ok: false, why: 'too_slow' }))
-      this.#onAborted = () => finish({ ok: false, why: 'aborted' })
+      this.#askForBody(response)
+
+      const reader = new BodyReader({
+        request: this.request,
+        clock: this.#clock,
+        bytesMax,
+        deadlineMs,
+        grantMs,
+        renewTimeout: () => this.#renewTimeout(),
+        onDone: resolve,
+      })
+      this.#onAborted = () => reader.abort()
       response.onData((chunk, isLast) => {
-        if (isDone) return
-        length += chunk.byteLength
-        if (length > bytesMax) {
-          chunks = []
-          if (isLast || length > discardedBytesMax) finish({ ok: false, why: 'too_large' })
-          return
-        }
-        chunks.push(new Uint8Array(chunk.slice(0)))
+        reader.add(new Uint8Array(chunk))
         if (!isLast) return
         this.hold()
-        const bytes = chunks.length === 1 ? (chunks[0] as Uint8Array) : Buffer.concat(chunks)
-        setImmediate(() => finish({ ok: true, bytes }))
+        setImmediate(() => reader.end())
       })
     })
+  }
+
+  /** The library sends `100 Continue` only if the request asks in lower case, and Java writes `100-Continue`. */
+  #askForBody(response: NativeResponse): void {
+    const expectation = this.request.header('expect')
+    if (expectation === '100-continue' || expectation.toLowerCase() !== '100-continue') return
+    this.#hasContinued = true
+    response.cork(() => response.writeStatus('100 Continue\r\n'))
+  }
+
+  /** `resume` restarts the library's timeout. It also restores the socket events that `pause` saved. */
+  #renewTimeout(): void {
+    if (this.#isHeld) return
+    this.#response?.pause()
+    this.#response?.resume()
   }
 
   /** Computes a result, now or later, and delivers it; any failure is answered with 500. */
@@ -361,8 +373,8 @@ class NativeExchange<SocketSession> implements HttpExchange {
     const isBare = status === 204 || status === 304
     const length = Buffer.byteLength(body)
     this.take((response) => {
-      response.writeStatus(line)
-      for (const [name, value] of Object.entries(headers)) response.writeHeader(name, value)
+      if (this.#hasContinued) writeSecondHead(response, line, headers)
+      else writeHead(response, line, headers)
       if (stream !== undefined) return sendStream(response, stream, this.#clock)
       // With any argument `endWithoutBody` leaves its request without an end, and the next one ends the connection.
       const isHead = this.request.method === 'HEAD'
@@ -384,6 +396,18 @@ class NativeExchange<SocketSession> implements HttpExchange {
       use(response)
     })
   }
+}
+
+function writeHead(response: NativeResponse, line: string, headers: HttpAnswer['headers']): void {
+  response.writeStatus(line)
+  for (const [name, value] of Object.entries(headers)) response.writeHeader(name, value)
+}
+
+/** The library ignores a second `writeStatus`, so the status line is written in front of the first header's name. */
+function writeSecondHead(response: NativeResponse, line: string, headers: HttpAnswer['headers']): void {
+  const [first = ['Cache-Control', 'no-store'], ...others] = Object.entries(headers)
+  response.writeHeader(`HTTP/1.1 ${line}\r\n${first[0]}`, first[1])
+  for (const [name, value] of others) response.writeHeader(name, value)
 }
 
 /**
@@ -451,8 +475,8 @@ class NativeEdge<SocketSession> implements Edge {
     this.port = options.port
   }
 
-  /** Throws `ListenError`. */
-  open(): void {
+  /** Rejects with `ListenError`. */
+  async open(): Promise<void> {
     const { tls } = this.#options
     const generation = this.#newGeneration(tls)
     let listener = this.#listen(generation.app)
@@ -463,10 +487,7 @@ class NativeEdge<SocketSession> implements Edge {
       this.#native.us_listen_socket_close(listener)
       listener = this.#listen(generation.app)
     }
-    if (listener === undefined)
-      throw new ListenError(
-        `cannot listen on ${this.host}:${this.port}: the port is in use, or the address is not this machine's`,
-      )
+    if (listener === undefined) throw await findListenError(this.host, this.port)
     this.#generations = [generation]
     this.#listener = listener
     this.port = this.#native.us_socket_local_port(listener as us_socket)
@@ -522,7 +543,7 @@ class NativeEdge<SocketSession> implements Edge {
     }
   }
 
-  /** Apps of earlier certificates are closed once they have no WebSocket; requests have ended long before. */
+  /** Apps of earlier certificates are closed once they have no WebSocket. Clients resend a slow upload that this cuts. */
   #retireLater(): void {
     this.#cancelRetiring = this.#options.clock.setTimer(retireMs, () => {
       const [current, ...earlier] = this.#generations
@@ -597,7 +618,7 @@ export async function openNativeEdge<SocketSession>(
     'an idle timeout is 8 to 960 seconds',
   )
   const edge = new NativeEdge(native, options, handlers)
-  edge.open()
+  await edge.open()
   return edge
 }
 
