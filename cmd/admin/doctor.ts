@@ -9,7 +9,6 @@ import {
   fsyncSync,
   mkdtempSync,
   openSync,
-  readFileSync,
   rmSync,
   statfsSync,
   writeSync,
@@ -23,6 +22,7 @@ import { connectionSeen } from '../../protocol/http/page-answers.ts'
 import { checkDiskSpace, chooseCarrier, EdgeUnavailableError, serverSection } from '../../server/index.ts'
 import { knownVariables, roles } from '../roles.ts'
 import { nameCommand } from '../wiring/command-name.ts'
+import { checkOpenFiles } from './doctor-files.ts'
 import { checkServer } from './doctor-server.ts'
 import { checkStripe } from './doctor-stripe.ts'
 import { print, type Shell } from './shell.ts'
@@ -45,8 +45,6 @@ const urlDefault = 'http://127.0.0.1:8080'
 const syncs = 20
 /** Every bid waits for an fsync before it is acknowledged. */
 const slowSyncMs = 20
-/** The lowest open-file limit that gives no warning. Each socket uses a file descriptor. */
-const filesMin = 4_096
 const answerMsMax = 5_000
 /** The header `Date` has whole seconds. */
 const clockOffMsMax = 2_000
@@ -170,18 +168,6 @@ function medianSyncMs(folder: string): number {
   }
 }
 
-/** Returns nothing on systems without /proc. */
-function filesFinding(): readonly Finding[] {
-  const path = '/proc/self/limits'
-  if (!existsSync(path)) return []
-  const [, limit = ''] = /Max open files\s+(\d+|unlimited)/.exec(readFileSync(path, 'utf8')) ?? []
-  const isLow = Number(limit) < filesMin
-  const text = isLow
-    ? `the limit is ${limit}, and every client needs one: raise it with ulimit -n 65536`
-    : limit
-  return [{ name: 'open files', state: isLow ? 'warning' : 'well', text }]
-}
-
 /** Checks that the server is ready, and compares its clock with this machine's. */
 async function houseFindings(url: string, isNamed: boolean): Promise<readonly Finding[]> {
   const beganMs = Date.now()
@@ -257,7 +243,7 @@ export async function examine(options: DoctorOptions, shell: Shell): Promise<voi
     ...(await orderFindings(shell, folder)),
     ...diskFindings(folder),
     ...fileSystemFindings(folder),
-    ...filesFinding(),
+    ...(await checkOpenFiles(house, folder, shell.io)),
     ...(await houseFindings(house, url !== undefined)),
     ...(await proxyFindings(house)),
     ...(await checkStripe(env)),

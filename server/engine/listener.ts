@@ -2,13 +2,15 @@
 
 import { followChanges } from '../../lib/runtime/changes.ts'
 import { isLoopback } from '../../lib/runtime/networks.ts'
+import { raiseOpenFiles } from '../../lib/runtime/process-limits.ts'
 import type { Scheduler } from '../../lib/runtime/scheduler.ts'
+import { TokenBucket } from '../../lib/runtime/token-bucket.ts'
 import { messageBytesMax } from '../../protocol/limits.ts'
 import type { Admission } from './auth/admission.ts'
 import type { Http } from './http/http.ts'
 import type { EngineOptions } from './server-options.ts'
 import { openEdge } from './transport/open-edge.ts'
-import type { Edge, EdgeHandlers } from './transport/socket.ts'
+import type { ConnectionGate, Edge, EdgeHandlers } from './transport/socket.ts'
 import { readTls, type TlsPair } from './transport/tls-files.ts'
 import type { Gateway } from './ws/gateway.ts'
 import type { SocketSession } from './ws/socket-session.ts'
@@ -94,14 +96,29 @@ function openPort(
       idleTimeoutSeconds: backstopSeconds(config.heartbeatMs),
       clock,
       onSingleAccept: () => scheduler.noteAccepted(),
-      connections: {
-        opened: (peerAddress) => admission.connectionOpened(peerAddress, clock.monotonicMs()),
-        closed: () => admission.connectionClosed(),
-      },
+      connections: createGate({ config, clock, logger }, admission),
       ...(tls === undefined ? {} : { tls }),
     },
     handlers,
   )
+}
+
+/** Admits connections, and warns once a minute while file descriptors are short. */
+function createGate({ clock, logger }: ListenerOptions, admission: Admission): ConnectionGate {
+  const warnings = new TokenBucket({ perSecond: 1 / 60, burst: 1 }, clock.monotonicMs())
+  return {
+    opened(peerAddress) {
+      const nowMs = clock.monotonicMs()
+      const mayStay = admission.connectionOpened(peerAddress, nowMs)
+      if (admission.areFilesShort && warnings.take(nowMs) === 0) {
+        const limit = admission.filesMax
+        const remedy = `the server's limit on open files is ${limit}, and every client needs one: ${raiseOpenFiles}`
+        logger.warn('open_files_short', { limit, sockets: admission.socketCount, remedy })
+      }
+      return mayStay
+    },
+    closed: () => admission.connectionClosed(),
+  }
 }
 
 /** Warns when other machines can reach the port and no certificate or TLS proxy is configured. */

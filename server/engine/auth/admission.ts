@@ -16,10 +16,11 @@ import {
   networks,
   parseAddress,
 } from '../../../lib/runtime/networks.ts'
+import { readOpenFilesMax } from '../../../lib/runtime/process-limits.ts'
 import { KeyedBuckets, TokenBucket } from '../../../lib/runtime/token-bucket.ts'
 import type { ServerConfig } from '../config.ts'
 import { Budget, type Holder } from '../limits/budget.ts'
-import { Connections, openFilesMax } from '../limits/connections.ts'
+import { Connections } from '../limits/connections.ts'
 import { hopsOfForwarded, hopsOfList, plainAddress } from '../limits/forwarded.ts'
 import { ReachedLimits } from '../limits/reached-limits.ts'
 import { SocketMemory } from '../limits/socket-memory.ts'
@@ -39,6 +40,8 @@ const forwardingHeaders = [
 export class Admission {
   readonly reached = new ReachedLimits(systemClock)
   readonly socketMemory = new SocketMemory(() => this.reached.note('--max-old-space-size'))
+  /** The process's limit on open files and connections. */
+  readonly filesMax: number
   readonly #config: ServerConfig
   readonly #requests: KeyedBuckets
   readonly #registrations: KeyedBuckets
@@ -57,7 +60,8 @@ export class Admission {
   readonly #trustedProxies: Networks
   readonly #operatorNetworks: Networks
 
-  constructor(config: ServerConfig, filesMax = openFilesMax()) {
+  constructor(config: ServerConfig, filesMax = readOpenFilesMax()) {
+    this.filesMax = filesMax
     this.#config = config
     const rates = {
       requests: { perSecond: config.requestsPerSecond, burst: config.requestsBurst },
@@ -228,9 +232,11 @@ export class Admission {
 
   /** Whether a connection may be kept alive after its response. A trusted proxy's connection always may. */
   connectionMayStay(peerAddress: string): boolean {
-    return (
-      !this.#connections.isCrowded(this.socketCount) || isIn(this.#trustedProxies, plainAddress(peerAddress))
-    )
+    return !this.areFilesShort || isIn(this.#trustedProxies, plainAddress(peerAddress))
+  }
+
+  get areFilesShort(): boolean {
+    return this.#connections.isCrowded(this.socketCount)
   }
 
   connectionClosed(): void {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { Connections, openFilesMax } from './connections.ts'
+import { readOpenFilesMax } from '../../../lib/runtime/process-limits.ts'
+import { Connections } from './connections.ts'
 
 const keysMax = 100
 const from = (key: string, network = key) => ({ key, network })
@@ -36,5 +37,5 @@ test('RATE18 a network whose every address opens its share waits as one address 
 test('RATE18 where the system does not say how many files there may be, nobody waits', () => {
   const connections = new Connections(Number.POSITIVE_INFINITY, keysMax)
   for (let at = 0; at < 100_000; at += 1) if (!connections.opened(from('eve'), 0, 0)) expect.fail()
-  expect(openFilesMax()).toBeGreaterThan(0)
+  expect(readOpenFilesMax()).toBeGreaterThan(0)
 })

@@ -9,7 +9,6 @@
  * clients that opened the most connections are refused, and connections are closed after their response.
  * Source: docs/internals/spec.md RATE18.
  */
-import { readFileSync } from 'node:fs'
 import { KeyedBuckets } from '../../../lib/runtime/token-bucket.ts'
 
 /** File descriptors reserved for state, webhooks and connections within the cluster. */
@@ -62,15 +61,5 @@ export class Connections {
   /** Call when a connection ends or becomes a WebSocket. */
   closed(): void {
     this.#open = Math.max(0, this.#open - 1)
-  }
-}
-
-/** How many files this process may have open; infinite where the system does not say. */
-export function openFilesMax(): number {
-  try {
-    const [, soft = ''] = /^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8')) ?? []
-    return soft === '' ? Number.POSITIVE_INFINITY : Number(soft)
-  } catch {
-    return Number.POSITIVE_INFINITY
   }
 }
