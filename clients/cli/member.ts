@@ -32,7 +32,7 @@ function describeSafety({ canLose, isReplaced, members }: MembersBody): string {
   if (isReplaced)
     return 'No bid is taken, because a restored copy has replaced this cluster. See "A replaced server" in docs/operating/backup.md.'
   if (!members.some(({ isLeader }) => isLeader))
-    return 'No bid is taken, because a majority of the members is missing. Start them again.\nIf they are lost for good, stop this one and run martillo member recover.'
+    return 'No bid is taken, because a majority of the members is missing. Start them again.\nIf all members have new addresses, restart this one with --find-members HOST:PORT, the new address of another.\nIf they are lost for good, stop this one and run martillo member recover.'
   if (canLose > 0)
     return `Bidding goes on if any ${canLose === 1 ? 'one member fails' : `${canLose} members fail`}.`
   if (members.length < 3)

@@ -61,6 +61,8 @@ export class Greetings {
   /** The node ids whose last greeting failed because the other side refused the key. */
   readonly #withOtherKey = new Set<number>()
   readonly #startedMs: number
+  /** Whether the last round of greetings reached nobody. */
+  #isAlone = false
 
   constructor(options: GreetingsOptions) {
     this.#options = options
@@ -113,6 +115,16 @@ export class Greetings {
 
     const refusal = failures.find((error) => error?.code.startsWith('member_'))
     if (refusal !== undefined) throw new MemberError(refusal.code, refusal.message)
+
+    this.#noteAlone(others.length > 0 && !others.some(({ nodeId }) => this.#isUp(nodeId)))
+  }
+
+  #noteAlone(isAlone: boolean): void {
+    const advice =
+      'start the other members. If all members have new addresses, start this one with ' +
+      '--find-members HOST:PORT, the new address of another'
+    if (isAlone && !this.#isAlone) this.#options.logger.warn('no_member_responds', { advice })
+    this.#isAlone = isAlone
   }
 
   async #greet(to: Destination, hasMoved: boolean): Promise<CallError | undefined> {

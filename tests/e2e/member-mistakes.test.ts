@@ -103,6 +103,7 @@ test('MEMBERS5, MEMBERS8: all members move; then the last survivor goes on, clos
   await Promise.all([first, second, third].map((machine) => machine.stop('SIGKILL')))
   for (const machine of [first, second, third]) machine.address = `127.0.0.1:${await freePort()}`
   await first.start()
+  expect((await first.run('member', 'list')).stdout).toContain('--find-members')
   for (const machine of [second, third])
     await machine.start({ args: ['--find-members', first.address as string] })
   await until('all are up', async () => (await third.list()).canLose === 1)
