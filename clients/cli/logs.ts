@@ -77,9 +77,10 @@ function queryOf({ level, limit, request, role, since, text, until }: LogsOption
 async function logs(options: LogsOptions, io: Io): Promise<void> {
   const query = queryOf(options)
   const target = new Target(options, io)
-  const http = target.http(await target.requireManagingToken(), {
-    unreachableRepeatsMax: options.follow ? 10 : 0,
-  })
+  const http = target.http(
+    await target.requireManagingToken(),
+    options.follow ? { unreachableRepeatsMax: 10 } : {},
+  )
   const seen = new Set<string>()
   const isNew = (value: object): boolean => seen.size < seen.add(JSON.stringify(value)).size
   do {

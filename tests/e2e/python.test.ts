@@ -3,11 +3,14 @@
  * (tests/e2e/python_client.py), and our own Python client runs a sale. Skipped if python3-websockets is not installed.
  */
 import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { extractText } from 'unpdf'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { type House, hasTool, removeFolder, root, startHouse, temporaryFolder } from '../support/processes.ts'
 
 const python = '/usr/bin/python3'
@@ -42,6 +45,32 @@ test.runIf(here)('python3-websockets subscribes, bids, is outbid and resumes wit
   expect(errors).toBe('')
   expect(code).toBe(0)
   expect(JSON.parse(output)).toMatchObject({ ok: true, bids: 3 })
+})
+
+test.runIf(here)('CLIENT14 Python resends a read once if its connection was closed', async () => {
+  const paths: unknown[] = []
+  const server = createServer(({ socket, url }, response) => {
+    const isRepeated = paths.includes(url)
+    paths.push(url)
+    if (url === '/once' && isRepeated) response.end('{"ok":true}')
+    else socket.destroy()
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+
+  const program = `
+import asyncio
+from martillo.http import ClientError, House
+house = House("http://127.0.0.1:${(server.address() as AddressInfo).port}")
+for path in ("/once", "/always"):
+    try:
+        print(asyncio.run(house.get(path)))
+    except ClientError as error:
+        print(error.code)`
+  const env = { PYTHONPATH: join(root, 'clients/python/src') }
+  const { stdout } = await promisify(execFile)(python, ['-c', program], { env })
+  expect(stdout).toBe("{'ok': True}\nunreachable\n")
+  expect(paths).toEqual(['/once', '/once', '/always', '/always'])
 })
 
 test.runIf(here)('whole_sale.py gets from catalogue to statement with generated calls', async () => {

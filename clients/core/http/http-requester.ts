@@ -3,6 +3,7 @@
  *
  * A write keeps the same Idempotency-Key across retries, so it takes effect once, and its error carries that key. A write
  * whose response is lost is sent again a few times, and so is any request after status 429 or 503, honouring Retry-After.
+ * A read whose connection was closed under it is sent once more.
  * A bid without a response after two seconds is sent once more, beside the first attempt.
  * With a `Failover`, retries go to another server if this one has failed.
  * An error response throws `ProblemError`, and a missing or unreadable response throws `ClientError`.
@@ -42,9 +43,9 @@ export interface HouseHttpOptions {
   readonly newId: NewId
   /** The maximum number of retries after status 429 or 503. Default: 5. */
   readonly repeatsMax?: number
-  /** The maximum number of retries when no response arrives, for example during a restart. Default: 3 for a write that its key protects and for a read that `failover` can send elsewhere, else 0. */
+  /** The maximum number of retries when no response arrives, for example during a restart. Default: 3 for a write that its key protects and for a read that `failover` can send elsewhere, 1 for a read whose connection was closed, else 0. */
   readonly unreachableRepeatsMax?: number
-  /** The time limit of each attempt, including the response's body. Default: 30 seconds, or 10 minutes for a file. */
+  /** The time limit of each attempt, including the response's body. Default: 30 seconds, or 10 minutes for a download and 40 for an upload. */
   readonly timeoutMs?: number
   /** Treats reads like bids: one without a response after two seconds is sent once more. */
   readonly isUrgent?: boolean
@@ -63,7 +64,9 @@ export interface HouseHttpOptions {
 const repeatsMaxDefault = 5
 const resendsMaxDefault = 3
 const timeoutMsDefault = 30_000
-const fileTimeoutMsDefault = 600_000
+const downloadTimeoutMsDefault = 600_000
+/** Longer than the server waits for an upload that keeps moving. */
+const uploadTimeoutMsDefault = 2_400_000
 const retryAfterMsDefault = 500
 const retryAfterMsMax = 10_000
 /** A request that accepts any media type gets its response as bytes. */
@@ -248,6 +251,7 @@ export class HttpRequester extends Opaque {
     const mayResend = write ? !unkeyedWrites.test(path) : Boolean(failover?.otherUrls.length)
     let { repeatsMax = repeatsMaxDefault, unreachableRepeatsMax = mayResend ? resendsMaxDefault : 0 } =
       this.#options
+    let mayReread = first.method === 'GET' && this.#options.unreachableRepeatsMax !== 0
     const backoff = new Backoff(defaultBackoff, random)
     const sentMs = clock.monotonicMs()
 
@@ -265,8 +269,11 @@ export class HttpRequester extends Opaque {
 
       // A write that its key does not protect may still go elsewhere, once, if it never left.
       const isRerouted = request === first && base !== this.#base && wasNeverSent(cause)
-      if (isLost && (unreachableRepeatsMax > 0 || isRerouted)) {
+      // A busy program does not notice that the server has closed an idle connection, until it uses it again.
+      const isReread = mayReread && wasClosed(cause)
+      if (isLost && (unreachableRepeatsMax > 0 || isRerouted || isReread)) {
         unreachableRepeatsMax -= 1
+        mayReread = false
         await this.#wait(backoff.next())
         continue
       }
@@ -305,6 +312,7 @@ export class HttpRequester extends Opaque {
   #ask(path: string, request: HttpRequest, sentMs: number): Promise<Received> {
     const wantsFile = request.headers['accept'] === anyType
     const hasFile = wantsFile || typeof request.body === 'object'
+    const fileTimeoutMsDefault = wantsFile ? downloadTimeoutMsDefault : uploadTimeoutMsDefault
     const {
       clock,
       failover,
@@ -371,11 +379,16 @@ export class HttpRequester extends Opaque {
   }
 }
 
-/** Whether a request has certainly not reached a server. Node reports that, and browsers do not. */
-function wasNeverSent(error: unknown): boolean {
-  const code = (error as { cause?: { code?: unknown } } | undefined)?.cause?.code
-  return code === 'ECONNREFUSED' || code === 'ENOTFOUND' || code === 'UND_ERR_CONNECT_TIMEOUT'
-}
+/** Node gives the reason for a failed `fetch`, and browsers do not. They resend on a closed connection by themselves. */
+const readErrorCode = (error: unknown): string =>
+  String((error as { cause?: { code?: unknown } })?.cause?.code)
+
+/** Whether a request has certainly not reached a server. */
+const wasNeverSent = (error: unknown): boolean =>
+  ['ECONNREFUSED', 'ENOTFOUND', 'UND_ERR_CONNECT_TIMEOUT'].includes(readErrorCode(error))
+
+const wasClosed = (error: unknown): boolean =>
+  ['ECONNRESET', 'ECONNABORTED', 'EPIPE', 'UND_ERR_SOCKET'].includes(readErrorCode(error))
 
 function answerOf<Answer>({ response, text }: Received): Answer {
   // Callers of routes that return 204 read no fields, so an empty object is enough.

@@ -178,6 +178,28 @@ describe('HouseHttp', () => {
     await read
   })
 
+  it('CLIENT14 resends a read once if its connection was closed, and only then', async () => {
+    const failure = (code: string) => new TypeError('fetch failed', { cause: { code } })
+    const closed = failure('UND_ERR_SOCKET')
+    const found = { status: 200, body: { auctions: [] } }
+    const read = async ({ calls, clock, http }: ReturnType<typeof house>) => {
+      const outcome = http.auctions().then(
+        () => 'ok',
+        ({ code }) => code,
+      )
+      await settle()
+      clock.advance(1_000)
+      return [await outcome, calls.length]
+    }
+
+    expect(await read(house(closed, found))).toEqual(['ok', 2])
+    expect(await read(house(failure('ECONNRESET'), found))).toEqual(['ok', 2])
+    expect(await read(house(closed, closed, found))).toEqual(['unreachable', 2])
+    expect(await read(house(failure('ECONNREFUSED'), found))).toEqual(['unreachable', 1])
+    expect(await read(patientHouse(0, closed, found))).toEqual(['unreachable', 1])
+    await expect(house(closed, found).http.inviteBuyer('ann')).rejects.toMatchObject({ code: 'unreachable' })
+  })
+
   it('CLIENT14 does not resend a write that would send a second e-mail', async () => {
     const { http, calls } = house(new Error('ECONNRESET'))
     await expect(http.inviteBuyer('ann')).rejects.toMatchObject({ code: 'unreachable' })
