@@ -1,13 +1,18 @@
 /** The photos in the folder of `martillo sale import --pictures`. They are uploaded without their metadata, and the server scales large ones. */
+import { createHash } from 'node:crypto'
 import { readdirSync, statSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
-import { extname, join } from 'node:path'
+import { readFile, rm } from 'node:fs/promises'
+import { basename, extname, join } from 'node:path'
 import { removeMetadata } from '../../lib/photos/metadata.ts'
 import type { LotImage } from '../../protocol/auctions/lot-details.ts'
+import { pictureWidths } from '../../protocol/http/picture-widths.ts'
 import { uploadBytesMax } from '../../protocol/limits.ts'
-import { type HouseHttp, ProblemError } from '../core/index.ts'
+import { buildPath } from '../core/api/call.ts'
+import { ClientError, type HouseHttp, type Keep, ProblemError } from '../core/index.ts'
 import type { Photo } from '../spreadsheets/catalogue/photos.ts'
 import { usageFailure } from './failure.ts'
+import { folderKeep, keepFolder } from './folder-keep.ts'
+import type { Io } from './io.ts'
 
 export interface PhotoFile extends Photo {
   readonly path: string
@@ -46,22 +51,66 @@ export function listPhotos(folder: string): PhotoFile[] {
 }
 
 /** Says why the server would refuse a photo, or returns `undefined`. */
-export function checkPhoto({ name, path, size }: PhotoFile): string | undefined {
-  if (types[extname(name).toLowerCase()] === undefined) return `${path}: save it as JPEG, PNG or WebP`
+export function checkPhoto({ name, size }: PhotoFile): string | undefined {
+  if (types[extname(name).toLowerCase()] === undefined) return 'save it as JPEG, PNG or WebP'
   if (size <= uploadBytesMax) return undefined
-  return `${path}: larger than ${uploadBytesMax / 2 ** 20} MB: scale it down, or import in the office, which scales photos`
+  return `larger than ${uploadBytesMax / 2 ** 20} MB: scale it down, or import in the office, which scales photos`
 }
 
-export async function uploadPhoto(http: HouseHttp, photo: PhotoFile): Promise<LotImage> {
-  try {
-    const { height, url, width } = await http.uploadPicture(
-      new Uint8Array(removeMetadata(Buffer.from(await photo.arrayBuffer()))),
-      types[extname(photo.name).toLowerCase()] ?? '',
-    )
+export function explainFailure(error: unknown): string {
+  if (error instanceof ProblemError) return error.problem.detail ?? error.problem.title
+  return error instanceof ClientError && error.code === 'unreachable'
+    ? 'the connection was lost'
+    : explain(error)
+}
+
+/** Notes each upload in the user's configuration folder, so that an interrupted import does not send it again. */
+export class PhotoUploader {
+  readonly #http: HouseHttp
+  readonly #folder: string
+  readonly #keep: Keep
+
+  constructor(http: HouseHttp, saleId: string, io: Io) {
+    this.#http = http
+    this.#folder = join(keepFolder(undefined, io), 'uploads', saleId)
+    this.#keep = folderKeep(this.#folder)
+  }
+
+  async upload(photo: PhotoFile): Promise<LotImage> {
+    const fault = checkPhoto(photo)
+    if (fault !== undefined) throw usageFailure(fault)
+
+    const bytes = new Uint8Array(removeMetadata(Buffer.from(await photo.arrayBuffer())))
+    const key = createHash('sha256').update(bytes).digest('hex')
+    const earlier = await this.#findEarlier(key)
+    if (earlier !== undefined) return earlier
+
+    const type = types[extname(photo.name).toLowerCase()] ?? ''
+    const { height, url, width } = await this.#http.uploadPicture(bytes, type)
+    try {
+      this.#keep.setItem(key, JSON.stringify({ url, width, height }))
+    } catch {
+      // A command must also work where the configuration folder is read-only.
+    }
     return { url, width, height }
-  } catch (error) {
-    if (error instanceof RangeError) throw usageFailure(`${photo.path}: ${error.message}; no lot was changed`)
-    if (!(error instanceof ProblemError && [400, 413, 415].includes(error.problem.status))) throw error
-    throw usageFailure(`${photo.path}: ${error.problem.detail ?? error.problem.title}; no lot was changed`)
+  }
+
+  /** Call once the lots have their pictures. */
+  async forgetUploads(): Promise<void> {
+    await rm(this.#folder, { recursive: true, force: true }).catch(() => undefined)
+  }
+
+  /** The server is asked for a small copy, because the picture may have been deleted since. */
+  async #findEarlier(key: string): Promise<LotImage | undefined> {
+    const noted = this.#keep.getItem(key)
+    if (noted === null) return undefined
+    try {
+      const image = JSON.parse(noted) as LotImage
+      const path = buildPath('/pictures/uploads/:name', { name: basename(image.url) })
+      await this.#http.bytes(path, { width: pictureWidths[0] })
+      return image
+    } catch {
+      return undefined
+    }
   }
 }

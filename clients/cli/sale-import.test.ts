@@ -1,11 +1,14 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import { detailsOf } from '../../protocol/auctions/lot-details.ts'
 import { noCharges } from '../../protocol/sales/charges.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { featureNumberOf } from '../../state-cluster/index.ts'
+import { padPng } from '../../tests/support/pictures.ts'
+import { ClientError, HouseHttp } from '../core/index.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
 
 const folder = temporaryFolder()
@@ -172,6 +175,64 @@ it('uploads the photos of a folder once, and replaces one that changed', async (
   savePhoto('1.png', 512)
   await load(id, rows, '--pictures', photos)
   expect(await readUrls()).toEqual([[expect.not.stringContaining(first ?? ''), second], rug])
+})
+
+/** Creates a folder of different photos. */
+function savePhotos(name: string, files: readonly string[]): string {
+  mkdirSync(join(folder.path, name))
+  for (const [at, file] of files.entries()) save(`${name}/${file}`, drawPhoto(at + 1))
+  return join(folder.path, name)
+}
+
+const drawPhoto = (mark: number): Buffer => padPng(20_000 + mark)
+const readPictures = async (id: string) =>
+  (await readViews(id)).map(({ item }) => (detailsOf(item).images ?? []).map(({ url }) => url))
+
+it('imports the rest when a photo fails, names it, and puts it in its place on the next run', async () => {
+  const id = await create()
+  const rows = '1,Lamp,1\n2,Rug,1\n3,Jug,1'
+  const photos = savePhotos('some-bad', ['1.png', '1_2.png', '2.png', '3.heic'])
+  save('some-bad/1.png', 'not a picture')
+  const dryRun = await load(id, rows, '--pictures', photos, '--dry-run')
+  expect(dryRun).toMatchObject({ code: 1, stderr: expect.stringContaining('3.heic: save it as JPEG') })
+
+  const failed = await load(id, rows, '--pictures', photos)
+  expect(failed).toMatchObject({ code: 1, stdout: expect.stringContaining('3 lots added') })
+  expect(failed.stderr).toMatch(/1\.png was left out.*3\.heic was left out.*2 photos could not be uploaded/s)
+  const [[back] = [], rug, jug] = await readPictures(id)
+  expect([back, rug, jug]).toEqual([expect.any(String), [expect.any(String)], []])
+
+  // The rug's new photo is damaged, so its old one stays.
+  save('some-bad/1.png', drawPhoto(1))
+  save('some-bad/2.png', 'not a picture')
+  expect((await load(id, rows, '--pictures', photos)).stdout).toContain('0 added, 1 changed, 2 unchanged')
+  expect(await readPictures(id)).toEqual([[expect.any(String), back], rug, []])
+})
+
+it('stops when the line is down, and does not send the earlier photos again', async () => {
+  const id = await create()
+  const numbers = [1, 2, 3, 4, 5, 6, 7, 8, 9]
+  const rows = numbers.map((lot) => `${lot},Lot ${lot},1`).join('\n')
+  const photos = savePhotos(
+    'line-down',
+    numbers.map((lot) => `${lot}.png`),
+  )
+  const { uploadPicture } = HouseHttp.prototype
+  const upload = vi.spyOn(HouseHttp.prototype, 'uploadPicture')
+  onTestFinished(() => upload.mockRestore())
+
+  upload.mockRejectedValue(new ClientError('unreachable', 'no response'))
+  upload.mockImplementationOnce(uploadPicture).mockImplementationOnce(uploadPicture)
+  const stopped = await load(id, rows, '--pictures', photos)
+  expect(stopped).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('7.png: the connection was lost'),
+  })
+
+  upload.mockClear().mockImplementation(uploadPicture)
+  expect(await load(id, rows, '--pictures', photos)).toMatchObject({ code: 0 })
+  expect(upload).toHaveBeenCalledTimes(7)
+  expect(new Set((await readPictures(id)).flat()).size).toBe(9)
 })
 
 it('only adds lots while the catalogue feature is off', async () => {

@@ -8,6 +8,7 @@ import { type CatalogueFile, readCatalogueFile } from '../spreadsheets/catalogue
 import { readLotNumber } from '../spreadsheets/catalogue/cell-values.ts'
 import { compareLots, type PlannedLot } from '../spreadsheets/catalogue/compare-lots.ts'
 import {
+  type ImportPlan,
   listUploads,
   type PlanOptions,
   type Progress,
@@ -24,10 +25,10 @@ import { readLotViews, readSaleLots, toSaleLot } from '../spreadsheets/catalogue
 import { applyFixes } from '../spreadsheets/tables/fixes.ts'
 import { TableError, tableBytesMax } from '../spreadsheets/tables/table.ts'
 import { applyChoices, type ColumnOptions, formatColumns, listColumns } from './column-table.ts'
-import { CliFailure, exitCodes, usageFailure } from './failure.ts'
+import { CliFailure, exitCodes, failureOf, usageFailure } from './failure.ts'
 import { countOutcomes, formatOutcomes, printPreview, printProblems } from './import-report.ts'
 import { type Io, note } from './io.ts'
-import { checkPhoto, listPhotos, type PhotoFile, uploadPhoto } from './photo-folder.ts'
+import { checkPhoto, explainFailure, listPhotos, type PhotoFile, PhotoUploader } from './photo-folder.ts'
 import { ProgressLine } from './progress-line.ts'
 import { type FixOptions, readFixes, skipInvalid } from './row-fixes.ts'
 import { isDenied, print, readSale } from './sale-shared.ts'
@@ -187,14 +188,10 @@ export async function importCatalogue(
   if (mapping.columns.length > 0) note(io, formatColumns(mapping))
 
   const notices: Problem[] = []
-  function report(
-    found: { notices: readonly Problem[]; errors: readonly Problem[] },
-    more: readonly string[] = [],
-  ): void {
+  function report(found: { notices: readonly Problem[]; errors: readonly Problem[] }): void {
     notices.push(...found.notices)
     printProblems(io, file, [...found.notices, ...found.errors])
-    for (const line of more) note(io, line)
-    const count = found.errors.length + more.length
+    const count = found.errors.length
     if (count > 0)
       throw usageFailure(
         `${count} ${count === 1 ? 'error' : 'errors'} in ${file}; no lot was added or changed`,
@@ -215,6 +212,7 @@ export async function importCatalogue(
     progress.show(() => describeProgress(state), state.done / state.total)
   }
   let lots: readonly PlannedLot[]
+  let failedPhotos: readonly FailedPhoto[] = []
   if (staff === undefined) {
     note(
       io,
@@ -227,20 +225,64 @@ export async function importCatalogue(
   } else {
     const planning = { defaults, existing, isQuick: !isDryRun, onProgress, photos, reason: options.reason }
     const plan = await planImport(staff, sale, read.lots, planning).finally(() => progress.end())
-    report(
-      plan,
-      [...listUploads(plan).values()].flatMap((photo) => checkPhoto(photo) ?? []),
-    )
+    report(plan)
+    const unfit = warnOfUnfitPhotos(io, plan)
     printPreview(io, plan.lots, existing, currency)
     if (!isDryRun && !target.isJson) await confirmDoubts(io, notices)
 
-    const upload = (photo: PhotoFile) => uploadPhoto(staff, photo)
-    lots = isDryRun
-      ? plan.lots
-      : await runImport(staff, plan, { onProgress, upload }).finally(() => progress.end())
+    const done = isDryRun
+      ? { lots: plan.lots, failedPhotos: unfit }
+      : await runPlan(staff, plan, onProgress, io).finally(() => progress.end())
+    lots = done.lots
+    failedPhotos = done.failedPhotos
   }
 
-  printResult(target, io, { sale, lots, mapping, notices, isDryRun })
+  printResult(target, io, { sale, lots, failedPhotos, mapping, notices, isDryRun })
+}
+
+interface FailedPhoto {
+  readonly path: string
+  readonly reason: string
+}
+
+/** Names the photos that the server would refuse, before the others take their time. */
+function warnOfUnfitPhotos(io: Io, plan: ImportPlan<PhotoFile>): FailedPhoto[] {
+  const unfit = [...listUploads(plan).values()].flatMap((photo) => {
+    const reason = checkPhoto(photo)
+    return reason === undefined ? [] : { path: photo.path, reason }
+  })
+  for (const { path, reason } of unfit) note(io, `warning: ${path}: ${reason}`)
+  return unfit
+}
+
+async function runPlan(
+  staff: HouseHttp,
+  plan: ImportPlan<PhotoFile>,
+  onProgress: (progress: Progress) => void,
+  io: Io,
+): Promise<Pick<Result, 'failedPhotos' | 'lots'>> {
+  const uploader = new PhotoUploader(staff, plan.sale.id, io)
+  const failedPhotos: FailedPhoto[] = []
+  let failing: { readonly photo: PhotoFile; readonly error: unknown } | undefined
+  try {
+    const lots = await runImport(staff, plan, {
+      onProgress,
+      upload: (photo) =>
+        uploader.upload(photo).catch((error: unknown) => {
+          failing = { photo, error }
+          throw error
+        }),
+      onPhotoFailed: ({ path }, error) => failedPhotos.push({ path, reason: explainFailure(error) }),
+    })
+    await uploader.forgetUploads()
+    return { lots, failedPhotos }
+  } catch (error) {
+    if (failing === undefined || failing.error !== error) throw error
+    const { exitCode = exitCodes.refused, facts } = failureOf(error) ?? {}
+    const advice =
+      'no lot was changed. Run the command again, and it continues with the photos that are missing'
+    throw new CliFailure(exitCode, `${failing.photo.path}: ${explainFailure(error)}; ${advice}`, facts)
+  }
 }
 
 /** A script cannot be asked, so it gets only the warnings. */
@@ -253,13 +295,15 @@ async function confirmDoubts(io: Io, notices: readonly Problem[]): Promise<void>
 interface Result {
   readonly sale: SaleBody
   readonly lots: readonly PlannedLot[]
+  readonly failedPhotos: readonly FailedPhoto[]
   readonly mapping: Mapping
   readonly notices: readonly Problem[]
   readonly isDryRun: boolean
 }
 
-/** Fails after printing if a lot cannot change. */
-function printResult(target: Target, io: Io, { isDryRun, lots, mapping, notices, sale }: Result): void {
+/** Fails after printing if a lot cannot change, or a photo is missing. */
+function printResult(target: Target, io: Io, imported: Result): void {
+  const { failedPhotos, isDryRun, lots, mapping, notices, sale } = imported
   const counts = countOutcomes(lots)
   const result = {
     id: sale.id,
@@ -279,11 +323,21 @@ function printResult(target: Target, io: Io, { isDryRun, lots, mapping, notices,
       openingTotal: computeLotTotal(terms, terms.openingBid),
     })),
     notices,
+    failedPhotos,
   }
   print(target, io, result, () => formatOutcomes(lots, sale.currency, isDryRun))
+  if (!isDryRun) for (const { path, reason } of failedPhotos) note(io, `${path} was left out: ${reason}`)
+
   if (counts.refused > 0)
     throw new CliFailure(
       exitCodes.refused,
       `${counts.refused} of ${lots.length} lots cannot be changed as the file asks`,
     )
+  if (failedPhotos.length > 0) {
+    const count = `${failedPhotos.length} ${failedPhotos.length === 1 ? 'photo' : 'photos'}`
+    const text = isDryRun
+      ? 'would be left out'
+      : 'could not be uploaded: run the command again to add only what is missing'
+    throw new CliFailure(exitCodes.refused, `${count} ${text}`)
+  }
 }

@@ -5,7 +5,6 @@
  * changed lots, in catalogue order, so an interrupted import is finished by planning and running it again.
  */
 
-import type { LotImage } from '../../../protocol/auctions/lot-details.ts'
 import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
 import { durationMsMax } from '../../../protocol/limits.ts'
 import type { LotOutcome } from '../../../protocol/sales/lot-batch.ts'
@@ -15,10 +14,11 @@ import { splitBatches } from '../../core/batches.ts'
 import type { HouseHttp } from '../../core/http/http.ts'
 import { addOneByOne, planAdditions } from './add-only.ts'
 import { compareLots, type ImportPlan, type PlannedLot, type Progress } from './compare-lots.ts'
-import { type Fields, type FileLot, readItem, type SaleLot } from './lots.ts'
-import { type ChosenLots, type ImportedImage, type Photo, pendingUrl } from './photos.ts'
+import type { Fields, FileLot, SaleLot } from './lots.ts'
+import { type ChosenLots, type Photo, pendingUrl } from './photos.ts'
 import { cellProblem, type Problem } from './problems.ts'
 import { isUnsupported, readSaleLots } from './sale-lots.ts'
+import { listImages, placePhotos, type UploadOptions, uploadPhotos } from './upload-photos.ts'
 
 export type { ImportPlan, Progress }
 
@@ -38,13 +38,6 @@ export interface PlanOptions<File extends Photo> {
    * Use it when the run follows immediately.
    */
   readonly isQuick?: boolean
-  readonly onProgress?: (progress: Progress) => void
-}
-
-interface RunOptions<File extends Photo> {
-  /** Uploads a photo. Required if the plan has any. */
-  readonly upload?: (photo: File) => Promise<LotImage>
-  /** Called before each request. It can throw to stop the import. */
   readonly onProgress?: (progress: Progress) => void
 }
 
@@ -71,7 +64,7 @@ async function send<File extends Photo>(
   http: HouseHttp,
   { lots, request, sale }: ImportPlan<File>,
   step: 'check' | 'lots',
-  onProgress: RunOptions<File>['onProgress'],
+  onProgress: UploadOptions<File>['onProgress'],
   unasked: ReadonlySet<PlannedLot> = new Set(),
 ): Promise<PlannedLot<File>[]> {
   const sent = lots.filter((lot) => isSent(lot) && !unasked.has(lot))
@@ -159,14 +152,11 @@ const isInvalid = ({ code, outcome, stored }: PlannedLot): boolean =>
   (stored === undefined ||
     (code === 'field_invalid' && !stored.hasBids && ['scheduled', 'open'].includes(stored.status)))
 
-const listImages = ({ terms }: PlannedLot): readonly ImportedImage[] =>
-  (readItem(terms.item)['images'] as ImportedImage[] | undefined) ?? []
-
 /** The photos that the run uploads, by their `source`. */
 export function listUploads<File extends Photo>({ lots, sources }: ImportPlan<File>): Map<string, File> {
   const pending = lots
     .filter(isSent)
-    .flatMap(listImages)
+    .flatMap(({ terms }) => listImages(terms))
     .filter(({ url }) => url === pendingUrl)
   return new Map(pending.map(({ source = '' }) => [source, sources.get(source) as File]))
 }
@@ -216,28 +206,19 @@ async function withdraw(http: HouseHttp, sale: SaleBody, lot: string): Promise<v
   })
 }
 
-/** Returns the lots with their final outcomes. They differ from the plan's only if the sale changed in between. */
+/** Returns the lots with their final outcomes. They differ from the plan's only if the sale changed in between, or a photo failed. */
 export async function runImport<File extends Photo>(
   http: HouseHttp,
   plan: ImportPlan<File>,
-  { onProgress, upload }: RunOptions<File> = {},
+  { onPhotoFailed, onProgress, upload }: UploadOptions<File> = {},
 ): Promise<readonly PlannedLot<File>[]> {
   if (plan.errors.length > 0) throw new Error('a plan with errors cannot be run')
-  const uploads = listUploads(plan)
-  const uploaded = new Map<string | undefined, ImportedImage>()
-  for (const [source, photo] of uploads) {
-    if (upload === undefined) throw new Error('a plan with photos needs `upload`')
-    onProgress?.({ step: 'photos', done: uploaded.size, total: uploads.size })
-    uploaded.set(source, await upload(photo))
-  }
-  const lots = plan.lots.map((lot) => {
-    if (!isSent(lot) || !listImages(lot).some(({ url }) => url === pendingUrl)) return lot
-    const images = listImages(lot).map((image) => {
-      const { thumbnail: _placeholder, ...rest } = image
-      return image.url === pendingUrl ? { ...rest, ...uploaded.get(image.source) } : image
-    })
-    return { ...lot, terms: { ...lot.terms, item: { ...readItem(lot.terms.item), images } } }
-  })
+
+  // If lots cannot be edited, a second run could not add a missing photo.
+  const options = { upload, onProgress, onPhotoFailed: plan.isAddOnly ? undefined : onPhotoFailed }
+  const uploaded = await uploadPhotos(listUploads(plan), options)
+  const lots = plan.lots.map((lot) => (isSent(lot) ? placePhotos(lot, uploaded) : lot))
+
   for (const { lot } of lots.filter(({ act, outcome }) => act === 'withdraw' && outcome === 'changed'))
     await withdraw(http, plan.sale, lot)
   return plan.isAddOnly

@@ -114,6 +114,10 @@ export async function identifyPhoto(photo: Photo): Promise<string> {
   return `${hashName(photo.name)}-${ends.join('')}${bytes.length.toString(36)}`
 }
 
+/** Whether two pictures were imported from files of the same name. */
+export const hasSameName = (one: ImportedImage, other: ImportedImage): boolean =>
+  typeof one.source === 'string' && one.source.split('-')[0] === other.source?.split('-')[0]
+
 /** Stands for a photo until it is uploaded. It is as long as a real address, because `item` has a size limit. */
 export const pendingUrl = `/pictures/uploads/${'0'.repeat(40)}.jpg`
 
@@ -176,13 +180,16 @@ export function mergePictures(
       images = stored.map((old) => images.find(({ url }) => url === old.url) ?? old)
   }
   const sources = matched.map(findSource)
-  for (const name of matched) {
+  for (const [position, name] of matched.entries()) {
     const image = resolve(name)
     if (image === undefined || images.some(({ source }) => source === image.source)) continue
     const old = chosenLots?.has(name) ? undefined : findStored(name)
     const at = old === undefined || sources.includes(old.source) ? -1 : images.indexOf(old)
-    if (at === -1) images.push(image)
-    else images[at] = image
+    // A photo that failed in an earlier run takes its place in front of those that arrived.
+    const later = chosenLots?.has(name) ? [] : sources.slice(position + 1)
+    const next = images.findIndex(({ source, url }) => url !== pendingUrl && later.includes(source ?? ''))
+    if (at !== -1) images[at] = image
+    else images.splice(next === -1 ? images.length : next, 0, image)
   }
   return { images, missing }
 }

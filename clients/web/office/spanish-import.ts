@@ -43,6 +43,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Importing lots: {0} of {1}': 'Importando lotes: {0} de {1}',
   Japanese: 'Japonés',
   'List of lots': 'Lista de lotes',
+  'Picture {0} was left out: {1}': 'Se omitió la foto {0}: {1}',
+  'Choose those pictures again to add them.': 'Elige esas fotos de nuevo para añadirlas.',
   'Lot {0} was left out: {1}': 'Se omitió el lote {0}: {1}',
   'Lots cannot be edited until the operator finishes the upgrade.':
     'Los lotes no se pueden editar hasta que el operador termine la actualización.',

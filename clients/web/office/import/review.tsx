@@ -71,6 +71,17 @@ const isAnonymityRefused = ({ outcome, stored, terms }: PlannedLot): boolean =>
   asksForAnonymity(Object.entries(terms.private ?? {})) &&
   findDonorCredit(Object.entries(stored?.private ?? {})) !== undefined
 
+function describeResult(done: readonly PlannedLot[], failures: ReadonlyMap<File, unknown>): string[] {
+  return [
+    t`Import finished. Added: ${count(done, 'added')}. Changed: ${count(done, 'changed')}. Unchanged: ${count(done, 'unchanged')}.`,
+    ...done
+      .filter(({ outcome }) => outcome === 'refused')
+      .map((lot) => t`Lot ${lot.lot} was left out: ${describeRefusal(lot)}`),
+    ...[...failures].map(([{ name }, error]) => t`Picture ${name} was left out: ${messageOf(error)}`),
+    ...(failures.size > 0 ? [t`Choose those pictures again to add them.`] : []),
+  ]
+}
+
 /** Tracks work that the user can stop. It also stops, after the current request, when the page is left. */
 function useProgress(isBusy: Signal<boolean>, total: number) {
   const progress = useSignal<Progress | undefined>(undefined)
@@ -137,10 +148,13 @@ export function Review(props: ReviewProps): JSX.Element {
   }
 
   /** Donors are hidden before new names arrive, and shown only after the file's marks of anonymity have. */
-  async function importLots(plan: ImportPlan<File>): Promise<readonly PlannedLot[]> {
+  async function importLots(
+    plan: ImportPlan<File>,
+    onPhotoFailed: (file: File, error: unknown) => void,
+  ): Promise<readonly PlannedLot[]> {
     const switchDonors = () => apiOf(http).editSale({ id: sale.id, body: { showsDonors } })
     if (switchesDonors && !showsDonors) await switchDonors()
-    const done = await runImport(http, plan, { upload, onProgress })
+    const done = await runImport(http, plan, { upload, onPhotoFailed, onProgress })
     if (switchesDonors && showsDonors) {
       const exposed = done.find(isAnonymityRefused)
       if (exposed === undefined) await switchDonors()
@@ -155,13 +169,9 @@ export function Review(props: ReviewProps): JSX.Element {
     if (needsReason && text === '') throw new FieldError('import-reason', t`Enter a reason.`)
     const confirmed = { ...plan, request: { ...request, ...(needsReason && { reason: text }) } }
     try {
-      const done = await importLots(confirmed)
-      props.onFinished([
-        t`Import finished. Added: ${count(done, 'added')}. Changed: ${count(done, 'changed')}. Unchanged: ${count(done, 'unchanged')}.`,
-        ...done
-          .filter(({ outcome }) => outcome === 'refused')
-          .map((lot) => t`Lot ${lot.lot} was left out: ${describeRefusal(lot)}`),
-      ])
+      const failures = new Map<File, unknown>()
+      const done = await importLots(confirmed, (file, error) => failures.set(file, error))
+      props.onFinished(describeResult(done, failures))
     } catch (error) {
       reviewed.value = undefined
       const message = `${messageOf(error)} ${t`The import is not complete. Run it again to add the rest; nothing is added twice.`}`
