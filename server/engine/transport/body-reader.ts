@@ -10,6 +10,8 @@ import type { BodyRead, HttpRequest } from './socket.ts'
 /** uWebSockets.js drops a body that is slower than 16 kB per second after 8 to 12 s, unless its timeout is renewed. */
 const renewMs = 3_000
 
+const noBytes = Buffer.alloc(0)
+
 interface BodyReaderOptions {
   readonly request: HttpRequest
   readonly clock: Clock
@@ -25,8 +27,10 @@ interface BodyReaderOptions {
 
 export class BodyReader {
   readonly #options: BodyReaderOptions
+  /** The declared length or the limit, and 0 for a body that is declared too large. */
+  readonly #keptBytesMax: number
   /** One buffer, because a list of a slow client's tiny chunks would take far more memory than its budget. */
-  readonly #bytes: Buffer
+  #bytes: Buffer = noBytes
   readonly #startedMs: number
   #progressMs: number
   #length = 0
@@ -37,7 +41,7 @@ export class BodyReader {
     const { bytesMax, clock, deadlineMs, request } = options
     const expected = request.has('transfer-encoding') ? bytesMax : Number(request.header('content-length'))
     this.#options = options
-    this.#bytes = Buffer.allocUnsafe(expected <= bytesMax ? expected : 0)
+    this.#keptBytesMax = expected <= bytesMax ? expected : 0
     this.#startedMs = clock.monotonicMs()
     this.#progressMs = this.#startedMs
     this.#cancelCheck = this.#checkAfter(deadlineMs)
@@ -50,17 +54,27 @@ export class BodyReader {
     this.#length += chunk.length
     this.#progressMs = this.#options.clock.monotonicMs()
 
-    if (this.#length <= this.#bytes.length) this.#bytes.set(chunk, at)
+    if (this.#length <= this.#keptBytesMax) this.#keep(chunk, at)
     else if (this.#length > discardedBytesMax) this.#finish({ ok: false, why: 'too_large' })
   }
 
   end(): void {
-    if (this.#length > this.#bytes.length) this.#finish({ ok: false, why: 'too_large' })
+    if (this.#length > this.#keptBytesMax) this.#finish({ ok: false, why: 'too_large' })
     else this.#finish({ ok: true, bytes: this.#bytes.subarray(0, this.#length) })
   }
 
   abort(): void {
     this.#finish({ ok: false, why: 'aborted' })
+  }
+
+  /** The buffer grows with what has arrived, so that declaring a length costs the server nothing. */
+  #keep(chunk: Uint8Array, at: number): void {
+    if (this.#length > this.#bytes.length) {
+      const grown = Buffer.allocUnsafe(Math.min(2 * this.#length, this.#keptBytesMax))
+      this.#bytes.copy(grown, 0, 0, at)
+      this.#bytes = grown
+    }
+    this.#bytes.set(chunk, at)
   }
 
   #checkAfter(ms: number): CancelTimer {
