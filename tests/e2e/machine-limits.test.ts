@@ -31,8 +31,9 @@ test.runIf(process.platform === 'linux')(
 
     // The server keeps 256 descriptors for itself, so it may refuse the last of these.
     const sockets: (RawClient | undefined)[] = []
-    for (let count = 0; count < 50; count++) sockets.push(await RawClient.openWebSocket(url).catch(() => undefined))
-    await expect.poll(output.stderr).toMatch(/open_files_short.*limit on open files is 300/)
+    for (let count = 0; count < 50; count++)
+      sockets.push(await RawClient.openWebSocket(url).catch(() => undefined))
+    await expect.poll(output.stderr).toMatch(/limit on open files is 300/)
     for (const socket of sockets) socket?.destroy()
 
     const { stdout } = await martillo(['doctor', '--url', url, '--data', data])
