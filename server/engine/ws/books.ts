@@ -13,7 +13,6 @@
  * latest levels in place of the updates that it missed.
  * Source: docs/guides/exchange.md, "Market data"; docs/internals/spec.md TRADER4, FLOW14.
  */
-import { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { BookEvent, Levels, Side } from '../../../protocol/exchange/exchange.ts'
 import { changesOf, checksumOf, OrderBook } from '../../../protocol/exchange/order-book.ts'
 import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
@@ -108,7 +107,6 @@ export class BookFanOut {
   readonly #books = new Map<string, Watched>()
   /** Position of the last event of each group that the feed has brought. */
   readonly #fed = new Map<GroupId, number>()
-  readonly #catchUps = new Map<GroupId, SharedRead<boolean>>()
 
   constructor(context: BookFanOutContext) {
     this.#context = context
@@ -120,21 +118,7 @@ export class BookFanOut {
    */
   catchUp(bookId: string): Promise<boolean> | undefined {
     const { cluster } = this.#context
-    if (cluster.confirmReads === undefined) return undefined
-    const groupId = cluster.groupOf(bookId as AuctionId)
-    const shared = this.#catchUps.get(groupId) ?? new SharedRead(() => this.#catchUp(groupId))
-    this.#catchUps.set(groupId, shared)
-    return shared.ask()
-  }
-
-  /** The feed has delivered all that a read shows (LINK9), so any read will do. */
-  async #catchUp(groupId: GroupId): Promise<boolean> {
-    const { cluster } = this.#context
-    if (!(await cluster.confirmReads?.([groupId]))) return false
-    return cluster.read(reads.house, { groupId }).then(
-      () => true,
-      () => false,
-    )
+    return cluster.confirmReads?.([cluster.groupOf(bookId as AuctionId)])
   }
 
   /** Subscribes a session to a book, or changes its depth. The response is sent once the book has loaded. */

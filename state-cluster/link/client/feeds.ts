@@ -26,6 +26,7 @@ interface Feed {
   /** The listeners have everything up to this index. Unknown until a node has answered the first subscription. */
   index: number | undefined
   on: Subscription | undefined
+  readonly waits: Set<{ readonly index: number; readonly end: () => void }>
 }
 
 /** A request for a feed. */
@@ -41,6 +42,18 @@ interface Subscription {
 /** Whether frames from this node belong to the current subscription. */
 function isFrom({ on }: Feed, node: NodeLink): boolean {
   return on?.node === node && on.hasBegun
+}
+
+function hasReached(feed: Feed, index: number): boolean {
+  return feed.index !== undefined && feed.index >= index
+}
+
+function endWaits(feed: Feed): void {
+  for (const wait of feed.waits) {
+    if (feed.listeners.size > 0 && !hasReached(feed, wait.index)) continue
+    feed.waits.delete(wait)
+    wait.end()
+  }
 }
 
 export class Feeds {
@@ -66,12 +79,28 @@ export class Feeds {
     const listener: Listener = { batch, gap }
     let feed = this.#feeds.get(groupId)
     if (feed === undefined) {
-      feed = { groupId, listeners: new Set(), index: this.#shownIndex(groupId), on: undefined }
+      const index = this.#shownIndex(groupId)
+      feed = { groupId, listeners: new Set(), index, on: undefined, waits: new Set() }
       this.#feeds.set(groupId, feed)
     }
     feed.listeners.add(listener)
     this.follow()
     return () => this.#end(feed, listener)
+  }
+
+  isFollowed(groupId: GroupId): boolean {
+    return this.#feeds.has(groupId)
+  }
+
+  /** Whether the listeners, if there are any, have had every batch up to this index, or a gap in its place. */
+  hasReached(groupId: GroupId, index: number): boolean {
+    const feed = this.#feeds.get(groupId)
+    return feed === undefined || hasReached(feed, index)
+  }
+
+  /** Call only while `hasReached` is false. Resolves once it is true, and has no timeout. */
+  untilReached(groupId: GroupId, index: number): Promise<void> {
+    return new Promise((end) => this.#feeds.get(groupId)?.waits.add({ index, end }))
   }
 
   /** From now on the feeds come from this node. */
@@ -120,6 +149,15 @@ export class Feeds {
     feed.index = batch.index
     this.#noteIndex(batch.groupId, batch.index)
     for (const listener of [...feed.listeners]) listener.batch(batch)
+    endWaits(feed)
+  }
+
+  /** Call when a reply shows that a node has applied an index. The node has sent the batches up to there before it. */
+  applied(node: NodeLink, { groupId, index }: GroupIndex): void {
+    const feed = this.#feeds.get(groupId)
+    if (feed?.index === undefined || !isFrom(feed, node) || index <= feed.index) return
+    feed.index = index
+    endWaits(feed)
   }
 
   gap(node: NodeLink, { groupId, index }: GroupIndex): void {
@@ -129,6 +167,7 @@ export class Feeds {
     feed.index = index
     this.#noteIndex(groupId, index)
     for (const listener of [...feed.listeners]) listener.gap?.(gap)
+    endWaits(feed)
   }
 
   close(): void {
@@ -139,12 +178,14 @@ export class Feeds {
   #begin(feed: Feed, index: number): void {
     feed.index ??= index
     this.#noteIndex(feed.groupId, index)
+    endWaits(feed)
   }
 
   #end(feed: Feed, listener: Listener): void {
     feed.listeners.delete(listener)
     if (feed.listeners.size > 0 || this.#feeds.get(feed.groupId) !== feed) return
     this.#feeds.delete(feed.groupId)
+    endWaits(feed)
     if (feed.on !== undefined) this.#leave(feed, feed.on.node)
   }
 

@@ -15,7 +15,8 @@ class Group {
     timing: { clock: this.clock, afterTurn: (run) => queueMicrotask(run) },
     timeoutMs,
     findLeader: () => this.leader,
-    askLeader: () => new Promise((confirm) => this.asked.push(confirm)),
+    askLeader: () => new Promise((confirm) => this.asked.push(() => confirm(1))),
+    catchUp: async () => true,
   })
 }
 

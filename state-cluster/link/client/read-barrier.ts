@@ -1,5 +1,5 @@
 /**
- * Asks one group's leader for its commit index, on behalf of all concurrent readers.
+ * Asks one group's leader for its commit index, and waits until this process has reached it, on behalf of all concurrent readers.
  *
  * One round is in flight at a time. It may have begun before a write that a later reader must see, so that reader joins the
  * next round. Source: docs/internals/spec.md LINK9; Raft dissertation §6.4.
@@ -10,14 +10,17 @@ import type { NodeLink } from './node-link.ts'
 
 interface ReadBarrierContext {
   readonly timing: Pick<Timing, 'afterTurn' | 'clock'>
+  /** For each of the two steps, so that a round which has waited for an election can still change nodes. */
   readonly timeoutMs: number
   readonly findLeader: () => NodeLink | undefined
-  /** Resolves once later reads show all that the leader has committed. Waits for a leader if there is none. */
-  readonly askLeader: () => Promise<void>
+  /** Resolves with the leader's commit index. Waits for a leader if there is none. */
+  readonly askLeader: () => Promise<number>
+  /** Resolves with whether all that this process holds has reached the index. */
+  readonly catchUp: (index: number) => Promise<boolean>
 }
 
 interface Round {
-  readonly end: (isConfirmed: boolean) => void
+  readonly end: (index: number | undefined) => void
   asked: NodeLink | undefined
 }
 
@@ -33,7 +36,7 @@ export class ReadBarrier {
     this.#context = context
   }
 
-  /** Resolves with false if no leader confirms in time. Never rejects. */
+  /** Resolves with false if no leader confirms in time, or this process does not catch up in time. Never rejects. */
   pass(): Promise<boolean> {
     if (this.#isLeaderless()) return Promise.resolve(false)
     this.#gathered ??= new Promise((resolve) =>
@@ -59,24 +62,38 @@ export class ReadBarrier {
 
   async #runRound(): Promise<boolean> {
     if (this.#isLeaderless()) return false
-    const { timeoutMs, timing } = this.#context
-    let cancelTimer = (): void => {}
-    const isConfirmed = await new Promise<boolean>((end) => {
-      cancelTimer = timing.clock.setTimer(timeoutMs, () => end(false))
-      this.#round = { end, asked: undefined }
-      this.#ask(this.#round)
-    })
-    cancelTimer()
+
+    const index = await this.#inTime(
+      new Promise<number | undefined>((end) => {
+        this.#round = { end, asked: undefined }
+        this.#ask(this.#round)
+      }),
+    )
     this.#round = undefined
-    this.#hasFailed = !isConfirmed
-    return isConfirmed
+    this.#hasFailed = index === undefined
+    if (index === undefined) return false
+
+    return (await this.#inTime(this.#context.catchUp(index))) === true
+  }
+
+  /** Resolves with `undefined` if the step fails or takes too long. */
+  #inTime<Result>(step: Promise<Result>): Promise<Result | undefined> {
+    const { timeoutMs, timing } = this.#context
+    return new Promise((resolve) => {
+      const end = (result?: Result): void => {
+        cancelTimer()
+        resolve(result)
+      }
+      const cancelTimer = timing.clock.setTimer(timeoutMs, () => end())
+      step.then(end, () => end())
+    })
   }
 
   #ask(round: Round): void {
     round.asked = this.#context.findLeader()
     this.#context.askLeader().then(
-      () => round.end(true),
-      () => round.end(false),
+      (index) => round.end(index),
+      () => round.end(undefined),
     )
   }
 }

@@ -36,7 +36,7 @@ export class VirtualWorld {
   readonly #turns: (() => void)[] = []
   readonly #clients: RemoteCluster[] = []
 
-  constructor(seed: number, delayMsMax = 3) {
+  constructor(seed: number, delayMsMax = 3, delayMsMin = 0) {
     const random = new Random(seed)
     this.random = () => random.unit()
     this.timing = {
@@ -48,7 +48,7 @@ export class VirtualWorld {
     this.wires = new MemoryWires({
       carry: ({ from, to }, arrive) => {
         if (this.silenced.has(from) || this.silenced.has(to)) return
-        this.clock.setTimer(this.random() * delayMsMax, () => {
+        this.clock.setTimer(delayMsMin + this.random() * (delayMsMax - delayMsMin), () => {
           if (!this.silenced.has(from) && !this.silenced.has(to)) arrive()
         })
       },
