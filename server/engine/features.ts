@@ -34,7 +34,7 @@ export const engineFeatures = [
       memberHandlers,
       incidentHandlers,
     ],
-    policy: ({ admission }: Engine) => createEnginePolicy(admission),
+    policy: ({ admission, tokens }: Engine) => createEnginePolicy(admission, tokens),
     topics: engineTopics,
   },
 ] as const satisfies readonly Feature<EngineWithOffice>[]

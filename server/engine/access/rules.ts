@@ -10,7 +10,7 @@ import type { Effects } from '../../../protocol/operations/effects.ts'
 import type { OperationId } from '../../../protocol/operations/index.ts'
 import { readStreamName } from '../../../protocol/socket/streams.ts'
 import type { Admission } from '../auth/admission.ts'
-import { isRenewable } from '../auth/auth.ts'
+import { isRenewable, type Tokens } from '../auth/auth.ts'
 import { problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
@@ -45,6 +45,8 @@ export interface Policy {
   readonly owedMeter?: OwedMeter
   /** For the `personFields` of every operation. */
   readonly findStoredId?: FindStoredId
+  /** Runs after the read barrier, which may have brought a revocation of the caller's token. */
+  readonly recheckCaller?: (call: Call) => Verdict
 }
 
 /** Refuses a caller whose position in a sale does not allow the request. */
@@ -67,7 +69,17 @@ function refuseStream({ identity, params: { id, kind } }: Call): Verdict {
   })
 }
 
-export function createEnginePolicy(admission: Pick<Admission, 'isFromOperator'>): Policy {
+/** A socket's read has no header. Others may share its response, so the socket's token is checked before each frame instead. */
+function refuseEndedToken(tokens: Pick<Tokens, 'recheck'>, { identity, request }: Call): Verdict {
+  if (identity === undefined || request.header('authorization') === '') return undefined
+  const check = tokens.recheck({ ok: true, identity })
+  return check.ok ? undefined : problemAnswer('token_invalid', { detail: check.message })
+}
+
+export function createEnginePolicy(
+  admission: Pick<Admission, 'isFromOperator'>,
+  tokens: Pick<Tokens, 'recheck'>,
+): Policy {
   const trials = new PriceTrials()
   const rules: Rules = {
     editAuction: refuseReserveEdit,
@@ -98,5 +110,10 @@ export function createEnginePolicy(admission: Pick<Admission, 'isFromOperator'>)
         : refuseRole('this token must be renewed at the identity provider that issued it')
     },
   }
-  return { guards: engineGuards, meters: engineMeters, rules }
+  return {
+    guards: engineGuards,
+    meters: engineMeters,
+    rules,
+    recheckCaller: (call) => refuseEndedToken(tokens, call),
+  }
 }

@@ -2,7 +2,7 @@
 
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { type Cluster, featureNameOf, type HouseView, reads } from '../../../state-cluster/engine.ts'
+import { type Cluster, featureNameOf, reads } from '../../../state-cluster/engine.ts'
 import type { Tokens } from './auth.ts'
 import type { Merge } from './merges.ts'
 
@@ -29,9 +29,25 @@ export class EndedTokens {
   }
 
   /** Applies what is new since the last call, and returns whether there was anything. Rejects with `ClusterError`. */
-  async catchUp({ features }: HouseView): Promise<boolean> {
-    // State nodes of an older version do not have the read.
-    if (!features.some((feature) => featureNameOf(feature) === 'people')) return false
+  async catchUp(features: readonly number[]): Promise<boolean> {
+    // State nodes of an older version do not have the reads.
+    const names = features.map(featureNameOf)
+    if (!names.includes('people')) return false
+
+    const results = await Promise.allSettled([
+      this.#followBuyers(),
+      names.includes('staff_jobs') && this.#followLinks(),
+    ])
+    // A failure is thrown only once both have ended, so that neither overlaps the next call.
+    let hasChanged = false
+    for (const result of results) {
+      if (result.status === 'rejected') throw result.reason
+      hasChanged ||= result.value
+    }
+    return hasChanged
+  }
+
+  async #followBuyers(): Promise<boolean> {
     const fromMs = this.#fromMs
     let asOfMs = Number.POSITIVE_INFINITY
     let hasChanged = false
@@ -50,9 +66,7 @@ export class EndedTokens {
     }
     // This goes back if the cluster's clock was set back, and the next read then finds the times that were lowered.
     this.#fromMs = asOfMs
-    hasChanged = (await this.#followMerges(mergeCount, asOfMs < fromMs)) || hasChanged
-    const hasLinks = features.some((feature) => featureNameOf(feature) === 'staff_jobs')
-    return (hasLinks && (await this.#followLinks())) || hasChanged
+    return (await this.#followMerges(mergeCount, asOfMs < fromMs)) || hasChanged
   }
 
   /** Runs after the ended tokens are applied, so that a token which ended before a merge never reaches the merged person. */

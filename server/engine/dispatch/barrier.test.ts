@@ -1,21 +1,31 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { staleHeader } from '../../../protocol/http/consistency.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import type { CatchUp } from '../../../state-cluster/engine.ts'
 import { openMarket } from '../../testing/market.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
 import { TestHouse } from '../../testing/test-server.ts'
+import { firstGroup } from '../access/revoked.ts'
 
 let house: TestHouse
 let auctionId: string
 let bookId: string
 let token: string
 let confirm = async (): Promise<boolean> => true
+const joined: CatchUp[] = []
+const cluster = Object.assign(new MemoryCluster(new ManualClock(Date.now())), {
+  confirmReads: async () =>
+    (await confirm()) && (await Promise.all(joined.map((one) => one()))).every(Boolean),
+  joinBarrier(_: unknown, catchUp: CatchUp) {
+    joined.push(catchUp)
+    return () => undefined
+  },
+})
 
 beforeAll(async () => {
   // On a running clock, the server's own check for being cut off would pass the barrier too.
-  house = await TestHouse.openOn(
-    Object.assign(new MemoryCluster(new ManualClock(Date.now())), { confirmReads: () => confirm() }),
-  )
+  house = await TestHouse.openOn(cluster)
   auctionId = await house.createAuction()
   bookId = await openMarket(house)
   token = await house.tokenFor('ann', 'bidder')
@@ -49,6 +59,19 @@ test('READ1 a read and a snapshot wait for the barrier, and a bid and a probe do
   expect(snapshot).not.toHaveProperty('possiblyStale')
   confirm = async () => true
   expect(await client.ask({ type: 'subscribe_book', bookId })).not.toHaveProperty('possiblyStale')
+})
+
+test('READ1 a token that another server has just revoked does not get past the barrier', async () => {
+  const own = { token: await house.tokenFor('cat', 'bidder') }
+  expect((await house.ask(`/auctions/${auctionId}`, own)).status).toBe(200)
+
+  const reply = await cluster.propose(firstGroup(cluster), {
+    type: 'revoke_tokens',
+    subject: 'cat' as SubjectId,
+  })
+  expect(reply).toMatchObject({ ok: true })
+  const read = await house.ask(`/auctions/${auctionId}`, own)
+  expect([read.status, read.body['code']]).toEqual([401, 'token_invalid'])
 })
 
 test('READ3 without a leader, reads and snapshots are marked, and a staff act is refused', async () => {

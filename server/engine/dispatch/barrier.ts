@@ -3,6 +3,7 @@ import { staleHeader } from '../../../protocol/http/consistency.ts'
 import { isLaterPage } from '../../../protocol/operations/effects.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import { ClusterError } from '../../../state-cluster/engine.ts'
+import type { Policy } from '../access/rules.ts'
 import type { Call, Outcome } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 
@@ -12,14 +13,20 @@ type Serve = (call: Call, body: unknown) => Outcome
 const needsLeader = ({ allowsOwn, audit, method }: Operation, { query }: Call): boolean =>
   audit !== 'none' && (method !== 'GET' || !(allowsOwn || isLaterPage(query)))
 
-export function withReadBarrier(operation: Operation, serve: Serve): Serve {
+export function withReadBarrier(
+  operation: Operation,
+  serve: Serve,
+  recheckCaller: Policy['recheckCaller'],
+): Serve {
   if (operation.skipsBarrier || operation.isProbe) return serve
+
+  const proceed: Serve = (call, body) => recheckCaller?.(call) ?? serve(call, body)
   async function serveAfterBarrier(call: Call, body: unknown): Promise<HttpAnswer> {
     const { cluster } = call
-    if (await cluster.confirmReads?.()) return serve(call, body)
-    if (!needsLeader(operation, call)) return markStale(await serve(call, body))
+    if (await cluster.confirmReads?.()) return proceed(call, body)
+    if (!needsLeader(operation, call)) return markStale(await proceed(call, body))
     // A leader that is known by now may have been elected a moment ago.
-    if (cluster.status().ready && (await cluster.confirmReads?.())) return serve(call, body)
+    if (cluster.status().ready && (await cluster.confirmReads?.())) return proceed(call, body)
     throw new ClusterError('unavailable', 'no leader confirmed the read barrier')
   }
   return (call, body) => (call.cluster.confirmReads === undefined ? serve : serveAfterBarrier)(call, body)

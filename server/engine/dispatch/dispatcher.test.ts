@@ -69,9 +69,9 @@ test('PERMIT8 every operation that could probe the reserve of a lot has a rule',
     const changesTerms = fields.some((name) => /^(reserve|buyNow|format|section|openingBid)/.test(name))
     return operation.path.startsWith('/auctions/:id') && (namesPrice || changesTerms)
   })
-  expect(createEnginePolicy({ isFromOperator: () => false }).rules).toMatchObject(
-    Object.fromEntries(probing.map(([id]) => [id, expect.any(Function)])),
-  )
+  expect(
+    createEnginePolicy({ isFromOperator: () => false }, { recheck: (check) => check }).rules,
+  ).toMatchObject(Object.fromEntries(probing.map(([id]) => [id, expect.any(Function)])))
   expect(probing.length).toBeGreaterThan(2)
 })
 

@@ -60,6 +60,7 @@ function buildRoute(
   const meter = amounts === 'none' ? undefined : policies.map(({ meters }) => meters?.[amounts]).find(Boolean)
   const owedMeter = policies.map((policy) => policy.owedMeter).find(Boolean)
   const findStoredId = policies.map((policy) => policy.findStoredId).find(Boolean)
+  const recheckCaller = policies.map((policy) => policy.recheckCaller).find(Boolean)
 
   function handle(call: Call, body: unknown, admitted: Admitted): Outcome {
     if (live?.pollMs !== undefined) expireAfter(call, live.pollMs)
@@ -96,5 +97,5 @@ function buildRoute(
   }
   const confine = (call: Call, body: unknown): Outcome =>
     call.identity?.link === undefined ? dispatch(call, body) : confineToSale(operation, call, body, dispatch)
-  return routeOf(id, operation, withReadBarrier(operation, confine))
+  return routeOf(id, operation, withReadBarrier(operation, confine, recheckCaller))
 }
