@@ -3,6 +3,8 @@
  *
  * Nodes reach each other through proxies, so a partition needs no root. Servers reach the nodes directly, and so can still read
  * from a node that is cut off. Members are killed and paused, but not cut off. Skipped if Go is not installed.
+ *
+ * The short form has one kill, one pause and the partitions of single nodes.
  */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
@@ -10,13 +12,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { TestCluster } from '../../support/cluster.ts'
+import { isLongRun } from '../../support/long-run.ts'
 import { type Machine, Members } from '../../support/members.ts'
 import { builtMain, call, hasTool, removeFolder, temporaryFolder, until } from '../../support/processes.ts'
 import type { Station } from '../../support/station.ts'
 import { TcpProxy } from '../../support/tcp-proxy.ts'
 import { buildWithoutBarrier } from '../../support/without-barrier.ts'
 import { healMembers, type MemberFault, prepareFault, sortByRole } from '../member-faults.ts'
-import { History, type Recorded } from './history.ts'
+import { History, type Recorded, readKinds } from './history.ts'
 
 /** Long enough for an election, and for the barrier's timeout. */
 const faultMs = 2_000
@@ -35,33 +38,51 @@ const cutOff =
     for (const at of nodes) (proxies[at] as TcpProxy).stuck = true
   }
 
-const faults: readonly Fault[] = [
+const mainFaults: readonly Fault[] = [
   async (cluster) => (await cluster.untilLed()).kill(),
-  async (cluster) => (await cluster.untilLed()).pause(),
   async (cluster) => {
     const leader = await cluster.untilLed()
     cluster.nodes.find((node) => node !== leader)?.pause()
   },
-  (cluster) => (cluster.servers[0] as Station).kill(),
-  (cluster) => (cluster.servers[1] as Station).pause(),
   cutOff(0),
   cutOff(1),
   cutOff(2),
+]
+
+const furtherFaults: readonly Fault[] = [
+  async (cluster) => (await cluster.untilLed()).pause(),
+  (cluster) => (cluster.servers[0] as Station).kill(),
+  (cluster) => (cluster.servers[1] as Station).pause(),
   async (cluster, proxies) => {
     cutOff(0, 1, 2)(cluster, proxies)
     await until('no node leads', async () => (await cluster.leader()) === undefined)
   },
 ]
 
-async function openHistory(urls: readonly string[], token: string): Promise<History> {
-  const body = { title: 'A clock', openingBid: 1, durationMs: 3_600_000, increments: [{ from: 0, step: 1 }] }
-  const request = { token, body }
-  const created = await Promise.all(urls.map((url) => call(url, 'POST', '/auctions', request)))
-  expect(created.map(({ status }) => status)).toEqual([201, 201, 201])
-  return new History(
-    urls,
-    created.map(({ body }) => String(body['id'])),
+const faults = isLongRun ? [...mainFaults, ...furtherFaults] : mainFaults
+
+async function post(url: string, path: string, token: string | undefined, body: object) {
+  const response = await call(url, 'POST', path, { body, ...(token && { token }) })
+  expect(response.status, JSON.stringify(response.body)).toBe(201)
+  return response.body
+}
+
+/** Opens a sale with a lot for each server, and registers four bidders. */
+async function openSale(urls: readonly string[], token: string) {
+  const [first] = urls as [string]
+  const sale = `/sales/${(await post(first, '/sales', token, { title: 'A sale' }))['id']}`
+  const terms = { title: 'A clock', openingBid: 1, durationMs: 3_600_000, increments: [{ from: 0, step: 1 }] }
+  const lots = await Promise.all(
+    urls.map((url, at) => post(url, `${sale}/lots`, token, { lot: `${at + 1}`, ...terms })),
   )
+
+  const register = async (name: string): Promise<string> => {
+    const own = String((await post(first, '/buyers', undefined, { name }))['token'])
+    await post(first, `${sale}/paddle`, own, {})
+    return own
+  }
+  const bidders = await Promise.all(['Ann', 'Bob', 'Cat', 'Dan'].map(register))
+  return { auctionIds: lots.map((lot) => String(lot['id'])), bidders }
 }
 
 async function injectFaults(
@@ -90,14 +111,14 @@ async function recordDuring(
   token: string,
   inject: (history: History) => Promise<void>,
 ): Promise<History> {
-  const history = await openHistory(urls, token)
+  const { auctionIds, bidders } = await openSale(urls, token)
+  const history = new History(urls, auctionIds)
   const end = new AbortController()
-  const clients = [0, 1, 2, 3].flatMap((at) => [
-    call(urls[0] as string, 'POST', '/buyers', { body: { name: `Bidder ${at}` } }).then(({ body }) =>
-      history.keepBidding(at, String(body['token']), end.signal),
-    ),
-    history.keepReading(at === 0 ? 'snapshots' : 'reads', end.signal),
-  ])
+  const clients = [
+    ...bidders.map((bidder, at) => history.keepBidding(at, bidder, end.signal)),
+    ...readKinds.map((kind) => history.keepReading(kind, end.signal)),
+    ...urls.map((url) => history.keepHolding(url, end.signal)),
+  ]
   try {
     await untilBusy(history)
     await inject(history)
@@ -193,32 +214,35 @@ describe.skipIf(!hasTool('go', 'go', ['version']))('linearizability', { timeout:
     expect(check([bid, { ...read, callUs: 11 }])).toBe('Illegal')
   })
 
-  test('READ4 bids, reads and snapshots are linearizable under kills, pauses and partitions', async () => {
+  test('READ4 bids, reads, snapshots, cards and prices are linearizable under kills, pauses and partitions', async () => {
     const { counts, operations } = await recordHistory(builtMain())
     console.log('with the barrier', counts)
     expect(check(operations)).toBe('Ok')
-    expect(counts.snapshots).toBeGreaterThan(20)
-    expect(counts.marked).toBeGreaterThan(0)
+    for (const kind of readKinds) expect(counts[kind], kind).toBeGreaterThan(20)
+    if (isLongRun) expect(counts.marked).toBeGreaterThan(0)
   })
 
-  test('READ4 on three members, they are linearizable under kills and pauses', async () => {
+  test.runIf(isLongRun)('READ4 on three members, they are linearizable under kills and pauses', async () => {
     const { counts, operations } = await recordMembers()
     console.log('members', counts)
     expect(check(operations)).toBe('Ok')
-    expect(counts.snapshots).toBeGreaterThan(20)
+    for (const kind of readKinds) expect(counts[kind], kind).toBeGreaterThan(20)
     expect(counts.marked).toBeGreaterThan(0)
   })
 
-  test('without the read barrier, the bids are linearizable and the reads are not', async () => {
-    const main = buildWithoutBarrier(folder)
-    let verdict = 'Ok'
-    // A stale read needs a lucky moment, which one history can lack on a busy machine.
-    for (let attempt = 0; attempt < controlHistoriesMax && verdict === 'Ok'; attempt++) {
-      const { counts, operations } = await recordHistory(main)
-      console.log('without the barrier', counts)
-      expect(check(operations.filter(({ kind }) => kind === 'bid'))).toBe('Ok')
-      verdict = check(operations)
-    }
-    expect(verdict).toBe('Illegal')
-  })
+  test.runIf(isLongRun)(
+    'without the read barrier, the bids are linearizable and the reads are not',
+    async () => {
+      const main = buildWithoutBarrier(folder)
+      let verdict = 'Ok'
+      // A stale read needs a lucky moment, which one history can lack on a busy machine.
+      for (let attempt = 0; attempt < controlHistoriesMax && verdict === 'Ok'; attempt++) {
+        const { counts, operations } = await recordHistory(main)
+        console.log('without the barrier', counts)
+        expect(check(operations.filter(({ kind }) => kind === 'bid'))).toBe('Ok')
+        verdict = check(operations)
+      }
+      expect(verdict).toBe('Illegal')
+    },
+  )
 })
