@@ -10,9 +10,11 @@ import { startHeartbeats } from '../../monitor/index.ts'
 import type { NotificationMessage } from '../../protocol/auctions/notifications.ts'
 import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
 import type { Place } from '../../protocol/socket/streams.ts'
+import { HeldLots } from '../../server/engine/board/held-lots.ts'
 import { CutOffWatch } from '../../server/engine/cut-off.ts'
 import { publicEventFrame } from '../../server/engine/frames/frames.ts'
 import { GroupDuties } from '../../server/engine/jobs/group-duties.ts'
+import { unlimitedMemory } from '../../server/engine/limits/socket-memory.ts'
 import { ServiceWatch } from '../../server/engine/service-watch.ts'
 import { readPage, type Stream, type StreamPage } from '../../server/engine/streams/stream-pages.ts'
 import {
@@ -21,6 +23,7 @@ import {
   type FeedBatch,
   type FeedGap,
 } from '../../state-cluster/cluster.ts'
+import { findLotOfKey, keys } from '../../state-cluster/engine.ts'
 import type { RemoteCluster } from '../../state-cluster/link/client/remote.ts'
 import {
   type AuctionView,
@@ -70,6 +73,8 @@ export class SimServer extends LinkedProcess {
   service: ServiceWatch | undefined
   /** False for a server that behaves like release 0.8.0, from its next start. */
   reportsService = true
+  /** Every lot that was read stays held, as if it were on a board. */
+  #held = new HeldLots()
   /** Shuts down the server's components in order. */
   #ending: (() => Promise<void>) | undefined
 
@@ -85,6 +90,7 @@ export class SimServer extends LinkedProcess {
     this.cluster = undefined
     this.#ending = undefined
     this.positions = new Map()
+    this.#held = new HeldLots()
   }
 
   /**
@@ -122,11 +128,21 @@ export class SimServer extends LinkedProcess {
     })
   }
 
-  /** Reads an auction linearizably. `answer` gets `undefined` if it does not exist. */
+  /** Reads an auction linearizably, from its held view if a snapshot would. `answer` gets `undefined` if it does not exist. */
   read(auctionId: AuctionId, answer: (view: AuctionView | undefined) => void, failed?: () => void): void {
     const read = async (cluster: RemoteCluster): Promise<AuctionView | undefined> => {
+      const held = this.#held
       await cluster.readBarrier(cluster.groupOf(auctionId))
-      return await cluster.read(reads.auction, { auctionId })
+      const view = held.findView(auctionId)
+      if (view !== undefined) {
+        this.context.counts.add('reads.held')
+        return view
+      }
+
+      const lot = held.all.get(auctionId) ?? held.hold(auctionId, unlimitedMemory)
+      lot.markOutdated()
+      await lot.update(cluster)
+      return lot.view
     }
     this.#read(auctionId, read, answer, failed)
   }
@@ -240,11 +256,13 @@ export class SimServer extends LinkedProcess {
       groupId,
       (batch) => {
         this.#fed(process, cluster, batch)
+        this.#markHeld(cluster, batch.keys ?? [keys.everything])
         this.gateway.deliver(batch.events)
         group.observe(batch)
       },
       (gap) => {
         this.#missed(process, cluster, gap)
+        this.#markHeld(cluster, [keys.everything])
         this.gateway.closeAll(1012)
         group.missed()
       },
@@ -285,6 +303,17 @@ export class SimServer extends LinkedProcess {
         continue
       }
       this.#take(process, event)
+    }
+  }
+
+  /** Reads the running lots again, as the sweep of the boards does. */
+  #markHeld(cluster: RemoteCluster, touched: readonly string[]): void {
+    const ids = touched.includes(keys.everything) ? this.#held.all.keys() : touched.map(findLotOfKey)
+    for (const id of ids) {
+      const lot = this.#held.all.get(id as AuctionId)
+      lot?.markOutdated()
+      if (!lot?.isRunning) continue
+      lot.update(cluster).catch((error) => error instanceof ClusterError || this.context.fail(error))
     }
   }
 

@@ -136,6 +136,13 @@ describe('the simulator', { timeout: 600_000 }, () => {
     expect((counts['members.rebuild'] ?? 0) + (counts['members.replace'] ?? 0)).toBeGreaterThan(0)
   })
 
+  it("SIM2 and READ4: a server's held views are linearizable while the node of its feed is paused", async () => {
+    const world = plantNamed('old-leader-serves-reads')
+    const result = await play({ seed: 4, minutes: 0.4, world, faults: ['pause'] })
+    expect(result.violation, again(result)).toBeNull()
+    expect(result.counts['reads.held']).toBeGreaterThan(50)
+  })
+
   it('SIM2 and STORE15: two groups on the same nodes are each linearizable', async () => {
     const world = plantNamed('read-index-of-the-first-group')
     /** Entries with bids, per group. Which group gets many depends on the seed. */
