@@ -157,7 +157,7 @@ Every separate process also serves them on its \`MARTILLO_HEALTH_PORT\`, if that
 [Alerts](../operating/alerts.md) says what to watch.
 
 Every series starts at zero. Each label has a fixed list of values, and any other value counts as \`other\`. The usual \`process_…\` and
-\`nodejs_…\` metrics are served too. "After-sale" stands for the five after-sale services; \`start\` has their metrics with \`--after-sale\`.
+\`nodejs_…\` metrics are served too. The event loop's lag is sampled every 100 ms, so a shorter stall can be missed. "After-sale" stands for the five after-sale services; \`start\` has their metrics with \`--after-sale\`.
 
 ${sections.join('\n\n')}
 `
