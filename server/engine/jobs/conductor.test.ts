@@ -152,6 +152,16 @@ describe('the conductor', () => {
     expect(bench.conducts() - before).toBeLessThanOrEqual(9)
   })
 
+  test('CONDUCT2 whenever it started, it pulses at the full second, as the other servers do', async () => {
+    bench = new Bench()
+    await bench.advance(400)
+    bench.conductor.start()
+    await bench.advance(1_550)
+    const before = bench.conducts()
+    await bench.advance(100)
+    expect(bench.conducts()).toBe(before + 1)
+  })
+
   test('CONDUCT3 a deadline that a bid or an operator moved is met at its new time, never the old one', async () => {
     bench = new Bench()
     bench.conductor.start()
