@@ -5,6 +5,7 @@
  * Each channel keeps its position in memory, so a restart publishes the remaining rows again and consumers drop duplicates.
  * Invariant: a row is deleted only after every channel has carried it. A channel that is down delays only itself.
  */
+import type { Activity } from '../../../lib/runtime/activity.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { Loop } from '../../../lib/runtime/loop.ts'
 import type { Bus, Channel } from '../bus/bus.ts'
@@ -24,6 +25,7 @@ export interface RelayOptions {
   readonly database: Database
   readonly clock: Clock
   readonly random: () => number
+  readonly activity?: Activity | undefined
   /** Whether this process publishes. While that duty moves, two processes may publish the same rows, which is harmless. */
   readonly isLeader: () => boolean
   readonly onFault: (channel: string, error: unknown) => void
@@ -40,13 +42,14 @@ export class Relay {
 
   constructor(options: RelayOptions) {
     this.#options = options
-    const { bus, clock, onFault, random } = options
+    const { activity, bus, clock, onFault, random } = options
     for (const channel of bus.channels) this.#carried.set(channel, 0)
     this.#loops = bus.channels.map(
       (channel) =>
         new Loop({
           clock,
           random,
+          activity,
           idleMs: pollMs,
           turn: () => this.#carry(channel),
           onFault: (error) => onFault(channel.name, error),

@@ -8,6 +8,7 @@
  * Source: docs/reference/protocol.md, "Streams" and "Sales".
  */
 import { createHash } from 'node:crypto'
+import type { Activity } from '../../../lib/runtime/activity.ts'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import { Loop } from '../../../lib/runtime/loop.ts'
 import { billOf, type Charges } from '../../../protocol/sales/charges.ts'
@@ -86,9 +87,10 @@ export function startBridge(options: {
   readonly unpaid: UnpaidPolicy
   readonly clock: Clock
   readonly random: () => number
+  readonly activity?: Activity | undefined
   readonly onFault: (error: unknown) => void
 }): Loop {
-  const { clock, onFault, orders, random, source, unpaid } = options
+  const { activity, clock, onFault, orders, random, source, unpaid } = options
   const findKnownId = async (sale: Sale, ofLot: readonly Listing[]): Promise<string | undefined> =>
     ofLot.find((one) => hasPurchase(one, sale.purchaseId))?.orderId ??
     (await findOfferOrderId(orders, unpaid, sale, ofLot))
@@ -144,7 +146,17 @@ export function startBridge(options: {
     const hasSales = await readSales()
     return (await advanceUnpaid(orders, unpaid, clock)) || hasSales
   }
-  return new Loop({ clock, random, idleMs, turn, onFault })
+  const readDueMs = async () => (orders.isLeader ? await readUnpaidDueMs(orders.reader) : null)
+  return new Loop({ clock, random, activity, idleMs, readDueMs, turn, onFault })
+}
+
+/** An open offer that is not in the books counts as due, because its answer is written straight into the table. */
+async function readUnpaidDueMs(reader: Service['reader']): Promise<number | null> {
+  const [row] = await reader.rows<{ readonly ms: number | null }>(
+    `select min(case when state = 'offered' and book_offer_id is null then 0 else due_ms end) as ms
+     from unpaid where due_ms is not null`,
+  )
+  return row?.ms ?? null
 }
 
 /** Fails the transaction if another process has moved the cursor since this one read it, for example during a pause. */
