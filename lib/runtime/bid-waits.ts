@@ -5,15 +5,9 @@
  * Source: docs/internals/spec.md LOAD9.
  */
 import type { Clock } from './clock.ts'
+import { lateBids } from './load-tuning.ts'
 
-/** A bid is late once it has waited this much longer than twice the fastest recent bid. */
-const toleranceMs = 20
-/** The fastest bid is remembered for one or two periods of this length. */
-const periodMs = 10_000
-/** Bids without any response for this long are waiting for a leader, and a free CPU would not help them. */
-const outageMs = 1_000
-/** Bidding counts as going on for this long after the last bid. */
-const biddingMs = 1_000
+const { biddingMs, outageMs, periodMs, toleranceMs } = lateBids
 
 /** All times are monotonic ms. Bids are assumed to end in the order in which they began. */
 export class BidWaits {

@@ -5,6 +5,7 @@
  * to more nodes.
  */
 import { assert } from '../../lib/runtime/assert.ts'
+import { loadProfiles } from '../../lib/runtime/load-tuning.ts'
 import { TransportError } from '../../lib/wire/errors.ts'
 import { type Cluster, ClusterError } from '../cluster.ts'
 import { type Migrated, migratingFolder } from '../migration/index.ts'
@@ -54,6 +55,7 @@ export async function openSingleNode(options: SingleNodeOptions): Promise<Single
 
 function aloneIn({ dataDir, groupCount = 1, lastNodeId }: SingleNodeOptions): HostKind {
   return {
+    loadProfile: loadProfiles.single,
     birth: ({ randomBytes }) => ({
       meta: {
         clusterId: Buffer.from(randomBytes(16)).toString('hex'),

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { loadProfiles } from '../../../lib/runtime/load-tuning.ts'
 import { Scheduler } from '../../../lib/runtime/scheduler.ts'
 import { TestHouse } from '../../testing/test-server.ts'
-import { promptTokenRates } from '../auth/socket-tokens.ts'
 
 let house: TestHouse
 /** While this is set, the scheduler has no time, and its tasks collect here. */
@@ -81,7 +81,7 @@ test('LOAD10 a bid and a probe overtake waiting requests', async () => {
 
 test('AUTH19 the first new tokens need no turn, and the others wait as far as their address has room for them', async () => {
   const burst = 20
-  for (const rate of Object.values(promptTokenRates)) vi.spyOn(rate, 'burst', 'get').mockReturnValue(burst)
+  vi.spyOn(loadProfiles.single.promptTokens, 'burst', 'get').mockReturnValue(burst)
   await house.close()
   house = await TestHouse.open({ settings: { heldBytesPerAddressMax: 64 * 1024 } })
   const token = await house.tokenFor('ann', 'bidder')
