@@ -3,10 +3,13 @@
  *
  * It measures the peak rate with 256 bids in flight, then offers 0.9, 2, 5, 10 and 20 times that rate, and
  * 0.9 again. Bids are sent on schedule, regardless of responses. It passes only if bids are committed at every
- * rate, no socket is closed below the peak, and no rare event occurs.
+ * rate, every refusal is `overloaded`, twenty ordinary bidders are never refused, no socket is closed below the peak, and
+ * no rare event occurs.
  */
+import { omit } from 'es-toolkit'
 import { type HouseKind, LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import type { BidReport } from './load/orders.ts'
+import { OrdinaryBidders, type OrdinaryCounts } from './load/ordinary-bidders.ts'
 import type { BenchOptions, Spread } from './report.ts'
 
 const bidderCount = 512
@@ -29,6 +32,8 @@ interface Offered {
   readonly closed: number
   /** The longest delay in sending a bid. If it is large, the load generator was the bottleneck. */
   readonly lateMsMax: number
+  /** Older results lack it. */
+  readonly ordinary?: OrdinaryCounts
 }
 
 interface HouseFigures {
@@ -57,24 +62,24 @@ export async function exhaust({ seconds = 10 }: BenchOptions): Promise<ExhaustFi
 async function ofHouse(kind: HouseKind, ms: number): Promise<HouseFigures> {
   const house = await LoadedHouse.open(kind, bidderCount)
   try {
-    const auctionIds = await house.createAuctions(auctionCount)
+    const [ordinaryLot, ...auctionIds] = await house.createAuctions(1 + auctionCount)
+    const ordinary = await OrdinaryBidders.connect(house, ordinaryLot as string)
     await house.load.bid({ auctionIds, ms: warmUpMs, pace: { inFlight } })
     const before = await house.rare()
     const peak = await house.load.bid({ auctionIds, ms, pace: { inFlight } })
     const peakPerSecond = Math.round(peak.committed / peak.seconds)
-    say(kind, `${peakPerSecond} a second with ${inFlight} in flight`)
+    say(kind, `${peakPerSecond} a second with ${inFlight} in flight, p99 ${peak.waits.p99Ms} ms`)
     const offered: Offered[] = []
     for (const factor of factors) {
-      const report = await house.load.bid({ auctionIds, ms, pace: { perSecond: factor * peakPerSecond } })
-      const step = offeredOf(report, factor, peakPerSecond)
-      say(
-        kind,
-        `${factor} times: ${step.committedPerSecond} committed a second, p99 ${step.committed.p99Ms} ms`,
-      )
+      const load = house.load.bid({ auctionIds, ms, pace: { perSecond: factor * peakPerSecond } })
+      const counts = await ordinary.bidDuring(load)
+      const step = { ...offeredOf(await load, factor, peakPerSecond), ordinary: counts }
+      say(kind, describeStep(step))
       offered.push(step)
       await new Promise((resolve) => setTimeout(resolve, restMs))
     }
     const rare = roseFrom(before, await house.rare())
+    say(kind, `rare events, such as elections: ${JSON.stringify(rare)}`)
     return { kind, peakPerSecond, offered, rare }
   } finally {
     await house.close()
@@ -82,6 +87,21 @@ async function ofHouse(kind: HouseKind, ms: number): Promise<HouseFigures> {
 }
 
 const say = (kind: HouseKind, text: string): void => void process.stderr.write(`exhaust: ${kind}: ${text}\n`)
+
+function describeStep(step: Required<Offered>): string {
+  const { closed, committed, committedPerSecond, factor, goodput, ordinary, refusal, refused, unanswered } =
+    step
+  return [
+    `${factor} times: ${committedPerSecond} committed a second (${goodput} of the peak)`,
+    `p99 ${committed.p99Ms} ms`,
+    `median of refusals ${refusal.p50Ms} ms`,
+    `${refused['outcome_unknown'] ?? 0} unknown`,
+    `${ordinary.failed} of ${ordinary.sent} ordinary bids failed`,
+    `${closed} sockets closed`,
+    `${unanswered} unanswered`,
+    `generator up to ${step.lateMsMax} ms late`,
+  ].join(', ')
+}
 
 function offeredOf(report: BidReport, factor: number, peakPerSecond: number): Offered {
   const committedPerSecond = Math.round(report.committed / report.seconds)
@@ -101,7 +121,9 @@ function offeredOf(report: BidReport, factor: number, peakPerSecond: number): Of
 
 function listFailures(offered: readonly Offered[], rare: Rare): readonly string[] {
   const missed = [...missedZeros(rare)]
-  for (const { closed, factor, goodput } of offered) {
+  for (const { closed, factor, goodput, ordinary, refused } of offered) {
+    const zeros = { ...omit(refused, ['overloaded']), 'ordinary bids that failed': ordinary?.failed ?? 0 }
+    missed.push(...missedZeros(zeros).map((line) => `${factor} times: ${line}`))
     if (goodput === 0) missed.push(`${factor} times: no bid was committed`)
     if (factor === calmFactor && closed > 0) missed.push(`${factor} times: ${closed} sockets were closed`)
   }
