@@ -90,6 +90,11 @@ export const commandAdmission = {
   /** The lowest limit. Too low, a slow moment refuses ordinary bidders. Too high, many servers together swamp their leader. */
   limitMin: 128,
   /**
+   * Bidders who do not flood may always share this many commands equally. Too low, one flood's stall refuses busy bidders.
+   * Too high, many servers together swamp their leader.
+   */
+  sharedMin: 512,
+  /**
    * A wait of this length lowers the limit, even if this server's queue has room. Too low, a slow disk refuses bursts.
    * Too high, many servers with short queues together make commands time out.
    */

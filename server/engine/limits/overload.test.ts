@@ -133,6 +133,12 @@ describe('LOAD1 at ten times the peak, no outcome is unknown and no ordinary bid
   })
 })
 
+test('LOAD1 one flood on a slow leader gets no bidder refused who has a few bids waiting', () => {
+  const deployment = new Deployment(1, { perMs: 4, writeMs: 350 })
+  const busy = { name: 'busy', perMs: 0.5, bidders: 64 }
+  expect(deployment.run(10_000, { ...flood, bidders: 1 }, busy).refused).toEqual(['flood'])
+})
+
 test('LOAD1 twelve servers know every outcome when more bidders come than their leader can serve', () => {
   const crowd = { name: 'crowd', perMs: 6, bidders: 1_000_000 }
   expect(new Deployment(12, leader).run(30_000, crowd)).toMatchObject({ unknown: 0, refused: ['crowd'] })
