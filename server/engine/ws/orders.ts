@@ -9,6 +9,7 @@
 
 import { InvariantError } from '../../../lib/runtime/assert.ts'
 import { sleep } from '../../../lib/runtime/clock.ts'
+import type { OrderOutcome } from '../../../protocol/exchange/exchange-answers.ts'
 import type { AuctionId, GroupId, ServerId, SubjectId } from '../../../protocol/ids.ts'
 import type { ClientFrameOf } from '../../../protocol/socket/client-frames.ts'
 import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
@@ -21,6 +22,7 @@ import {
 } from '../../../state-cluster/engine.ts'
 import type { Admission } from '../auth/admission.ts'
 import { subjectOf } from '../auth/caller.ts'
+import { isRetry, readOutcomes } from '../exchange/outcomes.ts'
 import {
   batchAnswers,
   batchCommands,
@@ -31,12 +33,14 @@ import {
 } from '../frames/exchange-frames.ts'
 import { faultMessage, faultOf } from '../http/answers.ts'
 import type { Answer, Asked, CommandContext, Commands } from './commands.ts'
-import { refuse } from './refuse.ts'
+import { refuse, refuseByFault } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
 
 export interface OrderContext extends CommandContext {
   readonly cluster: Pick<Cluster, 'add' | 'groupOf' | 'propose'>
   readonly admission: Pick<Admission, 'worked'>
+  /** The socket's share of the read queue. */
+  readonly readOf: (session: SocketSession) => Cluster['read']
   readonly serverId: ServerId
   /** This server's epoch in a group, or `undefined` until it has registered there. */
   readonly epochOf: (groupId: GroupId) => number | undefined
@@ -166,8 +170,11 @@ export class Orders {
         orderId,
         left,
       } as const
-      const isRepeated = outcome.type === 'order_known'
-      session.send(encodeServerFrame(isRepeated ? { ...placed, repeated: true } : placed))
+      if (outcome.type === 'order') session.send(encodeServerFrame(placed))
+      else
+        this.#sendWithOutcomes(session, frame, [outcome], ([first = { status: 'unknown' }]) =>
+          encodeServerFrame({ ...placed, repeated: true, outcome: first }),
+        )
     } else throw new InvariantError(`${outcome.type} is no reply to an order`)
   }
 
@@ -193,10 +200,31 @@ export class Orders {
     }
     if (fault !== undefined) refuse(session, replyTo, { code: faultOf(fault), message: faultMessage(fault) })
     else {
-      const answers = [...batchAnswers(replies)]
-      const answer = { type: 'orders_batched', replyTo, bookId, session: ofSession, answers } as const
-      session.send(encodeServerFrame(answer))
+      this.#sendWithOutcomes(session, frame, replies, (found) => {
+        const answers = [...batchAnswers(replies, found)]
+        return encodeServerFrame({ type: 'orders_batched', replyTo, bookId, session: ofSession, answers })
+      })
     }
+  }
+
+  /** Sends the response immediately, or after a read if the frame holds a retry. */
+  #sendWithOutcomes(
+    session: SocketSession,
+    frame: BatchFrame | Extract<OrderRequest, { readonly number: number }>,
+    replies: readonly Reply[],
+    encode: (outcomes: readonly (OrderOutcome | undefined)[]) => ReturnType<typeof encodeServerFrame>,
+  ): void {
+    const { identity } = session
+    if (identity === undefined || !replies.some(isRetry)) {
+      session.send(encode([]))
+      return
+    }
+
+    const cluster = { read: this.#context.readOf(session) }
+    const asked = 'requests' in frame ? frame : { ...frame, requests: [frame] }
+    readOutcomes(cluster, subjectOf(identity), asked, replies)
+      .then((outcomes) => session.send(encode(outcomes)))
+      .catch((error: unknown) => refuseByFault(this.#context, session, frame, error))
   }
 
   #charge(
