@@ -118,6 +118,16 @@ test.runIf(here)(
     await page.getByLabel('Pictures', { exact: true }).setInputFiles(photos)
     await press(page, 'Review changes')
     await sees(page, 'To add: 0. To change: 0. Unchanged: 2.')
+
+    const damaged = { ...photo('1_3.png', 192), buffer: Buffer.from('not a picture') }
+    await page.getByLabel('Pictures', { exact: true }).setInputFiles([damaged, photo('2A_2.png', 512)])
+    await press(page, 'Review changes')
+    await press(page, 'Import')
+    await sees(page, 'Picture 1_3.png was left out')
+    expect(await widthsOf(id)).toEqual([
+      [512, 192],
+      [192, 512],
+    ])
   },
 )
 
