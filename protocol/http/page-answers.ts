@@ -49,6 +49,7 @@ export const signInMethods = z.strictObject({
     .exactOptional()
     .describe('Whether invoices can be paid by card. Absent without a Stripe key'),
   orders: z.literal(true).exactOptional().describe('The after-sale services are on'),
+  demo: z.literal(true).exactOptional().describe('The whole deployment is a demo'),
   required: list(z.enum(contactFields)).describe('Contact details that registration requires'),
   organisation: z.strictObject({
     name: z.string().exactOptional(),

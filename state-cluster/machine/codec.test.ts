@@ -446,6 +446,7 @@ describe('entries', () => {
       note_reply: 809,
       record_shipment: 832,
       release_purchase: 833,
+      undo_simulation: 834,
       check_in: 576,
       approve_pledge: 577,
       cover_card_fee: 578,

@@ -63,8 +63,8 @@ describe.skipIf(!hasPostgres)('after the sale', () => {
   test('AFTER11 what a bidder bought is delivered, and shown to it, also after kills of the house', async () => {
     const dataDir = newFolder()
     const args = ['--after-sale']
-    // Later starts go on simulating without the setting.
-    let house = await startHouse({ dataDir, args, env: { MARTILLO_PROVIDERS: 'simulated' } })
+    const env = { MARTILLO_PROVIDERS: 'simulated' }
+    let house = await startHouse({ dataDir, args, env })
     onTestFinished(async () => void (await house.stop()))
     const bidder = await register(house)
     const sold = [await sell(house, bidder)]
@@ -75,7 +75,7 @@ describe.skipIf(!hasPostgres)('after the sale', () => {
     for (let kills = 0; kills < 3; kills++) {
       for (let lots = 0; lots < 5; lots++) sold.push(await sell(house, bidder))
       await house.stop('SIGKILL')
-      house = await startHouse({ dataDir, args })
+      house = await startHouse({ dataDir, args, env })
     }
     await until('all lots are delivered', async () => {
       const orders = await ordersOf(house, bidder)

@@ -102,4 +102,6 @@ export const featureNumbers = {
   public_pickup: 45,
   /** A lost room waits for a visitor, a clock that is set ahead moves passed closes by days, and staff can end a restore's notice. */
   unseen_closes: 46,
+  /** Staff can take back the simulated payment and delivery of a lot. */
+  simulation_undo: 47,
 } as const satisfies Readonly<Record<string, number>>
