@@ -42,6 +42,7 @@ import type {
   UnpaidPolicy,
 } from '../../services/after-sale/index.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
+import { followCluster } from './cluster-activity.ts'
 import type { FollowedOrders } from './followed-orders.ts'
 import { salesSource } from './sales-source.ts'
 import { relist, underbidderOf } from './unpaid-lots.ts'
@@ -162,6 +163,9 @@ export async function startConfigured(
   const { listenForCarrier, orderIdOf, remoteBooks, startAfterSale } = await loadAfterSale()
   const source = cluster && salesSource(cluster, logger)
   const linked = cluster && (await linkToBooks(cluster, options))
+  // Services that share their databases get work from other processes, of which this one would not hear.
+  const maySleep = cluster !== undefined && !layout.isShared
+  const feeds = maySleep ? await open(start, 'feeds', () => followCluster(cluster, clock)) : undefined
   const running = await startAfterSale(start, {
     ...layout,
     source: source && {
@@ -172,6 +176,7 @@ export async function startConfigured(
         return page
       },
     },
+    activity: feeds?.activity,
     onEvent: followed?.stepped.bind(followed),
     books: linked?.books ?? (options.ordersPeer && remoteBooks(options.ordersPeer)),
     stripe: layout.names.includes('payments') ? await openStripe(start, options) : undefined,

@@ -5,6 +5,7 @@
  * waits for it. A service that stops never leaves a handover half done.
  * Source: docs/guides/after-sale.md.
  */
+import type { Activity } from '../../lib/runtime/activity.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import { Loop } from '../../lib/runtime/loop.ts'
@@ -62,6 +63,8 @@ export interface AfterSaleOptions {
   readonly names?: readonly ConsumerName[]
   /** Lets other processes run the same services, and share their work. */
   readonly isShared?: boolean
+  /** Notes every change to `source` and `books`, so that the services can sleep. Without it they poll, as `isShared` requires. */
+  readonly activity?: Activity | undefined
   /** The stream of sales. Required in the process that runs the orders service. */
   readonly source?: SalesSource | undefined
   /** Without the books, every order is charged and sent, and nothing is reported. */
@@ -137,7 +140,7 @@ function run<Part extends { stop(): Promise<void> }>(
 
 /** Starts the services with `start`, which also stops them. Resolves with them by name. */
 export async function startAfterSale(start: StartService, options: AfterSaleOptions): Promise<Running> {
-  const { askMs, cdcLagBytesMax, clock, logger, metrics, random, source, urlOf } = options
+  const { activity, askMs, cdcLagBytesMax, clock, logger, metrics, random, source, urlOf } = options
   const { names = consumerNames, bus = directBus(names), unpaid = { offerMs: 0 } } = options
   const countOf = orderCounters(metrics)
   const running: Running = {}
@@ -155,6 +158,7 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
         clock,
         random,
         logger,
+        activity,
         cdcLagBytesMax,
         isShared: options.isShared,
         onEvent: options.onEvent,
@@ -173,12 +177,12 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
   const faultOf = (part: string) => (error: unknown) => logger.warn('after_sale_waits', { part, error })
   if (orders !== undefined && source !== undefined)
     await run(start, 'bridge', () =>
-      startBridge({ source, orders, unpaid, clock, random, onFault: faultOf('sales') }),
+      startBridge({ source, orders, unpaid, clock, random, activity, onFault: faultOf('sales') }),
     )
   if (orders !== undefined && books !== undefined) {
     const parts = { orders, books, clock }
     const loop = { clock, random, idleMs: 250, turn: () => checkSome(parts), onFault: faultOf('books') }
-    await run(start, 'checker', () => new Loop(loop))
+    await run(start, 'checker', () => new Loop({ ...loop, activity }))
   }
   // Without the books, payments would charge the order of a command like any other.
   if (orders !== undefined && options.books !== undefined)
@@ -190,7 +194,7 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
   await run(
     start,
     'backlog',
-    () => new Loop({ clock, random, idleMs: 2_000, turn, onFault: faultOf('metrics') }),
+    () => new Loop({ clock, random, activity, idleMs: 2_000, turn, onFault: faultOf('metrics') }),
   )
   const refreshDeadLetters = deadLetterGauge(metrics, async () => (await bus.countDeadLetters?.()) ?? 0)
   if (bus.countDeadLetters !== undefined) {

@@ -9,10 +9,11 @@
  * With `isShared`, several processes run the service. Each handles the events that reach it (shared-store.ts),
  * and the tasks of its own partitions (partitions.ts).
  */
+import type { Activity } from '../../../lib/runtime/activity.ts'
 import { backoffMs } from '../../../lib/runtime/backoff.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
-import { Loop } from '../../../lib/runtime/loop.ts'
+import { Loop, type LoopOptions } from '../../../lib/runtime/loop.ts'
 import { withDeadline } from '../../../lib/runtime/services.ts'
 import type { OrderProvider } from '../../../protocol/office/after-sale.ts'
 import { isOfDemo } from '../../../protocol/sales/demo.ts'
@@ -58,6 +59,8 @@ export interface ServiceOptions {
   readonly clock: Clock
   readonly random: () => number
   readonly logger: Logger
+  /** Lets the tasks and the relay sleep. Each commit counts as activity. */
+  readonly activity?: Activity | undefined
   /** Called after each commit with the number of events and replies committed, and of orders parked. */
   readonly count?: (committed: number, parked: number) => void
   /** Called for each event that a service has committed. */
@@ -170,21 +173,24 @@ export class Service {
   async #open(): Promise<void> {
     await this.#writer.rows('select 1')
     this.#capture = await this.#startCapture()
-    const { bus, clock, logger, machine, party, random } = this.#options
+    const { activity, bus, clock, logger, machine, party, random } = this.#options
     this.#relay = new Relay({
       source: machine.name,
       bus,
       database: this.#reader,
       clock,
       random,
+      activity,
       isLeader: () => this.#publishes,
       onFault: (channel, error) => this.#fault(`outbox to ${channel}`, error),
     })
-    const loop = (part: string, turn: () => Promise<boolean>) =>
-      new Loop({ clock, random, idleMs, turn, onFault: (error) => this.#fault(part, error) })
+    const loop = (part: string, turn: () => Promise<boolean>, rest: Partial<LoopOptions> = {}) =>
+      new Loop({ clock, random, idleMs, turn, onFault: (error) => this.#fault(part, error), ...rest })
+    const readDueMs = async () => (this.isWriter ? await readOldestMs(this.#reader, true) : null)
+    // The inbox never sleeps for long, because it takes the database's lock again after an outage.
     this.#loops = [
       loop('inbox', () => this.#write()),
-      ...(party ? [loop('tasks', () => this.#runTasks(party))] : []),
+      ...(party ? [loop('tasks', () => this.#runTasks(party), { activity, readDueMs })] : []),
     ]
     if (this.#store.isShared) this.#partitions = this.#startPartitions()
     this.#join()
@@ -405,6 +411,9 @@ export class Service {
       store.forget()
       if (error instanceof CreatedElsewhere) return await this.#transact(work)
       throw error
+    } finally {
+      // A commit whose response was lost may have left work too.
+      this.#options.activity?.note()
     }
   }
 
