@@ -10,6 +10,9 @@
  * irregular under load and during startup, so the timeout grows to twice the longest recent gap. A server
  * that announced a planned stop is never a suspect, and one that keeps flapping gets a growing grace period.
  *
+ * The heartbeats come from heartbeats.ts on each server. For each suspect, monitor.ts proposes `reassign`,
+ * which the state machine carries out in owners/hand-over.ts.
+ *
  * Source: docs/internals/spec.md WATCH3 to WATCH6.
  */
 

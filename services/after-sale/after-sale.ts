@@ -1,8 +1,9 @@
 /**
  * Starts the after-sale services, either all in one process or a subset.
  *
- * Each service has its own database, and they communicate only through events. If a service is down, its work
- * waits for it. A service that stops never leaves a handover half done.
+ * Each service has its own database, and they pass work on through events. They also call orders, for invoices and
+ * addresses, and wait while it is down. If another service is down, its work waits for it. A service that stops
+ * never leaves a handover half done.
  * Source: docs/guides/after-sale.md.
  */
 import type { Activity } from '../../lib/runtime/activity.ts'

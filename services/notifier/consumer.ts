@@ -8,6 +8,9 @@
  * hidden from other notifiers, and the FIFO queue holds back the recipient's later messages, which keeps them
  * in order. A message that cannot be kept hidden any longer is given up here, so that two notifiers never wait
  * to send it.
+ *
+ * The messages come from server/engine/jobs/publisher.ts, through the queue. delivery.ts makes each attempt.
+ *
  * Source: docs/internals/spec.md NOTE8, NOTE12, NOTE14, NOTE28.
  */
 import { chunk } from 'es-toolkit'

@@ -5,6 +5,9 @@
  * latest entry per recipient and auction is kept, up to a limit per recipient. The number of auctions limits
  * the other kinds.
  *
+ * Commands such as engine/auctions/place-bid.ts add entries, and server/engine/jobs/publisher.ts reads and
+ * acknowledges them.
+ *
  * Invariant: positions rise by one in the group and never repeat. An entry stays until its owner acknowledges
  * it, or it is replaced or evicted as above. Such entries may linger in memory (`isGone`), but are never
  * counted or stored.

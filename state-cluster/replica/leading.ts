@@ -9,6 +9,9 @@
  * any client command, the leader proposes its own where needed: it enables a new group's features, opens the
  * ledger, or starts a new timeline after a restore or recovery.
  *
+ * A bid comes in a batch from link/client/retry-queue.ts, or directly from a server in this process. Raft
+ * then hands its entry to log-writer.ts on every node.
+ *
  * Source: docs/internals/spec.md STORE10 to STORE12, STORE14, STORE18, ENTRY6, ENTRY8, TIME1, TIME2,
  * TIMELINE3, HOUSE3, COMPAT8.
  */

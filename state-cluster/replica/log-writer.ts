@@ -8,6 +8,9 @@
  * replaces both the log and the state, and later appends wait until it is installed. Appends are also delayed
  * while checkpoints are falling behind.
  *
+ * A bid's entry comes from leading.ts, through Raft, and becomes durable here. Once a majority has it,
+ * replica.ts applies it.
+ *
  * Source: docs/internals/raft.md, the caller's duties 1 to 4; docs/internals/spec.md STORE1, STORE5, STORE23,
  * SNAP2.
  */

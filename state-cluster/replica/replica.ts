@@ -11,6 +11,7 @@
  *
  * This class decides when each part runs, and the parts do the work. To follow a bid, read `add`, `#turn`,
  * `#drain`, `#applyBatch` and `#answer`, with leading.ts for the entry and log-writer.ts for the disk.
+ * `#applyBatch` takes the bid to the state machine's place-bid.ts, and feed.ts takes its events to the servers.
  *
  * The members agree on setting aside a command that throws (failed-entries.ts). Any other broken invariant, a
  * disk failure or a damaged value stops the replica, which reports the cause once to `onFatal`. The clock,

@@ -6,6 +6,9 @@
  * are derived from the timeline, position and recipient, so that duplicates after a crash can be detected. At
  * most `windowMax` messages are in flight, not counting those of recipients that are behind.
  *
+ * The entries come from state-cluster/machine/outbox.ts. With a queue, the sink is
+ * services/notifier/queue-sink.ts, and consumer.ts there receives the messages.
+ *
  * Invariant: an entry is published only after the previous one about the same auction. If another server owns
  * that one, the entry is held back until that server has acknowledged it.
  * Source: docs/internals/design.md, "Notifications"; docs/internals/spec.md PUBLISH.

@@ -10,6 +10,10 @@
  * Outbox entries: NEW_BID, OUTBID, and those of a close. A sealed bid produces no events or outbox entries
  * (sealed-bids.ts), except in a rank-only auction (ranks/keep-ranked.ts).
  *
+ * state-cluster/replica/replica.ts applies a bid once it is committed. The format, such as
+ * formats/proxy-bidding.ts, sets the price. The events then go to server/engine/ws/fan-out.ts, and the
+ * notifications to machine/outbox.ts.
+ *
  * Invariant: a bid at or after the deadline is never accepted, and one accepted bid makes one bid_placed.
  * Source: docs/internals/spec.md BID1–BID13; docs/internals/design.md "What must never happen".
  */

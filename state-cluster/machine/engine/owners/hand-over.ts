@@ -4,6 +4,9 @@
  * Each auction goes to the least loaded server, and each outbox entry to the owner of its auction. `reassign`
  * and `release_server` call this module, one batch at a time.
  *
+ * In a failover, this follows the verdict of monitor/detector.ts. The new owners then run the timers in
+ * server/engine/jobs/conductor.ts, and publish the outbox entries in publisher.ts beside it.
+ *
  * Invariant: a moved auction has the next epoch, which its later events carry. Without a live server nothing moves and
  * nothing is lost.
  * Source: docs/internals/spec.md OWNER6–OWNER8, OUTAGE6, OUTAGE9, OUTBOX6.

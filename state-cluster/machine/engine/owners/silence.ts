@@ -9,6 +9,9 @@
  * A server that is late gives lots the minimum of an outage. One that is lost gives them the recovery time, if it had clients.
  * Silence is judged before an entry's commands run, so a bid that a failure delayed finds its lot extended.
  *
+ * The heartbeats come through the log, from server/engine/jobs/conductor.ts on each server. They are not
+ * those that the monitor gets.
+ *
  * Invariant: a lot closes only once every awaited server has been heard from since its deadline, or is late.
  * Source: docs/internals/spec.md FAIR1 to FAIR4, FAIR11.
  */

@@ -4,6 +4,8 @@
  * A bidder names a limit, and Martillo bids on its behalf, one increment beyond the competition: up to a
  * maximum for buyers, or down to a minimum for suppliers.
  *
+ * place-bid.ts calls `decideBid` once it has checked the lot and the bidder, and then records the decision.
+ *
  * Invariant: the price never passes the high bidder's limit; an accepted bid of another bidder moves the price on, unless it is
  * an absentee bid that ties with the price; at equal limits the earlier one leads.
  * Source: docs/internals/spec.md BID3–BID10, BID14, RESERVE1–RESERVE3, REVERSE1–REVERSE3.
