@@ -7,7 +7,8 @@
 import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
+/** This file runs in a bundle, which scripts/build/bundled.mjs writes to a folder directly below the root. */
+const root = fileURLToPath(new URL('..', import.meta.url))
 const workerFlag = '--batch-worker'
 /**
  * Runs create a lot of short-lived garbage. GC is single-threaded because the other CPUs have their own
