@@ -30,7 +30,9 @@ command -v ps >/dev/null || need+=(procps)
 command -v kubectl >/dev/null || command -v micromamba >/dev/null || need+=(kubectl)
 # For .ci/only-node.
 command -v bwrap >/dev/null || need+=(bubblewrap)
-command -v stripe-mock >/dev/null || command -v go >/dev/null || [ -x /usr/local/go/bin/go ] || need+=(golang-go)
+# Go builds stripe-mock, and the checker of the linearizability test.
+command -v go >/dev/null || [ -x /usr/local/go/bin/go ] || need+=(golang-go)
+export PATH=$PATH:/usr/local/go/bin
 
 if [ "${1:-}" = peers ]; then
   # Debian starts these two as services; the tests use ports and folders of their own.
@@ -41,8 +43,6 @@ if [ "${1:-}" = peers ]; then
   command -v firefox-esr >/dev/null || command -v firefox >/dev/null || need+=(firefox-esr)
   command -v WebKitWebDriver >/dev/null || need+=(webkit2gtk-driver)
   command -v xvfb-run >/dev/null || need+=(xvfb xauth)
-  command -v go >/dev/null || [ -x /usr/local/go/bin/go ] || need+=(golang-go)
-  export PATH=$PATH:/usr/local/go/bin
   command -v pebble >/dev/null || need+=(pebble)
   # The image is built and run with podman, on a base that debootstrap assembles unless TEST_BASE_IMAGE names one.
   command -v podman >/dev/null || need+=(podman)
@@ -71,7 +71,7 @@ if [ ${#need[@]} -gt 0 ]; then
 fi
 if ! command -v stripe-mock >/dev/null; then
   tools=$(mktemp -d)
-  PATH=$PATH:/usr/local/go/bin GOBIN=$tools go install github.com/stripe/stripe-mock@v0.203.0
+  GOBIN=$tools go install github.com/stripe/stripe-mock@v0.203.0
   export PATH=$tools:$PATH
 fi
 if ! command -v kubectl >/dev/null; then

@@ -36,7 +36,6 @@ const peers = [
   'tests/browser/order-page.test.ts',
   'tests/browser/other-browsers.test.ts',
   'tests/chaos/books.test.ts',
-  'tests/chaos/linearizability/',
   'tests/e2e/cluster-members.test.ts',
   'tests/e2e/compose.test.ts',
   'tests/e2e/install-from-git.test.ts',
