@@ -57,6 +57,7 @@ export function readCommandHead(bytes: Uint8Array, isBinary: boolean): CommandHe
 
 const zero = 0x30
 const comma = 0x2c
+/** The digits of a frame id that is read without decoding the frame. A frame with a longer id is decoded. */
 const safeDigitsMax = 15
 
 function readJsonBeginning(bytes: Uint8Array): CommandHead | undefined {

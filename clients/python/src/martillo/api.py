@@ -1095,6 +1095,10 @@ class Api:
         """Retries a parked order."""
         return cast(models.OrderRetriedBody, await self._house.request("POST", path_of("after-sale", "orders", id, "retry"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
+    async def undo_simulation(self, body: models.UndoSimulationRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SimulatedLotsBody:
+        """Takes back the simulated payments and deliveries of real lots, for good. Real ones stay."""
+        return cast(models.SimulatedLotsBody, await self._house.request("POST", path_of("after-sale", "undo-simulation"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
     async def show_order_saga(self, id: str) -> models.OrderSagaBody:
         """An order's events in all services, and which service must act next."""
         return cast(models.OrderSagaBody, await self._house.request("GET", path_of("after-sale", "orders", id, "saga"), result="json"))
@@ -1198,6 +1202,10 @@ class Api:
     async def show_own_account(self, market: str, *, after: int | None = None, limit: int | None = None) -> models.AccountBody:
         """The account of the token’s subject in a market."""
         return cast(models.AccountBody, await self._house.request("GET", path_of("accounts", market), result="json", query={"after": after, "limit": limit}))
+
+    async def list_own_trades(self, id: str) -> models.OwnTradesBody:
+        """Lists the caller’s last 50 trades in a book."""
+        return cast(models.OwnTradesBody, await self._house.request("GET", path_of("books", id, "own-trades"), result="json"))
 
     async def show_account(self, market: str, subject: str, *, after: int | None = None, limit: int | None = None) -> models.AccountBody:
         """Returns a subject's account in a market to that subject or an operator."""

@@ -609,6 +609,7 @@ EditSaleRequest = TypedDict("EditSaleRequest", {
     "sections": "NotRequired[list[_CreateSaleRequest_sections] | None]",
     "coverPicture": "NotRequired[_CreateSaleRequest_coverPicture | None]",
     "videoUrl": "NotRequired[str | None]",
+    "clearMissingBids": "NotRequired[bool]",
     "moveAll": "NotRequired[bool]",
     "version": "NotRequired[int]",
     "reason": "NotRequired[str]",
@@ -629,6 +630,7 @@ _ShowEveningResponse_announcement = TypedDict("_ShowEveningResponse_announcement
 ShowEveningResponse = TypedDict("ShowEveningResponse", {
     "announcement": "NotRequired[_ShowEveningResponse_announcement]",
     "projector": "Literal['totals', 'lot']",
+    "demo": "NotRequired[Literal[True]]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -3333,6 +3335,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "textsTermsUrl": "NotRequired[str]",
     "cards": "NotRequired[bool]",
     "orders": "NotRequired[Literal[True]]",
+    "demo": "NotRequired[Literal[True]]",
     "required": "list[Literal['email', 'phone', 'postalAddress']]",
     "organisation": "_SignInMethods_organisation",
     "publicUrl": "NotRequired[str]",
@@ -3340,7 +3343,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "replaced": "NotRequired[Literal[True]]",
     "upgradeWaits": "NotRequired[Literal[True]]",
     "featuresOn": "NotRequired[list[str]]",
-    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers', 'public_pickup']]]",
+    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers', 'public_pickup', 'unseen_closes']]]",
 })
 
 _SearchLotsResponse_summary_sections = TypedDict("_SearchLotsResponse_summary_sections", {
@@ -4389,6 +4392,28 @@ OrderRetriedBody = TypedDict("OrderRetriedBody", {
     "ignoredFields": "NotRequired[list[str]]",
 })
 
+UndoSimulationRequest = TypedDict("UndoSimulationRequest", {
+    "of": "NotRequired[str]",
+    "reason": "NotRequired[str]",
+    "dryRun": "NotRequired[bool]",
+})
+
+_SimulatedLotsBody_lots = TypedDict("_SimulatedLotsBody_lots", {
+    "auctionId": "str",
+    "title": "str",
+    "purchaseId": "str",
+    "orderId": "str",
+    "invoiceId": "NotRequired[str]",
+    "currency": "str",
+    "amount": "int",
+    "delivery": "bool",
+})
+
+SimulatedLotsBody = TypedDict("SimulatedLotsBody", {
+    "lots": "list[_SimulatedLotsBody_lots]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
 _OrderSagaBody_steps = TypedDict("_OrderSagaBody_steps", {
     "event": "str",
     "from": "str",
@@ -4723,6 +4748,23 @@ AccountBody = TypedDict("AccountBody", {
     "next": "NotRequired[int]",
 })
 
+_OwnTradesBody_trades = TypedDict("_OwnTradesBody_trades", {
+    "seq": "int",
+    "serverTime": "int",
+    "session": "int",
+    "number": "int",
+    "side": "Literal['buy', 'sell']",
+    "price": "int",
+    "quantity": "int",
+    "fee": "int",
+    "isMaker": "bool",
+    "isLater": "bool",
+})
+
+OwnTradesBody = TypedDict("OwnTradesBody", {
+    "trades": "list[_OwnTradesBody_trades]",
+})
+
 PlaceOrderRequest = TypedDict("PlaceOrderRequest", {
     "bookId": "str",
     "session": "NotRequired[int]",
@@ -4737,10 +4779,18 @@ PlaceOrderRequest = TypedDict("PlaceOrderRequest", {
     "selfTrade": "NotRequired[Literal['cancel_newest', 'cancel_oldest', 'cancel_both', 'decrement']]",
 })
 
+OrderOutcome = TypedDict("OrderOutcome", {
+    "status": "Literal['refused', 'resting', 'filled', 'cancelled', 'accepted', 'unknown']",
+    "code": "NotRequired[str]",
+    "reason": "NotRequired[Literal['cancelled', 'expired', 'day_over', 'not_filled', 'self_trade', 'disconnected', 'suspended']]",
+    "cancelledLots": "NotRequired[int]",
+})
+
 OrderPlaced = TypedDict("OrderPlaced", {
     "orderId": "int",
     "left": "int",
     "repeated": "NotRequired[Literal[True]]",
+    "outcome": "NotRequired[OrderOutcome]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
