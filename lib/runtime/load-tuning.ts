@@ -114,7 +114,7 @@ export const commandAdmission = {
 /** When the server closes sockets, because even refusing their frames takes too long. */
 export const refusalLimits = {
   /** The milliseconds that refusals may take. With too few, floods are closed that could be refused. With too many, admitted commands starve. */
-  time: { perSecond: 350, burst: 100 },
+  time: { perSecond: 250, burst: 50 },
   /** A longer gap between two refusals is not charged. Too low, a slow machine's refusals are free. Too high, other work is charged. */
   otherWorkMs: 0.1,
   /** This many refused frames in one read show a flood. Too low, ordinary clients are closed. Too high, floods on many sockets never are. */

@@ -114,5 +114,6 @@ export class Commands {
     } catch (error) {
       refuseByFault(this.#context, session, frame, error)
     }
+    session.closeIfDismissed()
   }
 }
