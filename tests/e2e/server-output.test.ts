@@ -127,7 +127,11 @@ describe.runIf(process.platform === 'linux')('LOG10 a server goes on', () => {
   test.runIf(hasTool('script', 'script', ['--version']))(
     'while its terminal is paused, and drains when the terminal closes, however many SIGHUPs come',
     async () => {
-      const server = await startServer('terminal', inTerminal)
+      // The shell outlives the terminal, and so sees a crash that comes after the server's own code has ended.
+      const statusFile = join(folder, 'terminal.status')
+      const server = await startServer('terminal', (line, env) =>
+        inTerminal(`trap '' HUP; (${line}); echo $? > "${statusFile}"`, env),
+      )
       await listening(server.child, new Promise(() => undefined))
       server.child.stdin?.write('\x13')
       await server.flood()
@@ -143,8 +147,9 @@ describe.runIf(process.platform === 'linux')('LOG10 a server goes on', () => {
           ),
         )
         .toBe('stopping')
+      server.signal('SIGHUP')
       server.child.kill('SIGKILL')
-      await expect.poll(server.readExitCode).toBe('0')
+      await expect.poll(() => existsSync(statusFile) && readFileSync(statusFile, 'utf8')).toBe('0\n')
     },
   )
 

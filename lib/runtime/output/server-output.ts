@@ -4,7 +4,7 @@
  * The buffer lies beneath `process.stdout` and `process.stderr`, so the logger, `console`, Node's warnings, worker
  * threads and libraries all pass through it. Source: docs/operating/logs.md; docs/internals/spec.md LOG10.
  */
-import { fstatSync } from 'node:fs'
+import { closeSync, fstatSync } from 'node:fs'
 import { isatty } from 'node:tty'
 import { inspect } from 'node:util'
 import { sleep, systemClock } from '../clock.ts'
@@ -35,7 +35,14 @@ export function bufferOutput(role: string): void {
   divert(process.stderr, errors)
   divert(process.stdout, results)
 
+  const terminals = [0, 1, 2].filter(isatty)
   process.on('exit', flushBeforeExit)
+  process.on('exit', () => closeLostTerminals(terminals))
+}
+
+/** Node restores a terminal's modes when it exits, and crashes if that terminal has closed. It skips a closed descriptor. */
+function closeLostTerminals(terminals: readonly number[]): void {
+  for (const fd of terminals) if (!isatty(fd)) closeSync(fd)
 }
 
 /** Resolves when the reader has taken all output, or has had its time. */
