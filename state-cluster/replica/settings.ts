@@ -70,7 +70,10 @@ export interface ReplicaSettings {
   readonly proposalTimeoutMs: number
   /** The most entries proposed but not yet applied. At the limit, commands queue up. Default 4. */
   readonly entriesInFlightMax: number
-  /** The most commands in one entry. Default 1,000. */
+  /**
+   * The most commands in one entry, unless a single batch from a server has more. An entry is applied in one step, so a
+   * higher limit stalls a full process, and a lower one lets a slow disk commit fewer. Default 250.
+   */
   readonly commandsPerEntryMax: number
   /** The largest size of an entry, unless a single command is bigger. Default 1 MiB. */
   readonly entryBytesMax: number
@@ -106,7 +109,7 @@ export const defaultReplicaSettings: ReplicaSettings = {
   commandBytesMax: 64 * 2 ** 20,
   proposalTimeoutMs: 5_000,
   entriesInFlightMax: 4,
-  commandsPerEntryMax: 1_000,
+  commandsPerEntryMax: 250,
   entryBytesMax: 2 ** 20,
   logTailBytesMax: 16 * 2 ** 20,
   logKeptBytesMax: 2 ** 30,
