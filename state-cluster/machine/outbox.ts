@@ -2,8 +2,8 @@
  * The outbox: notifications that have yet to be published to buyers.
  *
  * Each owning server has a queue, in order of position. For MATCHING_AUCTIONS, NEW_BID and OUTBID, only the
- * latest entry per recipient and auction is kept, up to a limit per recipient. The number of auctions limits
- * the other kinds.
+ * latest entry per recipient and auction is kept, up to a limit per recipient. Some kinds of mail replace their
+ * previous entry too. A full outbox takes no NEW_BID or OUTBID, and the number of auctions limits the other kinds.
  *
  * Commands such as engine/auctions/place-bid.ts add entries, and server/engine/jobs/publisher.ts reads and
  * acknowledges them.

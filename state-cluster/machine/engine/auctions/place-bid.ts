@@ -14,7 +14,7 @@
  * formats/proxy-bidding.ts, sets the price. The events then go to server/engine/ws/fan-out.ts, and the
  * notifications to machine/outbox.ts.
  *
- * Invariant: a bid at or after the deadline is never accepted, and one accepted bid makes one bid_placed.
+ * Invariant: a bid at or after the deadline is never accepted, and one accepted public bid makes one bid_placed.
  * Source: docs/internals/spec.md BID1–BID13; docs/internals/design.md "What must never happen".
  */
 
