@@ -63,6 +63,7 @@ function scene() {
     holder: { key: 'ann' },
     commandCount: 0,
     send: (frame: { json(): string }) => answers.push(JSON.parse(frame.json())),
+    closeIfDismissed: () => undefined,
   } as unknown as SocketSession
   const bid = (id: number): BidFrame => ({
     type: 'place_bid',
@@ -119,6 +120,17 @@ describe('bids that wait for their outcome', () => {
       { type: 'bid_rejected', replyTo: 2, code: 'terms_invalid' },
     ])
     expect(session.commandCount).toBe(0)
+  })
+
+  test('LOAD4: a dismissed socket may close only after its response has been sent', async () => {
+    const { answers, session, wait } = scene()
+    const seen: number[][] = []
+    session.closeIfDismissed = () => void seen.push([answers.length, session.commandCount])
+    const batch = new OpenBatch()
+    wait(1, batch.add())
+    batch.settle([accepted(1)])
+    await settled()
+    expect(seen).toEqual([[1, 0]])
   })
 
   test('SESSION10 a bid whose answer fails is answered internal, and the others of its batch as usual', async () => {
