@@ -65,6 +65,7 @@ const notOutside: Readonly<Record<string, readonly string[]>> = {
   ],
   "is an operator's command that calls Martillo": [
     'cmd/admin/backup-command.ts',
+    'cmd/admin/doctor-files.ts',
     'cmd/admin/doctor-server.ts',
     'cmd/admin/doctor.ts',
     'cmd/admin/monitor-status.ts',
