@@ -104,4 +104,8 @@ export const featureNumbers = {
   unseen_closes: 46,
   /** Staff can take back the simulated payment and delivery of a lot. */
   simulation_undo: 47,
+  /** An open dispute, unpaid shipping or a hold by staff keeps a lot from leaving. */
+  held_lots: 48,
+  /** Buyers who ask for it hear of auctions that match their interests, and no notification is made that nobody can receive. */
+  interest_notices: 49,
 } as const satisfies Readonly<Record<string, number>>
