@@ -271,7 +271,8 @@ test.runIf(here)(
     await seller.manage(first, 'close')
     await front.getByText('You won this lot').waitFor()
     await front.getByRole('link', { name: 'Globe 2' }).waitFor()
-    expect(await tab.evaluate('window.wasHeld')).toBe(true)
+    // The lot's title comes from the catalogue, and its button only with its snapshot.
+    await expect.poll(() => tab.evaluate('window.wasHeld')).toBe(true)
     await tab.getByRole('button', { name: 'Results' }).click()
     await tab.getByRole('list', { name: 'Lots' }).getByText('You won').waitFor()
     // Reopening features the lot again, with the reader in the lead.
