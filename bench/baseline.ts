@@ -7,13 +7,13 @@ import { builtMain, removeFolder, root, temporaryFolder } from '../tests/support
 import { keptReleases, type Release, releasesFolder, unpackRelease } from '../tests/support/releases.ts'
 
 const cacheFolder = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'martillo', 'releases')
-const clientSources = ['clients/core', 'clients/web', 'protocol', 'lib', 'tsconfig.json']
+const usedSources = ['clients/core', 'clients/web', 'protocol', 'lib', 'state-cluster', 'tsconfig.json']
 
 export interface Build {
   readonly version: string
   /** The path of the server's `main.js`. */
   readonly main: string
-  /** The folder that contains the sources of its clients. */
+  /** The folder that contains the sources of its clients and its state nodes. */
   readonly sources: string
 }
 
@@ -47,7 +47,7 @@ export async function withServer<Result>(
 }
 
 /**
- * Unpacks a release's server and clients into the cache. A fixture has no clients,
+ * Unpacks a release's server and sources into the cache. A fixture has no sources,
  * so they come from the commit that recorded it.
  */
 export function prepareRelease(version: string): Build {
@@ -57,7 +57,7 @@ export function prepareRelease(version: string): Build {
   const git = (...args: string[]): string => execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim()
   const release = findRelease(version)
   if (git('rev-parse', '--is-shallow-repository') === 'true')
-    throw new Error(`the clients of release ${version} are in the history: run \`git fetch --unshallow\``)
+    throw new Error(`the sources of release ${version} are in the history: run \`git fetch --unshallow\``)
 
   const sources = join(cacheFolder, `${version}-${release.build.slice(0, 8)}`)
   // These links may lead to another checkout.
@@ -66,7 +66,7 @@ export function prepareRelease(version: string): Build {
 
   const commit = git('log', '-1', '--format=%H', '--', join(releasesFolder, version, 'build.br'))
   const archive = join(sources, 'sources.tar')
-  git('archive', '--output', archive, commit, ...clientSources)
+  git('archive', '--output', archive, commit, ...usedSources)
   execFileSync('tar', ['-xf', archive, '-C', sources])
   return { version, main, sources }
 }
