@@ -18,6 +18,8 @@ const bidders = Math.max(...inFlightCounts)
 const auctionCount = 1_000
 const defaultRounds = 5
 const defaultSeconds = 4
+/** A shorter run under full load can miss every checkpoint, which would flatter Martillo. */
+const defaultBids = 100_000
 const warmUpMs = 4_000
 const peers: readonly Peer[] = [etcd]
 
@@ -25,6 +27,8 @@ export interface CommitFigures {
   readonly passed: boolean
   readonly rounds: number
   readonly seconds: number
+  /** The fewest commits of each run under full load. */
+  readonly bids: number
   readonly samples: readonly Figure[]
   readonly peerVersions: readonly string[]
   readonly leftOut: readonly string[]
@@ -32,9 +36,9 @@ export interface CommitFigures {
   readonly missed: readonly string[]
 }
 
-/** `seconds` is the length of each run (default 4). Progress goes to stderr. */
+/** `seconds` is the least length of each run (default 4). Progress goes to stderr. */
 export async function commit(options: BenchOptions): Promise<CommitFigures> {
-  const { seconds = defaultSeconds, rounds = defaultRounds, peers: chosen = [] } = options
+  const { bids = defaultBids, seconds = defaultSeconds, rounds = defaultRounds, peers: chosen = [] } = options
   const { installed, leftOut } = findPeers(peers, chosen)
   for (const text of leftOut) say(text)
   const peerVersions = installed.map((peer) => `${peer.name} ${peer.readVersion()}`)
@@ -45,10 +49,16 @@ export async function commit(options: BenchOptions): Promise<CommitFigures> {
     async () => [await openPrototype(bidders)],
     ...installed.map(({ open }) => open),
   ]
-  const samples = await measureAlone(systems, warmUp, { inFlightCounts, rounds, seconds, say })
+  const samples = await measureAlone(systems, warmUp, {
+    inFlightCounts,
+    rounds,
+    seconds,
+    say,
+    fullLoadCommitsMin: bids,
+  })
 
   const missed = missedZeros(rare)
-  return { passed: missed.length === 0, rounds, seconds, samples, peerVersions, leftOut, rare, missed }
+  return { passed: missed.length === 0, rounds, seconds, bids, samples, peerVersions, leftOut, rare, missed }
 }
 
 const say = (text: string): void => void process.stderr.write(`commit: ${text}\n`)

@@ -48,7 +48,7 @@ export async function exchange({ seconds = 60 }: BenchOptions): Promise<Exchange
   }
 }
 
-export async function tradeAt(house: LoadedHouse, perMinute: number, seconds: number): Promise<AtRate> {
+async function tradeAt(house: LoadedHouse, perMinute: number, seconds: number): Promise<AtRate> {
   const perSecond = perMinute / 60
   await house.load.clear()
   const before = await house.rare()

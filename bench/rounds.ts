@@ -22,6 +22,9 @@ export interface Figure {
   readonly mostPerSecond: number
 }
 
+/** A longer run is a little slower, because checkpoints fall into it. */
+const lengthMargin = 1.25
+
 interface Rounds {
   readonly inFlightCounts: readonly number[]
   readonly rounds: number
@@ -57,7 +60,13 @@ export type OpenSystem = () => Promise<readonly Contender[]>
 export async function measureAlone(
   systems: readonly OpenSystem[],
   warmUp: (contender: Contender) => Promise<unknown>,
-  { inFlightCounts, rounds, seconds, say }: Rounds,
+  {
+    inFlightCounts,
+    rounds,
+    seconds,
+    say,
+    fullLoadCommitsMin,
+  }: Rounds & { readonly fullLoadCommitsMin: number },
 ): Promise<readonly Figure[]> {
   const runs = new Map<string, Run[]>()
   const measure = async (contenders: readonly Contender[]): Promise<void> => {
@@ -65,7 +74,9 @@ export async function measureAlone(
     for (const inFlight of inFlightCounts)
       for (const contender of contenders) {
         const key = `${contender.name}\n${inFlight}`
-        runs.set(key, [...(runs.get(key) ?? []), await contender.run(inFlight, seconds * 1_000)])
+        const commitsMin = inFlight === Math.max(...inFlightCounts) ? fullLoadCommitsMin : 0
+        const run = await runAtLeast(contender, inFlight, seconds * 1_000, commitsMin)
+        runs.set(key, [...(runs.get(key) ?? []), run])
       }
   }
 
@@ -77,6 +88,21 @@ export async function measureAlone(
     say(`round ${round + 1} of ${rounds}`)
   }
   return [...runs].map(([key, all]) => figureOf(key, all))
+}
+
+/** A run that commits too little is dropped, and its rate gives the length of the next. */
+async function runAtLeast(
+  contender: Contender,
+  inFlight: number,
+  ms: number,
+  commitsMin: number,
+): Promise<Run> {
+  const run = await contender.run(inFlight, ms)
+  if (run.committed >= commitsMin) return run
+  if (run.committed === 0) throw new Error(`${contender.name} committed nothing`)
+
+  const longerMs = Math.ceil((lengthMargin * ms * commitsMin) / run.committed)
+  return await runAtLeast(contender, inFlight, longerMs, commitsMin)
 }
 
 /**

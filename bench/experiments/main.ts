@@ -9,10 +9,10 @@ import { asJson } from '../report.ts'
 const help = `Usage: npm run --silent tool -- experiments consumers | replicas [options]
 
   consumers   1,000 notifications per minute through the FIFO queue, by one consumer and by ten (90 seconds)
-  replicas    1,000 and 10,000 orders per minute through one server and through twelve (4 minutes; needs a build)
+  replicas    1,000 and 10,000 orders per minute through one server and through twelve (18 minutes; needs a build)
 
 Options:
-  --seconds N   how long each run takes (30)
+  --seconds N   how long each run of consumers takes (30), or the light load of replicas (300)
   --help        this text
 
 It prints one line of JSON, in the form that bench/results/ holds. Exit codes: 0 measured, 1 it failed, 2 wrong usage.\n`

@@ -3,21 +3,26 @@
  *
  * Each server count gets a new cluster. Source: docs/reference/experiments.md, "Twelve replicas".
  */
-import { sum } from 'es-toolkit'
-import { tradeAt } from '../exchange.ts'
+import { groupBy, sum, sumBy } from 'es-toolkit'
 import { LoadedHouse } from '../load/house.ts'
-import type { Spread } from '../report.ts'
+import type { TradeReport } from '../load/orders.ts'
+import { type Spread, spreadOf } from '../report.ts'
 
 const serverCounts = [1, 12] as const
-/** The light load comes last, so that code that is still cold cannot make it an easy baseline. */
-const ordersPerMinute = [10_000, 1_000] as const
-/** The warm-up is heavier than either rate, and its checkpoint takes this long. */
-const settleSeconds = 8
+const heavyPerMinute = 10_000
+const lightPerMinute = 1_000
+/** The rates alternate this often, so that a slow minute of the machine cannot fall on one of them alone. */
+const turnCount = 5
+/** V8 goes on compiling for minutes, because twelve servers each get only a small part of the orders. */
+const warmUpSecondsMax = 180
 const traders = 256
+const ordersPerTrade = 2
 
 export interface ReplicasFigures {
   readonly traders: number
-  readonly seconds: number
+  readonly warmUpSeconds: number
+  /** The number of trades at each rate. */
+  readonly trades: number
   readonly runs: readonly ReplicasRun[]
 }
 
@@ -33,34 +38,65 @@ interface ReplicasRun {
   readonly cpuMicros: number | null
 }
 
-/** `seconds` is the time spent at each rate. The default includes one checkpoint. */
-export async function replicas(seconds = 30): Promise<ReplicasFigures> {
+interface Turn {
+  readonly ordersPerMinute: number
+  readonly report: TradeReport
+  /** NaN if the OS does not report it. */
+  readonly cpuMs: number
+}
+
+/** `seconds` is the whole time at the light rate. The default makes 2,500 trades, so that 25 decide the p99. */
+export async function replicas(seconds = 300): Promise<ReplicasFigures> {
+  const trades = Math.round((seconds * lightPerMinute) / 60 / ordersPerTrade)
+  const warmUpSeconds = Math.min(seconds, warmUpSecondsMax)
   const runs: ReplicasRun[] = []
   for (const servers of serverCounts) {
-    const house = await LoadedHouse.open('cluster', 0, { servers })
-    try {
-      await house.openMarket(traders)
-      await house.warmUp()
-      await tradeAt(house, ordersPerMinute[0], Math.min(seconds, settleSeconds))
-      for (const perMinute of ordersPerMinute) {
-        const cpuBefore = house.cpuMs
-        const report = await tradeAt(house, perMinute, seconds)
-        const cpuMs = house.cpuMs
-        const cpu = cpuMs === undefined || cpuBefore === undefined ? null : cpuMs - cpuBefore
-        runs.push({
-          servers,
-          ordersPerMinute: perMinute,
-          waits: report.waits,
-          tradesPerSecond: Math.round(report.trades / report.seconds),
-          withoutNotice: report.withoutNotice,
-          refused: sum(Object.values(report.refused)),
-          cpuMicros: cpu === null ? null : Math.round((1_000 * cpu) / report.orders),
-        })
-        process.stderr.write(`replicas: ${JSON.stringify(runs.at(-1))}\n`)
-      }
-    } finally {
-      await house.close()
-    }
+    const turns = await measureCluster(servers, warmUpSeconds, trades)
+    const byRate = Object.values(groupBy(turns, ({ ordersPerMinute }) => ordersPerMinute))
+    const own = byRate.map((atRate) => addUp(servers, atRate))
+    for (const run of own) process.stderr.write(`replicas: ${JSON.stringify(run)}\n`)
+    runs.push(...own)
   }
-  return { traders, seconds, runs }
+  return { traders, warmUpSeconds, trades, runs }
+}
+
+async function measureCluster(servers: number, warmUpSeconds: number, trades: number): Promise<Turn[]> {
+  const house = await LoadedHouse.open('cluster', 0, { servers })
+  try {
+    await house.openMarket(traders)
+    await house.warmUp()
+    await house.load.trade({ perSecond: heavyPerMinute / 60, ms: warmUpSeconds * 1_000 })
+
+    const turns: Turn[] = []
+    for (let turn = 0; turn < turnCount; turn++)
+      for (const perMinute of [heavyPerMinute, lightPerMinute])
+        turns.push(await takeTurn(house, perMinute, trades / turnCount))
+    return turns
+  } finally {
+    await house.close()
+  }
+}
+
+async function takeTurn(house: LoadedHouse, ordersPerMinute: number, trades: number): Promise<Turn> {
+  await house.load.clear()
+  const ms = (60_000 * ordersPerTrade * trades) / ordersPerMinute
+  const before = house.cpuMs ?? Number.NaN
+  const report = await house.load.trade({ perSecond: ordersPerMinute / 60, ms, listsTrades: true })
+  return { ordersPerMinute, report, cpuMs: (house.cpuMs ?? Number.NaN) - before }
+}
+
+/** The percentiles are those of all trades of these turns together. */
+function addUp(servers: number, turns: readonly Turn[]): ReplicasRun {
+  const total = (part: (report: TradeReport) => number): number => sumBy(turns, ({ report }) => part(report))
+  const waits = turns.flatMap(({ report }) => report.times?.map(([, waitMs]) => waitMs) ?? [])
+  const cpuMicros = (1_000 * sumBy(turns, ({ cpuMs }) => cpuMs)) / total(({ orders }) => orders)
+  return {
+    servers,
+    ordersPerMinute: (turns[0] as Turn).ordersPerMinute,
+    waits: spreadOf(waits),
+    tradesPerSecond: Math.round(total(({ trades }) => trades) / total(({ seconds }) => seconds)),
+    withoutNotice: total(({ withoutNotice }) => withoutNotice),
+    refused: total(({ refused }) => sum(Object.values(refused))),
+    cpuMicros: Number.isNaN(cpuMicros) ? null : Math.round(cpuMicros),
+  }
 }

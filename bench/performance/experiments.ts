@@ -80,13 +80,24 @@ With one server, those factors were ${one.median.toFixed(2)} and ${one.tail.toFi
 All orders of a market pass through one log, so further replicas add capacity for connections, not for matching.`
 }
 
+const tradingRuns = z.object({ runs: z.array(tradingRun) })
+const trading = z.union([
+  tradingRuns.extend({ warmUpSeconds: count, trades: count }),
+  tradingRuns.extend({ seconds: count }),
+])
+
+const describeLength = (result: z.infer<typeof trading>): string =>
+  'trades' in result
+    ? `After ${result.warmUpSeconds} s of warm-up, the rates alternated until each had made ${format(result.trades)} trades.`
+    : `Each rate ran for ${result.seconds} s.`
+
 const replicas: Experiment = {
   title: 'Twelve replicas',
   hypothesis: 'Twelve replicas on ECS Fargate hold 10,000 orders per minute without slower responses.',
   method: `Local server processes stand in for the replicas, in front of three state nodes. After a warm-up, traders send orders on schedule over WebSockets, and every second order trades.
 A time runs from when that order was due until both traders know of the trade. The hypothesis holds if every trade completes, and the median and p99 are at most ${slowdownMax} times those at 1,000 orders per minute.`,
-  write: defineChapter(z.object({ seconds: count, runs: z.array(tradingRun) }), ({ runs: all, seconds }) => {
-    const runs = sortBy(all, ['servers', 'ordersPerMinute'])
+  write: defineChapter(trading, (result) => {
+    const runs = sortBy(result.runs, ['servers', 'ordersPerMinute'])
     const serverCounts = distinct(runs.map(({ servers }) => servers))
     const series = distinct(runs.map(({ ordersPerMinute }) => ordersPerMinute)).flatMap((rate) => {
       const atRate = runs.filter(({ ordersPerMinute }) => ordersPerMinute === rate)
@@ -96,7 +107,7 @@ A time runs from when that order was due until both traders know of the trade. T
       ]
     })
     return {
-      setup: `Each rate ran for ${seconds} s.`,
+      setup: describeLength(result),
       conclusion: concludeReplicas(runs),
       comparison: {
         heads: ['Servers', 'Orders per minute', 'Trades per second', 'Median', 'p99', 'Busy cores'],

@@ -35,6 +35,7 @@ const formatDelay = (ms: number | null): string => (ms === null || ms === 0 ? 'â
 export const commit = defineChapter(
   z.object({
     ...rounds,
+    bids: count.optional(),
     peerVersions: z.array(z.string()).default([]),
     samples: z.array(commitSample),
   }),
@@ -43,7 +44,7 @@ export const commit = defineChapter(
     text: `Bids arrive over WebSockets and are synced to three disks. The prototype is the same path without auction rules, elections or state.${run.peerVersions.map((peer) => ` The peer is ${peer} on three nodes, which takes puts of 100 bytes from its own Go client.`).join('')}
 In each round, each system is started, warmed up and measured alone.${compareWithEtcd(run.samples)}
 
-Each cell gives bids per second, then the median and p99 response time in ms. ${formatRounds(run)}`,
+Each cell gives bids per second, then the median and p99 response time in ms. ${formatRounds(run)}${run.bids === undefined ? '' : ` Under the highest load, a round lasts for at least ${format(run.bids)} bids.`}`,
     comparison: compare(
       run.samples.map((one) => ({
         ...one,
