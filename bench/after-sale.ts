@@ -1,5 +1,5 @@
 /**
- * Measures the throughput and latency of orders, from the sale to the delivery.
+ * Measures the throughput of orders, from the sale to the delivery.
  *
  * Services, PostgreSQL and RabbitMQ all run on this machine, with fsync on.
  * The time is measured until every order is delivered and reported. A run passes only if the audit finds no faults.
@@ -10,7 +10,7 @@ import { loadAmqpBus, subscriptions } from '../services/after-sale/index.ts'
 import { cpuMicrosOfTree } from '../tests/support/process-tree.ts'
 import { hasRabbitMq, noRabbitMq, RabbitMq } from '../tests/support/rabbitmq.ts'
 import { parts, type Rig, salesOf, untilDelivered, withRig } from './order-rig.ts'
-import { type BenchOptions, spreadOf } from './report.ts'
+import type { BenchOptions } from './report.ts'
 
 const ordersPerDay = 328_000
 const { clock } = parts
@@ -55,35 +55,4 @@ async function burst(rig: Rig, name: 'direct' | 'amqp', count: number) {
     faults,
     passed: faults.length === 0,
   }
-}
-
-export async function steadyOrders({ seconds = 600 }: BenchOptions) {
-  const count = Math.round((seconds * 1_000) / 60)
-  const p99RatioMax = 1.2
-  return await withRig(async (rig) => {
-    let beganMs = Number.POSITIVE_INFINITY
-    const source = salesOf(count, seconds * 1_000, () => beganMs)
-    const running = await rig.start({ source })
-    // Sales begin after startup, which would otherwise slow the first orders and make the ratio look better.
-    beganMs = clock.nowMs()
-    await untilDelivered(running, source)
-    const rows = await running.orders.reader.rows<{ readonly ms: number }>(
-      `select changed_ms - sold_ms as ms from orders, cast(facts->'order'->>'soldAtMs' as bigint) sold_ms order by sold_ms`,
-    )
-    const ms = rows.map((row) => row.ms)
-    const first = spreadOf(ms.slice(0, count / 10))
-    const last = spreadOf(ms.slice(-count / 10))
-    const p99Ratio = Math.round((1_000 * last.p99Ms) / first.p99Ms) / 1_000
-    const faults = await rig.audit(count)
-    return {
-      orders: count,
-      seconds,
-      first,
-      last,
-      p99Ratio,
-      p99RatioMax,
-      faults,
-      passed: p99Ratio <= p99RatioMax && faults.length === 0,
-    }
-  })
 }

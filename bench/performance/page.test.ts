@@ -90,6 +90,7 @@ const figures = {
     peerVersions: ['etcd 3.7.5'],
     rounds: 5,
     seconds: 4,
+    bids: 100_000,
     samples: [
       { ...of, name: 'one auction', perSecond: 1_000 },
       { ...of, name: 'etcd', perSecond: 777 },
@@ -150,7 +151,12 @@ const figures = {
     sent: 500,
     runs: [{ ...delivering, consumers: 1, delivered: 170, inTime: 2 }, delivering],
   } satisfies ConsumersFigures,
-  replicas: { traders: 256, seconds: 20, runs: [...otherTrading, trading] } satisfies ReplicasFigures,
+  replicas: {
+    traders: 256,
+    warmUpSeconds: 180,
+    trades: 2_500,
+    runs: [...otherTrading, trading],
+  } satisfies ReplicasFigures,
   api: {
     passed: true,
     inSequence: 1_000,
@@ -201,7 +207,15 @@ const figures = {
     orders: 1_000,
     runs: [{ bus: 'direct', seconds: 2, faults: [] }, { leftOut: 'no broker' }],
   },
-  'steady-orders': { orders: 1_000, seconds: 60, first: waits, last: waits, p99RatioMax: 1.2, faults: [] },
+  'steady-orders': {
+    orders: 1_000,
+    seconds: 60,
+    cpuMicrosPerOrder: 30_000,
+    first: waits,
+    last: waits,
+    p99RatioMax: 1.2,
+    faults: [],
+  },
   payments: { providerMs: 200, runs: [{ processes: 4, ordersPerSecond: 900 }] },
   'csv-report': { ...good, rows: 1_000, bytes: 130_000, seconds: 1, rssMegabytes: 90 },
   sockets: {

@@ -69,7 +69,7 @@ function writeTargets(results: Results): string[] {
   })
   return [
     '## Targets',
-    'The [requirements](requirements.md) set these targets. **The benchmarks of after-sale orders use simulated sales and providers, without invoices.**',
+    'The [requirements](requirements.md) set these targets. **The after-sale benchmarks simulate the providers, and all but `steady-orders` simulate the sales too, without invoices.**',
     formatTable(['Target', 'Result', 'Run'], rows),
   ]
 }

@@ -54,9 +54,9 @@ const formatAudit = (found: readonly string[]): string =>
 
 const steadyOrders = defineTarget(
   'After-sale orders are steady at 1,000 per minute, and each is created within 2 minutes',
-  z.object({ orders: count, seconds: count, first: spread, last: spread, faults }),
+  z.object({ orders: count, seconds: count, cpuMicrosPerOrder: count, first: spread, last: spread, faults }),
   ({ first, last, ...run }) =>
-    `At ${format((60 * run.orders) / run.seconds)} per minute for ${run.seconds} s, the p99 from sale to delivery was ${formatTime(first.p99Ms)} in the first tenth and ${formatTime(last.p99Ms)} in the last. The slowest of those orders took ${formatTime(Math.max(first.maxMs, last.maxMs))}. ${formatAudit(run.faults)}`,
+    `One server sold, invoiced and delivered ${format((60 * run.orders) / run.seconds)} lots per minute for ${run.seconds} s, with ${formatTime(run.cpuMicrosPerOrder / 1_000)} of CPU for each. The p99 from a sale's creation to delivery was ${formatTime(first.p99Ms)} in the first tenth and ${formatTime(last.p99Ms)} in the last. The slowest of those orders took ${formatTime(Math.max(first.maxMs, last.maxMs))}. ${formatAudit(run.faults)}`,
 )
 
 const burst = z.object({ bus: z.string(), seconds: count, faults })
