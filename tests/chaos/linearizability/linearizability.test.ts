@@ -15,6 +15,7 @@ import { TestCluster } from '../../support/cluster.ts'
 import { isLongRun } from '../../support/long-run.ts'
 import { type Machine, Members } from '../../support/members.ts'
 import { builtMain, call, hasTool, removeFolder, temporaryFolder, until } from '../../support/processes.ts'
+import { lastRelease, unpackRelease } from '../../support/releases.ts'
 import type { Station } from '../../support/station.ts'
 import { TcpProxy } from '../../support/tcp-proxy.ts'
 import { buildWithoutBarrier } from '../../support/without-barrier.ts'
@@ -163,7 +164,31 @@ async function recordMembers(): Promise<History> {
   }
 }
 
-async function recordHistory(main: string): Promise<History> {
+async function upgradeInTurn(
+  cluster: TestCluster,
+  stations: readonly Station[],
+  history: History,
+): Promise<void> {
+  for (const station of stations) {
+    await station.stop()
+    station.runsNext(builtMain())
+    await station.start()
+    await until(`${station.name} is ready`, () => cluster.isReady(station))
+    await untilBusy(history)
+  }
+}
+
+const recordHistory = (main: string): Promise<History> =>
+  withCluster(main, (cluster, proxies) =>
+    recordDuring(cluster.serverUrls, cluster.operatorToken(), (history) =>
+      injectFaults(cluster, proxies, history),
+    ),
+  )
+
+async function withCluster<Result>(
+  main: string,
+  use: (cluster: TestCluster, proxies: readonly TcpProxy[]) => Promise<Result>,
+): Promise<Result> {
   const proxies: TcpProxy[] = []
   const cluster = await TestCluster.open({
     servers: 3,
@@ -176,9 +201,7 @@ async function recordHistory(main: string): Promise<History> {
     },
   })
   try {
-    return await recordDuring(cluster.serverUrls, cluster.operatorToken(), (history) =>
-      injectFaults(cluster, proxies, history),
-    )
+    return await use(cluster, proxies)
   } finally {
     await cluster.close()
     await Promise.all(proxies.map((proxy) => proxy.close()))
@@ -229,6 +252,25 @@ describe.skipIf(!hasTool('go', 'go', ['version']))('linearizability', { timeout:
     for (const kind of readKinds) expect(counts[kind], kind).toBeGreaterThan(20)
     expect(counts.marked).toBeGreaterThan(0)
   })
+
+  test.runIf(isLongRun)("READ4 an upgraded server's reads are current, whichever version its nodes run", () =>
+    withCluster(unpackRelease(lastRelease(), join(folder, 'previous')), async (cluster, proxies) => {
+      const record = (inject: (history: History) => Promise<void>) =>
+        recordDuring(cluster.serverUrls, cluster.operatorToken(), inject)
+
+      // A server of the last release may still answer from a copy that is behind.
+      const first = await record((history) => upgradeInTurn(cluster, cluster.servers, history))
+      expect(check(first.operations.filter(({ kind }) => kind === 'bid'))).toBe('Ok')
+
+      const { counts, operations } = await record(async (history) => {
+        await injectFaults(cluster, proxies, history)
+        await upgradeInTurn(cluster, cluster.nodes, history)
+      })
+      console.log('during an upgrade', counts)
+      expect(check(operations)).toBe('Ok')
+      for (const kind of readKinds) expect(counts[kind], kind).toBeGreaterThan(20)
+    }),
+  )
 
   test.runIf(isLongRun)(
     'without the read barrier, the bids are linearizable and the reads are not',
