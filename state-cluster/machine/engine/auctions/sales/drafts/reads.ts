@@ -37,12 +37,12 @@ import { visibleCount } from '../../visibility.ts'
 import { incrementsOfSale } from '../live/terms.ts'
 import { lotsPerPageMax, ofSale, pageOf } from '../reads.ts'
 import type { Sale } from '../sales.ts'
-import { closeAfter, followsSchedule } from '../schedule.ts'
+import { closeAfter, followsSchedule, withSaleDefaults } from '../schedule.ts'
 import { findSection, termsOfLot, termsOfSection } from '../sections/terms.ts'
 import { lotPageCodec } from '../view.ts'
 import { draftTerms, findDraftSale } from './draft-lots.ts'
 
-/** A draft's times count from the moment of reading. An open page gets new ones this often. */
+/** A draft lot with a duration closes that long after it is published, so its previewed times move on this often. */
 const previewValidMs = 10 * 60_000
 
 const staffTermsCodec = message('terms for staff', {
@@ -56,7 +56,17 @@ const staffTermsCodec = message('terms for staff', {
 })
 export type StaffTerms = ValueOf<typeof staffTermsCodec>
 
-/** Builds the auction that a draft would become now, without adding it to the state. */
+/**
+ * When a lot counts as opened that would open on being published. The present would make each read differ from the last.
+ * So it is the sale's creation, unless the close depends on it. Then it follows the clock in steps, within the lot's duration.
+ */
+function findOpening(sale: Sale, terms: AuctionTerms, nowMs: number): number {
+  const { durationMs, isLive, opensAtMs = 0 } = withSaleDefaults(terms, sale)
+  if (isLive || durationMs === bySchedule) return Math.min(nowMs, Math.max(opensAtMs, sale.madeMs))
+  return Math.max(opensAtMs, nowMs - (nowMs % Math.min(previewValidMs, durationMs)))
+}
+
+/** Builds the auction that a draft would become, without adding it to the state. */
 function buildPreview(state: DomainState, auctionId: AuctionId) {
   const sale = findDraftSale(state, auctionId)
   const draft = state.sales.draftOf(auctionId)
@@ -69,6 +79,13 @@ function buildPreview(state: DomainState, auctionId: AuctionId) {
     owner,
     state.group.lastAtMs,
   )
+
+  if (auction.status === 'open') {
+    const opensAtMs = findOpening(sale, terms, state.group.lastAtMs)
+    if (!auction.terms.isLive && !followsSchedule(auction))
+      auction.closesAtMs += opensAtMs - auction.opensAtMs
+    auction.opensAtMs = opensAtMs
+  }
   return { auction, terms, version: draft.version }
 }
 
