@@ -45,6 +45,11 @@ function parseBody(status: number, text: string): unknown {
   return status < 300 ? read.value : new ProblemError(read.value as Problem)
 }
 
+const applyPatch = (text: string, patch: string): string =>
+  (JSON.parse(patch) as (string | [from: number, to: number])[])
+    .map((step) => (typeof step === 'string' ? step : text.slice(...step)))
+    .join('')
+
 export class LiveRead {
   readonly path: string
   answer: Answer | undefined
@@ -137,12 +142,14 @@ export class LiveRead {
     const isPossible = session.readFrames.isAvailable && !this.#isRefused && !isPaused(this.path)
     if (!isPossible || this.readId !== undefined) return
 
-    const known = this.answer?.text ?? ''
+    // The server patches the last body that it has sent, even one that was not shown.
+    let known = this.answer?.text ?? ''
     this.#readId = session.readFrames.open(this.path, this.#version, {
-      onResponse: ({ body = known, possiblyStale, status, version }) => {
+      onResponse: ({ body = known, isPatch, possiblyStale, status, version }) => {
+        known = isPatch ? applyPatch(known, body) : body
         this.#request = undefined
         this.#cancelTimer?.()
-        this.#take(body, parseBody(status, body), !possiblyStale, version)
+        this.#take(known, parseBody(status, known), !possiblyStale, version)
       },
       onLateness: onChange,
       onRefused: ({ code, retryAfterMs = pollMsMin }) => {

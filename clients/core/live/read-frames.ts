@@ -45,7 +45,14 @@ export class ReadFrames {
   open(path: string, version: string | undefined, listener: ReadListener): number {
     const id = this.#channel.nextFrameId()
     this.#reads.set(id, { listener, parts: '' })
-    this.#channel.send({ type: 'read', id, path, live: true, ...(version && { version }) })
+    this.#channel.send({
+      type: 'read',
+      id,
+      path,
+      live: true,
+      acceptsPatches: true,
+      ...(version && { version }),
+    })
     return id
   }
 

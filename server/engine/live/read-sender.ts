@@ -13,6 +13,7 @@ import { problemAnswer } from '../http/answers.ts'
 import { clientOf } from '../limits/budget.ts'
 import { describeResponse, type ReadResponse } from '../ws/read-frames.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
+import type { Patches } from './patches.ts'
 import type { Reader } from './reader.ts'
 
 const fullSocketMs = 50
@@ -27,6 +28,12 @@ export interface SenderContext {
   readonly queue: WorkQueue
 }
 
+/** What a response's last frame says about its body. Both are absent if the client has the body already. */
+interface Content {
+  readonly body?: string
+  readonly isPatch?: true
+}
+
 /** A part never ends within a surrogate pair, because UTF-8 cannot encode half of one. */
 function findPartEnd(body: string, from: number): number {
   const to = from + readBodyLengthMax
@@ -36,12 +43,14 @@ function findPartEnd(body: string, from: number): number {
 export class ReadSender {
   readonly #session: SocketSession
   readonly #context: SenderContext
+  readonly #patches: Patches
   /** Resolves when all responses that were offered so far have been sent. Absent if they have. */
   sent: Promise<void> | undefined
 
-  constructor(session: SocketSession, context: SenderContext) {
+  constructor(session: SocketSession, context: SenderContext, patches: Patches) {
     this.#session = session
     this.#context = context
+    this.#patches = patches
   }
 
   /** Returns false if the reader gets `overloaded` instead. */
@@ -75,7 +84,8 @@ export class ReadSender {
   }
 
   async #sendParts(reader: Reader, response: ReadResponse): Promise<void> {
-    const body = this.#begin(reader, response)
+    const content = this.#begin(reader, response)
+    const { body } = content
     let from = 0
     while (body !== undefined && body.length - from > readBodyLengthMax) {
       if (!this.#maySend(reader)) return
@@ -86,24 +96,30 @@ export class ReadSender {
       from = to
       await this.#untilRoom()
     }
-    this.#sendLast(reader, response, body?.slice(from))
+    this.#sendLast(reader, response, body === undefined ? content : { ...content, body: body.slice(from) })
   }
 
-  /** Notes what the reader is about to have. Returns the body, unless the reader's request named its version. */
-  #begin(reader: Reader, { body, possiblyStale, version }: ReadResponse): string | undefined {
+  /** Notes what the reader is about to have. Returns the body or a patch, unless the reader's request named its version. */
+  #begin(reader: Reader, response: ReadResponse): Content {
+    const { body, possiblyStale, version } = response
     const hasBody = !reader.isAnswered && reader.version === version
+    const patch = reader.getsPatches
+      ? this.#patches.advance(reader.read.definition.key, reader.version, response)
+      : undefined
     reader.version = version
     reader.possiblyStale = possiblyStale
-    return hasBody ? undefined : body
+
+    if (hasBody) return {}
+    return patch === undefined ? { body } : { body: patch, isPatch: true }
   }
 
   #sendLast(
     reader: Reader,
     { possiblyStale, status, version }: ReadResponse,
-    body: string | undefined,
+    { body, isPatch }: Content,
   ): void {
     if (!this.#maySend(reader)) return
-    const facts = { status, version, ...(possiblyStale && { possiblyStale }) }
+    const facts = { status, version, ...(possiblyStale && { possiblyStale }), ...(isPatch && { isPatch }) }
     this.#session.send(
       encodeServerFrame(
         reader.isAnswered

@@ -14,6 +14,8 @@ export class Reader implements Subscriber {
   /** The version that the client has, or is being sent. */
   version: string | undefined
   possiblyStale = false
+  /** Only staff follow long lists. A crowd's read would compute a patch for each guest. */
+  readonly getsPatches: boolean
   /** The earliest run whose response it may still get. A run from before its frame may lack the client's own write. */
   run: number
   isAnswered = false
@@ -23,7 +25,7 @@ export class Reader implements Subscriber {
 
   constructor(
     session: SocketSession,
-    { id, path, version }: ClientFrameOf<'read'>,
+    { acceptsPatches = false, id, path, version }: ClientFrameOf<'read'>,
     read: LiveRead,
     send: Send,
   ) {
@@ -32,6 +34,7 @@ export class Reader implements Subscriber {
     this.session = session
     this.read = read
     this.version = version
+    this.getsPatches = acceptsPatches && read.definition.plan.audience === 'staff'
     this.run = read.runCount + 1
     this.#send = send
   }
