@@ -120,7 +120,7 @@ export const saleOperations = {
     resource: 'sale',
     permission: 'catalogue.read',
     audit: 'none',
-    query: 'lots',
+    query: 'catalogue',
     status: 200,
     answer: catalogueBody,
     refusals: held,

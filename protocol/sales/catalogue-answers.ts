@@ -53,9 +53,18 @@ export type StaffTermsBody = z.infer<typeof staffTermsBody>
 const catalogueEntry = staffTermsBody.extend({ lot: z.string() })
 export type CatalogueEntry = z.infer<typeof catalogueEntry>
 
+const catalogueOutline = z.strictObject({
+  numbers: list(z.string()).describe('The numbers of all lots, in catalogue order'),
+  withdrawn: list(z.string()).describe('The numbers of the withdrawn lots, which a new lot may take'),
+  consignors: list(z.string()).describe('The distinct values of the private field `consignor`'),
+  sections: list(z.strictObject({ id: z.string(), lots: count })).describe('The sections that have lots'),
+})
+export type CatalogueOutline = z.infer<typeof catalogueOutline>
+
 /** 200 of GET /sales/:id/catalogue. */
 export const catalogueBody = z.strictObject({
   lots: list(catalogueEntry),
+  outline: catalogueOutline.exactOptional().describe('Only with `outline=true`'),
   showsReserves: z.boolean().describe('False for auctioneers, whose entries have no `reserve`'),
   next: nextPage.describe(
     'Number of the last lot; pass as `after` to get the next page. Absent on the last page',

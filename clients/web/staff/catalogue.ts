@@ -8,9 +8,9 @@ import { otherLots } from '../../../protocol/sales/sale-modes.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { findSection } from '../auction/sale-words.ts'
-import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 import { isCharity } from '../base/organisation.ts'
+import { readLotPages } from './lot-pages.ts'
 
 export interface Lot {
   readonly terms: CatalogueEntry
@@ -24,23 +24,45 @@ export interface Catalogue {
   readonly showsReserves: boolean
 }
 
-export const loadTerms = (http: HouseHttp, id: SaleId): Promise<readonly CatalogueBody[]> =>
-  allPages<string, CatalogueBody>((query) => http.catalogue(id, query))
+/** The first lots of a sale, for a page that shows no more. It is no `Catalogue`, so that nothing counts or searches it. */
+export interface CatalogueStart extends Omit<Catalogue, 'lots'> {
+  readonly firstLots: readonly Lot[]
+  readonly isWhole: boolean
+}
 
-export async function loadCatalogue(http: HouseHttp, id: SaleId): Promise<Catalogue> {
+export const loadTerms = (http: HouseHttp, id: SaleId, count?: number): Promise<readonly CatalogueBody[]> =>
+  readLotPages<CatalogueBody>(
+    (query) => http.catalogue(id, query),
+    ({ lot }) => lot,
+    count,
+  )
+
+/** Loads at least `count` lots, if the sale has so many. Default: all. */
+export async function loadCatalogueStart(
+  http: HouseHttp,
+  id: SaleId,
+  count?: number,
+): Promise<CatalogueStart> {
   const [sale, termPages, viewPages] = await Promise.all([
     http.sale(id),
-    loadTerms(http, id),
-    allPages<string, LotsBody>((query) => http.lots(id, query)),
+    loadTerms(http, id, count),
+    readLotPages<LotsBody>((query) => http.lots(id, query), numberOf, count),
   ])
   const views = new Map(viewPages.flatMap(({ lots }) => lots).map((view) => [numberOf(view), view]))
-  const lots = termPages
+  const firstLots = termPages
     .flatMap((page) => page.lots)
     .flatMap((terms) => {
       const view = views.get(terms.lot)
       return view === undefined ? [] : [{ terms, view }]
     })
-  return { sale, lots, showsReserves: termPages[0]?.showsReserves === true }
+
+  const isWhole = [termPages, viewPages].every((pages) => pages.at(-1)?.next === undefined)
+  return { sale, firstLots, isWhole, showsReserves: termPages[0]?.showsReserves === true }
+}
+
+export async function loadCatalogue(http: HouseHttp, id: SaleId): Promise<Catalogue> {
+  const { firstLots, sale, showsReserves } = await loadCatalogueStart(http, id)
+  return { sale, lots: firstLots, showsReserves }
 }
 
 /** Keeps only the lots of one section, if one is given. */

@@ -5,14 +5,21 @@
  * Source: docs/reference/protocol.md, "Drafts"; docs/internals/spec.md DRAFT1 to DRAFT6.
  */
 
+import { readPages } from '../../../lib/runtime/read-pages.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { AuctionId, SaleId, ServerId } from '../../../protocol/ids.ts'
-import type { CatalogueBody, StaffTermsBody } from '../../../protocol/sales/catalogue-answers.ts'
+import type {
+  CatalogueBody,
+  CatalogueOutline,
+  StaffTermsBody,
+} from '../../../protocol/sales/catalogue-answers.ts'
+import { outlineLots } from '../../../protocol/sales/catalogue-outline.ts'
 import { isLotNumber, lotOfId } from '../../../protocol/sales/lots.ts'
 import {
   bySchedule,
   type Command,
+  keys,
   reads,
   type SaleView,
   type StaffTerms,
@@ -22,6 +29,7 @@ import { missingAuction } from '../../engine/access/missing-auction.ts'
 import { may } from '../../engine/access/policy.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
 import type { ServerConfig } from '../../engine/config.ts'
+import { narrowKey } from '../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { actorOf, propose } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
@@ -109,15 +117,33 @@ async function deleteLot(call: Call, saleId: SaleId): Promise<HttpAnswer> {
   return problem ?? { status: 204, headers: {}, body: '' }
 }
 
-async function listCatalogue(call: Call<HttpQueryOf<'lots'>>, sale: SaleView): Promise<HttpAnswer> {
-  const { after, limit } = call.query
+async function readOutline(call: Call, saleId: SaleId): Promise<CatalogueOutline> {
+  const pages = await readPages((after?: string) =>
+    call.cluster.read(reads.catalogue, { saleId, limit: lotsPerPage, ...(after !== undefined && { after }) }),
+  )
+  const lots = pages.flatMap((page) => page?.lots ?? [])
+
+  // An outline shows no bids.
+  for (const { id } of lots) narrowKey(call, keys.lot(id), keys.catalogue(saleId))
+  return outlineLots(
+    lots.map((lot) => ({ lot: lotOfId(lot.id)?.number ?? '', ...staffTermsBody(lot, false) })),
+  )
+}
+
+async function listCatalogue(call: Call<HttpQueryOf<'catalogue'>>, sale: SaleView): Promise<HttpAnswer> {
+  const { after, limit, outline } = call.query
+  const showsReserves = may(call.identity, 'reserves.read', sale)
+  if (outline !== undefined) {
+    const body: CatalogueBody = { lots: [], outline: await readOutline(call, sale.id), showsReserves }
+    return jsonAnswer(200, body)
+  }
+
   const page = await call.cluster.read(reads.catalogue, {
     saleId: sale.id,
     limit: Math.min(limit, lotsPerPage),
     ...(after !== undefined && { after }),
   })
   if (page === undefined) return problemAnswer('sale_not_found')
-  const showsReserves = may(call.identity, 'reserves.read', sale)
   const lots = page.lots.map((lot) => ({
     lot: lotOfId(lot.id)?.number ?? '',
     ...staffTermsBody(lot, showsReserves),

@@ -8,7 +8,10 @@ import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
-import type { Lot } from '../../staff/catalogue.ts'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
+import { type Lot, loadCatalogueStart } from '../../staff/catalogue.ts'
+import { loadOutline } from '../../staff/lot-outline.ts'
 import { Permitted } from '../../staff/permissions.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { CatalogueImport } from '../import/index.tsx'
@@ -17,9 +20,11 @@ import { Downloads } from './downloads.tsx'
 import { EditDialog } from './form-parts.tsx'
 import { LotEditor } from './lot-editor.tsx'
 import { LotsPanel } from './lots-panel.tsx'
+import { pageSize } from './pager.tsx'
 import { AddLotButton, DetailsButton, PublicLink, PublishButton } from './sale-buttons.tsx'
 import { SectionsPanel } from './sections-panel.tsx'
-import { type CatalogueProps, WithCatalogue } from './with-catalogue.tsx'
+import type { CatalogueStartProps } from './use-lots.ts'
+import { loadDefaultZone } from './with-catalogue.tsx'
 
 interface CataloguePageProps {
   readonly saleId: SaleId
@@ -28,7 +33,24 @@ interface CataloguePageProps {
 }
 
 export function CataloguePage({ saleId, show }: CataloguePageProps): JSX.Element {
-  return <WithCatalogue saleId={saleId}>{(props) => <Lots {...props} show={show} />}</WithCatalogue>
+  const { identity } = useApp()
+  const load = useLive(
+    (http) =>
+      Promise.all([
+        loadCatalogueStart(http, saleId, pageSize),
+        loadDefaultZone(http, identity),
+        // Once the page shows, the form for a new lot must open without a connection.
+        loadOutline(http, saleId),
+      ]),
+    [saleId],
+  )
+  return (
+    <Loaded from={load}>
+      {([catalogue, zone]) => (
+        <Lots catalogue={catalogue} zone={catalogue.sale.timeZone ?? zone} show={show} />
+      )}
+    </Loaded>
+  )
 }
 
 /** Leads past a long list of lots to a panel below it. */
@@ -49,10 +71,11 @@ function PanelButton({
   return <ActionButton label={label} onPress={show} />
 }
 
-function Lots({ show, ...props }: CatalogueProps & Pick<CataloguePageProps, 'show'>): JSX.Element {
+function Lots({ show, ...props }: CatalogueStartProps & Pick<CataloguePageProps, 'show'>): JSX.Element {
   const app = useApp()
   const { catalogue, zone } = props
-  const { lots, sale } = catalogue
+  const { firstLots, sale } = catalogue
+  const hasLots = firstLots.length > 0
   const hasSections = isFeatureOn('whole_gala')
   const isGrid = useSignal(false)
   const edited = useSignal<Lot | undefined>(undefined)
@@ -76,12 +99,12 @@ function Lots({ show, ...props }: CatalogueProps & Pick<CataloguePageProps, 'sho
   )
   const more = (
     <>
-      {lots.length > 0 && !isGrid.value && <ActionButton label={t`Edit in a table`} onPress={showGrid} />}
+      {hasLots && !isGrid.value && <ActionButton label={t`Edit in a table`} onPress={showGrid} />}
       <PanelButton title={t`Import a catalogue`} />
-      {lots.length > 0 && <PanelButton title={t`Import a catalogue`} label={t`Add many pictures`} />}
+      {hasLots && <PanelButton title={t`Import a catalogue`} label={t`Add many pictures`} />}
       {hasSections && <PanelButton title={t`Sections`} />}
       <DetailsButton {...props} />
-      {lots.length > 0 && <Downloads sale={sale} />}
+      {hasLots && <Downloads sale={sale} />}
     </>
   )
   return (

@@ -18,8 +18,9 @@ import { type Bound, Form } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
-import { isSellerOrOperator, loadTerms } from '../../staff/catalogue.ts'
+import { isSellerOrOperator } from '../../staff/catalogue.ts'
 import { isConflict, isEmpty, useEdits } from '../../staff/edits.ts'
+import { loadOutline } from '../../staff/lot-outline.ts'
 import { Link, PageHead } from '../../staff/parts.tsx'
 import { formatTimeField } from '../../staff/typed-values.ts'
 import { LoadedClassChoice } from './class-fields.tsx'
@@ -90,8 +91,7 @@ function LotConsignor({
 }): JSX.Element {
   const saleId = lotOfId(view.id)?.saleId
   const register = useRegister()
-  const pages = useLive(async (http) => saleId && loadTerms(http, saleId), [saleId]).data ?? []
-  const used = pages.flatMap(({ lots }) => lots).map((lot) => lot.private?.['consignor'] ?? '')
+  const used = useLive(async (http) => saleId && loadOutline(http, saleId), [saleId]).data?.consignors ?? []
   return <ConsignorField value={value} register={register} used={used} currency={view.currency} />
 }
 

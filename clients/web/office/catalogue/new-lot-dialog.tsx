@@ -3,28 +3,31 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { lotIdOf } from '../../../../protocol/sales/lots.ts'
 import { newId } from '../../../core/index.ts'
-import { InputError } from '../../base/errors.ts'
+import { InputError, ifMissing } from '../../base/errors.ts'
 import { sessionStore } from '../../base/storage.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { useLive } from '../../base/ui/use-live.ts'
-import { loadCatalogue } from '../../staff/catalogue.ts'
 import { useOpenDialog } from '../../staff/dialog-host.tsx'
+import { loadOutline, type SaleOutline } from '../../staff/lot-outline.ts'
 import { type Register, useRegister } from './consignor-field.tsx'
 import { EditDialog } from './form-parts.tsx'
 import { NewLotForm } from './new-lot-form.tsx'
 import { useSender } from './unsent/sender.ts'
 import { putEntry, releasePictures, type UnsentLot, unsentEntries } from './unsent/store.ts'
 import { StorageWarning, takeForEditing, UnsentList } from './unsent/unsent-list.tsx'
-import { type CatalogueProps, loadDefaultZone } from './with-catalogue.tsx'
+import { loadDefaultZone, type SaleProps } from './with-catalogue.tsx'
 import './new-lot.css'
 
 /** Holds the id of the entry that this tab was editing, in case the phone reloads the page behind its camera. */
 const openIdKey = 'martillo.open-lot'
 
 /** What a page knows of a sale. The form starts with it, because the server may be out of reach. */
-interface KnownSale extends CatalogueProps {
+interface KnownSale {
+  readonly outline: SaleOutline
+  readonly zone: string
   readonly register?: Register
 }
 
@@ -38,20 +41,24 @@ async function takeOrExplain(entry: UnsentLot): Promise<UnsentLot> {
 }
 
 /** The returned function opens the form, with the lot that a reload interrupted if there is one. */
-export function useNewLotDialog({ catalogue, zone }: CatalogueProps): () => Promise<void> {
+export function useNewLotDialog({ catalogue: { sale }, zone }: SaleProps): () => Promise<void> {
+  const { http } = useApp()
   const open = useOpenDialog()
   const sender = useSender()
-  const known = { catalogue, zone, register: useRegister() }
+  const register = useRegister()
+  const followed = useLive((live) => loadOutline(live, sale.id), [sale.id]).data
+  const outline = followed?.sale.id === sale.id ? followed : undefined
   useLayoutEffect(() => {
-    shownSale = known
+    shownSale = outline && { outline, zone, register }
     return () => {
       shownSale = undefined
     }
   })
 
   return async () => {
+    const known = { outline: outline ?? (await loadOutline(http, sale.id)), zone, register }
     const left = sender.entries.value.find(({ id }) => id === sessionStore.getItem(openIdKey))
-    const isResumed = left?.kind === 'lot' && left.state === 'draft' && left.saleId === catalogue.sale.id
+    const isResumed = left?.kind === 'lot' && left.state === 'draft' && left.saleId === sale.id
     const first = isResumed ? await takeForEditing(left) : undefined
     await open((close) => <NewLotDialog known={known} first={first} onClose={close} />)
   }
@@ -66,9 +73,9 @@ export function UnsentNotice(): JSX.Element | null {
   if (sender.openId.value !== undefined) return null
 
   async function loadSale(saleId: SaleId): Promise<KnownSale> {
-    if (shownSale?.catalogue.sale.id === saleId) return shownSale
-    const catalogue = await loadCatalogue(http, saleId)
-    return { catalogue, zone: catalogue.sale.timeZone ?? (await loadDefaultZone(http, identity)) }
+    if (shownSale?.outline.sale.id === saleId) return shownSale
+    const outline = await loadOutline(http, saleId)
+    return { outline, zone: outline.sale.timeZone ?? (await loadDefaultZone(http, identity)) }
   }
   async function edit(entry: UnsentLot): Promise<void> {
     const known = await loadSale(entry.saleId)
@@ -95,6 +102,15 @@ export function UnsentNotice(): JSX.Element | null {
   )
 }
 
+/** Returns the entry's number once the sale has its lot there. A colleague's lot may have taken the number instead. */
+function useAddedNumber(entry: UnsentLot | undefined): string | undefined {
+  const { data: terms } = useLive(
+    async (http) => entry && (await http.auctionTerms(lotIdOf(entry.saleId, entry.lot)).catch(ifMissing)),
+    [entry?.saleId, entry?.lot],
+  )
+  return terms?.lot === entry?.lot && terms?.title === entry?.title ? entry?.lot : undefined
+}
+
 interface NewLotDialogProps {
   readonly known: KnownSale
   /** An unsent lot to edit. */
@@ -105,10 +121,11 @@ interface NewLotDialogProps {
 function NewLotDialog({ known, first, onClose }: NewLotDialogProps): JSX.Element {
   const app = useApp()
   const sender = useSender()
-  const saleId = known.catalogue.sale.id
-  const catalogue = useLive((http) => loadCatalogue(http, saleId), [saleId]).data ?? known.catalogue
+  const saleId = known.outline.sale.id
+  const outline = useLive((http) => loadOutline(http, saleId), [saleId]).data ?? known.outline
   const register = useRegister(known.register)
   const lastSaved = useSignal<UnsentLot | undefined>(undefined)
+  const addedNumber = useAddedNumber(lastSaved.value)
   const edited = useSignal({ id: first?.id ?? newId(), resumed: first })
   const { id, resumed } = edited.value
 
@@ -154,10 +171,8 @@ function NewLotDialog({ known, first, onClose }: NewLotDialogProps): JSX.Element
   }
 
   function describeProgress(): string {
-    const { lot, title } = lastSaved.value ?? {}
-    const isAdded = catalogue.lots.some(({ terms }) => terms.lot === lot && terms.title === title)
-    if (lot !== undefined && isAdded) return t`Lot ${lot} was added.`
-    return catalogue.sale.draft
+    if (addedNumber !== undefined) return t`Lot ${addedNumber} was added.`
+    return outline.sale.draft
       ? t`Only staff see lots until you publish.`
       : t`Bidders see each lot as soon as it is sent.`
   }
@@ -182,7 +197,7 @@ function NewLotDialog({ known, first, onClose }: NewLotDialogProps): JSX.Element
             id={id}
             resumed={resumed}
             isSaved={lastSaved.value?.id === id}
-            catalogue={catalogue}
+            outline={outline}
             zone={known.zone}
             register={register}
             unsent={unsent}

@@ -15,6 +15,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { type Bound, FieldError, Form } from '../../base/ui/form.tsx'
 import { needsLotTimes } from '../../staff/catalogue.ts'
 import { type Edits, isEmpty, useEdits } from '../../staff/edits.ts'
+import type { SaleOutline } from '../../staff/lot-outline.ts'
 import { More } from '../../staff/parts.tsx'
 import { suggestClosing } from '../../staff/typed-values.ts'
 import { ClassChoice } from './class-fields.tsx'
@@ -34,9 +35,10 @@ import { CameraRow, PictureOrder, usePictures } from './picture-list.tsx'
 import { keepPicture } from './unsent/pictures.ts'
 import { useSender } from './unsent/sender.ts'
 import { putEntry, type UnsentLot } from './unsent/store.ts'
-import type { CatalogueProps } from './with-catalogue.tsx'
 
-interface NewLotProps extends CatalogueProps {
+interface NewLotProps {
+  readonly outline: SaleOutline
+  readonly zone: string
   /** The entry in which the device keeps this lot. */
   readonly id: string
   readonly resumed: UnsentLot | undefined
@@ -70,23 +72,21 @@ function pickCarried(
 }
 
 function useLotEdits(props: NewLotProps, carried: Partial<NewLotValues>): Edits<NewLotValues> {
-  const { catalogue, isSaved, resumed, unsaved, unsent, zone } = props
+  const { isSaved, outline, resumed, unsaved, unsent, zone } = props
   const { session } = useApp()
-  const taken = [...catalogue.lots.map(({ terms }) => terms), ...unsent]
-    .map(({ lot }) => lot)
-    .filter(isLotNumber)
+  const taken = [...outline.numbers, ...unsent.map(({ lot }) => lot)].filter(isLotNumber)
   const from = (resumed?.isNumberTyped === false ? resumed.lot : carried.lot) ?? nextLotNumber(taken)
   const suggested = useRef('')
   if (!isSaved) suggested.current = findFreeNumber(from, taken)
 
   const starting = {
-    ...formatLot(createBlank(catalogue.sale)),
+    ...formatLot(createBlank(outline.sale)),
     openingBid: '',
     closesAt: suggestClosing(session.serverNowMs(), zone),
     ...carried,
     lot: suggested.current,
   }
-  if (!catalogue.sale.sections?.some(({ id }) => id === starting.section)) starting.section = ''
+  if (!outline.sale.sections?.some(({ id }) => id === starting.section)) starting.section = ''
 
   const lot = resumed?.isNumberTyped ? resumed.lot : starting.lot
   const edits = useEdits(starting, unsaved, resumed && { ...resumed.values, images: resumed.images, lot })
@@ -96,13 +96,13 @@ function useLotEdits(props: NewLotProps, carried: Partial<NewLotValues>): Edits<
 
 /** Throws a `FieldError` for the first wrong field. */
 function readRequest(
-  { catalogue: { lots, sale }, unsent, zone }: NewLotProps,
+  { outline: { numbers, sale, withdrawn }, unsent, zone }: NewLotProps,
   values: NewLotValues,
   nowMs: number,
 ): Pick<UnsentLot, 'closesAt' | 'lot' | 'request' | 'title'> {
   const lot = readLotNumber(values.lot)
   const isTaken =
-    lots.some(({ terms }) => terms.lot === lot && terms.status !== 'cancelled') ||
+    (numbers.includes(lot) && !withdrawn.includes(lot)) ||
     unsent.some((one) => one.lot === lot && one.state === 'waiting')
   if (isTaken) throw new FieldError('lot', describeTakenNumber(lot))
 
@@ -124,10 +124,10 @@ async function waitForPictures(preparing: Signal<number>): Promise<void> {
 }
 
 export function NewLotForm(props: NewLotProps): JSX.Element {
-  const { catalogue, id, isSaved, onSave, resumed } = props
+  const { id, isSaved, onSave, outline, resumed } = props
   const { session } = useApp()
   const { ownerId } = useSender()
-  const saleId = catalogue.sale.id
+  const saleId = outline.sale.id
   const carriedKey = `martillo.next-lot:${ownerId}:${saleId}`
   const edits = useLotEdits(props, JSON.parse(sessionStore.getItem(carriedKey) ?? '{}'))
   const preparing = useSignal(0)
@@ -207,24 +207,13 @@ interface FieldsProps extends NewLotProps {
   readonly onPicture: () => void
 }
 
-function Fields({
-  catalogue,
-  edits,
-  onPicture,
-  preparing,
-  register,
-  unsent,
-  zone,
-}: FieldsProps): JSX.Element {
-  const { lots, sale, showsReserves } = catalogue
+function Fields({ edits, onPicture, outline, preparing, register, unsent, zone }: FieldsProps): JSX.Element {
+  const { consignors, sale, showsReserves } = outline
   const terms = createBlank(sale)
   const pictures = usePictures({ images: edits.bind('images'), uploads: preparing, keep: keepPicture })
   const hasPrivate = isFeatureOn('catalogue')
 
-  const used = [
-    ...lots.map((one) => one.terms.private?.['consignor'] ?? ''),
-    ...unsent.map(({ values }) => values.consignor),
-  ]
+  const used = [...consignors, ...unsent.map(({ values }) => values.consignor)]
   const foldsConsignor =
     isCharity() && !used.some(Boolean) && ('consignor' in edits.changes || edits.values.consignor === '')
   const consignor = hasPrivate && (

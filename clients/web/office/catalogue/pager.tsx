@@ -4,7 +4,7 @@ import { t } from '../../base/text.ts'
 import { Button } from '../../base/ui/button.tsx'
 import type { Bound } from '../../base/ui/form.tsx'
 
-const pageSize = 50
+export const pageSize = 50
 
 /** A list that has become shorter may no longer have the wanted page. */
 const limitPage = (page: number, count: number): number =>

@@ -10,10 +10,9 @@ import { EditDialog } from './form-parts.tsx'
 import { useNewLotDialog } from './new-lot-dialog.tsx'
 import { PublishDialog } from './publish.tsx'
 import { EditSaleForm } from './sale-form.tsx'
-import type { CatalogueProps } from './with-catalogue.tsx'
-import { type CatalogueDialogProps, useCatalogueDialog } from './with-catalogue.tsx'
+import { type CatalogueDialogProps, type SaleProps, useCatalogueDialog } from './with-catalogue.tsx'
 
-type ButtonProps = CatalogueProps & { readonly isPrimary?: boolean }
+type ButtonProps = SaleProps & { readonly isPrimary?: boolean }
 
 const classOf = (isPrimary = true): string => (isPrimary ? 'button button-primary' : 'button')
 
@@ -22,7 +21,7 @@ export function PublicLink({ sale }: { readonly sale: SaleBody }): JSX.Element {
   return <Link to={{ page: 'sale', id: sale.id }} label={sale.draft ? t`Preview` : t`Public page`} />
 }
 
-export function DetailsButton(props: CatalogueProps): JSX.Element {
+export function DetailsButton(props: SaleProps): JSX.Element {
   const open = useCatalogueDialog(props)
   return <ActionButton label={t`Edit details`} onPress={() => open((seen) => <SaleDialog {...seen} />)} />
 }

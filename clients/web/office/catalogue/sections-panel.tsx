@@ -13,10 +13,12 @@ import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, type Bound, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
-import { type Catalogue, narrowCatalogue } from '../../staff/catalogue.ts'
+import { type Catalogue, loadCatalogue, narrowCatalogue } from '../../staff/catalogue.ts'
 import { type Edits, isConflict, useEdits } from '../../staff/edits.ts'
 import { isRefusal } from '../../staff/lot-entry.tsx'
+import { loadOutline } from '../../staff/lot-outline.ts'
 import { Menu } from '../../staff/menu.tsx'
 import { Name, Panel, SelectField } from '../../staff/parts.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
@@ -25,17 +27,21 @@ import { describeConflict, EditDialog, ReasonField, readReason } from './form-pa
 import { hasEnded } from './lot-fields.tsx'
 import { formatSection, pickLots, readSection, type SectionValues } from './section-values.ts'
 import { refuseEarlierClose } from './whole-sale.ts'
-import { type CatalogueDialogProps, type CatalogueProps, useCatalogueDialog } from './with-catalogue.tsx'
+import { type CatalogueDialogProps, type SaleProps, useCatalogueDialog } from './with-catalogue.tsx'
 
 const hasBids = ({ lots }: Catalogue): boolean => lots.some(({ terms }) => terms.hasBids)
 
-export function SectionsPanel(props: CatalogueProps): JSX.Element | null {
+export function SectionsPanel(props: SaleProps): JSX.Element | null {
   const app = useApp()
-  const { catalogue, zone } = props
-  const { sale } = catalogue
+  const { zone } = props
+  const { sale } = props.catalogue
   const { sections = [] } = sale
   const open = useCatalogueDialog(props)
+  const sizes = useLive((http) => loadOutline(http, sale.id), [sale.id]).data?.sections
   if (!isFeatureOn('whole_gala')) return null
+
+  const countLots = ({ id }: SectionBody): number | undefined =>
+    sizes && (sizes.find((one) => one.id === id)?.lots ?? 0)
   const edit = (id?: string) => () =>
     open((seen) => (
       <EditDialog title={t`Section`} onClose={seen.onClose}>
@@ -43,7 +49,8 @@ export function SectionsPanel(props: CatalogueProps): JSX.Element | null {
       </EditDialog>
     ))
   async function remove({ id, title }: SectionBody): Promise<void> {
-    if (!sale.draft && narrowCatalogue(catalogue, id).lots.some(({ terms }) => !hasEnded(terms)))
+    const published = sale.draft ? [] : narrowCatalogue(await loadCatalogue(app.http, sale.id), id).lots
+    if (published.some(({ terms }) => !hasEnded(terms)))
       throw new InputError(t`This section still has lots on sale. Move them or close it first.`)
     if (!(await app.ask(t`Remove the section “${title}”? Its lots stay in the sale.`, t`Remove`))) return
     const others = sections.filter((one) => one.id !== id)
@@ -79,7 +86,7 @@ export function SectionsPanel(props: CatalogueProps): JSX.Element | null {
           columns={[
             [t`Section`, ({ title }) => <Name name={title} />, 'title'],
             [t`Closes`, describeClose],
-            [t`Lots`, ({ id }) => narrowCatalogue(catalogue, id).lots.length, 'end', 'labelled'],
+            [t`Lots`, countLots, 'end', 'labelled'],
             [t`Actions`, actions, 'acts'],
           ]}
         />

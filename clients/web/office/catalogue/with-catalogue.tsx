@@ -1,6 +1,7 @@
 /** Loads a sale with its lots for a page, and keeps them up to date. */
 import type { ComponentChildren, JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import type { App } from '../../base/app.ts'
 import { zoneName } from '../../base/local-moment.ts'
@@ -18,9 +19,14 @@ export async function loadDefaultZone(http: HouseHttp, identity: App['identity']
   return timeZone === 'UTC' ? zoneName() : timeZone
 }
 
-export interface CatalogueProps {
-  readonly catalogue: Catalogue
+/** For a part that needs none of the lots. */
+export interface SaleProps {
+  readonly catalogue: { readonly sale: SaleBody }
   readonly zone: string
+}
+
+export interface CatalogueProps extends SaleProps {
+  readonly catalogue: Catalogue
 }
 
 interface WithCatalogueProps {
@@ -47,7 +53,7 @@ export type CatalogueDialogProps = CatalogueProps & SnapshotControls
 export function useCatalogueDialog({
   catalogue: { sale },
   zone,
-}: CatalogueProps): (render: (props: CatalogueDialogProps) => JSX.Element) => Promise<void> {
+}: SaleProps): (render: (props: CatalogueDialogProps) => JSX.Element) => Promise<void> {
   const { http } = useApp()
   const open = useSnapshotDialog(() => loadCatalogue(http, sale.id))
   return (render) => open((catalogue, controls) => render({ catalogue, zone, ...controls }))
