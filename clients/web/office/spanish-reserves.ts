@@ -5,6 +5,16 @@ export const spanish: Readonly<Record<string, string>> = {
     'Cada mejor postor podrá comprar el lote a su precio de reserva, y así conocerá ese importe. Puedes retirar una oferta mientras no tenga respuesta.',
   'These lots have had an offer, and are left out: {0}.':
     'Estos lotes ya tuvieron una oferta y quedan fuera: {0}.',
+  'These lots cannot be offered, and are left out:': 'Estos lotes no se pueden ofrecer y quedan fuera:',
+  'This bidder is blocked.': 'Este postor está bloqueado.',
+  'This bidder has no approved paddle in this sale.':
+    'Este postor no tiene una paleta aprobada en este remate.',
+  'The price is over this bidder’s limit. Raise the limit, or take a larger deposit.':
+    'El precio supera el límite de este postor. Sube el límite o pide un depósito mayor.',
+  'This bidder is the seller.': 'Este postor es el vendedor.',
+  'This bidder is linked to the lot’s consignor.': 'Este postor está vinculado al consignante del lote.',
+  'This lot has had too many offers.': 'Este lote ya tuvo demasiadas ofertas.',
+  'This lot cannot be offered at this price.': 'Este lote no se puede ofrecer a este precio.',
   'Someone else has just offered this lot.': 'Otra persona acaba de ofrecer este lote.',
   'The reserve is now {0}. Once lowered, it cannot be raised again.':
     'La reserva es ahora de {0}. Una vez bajada, no se puede volver a subir.',

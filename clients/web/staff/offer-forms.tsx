@@ -18,6 +18,7 @@ import { LotPriceField } from '../base/ui/lot-price-field.tsx'
 import { useSnapshot } from '../base/ui/use-snapshot.ts'
 import type { Catalogue, Lot } from './catalogue.ts'
 import { useCreateOnce } from './edits.ts'
+import { explainOfferFailure } from './offer-refusals.ts'
 import { Contact, Name } from './parts.tsx'
 import { isLive, type RecordedPurchase } from './results.ts'
 import { SalePriceField } from './sale-price-field.tsx'
@@ -91,7 +92,9 @@ function OfferForm({ auctionId, readOffer, onDone, children }: OfferFormProps): 
       ...readOffer(),
       ...(hasAgreed.value ? { accepted: true } : { expiresInMs: readHours(hours) }),
     }
-    const offer = await sendOnce(request, (key) => makeOffer(app.http, auctionId, request, key))
+    const offer = await sendOnce(request, (key) => makeOffer(app.http, auctionId, request, key)).catch(
+      explainOfferFailure,
+    )
     const name = offer.name ?? offer.bidderId
     const total = money(offer.total, offer.currency)
     app.say(

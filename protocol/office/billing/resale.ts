@@ -167,6 +167,12 @@ const belowReserveLot = z.strictObject({
   name: z.string().exactOptional().describe('Like `email` and `phone`, only if the reader may see it'),
   email: z.string().exactOptional(),
   phone: z.string().exactOptional(),
+  offerRefusal: z
+    .string()
+    .exactOptional()
+    .describe(
+      'For an ended lot: the code with which an offer to this bidder at the reserve would be refused. Needs `reserves.read`',
+    ),
 })
 export type BelowReserveLot = z.infer<typeof belowReserveLot>
 

@@ -59,6 +59,21 @@ test('RESALE10 keeps a hidden reserve from an auctioneer until the close', async
   expect(await list(auctioneer)).toHaveLength(1)
 })
 
+test.each([
+  ['bidder_blocked', () => '/blocks', { blocked: true, reason: 'Never pays' }],
+  ['over_limit', (id: string) => `/sales/${id}/paddles`, { status: 'approved', limit: 15_999 }],
+])('RESALE10 previews %s, as the offer at the reserve is refused', async (code, findPath, change) => {
+  const { ann, id, list } = await openSale([{ multiplier: 20 }])
+  await send(`/sales/${id}/close`)
+  expect((await list())[0]).not.toHaveProperty('offerRefusal')
+
+  await send(findPath(id), { bidderId: ann.id, ...change })
+  const body = { bidderId: ann.id, price: 16_000 }
+  expect((await house.ask(`/auctions/${id}:1/offers`, { token: seller, body })).body).toMatchObject({ code })
+  expect(await list()).toMatchObject([{ offerRefusal: code }])
+  expect((await list(await house.tokenFor('abe', 'seller')))[0]).not.toHaveProperty('offerRefusal')
+})
+
 test('RESALE10 follows a merge, so the person who was kept can accept the offer', async () => {
   const { ann, id, list } = await openSale([{}])
   const kept = await send('/buyers', { name: 'Ann Weller' })

@@ -19,17 +19,21 @@ export async function listBelowReserve(
   const { cluster } = call
   const saleId = book.id as SaleId
   const staff = identityOf(call)
+  const seesReserves = may(staff, 'reserves.read', book)
 
   const pages = await readPages(async (after?: string) => {
     const page = await cluster.read(reads.belowReserve, { saleId, ...(after && { after }) })
-    const shown = page.lots.filter(({ isSecret }) => !isSecret || may(staff, 'reserves.read', book))
+    const shown = page.lots.filter(({ isSecret }) => !isSecret || seesReserves)
     const bidders = shown.flatMap(({ bidder }) => bidder ?? [])
     const holders = await readPaddleHolders({ cluster, orderDesk }, staff, saleId, bidders)
 
-    const lots = shown.map(({ bidder, lot, price, quantity }): BelowReserveLot => {
+    const lots = shown.map(({ bidder, lot, offerRefusal, price, quantity }): BelowReserveLot => {
       if (bidder === undefined) return { lot, price, quantity }
       const { disclosure: _, ...holder } = bidder
-      return { lot, price, quantity, ...holder, ...pickContact(holders.get(bidder.bidderId)) }
+      const contact = pickContact(holders.get(bidder.bidderId))
+      // `over_limit` compares the reserve with a limit that staff can set, so it would reveal the reserve.
+      const preview = seesReserves && offerRefusal !== undefined && { offerRefusal }
+      return { lot, price, quantity, ...holder, ...contact, ...preview }
     })
     return { ...page, lots }
   })

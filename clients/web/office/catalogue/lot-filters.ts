@@ -3,6 +3,7 @@ import { factsOfFormat } from '../../../../protocol/auctions/formats.ts'
 import { detailsOf } from '../../../../protocol/auctions/lot-details.ts'
 import { statusInWords } from '../../auction/auction-card.ts'
 import { findSection } from '../../auction/sale-words.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import type { Catalogue, Lot } from '../../staff/catalogue.ts'
 
@@ -22,13 +23,8 @@ function awaitsFirstBid({ view }: Lot): boolean {
 /** The catalogue and the results share this name. */
 export const belowReserveFilter = 'below-reserve'
 
-function isBelowReserve({ terms: { reserve }, view }: Lot): boolean {
-  if (view.format !== 'english' || view.price === null || ['sold', 'cancelled'].includes(view.status))
-    return false
-  return reserve === undefined ? view.reserve === 'not_met' : view.price < reserve
-}
-
-export function listLotFilters({ sale }: Catalogue): readonly LotFilter[] {
+/** `belowReserve` has the numbers of the lots that the server lists as below their reserves. */
+export function listLotFilters({ sale }: Catalogue, belowReserve: ReadonlySet<string>): readonly LotFilter[] {
   const byStatus = (['open', 'sold', 'passed', 'cancelled'] as const).map(
     (status): LotFilter => ({
       name: status,
@@ -36,10 +32,13 @@ export function listLotFilters({ sale }: Catalogue): readonly LotFilter[] {
       matches: ({ view }) => view.status === status,
     }),
   )
-  const byBids = [
-    { name: 'unbid', label: t`Without a bid`, matches: awaitsFirstBid },
-    { name: belowReserveFilter, label: t`Below reserve`, matches: isBelowReserve },
-  ]
+  const byBids: LotFilter[] = [{ name: 'unbid', label: t`Without a bid`, matches: awaitsFirstBid }]
+  if (isFeatureOn('invoices'))
+    byBids.push({
+      name: belowReserveFilter,
+      label: t`Below reserve`,
+      matches: ({ terms }) => belowReserve.has(terms.lot),
+    })
   const bySection = (sale.sections ?? []).map(
     ({ id, title }): LotFilter => ({
       name: `section-${id}`,

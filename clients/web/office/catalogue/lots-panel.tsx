@@ -4,6 +4,7 @@ import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import { detailsOf, thumbnailOf } from '../../../../protocol/auctions/lot-details.ts'
 import { hasWords, type SearchText, searchTextOf } from '../../../../protocol/auctions/search.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { isEnded } from '../../../core/index.ts'
 import { headline, statusInWords } from '../../auction/auction-card.ts'
 import { findSection } from '../../auction/sale-words.ts'
@@ -12,6 +13,8 @@ import { listScaledCopies, pictureAddress } from '../../base/picture-address.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, type Bound } from '../../base/ui/form.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import type { Lot } from '../../staff/catalogue.ts'
 import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
 import { Menu } from '../../staff/menu.tsx'
@@ -38,13 +41,22 @@ const searchTextFor = ({ terms, view }: Lot): SearchText =>
 export function LotsPanel(props: LotsPanelProps): JSX.Element {
   const { catalogue, isGrid, show } = props
   const { lots } = catalogue
-  const filters = listLotFilters(catalogue)
   const search = useSignal('')
-  const filterName = useSignal(filters.find(({ name }) => name === show)?.name ?? '')
+  const filterName = useSignal(
+    listLotFilters(catalogue, new Set()).find(({ name }) => name === show)?.name ?? '',
+  )
   const page = useSignal(0)
   useSignalEffect(() => {
     if (search.value !== '' || filterName.value !== '') page.value = 0
   })
+
+  const { id } = catalogue.sale
+  const isBelowReserveOnly = filterName.value === belowReserveFilter
+  const below = useLive(
+    async (http) => (isBelowReserveOnly ? await apiOf(http).listBelowReserve({ id }) : undefined),
+    [id, isBelowReserveOnly],
+  )
+  const filters = listLotFilters(catalogue, new Set(below.data?.lots.map(({ lot }) => lot)))
 
   const isSearching = search.value.trim() !== ''
   const texts = useMemo(() => (isSearching ? lots.map(searchTextFor) : []), [lots, isSearching])
@@ -69,15 +81,17 @@ export function LotsPanel(props: LotsPanelProps): JSX.Element {
           />
         </ListBar>
       )}
-      {filterName.value === belowReserveFilter && found.length > 0 && (
+      {isBelowReserveOnly && found.length > 0 && (
         <div class="actions">
           <Link
-            to={{ page: 'manage', id: catalogue.sale.id, section: 'results', show: belowReserveFilter }}
+            to={{ page: 'manage', id, section: 'results', show: belowReserveFilter }}
             label={t`Top bidders and offers`}
           />
         </div>
       )}
-      {isGrid.value ? (
+      {isBelowReserveOnly && below.data === undefined ? (
+        <Loaded from={below}>{() => null}</Loaded>
+      ) : isGrid.value ? (
         <LotGrid catalogue={catalogue} found={found} page={page} onDone={closeGrid} />
       ) : (
         <>

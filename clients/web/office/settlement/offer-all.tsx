@@ -17,6 +17,7 @@ import { ActionButton, Form, TextField } from '../../base/ui/form.tsx'
 import { useOpenDialog } from '../../staff/dialog-host.tsx'
 import { explainFailure, isOutcomeUnknown } from '../../staff/failures.ts'
 import { nameBidder, readHours, type UnsoldLot } from '../../staff/offer-forms.tsx'
+import { describeOfferRefusal, explainOfferFailure } from '../../staff/offer-refusals.ts'
 import { Name } from '../../staff/parts.tsx'
 import { Figures, LotName } from '../../staff/settlement-parts.tsx'
 import { hasEnded } from '../catalogue/lot-fields.tsx'
@@ -30,6 +31,8 @@ interface PlannedOffer {
   readonly reserve: UnitPrice
   readonly currency: string
   readonly multiplier: number
+  /** The code with which the server would refuse it. */
+  readonly refusal: string | undefined
 }
 
 const computePrice = (offer: PlannedOffer): number => computeLotTotal(offer, offer.reserve)
@@ -42,8 +45,9 @@ function planOffer({ terms, top, view }: UnsoldLot): PlannedOffer[] {
   const { currency, lot, reserve, title } = terms
   if (top?.bidderId === undefined || reserve === undefined || !hasEnded(terms)) return []
 
-  const { bidderId, quantity: multiplier } = top
-  return [{ auctionId: view.id, lot, title, bidderId, name: nameBidder(top), reserve, currency, multiplier }]
+  const { bidderId, offerRefusal: refusal, quantity: multiplier } = top
+  const name = nameBidder(top)
+  return [{ auctionId: view.id, lot, title, bidderId, name, reserve, currency, multiplier, refusal }]
 }
 
 interface OfferAllProps {
@@ -56,9 +60,10 @@ interface OfferAllProps {
 export function OfferAllButton({ sale, lots, offers }: OfferAllProps): JSX.Element | null {
   const open = useOpenDialog()
   const possible = lots.flatMap(planOffer)
-  const planned = possible.filter(({ auctionId }) => findOffer(offers, auctionId) === undefined)
-  const leftOut = possible.filter((one) => !planned.includes(one)).map(({ lot }) => lot)
-  if (planned.length === 0) return null
+  const unoffered = possible.filter(({ auctionId }) => findOffer(offers, auctionId) === undefined)
+  const leftOut = possible.filter((one) => !unoffered.includes(one)).map(({ lot }) => lot)
+  const planned = unoffered.filter(({ refusal }) => refusal === undefined)
+  if (unoffered.length === 0) return null
 
   const label = t`Offer all at the reserve`
   const showDialog = (close: () => void): JSX.Element => (
@@ -67,10 +72,33 @@ export function OfferAllButton({ sale, lots, offers }: OfferAllProps): JSX.Eleme
       {leftOut.length > 0 && (
         <p class="hint">{t`These lots have had an offer, and are left out: ${leftOut.join(', ')}.`}</p>
       )}
-      <OfferAllForm sale={sale} planned={planned} onDone={close} />
+      {planned.length < unoffered.length && <RefusedOffers offers={unoffered} />}
+      {planned.length > 0 && <OfferAllForm sale={sale} planned={planned} onDone={close} />}
     </Dialog>
   )
   return <ActionButton label={label} onPress={() => open(showDialog)} />
+}
+
+function RefusedOffers({ offers }: { readonly offers: readonly PlannedOffer[] }): JSX.Element {
+  return (
+    <>
+      <p>{t`These lots cannot be offered, and are left out:`}</p>
+      <ul class="planned-offers">
+        {offers.map(
+          (offer) =>
+            offer.refusal !== undefined && (
+              <li key={offer.lot}>
+                <LotName {...offer} />
+                <span class="purchase-note">
+                  <Name name={offer.name} />
+                </span>
+                <p class="fault">{describeOfferRefusal(offer.refusal)}</p>
+              </li>
+            ),
+        )}
+      </ul>
+    </>
+  )
 }
 
 interface OfferAllFormProps {
@@ -95,7 +123,10 @@ function OfferAllForm({ sale, planned, onDone }: OfferAllFormProps): JSX.Element
   ): Promise<void> {
     const { auctionId, bidderId, multiplier: quantity } = offer
     const price = computePrice(offer)
-    if (made === undefined) await makeOffer(app.http, auctionId, { bidderId, price, quantity, expiresInMs })
+    if (made === undefined)
+      await makeOffer(app.http, auctionId, { bidderId, price, quantity, expiresInMs }).catch(
+        explainOfferFailure,
+      )
     else if (made.price !== price) throw new InputError(t`Someone else has just offered this lot.`)
     unsent.value = unsent.value.filter((one) => one !== offer)
   }

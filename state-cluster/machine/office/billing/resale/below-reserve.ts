@@ -3,9 +3,12 @@
  *
  * Source: docs/internals/spec.md RESALE10.
  */
-import { count, flag, id, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
+import { added, count, flag, id, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
+import { computeLotTotal } from '../../../../../protocol/auctions/multiplier.ts'
 import type { SaleId, SubjectId } from '../../../../../protocol/ids.ts'
+import type { UnitPrice } from '../../../../../protocol/money.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
+import type { DomainState } from '../../../core/domain.ts'
 import { listWholeSaleKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { type Auction, isUnnamed } from '../../../engine/auctions/auction.ts'
@@ -15,6 +18,7 @@ import { disclosure } from '../events.ts'
 import { holderIn } from '../view.ts'
 import { countFreeUnits } from './admission.ts'
 import { countLotUnits } from './lot-units.ts'
+import { checkOffer } from './offer-lot.ts'
 
 const topBid = message('top bid', {
   lot: id(),
@@ -25,11 +29,26 @@ const topBid = message('top bid', {
   isSecret: flag,
   /** Absent for a bid from the room without a paddle. */
   bidder: optional(message('top bidder', { bidderId: id<SubjectId>(), paddle: optional(count), disclosure })),
+  /** The code with which an offer to that bidder at the reserve would be refused, once the lot has ended. */
+  offerRefusal: added(id()),
 })
 
 function isBelowReserve(book: Book, lot: Auction): boolean {
   if (lot.format.name !== 'english' || lot.format.reserveStatus(lot) !== 'not_met') return false
   return !lot.hasEnded || (lot.status === 'passed' && countFreeUnits(book, lot) > 0)
+}
+
+function previewOffer(
+  state: DomainState,
+  book: Book,
+  lot: Auction,
+  bidderId: SubjectId,
+): { readonly offerRefusal?: string } {
+  if (!lot.hasEnded) return {}
+  const quantity = countLotUnits(book, lot)
+  const price = computeLotTotal({ multiplier: quantity }, lot.terms.reserve as UnitPrice)
+  const checked = checkOffer({ atMs: state.group.lastAtMs, state }, book, lot, { bidderId, price, quantity })
+  return checked.ok ? {} : { offerRefusal: checked.code }
 }
 
 /** Among a page of a sale's lots, those that have a bid below the reserve and can still be sold. */
@@ -54,6 +73,7 @@ export const belowReserve = readOfGroup({
         isSecret: lot.terms.hidesReserve === true && !lot.hasEnded,
         ...(!isUnnamed(highBidder) && {
           bidder: { bidderId: highBidder.id, ...holderIn(book, highBidder.id) },
+          ...previewOffer(state, book, lot, highBidder.id),
         }),
       }
     })

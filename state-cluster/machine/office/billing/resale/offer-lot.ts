@@ -84,24 +84,38 @@ const offerLotCommand = declareBookCommand('offer_lot', 274, {
   run: offerLot,
 })
 
-export function offerLot(
-  context: ApplyContext,
+type OfferTerms = Pick<OfferLot, 'bidderId' | 'isAccepted' | 'paddle' | 'price' | 'quantity' | 'replaces'> &
+  Pick<LotOffer, 'isSecond'>
+
+interface CheckedOffer {
+  readonly ok: true
+  readonly bidderId: SubjectId
+  readonly quantity: number
+  readonly charges: PurchaseCharges
+  /** The buyer's open offer for this lot. */
+  readonly open: LotOffer | undefined
+  /** The open offer has the same terms, and stays. */
+  readonly isRepeat: boolean
+}
+
+/** Makes every check of an offer, and changes nothing, so that a preview can make them too. */
+export function checkOffer(
+  { atMs, state }: Pick<ApplyContext, 'atMs' | 'state'>,
   book: Book,
-  command: OfferLot & Pick<LotOffer, 'isSecond'>,
-): Reply {
-  const { atMs, state } = context
-  const { auctionId, expiresInMs, isAccepted, isSecond, price, replaces, subject: by } = command
-  const auction = findLot(state, book, auctionId)
-  if (auction === undefined) return refuse('auction_not_found')
+  auction: Auction,
+  terms: OfferTerms,
+): CheckedOffer | Rejected {
+  const { isAccepted, price, replaces } = terms
   if (auction.status !== 'sold' && auction.status !== 'passed')
     return refuseState(auction.hasEnded ? 'cancelled' : 'not_ended')
-  const bidderId = findBuyer(book, command) ?? refuseField('bidderId')
+  const bidderId = findBuyer(book, terms) ?? refuseField('bidderId')
   if (typeof bidderId !== 'string') return bidderId
-  const quantity = command.quantity ?? countOfferedUnits(book, auction, replaces)
+
+  const quantity = terms.quantity ?? countOfferedUnits(book, auction, replaces)
   const refusal =
     (quantity === 0
       ? refuse('quantity_invalid')
-      : refuseOffered(book, auction, { ...command, bidderId, quantity })) ??
+      : refuseOffered(book, auction, { ...terms, bidderId, quantity })) ??
     refuseDeal(state, book, auction, { bidderId, price, replaces }, 'staff')
   if (refusal !== undefined) return refusal
   const charges = chargesFor(book, factsOfEndedLot(book, auction), bidderId, price)
@@ -112,9 +126,26 @@ export function offerLot(
   const open = earlier.find(
     (one) => one.bidderId === bidderId && findStatus(state, book, one, atMs) === 'open',
   )
-  const isSame = open?.price === price && open.quantity === quantity && open.replaces === replaces
-  if (isSame && !isAccepted) return replyOf(open)
-  if (earlier.length >= offersPerLotMax && !isAccepted) return refuse('limit_exceeded')
+  const isRepeat =
+    !isAccepted && open?.price === price && open.quantity === quantity && open.replaces === replaces
+  if (earlier.length >= offersPerLotMax && !isAccepted && !isRepeat) return refuse('limit_exceeded')
+  return { ok: true, bidderId, quantity, charges, open, isRepeat }
+}
+
+export function offerLot(
+  context: ApplyContext,
+  book: Book,
+  command: OfferLot & Pick<LotOffer, 'isSecond'>,
+): Reply {
+  const { atMs, state } = context
+  const { auctionId, expiresInMs, isAccepted, isSecond, price, replaces, subject: by } = command
+  const auction = findLot(state, book, auctionId)
+  if (auction === undefined) return refuse('auction_not_found')
+  const checked = checkOffer(context, book, auction, command)
+  if (!checked.ok) return checked
+
+  const { bidderId, charges, isRepeat, open, quantity } = checked
+  if (open !== undefined && isRepeat) return replyOf(open)
   if (open !== undefined) book.write(context, offerEnded, { offerId: open.offerId, status: 'withdrawn', by })
   const offerId = state.books.newId(book, 'o')
   book.write(context, offerSent, {
