@@ -350,3 +350,50 @@ test.runIf(here)('unsent lots follow their owner into a merged record', async ()
   await expect.poll(() => listLots(id)).toEqual(['1 Anvil 1'])
   await page.close()
 })
+
+test.runIf(here)('lots whose cataloguer was removed, or whose draft was deleted, reach a sale', async () => {
+  const first = await createSale()
+  const page = await browser.newPage(phone)
+  async function signIn(token: string, address: string): Promise<void> {
+    await page.goto(`${house.url}/#/sign-in/${token}`)
+    await page.waitForURL((url) => !url.hash.includes('sign-in'))
+    await page.goto(`${house.url}/#/${address}`)
+  }
+
+  await http.send('PUT', `/sales/${first.id}/staff/helper`, { jobs: ['manager'] })
+  await signIn(await tokenFor(house, 'helper', 'seller'), `manage/${first.id}/catalogue`)
+  const restoreUploads = await cutUploads(page)
+  await findButton(page, 'Add a lot').click()
+  await page.getByLabel('Opening bid').fill('5')
+  for (const title of ['Anvil', 'Bellows']) await addLot(page, title)
+  await waitForText(page, 'Waiting to send: 2 lots, 2 pictures.')
+  await findButton(page, 'Close').click()
+
+  await http.send('POST', '/tokens/revoke', { subject: 'helper', reason: 'Left' })
+  await waitForText(page, 'Lots that wait on this device: 2.')
+  await keepScreenshot(page, 'cataloguing/signed-out')
+
+  await signIn(house.operatorToken(), 'office')
+  await findButton(page, 'Add to a sale').click()
+  await expect.poll(() => page.getByLabel('Sale', { exact: true }).inputValue()).toBe(first.id)
+  await keepScreenshot(page, 'cataloguing/add-to-sale')
+  await submitDialog(page, {}, 'Add these lots')
+  await waitForText(page, 'Waiting to send: 2 lots, 2 pictures.')
+
+  // The new sale has another currency and no closing time, and its first number is taken.
+  await http.send('DELETE', `/sales/${first.id}`)
+  const second = await http.createSale({ title: 'Tokyo', draft: true, currency: 'JPY' })
+  await http.createLot(second.id, { lot: '1', title: 'Vase', openingBid: 100, durationMs: 600_000 })
+  restoreUploads()
+  await waitForText(page, 'Refused: 2.')
+  await keepScreenshot(page, 'cataloguing/sale-deleted')
+  await findButton(page, 'Add to a sale lot 1').click()
+  await page.getByLabel('Sale', { exact: true }).selectOption('Tokyo')
+  await page.getByLabel('Closes').waitFor()
+  await submitDialog(page, {}, 'Add these lots')
+
+  await expect.poll(() => listLots(second.id)).toEqual(['1 Vase 0', '2 Bellows 1', '3 Anvil 1'])
+  expect((await http.catalogue(second.id)).lots.map(({ openingBid }) => openingBid)).toEqual([100, 5, 5])
+  await waitForText(page, 'Number 1 was taken, so this is now lot 3.')
+  await page.close()
+})

@@ -19,6 +19,7 @@ import { ContactPanel, DataPanel, NotificationsPanel, UnconfirmedEmail } from '.
 import { awaitCode } from './code-prompt.tsx'
 import { endDeviceCode } from './device-code.ts'
 import { stopPush } from './push.ts'
+import { WaitingLotsNotice } from './waiting-lots.tsx'
 import { WaysIn } from './ways-in.tsx'
 import './account.css'
 import { callRoute } from '../../core/api/call.ts'
@@ -29,6 +30,7 @@ export function AccountPage(): JSX.Element {
   return (
     <section class="page page-narrow stack account">
       <h1>{identity === undefined ? t`Register or sign in` : (nameOf(identity) ?? t`Your account`)}</h1>
+      {!usesOffice(identity) && <WaitingLotsNotice />}
       {identity === undefined ? <Visitor /> : <SignedIn identity={identity} />}
       <StaffSignIn />
     </section>

@@ -4,6 +4,7 @@ import type { JSX } from 'preact'
 import type { PageFeature } from '../../../protocol/http/page-answers.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
+import { WaitingLotsNotice } from '../account/waiting-lots.tsx'
 import { isFeatureOn, serverFeatures } from '../base/features.ts'
 import { usesOffice } from '../base/identity.ts'
 import type { Route, SaleSection } from '../base/route.ts'
@@ -115,6 +116,7 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
     return (
       <section class="page stack">
         <PageHead title={t`Office`} />
+        {!usesOffice(identity) && <WaitingLotsNotice />}
         <div class="empty">
           <p>{t`You do not have access to this page. Ask the operator for a sign-in link.`}</p>
           <Link to={{ page: 'account' }} label={t`Sign in`} />

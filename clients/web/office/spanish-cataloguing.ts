@@ -35,6 +35,19 @@ export const spanish: Readonly<Record<string, string>> = {
     'Este lote se está enviando. Cámbialo en el catálogo.',
   'Someone else has unsent lots on this device: {0}. They are sent when that person opens the office here again.':
     'Otra persona tiene lotes sin enviar en este dispositivo: {0}. Se enviarán cuando vuelva a abrir aquí la oficina.',
+  'Add to a sale': 'Añadir a un remate',
+  'Add these lots': 'Añadir estos lotes',
+  'Choose a sale.': 'Elige un remate.',
+  'There is no sale whose lots you may edit. Create one, or ask a manager to sign in on this device.':
+    'No hay ningún remate cuyos lotes puedas editar. Crea uno, o pide a un responsable que inicie sesión en este dispositivo.',
+  'Discard the ticked lots ({0})? This cannot be undone.':
+    '¿Descartar los lotes marcados ({0})? No se puede deshacer.',
+  'These pictures go to the lot for which they were taken.':
+    'Estas fotos van al lote para el que se tomaron.',
+  'This lot is not finished, and waits until you continue it.':
+    'Este lote está sin terminar, y espera hasta que lo continúes.',
+  'This lot may have arrived in its first sale already.':
+    'Puede que este lote ya haya llegado a su primer remate.',
   'Only staff see lots until you publish.': 'Los lotes están ocultos hasta publicar.',
   'Bidders see each lot as soon as it is sent.': 'Cada lote es público en cuanto se envía.',
   'Save and close': 'Guardar y cerrar',

@@ -1,9 +1,11 @@
 /** Converts a lot to the text of its fields, and edited fields to a request. The lot form and the table both use this. */
 
 import { detailsOf, type LotImage } from '../../../../protocol/auctions/lot-details.ts'
+import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
 import { itemLengthMax, tagLengthMax, tagsPerAuctionMax } from '../../../../protocol/limits.ts'
 import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
 import { isLotNumber, nextLotNumber } from '../../../../protocol/sales/lots.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { amountText } from '../../../core/amounts.ts'
 import {
   listStoredIn,
@@ -187,6 +189,24 @@ export function readLotChanges(terms: StaffTermsBody, changes: Partial<LotValues
     patch['private'] = fields.length === 0 ? null : Object.fromEntries(fields)
   }
   return patch
+}
+
+export const createBlank = ({ currency }: SaleBody): StaffTermsBody => ({
+  lot: '',
+  title: '',
+  tags: [],
+  openingBid: 0,
+  currency,
+  format: 'english',
+  version: 1,
+  status: 'scheduled',
+  hasBids: false,
+})
+
+/** Returns the request for a new lot, without its pictures. Throws a `FieldError` for the first wrong field. */
+export function readNewLot(sale: SaleBody, values: Omit<LotValues, 'images'>): HttpRequestOf<'createLot'> {
+  const fields = Object.entries(readLotChanges(createBlank(sale), { ...values, images: [] }))
+  return Object.fromEntries(fields.filter(([, value]) => value !== null)) as HttpRequestOf<'createLot'>
 }
 
 function readTags(text: string): readonly string[] {

@@ -11,13 +11,14 @@ import type { LotImage } from '../../../../../protocol/auctions/lot-details.ts'
 import type { HttpRequestOf } from '../../../../../protocol/http/http-bodies.ts'
 import type { AuctionId, RequestId, SaleId } from '../../../../../protocol/ids.ts'
 import { newId } from '../../../../core/index.ts'
+import { saveWaitingCount } from '../../../account/waiting-lots.tsx'
 import { localStore } from '../../../base/storage.ts'
 import type { ScaledPicture } from '../../picture-upload.ts'
 import type { NewLotValues } from '../lot-values.ts'
 
 interface Entry {
   readonly id: string
-  /** Only this person sees the entry, and only their session sends it. */
+  /** Only this person's session sends the entry. Other staff must take it over first. */
   readonly ownerId: string
   /** Epoch ms. Entries are sent in this order. */
   readonly savedAt: number
@@ -140,9 +141,14 @@ function runInTurn<Result>(work: () => Promise<Result>): Promise<Result> {
   return result
 }
 
+function setStored(entries: readonly Unsent[]): void {
+  stored.value = entries
+  saveWaitingCount(entries.filter(({ state }) => state !== 'sent').length)
+}
+
 export function reloadEntries(): Promise<void> {
   return runInTurn(async () => {
-    stored.value = await transact<Unsent[]>('entries', (store) => store.getAll()).catch(() => stored.value)
+    await transact<Unsent[]>('entries', (store) => store.getAll()).then(setStored, () => undefined)
   })
 }
 
@@ -165,7 +171,7 @@ async function write(id: string, next: Unsent | undefined, seen?: Unsent): Promi
       return request
     })
     const isWritten = wasInMemory || isSeen(found)
-    stored.value = stored.value.filter((one) => one.id !== id).concat((isWritten ? entry : found) ?? [])
+    setStored(stored.value.filter((one) => one.id !== id).concat((isWritten ? entry : found) ?? []))
     if (!isWritten) return false
     // The other tabs get a `storage` event.
     if (entry?.state !== 'draft' || found?.state !== 'draft') localStore.setItem(storeName, newId())

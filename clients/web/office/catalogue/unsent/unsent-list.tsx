@@ -5,6 +5,7 @@ import { t } from '../../../base/text.ts'
 import { useApp } from '../../../base/ui/app-context.ts'
 import { LotName, RowButton } from '../../../staff/settlement-parts.tsx'
 import { findPreview } from '../picture-list.tsx'
+import { AddToSaleButton } from './add-to-sale.tsx'
 import { useSender } from './sender.ts'
 import {
   isOnlyInMemory,
@@ -111,6 +112,21 @@ function UnsentRow({
     await replaceEntry(entry, { ...entry, state: 'waiting', note: undefined })
     void sender.send()
   }
+  /** This lot first, and then the others of its sale that are stuck for the same reason. */
+  const listAlike = ({ saleId }: UnsentLot): Unsent[] => [
+    entry,
+    ...sender.entries.value.filter(
+      (one) =>
+        one !== entry &&
+        one.kind === 'lot' &&
+        one.saleId === saleId &&
+        one.state === state &&
+        one.note === note,
+    ),
+  ]
+  // The open form's sale exists, and no second dialog opens above the form.
+  const mayMove =
+    entry.kind === 'lot' && (state === 'refused' || state === 'draft') && sender.openId.value === undefined
   const button = (label: string, onPress: () => unknown): JSX.Element => (
     <RowButton label={label} about={t`lot ${lot}`} onPress={onPress} />
   )
@@ -128,6 +144,7 @@ function UnsentRow({
           entry.kind === 'lot' &&
           button(state === 'draft' ? t`Continue` : t`Edit`, () => onEdit(entry))}
         {state === 'refused' && button(t`Try again`, retry)}
+        {mayMove && <AddToSaleButton entries={listAlike(entry)} about={t`lot ${lot}`} />}
         {!mayHaveArrived && button(t`Discard`, discard)}
       </div>
     </li>
