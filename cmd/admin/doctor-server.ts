@@ -1,6 +1,7 @@
 /** The doctor's checks that need an operator's token: those of "Ready for guests?", drill mode, the cluster, incidents and refunds. */
 
 import { describeDrill, type Io, Target } from '../../clients/cli/index.ts'
+import { longInterruptionMs } from '../../protocol/auctions/recovery.ts'
 import type { ServersBody } from '../../protocol/http/page-answers.ts'
 import type { SimulatedLotsBody } from '../../protocol/office/after-sale.ts'
 import { type ClearingBody, describeClearing } from '../../protocol/office/billing/clearing.ts'
@@ -87,6 +88,7 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     ...judgeDrill(backup?.drill),
     ...judgeClearing(clearing),
     ...(failed.has('/house/servers') ? [clusterUnknown] : judgeCluster(servers?.cluster, checks)),
+    ...(servers?.groups ?? []).flatMap(({ unreachableSales = [] }) => unreachableSales.map(judgeUnreachable)),
     ...(open?.incidents ?? []).map(judgeIncident),
     ...(unfinished?.work ?? []).map(judgeWork),
     ...(unsent?.refunds ?? []).map(judgeUnsentRefund),
@@ -132,6 +134,12 @@ function judgeCluster(view: ClusterView | undefined, checks: readonly Finding[])
   if (last !== undefined)
     findings.push({ name: 'failover', state: 'well', text: `${last.ago}: ${last.text}` })
   return findings.map((one) => ({ ...one, text: one.text.replace(/\p{C}/gu, '') }))
+}
+
+function judgeUnreachable({ saleId, since }: { readonly saleId: string; readonly since: number }): Finding {
+  const loss = `the sale ${saleId} is held: it lost its bidders at ${new Date(since).toISOString()}, and no visitor has reached a server since`
+  const end = `If nobody comes by ${new Date(since + longInterruptionMs).toISOString()}, its timed lots move to a later day`
+  return { name: 'unreachable', state: 'fault', text: `${loss}. Check your proxy and your network. ${end}` }
 }
 
 function judgeWork({ id, kind, personId, saleId, startedAt }: UnfinishedWork): Finding {

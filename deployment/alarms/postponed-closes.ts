@@ -19,7 +19,7 @@ const words = {
     gap: (from: string, until: string) => `Bidding was interrupted from ${from} until ${until}.`,
     unreachable: 'The server was running, but no visitor reached it. Check your proxy and your network.',
     lots: (count: number) =>
-      `Lots that now close on a later day, at the same time: ${count}. Bidding is open. You can choose an earlier close in the office. Bidders get a message after 15 minutes, or as soon as you choose.`,
+      `Lots that now close on a later day: ${count}. Bidding is open. The office shows the new closing times, and lets you choose an earlier close. Bidders get a message after 15 minutes, or as soon as you choose.`,
     singles: (count: number) =>
       `Single items that now close on a later day: ${count}. Their bidders get a message now.`,
     pickup: ({ collection, title }: Pickup) =>
@@ -32,7 +32,7 @@ const words = {
       `Las pujas estuvieron interrumpidas desde el ${from} hasta el ${until}.`,
     unreachable: 'El servidor funcionaba, pero no le llegó ningún visitante. Revisa el proxy y la red.',
     lots: (count: number) =>
-      `Lotes que ahora cierran otro día, a la misma hora: ${count}. Se puede pujar. Puedes adelantar el cierre en la oficina. Los postores reciben un aviso a los 15 minutos, o en cuanto elijas.`,
+      `Lotes que ahora cierran otro día: ${count}. Se puede pujar. En la oficina puedes ver las nuevas horas y adelantar el cierre. Los postores reciben un aviso a los 15 minutos, o en cuanto elijas.`,
     singles: (count: number) =>
       `Artículos sueltos que ahora cierran otro día: ${count}. Sus postores reciben un aviso ahora.`,
     pickup: ({ collection, title }: Pickup) =>

@@ -7,7 +7,7 @@ import { z } from 'zod'
 import { contactDetails } from '../auctions/buyers.ts'
 import { contactFields } from '../office/organisation.ts'
 import { clusterView } from '../operating/cluster-view.ts'
-import { count, instantMs, list, subjectId } from '../values/fields.ts'
+import { count, instantMs, list, saleId, subjectId } from '../values/fields.ts'
 
 export const pictureStored = z.strictObject({
   url: z.string().describe('A path on this server, for `item.images`'),
@@ -105,6 +105,9 @@ export const serversBody = z.strictObject({
       group: count,
       ready: z.boolean().describe('Whether its leader is reachable; if not, `servers` is empty'),
       servers: list(z.strictObject({ id: z.string(), status: z.string(), auctions: count })),
+      unreachableSales: list(z.strictObject({ saleId, since: instantMs }))
+        .exactOptional()
+        .describe('The sales that are held because they lost their bidders, and no visitor has come since'),
     }),
   ),
   cluster: clusterView.exactOptional().describe('Absent while a state node runs an older version'),

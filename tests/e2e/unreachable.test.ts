@@ -54,7 +54,10 @@ test('FAIR20 probes and the operator’s commands leave a sale waiting, and one 
     const text = await (await fetch(`${house.url}/metrics`, { headers })).text()
     return Number(new RegExp(`^martillo_server_${name} (\\d+)`, 'm').exec(text)?.[1])
   }
-  await Promise.all([fetch(`${house.url}/readyz`), operator.auction(auctionId), martillo(['doctor'], env)])
+  await Promise.all([fetch(`${house.url}/readyz`), operator.auction(auctionId)])
+  expect((await martillo(['doctor'], env)).stdout).toMatch(
+    new RegExp(`^FAIL +unreachable +the sale ${id} is held`, 'm'),
+  )
   succeeded(await martillo(['sale', 'list'], { MARTILLO_URL: house.url }))
   const heartbeats = await readMetric('conducts_total')
   await expect.poll(() => readMetric('conducts_total'), waiting).toBeGreaterThan(heartbeats + 1)

@@ -65,13 +65,17 @@ export function pageHandlers({ admission, catalogues, clock, config, members, wa
     },
     listServers: async ({ cluster }) => {
       const groups = cluster.status().groups.map(async ({ groupId, ready }) => {
-        const known = ready ? (await readOwnersIfAble(cluster, groupId)).servers : []
-        const servers = known.map(({ auctions, serverId, standing }) => ({
+        const owners = ready ? await readOwnersIfAble(cluster, groupId) : undefined
+        const servers = (owners?.servers ?? []).map(({ auctions, serverId, standing }) => ({
           id: serverId,
           status: standing,
           auctions,
         }))
-        return { group: groupId, ready, servers }
+        const unreachableSales = owners?.unreachableSales?.map(({ saleId, sinceMs }) => ({
+          saleId,
+          since: sinceMs,
+        }))
+        return { group: groupId, ready, servers, ...(unreachableSales && { unreachableSales }) }
       })
       const [listed, processes, machines] = await Promise.all([
         Promise.all(groups),
