@@ -5,7 +5,8 @@ import { useLayoutEffect } from 'preact/hooks'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { lotIdOf } from '../../../../protocol/sales/lots.ts'
 import { newId } from '../../../core/index.ts'
-import { InputError, ifMissing } from '../../base/errors.ts'
+import { ifMissing } from '../../base/buyer-panels.ts'
+import { InputError } from '../../base/errors.ts'
 import { sessionStore } from '../../base/storage.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -15,8 +16,9 @@ import { loadOutline, type SaleOutline } from '../../staff/lot-outline.ts'
 import { type Register, useRegister } from './consignor-field.tsx'
 import { EditDialog } from './form-parts.tsx'
 import { NewLotForm } from './new-lot-form.tsx'
+import { OthersLotsNotice } from './unsent/add-to-sale.tsx'
 import { useSender } from './unsent/sender.ts'
-import { putEntry, releasePictures, type UnsentLot, unsentEntries } from './unsent/store.ts'
+import { putEntry, releasePictures, type UnsentLot } from './unsent/store.ts'
 import { StorageWarning, takeForEditing, UnsentList } from './unsent/unsent-list.tsx'
 import { loadDefaultZone, type SaleProps } from './with-catalogue.tsx'
 import './new-lot.css'
@@ -84,7 +86,6 @@ export function UnsentNotice(): JSX.Element | null {
   }
 
   const entries = sender.entries.value
-  const others = unsentEntries.value.filter((one) => one.state === 'waiting' && !entries.includes(one))
   return (
     <>
       {entries.length > 0 && (
@@ -95,9 +96,7 @@ export function UnsentNotice(): JSX.Element | null {
         />
       )}
       <StorageWarning />
-      {others.length > 0 && (
-        <p class="office-warning">{t`Someone else has unsent lots on this device: ${others.length}. They are sent when that person opens the office here again.`}</p>
-      )}
+      <OthersLotsNotice />
     </>
   )
 }

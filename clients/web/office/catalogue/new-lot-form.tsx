@@ -2,10 +2,7 @@
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
-import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
 import { isLotNumber, nextLotNumber } from '../../../../protocol/sales/lots.ts'
-import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { findTraits } from '../../../../protocol/sales/sale-kinds.ts'
 import { isFeatureOn } from '../../base/features.ts'
 import { isCharity } from '../../base/organisation.ts'
@@ -23,13 +20,14 @@ import { ClosesWithField } from './closes-with.tsx'
 import { ConsignorField, type Register } from './consignor-field.tsx'
 import { ClosingField, FirstFields, FurtherFields, PrivateFields, SectionField } from './lot-fields.tsx'
 import {
+  createBlank,
   describeTakenNumber,
   findFreeNumber,
   formatLot,
   type NewLotValues,
   readClosing,
-  readLotChanges,
   readLotNumber,
+  readNewLot,
 } from './lot-values.ts'
 import { CameraRow, PictureOrder, usePictures } from './picture-list.tsx'
 import { keepPicture } from './unsent/pictures.ts'
@@ -49,18 +47,6 @@ interface NewLotProps {
   readonly unsaved: Bound<boolean>
   readonly onSave: (entry: UnsentLot, isLast: boolean) => Promise<void>
 }
-
-const createBlank = ({ currency }: SaleBody): StaffTermsBody => ({
-  lot: '',
-  title: '',
-  tags: [],
-  openingBid: 0,
-  currency,
-  format: 'english',
-  version: 1,
-  status: 'scheduled',
-  hasBids: false,
-})
 
 /** The next lot starts with these. None of them is folded away, so none is copied unseen. */
 function pickCarried(
@@ -106,10 +92,7 @@ function readRequest(
     unsent.some((one) => one.lot === lot && one.state === 'waiting')
   if (isTaken) throw new FieldError('lot', describeTakenNumber(lot))
 
-  const fields = Object.entries(readLotChanges(createBlank(sale), { ...values, images: [] }))
-  const request = Object.fromEntries(
-    fields.filter(([, value]) => value !== null),
-  ) as HttpRequestOf<'createLot'>
+  const request = readNewLot(sale, values)
   const hasOwnClose = needsLotTimes(sale) && !values.section
   const closesAt = hasOwnClose ? readClosing(values.closesAt, zone, sale.opensAt ?? 0, nowMs) : undefined
   return { lot, title: request.title, request, closesAt }

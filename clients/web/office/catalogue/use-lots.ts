@@ -14,10 +14,7 @@ export function useLots(start: CatalogueStart, count: number): Load<readonly Lot
   const isEnough = (one: CatalogueStart | undefined): boolean =>
     one?.sale.id === id && (one.isWhole || one.firstLots.length >= count)
 
-  const needsMore = !isEnough(start)
-  const more = useLive(
-    async (http) => (needsMore ? await loadCatalogueStart(http, id, count) : undefined),
-    [id, needsMore && count],
-  )
+  // Both loads share their reads. This one also runs while `start` is enough, so that the list stays when the sale outgrows it.
+  const more = useLive((http) => loadCatalogueStart(http, id, count), [id, count])
   return { data: [start, more.data].find(isEnough)?.firstLots, error: more.error }
 }
