@@ -3,6 +3,8 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { once } from 'node:events'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { WebSocket } from 'ws'
+import { systemClock } from '../../../lib/runtime/clock.ts'
+import { keys } from '../../../state-cluster/engine.ts'
 import type { Cluster } from '../../../state-cluster/index.ts'
 import { Dependencies } from '../dependencies.ts'
 import { AccessServer, type Caller } from '../dispatch/testing/access-server.ts'
@@ -18,6 +20,8 @@ const sockets: WebSocket[] = []
 const pushed: string[] = []
 let registry: ReadRegistry
 let reads: LiveRead[]
+/** A draft whose lots close by its schedule, so that nothing in their previews follows the clock. */
+let datedDraftId: string
 
 /** These handlers use a cache or a background job's records, and name the keys themselves. */
 const withOwnKeys = new Set([
@@ -65,13 +69,26 @@ async function findMisses(): Promise<string[]> {
   return missed
 }
 
+async function createDatedDraft(): Promise<string> {
+  const terms = { title: 'Barn sale', draft: true, closesAt: Date.now() + 86_400_000 }
+  const { id } = await server.arrange('operator', '/sales', terms)
+  await server.arrange('operator', `/sales/${id}/lots`, { lot: '1', title: 'An anvil', openingBid: 500 })
+  return String(id)
+}
+
 beforeAll(async () => {
   vi.spyOn(ReadAudit.prototype, 'start').mockReturnValue()
   const open = vi.spyOn(ReadRegistry.prototype, 'open')
   await server.start()
 
   await scene.draftLot()
-  const paths = [`/sales/${await scene.draft()}/lots`, `/sales/${await scene.draft()}/catalogue`]
+  datedDraftId = await createDatedDraft()
+  const paths = [await scene.draft(), datedDraftId].flatMap((id) => [
+    `/auctions/${id}:1`,
+    `/sales/${id}/lots`,
+    `/sales/${id}/catalogue`,
+    `/sales/${id}/catalogue?outline=true`,
+  ])
   for (const { build, operation } of rows) {
     if (operation.method !== 'GET' || operation.live?.pollMs !== undefined) continue
     // A few reads need a sale that is over, and get one of their own.
@@ -135,6 +152,44 @@ test("FRESH2 handlers read through their call's cluster, unless they name a cach
   vi.restoreAllMocks()
 
   expect([...bypassing].filter((name) => !withOwnKeys.has(name))).toEqual([])
+})
+
+/** Computes each read that has not declared that it may change within `ms`, and returns its body. */
+async function computeSteadyReads(ms: number): Promise<Map<LiveRead, string>> {
+  const bodies = new Map<LiveRead, string>()
+  for (const read of reads) {
+    const [reader] = read.readers
+    if (reader === undefined) continue
+
+    const dependencies = new Dependencies()
+    const { body } = await read.definition.compute(reader.session, dependencies)
+    // A preview declares the clock for the sake of lots with a duration.
+    const followsClock = dependencies.keys.has(keys.moment) && !read.definition.key.includes(datedDraftId)
+    if (!followsClock && dependencies.validForMs > ms) bodies.set(read, body)
+  }
+  return bodies
+}
+
+test('FRESH2 time alone changes no read, unless the read declares it', { timeout: 300_000 }, async () => {
+  const stepMs = 61_000
+  let aheadMs = 0
+  // The clock stays ahead for the remaining tests, because the log's time cannot go back.
+  vi.spyOn(systemClock, 'nowMs').mockImplementation(() => Date.now() + aheadMs)
+
+  // Background work may disturb one attempt.
+  await vi.waitFor(
+    async () => {
+      const before = await computeSteadyReads(2 * stepMs)
+      aheadMs += stepMs
+      server.cluster.state.group.lastAtMs = systemClock.nowMs()
+      const after = await computeSteadyReads(0)
+
+      const changed = [...before].filter(([read, body]) => after.get(read) !== body)
+      expect(changed.map(([{ definition }]) => definition.name)).toEqual([])
+      expect(before.size).toBeGreaterThan(150)
+    },
+    { timeout: 30_000, interval: 5_000 },
+  )
 })
 
 /** These would end the readers' sockets. */
