@@ -45,7 +45,7 @@ function parseBody(status: number, text: string): unknown {
   return status < 300 ? read.value : new ProblemError(read.value as Problem)
 }
 
-const applyPatch = (text: string, patch: string): string =>
+export const applyPatch = (text: string, patch: string): string =>
   (JSON.parse(patch) as (string | [from: number, to: number])[])
     .map((step) => (typeof step === 'string' ? step : text.slice(...step)))
     .join('')

@@ -97,6 +97,25 @@ test('FRESH1 a live read gets its first response, then each different one, until
   expect(client.all('read_changed')).toHaveLength(1)
 })
 
+test('FRESH12 staff who accept patches get only the changed row, also after a reconnect', async () => {
+  const token = house.operatorToken
+  const path = `${sale}/catalogue?limit=3`
+  const patched = await connect(token)
+  const plain = await connect(token)
+  const first = await readLive(patched, path, { acceptsPatches: true })
+  await readLive(plain, path)
+
+  await send(`PATCH /auctions/${saleId}:2`, { title: 'Viola' })
+  const whole = await findPush(plain, 'Viola')
+  const patch = await findPush(patched, 'Viola')
+  expect(whole).not.toHaveProperty('isPatch')
+  expect(patch).toMatchObject({ isPatch: true, version: whole['version'] })
+  expect(patch['body']).not.toContain('Violin')
+
+  const again = await readLive(await connect(token), path, { acceptsPatches: true, version: first['version'] })
+  expect(again).toMatchObject({ isPatch: true, body: patch['body'] })
+})
+
 test('FRESH1 a read that is refused stays live', async () => {
   const token = await house.tokenFor('latecomer', 'bidder')
   const client = await connect(token)

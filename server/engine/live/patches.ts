@@ -2,7 +2,7 @@
  * Describes a response by how it differs from one that the client has, so that a long list costs the rows that changed.
  *
  * A body is cut between the items of its outermost lists. Only the hashes of those pieces are kept, and they outlast the
- * socket, so a client that reconnects gets a patch too. Source: docs/reference/websocket.md, "Patches"; spec FRESH12.
+ * socket, so a client that reconnects gets a patch too. Source: docs/reference/websocket.md, "Live reads"; spec FRESH12.
  */
 import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'

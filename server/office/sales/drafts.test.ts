@@ -142,6 +142,20 @@ describe('drafts over HTTP', () => {
     expect((await get(`/auctions/${id}:2A/terms`, seller)).status).toBe(404)
   })
 
+  test('an outline has every number and each consignor once, whatever the limit', async () => {
+    const from = (consignor: string) => ({ private: { consignor } })
+    const id = await newSale({}, { 1: from('Dee'), 2: from('Dee'), 10: from('Eve'), '2A': {} })
+    await post(`/auctions/${id}:2/cancel`, seller)
+    const path = `/sales/${id}/catalogue?outline=true&limit=1`
+
+    expect((await get(path, seller)).body).toEqual({
+      lots: [],
+      outline: { numbers: ['1', '2', '2A', '10'], withdrawn: ['2'], consignors: ['Dee', 'Eve'], sections: [] },
+      showsReserves: true,
+    })
+    expect((await get(path, ann)).status).toBe(403)
+  })
+
   test('a publication that cannot succeed says why and changes nothing', async () => {
     const id = await newSale(
       { draft: true },

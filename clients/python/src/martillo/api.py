@@ -223,9 +223,9 @@ class Api:
         """Deletes a lot of a draft sale."""
         return cast(None, await self._house.request("DELETE", path_of("sales", id, "lots", lot), result="none", key=idempotency_key, headers=headers))
 
-    async def list_catalogue(self, id: str, *, after: str | None = None, limit: int | None = None) -> models.CatalogueBody:
+    async def list_catalogue(self, id: str, *, after: str | None = None, limit: int | None = None, outline: Literal['true'] | None = None) -> models.CatalogueBody:
         """Lists the lots of a sale for its staff, with their terms and private fields."""
-        return cast(models.CatalogueBody, await self._house.request("GET", path_of("sales", id, "catalogue"), result="json", query={"after": after, "limit": limit}))
+        return cast(models.CatalogueBody, await self._house.request("GET", path_of("sales", id, "catalogue"), result="json", query={"after": after, "limit": limit, "outline": outline}))
 
     async def show_terms(self, id: str) -> models.StaffTermsBody:
         """Returns the terms and private fields of one lot or auction, for its staff."""

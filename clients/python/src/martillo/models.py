@@ -833,8 +833,21 @@ _CatalogueBody_lots = TypedDict("_CatalogueBody_lots", {
     "hasBids": "bool",
 })
 
+_CatalogueBody_outline_sections = TypedDict("_CatalogueBody_outline_sections", {
+    "id": "str",
+    "lots": "int",
+})
+
+_CatalogueBody_outline = TypedDict("_CatalogueBody_outline", {
+    "numbers": "list[str]",
+    "withdrawn": "list[str]",
+    "consignors": "list[str]",
+    "sections": "list[_CatalogueBody_outline_sections]",
+})
+
 CatalogueBody = TypedDict("CatalogueBody", {
     "lots": "list[_CatalogueBody_lots]",
+    "outline": "NotRequired[_CatalogueBody_outline]",
     "showsReserves": "bool",
     "next": "NotRequired[str]",
 })
@@ -1584,6 +1597,7 @@ _BelowReserveBody_lots = TypedDict("_BelowReserveBody_lots", {
     "name": "NotRequired[str]",
     "email": "NotRequired[str]",
     "phone": "NotRequired[str]",
+    "offerRefusal": "NotRequired[str]",
 })
 
 BelowReserveBody = TypedDict("BelowReserveBody", {
@@ -3615,10 +3629,16 @@ _ServersBody_groups_servers = TypedDict("_ServersBody_groups_servers", {
     "auctions": "int",
 })
 
+_ServersBody_groups_unreachableSales = TypedDict("_ServersBody_groups_unreachableSales", {
+    "saleId": "str",
+    "since": "int",
+})
+
 _ServersBody_groups = TypedDict("_ServersBody_groups", {
     "group": "int",
     "ready": "bool",
     "servers": "list[_ServersBody_groups_servers]",
+    "unreachableSales": "NotRequired[list[_ServersBody_groups_unreachableSales]]",
 })
 
 _ServersBody_cluster_spare = TypedDict("_ServersBody_cluster_spare", {
