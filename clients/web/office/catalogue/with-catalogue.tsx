@@ -31,13 +31,21 @@ export interface CatalogueProps extends SaleProps {
 
 interface WithCatalogueProps {
   readonly saleId: SaleId
+  /** For a page that shows nothing of a draft's lots. It then gets none, and does not follow them. */
+  readonly omitsDraftLots?: boolean
   readonly children: (props: CatalogueProps) => ComponentChildren
 }
 
-export function WithCatalogue({ saleId, children }: WithCatalogueProps): JSX.Element {
+async function loadPublishedLots(http: HouseHttp, saleId: SaleId): Promise<Catalogue> {
+  const sale = await http.sale(saleId)
+  return sale.draft ? { sale, lots: [], showsReserves: false } : await loadCatalogue(http, saleId)
+}
+
+export function WithCatalogue({ saleId, omitsDraftLots, children }: WithCatalogueProps): JSX.Element {
   const { identity } = useApp()
+  const loadLots = omitsDraftLots ? loadPublishedLots : loadCatalogue
   const load = useLive(
-    (http) => Promise.all([loadCatalogue(http, saleId), loadDefaultZone(http, identity)]),
+    (http) => Promise.all([loadLots(http, saleId), loadDefaultZone(http, identity)]),
     [saleId],
   )
   return (

@@ -31,7 +31,11 @@ import { routeToSalePage, SaleFrame } from '../frame/sale-frame.tsx'
 const lotsShown = 5
 
 export function EveningPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
-  return <WithCatalogue saleId={saleId}>{(props) => <Evening {...props} />}</WithCatalogue>
+  return (
+    <WithCatalogue saleId={saleId} omitsDraftLots>
+      {(props) => <Evening {...props} />}
+    </WithCatalogue>
+  )
 }
 
 function Evening(props: CatalogueProps): JSX.Element {

@@ -16,7 +16,7 @@ interface ResultsPageProps {
 
 export function ResultsPage({ saleId, show }: ResultsPageProps): JSX.Element {
   return (
-    <WithCatalogue saleId={saleId}>
+    <WithCatalogue saleId={saleId} omitsDraftLots>
       {(props) => {
         const { sale } = props.catalogue
         const beside = !sale.draft && !findTraits(sale).isFundraiser && (
