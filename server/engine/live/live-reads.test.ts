@@ -112,7 +112,10 @@ test('FRESH12 staff who accept patches get only the changed row, also after a re
   expect(patch).toMatchObject({ isPatch: true, version: whole['version'] })
   expect(patch['body']).not.toContain('Violin')
 
-  const again = await readLive(await connect(token), path, { acceptsPatches: true, version: first['version'] })
+  const again = await readLive(await connect(token), path, {
+    acceptsPatches: true,
+    version: first['version'],
+  })
   expect(again).toMatchObject({ isPatch: true, body: patch['body'] })
 })
 

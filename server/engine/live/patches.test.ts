@@ -12,7 +12,11 @@ const respond = (version: string, value: unknown): ReadResponse => ({
 })
 
 const listRows = (count: number): object[] =>
-  Array.from({ length: count }, (_, at) => ({ lot: String(at), title: `Oak "table", [${at}]`, tags: ['a', 'b'] }))
+  Array.from({ length: count }, (_, at) => ({
+    lot: String(at),
+    title: `Oak "table", [${at}]`,
+    tags: ['a', 'b'],
+  }))
 
 test('FRESH12 a patch turns the known body into the new one', () => {
   const rows = fc.array(fc.oneof(fc.jsonValue(), fc.constantFrom('\\', '"],[', '🎻', ...listRows(5))))

@@ -150,7 +150,12 @@ describe('drafts over HTTP', () => {
 
     expect((await get(path, seller)).body).toEqual({
       lots: [],
-      outline: { numbers: ['1', '2', '2A', '10'], withdrawn: ['2'], consignors: ['Dee', 'Eve'], sections: [] },
+      outline: {
+        numbers: ['1', '2', '2A', '10'],
+        withdrawn: ['2'],
+        consignors: ['Dee', 'Eve'],
+        sections: [],
+      },
       showsReserves: true,
     })
     expect((await get(path, ann)).status).toBe(403)

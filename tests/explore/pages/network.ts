@@ -15,6 +15,8 @@ const hang = (): Promise<never> => new Promise(() => {})
 
 export class Network {
   readCount = 0
+  /** Counts the responses to reads, over HTTP and over the socket, by path. */
+  readonly receivedBytes = new Map<string, number>()
   /** The read that met the mishap. */
   struckPath: string | undefined
   readonly #server: { readonly url: string }
@@ -72,10 +74,15 @@ export class Network {
     try {
       const response = await fetch(this.#server.url + path, request)
       const body = await response.arrayBuffer()
+      this.#countBytes(path, body.byteLength)
       return new Response(body.byteLength === 0 ? null : body, response)
     } finally {
       this.#requestsInFlight--
     }
+  }
+
+  #countBytes(path: string, count: number): void {
+    this.receivedBytes.set(path, (this.receivedBytes.get(path) ?? 0) + count)
   }
 
   #countRead(path: string): Mishap['kind'] | undefined {
@@ -89,6 +96,7 @@ export class Network {
     const { pathname, search } = new URL(address)
     const socket = new WebSocket(this.#server.url.replace('http', 'ws') + pathname + search, subprotocols)
     const awaited = new Set<unknown>(['hello'])
+    const readPaths = new Map<unknown, string>()
     this.#sockets.set(socket, awaited)
 
     let delayedId: unknown
@@ -106,6 +114,7 @@ export class Network {
       }
       if (mishap === 'delay') delayedId = id
       if (id !== undefined) awaited.add(id)
+      if (type === 'read') readPaths.set(id, path)
       return true
     }
     const page: Json = {
@@ -126,7 +135,11 @@ export class Network {
     })
     socket.on('message', (bytes) => {
       const data = String(bytes)
-      for (const { replyTo, type } of [JSON.parse(data)].flat()) {
+      for (const frame of [JSON.parse(data)].flat()) {
+        const { readId, replyTo, type } = frame
+        const path = readPaths.get(readId ?? replyTo)
+        if (path !== undefined) this.#countBytes(path, Buffer.byteLength(JSON.stringify(frame)))
+
         awaited.delete(replyTo ?? type)
         if (delayedId !== undefined && replyTo === delayedId)
           arrivals = new Promise((resolve) => this.#held.push(resolve))
