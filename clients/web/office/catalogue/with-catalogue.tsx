@@ -1,6 +1,7 @@
 /** Loads a sale with its lots for a page, and keeps them up to date. */
 import type { ComponentChildren, JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import type { App } from '../../base/app.ts'
 import { zoneName } from '../../base/local-moment.ts'
@@ -18,20 +19,33 @@ export async function loadDefaultZone(http: HouseHttp, identity: App['identity']
   return timeZone === 'UTC' ? zoneName() : timeZone
 }
 
-export interface CatalogueProps {
-  readonly catalogue: Catalogue
+/** For a part that needs none of the lots. */
+export interface SaleProps {
+  readonly catalogue: { readonly sale: SaleBody }
   readonly zone: string
+}
+
+export interface CatalogueProps extends SaleProps {
+  readonly catalogue: Catalogue
 }
 
 interface WithCatalogueProps {
   readonly saleId: SaleId
+  /** For a page that shows nothing of a draft's lots. It then gets none, and does not follow them. */
+  readonly omitsDraftLots?: boolean
   readonly children: (props: CatalogueProps) => ComponentChildren
 }
 
-export function WithCatalogue({ saleId, children }: WithCatalogueProps): JSX.Element {
+async function loadPublishedLots(http: HouseHttp, saleId: SaleId): Promise<Catalogue> {
+  const sale = await http.sale(saleId)
+  return sale.draft ? { sale, lots: [], showsReserves: false } : await loadCatalogue(http, saleId)
+}
+
+export function WithCatalogue({ saleId, omitsDraftLots, children }: WithCatalogueProps): JSX.Element {
   const { identity } = useApp()
+  const loadLots = omitsDraftLots ? loadPublishedLots : loadCatalogue
   const load = useLive(
-    (http) => Promise.all([loadCatalogue(http, saleId), loadDefaultZone(http, identity)]),
+    (http) => Promise.all([loadLots(http, saleId), loadDefaultZone(http, identity)]),
     [saleId],
   )
   return (
@@ -47,7 +61,7 @@ export type CatalogueDialogProps = CatalogueProps & SnapshotControls
 export function useCatalogueDialog({
   catalogue: { sale },
   zone,
-}: CatalogueProps): (render: (props: CatalogueDialogProps) => JSX.Element) => Promise<void> {
+}: SaleProps): (render: (props: CatalogueDialogProps) => JSX.Element) => Promise<void> {
   const { http } = useApp()
   const open = useSnapshotDialog(() => loadCatalogue(http, sale.id))
   return (render) => open((catalogue, controls) => render({ catalogue, zone, ...controls }))
