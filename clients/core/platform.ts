@@ -6,6 +6,7 @@
  */
 
 import { Demand } from './connection/demand.ts'
+import { explainFailedAttempts } from './connection/failed-attempts.ts'
 import type { TokenSource } from './connection/tokens.ts'
 import { type WebSocketClass, webSocketTransport } from './connection/websocket-transport.ts'
 import { ClientError, ProblemError } from './errors.ts'
@@ -115,7 +116,12 @@ export interface ConnectHttpOptions {
 
 export interface ConnectOptions
   extends ConnectHttpOptions,
-    Partial<Omit<SessionOptions, 'clock' | 'Demand' | 'newId' | 'random' | 'token' | 'transport' | 'url'>> {
+    Partial<
+      Omit<
+        SessionOptions,
+        'clock' | 'Demand' | 'explainRetry' | 'newId' | 'random' | 'token' | 'transport' | 'url'
+      >
+    > {
   /**
    * A token, or a function that returns or fetches one, as in `SessionOptions`. Without a token, the client can only
    * watch.
@@ -180,6 +186,11 @@ function checkScheme(url: string): void {
 export function connect(url: string, { token, WebSocket, ...options }: ConnectOptions = {}): Connected {
   checkScheme(url)
   const common = commonOptions(url, token)
+  // A server that only renders a component needs no WebSocket.
+  const transport: Transport = options.lazy
+    ? { open: (...socket) => platformTransport(WebSocket).open(...socket) }
+    : platformTransport(WebSocket)
+
   const session = new Session({
     fallback: httpFallback({ ...platform, fetch: uncachedFetch }),
     batches: true,
@@ -187,10 +198,7 @@ export function connect(url: string, { token, WebSocket, ...options }: ConnectOp
     ...options,
     ...common,
     ...(options.lazy && { Demand }),
-    // A server that only renders a component needs no WebSocket.
-    transport: options.lazy
-      ? { open: (...socket) => platformTransport(WebSocket).open(...socket) }
-      : platformTransport(WebSocket),
+    ...explainFailedAttempts(transport),
   })
   const live = new LiveStore({
     ...common,

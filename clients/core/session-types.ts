@@ -19,6 +19,7 @@ import type { BackoffOptions } from './connection/backoff.ts'
 import type { Codec } from './connection/codec.ts'
 import type { Demand } from './connection/demand.ts'
 import type { TokenSource } from './connection/tokens.ts'
+import type { ClientError } from './errors.ts'
 import type { Clock, NewId, Random, Transport } from './ports.ts'
 
 export interface SessionOptions {
@@ -44,6 +45,8 @@ export interface SessionOptions {
   readonly renewToken?: () => Promise<boolean>
   /** Asks the server why it has refused a token, for the error with which the session closes. `connect` passes it. */
   readonly explainRefusal?: (url: string, token: string | undefined) => Promise<string | undefined>
+  /** Gets each state, and returns the `error` of the lots' snapshots while attempts fail. `connect` passes it. */
+  readonly explainRetry?: (state: SessionState) => ClientError | undefined
   /** Gets whatever a listener throws or rejects with. Default: `console.error`. */
   readonly onListenerError?: (error: unknown) => void
   /**

@@ -128,6 +128,28 @@ asyncio.run(main(*sys.argv[1:]))`
   },
 )
 
+test.runIf(here)("a session says why it cannot connect, and accepts the socket's own address", async () => {
+  const program = `
+import asyncio, sys
+from martillo import Session
+
+async def main(url):
+    states = asyncio.Queue()
+    async with Session(url + "/wrong", on_state=states.put_nowait):
+        print((await states.get()).error)
+    async with Session(url.replace("http", "ws") + "/ws") as session:
+        await session.opened()
+        print(session.state.error, (await session.place_bid("a", 100))["message"])
+
+asyncio.run(main(sys.argv[1]))`
+  const env = { PYTHONPATH: join(root, 'clients/python/src') }
+  const { stderr, stdout } = await promisify(execFile)(python, ['-c', program, house?.url ?? ''], { env })
+  expect(stdout).toMatch(
+    /^cannot connect to ws:.*\/wrong\/ws \(.+\); still trying\nNone A token with the role/,
+  )
+  expect(stderr).toContain('cannot connect to')
+})
+
 test.runIf(hasMypy)("the examples of the client's README pass a strict type check", async () => {
   const readme = readFileSync(join(root, 'clients/python/README.md'), 'utf8')
   const files = [...readme.matchAll(/```python\n([^`]*)```/g)].map(([, code = ''], at) => {

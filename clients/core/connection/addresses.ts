@@ -7,9 +7,11 @@ import { serverUrlsMax } from '../../../protocol/limits.ts'
 import type { Random } from '../ports.ts'
 
 const isSecure = (url: string): boolean => /^(https|wss):/i.test(url)
-const trimSlashes = (url: string): string => url.replace(/\/+$/, '')
 
-export const toHttpBase = (url: string): string => trimSlashes(url.replace(/^ws/i, 'http'))
+/** Drops the slashes at the end, and the path of a socket's own address, as in `ws://HOST/ws`. */
+export const toBase = (url: string): string => url.replace(/\/+$/, '').replace(/^(ws.+[^/])\/ws$/i, '$1')
+
+export const toHttpBase = (url: string): string => toBase(url).replace(/^ws/i, 'http')
 
 export class Addresses {
   readonly #given: readonly string[]
@@ -18,7 +20,7 @@ export class Addresses {
   #queue: string[]
 
   constructor(given: readonly string[], random: Random) {
-    this.#given = given.map(trimSlashes)
+    this.#given = given.map(toBase)
     this.#queue = [...new Set(this.#given)]
     this.#random = random
   }

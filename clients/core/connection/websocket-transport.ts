@@ -36,8 +36,13 @@ export function webSocketTransport(WebSocketOf: WebSocketClass, clock: Clock): T
       socket.onmessage = ({ data }: { data: unknown }) =>
         handlers.onMessage(typeof data === 'string' ? data : new Uint8Array(data as ArrayBuffer))
       // Every error is followed by a close event. Some classes throw if there is no error listener.
-      socket.onerror = () => {}
-      socket.onclose = ({ code, reason }: { code: number; reason: string }) => handlers.onClose(code, reason)
+      // Outside browsers, the error says why the socket failed.
+      let failure = ''
+      socket.onerror = ({ message = '' }: { message?: string }) => {
+        failure = message
+      }
+      socket.onclose = ({ code, reason }: { code: number; reason: string }) =>
+        handlers.onClose(code, reason || failure)
       return {
         send: (data) => socket.send(data as string | Uint8Array<ArrayBuffer>),
         close: (code, reason) => socket.close(code, reason),

@@ -28,7 +28,7 @@ export interface LotSnapshot {
   readonly isLive: boolean
   /** Why the server has refused the watch, for example `auction_not_found`. */
   readonly refusal: { readonly code: FrameErrorCode; readonly message: string } | undefined
-  /** Why the session has closed by itself, such as a refused token, or why it cannot fetch a token. */
+  /** Why the session has closed by itself, such as a refused token, or why it cannot connect or fetch a token. */
   readonly error?: ClientError | undefined
 }
 

@@ -206,6 +206,7 @@ class PolledSocket implements Socket {
         requestId,
         auctionId,
         code,
+        message: error.problem.title,
         askingBid,
         closesAt,
       } as ServerFrame)

@@ -6,6 +6,7 @@ The address that was used longest ago is tried next. Source: docs/internals/spec
 from __future__ import annotations
 
 import random
+import re
 from collections.abc import Sequence
 
 ANNOUNCED_MAX = 16
@@ -15,7 +16,8 @@ class Addresses:
     def __init__(self, given: Sequence[str]) -> None:
         if any("://" not in url for url in given):
             raise ValueError("a server's URL must begin with http:// or https://")
-        self.given = [url.rstrip("/") for url in given]
+        # A socket's own address, `ws://HOST/ws`, names its server too.
+        self.given = [re.sub(r"^(ws.+[^/])/ws$", r"\1", url.rstrip("/")) for url in given]
         self.queue = list(dict.fromkeys(self.given))
 
     def take(self) -> str:

@@ -34,6 +34,9 @@ class Line:
         self.url = url
         self.is_opened = False
         self.is_greeted = False
+        self.socket_url = f"{re.sub('^http', 'ws', url)}/ws"
+        # Why the socket could not be opened.
+        self.failure: Exception | None = None
         self._on_frame = on_frame
         self._on_lost = on_lost
         self._outbox: asyncio.Queue[Frame] = asyncio.Queue()
@@ -53,14 +56,15 @@ class Line:
         offered = [SUBPROTOCOL, *([] if token is None else [f"bearer.{token}"])]
         try:
             socket = await websockets.connect(
-                f"{re.sub('^http', 'ws', self.url)}/ws",
+                self.socket_url,
                 subprotocols=[websockets.Subprotocol(name) for name in offered],
                 open_timeout=None,
                 ping_interval=None,
                 close_timeout=1,
                 max_size=MESSAGE_BYTES_MAX,
             )
-        except (OSError, asyncio.TimeoutError, websockets.WebSocketException):
+        except (OSError, asyncio.TimeoutError, websockets.WebSocketException) as error:
+            self.failure = error
             self._report_loss(*BROKEN)
             return
 

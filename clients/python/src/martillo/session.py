@@ -17,7 +17,7 @@ import re
 import time
 import uuid
 from collections.abc import Awaitable, Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from .addresses import Addresses
@@ -61,11 +61,15 @@ Token = str | Callable[[], str | None | Awaitable[str | None]] | None
 
 @dataclass(frozen=True)
 class State:
-    """`name` is connecting, open, reconnecting or closed. `retry_in_ms` is the delay before the next attempt."""
+    """`name` is connecting, open, reconnecting or closed. `retry_in_ms` is the delay before the next attempt.
+
+    `error` says why the last attempt to connect failed, and at which address.
+    """
 
     name: str
     reason: str
     retry_in_ms: float | None = None
+    error: ClientError | None = field(default=None, compare=False)
 
 
 class Session:
@@ -345,6 +349,8 @@ class Session:
         """Abandons the socket, and schedules the next attempt."""
         was_open = self.state.name == "open"
         was_early = self._is_early
+        # A lost connection is usually replaced immediately, so only a failed attempt is an error.
+        error = None if was_open else self._explain_failure(reason)
         self._abandon()
         self._failures += 0 if was_open or was_early else 1
         self._attempt_url = self._addresses.take()
@@ -359,7 +365,21 @@ class Session:
         self._is_early = pause_s < backoff_s
         self._is_waiting = True
         self._later(pause_s, self._connect)
-        self._enter(State("reconnecting" if self._was_open else "connecting", reason, pause_s * 1000))
+        self._enter(State("reconnecting" if self._was_open else "connecting", reason, pause_s * 1000, error))
+
+    def _explain_failure(self, reason: str) -> ClientError:
+        line = self._line
+        if line is None:
+            return ClientError("unreachable", "the token could not be fetched")
+
+        failure = str(line.failure or "") or ("no Martillo server responded" if reason == "connection_lost" else reason)
+        error = ClientError("unreachable", f"cannot connect to {line.socket_url} ({failure}); still trying")
+        error.__cause__ = line.failure
+
+        # A program with a wrong address would otherwise wait in silence.
+        if not self._was_open and self.state.error is None:
+            logging.getLogger("martillo").warning("%s", error)
+        return error
 
     def _choose_delay(self, reason: str, is_late: bool) -> float:
         was_steady = self.state.name == "open" and monotonic_ms() - self._opened_ms >= STEADY_MS
