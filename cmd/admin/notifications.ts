@@ -5,6 +5,8 @@
  * Only the dead letters that the options select are retried or dropped.
  * Source: docs/internals/spec.md NOTE25 to NOTE27.
  */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
@@ -18,6 +20,7 @@ import {
   sharedWebhookKey,
   type Visited,
 } from '../../services/notifier/index.ts'
+import { isClusterFolder } from '../cluster/ports.ts'
 import { knownVariables } from '../roles.ts'
 import { print, type Shell } from './shell.ts'
 
@@ -123,11 +126,17 @@ function attemptLine({ at, attempt, fault, id, ms, recipient }: Attempt): string
   return `${new Date(at).toISOString()}  ${id}  to ${recipient}  attempt ${attempt}  ${ms} ms  ${outcome}`
 }
 
+/** In a local cluster, the notifier records the attempts. Members copy them to each other, so the first one will do. */
+function findAttemptsFolder(dataDir: string): string {
+  if (!isClusterFolder(dataDir)) return dataDir
+  return ['notifier', 'member-1'].map((name) => join(dataDir, name)).find(existsSync) ?? dataDir
+}
+
 export async function listAttempts(options: AttemptOptions, shell: Shell): Promise<void> {
   const { buyer, failed, id } = options
   const limit = limitOf(options)
   const { server } = await settings(options, shell)
-  const attempts = await attemptsOf(server.dataDir, {
+  const attempts = await attemptsOf(findAttemptsFolder(server.dataDir), {
     limit,
     fits: (attempt) =>
       (id === undefined || attempt.id === id) &&

@@ -26,9 +26,14 @@ const listPorts = (shift: number) => ({
 })
 export type Ports = ReturnType<typeof listPorts>
 
+const locateShift = (data: string): string => join(data, 'port-shift')
+
+/** Whether `martillo cluster` has created this folder, which then has a subfolder for each process. */
+export const isClusterFolder = (data: string): boolean => existsSync(locateShift(data))
+
 /** Finds free ports, and holds port 7100 + shift until the process exits, so that no other cluster takes them. */
 export async function reservePorts(data: string, wanted: number | undefined): Promise<Ports> {
-  const file = join(data, 'port-shift')
+  const file = locateShift(data)
   const kept = existsSync(file) ? Number.parseInt(readFileSync(file, 'utf8'), 10) : undefined
   if (kept !== undefined && !(kept > -7_100 && kept < 56_000))
     throw new CliFailure(exitCodes.usage, `${file} must hold the --shift of the first start`)

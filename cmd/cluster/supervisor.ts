@@ -35,6 +35,10 @@ interface SupervisorEvents {
 const hasId = ({ name }: ManagedProcess, id: string | number | undefined): boolean =>
   [id, `node-${id}`, `member-${id}`].includes(name)
 
+/** A member is a node, a monitor and a server, and the view may show one of them down before the others. */
+const isUp = (one: ManagedProcess, { monitors, nodes, servers }: ClusterView): boolean =>
+  [...nodes, ...monitors, ...servers].every(({ id, status }) => status !== 'down' || !hasId(one, id))
+
 export class Supervisor {
   readonly #deployment: LocalCluster
   readonly #events: SupervisorEvents
@@ -42,6 +46,8 @@ export class Supervisor {
   /** Deaths that are not yet reported or made good. */
   #openDeaths = 0
   #view: ClusterView | undefined
+  /** The last view in which each process was up. The cluster can notice a death before the supervisor does. */
+  readonly #lastSeen = new Map<ManagedProcess, ClusterView>()
 
   constructor(deployment: LocalCluster, events: SupervisorEvents) {
     this.#deployment = deployment
@@ -97,7 +103,10 @@ export class Supervisor {
   async #keepLooking(): Promise<void> {
     const { signal } = this.#stopping
     while (!signal.aborted) {
-      this.#view = await this.#deployment.readView()
+      const view = await this.#deployment.readView()
+      this.#view = view
+      for (const one of this.#deployment.all)
+        if (view !== undefined && one.isRunning && isUp(one, view)) this.#lastSeen.set(one, view)
       await sleep(systemClock, lookEveryMs, signal)
     }
   }
@@ -117,7 +126,8 @@ export class Supervisor {
   }
 
   #describe(one: ManagedProcess, cause: string): Death {
-    const { failovers = [], monitors = [], nodes = [], servers = [] } = this.#view ?? {}
+    const { failovers = [], monitors = [], nodes = [], servers = [] } = this.#lastSeen.get(one) ?? {}
+    this.#lastSeen.delete(one)
     const role = [...nodes, ...monitors].find((member) => hasId(one, member.id))?.status
     const isServer = servers.some((server) => hasId(one, server.id))
     const hasDuty = role === 'leader' || role === 'active' || isServer

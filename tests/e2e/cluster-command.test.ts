@@ -121,6 +121,7 @@ test('a killed leader and a killed server are replaced and restarted, and no bid
   await until('both are reported', () => listEvents('died').length === 2)
   expect(listEvents('died')).toMatchObject([{ lost: 0 }, { lost: 0 }])
   expect(listEvents('died').find(({ name }) => name === 'server-1')).toMatchObject({ tookOver: ['server-2'] })
+  expect(listEvents('died').find(({ name }) => name === `node-${leader}`)).toMatchObject({ role: 'leader' })
   await until('both are back', () => listEvents('restarted').length === 2)
   expect((await readView()).failovers).toEqual(
     expect.arrayContaining([
@@ -128,6 +129,11 @@ test('a killed leader and a killed server are replaced and restarted, and no bid
       expect.objectContaining({ kind: 'server', from: 'server-1' }),
     ]),
   )
+})
+
+test("notifications attempts finds the notifier's attempts in the cluster's folder", async () => {
+  const listAttempts = async () => (await martillo(['notifications', 'attempts', '--data', folder])).stdout
+  await until('an attempt is listed', async () => (await listAttempts()).includes('attempt 1'))
 })
 
 test('a second start on the same folder, or a wrong option, is refused', async () => {
