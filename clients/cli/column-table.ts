@@ -82,7 +82,7 @@ export function applyChoices(mapping: Mapping, options: ColumnOptions): Mapping 
     (target === 'reserve' || !repeatableFields.includes(target as Field)) &&
     [...choices.values()].some((choice) => choice.target === target && choice.language === language)
   const columns = mapping.columns.map((column): MappedColumn => {
-    const { language: _language, mayMultiply: _asks, reason: _reason, ...rest } = column
+    const { language: _language, mayMultiply: _asks, reason: _reason, titleDoubt: _doubt, ...rest } = column
     const choice = choices.get(column) ?? (isReplaced(column) ? { target: 'private' as const } : undefined)
     const chosen = choice === undefined ? column : { ...rest, ...choice }
     return published.has(column) ? publish(chosen) : chosen
@@ -108,7 +108,7 @@ function describeUse(column: MappedColumn): string {
   if (isAlsoPublic) return `${target}, and a public fact (--public)`
   if (target === 'public')
     return reason === undefined ? `public fact${warning}` : `public fact (--public)${warning}`
-  if (target === 'unset') return 'not decided: see the error below'
+  if (target === 'unset' || column.titleDoubt?.offer !== undefined) return 'not decided: see the error below'
   if (target === 'skip') return reason === 'result' ? 'left out: a result of an earlier sale' : 'left out'
   if (target === 'private') {
     const why = {

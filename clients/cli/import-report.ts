@@ -23,6 +23,7 @@ const hints: Partial<Record<Problem['code'], string>> = {
   sheet_skipped: 'choose one with --sheet',
   column_missing: 'name it with --column "Heading=FIELD"',
   column_unset: '--column "LETTER=FIELD", or =private, =public or =skip',
+  titles_doubtful: '--column "LETTER=title"',
   column_repeated: '--column "LETTER=private"',
   amount_ambiguous: 'or add --decimal point or --decimal comma',
   opening_from_estimate: 'change it with --opening-percent',

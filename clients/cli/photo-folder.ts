@@ -9,6 +9,7 @@ import { pictureWidths } from '../../protocol/http/picture-widths.ts'
 import { uploadBytesMax } from '../../protocol/limits.ts'
 import { buildPath } from '../core/api/call.ts'
 import { ClientError, type HouseHttp, type Keep, ProblemError } from '../core/index.ts'
+import { isCutShort } from '../spreadsheets/catalogue/cut-photos.ts'
 import type { Photo } from '../spreadsheets/catalogue/photos.ts'
 import { usageFailure } from './failure.ts'
 import { folderKeep, keepFolder } from './folder-keep.ts'
@@ -50,11 +51,18 @@ export function listPhotos(folder: string): PhotoFile[] {
   }
 }
 
-/** Says why the server would refuse a photo, or returns `undefined`. */
-export function checkPhoto({ name, size }: PhotoFile): string | undefined {
-  if (types[extname(name).toLowerCase()] === undefined) return 'save it as JPEG, PNG or WebP'
-  if (size <= uploadBytesMax) return undefined
-  return `larger than ${uploadBytesMax / 2 ** 20} MB: scale it down, or import in the office, which scales photos`
+/** Rejects with the reason if the photo is incomplete, or the server would refuse its type or size. */
+export async function readPhoto(photo: PhotoFile): Promise<Buffer> {
+  if (types[extname(photo.name).toLowerCase()] === undefined)
+    throw usageFailure('save it as JPEG, PNG or WebP')
+  if (photo.size > uploadBytesMax)
+    throw usageFailure(
+      `larger than ${uploadBytesMax / 2 ** 20} MB: scale it down, or import in the office, which scales photos`,
+    )
+
+  const content = await photo.arrayBuffer()
+  if (isCutShort(content)) throw usageFailure('the picture is cut short: copy or export it again')
+  return Buffer.from(content)
 }
 
 export function explainFailure(error: unknown): string {
@@ -77,10 +85,7 @@ export class PhotoUploader {
   }
 
   async upload(photo: PhotoFile): Promise<LotImage> {
-    const fault = checkPhoto(photo)
-    if (fault !== undefined) throw usageFailure(fault)
-
-    const bytes = new Uint8Array(removeMetadata(Buffer.from(await photo.arrayBuffer())))
+    const bytes = new Uint8Array(removeMetadata(await readPhoto(photo)))
     const key = createHash('sha256').update(bytes).digest('hex')
     const earlier = await this.#findEarlier(key)
     if (earlier !== undefined) return earlier

@@ -209,6 +209,37 @@ it('imports the rest when a photo fails, names it, and puts it in its place on t
   expect(await readPictures(id)).toEqual([[expect.any(String), back], rug, []])
 })
 
+it('names a photo that is cut short, and takes one with data after its end', async () => {
+  const id = await create()
+  const photos = savePhotos('cut', [])
+  save('cut/1.png', drawPhoto(1).subarray(0, 10_000))
+  save('cut/2.png', Buffer.concat([drawPhoto(2), Buffer.from('a video')]))
+
+  for (const flags of [['--dry-run'], []])
+    expect(await load(id, '1,Lamp,1\n2,Rug,1', '--pictures', photos, ...flags)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('1.png: the picture is cut short'),
+    })
+  expect(await readPictures(id)).toEqual([[], [expect.any(String)]])
+})
+
+it('asks about titles that mostly repeat, and keeps the lots when the titles change', async () => {
+  const id = await create()
+  const rows = [...'ABCDEF'].map((name) => `Chateau ${name},Red Bordeaux,200`)
+  const file = save('wines.csv', ['WineName,RegionDescription,Opening', ...rows].join('\n'))
+  expect(await sale('import', id, file)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('choose it or column A "WineName" as the title'),
+  })
+
+  const argv = ['sale', 'import', id, file, '--url', house.server.url, '--token', house.operatorToken]
+  expect(await startVerb(argv, {}, async () => 'no').ended).toMatchObject({ code: 0 })
+  expect((await readViews(id))[1]?.title).toBe('Red Bordeaux')
+
+  expect((await sale('import', id, file, '--column', 'A=title')).stdout).toContain('0 added, 6 changed')
+  expect((await readViews(id))[1]?.title).toBe('Chateau B')
+})
+
 it('stops when the line is down, and does not send the earlier photos again', async () => {
   const id = await create()
   const numbers = [1, 2, 3, 4, 5, 6, 7, 8, 9]

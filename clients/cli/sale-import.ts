@@ -28,13 +28,13 @@ import { applyChoices, type ColumnOptions, formatColumns, listColumns } from './
 import { CliFailure, exitCodes, failureOf, usageFailure } from './failure.ts'
 import { countOutcomes, formatOutcomes, printPreview, printProblems } from './import-report.ts'
 import { type Io, note } from './io.ts'
-import { checkPhoto, explainFailure, listPhotos, type PhotoFile, PhotoUploader } from './photo-folder.ts'
+import { explainFailure, listPhotos, type PhotoFile, PhotoUploader, readPhoto } from './photo-folder.ts'
 import { ProgressLine } from './progress-line.ts'
 import { type FixOptions, readFixes, skipInvalid } from './row-fixes.ts'
 import { isDenied, print, readSale } from './sale-shared.ts'
 import { Target, type TargetOptions } from './target.ts'
 import { readBytes } from './text-file.ts'
-import { askYesOrNo, settleUnknownColumns } from './unknown-columns.ts'
+import { askYesOrNo, settleTitles, settleUnknownColumns } from './unknown-columns.ts'
 import { readDuration, readInteger, readMoment, readSaleId } from './values.ts'
 
 export interface ImportOptions extends TargetOptions, ColumnOptions, FixOptions {
@@ -103,6 +103,23 @@ async function openFile(file: string, currency: string, options: ImportOptions):
     if (!(error instanceof TableError)) throw error
     throw usageFailure(`${file}: ${error.message}${error.code === 'encoding' ? ' (--encoding NAME)' : ''}`)
   }
+}
+
+/** Proposes what each column becomes, applies the options, and asks about what they leave open. */
+async function chooseColumns(
+  file: CatalogueFile,
+  sale: Omit<Parameters<typeof proposeMapping>[1], 'unknown'>,
+  options: ColumnOptions,
+  io: Io,
+  mayAsk: boolean,
+): Promise<Mapping> {
+  const open = proposeMapping(file, { ...sale, unknown: 'public' })
+  const cautious = proposeMapping(file, { ...sale, unknown: 'private' })
+
+  const titles = await settleTitles(applyChoices(open, options), io, mayAsk)
+  const choices = { ...options, column: [...(options.column ?? []), ...titles] }
+  const proposals = { open: applyChoices(open, choices), cautious: applyChoices(cautious, choices) }
+  return await settleUnknownColumns(proposals, io, mayAsk)
 }
 
 function readAnswer(text: string): [number, string] {
@@ -180,10 +197,8 @@ export async function importCatalogue(
   const catalogue = await openFile(file, currency, options)
   const photos = options.pictures === undefined ? [] : listPhotos(options.pictures)
   const { existing, staff } = await readExisting(target, sale, isDryRun)
-  const propose = (unknown: 'private' | 'public'): Mapping =>
-    applyChoices(proposeMapping(catalogue, { currency, unknown, existing, sections, charges }), options)
-  const proposals = { open: propose('public'), cautious: propose('private') }
-  const chosen = await settleUnknownColumns(proposals, io, !isDryRun && !target.isJson)
+  const known = { currency, existing, sections, charges }
+  const chosen = await chooseColumns(catalogue, known, options, io, !isDryRun && !target.isJson)
   const mapping = { ...chosen, ...readAmountOptions(options), sale, joinsRows: options.join === true }
   if (mapping.columns.length > 0) note(io, formatColumns(mapping))
 
@@ -226,7 +241,7 @@ export async function importCatalogue(
     const planning = { defaults, existing, isQuick: !isDryRun, onProgress, photos, reason: options.reason }
     const plan = await planImport(staff, sale, read.lots, planning).finally(() => progress.end())
     report(plan)
-    const unfit = warnOfUnfitPhotos(io, plan)
+    const unfit = await warnOfUnfitPhotos(io, plan)
     printPreview(io, plan.lots, existing, currency)
     if (!isDryRun && !target.isJson) await confirmDoubts(io, notices)
 
@@ -245,12 +260,14 @@ interface FailedPhoto {
   readonly reason: string
 }
 
-/** Names the photos that the server would refuse, before the others take their time. */
-function warnOfUnfitPhotos(io: Io, plan: ImportPlan<PhotoFile>): FailedPhoto[] {
-  const unfit = [...listUploads(plan).values()].flatMap((photo) => {
-    const reason = checkPhoto(photo)
-    return reason === undefined ? [] : { path: photo.path, reason }
-  })
+/** Names the photos that cannot be used, before the others take their time. */
+async function warnOfUnfitPhotos(io: Io, plan: ImportPlan<PhotoFile>): Promise<FailedPhoto[]> {
+  const unfit: FailedPhoto[] = []
+  for (const photo of listUploads(plan).values())
+    await readPhoto(photo).catch((error: unknown) =>
+      unfit.push({ path: photo.path, reason: explainFailure(error) }),
+    )
+
   for (const { path, reason } of unfit) note(io, `warning: ${path}: ${reason}`)
   return unfit
 }

@@ -1,4 +1,4 @@
-/** Lets no column of a catalogue become public, or multiply bids, by surprise. Source: docs/reference/catalogue-files.md. */
+/** Lets no column of a catalogue become public, give the titles or multiply bids by surprise. Source: docs/reference/catalogue-files.md. */
 import type { MappedColumn, Mapping } from '../spreadsheets/catalogue/mapping.ts'
 import { CliFailure, exitCodes } from './failure.ts'
 import { type Io, inert, note } from './io.ts'
@@ -10,6 +10,18 @@ export async function askYesOrNo(io: Io, question: string): Promise<boolean> {
   const answer = await io.prompt(inert(`${question} [y/N] `))
   if (io.signal.aborted) throw new CliFailure(exitCodes.refused, 'interrupted: no lot was added or changed')
   return /^y(es)?$/i.test(answer.trim())
+}
+
+/** Asks about doubtful titles, and returns the answer as a value of `--column`. Without an answer, they stay an error. */
+export async function settleTitles({ columns }: Mapping, io: Io, mayAsk: boolean): Promise<string[]> {
+  const guess = columns.find(({ titleDoubt }) => titleDoubt !== undefined)
+  const offer = columns.find(({ index }) => index === guess?.titleDoubt?.offer?.index)
+  if (guess === undefined || offer === undefined || !mayAsk || io.prompt === undefined) return []
+
+  const describe = ({ heading, samples }: MappedColumn): string =>
+    `"${clip(plain(heading), 40)}" (${clip(plain(samples.join(', ')), 60)})`
+  const question = `The titles in ${describe(guess)} mostly repeat. Use ${describe(offer)} instead?`
+  return [`${((await askYesOrNo(io, question)) ? offer : guess).letter}=title`]
 }
 
 /**

@@ -120,10 +120,12 @@ test.runIf(here)(
     await sees(page, 'To add: 0. To change: 0. Unchanged: 2.')
 
     const damaged = { ...photo('1_3.png', 192), buffer: Buffer.from('not a picture') }
-    await page.getByLabel('Pictures', { exact: true }).setInputFiles([damaged, photo('2A_2.png', 512)])
+    const cut = { ...photo('1_4.png', 512), buffer: photo('1_4.png', 512).buffer.subarray(0, -200) }
+    await page.getByLabel('Pictures', { exact: true }).setInputFiles([damaged, cut, photo('2A_2.png', 512)])
     await press(page, 'Review changes')
     await press(page, 'Import')
     await sees(page, 'Picture 1_3.png was left out')
+    await sees(page, '1_4.png is cut short')
     expect(await widthsOf(id)).toEqual([
       [512, 192],
       [192, 512],
@@ -392,4 +394,20 @@ test.runIf(here)('the preview joins a mixed lot, and shows groups, totals and do
   await sees(page, 'Group 1: Lot 1 (Panels), Lot 2 (Posts; Rails)')
   await sees(page, 'Opening bid: $5.00 each ($100.00 for 20)')
   await sees(page, 'a group that has no other lot')
+})
+
+test.runIf(here)('titles that mostly repeat are questioned, and another column is offered', async () => {
+  const { id } = await http.createSale({ title: 'Cellar', draft: true, closesAt: Date.now() + 86_400_000 })
+  const page = await openSale(id)
+  const rows = [...'ABCDEF'].map((name, at) => `${at + 1},Chateau ${name},Red Bordeaux,200`)
+  await page
+    .getByLabel('Catalogue file')
+    .setInputFiles(csv('ITEM ID,WineName,RegionDescription,Opening', ...rows))
+  await sees(page, 'Choose whether this column or “WineName” has the titles.')
+
+  await press(page, 'Use “WineName” as the title')
+  await press(page, 'Review changes')
+  await press(page, 'Import')
+  await sees(page, 'Added: 6.')
+  expect((await lotsOf(id))[1]).toMatchObject({ lot: '2', title: 'Chateau B' })
 })

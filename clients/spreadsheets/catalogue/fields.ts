@@ -62,6 +62,7 @@ const table = {
       'lot(no|nr|num|number|id)|(n|no|nro|num|numero)?(de|del)?lote(n|no|nro|num|numero)?',
       '(auction|silent|live)?(item|catalog|catalogue|cat|package|basket|tag|bidsheet)(no|nr|num|number)|(n|no|nro|num|numero)(de|del)?(articulo|catalogo)',
       'n|no|nr|nro|num|number|numero',
+      '(auction|silent|live)?(item|package|basket)id|id(de|del)?articulo',
     ],
   },
   title: {

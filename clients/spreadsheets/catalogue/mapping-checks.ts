@@ -1,12 +1,12 @@
 /** Finds the errors in a mapping as a whole: missing fields, fields that two columns fill, and columns that need a decision. */
-import { cellAt, quote } from '../tables/table.ts'
+import { type Column, cellAt, quote } from '../tables/table.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
 import { type Field, listStoredIn, repeatableFields } from './fields.ts'
 import { detailNames } from './lots.ts'
 import { type MappedColumn, type Mapping, withoutPrefix } from './mapping.ts'
 import { cellProblem, type Problem } from './problems.ts'
 
-const nameColumn = ({ heading, letter }: MappedColumn): string =>
+const nameColumn = ({ heading, letter }: Column): string =>
   ['column', letter, heading && quote(heading)].filter(Boolean).join(' ')
 
 function columnProblem(code: Problem['code'], column: MappedColumn, cause: string): Problem {
@@ -36,6 +36,22 @@ function describeUnset(file: CatalogueFile, column: MappedColumn, { currency }: 
       detail: reason,
     },
   ]
+}
+
+/** A doubt about the titles is an error if another column can be offered, and otherwise a notice. */
+export function describeTitleDoubt({ columns }: Mapping): { errors: Problem[]; notices: Problem[] } {
+  const column = columns.find(({ target, titleDoubt }) => target === 'title' && titleDoubt !== undefined)
+  if (column?.titleDoubt === undefined) return { errors: [], notices: [] }
+
+  const { distinct, offer, rows } = column.titleDoubt
+  const cause = `gives ${rows} lots only ${distinct} ${distinct === 1 ? 'title' : 'different titles'}`
+  if (offer === undefined) return { errors: [], notices: [columnProblem('titles_repeat', column, cause)] }
+
+  const question = `${cause}: choose it or ${nameColumn(offer)} as the title`
+  return {
+    errors: [{ ...columnProblem('titles_doubtful', column, question), detail: offer.heading }],
+    notices: [],
+  }
 }
 
 /** Where the column's values are stored. Two columns cannot share a place. */

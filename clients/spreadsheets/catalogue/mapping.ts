@@ -21,7 +21,7 @@ import {
 } from './private-data.ts'
 import { findQuantityColumn, isCodeColumn, isQuantityColumn, parseUnits, readBidBasis } from './quantities.ts'
 import { matchSection } from './sections.ts'
-import { deriveTitle } from './titles.ts'
+import { doubtTitles, hasGivenTitles, type TitleDoubt } from './title-column.ts'
 
 /**
  * A field of the lot, or: `public`, a fact on the lot's page; `private`, a text that only staff see; `skip`, not imported;
@@ -37,6 +37,8 @@ export interface MappedColumn extends Column {
   readonly isAlsoPublic?: boolean
   /** The column has quantities, so the user should be asked whether they multiply the bids. */
   readonly mayMultiply?: true
+  /** The column was only guessed to have the titles, and its values mostly repeat. A choice by the user removes this. */
+  readonly titleDoubt?: TitleDoubt
   /** The first few different values, shortened. */
   readonly samples: readonly string[]
   /** Why the proposal is `private`, `skip` or `unset`. */
@@ -84,7 +86,7 @@ interface MappingOptions {
   readonly charges?: SaleBody['charges']
 }
 
-type Proposal = Pick<MappedColumn, 'target' | 'language' | 'reason'>
+type Proposal = Pick<MappedColumn, 'target' | 'language' | 'reason' | 'titleDoubt'>
 
 interface Scanned extends Column {
   readonly values: readonly string[]
@@ -110,6 +112,7 @@ export function proposeMapping(file: CatalogueFile, options: MappingOptions): Ma
   if (file.json === undefined) {
     proposeByPosition(file, scanned, currency, proposals)
     proposeFields(scanned, options, stored, proposals)
+    checkTitles(scanned, options, proposals)
   } else
     for (const column of scanned)
       if (detailNames.includes(column.heading)) proposals.set(column, { target: column.heading as Field })
@@ -212,6 +215,8 @@ function proposeFields(
     if (match.field === 'section' && !namesSections(column, match.rank, sections)) return []
     if (match.field === 'chargeclass' && !charges?.classes?.length) return []
     if (match.field === 'timesthemoney' && !givesMultipliers(column, columns, stored)) return []
+    // An "Item ID" that an earlier import kept as a detail is not the number of those lots.
+    if (match.field === 'lot' && match.rank > vagueRank && stored.hasDetail(column)) return []
     if (match.isPartial && !confirmsField(column, match.field)) return []
     const isNumbers = /^(item|articulo|tag)$/.test(column.key) && isMostly(column, readLotNumber)
     if (isNumbers) return [{ column, ...match, field: 'lot' as const, rank: vagueRank - 1 }]
@@ -238,10 +243,26 @@ function proposeFields(
   const description = taken.get('description') ?? [...taken].find(([slot]) => slot.includes(':'))?.[1]
   if (description === undefined || (title !== undefined && (isFilled(title) || !isFilled(description))))
     return
-  const texts = new Set(description.values.flatMap((text) => [text, deriveTitle(text)]))
-  if (existing.length > 0 && !existing.some((lot) => texts.has(lot.title))) return
+  if (existing.length > 0 && !hasGivenTitles(description, existing)) return
   proposals.set(description, { ...proposals.get(description), target: 'title' })
   if (title !== undefined) proposals.set(title, { target: 'skip', reason: 'repeated' })
+}
+
+function checkTitles(
+  columns: readonly Scanned[],
+  { currency, existing = [] }: MappingOptions,
+  proposals: Map<Scanned, Proposal>,
+): void {
+  const title = columns.find((column) => proposals.get(column)?.target === 'title')
+  if (title === undefined) return
+
+  const others = columns.filter((column) =>
+    [undefined, 'description'].includes(proposals.get(column)?.target),
+  )
+  const titleDoubt = doubtTitles(title, others, currency)
+  // An earlier import has settled the question.
+  if (titleDoubt === undefined || hasGivenTitles(title, existing)) return
+  proposals.set(title, { ...proposals.get(title), target: 'title', titleDoubt })
 }
 
 function givesMultipliers(column: Scanned, columns: readonly Scanned[], stored: StoredNames): boolean {
@@ -343,6 +364,10 @@ class StoredNames {
 
   isPrivate({ key }: Scanned): boolean {
     return this.#private.has(key)
+  }
+
+  hasDetail({ key }: Scanned): boolean {
+    return this.#private.has(key) || this.#published.has(key)
   }
 
   hasOnlyPublishedValues({ key, values }: Scanned): boolean {

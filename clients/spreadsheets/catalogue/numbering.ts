@@ -8,6 +8,7 @@ import { nextLotNumber } from '../../../protocol/sales/lots.ts'
 import type { RowFix } from '../tables/fixes.ts'
 import { cellAt, quote, type Table } from '../tables/table.ts'
 import { readLotNumber } from './cell-values.ts'
+import { findRenumbered, RetitledLots } from './earlier-imports.ts'
 import { type FileLot, isObject, readItem, type SaleLot, toText } from './lots.ts'
 import { titleKey } from './photos.ts'
 import { cellProblem, type Problem } from './problems.ts'
@@ -78,11 +79,32 @@ interface Identified {
 }
 
 export function identifyLots(lots: readonly FileLot[], existing: readonly SaleLot[]): Identified {
-  const isNumbered = lots[0]?.isNumbered
-  if (!isNumbered && !existing.some(({ hasBids }) => hasBids)) return { lots, questions: [] }
-  const rows = lots.map(toItem)
-  const stored = existing.map(toItem)
-  return isNumbered ? numberRows(rows, stored) : checkNumbers(rows, stored)
+  if (lots[0]?.isNumbered) return numberRows(lots.map(toItem), existing.map(toItem))
+
+  const settled = checkCopies(lots, existing)
+  if (!existing.some(({ hasBids }) => hasBids)) return settled
+
+  const checked = checkNumbers(settled.lots.map(toItem), existing.map(toItem))
+  return { lots: checked.lots, questions: [...settled.questions, ...checked.questions] }
+}
+
+function askWhichLot({ row, title }: FileLot, numbers: readonly string[]): Problem {
+  const cause = `could be lot ${numbers.slice(0, 10).join(', lot ')} or a new lot: say which`
+  return { ...cellProblem('lot_ambiguous', { row, value: title }, cause), answers: [...numbers, 'new'] }
+}
+
+/** Asks about the rows that would add the sale's lots again under other numbers. */
+function checkCopies(rows: readonly FileLot[], existing: readonly SaleLot[]): Identified {
+  const copies = findRenumbered(rows, existing)
+  const questions: Problem[] = []
+  const lots = rows.flatMap((row) => {
+    const number = copies.get(row)?.lot
+    if (number === undefined || row.answer === 'new') return row
+    if (row.answer === number) return { ...row, lot: number }
+    questions.push(askWhichLot(row, [number]))
+    return []
+  })
+  return { lots, questions }
 }
 
 /** Finds the rows that have the number of a lot with bids, but describe another item. */
@@ -171,6 +193,16 @@ function numberRows(rows: readonly Row[], existing: readonly Stored[]): Identifi
   const byTitle = groupByTitle([...free])
   for (const [title, namesakes] of groupByTitle(rows.filter(isOpen)))
     for (const pair of pairNamesakes(namesakes, byTitle.get(title) ?? [])) match(...pair)
+
+  const unpaired = new Map([...free].map((stored) => [stored.lot, stored]))
+  const retitled = new RetitledLots(rows.some(isOpen) ? [...unpaired.keys()] : [])
+  const listFree = (lots: readonly SaleLot[]): Stored[] =>
+    lots.flatMap((lot) => unpaired.get(lot) ?? []).filter((stored) => free.has(stored))
+  for (const namesakes of groupByTitle(rows.filter(isOpen)).values()) {
+    const former = new Set(namesakes.flatMap(({ lot }) => retitled.listCertain(lot)))
+    for (const pair of pairNamesakes(namesakes, listFree([...former]))) match(...pair)
+  }
+
   const contested = new Set(rows.filter(isOpen).map(({ title }) => title))
   for (const step of [1, -1])
     for (const [at, row] of step === 1 ? rows.entries() : [...rows.entries()].reverse()) {
@@ -190,17 +222,17 @@ function numberRows(rows: readonly Row[], existing: readonly Stored[]): Identifi
     const number = matches.get(row)?.lot.lot
     if (number !== undefined || row.lot.isWithdrawn) return { ...row.lot, lot: number ?? '' }
     const candidates = isOpen(row)
-      ? [...(byTitle.get(row.title) ?? []), ...guarded.filter((stored) => mayBe(row, stored))]
+      ? [
+          ...(byTitle.get(row.title) ?? []),
+          ...listFree(retitled.listPossible(row.lot)),
+          ...guarded.filter((stored) => mayBe(row, stored)),
+        ]
       : []
     const numbers = [
       ...new Set(candidates.filter((stored) => free.has(stored)).map(({ lot }) => lot.lot)),
     ].slice(0, candidatesMax)
     if (numbers.length > 0) {
-      const cause = `could be lot ${numbers.slice(0, 10).join(', lot ')} or a new lot: say which`
-      questions.push({
-        ...cellProblem('lot_ambiguous', { row: row.lot.row, value: row.lot.title }, cause),
-        answers: [...numbers, 'new'],
-      })
+      questions.push(askWhichLot(row.lot, numbers))
       return []
     }
     const lot = nextLotNumber(last)

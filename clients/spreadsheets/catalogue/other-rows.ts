@@ -9,7 +9,7 @@ const sectionTotal = /^totals?\b|\btotals?:?$/i
 const spareLabel = /^\(?(spare|unused|not used|blank|unassigned|sin usar)( (tag|number))?\)?$/i
 
 /** What a formula or a tick box shows in a row that nobody has filled in. */
-const isBlank = ({ kind, text }: Cell): boolean =>
+export const isBlank = ({ kind, text }: Cell): boolean =>
   kind === 'error' || meansNone(text) || /^(\p{Sc}? ?0([.,]0+)? ?\p{Sc}?|false|#N\/A)$/iu.test(text)
 
 /** `number` and `title` are `undefined` if the file has no such column. */

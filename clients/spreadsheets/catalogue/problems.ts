@@ -12,6 +12,8 @@ type ErrorCode =
   | 'column_repeated'
   | 'column_unset'
   | 'schedule_too_long'
+  // `detail` is the heading of the column that is offered instead.
+  | 'titles_doubtful'
   // One cell. `detail` is the sale's currency for amounts, the limit for sizes, and the other row or heading for comparisons.
   | 'cell_empty'
   | 'cell_error'
@@ -50,6 +52,7 @@ type ErrorCode =
 type NoticeCode =
   | 'row_skipped'
   | 'lots_numbered'
+  | 'titles_repeat'
   | 'title_from_description'
   | 'opening_from_estimate'
   | 'read_as_empty'

@@ -6,13 +6,14 @@ import { meansWithdrawn } from './cell-values.ts'
 import { amountFields, type Field, privateFields } from './fields.ts'
 import { type FileLot, isObject, toText } from './lots.ts'
 import type { Mapping } from './mapping.ts'
-import { checkMapping } from './mapping-checks.ts'
+import { checkMapping, describeTitleDoubt } from './mapping-checks.ts'
 import { describeParts, findMixedLots, joinRows, type MixedLot } from './mixed-lots.ts'
 import { isOtherRow } from './other-rows.ts'
 import { cellProblem, groupNotices, type Problem } from './problems.ts'
 import { addPictures, isReadable, readCell } from './read-cell.ts'
 import { checkPrices, readEstimate } from './read-prices.ts'
 import { type Draft, RowCursor } from './row-cursor.ts'
+import { findUnusedRows } from './unused-rows.ts'
 
 export interface FileLots {
   /** The rows without errors, in the order of the file. */
@@ -33,13 +34,15 @@ export function readLots(file: CatalogueFile, mapping: Mapping): FileLots {
       const lot = reader.read(row)
       if (lot !== undefined) lots.push(lot)
     }
-  const errors = [...columnErrors, ...(file.json?.errors ?? []), ...cursor.errors]
+  const titles = describeTitleDoubt(mapping)
+  const errors = [...columnErrors, ...titles.errors, ...(file.json?.errors ?? []), ...cursor.errors]
   if (errors.length === 0 && lots.length === 0)
     errors.push({ code: 'no_lots', message: 'the file has no lots' })
   const notices: Problem[] = [
     // The mapping says what becomes of such columns.
     ...file.notices.filter(({ code }) => code !== 'heading_repeated' && code !== 'heading_missing'),
     ...(file.json?.notices ?? []),
+    ...titles.notices,
     ...cursor.skipped,
     ...groupNotices(cursor.notices),
   ]
@@ -72,10 +75,12 @@ class RowReader {
   readonly #rows = new Map<string, number>()
   readonly #cursor: RowCursor
   readonly #mixedLots: ReadonlyMap<Row, MixedLot>
+  readonly #unusedRows: ReadonlySet<Row>
 
   constructor(cursor: RowCursor) {
     this.#cursor = cursor
     this.#mixedLots = findMixedLots(cursor)
+    this.#unusedRows = findUnusedRows(cursor)
   }
 
   /** Returns `undefined` for a row that has errors, is not a lot, or was joined to an earlier row. */
@@ -177,7 +182,8 @@ class RowReader {
     const [number, title] = (['lot', 'title'] as const).map((field) =>
       this.#cursor.byField.has(field) ? this.#cursor.readText(field) : undefined,
     )
-    if (isOtherRow(this.#cursor.row.cells, number, title)) return true
+    if (this.#unusedRows.has(this.#cursor.row) || isOtherRow(this.#cursor.row.cells, number, title))
+      return true
     return !number && !title && this.#cursor.row === this.#cursor.file.rows.at(-1) && this.#isSum()
   }
 

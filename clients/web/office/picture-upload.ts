@@ -5,6 +5,7 @@
  */
 import { pictureBytesMax } from '../../../protocol/limits.ts'
 import type { HouseHttp } from '../../core/index.ts'
+import { isCutShort } from '../../spreadsheets/catalogue/cut-photos.ts'
 import { InputError } from '../base/errors.ts'
 import { t } from '../base/text.ts'
 
@@ -30,8 +31,12 @@ export async function uploadPicture(http: HouseHttp, file: File) {
   return await uploadScaled(http, await scalePicture(file))
 }
 
-/** Throws `InputError` for a file that the browser cannot decode. */
+/** Throws `InputError` for a file that is incomplete, or that the browser cannot decode. */
 export async function scalePicture(file: File): Promise<ScaledPicture> {
+  // A file that cannot be read fails in the next step.
+  if (await file.arrayBuffer().then(isCutShort, () => false))
+    throw new InputError(t`${file.name} is cut short. Copy or export it again.`)
+
   const bitmap = await createImageBitmap(file).catch(() => {
     throw new InputError(t`${file.name} cannot be read as a picture. Save it as JPEG and try again.`)
   })

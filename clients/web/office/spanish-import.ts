@@ -120,6 +120,13 @@ export const spanish: Readonly<Record<string, string>> = {
     'Este importe se puede leer de dos maneras. Elige arriba cómo se escriben los importes.',
   'This amount is rounded. Rows affected: {0}.': 'Este importe se redondea. Filas afectadas: {0}.',
   'This cell is empty, but every lot needs it.': 'Esta celda está vacía, pero todos los lotes la necesitan.',
+  'Choose whether this column or “{0}” has the titles.':
+    'Elige si los títulos están en esta columna o en «{0}».',
+  'Most of these titles repeat.': 'La mayoría de estos títulos se repiten.',
+  'Use “{0}” as the title': 'Usar «{0}» como título',
+  'Keep these titles': 'Mantener estos títulos',
+  '{0} is cut short. Copy or export it again.':
+    'El archivo {0} está incompleto. Cópialo o expórtalo de nuevo.',
   'This column and “{0}” fill the same field. Change one of them.':
     'Esta columna y «{0}» llenan el mismo campo. Cambia una de las dos.',
   'This contains a hidden character. Type the text again.':

@@ -57,6 +57,7 @@ export function Columns({ columns, onChoose, showsDonors, onShowDonors }: Column
       ) : (
         <span class="hint">{describeVisibility(column)}</span>
       )}
+      <TitleQuestion guess={column} columns={columns} onSelect={select} />
       {column.mayMultiply && isFeatureOn('timed_sales') && (
         <>
           <p class="office-warning">{t`Are bids for one unit? Unless you tick this, a bid is for the whole lot.`}</p>
@@ -97,6 +98,39 @@ export function Columns({ columns, onChoose, showsDonors, onShowDonors }: Column
         remark={remark}
       />
     </section>
+  )
+}
+
+interface TitleQuestionProps {
+  readonly guess: MappedColumn
+  readonly columns: readonly MappedColumn[]
+  readonly onSelect: (column: MappedColumn, target: Target) => void
+}
+
+function TitleQuestion({ columns, guess, onSelect }: TitleQuestionProps): JSX.Element | null {
+  const offer = columns.find(({ index }) => index === guess.titleDoubt?.offer?.index)
+  if (guess.target !== 'title' || offer === undefined) return null
+
+  const takeOffer = (): void => {
+    onSelect(guess, 'private')
+    onSelect(offer, 'title')
+  }
+  return (
+    <div class="stack">
+      <p class="office-warning">{t`Most of these titles repeat.`}</p>
+      <div class="actions">
+        <button
+          type="button"
+          class="button"
+          onClick={takeOffer}
+        >{t`Use “${offer.heading}” as the title`}</button>
+        <button
+          type="button"
+          class="button"
+          onClick={() => onSelect(guess, 'title')}
+        >{t`Keep these titles`}</button>
+      </div>
+    </div>
   )
 }
 

@@ -149,7 +149,9 @@ function applyChoice(
   column: MappedColumn,
   made?: { readonly choice: ColumnChoice; readonly isEarlier: boolean },
 ): MappedColumn {
-  const chosen = { ...column, ...made?.choice }
+  // A choice for another file says nothing about the titles in this one.
+  const { titleDoubt: _doubt, ...settled } = column
+  const chosen: MappedColumn = { ...(made?.isEarlier === false ? settled : column), ...made?.choice }
   // Each file is asked about again, because its quantities may mean something else.
   if (made?.isEarlier && chosen.target === 'timesthemoney') return column
   // The sale's own switch shows donors, whatever this browser remembers.

@@ -59,6 +59,8 @@ const summaries: Readonly<Record<Code, string | ((detail: string, field: string)
   column_missing: (_, field) => t`Choose the column for “${field}”.`,
   column_repeated: (other) => t`This column and “${other}” fill the same field. Change one of them.`,
   column_unset: (cause) => `${unsetCauses[cause] ?? ''} ${t`Choose what this column becomes.`}`.trim(),
+  titles_doubtful: (other) => t`Choose whether this column or “${other}” has the titles.`,
+  titles_repeat: t`Most of these titles repeat.`,
   schedule_too_long: t`The last lot would be open for more than 366 days. Choose shorter times.`,
   cell_empty: t`This cell is empty, but every lot needs it.`,
   cell_error: t`This formula has no result. Correct it, or type the value.`,
