@@ -27,6 +27,7 @@ import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { folderKeep, keepFolder } from './folder-keep.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { confirmMultiplier, type MultiplierOptions, multiplierOption } from './multiplier.ts'
+import { describeStanding } from './standing.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { momentText } from './text.ts'
 import { readAmount, readAuctionId, readInteger } from './values.ts'
@@ -302,11 +303,30 @@ async function asBidder(
     const isRanked = outcome.type === 'bid_accepted' && showsRanks(view)
     const you = isRanked ? (await bidder.http.auction(auctionId)).you : undefined
     const isNews = isRanked && you?.status === 'none'
-    printOutcome(target, view, isNews ? { ...outcome, you } : outcome, io)
+    const reserve = target.isJson ? view.reserve : await readReserve(bidder.http, view, outcome, io)
+    printOutcome(target, { ...view, reserve }, isNews ? { ...outcome, you } : outcome, io)
   } catch (error) {
     throw explainUnknownOutcome(error, view)
   } finally {
     bidder.session.close()
+  }
+}
+
+/** The response to a bid does not say whether it has met the reserve. The bid stands even if this read fails. */
+async function readReserve(
+  http: HouseHttp,
+  before: AuctionView,
+  outcome: Outcome,
+  io: Io,
+): Promise<AuctionView['reserve']> {
+  const isLeading = outcome.type === 'bid_accepted' && outcome.you.status === 'winning'
+  if (!isLeading || before.reserve !== 'not_met') return before.reserve
+
+  try {
+    return (await http.auction(before.id)).reserve
+  } catch {
+    note(io, `warning: your bid may have met the reserve (check it: martillo auction show ${before.id})`)
+    return before.reserve
   }
 }
 
@@ -367,7 +387,8 @@ function printOutcome(target: Target, view: AuctionView, outcome: Outcome, io: I
     const own = you.maxBid === undefined ? '' : `, your ${limit} is ${money(you.maxBid)}`
     if (you.status === 'won') printLine(io, `sold to you for ${money(price)}`)
     else if (you.status === 'none') printLine(io, sealedText(view, you))
-    else if (you.status === 'winning') printLine(io, `accepted: you lead at ${money(price)}${own}`)
+    else if (you.status === 'winning')
+      printLine(io, `accepted: you are ${describeStanding(you.status, view, money(price))}${own}`)
     else
       printLine(
         io,

@@ -54,7 +54,7 @@ it('lists what closes next, where a bidder has a bid, and what it has won', asyn
 
   for (const id of [late, soon]) expect((await martillo('bid', id, '500', '--as', 'ada')).code).toBe(0)
   const open = await martillo('bids', '--as', 'ada', '--limit', '1')
-  expect(open.stdout).toMatch(/winning +[\d.]+ EUR +500\.00 EUR +open, closes in 1h 59m|2h/)
+  expect(open.stdout).toMatch(/in the lead +[\d.]+ EUR +500\.00 EUR +open, closes in 1h 59m|2h/)
   const cursor = /more results are available: use --after (\S+)/.exec(open.stderr)?.[1]
   const rest = await martillo('bids', '--as', 'ada', '--after', String(cursor), '--json')
   expect(JSON.parse(rest.stdout)).toMatchObject({ id: soon, you: { status: 'winning' } })

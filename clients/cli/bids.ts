@@ -16,6 +16,7 @@ import { readOwnLots } from '../core/lots/read-own-lots.ts'
 import { formatAmount, formatBid } from './amounts.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
+import { describeStanding } from './standing.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { clip, momentText, plain, statusText, table } from './text.ts'
 import { readInteger } from './values.ts'
@@ -113,11 +114,12 @@ function priceText(view: AuctionView): string {
 
 const title = (view: AuctionView): string => clip(plain(view.title), 60)
 
-function standingText({ outcome, result, you }: AuctionView): string {
+function standingText(view: AuctionView): string {
+  const { outcome, result, you } = view
   if (result?.cancelledTotal !== undefined) return 'cancelled'
   if (outcome !== undefined) return outcome.type === 'outbid' ? 'lost' : outcome.type
   // While bids are sealed nobody leads.
-  return you === undefined || you.status === 'none' ? 'sealed' : you.status
+  return you === undefined || you.status === 'none' ? 'sealed' : describeStanding(you.status, view)
 }
 
 /** `latestFirst` is every win. `after` is the id of one, or a cursor of the account's stream, as `--json` prints it. */

@@ -141,7 +141,7 @@ describe('bid', () => {
   it('bids as a bidder of this machine, registered once and kept to its owner', async () => {
     const { view } = house.create()
     const first = await martillo('bid', view.id, '12.50')
-    expect(first.stdout).toBe('accepted: you lead at 10.00 USD, your maximum is 12.50 USD\n')
+    expect(first.stdout).toBe('accepted: you are in the lead at 10.00 USD, your maximum is 12.50 USD\n')
     expectOneLine(first, 0, /registered a bidder .*bidder\.token/)
     const path = join(folder.path, 'bidder.token')
     expect(statSync(path).mode & 0o777).toBe(0o600)

@@ -9,6 +9,7 @@ import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import type { Command } from 'commander'
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
+import { toHttpBase } from '../core/connection/addresses.ts'
 import {
   HouseHttp,
   type HouseHttpOptions,
@@ -98,10 +99,9 @@ function readUrl(text: string): string {
   } catch {
     throw usageFailure(`not an address: ${text} (write it as ${urlDefault})`)
   }
-  const protocol = { 'http:': 'http:', 'https:': 'https:', 'ws:': 'http:', 'wss:': 'https:' }[url.protocol]
-  if (protocol === undefined || url.username !== '' || url.search !== '' || url.hash !== '')
+  if (!/^(http|ws)s?:$/.test(url.protocol) || url.username !== '' || url.search !== '' || url.hash !== '')
     throw usageFailure(`not a server URL: ${text} (write it as ${urlDefault})`)
-  return `${protocol}//${url.host}${url.pathname}`.replace(/\/+$/, '')
+  return toHttpBase(`${url.protocol}//${url.host}${url.pathname}`)
 }
 
 export class Target {

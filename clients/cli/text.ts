@@ -10,6 +10,7 @@ import type { PrivateEventFrame, PublicEventFrame } from '../../protocol/socket/
 import { withHiddenReplaced } from '../../protocol/values/visible-text.ts'
 import { askingBidAt, findStanding } from '../core/index.ts'
 import { formatAmount, formatBid } from './amounts.ts'
+import { describeStanding } from './standing.ts'
 
 /** Puts text on one line, without control or invisible characters. */
 export function plain(text: string): string {
@@ -118,7 +119,7 @@ const reserveWords = { none: 'none', not_met: 'not met', met: 'met' } as const
 /** Formats an auction's public details, one per line. */
 export function auctionText(view: AuctionView, nowMs: number): string {
   const money = (amount: number): string => formatBid(amount, asBidOn(view))
-  const you = view.you && ownText(view.you, money)
+  const you = view.you && ownText(view.you, view, money)
   return facts([
     ['auction', view.id],
     ['title', plain(view.title)],
@@ -175,8 +176,9 @@ export function ownEventText(event: PrivateEventFrame, lot: PricedLot | undefine
         : `won at ${money(event.price)}`
     case 'outbid':
     case 'lost':
+      return describeStanding(event.type, {}, money(event.price))
     case 'leading':
-      return `${event.type} at ${money(event.price)}`
+      return describeStanding('winning', {}, money(event.price))
   }
 }
 
@@ -195,16 +197,20 @@ export function standingText(view: AuctionView): string | undefined {
   if (outcome !== undefined)
     return you?.maxBid === undefined ? undefined : `did not win: the lot is ${outcome.type}`
 
-  const standing = findStanding(view)
-  if (standing === 'none') return undefined
-  return standing === 'bid' ? 'have bid' : standing + at
+  if (you === undefined || you.status === 'none') return findStanding(view) === 'bid' ? 'have bid' : undefined
+  return describeStanding(you.status, view, price === null ? undefined : formatBid(price, view))
 }
 
-function ownText({ maxBid, rank, status }: Standing, money: (amount: number) => string): string | undefined {
+function ownText(
+  { maxBid, rank, status }: Standing,
+  view: AuctionView,
+  money: (amount: number) => string,
+): string | undefined {
+  const standing = status === 'none' ? undefined : describeStanding(status, view)
   const limit = maxBid === undefined ? '' : `, up to ${money(maxBid)}`
   if (rank !== undefined && maxBid !== undefined)
-    return `${status === 'none' ? '' : `${status}, `}ranked ${rank}, with ${money(maxBid)}`
-  return status === 'none' ? undefined : status + limit
+    return `${standing === undefined ? '' : `${standing}, `}ranked ${rank}, with ${money(maxBid)}`
+  return standing && standing + limit
 }
 
 /** Describes a public event in one line. */

@@ -3,6 +3,13 @@ import { describe, expect, it } from 'vitest'
 import { clip, durationText, plain, table } from './text.ts'
 import { readAmount, readDuration, readIncrements, readMoment } from './values.ts'
 
+it("reads an amount with its currency's sign, and refuses another currency's", () => {
+  expect(readAmount('$14', 'USD')).toBe(1_400)
+  expect(readAmount('14,50 €', 'EUR')).toBe(1_450)
+  expect(['CA$14', '$14'].map((text) => readAmount(text, 'CAD'))).toEqual([1_400, 1_400])
+  expect(() => readAmount('$14', 'EUR')).toThrow('not an amount in EUR')
+})
+
 describe('durations and moments', () => {
   it('are read exactly', () => {
     expect(['90s', '10m', '1h30m', '7d', '500ms', '1d2h3m4s5ms'].map(readDuration)).toEqual([

@@ -42,9 +42,19 @@ export function readMoment(text: string, nowMs: number): number {
   return moment.atMs
 }
 
-/** Units of a currency (`12.50`) as minor units. */
+/** The currency's signs, the longer first: `CA$` and `$`. */
+function listSymbols(currency: string): string[] {
+  return (['symbol', 'narrowSymbol'] as const).flatMap((currencyDisplay) =>
+    new Intl.NumberFormat('en', { style: 'currency', currency, currencyDisplay })
+      .formatToParts(0)
+      .flatMap(({ type, value }) => (type === 'currency' ? value : [])),
+  )
+}
+
+/** Units of a currency (`12.50` or `$12.50`) as minor units. */
 export function readAmount(text: string, currency: string): Amount {
-  const read = parseAmount(text, currency)
+  const hasSign = /[^\d.,]/.test(text) && /^[A-Z]{3}$/i.test(currency)
+  const read = parseAmount(text, currency, { decimal: '.', symbols: hasSign ? listSymbols(currency) : [] })
   if (!read.ok) throw usageFailure(amountFault(text, currency, read))
   return read.amount
 }

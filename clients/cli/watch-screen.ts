@@ -10,6 +10,7 @@ import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import { isEnded, viewAt } from '../core/index.ts'
 import { formatBid } from './amounts.ts'
 import type { Io } from './io.ts'
+import { describeStanding } from './standing.ts'
 import { durationText, plain } from './text.ts'
 
 export const sparkLength = 12
@@ -59,7 +60,8 @@ function rowsOf(lots: readonly WatchedLot[], nowMs: number) {
     const [state, colour] = stateOf(view, isCurrent, nowMs)
     const price = formatBid(view.price ?? view.askingBid, view)
     const own = view.status === 'passed' ? 'none' : (view.you?.status ?? 'none')
-    const status = own === 'none' || !(isCurrent || isEnded(view)) ? state : `${state}, ${own}`
+    const status =
+      own === 'none' || !(isCurrent || isEnded(view)) ? state : `${state}, ${describeStanding(own, view)}`
     const cells = [view.title, price, String(view.bidCount), status, sparkline(prices)].map(plain)
     return [{ cells, colour, isOver: isEnded(view) }]
   })

@@ -138,10 +138,12 @@ function lineDisplay({ ids, io, session, target }: Watching): Display {
   })
   const printStanding = (auction: AuctionView): void => {
     const standing = auction.outcome ? JSON.stringify(auction.outcome) : findStanding(auction)
+    // A leader also hears when the reserve is met.
+    const news = standing === 'leading' ? `${standing} ${auction.reserve}` : standing
     const told = toldStandings.get(auction.id)
-    toldStandings.set(auction.id, standing)
+    toldStandings.set(auction.id, news)
     // The first snapshot has a line for the standing.
-    if (told === undefined || told === standing || target.isJson) return
+    if (told === undefined || told === news || target.isJson) return
     const text = standingText(auction) ?? (standing === 'none' ? 'have no bid' : undefined)
     if (text !== undefined) print({ auctionId: auction.id }, () => `you: ${text}`)
   }

@@ -119,6 +119,8 @@ describe('MONEY3 an amount that can be read in two ways', () => {
     )
     expect(words('1,000', 'JPY')).toContain('(write 1000 or 1)')
     expect(words('1,234', 'EUR')).toContain('(write 1234)')
+    expect(words('12.505', 'USD')).toBe('not an amount in USD: 12.505 (write it as 12.50)')
+    expect(words('1,212.505', 'USD')).not.toContain('1212505')
     expect(words('ten', 'JPY')).toBe('not an amount in JPY: ten (write it as 12)')
     expect(words('ten', 'KWD')).toContain('(write it as 12.500)')
   })

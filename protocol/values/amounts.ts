@@ -152,11 +152,14 @@ export function amountFault(
   { decimal }: AmountNotation = plainNotation,
 ): string {
   const write = (units: string): string => units.replace('.', decimal)
-  if (readings === undefined)
-    return `not an amount in ${currency}: ${text} (write it as ${write(sample(currency))})`
-  const [large, small] = readings
+  const [large, small = ''] = readings ?? []
   const [whole = '', fraction = ''] = small.split('.')
   const exact = exactly(whole, fraction, currency)
+
+  // 12.505 has a decimal too many. To suggest only 12505 would multiply the slip by a thousand.
+  if (large === undefined || (!exact.ok && text.includes(decimal)))
+    return `not an amount in ${currency}: ${text} (write it as ${write(sample(currency))})`
+
   const forms = exact.ok ? [large, write(amountText(exact.amount, currency))] : [large]
   return `${text} can be read as ${large} ${currency} or as ${write(small)} ${currency} (write ${forms.join(' or ')})`
 }

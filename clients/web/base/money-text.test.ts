@@ -84,7 +84,7 @@ describe('MONEY3 amounts as typed', () => {
   })
 
   it.each([
-    ['1.234', 'EUR', 'en', '(write 1234)'],
+    ['1.234', 'EUR', 'en', '(write it as 12.50)'],
     ['1,000', 'EUR', 'de', '1000 EUR or as 1,000 EUR (write 1000 or 1,00)'],
     ['1.234', 'KWD', 'fr', '(write 1234 or 1,234)'],
     ['1,234', 'EUR', 'de-CH', '(write 1234)'],
