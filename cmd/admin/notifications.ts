@@ -20,8 +20,8 @@ import {
   sharedWebhookKey,
   type Visited,
 } from '../../services/notifier/index.ts'
-import { isClusterFolder } from '../cluster/ports.ts'
 import { knownVariables } from '../roles.ts'
+import { isClusterFolder } from '../wiring/cluster-folder.ts'
 import { print, type Shell } from './shell.ts'
 
 interface CommonOptions {

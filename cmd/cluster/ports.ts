@@ -6,9 +6,9 @@
 import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
-import { join } from 'node:path'
 import { range } from 'es-toolkit'
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
+import { locateShift } from '../wiring/cluster-folder.ts'
 
 export const loopback = '127.0.0.1'
 
@@ -25,11 +25,6 @@ const listPorts = (shift: number) => ({
   notifierHealth: [7601 + shift],
 })
 export type Ports = ReturnType<typeof listPorts>
-
-const locateShift = (data: string): string => join(data, 'port-shift')
-
-/** Whether `martillo cluster` has created this folder, which then has a subfolder for each process. */
-export const isClusterFolder = (data: string): boolean => existsSync(locateShift(data))
 
 /** Finds free ports, and holds port 7100 + shift until the process exits, so that no other cluster takes them. */
 export async function reservePorts(data: string, wanted: number | undefined): Promise<Ports> {
