@@ -403,7 +403,7 @@ test.runIf(here)('titles that mostly repeat are questioned, and another column i
   await page
     .getByLabel('Catalogue file')
     .setInputFiles(csv('ITEM ID,WineName,RegionDescription,Opening', ...rows))
-  await sees(page, 'Choose whether this column or “WineName” has the titles.')
+  await sees(page, 'choose it or column B "WineName" as the title')
 
   await press(page, 'Use “WineName” as the title')
   await press(page, 'Review changes')
