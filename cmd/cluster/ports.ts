@@ -6,9 +6,9 @@
 import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
-import { join } from 'node:path'
 import { range } from 'es-toolkit'
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
+import { locateShift } from '../wiring/cluster-folder.ts'
 
 export const loopback = '127.0.0.1'
 
@@ -28,7 +28,7 @@ export type Ports = ReturnType<typeof listPorts>
 
 /** Finds free ports, and holds port 7100 + shift until the process exits, so that no other cluster takes them. */
 export async function reservePorts(data: string, wanted: number | undefined): Promise<Ports> {
-  const file = join(data, 'port-shift')
+  const file = locateShift(data)
   const kept = existsSync(file) ? Number.parseInt(readFileSync(file, 'utf8'), 10) : undefined
   if (kept !== undefined && !(kept > -7_100 && kept < 56_000))
     throw new CliFailure(exitCodes.usage, `${file} must hold the --shift of the first start`)
