@@ -4,23 +4,16 @@ import type { AuctionId } from '../../../protocol/ids.ts'
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { type AwaitedMark, findAwaitedMark } from '../../../protocol/office/order-marks.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import { callRoute } from '../../core/api/call.ts'
-import { isFeatureOn } from '../base/features.ts'
 import { money } from '../base/money-text.ts'
 import { hashOf, type Route } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
+import { holdTexts } from './hold-texts.ts'
 import { FailButton, MarkForm, markLabels, type OrderActionProps } from './order-marks.tsx'
 import { describeDestination, orderInWords } from './order-steps.ts'
+import { ReleaseButton } from './release-button.tsx'
 import './orders.css'
-
-const holdTexts = {
-  written_off: t`The debt was written off. Record a payment, release the lot, or void the purchase.`,
-  credited: t`The lot was credited in full. Release it, or void the purchase.`,
-  lost: t`The lot is lost or broken. Mark the order as failed.`,
-  unmatched: t`An unmatched payment may be for this lot. Settle it under payment problems.`,
-}
 
 const cardTexts = {
   pending: t`The payment provider has not confirmed the payment yet.`,
@@ -125,34 +118,4 @@ function RetryButton({ order, onDone }: OrderActionProps): JSX.Element {
     onDone?.()
   }
   return <ActionButton label={t`Retry`} onPress={retry} />
-}
-
-function ReleaseButton({ order, onDone }: OrderActionProps): JSX.Element | null {
-  const app = useApp()
-  const {
-    buyerId,
-    buyerName,
-    currency,
-    due,
-    hold,
-    purchaseId: id,
-    released,
-    state,
-    total,
-    withCarrier,
-  } = order
-  const canChange = released
-    ? ['paid', 'released', 'prepared'].includes(state) && !withCarrier
-    : hold !== undefined && hold !== 'lost'
-  if (id === undefined || !canChange || !isFeatureOn('lot_handovers')) return null
-
-  const label = released ? t`Hold until paid` : t`Release unpaid`
-  const change = async (): Promise<void> => {
-    const text = t`The lot will be sent although it is not paid. Any debt stays on the invoice.`
-    const question = { person: buyerName ?? buyerId, amount: money(due || total, currency), text }
-    if (!released && !(await app.ask(question, label))) return
-    await callRoute(app.http, 'POST /purchases/:id/release', { id, body: { released: !released } })
-    onDone?.()
-  }
-  return <ActionButton label={label} onPress={change} />
 }

@@ -1,0 +1,9 @@
+/** Tells staff why the books keep a lot back, and what they can do about it. */
+import { t } from '../base/text.ts'
+
+export const holdTexts = {
+  written_off: t`The debt was written off. Record a payment, release the lot, or void the purchase.`,
+  credited: t`The lot was credited in full. Release it, or void the purchase.`,
+  lost: t`The lot is lost or broken. Mark the order as failed.`,
+  unmatched: t`An unmatched payment may be for this lot. Settle it under payment problems.`,
+}
