@@ -18,18 +18,22 @@ import {
 } from '../../protocol/office/order-marks.ts'
 import { markOrder, undoSimulation } from '../core/billing/orders.ts'
 import { formatAmount } from './amounts.ts'
+import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { bidderText, facts, momentText, plain, table } from './text.ts'
+import { readAmount } from './values.ts'
 
 interface OrdersOptions extends TargetOptions {
   readonly buyer?: string
   readonly seller?: string
   readonly auction?: string
   readonly waitsFor?: OrderWait | 'anything'
+  readonly after?: string
 }
 
 interface MarkOptions extends TargetOptions {
+  readonly amount?: string
   readonly method?: PaymentMethod
   readonly tracking?: string
   readonly reason?: string
@@ -50,6 +54,7 @@ export function registerAfterSaleVerbs(program: Command, io: Io): void {
       .option('--buyer <id>', "only this buyer's orders")
       .option('--seller <id>', "only this seller's orders; sellers pass their own id to see what they sold")
       .option('--auction <id>', 'only orders from this auction')
+      .option('--after <cursor>', 'continue a list; the previous page prints the cursor')
       .addOption(
         new Option('--waits-for <what>', 'only orders that wait for this, oldest first').choices([
           'anything',
@@ -72,24 +77,15 @@ export function registerAfterSaleVerbs(program: Command, io: Io): void {
       .addOption(
         new Option('--method <method>', 'how it was paid (default: transfer)').choices(paymentMethods),
       )
+      .option('--amount <amount>', 'with paid or refunded: refuse the mark unless it records this amount')
       .option('--tracking <number>', 'the tracking number of a delivery')
       .option('--reason <text>', 'why the step failed; the buyer sees this'),
   )
     .addHelpText(
       'after',
-      '\nExample:\n  $ martillo after-sale mark 73a6e3640744e0bb07fcc5d2 paid --method cash',
+      '\nExample:\n  $ martillo after-sale mark 73a6e3640744e0bb07fcc5d2 paid --method cash --amount 130',
     )
-    .action(async (id: string, status: OrderMark, options: MarkOptions) => {
-      const { method, reason, tracking: trackingNumber } = options
-      const mark: OrderMarkRequest = {
-        status,
-        ...(method !== undefined && { method }),
-        ...(reason !== undefined && { reason }),
-        ...(trackingNumber !== undefined && { trackingNumber }),
-      }
-      const target = new Target(options, io)
-      printOrder(target, await markOrder(target.http(await target.requireManagingToken()), id, mark), io)
-    })
+    .action((id: string, status: OrderMark, options: MarkOptions) => mark(id, status, options, io))
   withTargetOptions(verb.command('parked').description('list stuck (parked) orders, with the reason'))
     .addHelpText('after', '\nExample:\n  $ martillo after-sale parked')
     .action((options: TargetOptions) => listParked(new Target(options, io), io))
@@ -118,6 +114,45 @@ export function registerAfterSaleVerbs(program: Command, io: Io): void {
   )
     .addHelpText('after', '\nExample:\n  $ martillo after-sale undo-simulation --dry-run')
     .action((of: string | undefined, options: UndoOptions) => undoSimulated(of, options, io))
+}
+
+/** The money that this mark would record now. Undefined if the order does not wait for it, as when the mark is repeated. */
+function measureMark(order: SaleOrderBody, status: OrderMark): number | undefined {
+  if (findAwaitedMark(order)?.mark !== status) return undefined
+  return (status === 'paid' ? order.due : order.refundDue) ?? order.total
+}
+
+async function mark(id: string, status: OrderMark, options: MarkOptions, io: Io): Promise<void> {
+  const { amount, method, reason, tracking: trackingNumber } = options
+  const movesMoney = status === 'paid' || status === 'refunded'
+  if (amount !== undefined && !movesMoney) throw usageFailure('--amount goes only with paid or refunded')
+
+  // The amount is always sent, so that the one printed below is the one recorded.
+  const target = new Target(options, io)
+  const http = target.http(await target.requireManagingToken())
+  const before = movesMoney ? await http.saleOrder(id) : undefined
+  const open = before && measureMark(before, status)
+  const given = before && amount !== undefined ? readAmount(amount, before.currency) : undefined
+  if (before && open !== undefined && given !== undefined && given !== open && !before.amountsHidden)
+    throw usageFailure(`nothing was recorded: the mark would record ${formatAmount(open, before.currency)}`)
+
+  const expectedAmount = given ?? open
+  const request: OrderMarkRequest = {
+    status,
+    ...(expectedAmount && { expectedAmount }),
+    ...(method !== undefined && { method }),
+    ...(reason !== undefined && { reason }),
+    ...(trackingNumber !== undefined && { trackingNumber }),
+  }
+  const order = await markOrder(http, id, request)
+
+  printOrder(target, order, io)
+  if (target.isJson || !movesMoney) return
+  const what = status === 'paid' ? 'payment' : 'refund'
+  printLine(
+    io,
+    open ? `recorded a ${what} of ${formatAmount(open, order.currency)}` : `no new ${what} was recorded`,
+  )
 }
 
 async function undoSimulated(of: string | undefined, options: UndoOptions, io: Io): Promise<void> {
@@ -149,6 +184,9 @@ const simulationNote = 'simulated: the simulated steps moved neither money nor g
 /** Every new order is unpaid, which its state already says. */
 const findUnusualHold = ({ hold, state }: SaleOrderBody): SaleOrderBody['hold'] =>
   state === 'created' && hold === 'unpaid' ? undefined : hold
+
+const formatTotal = ({ amountsHidden, currency, total }: SaleOrderBody): string =>
+  amountsHidden ? '-' : formatAmount(total, currency)
 
 function formatState(order: SaleOrderBody): string {
   const { collected, simulated, state } = order
@@ -182,7 +220,7 @@ function printOrder(target: Target, order: SaleOrderBody, io: Io): void {
     printJson(io, order)
     return
   }
-  const { auctionId, currency, path, reason, total, trackingNumber } = order
+  const { auctionId, path, reason, trackingNumber } = order
   printLine(
     io,
     facts([
@@ -190,7 +228,7 @@ function printOrder(target: Target, order: SaleOrderBody, io: Io): void {
       ['state', formatState(order)],
       order.item === undefined ? ['auction', plain(auctionId)] : ['item', plain(order.item)],
       ['buyer', buyerText(order)],
-      ['total', formatAmount(total, currency)],
+      ['total', formatTotal(order)],
       ...listHandling(order),
       ...(trackingNumber === undefined ? [] : [['tracking', plain(trackingNumber)] as const]),
       ...(reason === undefined ? [] : [['reason', plain(reason)] as const]),
@@ -201,21 +239,22 @@ function printOrder(target: Target, order: SaleOrderBody, io: Io): void {
 
 async function listOrders(
   target: Target,
-  { auction, buyer, seller, waitsFor }: OrdersOptions,
+  { after, auction, buyer, seller, waitsFor }: OrdersOptions,
   io: Io,
 ): Promise<void> {
   const http = target.http(await target.requireManagingToken())
-  const { orders } = await http.saleOrders({
+  const { next, orders } = await http.saleOrders({
+    ...(after !== undefined && { after }),
     ...(buyer !== undefined && { buyer }),
     ...(seller !== undefined && { seller }),
     ...(auction !== undefined && { auction }),
     ...(waitsFor !== undefined && { waitsFor }),
   })
-  if (target.isJson) return printJson(io, { orders })
+  if (target.isJson) return printJson(io, { orders, next })
   const cells = (order: SaleOrderBody): string[] => [
     plain(order.id),
     formatState(order),
-    formatAmount(order.total, order.currency),
+    formatTotal(order),
     buyerText(order),
     plain(order.item ?? order.auctionId),
   ]
@@ -228,6 +267,7 @@ async function listOrders(
         : 'no orders yet'
       : table(columns, orders.map(cells)),
   )
+  if (next !== undefined) printLine(io, `there are more orders: add --after=${plain(next)}`)
 }
 
 async function listParked(target: Target, io: Io): Promise<void> {

@@ -12,7 +12,7 @@ import { buyerChanges } from '../auctions/buyers.ts'
 import { notificationKind, notificationKinds } from '../auctions/notifications.ts'
 import { marketBodies, orderRequests } from '../exchange/exchange.ts'
 import * as limits from '../limits.ts'
-import { orderMarkRequest, undoSimulationRequest } from '../office/after-sale.ts'
+import { orderMarkRequest, ordersMarkRequest, undoSimulationRequest } from '../office/after-sale.ts'
 import { consignorBodies } from '../office/billing/consignors.ts'
 import { customerBodies } from '../office/billing/customers.ts'
 import { givingBodies } from '../office/billing/giving.ts'
@@ -183,6 +183,7 @@ export const httpBodies = {
   enterSale: saleEntry,
   retryOrder: z.object({}),
   markOrder: orderMarkRequest,
+  markOrders: ordersMarkRequest,
   undoSimulation: undoSimulationRequest,
   answerOffer: z.object({ accept: z.boolean() }),
   /** POST /report-runs */

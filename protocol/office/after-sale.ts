@@ -2,14 +2,15 @@
  * Response schemas for after-sale orders.
  *
  * Amounts are in minor units of `currency`, and times are in epoch ms. An order can be read by its buyer, its
- * seller and operators. Source: docs/guides/after-sale.md; docs/reference/protocol.md, "HTTP".
+ * sale's staff and operators. Source: docs/guides/after-sale.md; docs/reference/protocol.md, "HTTP".
  */
 import { z } from 'zod'
 import { amount, count, instantMs, line, list } from '../values/fields.ts'
 import { paymentProviders } from './billing/card-terms.ts'
 import { invoiceTextLengthMax, paymentMethods } from './billing/invoice-terms.ts'
 import { positionBody } from './billing/position.ts'
-import { lotHolds, orderMarks, orderSteps, orderWaits } from './order-marks.ts'
+import { groupedOrdersMax, orderActions } from './order-actions.ts'
+import { lotHolds, type OrderWait, orderMarks, orderSteps, orderWaits } from './order-marks.ts'
 
 /** Who carries out a step of an order. `simulated` moves neither money nor goods, and `staff` mark the step by hand. */
 const orderProvider = z.enum(paymentProviders)
@@ -63,7 +64,7 @@ export const saleOrderBody = z.strictObject({
   due: count
     .exactOptional()
     .describe(
-      'What is left to pay for this lot. Like the next four, it is absent while the books cannot be read, and a list may have it only for its first 100 open orders',
+      'What is left to pay for this lot. Like the next four, it is absent while the books cannot be read',
     ),
   refundDue: count
     .exactOptional()
@@ -82,6 +83,15 @@ export const saleOrderBody = z.strictObject({
     .describe('Why the provider has not taken the payment. The invoice can still be paid in another way'),
   auctionId: z.string(),
   sellerId: z.string(),
+  saleTitle: z.string().exactOptional().describe("For staff: the title of the lot's sale"),
+  paddle: count.exactOptional().describe("For staff: the buyer's paddle in that sale"),
+  allowed: list(z.enum(orderActions))
+    .exactOptional()
+    .describe("For staff: what the reader's job allows, whatever the order's state"),
+  amountsHidden: z
+    .literal(true)
+    .exactOptional()
+    .describe('The reader lacks `money.read` in the sale, so every amount is 0 or absent'),
   buyerId: z.string(),
   buyerName: z.string().exactOptional().describe('For the buyer, and for staff who may see the buyer'),
   buyerAddress: z.string().exactOptional().describe('The postal address, for the same readers'),
@@ -146,6 +156,29 @@ export type OrderMarkRequest = z.infer<typeof orderMarkRequest>
 export type StaffMark = OrderMarkRequest & { readonly id: string; readonly by: string }
 export type MarkOutcome = { readonly order: SaleOrderBody } | { readonly conflict: string }
 
+/** POST /after-sale/mark */
+export const ordersMarkRequest = z.object({
+  orderIds: z
+    .array(line(128), { error: 'must be a list of ids' })
+    .min(1, { error: 'must name an order' })
+    .max(groupedOrdersMax, { error: `must name at most ${groupedOrdersMax} orders` })
+    .readonly()
+    .describe('Orders of one buyer, from any sales'),
+  status: z.enum(['packed', 'delivered'], { error: 'must be packed or delivered' }),
+  trackingNumber: line(200).exactOptional().describe('For `delivered`'),
+})
+export type OrdersMarkRequest = z.infer<typeof ordersMarkRequest>
+
+/** 200 of POST /after-sale/mark. */
+export const markedOrdersBody = z.strictObject({
+  buyerId: z.string(),
+  orders: list(saleOrderBody).describe('The orders that have the mark'),
+  refused: list(z.strictObject({ id: z.string(), detail: z.string() })).describe(
+    'The orders that could not take it, such as a lot that is held',
+  ),
+})
+export type MarkedOrdersBody = z.infer<typeof markedOrdersBody>
+
 /** An order of a real lot whose payment or delivery was simulated. */
 export interface SimulatedOrder {
   readonly orderId: string
@@ -160,7 +193,9 @@ export interface SimulatedOrder {
 export const undoSimulationRequest = z.object({
   of: line(256)
     .exactOptional()
-    .describe('The id of a sale, a lot, an invoice or an order. Default: all real lots'),
+    .describe(
+      'The id of a sale, a lot, an invoice or an order. Default: all real lots whose payments the caller may record',
+    ),
   reason: line(invoiceTextLengthMax).exactOptional().describe('Invoices show it beside the undone payment'),
   dryRun: z.boolean().exactOptional().describe('Lists the lots, and changes nothing'),
 })
@@ -183,12 +218,50 @@ export const simulatedLotsBody = z.strictObject({
 })
 export type SimulatedLotsBody = z.infer<typeof simulatedLotsBody>
 
+/** The place of a row's group in its list, and the row's number. Orders from release 0.3.0 can have negative ones. */
+export const orderCursorShape = /^-?\d{1,18}\.-?\d{1,18}$/
+
+/** A filter for orders. An absent field matches all. */
+export interface WantedOrders {
+  readonly limit: number
+  readonly after?: string
+  readonly buyer?: string
+  /** All ids of one person. */
+  readonly buyers?: readonly string[]
+  readonly seller?: string
+  /** What this person has sold, and the lots of the sales in which they have a job. */
+  readonly staff?: {
+    readonly id: string
+    readonly sales: readonly { readonly id: string; readonly sellerId: string }[]
+  }
+  readonly auction?: string
+  readonly waitsFor?: OrderWait | 'anything'
+  /** The orders that any service has parked, which wait for a person. */
+  readonly parkedIds?: readonly string[]
+  /** Waiting orders are grouped by buyer, and finished ones have their titles too. */
+  readonly isForOffice?: boolean
+  readonly withCounts?: boolean
+}
+
+const orderCounts = z.strictObject({
+  all: count,
+  payment: count,
+  packing: count,
+  delivery: count,
+  person: count,
+})
+export type OrderCounts = z.infer<typeof orderCounts>
+
 /** 200 of GET /after-sale/orders, newest first. */
 export const saleOrdersBody = z.strictObject({
   orders: list(saleOrderBody),
+  next: z.string().exactOptional().describe('The `after` of the next page. Absent on the last one'),
+  counts: orderCounts
+    .exactOptional()
+    .describe('With `counts`: all orders that match the other filters, and how many have each `waitsFor`'),
   servicesDown: list(z.string())
     .exactOptional()
-    .describe('For operators, with `waitsFor`: the services that do not respond'),
+    .describe('For operators, with `waitsFor` or `counts`: the services that do not respond'),
 })
 export type SaleOrdersBody = z.infer<typeof saleOrdersBody>
 

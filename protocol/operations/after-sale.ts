@@ -4,6 +4,7 @@
  * Source: docs/guides/after-sale.md; docs/internals/spec.md AFTER11, HTTP30.
  */
 import {
+  markedOrdersBody,
   offerBody,
   offersBody,
   orderRetriedBody,
@@ -24,7 +25,7 @@ export const afterSaleOperations = {
     method: 'GET',
     path: '/after-sale/orders',
     summary:
-      'Lists orders, newest first. Operators see all; others see their purchases, or their sales with `seller`',
+      'Lists orders, newest first. Operators see all; staff see their sales with `view`, and buyers their purchases',
     allow: everybody,
     resource: 'none',
     permission: 'orders.manage',
@@ -40,7 +41,7 @@ export const afterSaleOperations = {
   showSaleOrder: {
     method: 'GET',
     path: '/after-sale/orders/:id',
-    summary: 'Returns an order and its history to its buyer, its seller or an operator',
+    summary: "Returns an order and its history to its buyer, its sale's staff or an operator",
     allow: everybody,
     resource: 'none',
     permission: 'orders.manage',
@@ -69,6 +70,25 @@ export const afterSaleOperations = {
     status: 200,
     answer: saleOrderBody,
     refusals: ['not_the_seller', 'state_changed'],
+  },
+  markOrders: {
+    method: 'POST',
+    path: '/after-sale/mark',
+    summary:
+      "Marks one buyer's orders as packed or delivered, for good. An order that cannot take the mark is left out",
+    allow: ['seller', 'operator'],
+    resource: 'none',
+    permission: 'orders.manage',
+    allowsOwn: true,
+    audit: byDispatcher('Marked a buyer’s orders', {
+      ...plain,
+      amounts: 'order',
+      concerns: ['response.buyerId'],
+    }),
+    body: 'markOrders',
+    status: 200,
+    answer: markedOrdersBody,
+    refusals: ['not_found', 'not_the_seller', 'state_changed', 'terms_invalid'],
   },
   listParkedOrders: {
     method: 'GET',
@@ -100,9 +120,10 @@ export const afterSaleOperations = {
     method: 'POST',
     path: '/after-sale/undo-simulation',
     summary: 'Takes back the simulated payments and deliveries of real lots, for good. Real ones stay',
-    allow: ['operator'],
+    allow: ['seller', 'operator'],
     resource: 'none',
     permission: 'orders.manage',
+    allowsOwn: true,
     audit: byDispatcher('Undid simulated payments and deliveries', {
       ...plain,
       amounts: 'undone-simulation',
@@ -110,7 +131,7 @@ export const afterSaleOperations = {
     body: 'undoSimulation',
     status: 200,
     answer: simulatedLotsBody,
-    refusals: [...decided, 'not_found', 'state_changed', 'limit_exceeded'],
+    refusals: [...decided, 'not_found', 'not_the_seller', 'state_changed', 'limit_exceeded'],
   },
   showOrderSaga: {
     method: 'GET',

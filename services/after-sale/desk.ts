@@ -5,7 +5,7 @@
  */
 import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
 import { withDeadline } from '../../lib/runtime/services.ts'
-import type { SaleOrderBody, StaffMark } from '../../protocol/office/after-sale.ts'
+import type { SaleOrderBody, SaleOrdersBody, StaffMark } from '../../protocol/office/after-sale.ts'
 import { isOfDemo } from '../../protocol/sales/demo.ts'
 import { type ConsumerName, type Running, serviceNames } from './after-sale.ts'
 import { collectHealth } from './health.ts'
@@ -20,6 +20,9 @@ type ArgsOf<Name extends Query> = Parameters<(typeof queries)[Name]>[1]
 /** Resolves with undefined if the deployment does not have the service. */
 type Transport = (service: ConsumerName, query: Query, args: unknown) => Promise<unknown>
 
+/** The service is of an earlier release. */
+class UnknownQueryError extends CallError {}
+
 export type Desk = ReturnType<typeof deskOn>
 
 function deskOn(transport: Transport, clock: Clock) {
@@ -33,11 +36,36 @@ function deskOn(transport: Transport, clock: Clock) {
     const [order, current] = await Promise.all([ask('orders', 'order', id), readCurrent()])
     return order && (await withProviders(order, current))
   }
+  async function readOrders(wanted: ArgsOf<'orders'>) {
+    const [orders, current] = await Promise.all([ask('orders', 'orders', wanted), readCurrent()])
+    return await Promise.all(orders.map((order) => withProviders(order, current)))
+  }
+
+  /** An orders service of release 0.10.0 has one page, and knows neither `buyers` nor `staff`. The server drops others' orders. */
+  async function readOnlyPage(wanted: ArgsOf<'orderPage'>): Promise<SaleOrdersBody> {
+    const { after, buyers, staff } = wanted
+    if (after !== undefined) return { orders: [] }
+
+    const sellers = staff && [...new Set([staff.id, ...staff.sales.map(({ sellerId }) => sellerId)])]
+    const filters = buyers?.map((buyer) => ({ buyer })) ?? sellers?.map((seller) => ({ seller })) ?? [{}]
+    const lists = await Promise.all(filters.map((filter) => readOrders({ ...filter, ...wanted })))
+    return { orders: lists.flat() }
+  }
+
   return {
     order: readOrder,
-    async orders(wanted: ArgsOf<'orders'>) {
-      const [orders, current] = await Promise.all([ask('orders', 'orders', wanted), readCurrent()])
-      return await Promise.all(orders.map((order) => withProviders(order, current)))
+    orders: readOrders,
+    async orderPage(wanted: ArgsOf<'orderPage'>): Promise<SaleOrdersBody> {
+      try {
+        const [page, current] = await Promise.all([ask('orders', 'orderPage', wanted), readCurrent()])
+        return {
+          ...page,
+          orders: await Promise.all(page.orders.map((order) => withProviders(order, current))),
+        }
+      } catch (error) {
+        if (error instanceof UnknownQueryError) return await readOnlyPage(wanted)
+        throw error
+      }
     },
     /** The real lots' orders that have a simulated step. Undefined while the operator has all orders simulated. */
     simulated: async () =>
@@ -119,8 +147,10 @@ export function remoteDesk(peers: ReadonlyMap<string, Peer>): Desk {
       .get(service)
       ?.call({ method: 'POST', path: `/${service}/${query}`, body: JSON.stringify(args) })
     if (result === undefined) return undefined
-    if (result.status !== 200)
-      throw new CallError(`${service} answered ${result.status}: ${result.text.slice(0, 200)}`)
+    if (result.status !== 200) {
+      const message = `${service} answered ${result.status}: ${result.text.slice(0, 200)}`
+      throw result.status === 404 ? new UnknownQueryError(message) : new CallError(message)
+    }
     return (JSON.parse(result.text) as { readonly answer?: unknown }).answer
   }, systemClock)
 }

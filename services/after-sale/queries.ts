@@ -4,6 +4,7 @@
  * Arguments are validated here, whether they come from this process or over HTTP.
  */
 import { z } from 'zod'
+import { orderCursorShape } from '../../protocol/office/after-sale.ts'
 import { orderWaits } from '../../protocol/office/order-marks.ts'
 import type { ConsumerName, Running } from './after-sale.ts'
 import { measureService } from './health.ts'
@@ -13,7 +14,7 @@ import { answerTask, taskAnswer } from './marks.ts'
 import { readOrderRecords, wantedRecords } from './orders/report.ts'
 import { listSimulatedOrders } from './orders/simulated.ts'
 import { answerOffer, offersOf } from './orders/unpaid.ts'
-import { showOrders } from './orders/views.ts'
+import { showOrderPage, showOrders } from './orders/views.ts'
 import { dismissLateChange, listLateChanges } from './orders/waits.ts'
 import { sagaOf } from './sagas/observer.ts'
 
@@ -26,6 +27,11 @@ const wantedOrders = z.object({
   auction: id.exactOptional(),
   waitsFor: z.enum(['anything', ...orderWaits]).exactOptional(),
   parkedIds: z.array(id).max(10_000).readonly().exactOptional(),
+  buyers: z.array(id).readonly().exactOptional(),
+  staff: z.object({ id, sales: z.array(z.object({ id, sellerId: id })).readonly() }).exactOptional(),
+  after: z.string().regex(orderCursorShape).exactOptional(),
+  isForOffice: z.boolean().exactOptional(),
+  withCounts: z.boolean().exactOptional(),
 })
 const withProvider = ['payments', 'distribution', 'delivery'] as const
 const choreographed = ['orders', 'payments', 'distribution', 'delivery'] as const
@@ -59,6 +65,9 @@ export const queries = {
   ),
   orders: query(['orders'], wantedOrders, ({ reader }, wanted, _, { books }) =>
     showOrders(reader, wanted, books),
+  ),
+  orderPage: query(['orders'], wantedOrders, ({ reader }, wanted, _, { books }) =>
+    showOrderPage(reader, wanted, books),
   ),
   offers: query(['orders'], z.object({ bidder: id, limit }), (orders, wanted, nowMs, { resale }) =>
     offersOf(orders, wanted, nowMs, resale),

@@ -272,6 +272,7 @@ export const routes: Readonly<Record<string, Route>> = {
   listSaleOrders: ['GET', '/after-sale/orders', 'json'],
   showSaleOrder: ['GET', '/after-sale/orders/:id', 'json'],
   markOrder: ['POST', '/after-sale/orders/:id/mark', 'json'],
+  markOrders: ['POST', '/after-sale/mark', 'json'],
   listParkedOrders: ['GET', '/after-sale/parked', 'json'],
   retryOrder: ['POST', '/after-sale/orders/:id/retry', 'json'],
   undoSimulation: ['POST', '/after-sale/undo-simulation', 'json'],

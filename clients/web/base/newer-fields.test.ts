@@ -22,11 +22,17 @@ const harmless = {
     'GET /streams/{kind}/{id} ?last',
     'GET /streams/{kind}/{id} ?saleId',
   ],
+  'without `counts` in the response, the page asks for the orders of its seller': [
+    'GET /after-sale/orders ?counts',
+    'GET /after-sale/orders ?view',
+  ],
   'the preview comes from the same server, and shows what it will change': [
     'POST /people/import people.refusesTexts',
   ],
   'pages send it only after the server has offered it': [
+    'GET /after-sale/orders ?after',
     'GET /after-sale/orders ?waitsFor',
+    'GET /sales/{id}/pick-up-list ?orders',
     'GET /search ?after',
     'PATCH /buyers/{id} texts',
     'POST /after-sale/orders/{id}/mark expectedAmount',

@@ -1,120 +1,41 @@
-/** The after-sale orders that wait for something, each with its reason and its next action. Sellers see their own. */
-import { useSignal } from '@preact/signals'
+/** The after-sale orders of the sales that the reader works: those that wait, by buyer, and all of them, newest first. */
+import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AuctionId } from '../../../protocol/ids.ts'
-import { pageLimitMax } from '../../../protocol/limits.ts'
-import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
+import type { OrderCounts } from '../../../protocol/office/after-sale.ts'
 import type { OrderWait } from '../../../protocol/office/order-marks.ts'
-import { lotOfId } from '../../../protocol/sales/lots.ts'
-import { money } from '../base/money-text.ts'
-import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { Dialog } from '../base/ui/dialog.tsx'
-import { ActionButton } from '../base/ui/form.tsx'
 import { Loaded } from '../base/ui/load.tsx'
 import { useLive } from '../base/ui/use-live.ts'
-import { explainWait, NextAction, nameNextAction } from '../orders/next-action.tsx'
-import { useOpenDialog } from '../staff/dialog-host.tsx'
-import { ListFilter } from '../staff/list-bar.tsx'
+import type { OrdersQuery } from '../orders/order-list.tsx'
 import { PageHead, useIsOperator } from '../staff/parts.tsx'
-import { Table } from '../staff/table.tsx'
+import { BuyerGroup, groupByBuyer } from './orders/buyer-group.tsx'
+import { OrderTable, waitNames } from './orders/order-table.tsx'
+import { useOrderPages } from './orders/use-order-pages.ts'
+import './orders/order-groups.css'
 
-const rowsStep = 100
+type Tab = OrderWait | 'waiting' | 'all'
 
-const waitNames: Readonly<Record<OrderWait, string>> = {
-  person: t`Needs attention`,
-  packing: t`To pack`,
-  delivery: t`To deliver`,
-  payment: t`Awaiting payment`,
-}
-/** In the order of the list, so that many unpaid orders do not bury the day's work. */
 const waits = Object.keys(waitNames) as OrderWait[]
+const tabNames: Readonly<Record<Tab, string>> = { waiting: t`All waiting`, ...waitNames, all: t`All orders` }
 
-function nameLot({ auctionId, item, title = item }: SaleOrderBody): string {
-  const number = lotOfId(auctionId as AuctionId)?.number
-  return [number && t`Lot ${number}`, title].filter(Boolean).join(' · ') || t`Auction ${auctionId}`
-}
-
-function useWaitingOrders(shown: OrderWait | 'anything', limit: number) {
-  const { identity } = useApp()
-  const own = !useIsOperator() && identity && { seller: identity.id }
-  return useLive(
-    async (http) => {
-      const wanted = shown === 'anything' ? waits : [shown]
-      const pages = await Promise.all(wanted.map((waitsFor) => http.saleOrders({ waitsFor, limit, ...own })))
-      // An order that moves on can be in two of the responses for a moment.
-      const byId = new Map(pages.flatMap(({ orders }) => orders).map((order) => [order.id, order]))
-      return {
-        orders: [...byId.values()],
-        servicesDown: pages[0]?.servicesDown ?? [],
-        hasMore: limit < pageLimitMax && pages.some(({ orders }) => orders.length === limit),
-      }
-    },
-    [shown, limit],
-  )
-}
+const countTab = (counts: OrderCounts, tab: Tab): number =>
+  tab === 'waiting' ? waits.reduce((sum, wait) => sum + counts[wait], 0) : counts[tab]
 
 export function OrdersPage(): JSX.Element {
-  const shown = useSignal<OrderWait | 'anything'>('anything')
-  const limit = useSignal(rowsStep)
-  const list = useWaitingOrders(shown.value, limit.value)
-  function loadMore(): void {
-    limit.value += rowsStep
-  }
-
+  const summary = useLive((http) => http.saleOrders({ view: 'office', counts: 'true', limit: 1 }))
   return (
     <>
       <PageHead title={t`Orders`} />
-      <div class="list-bar">
-        <ListFilter
-          label={t`Show`}
-          value={shown}
-          options={[['anything', t`All orders`], ...waits.map((one) => [one, waitNames[one]] as const)]}
-        />
-      </div>
-      <Loaded from={list}>
-        {({ hasMore, orders, servicesDown }) => (
+      <Loaded from={summary}>
+        {({ counts, servicesDown = [] }) => (
           <>
             {servicesDown.map((service) => (
               <p key={service} class="office-warning" role="status">
                 {t`The ${service} service does not respond. Its orders wait, and go on when it is back.`}
               </p>
             ))}
-            <Table
-              rows={orders}
-              keyOf={({ id }) => id}
-              empty={t`No orders are waiting.`}
-              loadMore={hasMore ? loadMore : undefined}
-              columns={[
-                [
-                  t`Lot`,
-                  (order) => (
-                    <a dir="auto" href={hashOf({ page: 'order', id: order.id })}>
-                      {nameLot(order)}
-                    </a>
-                  ),
-                  'title',
-                ],
-                [t`Buyer`, ({ buyerId, buyerName }) => <bdi>{buyerName ?? buyerId}</bdi>],
-                [
-                  t`Status`,
-                  ({ waitsFor }) => waitsFor && <span class="pill">{waitNames[waitsFor]}</span>,
-                  'status',
-                ],
-                [t`Total`, ({ currency, total }) => money(total, currency), 'figure'],
-                [
-                  t`Next step`,
-                  (order) => (
-                    <div class="order-next">
-                      <span>{explainWait(order)}</span>
-                      <NextButton order={order} />
-                    </div>
-                  ),
-                  'note',
-                ],
-              ]}
-            />
+            <TabbedOrders counts={counts} />
           </>
         )}
       </Loaded>
@@ -122,22 +43,84 @@ export function OrdersPage(): JSX.Element {
   )
 }
 
-function NextButton({ order }: { readonly order: SaleOrderBody }): JSX.Element | null {
-  const open = useOpenDialog()
-  const label = nameNextAction(order)
-  if (label === undefined) return null
+/** An older server has no counts, and shows sellers their orders only if they name themselves. */
+function TabbedOrders({ counts }: { readonly counts: OrderCounts | undefined }): JSX.Element {
+  const { identity } = useApp()
+  const own = !useIsOperator() && counts === undefined && identity && { seller: identity.id }
+  const query: OrdersQuery = { view: 'office', ...own }
 
-  const showDialog = (close: () => void): JSX.Element => (
-    <Dialog title={nameLot(order)} onClose={close}>
-      <NextAction order={order} onDone={close} />
-    </Dialog>
-  )
+  const isAllFinished = counts !== undefined && counts.all > 0 && countTab(counts, 'waiting') === 0
+  const tab = useSignal<Tab>(isAllFinished ? 'all' : 'waiting')
+  const shownWaits = waits.filter((wait) => [wait, 'waiting'].includes(tab.value) && counts?.[wait] !== 0)
+
   return (
-    <ActionButton
-      class="button button-small"
-      label={label}
-      about={nameLot(order)}
-      onPress={() => open(showDialog)}
-    />
+    <>
+      <Tabs current={tab} counts={counts} />
+      {tab.value === 'all' && <AllOrders query={query} />}
+      {tab.value !== 'all' && shownWaits.length === 0 && <p class="hint">{t`No orders are waiting.`}</p>}
+      {shownWaits.map((wait) => (
+        <WaitingOrders key={wait} query={query} wait={wait} />
+      ))}
+    </>
+  )
+}
+
+interface TabsProps {
+  readonly current: Signal<Tab>
+  readonly counts: OrderCounts | undefined
+}
+
+function Tabs({ current, counts }: TabsProps): JSX.Element {
+  return (
+    <nav class="order-tabs" aria-label={t`Show`}>
+      {(Object.keys(tabNames) as Tab[]).map((tab) => (
+        <button
+          key={tab}
+          type="button"
+          aria-pressed={tab === current.value}
+          onClick={() => {
+            current.value = tab
+          }}
+        >
+          {tabNames[tab]} {counts && <span class="order-count">{countTab(counts, tab)}</span>}
+        </button>
+      ))}
+    </nav>
+  )
+}
+
+function AllOrders({ query }: { readonly query: OrdersQuery }): JSX.Element {
+  const { list, loadMore } = useOrderPages(query)
+  return <Loaded from={list}>{({ orders }) => <OrderTable orders={orders} loadMore={loadMore} />}</Loaded>
+}
+
+function WaitingOrders({
+  query,
+  wait,
+}: {
+  readonly query: OrdersQuery
+  readonly wait: OrderWait
+}): JSX.Element {
+  const { list, loadMore } = useOrderPages({ ...query, waitsFor: wait })
+  return (
+    <section class="order-groups" aria-label={waitNames[wait]}>
+      <h2>{waitNames[wait]}</h2>
+      <Loaded from={list}>
+        {({ orders }) => (
+          <>
+            {groupByBuyer(orders).map(({ key, ...group }) => (
+              <BuyerGroup key={key} {...group} wait={wait} />
+            ))}
+            {loadMore && (
+              <button
+                type="button"
+                class="button button-quiet button-wide"
+                onClick={loadMore}
+              >{t`Show more`}</button>
+            )}
+          </>
+        )}
+      </Loaded>
+    </section>
   )
 }

@@ -2,6 +2,7 @@
 import type { JSX } from 'preact'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
+import type { OrderAction } from '../../../protocol/office/order-actions.ts'
 import { type AwaitedMark, findAwaitedMark } from '../../../protocol/office/order-marks.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { money } from '../base/money-text.ts'
@@ -24,7 +25,7 @@ const cardTexts = {
   parked: '',
 }
 
-export function explainWait(order: SaleOrderBody): string {
+export function explainWait(order: SaleOrderBody, withDestination = true): string {
   const { currency, due, hold, parkedReason, reason, state, unpaidReason, waitsFor, waitsForStaff } = order
   if (parkedReason !== undefined) return `${parkedReason.charAt(0).toUpperCase()}${parkedReason.slice(1)}.`
   if (hold !== undefined && hold !== 'unpaid') return holdTexts[hold]
@@ -36,7 +37,7 @@ export function explainWait(order: SaleOrderBody): string {
     return [
       due && t`${money(due, currency)} is left to pay for this lot.`,
       unpaidReason && cardTexts[unpaidReason],
-      state !== 'created' && t`It goes on when the invoice is paid.`,
+      (state !== 'created' || order.amountsHidden) && t`It goes on when the invoice is paid.`,
     ]
       .filter(Boolean)
       .join(' ')
@@ -44,18 +45,23 @@ export function explainWait(order: SaleOrderBody): string {
   return [
     !waitsForStaff && orderInWords(order),
     state === 'released' && t`Released unpaid`,
-    describeDestination(order),
+    withDestination && describeDestination(order),
   ]
     .filter(Boolean)
     .join(' · ')
 }
 
-/** The mark that staff can make now. Only the order's first payment and its refund are marked, and other money goes on the invoice. */
-function findOpenMark(order: SaleOrderBody): AwaitedMark | undefined {
+/** An older server sends no `allowed`, and shows an order only to staff who may do everything. */
+export const isAllowed = ({ allowed }: SaleOrderBody, action: OrderAction): boolean =>
+  allowed?.includes(action) ?? true
+
+/** The mark that the reader can make now. Only the order's first payment and its refund are marked, and other money goes on the invoice. */
+export function findOpenMark(order: SaleOrderBody): AwaitedMark | undefined {
   const { hold, refundDue, state, waitsForStaff } = order
   const awaited = findAwaitedMark(order)
-  if (awaited?.mark === 'refunded' && refundDue === 0) return undefined
-  if (awaited?.mark === 'paid' && order.due === 0) return undefined
+  if (awaited === undefined || !isAllowed(order, awaited.mark)) return undefined
+  if (awaited.mark === 'refunded' && refundDue === 0) return undefined
+  if (awaited.mark === 'paid' && order.due === 0) return undefined
   const isFree = hold === undefined || (hold === 'unpaid' && state === 'created')
   return waitsForStaff && isFree ? awaited : undefined
 }
@@ -65,7 +71,7 @@ export function nameNextAction(order: SaleOrderBody): string | undefined {
   if (order.parkedReason !== undefined) return t`Resolve`
   const awaited = findOpenMark(order)
   if (awaited !== undefined) return markLabels[awaited.mark]
-  if (order.hold === undefined) return undefined
+  if (order.hold === undefined || order.amountsHidden) return undefined
   return order.hold === 'unpaid' && order.due !== 0 ? t`Collect payment` : t`Resolve`
 }
 
@@ -93,14 +99,14 @@ export function NextAction(props: OrderActionProps): JSX.Element {
       <p>{explainWait(order)}</p>
       {mark && <MarkForm key={mark.mark} {...props} mark={mark.mark} />}
       <div class="order-actions">
-        {commandId === undefined && (
+        {commandId === undefined && !order.amountsHidden && (
           <a class="button" href={hashOf(bill)} onClick={props.onDone}>
             {billLabel}
           </a>
         )}
         {parkedReason !== undefined && <RetryButton {...props} />}
-        <ReleaseButton {...props} />
-        {awaited?.canFail && (mark || isStuck) && !order.withCarrier && (
+        {isAllowed(order, 'release') && <ReleaseButton {...props} />}
+        {awaited?.canFail && isAllowed(order, 'failed') && (mark || isStuck) && !order.withCarrier && (
           <FailButton {...props} step={awaited.step} />
         )}
       </div>

@@ -1,4 +1,4 @@
-/** The buttons with which operators and the seller move an order on, if its next step has no provider. */
+/** The buttons with which staff move an order on, if its next step has no provider. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
@@ -34,8 +34,9 @@ export function MarkForm({ order, mark, onDone }: OrderActionProps & Pick<Awaite
 
   async function markDone(): Promise<void> {
     const { buyerId, buyerName, currency, due, refundDue, total } = order
-    const expectedAmount = mark === 'paid' ? due : refundDue
-    const amount = money(expectedAmount ?? total, currency)
+    // The server records only the amount that was confirmed here, even if the books could not be read for this page.
+    const expectedAmount = (mark === 'paid' ? due : refundDue) ?? total
+    const amount = money(expectedAmount, currency)
     const about = { person: buyerName ?? buyerId, amount }
     // A mark cannot be taken back, and the next step's button appears in the same place.
     const questions = {
@@ -52,7 +53,7 @@ export function MarkForm({ order, mark, onDone }: OrderActionProps & Pick<Awaite
     const trackingNumber = tracking.value.trim()
     await markOrder(app.http, order.id, {
       status: mark,
-      ...(expectedAmount !== undefined && { expectedAmount }),
+      ...((mark === 'paid' || mark === 'refunded') && { expectedAmount }),
       ...(mark === 'paid' && { method: method.value }),
       ...(trackingNumber && { trackingNumber }),
     })

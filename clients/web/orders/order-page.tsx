@@ -15,7 +15,8 @@ import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { sentenceOf } from '../base/words.ts'
 import { DownloadButton } from '../documents/download-button.tsx'
-import { NextAction } from './next-action.tsx'
+import { isAllowed, NextAction } from './next-action.tsx'
+import { orderInWords } from './order-steps.ts'
 import { OrderView } from './order-view.tsx'
 import { UndoSimulationButton } from './undo-simulation.tsx'
 import './orders.css'
@@ -55,8 +56,14 @@ export function OrderPage({ id }: { readonly id: string }): JSX.Element {
 function Order({ order }: { readonly order: SaleOrderBody }): JSX.Element {
   const { auctionId, invoiceId, item, sellerId, title = item } = order
   const { id: readerId, roles = [] } = useApp().identity ?? {}
-  const isStaff = roles.includes('operator') || (roles.includes('seller') && readerId === sellerId)
-  const mayHaveSimulation =
+  // An older server sends no `allowed`.
+  const isStaff =
+    order.allowed !== undefined ||
+    roles.includes('operator') ||
+    (roles.includes('seller') && readerId === sellerId)
+  const mayUndoSimulation =
+    isStaff &&
+    isAllowed(order, 'paid') &&
     !isOfDemo(order) &&
     order.state !== 'cancelled' &&
     Object.values(order.providers ?? {}).includes('simulated')
@@ -68,7 +75,7 @@ function Order({ order }: { readonly order: SaleOrderBody }): JSX.Element {
         <h1>{auction?.title ?? title ?? t`An order`}</h1>
       </div>
       <section class="panel" aria-label={t`Order`}>
-        <OrderView order={order} />
+        {order.amountsHidden ? <p class="order">{orderInWords(order)}</p> : <OrderView order={order} />}
         <div class="order-actions">
           {invoiceId !== undefined && (
             <>
@@ -87,7 +94,7 @@ function Order({ order }: { readonly order: SaleOrderBody }): JSX.Element {
             </>
           )}
           <a class="button" href={hashOf({ page: 'auction', id: auctionId })}>{t`View auction`}</a>
-          {mayHaveSimulation && <UndoSimulationButton of={order.id} />}
+          {mayUndoSimulation && <UndoSimulationButton of={order.id} />}
         </div>
       </section>
       {isStaff && order.waitsFor !== undefined && (

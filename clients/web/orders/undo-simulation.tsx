@@ -1,13 +1,14 @@
-/** Lets an operator take back the simulated payments and deliveries of an invoice or an order. */
+/** Lets staff who record payments take back the simulated payments and deliveries of an invoice or an order. */
 import type { JSX } from 'preact'
 import { undoSimulation } from '../../core/billing/orders.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
+import { useMay } from '../staff/permissions.tsx'
 
 export function UndoSimulationButton({ of }: { readonly of: string }): JSX.Element | null {
   const app = useApp()
-  if (app.identity?.roles.includes('operator') !== true) return null
+  if (!useMay()('payments.record')) return null
 
   const label = t`Undo the simulation`
   async function undo(): Promise<void> {

@@ -1,5 +1,5 @@
 /**
- * Lists and undoes the simulated payments and deliveries of real lots.
+ * Lists and undoes the simulated payments and deliveries of real lots, in the sales where the caller records payments.
  *
  * The orders say which steps were simulated, and the books say what is left of them. Each lot is undone whole, by one command, so a
  * request that was interrupted can be sent again. Source: docs/internals/spec.md AFTER37.
@@ -14,6 +14,8 @@ import type {
 } from '../../../protocol/office/after-sale.ts'
 import { bookIdOfAuction, bookIdOfRecord, type Cluster, reads } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
+import { isStaff, may } from '../../engine/access/policy.ts'
+import { refuseStaff } from '../../engine/access/rules.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
@@ -37,7 +39,14 @@ export async function undoSimulation(
   const lots: SimulatedLot[] = []
   for (const order of orders) {
     const lot = await readSimulatedLot(call.cluster, order)
-    if (lot !== undefined && (of === undefined || isPartOf(lot, of))) lots.push(lot)
+    if (lot === undefined || (of !== undefined && !isPartOf(lot, of))) continue
+
+    // The lots of other people's sales do not exist for the caller.
+    const bookId = bookIdOfRecord(lot.purchaseId) as string
+    const { book } = await call.cluster.read(reads.billingBook, { bookId })
+    if (may(call.identity, 'payments.record', book)) lots.push(lot)
+    else if (of !== undefined && book !== undefined && isStaff(call.identity, book))
+      return refuseStaff('undoing a simulation needs the permission payments.record in its sale')
   }
   if (dryRun || lots.length === 0) return jsonAnswer(200, { lots } satisfies SimulatedLotsBody)
   if (!(await isFeatureOn(call.cluster, 'simulation_undo'))) return featureOffAnswer('simulation_undo')

@@ -1,77 +1,68 @@
-/** Finds orders, and shows them with what the books say. Orders can be read while the cluster is down, and then lack that part. */
-import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
-import type { LotHold, OrderWait } from '../../../protocol/office/order-marks.ts'
+/** Shows orders with what the books say. Orders can be read while the cluster is down, and then lack that part. */
+import { chunk } from 'es-toolkit'
+import type { SaleOrderBody, SaleOrdersBody } from '../../../protocol/office/after-sale.ts'
 import { measureAsked, type OrderAccounting, type PurchaseState, type Standing } from '../books/books.ts'
 import { readStandingOf } from '../books/gate.ts'
 import type { Session } from '../kit/session.ts'
-import type { OrderRow } from '../kit/tables.ts'
 import { readProviders } from '../providers.ts'
 import type { Order } from '../schema/events.ts'
+import { countOrders, type FoundOrder, findOrders, type OrderFilter } from './find-orders.ts'
 import { findHold, findWait, isCollected, nameState } from './progress.ts'
 
-interface Wanted {
-  readonly limit: number
-  readonly id?: string
-  readonly buyer?: string
-  readonly seller?: string
-  readonly auction?: string
-  readonly waitsFor?: OrderWait | 'anything'
-  /** With `waitsFor`: the orders that any service has parked, which wait for a person. */
-  readonly parkedIds?: readonly string[]
+/** Each order that is shown with its books costs a read of the cluster. This many are in flight for one list. */
+const bookReadsMax = 100
+
+/** A list of past orders must not open their books. */
+function needsBooks({ auction, id, isForOffice, waitsFor }: OrderFilter, row: FoundOrder): boolean {
+  const isHistory = (id ?? auction ?? waitsFor) === undefined && !isForOffice
+  return !isHistory || findWait(row, undefined) !== undefined
 }
 
-type Shown = Pick<OrderRow, 'orderId' | 'state' | 'facts' | 'path'> & { readonly hold: LotHold | null }
+async function describeOrders(
+  rows: readonly FoundOrder[],
+  withBooks: readonly FoundOrder[],
+  books: OrderAccounting | undefined,
+): Promise<SaleOrderBody[]> {
+  const standings = new Map<FoundOrder, Standing | undefined>()
+  for (const batch of chunk(withBooks, bookReadsMax))
+    await Promise.all(
+      batch.map(async (row) =>
+        standings.set(row, await readStandingOf(books, row, true).catch(() => undefined)),
+      ),
+    )
+  return rows.map((row) => describeOrder(row, standings.get(row)))
+}
 
-/** Each order that is shown with its books costs a read of the cluster. */
-const withBooksMax = 100
-
+/** For one order, or for the progress of many: only the first `bookReadsMax` have what the books say. */
 export async function showOrders(
   database: Pick<Session, 'rows'>,
-  wanted: Wanted,
+  wanted: OrderFilter,
   books: OrderAccounting | undefined,
 ): Promise<readonly SaleOrderBody[]> {
   const rows = await findOrders(database, wanted)
-  // A list of past orders must not open their books.
-  const isHistory = (wanted.id ?? wanted.auction ?? wanted.waitsFor) === undefined
-  const withBooks = new Set(
-    rows.filter((row) => !isHistory || findWait(row, undefined)).slice(0, withBooksMax),
-  )
-
-  return await Promise.all(
-    rows.map(async (row) => {
-      const standing = withBooks.has(row)
-        ? await readStandingOf(books, row, true).catch(() => undefined)
-        : undefined
-      return describeOrder(row, standing)
-    }),
-  )
+  const withBooks = rows.filter((row) => needsBooks(wanted, row))
+  return await describeOrders(rows, withBooks.slice(0, bookReadsMax), books)
 }
 
-function findOrders(database: Pick<Session, 'rows'>, wanted: Wanted): Promise<readonly Shown[]> {
-  const { auction, buyer, id, limit, parkedIds = [], seller, waitsFor } = wanted
-  const values: unknown[] = []
-  const bind = (value: unknown): string => `$${values.push(value)}`
-  const filters = Object.entries({ order_id: id, buyer_id: buyer, seller_id: seller, auction_id: auction })
-    .filter(([, value]) => value !== undefined)
-    .map(([column, value]) => `${column} = ${bind(value)}`)
+/** A page of a list that people read, in which every open order has its title and amounts. */
+export async function showOrderPage(
+  database: Pick<Session, 'rows'>,
+  wanted: OrderFilter,
+  books: OrderAccounting | undefined,
+): Promise<SaleOrdersBody> {
+  const found = await findOrders(database, { ...wanted, limit: wanted.limit + 1 })
+  const rows = found.slice(0, wanted.limit)
+  const next = found.length > rows.length ? rows.at(-1)?.cursor : undefined
 
-  if (waitsFor !== undefined) {
-    const condition = waitsFor === 'anything' ? 'is not null' : `= ${bind(waitsFor)}`
-    const operator = waitsFor === 'anything' || waitsFor === 'person' ? 'union' : 'except'
-    filters.push(
-      `order_id in (select order_id from waits where waits_for ${condition} ${operator} select unnest(${bind(parkedIds)}::text[]))`,
-    )
+  const withBooks = rows.filter((row) => needsBooks(wanted, row))
+  return {
+    orders: await describeOrders(rows, withBooks, books),
+    ...(next !== undefined && { next }),
+    ...(wanted.withCounts && { counts: await countOrders(database, wanted) }),
   }
-  return database.rows<Shown>(
-    `select order_id as "orderId", state, facts, path, hold
-     from purchases join orders using (order_id) left join waits using (order_id)
-     where ${[...filters, `facts->'order' is not null`].join(' and ')}
-     order by number ${waitsFor === undefined ? 'desc' : 'asc'} limit ${bind(limit)}`,
-    values,
-  )
 }
 
-function describeOrder(row: Shown, standing: Standing | undefined): SaleOrderBody {
+function describeOrder(row: FoundOrder, standing: Standing | undefined): SaleOrderBody {
   const { facts, orderId, path } = row
   const { reason, settledOn, trackingNumber } = facts
   const state = nameState(row)

@@ -1031,9 +1031,9 @@ class Api:
         """A credit note as PDF."""
         return cast(bytes, await self._house.request("GET", path_of("invoices", id, "credit-notes", note_id, "pdf"), result="bytes", query={"language": language}))
 
-    async def get_pick_up_list(self, id: str, *, language: Literal['en', 'es'] | None = None) -> bytes:
-        """The sold lots by buyer, as PDF."""
-        return cast(bytes, await self._house.request("GET", path_of("sales", id, "pick-up-list"), result="bytes", query={"language": language}))
+    async def get_pick_up_list(self, id: str, *, language: Literal['en', 'es'] | None = None, orders: str | None = None) -> bytes:
+        """The sold lots by buyer, or one buyer's packing slip, as PDF."""
+        return cast(bytes, await self._house.request("GET", path_of("sales", id, "pick-up-list"), result="bytes", query={"language": language, "orders": orders}))
 
     async def get_statement_pdf(self, id: str, consignor_id: str, *, language: Literal['en', 'es'] | None = None) -> bytes:
         """A consignor's statement as PDF."""
@@ -1075,17 +1075,21 @@ class Api:
         """Queues a statement for e-mail to its consignor."""
         return cast(models.InvitationQueued, await self._house.request("POST", path_of("sales", id, "statements", consignor_id, "send"), result="json", key=idempotency_key, headers=headers))
 
-    async def list_sale_orders(self, *, buyer: str | None = None, seller: str | None = None, auction: str | None = None, waits_for: Literal['anything', 'payment', 'packing', 'delivery', 'person'] | None = None, limit: int | None = None) -> models.SaleOrdersBody:
-        """Lists orders, newest first. Operators see all; others see their purchases, or their sales with seller."""
-        return cast(models.SaleOrdersBody, await self._house.request("GET", path_of("after-sale", "orders"), result="json", query={"buyer": buyer, "seller": seller, "auction": auction, "waitsFor": waits_for, "limit": limit}))
+    async def list_sale_orders(self, *, buyer: str | None = None, seller: str | None = None, auction: str | None = None, waits_for: Literal['anything', 'payment', 'packing', 'delivery', 'person'] | None = None, view: Literal['office'] | None = None, counts: Literal['true'] | None = None, after: str | None = None, limit: int | None = None) -> models.SaleOrdersBody:
+        """Lists orders, newest first. Operators see all; staff see their sales with view, and buyers their purchases."""
+        return cast(models.SaleOrdersBody, await self._house.request("GET", path_of("after-sale", "orders"), result="json", query={"buyer": buyer, "seller": seller, "auction": auction, "waitsFor": waits_for, "view": view, "counts": counts, "after": after, "limit": limit}))
 
     async def show_sale_order(self, id: str) -> models.SaleOrderBody:
-        """Returns an order and its history to its buyer, its seller or an operator."""
+        """Returns an order and its history to its buyer, its sale's staff or an operator."""
         return cast(models.SaleOrderBody, await self._house.request("GET", path_of("after-sale", "orders", id), result="json"))
 
     async def mark_order(self, id: str, body: models.MarkOrderRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SaleOrderBody:
         """Marks a step that has no provider, or whose order is parked, as done or failed."""
         return cast(models.SaleOrderBody, await self._house.request("POST", path_of("after-sale", "orders", id, "mark"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def mark_orders(self, body: models.MarkOrdersRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.MarkedOrdersBody:
+        """Marks one buyer's orders as packed or delivered, for good. An order that cannot take the mark is left out."""
+        return cast(models.MarkedOrdersBody, await self._house.request("POST", path_of("after-sale", "mark"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def list_parked_orders(self, *, limit: int | None = None) -> models.ParkedOrdersBody:
         """Lists stuck orders, longest stuck first."""

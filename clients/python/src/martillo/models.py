@@ -4090,6 +4090,10 @@ SaleOrderBody = TypedDict("SaleOrderBody", {
     "unpaidReason": "NotRequired[Literal['pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'parked']]",
     "auctionId": "str",
     "sellerId": "str",
+    "saleTitle": "NotRequired[str]",
+    "paddle": "NotRequired[int]",
+    "allowed": "NotRequired[list[Literal['paid', 'packed', 'delivered', 'failed', 'returned', 'refunded', 'release']]]",
+    "amountsHidden": "NotRequired[Literal[True]]",
     "buyerId": "str",
     "buyerName": "NotRequired[str]",
     "buyerAddress": "NotRequired[str]",
@@ -4357,8 +4361,18 @@ ShowLotDonorResponse = TypedDict("ShowLotDonorResponse", {
     "name": "NotRequired[str]",
 })
 
+_SaleOrdersBody_counts = TypedDict("_SaleOrdersBody_counts", {
+    "all": "int",
+    "payment": "int",
+    "packing": "int",
+    "delivery": "int",
+    "person": "int",
+})
+
 SaleOrdersBody = TypedDict("SaleOrdersBody", {
     "orders": "list[SaleOrderBody]",
+    "next": "NotRequired[str]",
+    "counts": "NotRequired[_SaleOrdersBody_counts]",
     "servicesDown": "NotRequired[list[str]]",
 })
 
@@ -4369,6 +4383,24 @@ MarkOrderRequest = TypedDict("MarkOrderRequest", {
     "trackingNumber": "NotRequired[str]",
     "reason": "NotRequired[str]",
     "step": "NotRequired[Literal['payment', 'packing', 'delivery']]",
+})
+
+MarkOrdersRequest = TypedDict("MarkOrdersRequest", {
+    "orderIds": "list[str]",
+    "status": "Literal['packed', 'delivered']",
+    "trackingNumber": "NotRequired[str]",
+})
+
+_MarkedOrdersBody_refused = TypedDict("_MarkedOrdersBody_refused", {
+    "id": "str",
+    "detail": "str",
+})
+
+MarkedOrdersBody = TypedDict("MarkedOrdersBody", {
+    "buyerId": "str",
+    "orders": "list[SaleOrderBody]",
+    "refused": "list[_MarkedOrdersBody_refused]",
+    "ignoredFields": "NotRequired[list[str]]",
 })
 
 _ParkedOrdersBody_parked = TypedDict("_ParkedOrdersBody_parked", {

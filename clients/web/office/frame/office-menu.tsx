@@ -77,6 +77,7 @@ function useIsOffered(current: string): (name: PageName) => boolean {
     [asksForConsignors],
   ).data
   const hasOrders = useLive((http) => http.signInMethods()).data?.orders === true
+  const worksOrders = mayCreateSales(identity) || holds('collection.record') || holds('lots.manage')
   const isAuditor = identity?.roles.includes('auditor')
   const offered: Partial<Record<PageName, boolean | undefined>> = {
     office: true,
@@ -90,7 +91,7 @@ function useIsOffered(current: string): (name: PageName) => boolean {
     logs: isAuditor,
   }
   return (name) => {
-    if (name === 'orders') return hasOrders && (isOperator || mayCreateSales(identity))
+    if (name === 'orders') return hasOrders && (isOperator || worksOrders)
     if (name === 'consignors' && isCharity() && !hasConsignors && name !== current) return false
     return isOperator || offered[name] === true
   }

@@ -55,10 +55,11 @@ const unlimited = Object.fromEntries(
 
 /** The after-sale services need PostgreSQL. This stand-in knows one order. */
 function createOrderDesk(buyerId: string): OrderDesk {
-  const order = { id: 'order', buyerId, sellerId: 'seller' }
+  const order = { id: 'order', auctionId: 'item', buyerId, sellerId: 'seller' }
   return new Proxy(
     {
       order: async () => order,
+      orderPage: async () => ({ orders: [order] }),
       mark: async () => ({ order }),
       survey: async () => ({ reasons: new Map(), servicesDown: [] }),
     },

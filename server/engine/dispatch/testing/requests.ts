@@ -224,6 +224,7 @@ const special: Readonly<Record<string, Describe>> = {
   sendTestMail: withBody({ to: 'nat@example.org' }),
   finishOidc: withBody({ query: 'code=1', state: 's', nonce: 'n', verifier: 'v' }),
   markOrder: withBody({ status: 'paid' }),
+  markOrders: withBody({ orderIds: ['order'], status: 'packed' }),
   'exportTable bids': () => ({ params: { table: 'bids' } }),
   noteReportRun: withBody({ file: 'a.csv', state: 'done', rows: 1, bytes: 1 }),
   createMarket: withBody({ id: 'market', feesTo: 'nobody' }),

@@ -1,9 +1,12 @@
-/** The content of a pick-up list: the lots of each buyer, whether they are paid for, and a box to tick. */
+/** The lists of lots with a box to tick: a sale's pick-up list, and the packing slip for one buyer's parcel. */
 
+import { groupBy } from 'es-toolkit'
 import type { Row, Sheet } from '../../../../lib/pdf/index.ts'
+import type { SaleOrderBody } from '../../../../protocol/office/after-sale.ts'
 import { judgePayment } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import type { PurchaseRecord } from '../../../../protocol/office/billing/purchases.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { isSimulated } from './invoice-sheets.ts'
 import type { Stationery } from './stationery.ts'
 
@@ -25,6 +28,13 @@ export type Collectable = Pick<
   | 'testPayment'
   | 'title'
 >
+
+const listColumns = ({ words }: Stationery, ...further: readonly string[]) =>
+  [
+    { heading: words.lot, kind: 'label' },
+    { heading: words.description, kind: 'text' },
+    ...further.map((heading) => ({ heading, kind: 'label' }) as const),
+  ] as const
 
 /** `purchases` are the live ones, of which lost lots are left out. Buyers are listed by paddle number. */
 export function composePickUpList(
@@ -80,12 +90,7 @@ export function composePickUpList(
     return [{ kind: 'group', cells: ['', buyer.filter(Boolean).join(' · ')], detail: phone }, row]
   })
   const lots = sorted.filter(({ lot }) => lot !== '')
-  const columns = [
-    { heading: words.lot, kind: 'label' },
-    { heading: words.description, kind: 'text' },
-    { heading: words.payment, kind: 'label' },
-    { heading: words.collected, kind: 'label' },
-  ] as const
+  const columns = listColumns(paper, words.payment, words.collected)
   return {
     title: words.pickUpList,
     reference: `${words.pickUpList} · ${title}`,
@@ -98,5 +103,44 @@ export function composePickUpList(
       [words.toCollect, String(lots.filter(({ collectedAt }) => collectedAt === undefined).length)],
     ],
     blocks: [rows.length === 0 ? { text: words.nothingSold } : { columns, rows }],
+  }
+}
+
+/** The orders are one buyer's, and are listed by sale. The slip travels in the box, so it shows no amount. */
+export function composePackingSlip(
+  paper: Stationery,
+  orders: readonly [SaleOrderBody, ...SaleOrderBody[]],
+): Sheet {
+  const { words } = paper
+  const [{ buyerId, buyerName = words.account(buyerId), delivery }] = orders
+  const sorted = orders.toSorted((a, b) => compare(a.auctionId, b.auctionId))
+  const bySale = groupBy(sorted, ({ auctionId }) => `sale ${lotOfId(auctionId)?.saleId ?? ''}`)
+
+  const rows = Object.values(bySale).flatMap((lots): Row[] => {
+    const [{ paddle, saleTitle = words.auction }] = lots as [SaleOrderBody]
+    const heading = [saleTitle, paddle !== undefined && `${words.paddle} ${paddle}`]
+    return [
+      { kind: 'group', cells: ['', heading.filter(Boolean).join(' · ')] },
+      ...lots.map(({ auctionId, item, quantity, title }) => ({
+        cells: [lotOfId(auctionId)?.number ?? '', title ?? item ?? auctionId, '☐'],
+        detail: quantity > 1 ? words.units(quantity) : '',
+      })),
+    ]
+  })
+
+  return {
+    title: words.packingSlip,
+    reference: `${words.packingSlip} · ${buyerName}`,
+    issuer: paper.letterhead,
+    recipient: {
+      label: delivery?.method === 'pick-up' ? words.pickUpBy : words.shipTo,
+      name: buyerName,
+      details: [delivery?.address],
+    },
+    facts: [
+      [words.printed, paper.formatMoment(paper.nowMs)],
+      [words.lots, String(orders.length)],
+    ],
+    blocks: [{ columns: listColumns(paper, words.packed), rows }],
   }
 }

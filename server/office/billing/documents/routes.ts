@@ -9,14 +9,17 @@ import { missingGlyphsHeader, writeMissingGlyphs } from '../../../../protocol/of
 import { type PayerInvoice, toPayerView } from '../../../../protocol/office/billing/payer-view.ts'
 import { findMailObstacle } from '../../../../protocol/office/mail-kinds.ts'
 import { type BillingBookView, bookIdOfRecord, reads } from '../../../../state-cluster/index.ts'
+import { may } from '../../../engine/access/policy.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
+import { refuseStaff } from '../../../engine/access/rules.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { identityOf, propose } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers, Resources } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
-import type { DebtSources } from '../../directory/debts.ts'
+import type { FindOrderDesk } from '../../after-sale/order-desk.ts'
+import { withParcel } from '../../after-sale/parcels.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
 import { mailNotSetUp } from '../../mail/routes.ts'
 import type { PictureStores } from '../../pictures/open-store.ts'
@@ -31,13 +34,14 @@ import { describeAll } from '../purchase-routes.ts'
 import { withStatement } from '../statement-routes.ts'
 import { composeAccount } from './account-sheet.ts'
 import { composeCreditNote, composeInvoice, composeReceipt } from './invoice-sheets.ts'
-import { composePickUpList } from './pick-up-sheet.ts'
+import { composePackingSlip, composePickUpList } from './pick-up-sheet.ts'
 import { type Printable, printSheet } from './print.ts'
 import { readReceipt } from './receipts.ts'
 import { composeStatement } from './statement-sheet.ts'
 import { Stationery } from './stationery.ts'
 
-interface DocumentContext extends Pick<DebtSources, 'orderDesk'> {
+interface DocumentContext {
+  readonly orderDesk?: FindOrderDesk
   readonly config: ServerConfig
   readonly clock: Clock
   readonly webDir?: string | undefined
@@ -102,7 +106,10 @@ export function documentHandlers(context: DocumentContext) {
         return problemAnswer('not_found', { detail: 'this invoice has no such credit note' })
       return respond(context, call, invoice, (paper) => composeCreditNote(paper, invoice, note))
     }),
-    getPickUpList: limited((call: PrintCall, book: BillingBookView) => printPickUpList(context, call, book)),
+    getPickUpList: limited((call: Call<HttpQueryOf<'pickUpList'>>, book: BillingBookView) => {
+      const ids = call.query.orders?.split(',')
+      return ids ? printPackingSlip(context, call, book, ids) : printPickUpList(context, call, book)
+    }),
     showPapers: (call, _, book) => jsonAnswer(200, locateSale(context, call, book)),
     getPaper: limited(async (call: Call<HttpQueryOf<'paper'>>, book: BillingBookView) => {
       const compose = await composePaper(context, call, book)
@@ -139,6 +146,8 @@ async function printPickUpList(
   call: PrintCall,
   book: BillingBookView,
 ): Promise<HttpAnswer> {
+  if (!may(call.identity, 'money.read', book)) return refuseStaff()
+
   const { cluster } = call
   const live = (await readPurchases(cluster, { bookId: book.id })).filter(
     ({ voided }) => voided === undefined,
@@ -154,6 +163,18 @@ async function printPickUpList(
   return respond(context, call, book, (paper) =>
     composePickUpList(paper, book.title, [...purchases, ...orders], invoices),
   )
+}
+
+function printPackingSlip(
+  context: DocumentContext,
+  call: PrintCall,
+  book: BillingBookView,
+  orderIds: readonly string[],
+): Promise<HttpAnswer> {
+  return withParcel(context.orderDesk, call, { bookId: book.id, orderIds }, (orders) => {
+    const about = { currency: book.currency, bidderId: orders[0].buyerId as SubjectId }
+    return respond(context, call, about, (paper) => composePackingSlip(paper, orders))
+  })
 }
 
 /** Unless the request names a language, the document is in that of its addressee, `bidderId`. */

@@ -1,0 +1,57 @@
+/** A parcel is the orders that leave together. They are one buyer's, and may be from several sales. */
+import { uniq } from 'es-toolkit'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
+import { holdReasons } from '../../../protocol/office/order-marks.ts'
+import { bookIdOfAuction } from '../../../state-cluster/index.ts'
+import type { Verdict } from '../../engine/access/rules.ts'
+import { problemAnswer } from '../../engine/http/answers.ts'
+import type { Call } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { awaitsDelivery } from '../directory/debts.ts'
+import { askOrderDesk, type FindOrderDesk, readNamedOrders } from './order-desk.ts'
+import { noOrderAnswer } from './policy.ts'
+import { presentOrders } from './present-orders.ts'
+
+export function refuseSeveralBuyers(orders: readonly SaleOrderBody[]): Verdict {
+  if (uniq(orders.map(({ buyerId }) => buyerId)).length === 1) return undefined
+  return problemAnswer('terms_invalid', { detail: 'the orders must all belong to one buyer' })
+}
+
+/** A slip must not tell a packer to put a lot into the box that may not leave. It can be printed again after the delivery. */
+function refuseUnready(orders: readonly SaleOrderBody[]): Verdict {
+  for (const order of orders) {
+    const { auctionId, hold, state, title = auctionId } = order
+    if (hold === undefined && (awaitsDelivery(order) || state === 'delivered')) continue
+    const why =
+      hold === undefined ? `its order is ${state === 'created' ? 'not paid' : state}` : holdReasons[hold]
+    return problemAnswer('state_changed', { detail: `"${title}" may not leave, because ${why}` })
+  }
+  return undefined
+}
+
+interface WantedParcel {
+  /** The sale or single item of at least one of the orders. */
+  readonly bookId: string
+  readonly orderIds: readonly string[]
+}
+
+/** Calls `use` with the orders as the caller sees them, if the caller works them all and they may leave. */
+export function withParcel(
+  findDesk: FindOrderDesk,
+  call: Call,
+  { bookId, orderIds }: WantedParcel,
+  use: (orders: readonly [SaleOrderBody, ...SaleOrderBody[]]) => Promise<HttpAnswer>,
+): Promise<HttpAnswer> {
+  return askOrderDesk(findDesk, async (desk) => {
+    const ids = uniq(orderIds)
+    const shown = await presentOrders(call, (await readNamedOrders(desk, ids)) ?? [])
+    const orders = shown.filter(({ allowed }) => allowed !== undefined)
+    const [first, ...others] = orders
+    if (first === undefined || orders.length < ids.length) return noOrderAnswer()
+    if (!orders.some(({ auctionId }) => bookIdOfAuction(auctionId as AuctionId) === bookId))
+      return noOrderAnswer('none of these orders is from this sale')
+
+    return refuseSeveralBuyers(orders) ?? refuseUnready(orders) ?? (await use([first, ...others]))
+  })
+}

@@ -1,0 +1,87 @@
+/**
+ * Shows after-sale orders to one reader. Every order in a response passes here, so none reaches a reader who may not see it.
+ *
+ * The services know people only by id, so this adds the buyer's name, postal address and paddle.
+ */
+
+import { memoize, omit } from 'es-toolkit'
+import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
+import { describeDelivery, type SaleOrderBody } from '../../../protocol/office/after-sale.ts'
+import { toPayerOrder } from '../../../protocol/office/billing/payer-view.ts'
+import { reads } from '../../../state-cluster/index.ts'
+import { owns } from '../../engine/auth/caller.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call } from '../../engine/http/route.ts'
+import { readPeople } from '../directory/contacts.ts'
+import { awaitsDelivery, isSettled } from '../directory/debts.ts'
+import { filterVisiblePeople } from '../directory/person-access.ts'
+import { createRightsReader, type StaffRights } from './policy.ts'
+
+/** Leaves out the orders that the caller may not see. */
+export async function presentOrders(call: Call, orders: readonly SaleOrderBody[]): Promise<SaleOrderBody[]> {
+  const reader = identityOf(call)
+  const readRights = createRightsReader(call)
+  const readPaddle = createPaddleReader(call)
+
+  const shown = await Promise.all(
+    orders.map(async (order) => {
+      const isBuyer = owns(reader, order.buyerId)
+      const rights = await readRights(order)
+      if (rights === undefined) return isBuyer ? [toPayerOrder(order)] : []
+
+      const paddle = rights.sale && (await readPaddle(rights.sale.id, order.buyerId as SubjectId))
+      if (rights.seesAmounts) return [addStaffFields(order, rights, paddle)]
+      return [addStaffFields(isBuyer ? toPayerOrder(order) : hideAmounts(order), rights, paddle)]
+    }),
+  )
+  return await nameBuyers(call, shown.flat())
+}
+
+function createPaddleReader({ cluster }: Call) {
+  const readerOfSale = memoize((saleId: SaleId) =>
+    memoize((bidderId: SubjectId) => cluster.read(reads.paddle, { saleId, bidderId })),
+  )
+  return async (saleId: SaleId, bidderId: SubjectId) => (await readerOfSale(saleId)(bidderId))?.paddle
+}
+
+function addStaffFields(
+  order: SaleOrderBody,
+  { allowed, sale }: StaffRights,
+  paddle: number | undefined,
+): SaleOrderBody {
+  return {
+    ...order,
+    allowed,
+    ...(sale && { saleTitle: sale.title }),
+    ...(paddle !== undefined && { paddle }),
+  }
+}
+
+/** The amounts that every order must have become 0. */
+function hideAmounts(order: SaleOrderBody): SaleOrderBody {
+  return {
+    ...omit(order, ['due', 'invoiceId', 'position', 'refundDue', 'unpaidReason']),
+    amountsHidden: true,
+    hammerPrice: 0,
+    premium: 0,
+    tax: 0,
+    fee: 0,
+    total: 0,
+  }
+}
+
+async function nameBuyers(call: Call, orders: readonly SaleOrderBody[]): Promise<SaleOrderBody[]> {
+  const reader = identityOf(call)
+  const ids = [...new Set(orders.map(({ buyerId }) => buyerId as SubjectId))]
+  const visible = await filterVisiblePeople(call.cluster, reader, ids)
+  const people = new Map((await readPeople(call.cluster, ids, true)).map((one) => [one.id, one]))
+  return orders.map((order) => {
+    const found = people.get(order.buyerId as SubjectId)
+    const person = found?.isRetained && isSettled(order) && !awaitsDelivery(order) ? undefined : found
+    const delivery = describeDelivery(person)
+    if (person === undefined || !(owns(reader, person.id) || visible.has(person.id)))
+      return { ...order, delivery: { method: delivery.method } }
+    const { name: buyerName, postalAddress: buyerAddress } = person
+    return { ...order, buyerName, ...(buyerAddress !== undefined && { buyerAddress }), delivery }
+  })
+}
