@@ -54,13 +54,20 @@ async function openHouse() {
     }
     return { saleId, lotId, orders, invoice }
   }
-  return { ask, sell, send, startOrders }
+
+  const giveJob = (saleId: string, subject: string, job: string) =>
+    house.ask(`/sales/${saleId}/staff/${subject}`, {
+      method: 'PUT',
+      token: house.operatorToken,
+      body: { jobs: [job] },
+    })
+  return { ask, giveJob, sell, send, startOrders }
 }
 
 test.skipIf(!hasPostgres)(
   'AFTER31 AFTER37 only the demo is simulated, and an earlier simulation can be undone',
   async () => {
-    const { ask, sell, send, startOrders } = await openHouse()
+    const { ask, giveJob, sell, send, startOrders } = await openHouse()
     const path = '/after-sale/undo-simulation'
     const earlier = await startOrders()
     const real = await sell()
@@ -81,7 +88,14 @@ test.skipIf(!hasPostgres)(
     const listed = { lots: [{ auctionId: real.lotId, amount: 10_000, delivery: true }] }
     expect(await ask(path, { dryRun: true })).toMatchObject(listed)
     expect(await ask(path, { of: later.saleId })).toEqual({ lots: [] })
-    expect(await ask(path, { of: real.saleId })).toMatchObject(listed)
+
+    // Whoever records payments in the sale may undo them, and other staff do not find the lot.
+    const { token: staff } = await ask('/tokens', { subject: 'sam', roles: ['seller'] })
+    expect(await ask(path, {}, staff)).toEqual({ lots: [] })
+    await giveJob(real.saleId, 'sam', 'clerk')
+    expect((await send(path, { of: real.saleId }, staff)).status).toBe(403)
+    await giveJob(real.saleId, 'sam', 'cashier')
+    expect(await ask(path, { of: real.saleId }, staff)).toMatchObject(listed)
     const reopened = await real.invoice()
     expect(reopened).toMatchObject({ status: 'open', balance: 10_000, paid: 0, payments: [] })
     expect(reopened.lines[0]).not.toHaveProperty('collectedAt')

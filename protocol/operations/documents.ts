@@ -58,11 +58,10 @@ export const documentOperations = {
   getPickUpList: {
     ...pdf,
     path: '/sales/:id/pick-up-list',
-    summary: "The sold lots by buyer, or one buyer's packing slip, as PDF",
+    summary: "The sold lots by buyer, which needs `money.read`, or one buyer's packing slip, as PDF",
     allow: staff,
     resource: 'book',
-    permission: 'money.read',
-    allowsOwn: true,
+    permission: 'sale.read',
     query: 'pickUpList',
     audit: byDispatcher('Downloaded a document to print', plain),
     refusals: ['sale_not_found', 'state_changed', 'terms_invalid'],

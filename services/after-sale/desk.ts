@@ -25,6 +25,20 @@ class UnknownQueryError extends CallError {}
 
 export type Desk = ReturnType<typeof deskOn>
 
+/** An orders service of release 0.10.0 has one page, and knows neither `buyers` nor `staff`. The server drops others' orders. */
+async function readUnpagedOrders(
+  readOrders: (wanted: ArgsOf<'orders'>) => Promise<SaleOrderBody[]>,
+  wanted: ArgsOf<'orderPage'>,
+): Promise<SaleOrdersBody> {
+  const { after, buyers, staff } = wanted
+  if (after !== undefined) return { orders: [] }
+
+  const sellers = staff && [...new Set([staff.id, ...staff.sales.map(({ sellerId }) => sellerId)])]
+  const filters = buyers?.map((buyer) => ({ buyer })) ?? sellers?.map((seller) => ({ seller })) ?? [{}]
+  const lists = await Promise.all(filters.map((filter) => readOrders({ ...filter, ...wanted })))
+  return { orders: lists.flat() }
+}
+
 function deskOn(transport: Transport, clock: Clock) {
   const ask = <Name extends Query>(service: ConsumerName, query: Name, args: ArgsOf<Name>) =>
     transport(service, query, args) as ReturnType<(typeof queries)[Name]>
@@ -41,17 +55,6 @@ function deskOn(transport: Transport, clock: Clock) {
     return await Promise.all(orders.map((order) => withProviders(order, current)))
   }
 
-  /** An orders service of release 0.10.0 has one page, and knows neither `buyers` nor `staff`. The server drops others' orders. */
-  async function readOnlyPage(wanted: ArgsOf<'orderPage'>): Promise<SaleOrdersBody> {
-    const { after, buyers, staff } = wanted
-    if (after !== undefined) return { orders: [] }
-
-    const sellers = staff && [...new Set([staff.id, ...staff.sales.map(({ sellerId }) => sellerId)])]
-    const filters = buyers?.map((buyer) => ({ buyer })) ?? sellers?.map((seller) => ({ seller })) ?? [{}]
-    const lists = await Promise.all(filters.map((filter) => readOrders({ ...filter, ...wanted })))
-    return { orders: lists.flat() }
-  }
-
   return {
     order: readOrder,
     orders: readOrders,
@@ -63,7 +66,7 @@ function deskOn(transport: Transport, clock: Clock) {
           orders: await Promise.all(page.orders.map((order) => withProviders(order, current))),
         }
       } catch (error) {
-        if (error instanceof UnknownQueryError) return await readOnlyPage(wanted)
+        if (error instanceof UnknownQueryError) return await readUnpagedOrders(readOrders, wanted)
         throw error
       }
     },

@@ -6,19 +6,23 @@ import { chmodSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { issueInvoices } from '../../clients/core/billing/index.ts'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { issueInvoices, markOrder } from '../../clients/core/billing/index.ts'
 import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { call, type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn } from './views.ts'
 
 const here = hasChromium() && hasPostgres
 const dataDir = temporaryFolder()
+const manualDir = temporaryFolder()
 const complaints: string[] = []
 let house: House
+/** Has no providers, so staff mark every step. */
+let manual: House
 let browser: Browser
 /** What the carrier answers; 202: not yet. */
 let carrierStatus = 200
@@ -36,7 +40,7 @@ const bank = createServer(async (request, response) => {
 beforeAll(async () => {
   if (!here) return
   // The database server may run as another user.
-  chmodSync(dataDir, 0o755)
+  for (const folder of [dataDir, manualDir]) chmodSync(folder, 0o755)
   const urlOf = async (server: Server): Promise<string> => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
     return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
@@ -48,14 +52,16 @@ beforeAll(async () => {
     MARTILLO_SECOND_CHANCE_MS: '3600000',
   }
   house = await startHouse({ dataDir, args: ['--after-sale'], env })
+  manual = await startHouse({ dataDir: manualDir, args: ['--after-sale'] })
   browser = await openChromium()
 })
 afterAll(async () => {
   await browser?.close()
   await house?.stop()
+  await manual?.stop()
   carrier.close()
   bank.close()
-  removeFolder(dataDir)
+  for (const folder of [dataDir, manualDir]) removeFolder(folder)
 })
 
 /** Somebody signed in on a page of its own, as wide as a phone. */
@@ -186,10 +192,6 @@ test.runIf(here)('PAGE12 the underbidder sees who else watches, and later buys t
 test.runIf(here)(
   'AFTER30 the seller marks an order on its page and in the office, and the buyer sees it',
   async () => {
-    const folder = temporaryFolder()
-    chmodSync(folder, 0o755)
-    const manual = await startHouse({ dataDir: folder, args: ['--after-sale'] })
-    onTestFinished(() => manual.stop().then(() => removeFolder(folder)))
     const operator = houseHttp(manual.url, manual.operatorToken())
     const { token: sellerToken } = await operator.issueToken({
       subject: 'sara' as SubjectId,
@@ -221,5 +223,51 @@ test.runIf(here)(
     await expect.poll(() => ada.getByText('simulated').count()).toBe(0)
     await sara.getByText('No orders are waiting.').waitFor()
     expect(await fits(sara)).toBe(true)
+  },
+)
+
+test.runIf(here)(
+  "AFTER30 a clerk packs a buyer's lots together, and finds them among all orders",
+  async () => {
+    const operator = houseHttp(manual.url, manual.operatorToken())
+    const ask = async (method: string, path: string, body: object, token = manual.operatorToken()) =>
+      (await call(manual.url, method, path, { token, body })).body
+    const { id: saleId } = await ask('POST', '/sales', { title: 'Chairs', closesAt: Date.now() + 3_600_000 })
+    const clerk = await operator.issueToken({ subject: 'cal' as SubjectId, roles: ['seller'] })
+    await ask('PUT', `/sales/${saleId}/staff/cal`, { jobs: ['clerk'] })
+    const bea = await operator.registerBuyer({ name: 'Bea', interests: [], postalAddress: '1 Main St' })
+    await ask('POST', `/sales/${saleId}/paddle`, {}, bea.token)
+    for (const lot of ['1', '2', '3']) {
+      await ask('POST', `/sales/${saleId}/lots`, { lot, title: `Chair ${lot}`, openingBid: 12_300 })
+      await ask('POST', '/bids', { auctionId: `${saleId}:${lot}`, amount: 12_300 }, bea.token)
+    }
+    await ask('POST', `/sales/${saleId}/close`, { reason: 'Time is up' })
+    const listOrders = async () => (await operator.saleOrders({ buyer: bea.id })).orders
+    await expect.poll(listOrders).toHaveLength(3)
+    for (const { auctionId, id } of await listOrders())
+      if (auctionId !== `${saleId}:3`) await markOrder(operator, id, { status: 'paid' })
+
+    const page = await pageOf(clerk.token, manual.url)
+    await page.goto(`${manual.url}/#/office/orders`)
+    await page.getByRole('button', { name: 'To pack 2' }).click()
+    await page.getByRole('link', { name: 'Lot 2 · Chair 2' }).waitFor()
+    await page.getByRole('link', { name: 'Lot 1 · Chair 1' }).waitFor()
+    const slip = page.getByRole('button', { name: 'Packing slip' })
+    const [download] = await Promise.all([page.waitForEvent('download'), slip.click()])
+    expect(download.suggestedFilename()).toMatch(/\.pdf$/)
+    expect(await findingsOn(page)).toEqual([])
+    expect(await fits(page)).toBe(true)
+    await keepScreenshot(page, 'orders-to-pack', { fullPage: true })
+
+    const name = 'Mark 2 lots as packed'
+    await page.getByRole('button', { name }).click()
+    await page.getByRole('dialog').getByText('not ready: Lot 3 · Chair 3').waitFor()
+    await page.getByRole('dialog').getByRole('button', { name }).click()
+    await page.getByRole('dialog').waitFor({ state: 'hidden' })
+    await page.getByRole('button', { name: 'To deliver 2' }).waitFor()
+
+    await page.getByRole('button', { name: 'All orders 3' }).click()
+    await expect.poll(() => page.getByRole('link', { name: /^Lot \d · Chair/ }).count()).toBe(3)
+    expect(await page.locator('main').textContent()).not.toContain('123.00')
   },
 )

@@ -63,6 +63,11 @@ export const billingRules: Rules = {
       ? undefined
       : refuseStaff(`this paper needs the permission ${needed}`)
   },
+  // A packing slip shows no money, and the policy of its orders decides who may print it.
+  getPickUpList: ({ identity, query }, _, book) =>
+    query.orders !== undefined || may(identity, 'money.read', book)
+      ? undefined
+      : refuseStaff('the pick-up list needs the permission money.read'),
   async admitBidder(call, { taxExempt }) {
     if (taxExempt === undefined) return undefined
     const book = await findBook(call)

@@ -51,6 +51,7 @@ export const deeds = {
   remind: 'documents',
   thank: 'documents',
   markNextStep: 'orders',
+  markParcel: 'orders',
   bounceCheque: 'orders',
   correctPrice: 'orders',
   collectLot: 'orders',

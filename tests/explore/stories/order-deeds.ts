@@ -41,6 +41,15 @@ export const orderPlays = {
     await stage.act('olga', 'markOrder', `/after-sale/orders/${order.id}/mark`, { status, method })
   },
 
+  /** Staff pack or deliver all of a buyer's lots together, also those that are unpaid or held. */
+  async markParcel(stage, move, view) {
+    const order = stage.drawValues(move, view).findOrder()
+    if (order === undefined) return
+    const orderIds = view.orders.filter(({ buyerId }) => buyerId === order.buyerId).map(({ id }) => id)
+    const status = order.state === 'prepared' ? 'delivered' : 'packed'
+    await stage.act('olga', 'markOrders', '/after-sale/mark', { orderIds, status })
+  },
+
   async bounceCheque(stage, move, view) {
     const { id, payments = [] } = stage.drawValues(move, view).invoice ?? {}
     const cheque = payments.findLast(({ kind, method }: Json) => kind === 'payment' && method === 'cheque')

@@ -50,7 +50,7 @@ export const dayWithMarks: SavedStory = {
     { name: 'releasePurchase', lot: '1', fixed: { released: false } },
     { name: 'correctPrice', lot: '1', fixed: { price: 11_000 } },
     { name: 'payAtDesk' },
-    { name: 'markNextStep', lot: '1' },
+    { name: 'markParcel', lot: '1' },
     { name: 'undoSimulation', fixed: { of: undefined, dryRun: false } },
   ]),
   refused: ['markNextStep'],

@@ -1032,7 +1032,7 @@ class Api:
         return cast(bytes, await self._house.request("GET", path_of("invoices", id, "credit-notes", note_id, "pdf"), result="bytes", query={"language": language}))
 
     async def get_pick_up_list(self, id: str, *, language: Literal['en', 'es'] | None = None, orders: str | None = None) -> bytes:
-        """The sold lots by buyer, or one buyer's packing slip, as PDF."""
+        """The sold lots by buyer, which needs money.read, or one buyer's packing slip, as PDF."""
         return cast(bytes, await self._house.request("GET", path_of("sales", id, "pick-up-list"), result="bytes", query={"language": language, "orders": orders}))
 
     async def get_statement_pdf(self, id: str, consignor_id: str, *, language: Literal['en', 'es'] | None = None) -> bytes:

@@ -9,9 +9,7 @@ import { missingGlyphsHeader, writeMissingGlyphs } from '../../../../protocol/of
 import { type PayerInvoice, toPayerView } from '../../../../protocol/office/billing/payer-view.ts'
 import { findMailObstacle } from '../../../../protocol/office/mail-kinds.ts'
 import { type BillingBookView, bookIdOfRecord, reads } from '../../../../state-cluster/index.ts'
-import { may } from '../../../engine/access/policy.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
-import { refuseStaff } from '../../../engine/access/rules.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
@@ -146,8 +144,6 @@ async function printPickUpList(
   call: PrintCall,
   book: BillingBookView,
 ): Promise<HttpAnswer> {
-  if (!may(call.identity, 'money.read', book)) return refuseStaff()
-
   const { cluster } = call
   const live = (await readPurchases(cluster, { bookId: book.id })).filter(
     ({ voided }) => voided === undefined,

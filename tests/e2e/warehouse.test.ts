@@ -1,0 +1,213 @@
+/** The staff of a sale work its orders: who sees and marks them, the pages of a long list, and a buyer's parcel. */
+import { chmodSync } from 'node:fs'
+import { extractText } from 'unpdf'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import type { SaleJob } from '../../protocol/http/permissions.ts'
+import type { SaleOrderBody, SaleOrdersBody } from '../../protocol/office/after-sale.ts'
+import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
+import {
+  call,
+  type House,
+  martillo,
+  removeFolder,
+  startHouse,
+  succeeded,
+  temporaryFolder,
+} from '../support/processes.ts'
+import type { Json } from '../support/stripe/account.ts'
+
+const patience = { timeout: 60_000 }
+const dataDir = temporaryFolder()
+let house: House
+
+interface Person {
+  readonly id: string
+  readonly token: string
+}
+
+const send = (token: string, method: string, path: string, body?: object) =>
+  call(house.url, method, path, { token, body })
+
+async function ask(
+  method: string,
+  path: string,
+  body?: object,
+  token = house.operatorToken(),
+): Promise<Json> {
+  const response = await send(token, method, path, body)
+  expect(response.status, JSON.stringify(response.body)).toBeLessThan(300)
+  return response.body
+}
+
+const list = async (token: string, query: string): Promise<SaleOrdersBody> =>
+  (await ask('GET', `/after-sale/orders?${query}`, undefined, token)) as SaleOrdersBody
+
+const mark = (token: string, { id }: SaleOrderBody, status: string) =>
+  send(token, 'POST', `/after-sale/orders/${id}/mark`, { status })
+
+const markAll = (token: string, orders: readonly SaleOrderBody[], status: string) =>
+  send(token, 'POST', '/after-sale/mark', { orderIds: orders.map(({ id }) => id), status })
+
+const register = async (name: string): Promise<Person> =>
+  (await ask('POST', '/buyers', { name, postalAddress: `1 ${name} Street` })) as Person
+
+async function hire(job: SaleJob, ...saleIds: string[]): Promise<string> {
+  const { code, id } = await ask('POST', '/staff', { name: `A ${job}`, role: 'seller' })
+  for (const saleId of saleIds) await ask('PUT', `/sales/${saleId}/staff/${id}`, { jobs: [job] })
+  return (await ask('POST', '/sign-in/redeem', { code }))['token']
+}
+
+/** Sells lot N to the Nth buyer for 100.00, and resolves with the orders in that sequence. */
+async function sell(title: string, buyers: readonly Person[]) {
+  const { id: saleId } = await ask('POST', '/sales', { title, closesAt: Date.now() + 3_600_000 })
+  const lots = buyers.map((_, at) => ({ lot: `${at + 1}`, title: `${title} ${at + 1}`, openingBid: 10_000 }))
+  for (let from = 0; from < lots.length; from += 50)
+    await ask('POST', `/sales/${saleId}/lots/batch`, { lots: lots.slice(from, from + 50) })
+  for (const { token } of new Set(buyers)) await ask('POST', `/sales/${saleId}/paddle`, {}, token)
+  for (const [at, { token }] of buyers.entries())
+    await ask('POST', '/bids', { auctionId: `${saleId}:${at + 1}`, amount: 10_000 }, token)
+  await ask('POST', `/sales/${saleId}/close`, { reason: 'Time is up' })
+
+  const readOrders = async (): Promise<SaleOrderBody[]> =>
+    (await list(house.operatorToken(), 'waitsFor=payment&limit=1000')).orders
+      .filter(({ auctionId }) => auctionId.startsWith(`${saleId}:`))
+      .toSorted((a, b) => a.auctionId.localeCompare(b.auctionId, 'en', { numeric: true }))
+  await expect.poll(readOrders, patience).toHaveLength(buyers.length)
+  return { saleId: saleId as string, orders: (await readOrders()) as [SaleOrderBody, ...SaleOrderBody[]] }
+}
+
+async function printSlip(token: string, saleId: string, orders: readonly SaleOrderBody[]) {
+  const ids = orders.map(({ id }) => id).join(',')
+  const response = await fetch(`${house.url}/sales/${saleId}/pick-up-list?orders=${ids}`, {
+    headers: { authorization: `Bearer ${token}` },
+  })
+  if (!response.ok) return { status: response.status, text: await response.text() }
+  const { text } = await extractText(new Uint8Array(await response.arrayBuffer()), { mergePages: true })
+  return { status: response.status, text }
+}
+
+describe.runIf(hasPostgres)('the warehouse', () => {
+  beforeAll(async () => {
+    // The database server may run as another user.
+    chmodSync(dataDir, 0o755)
+    house = await startHouse({ dataDir, args: ['--after-sale'] })
+    const readStatus = async () => (await send(house.operatorToken(), 'GET', '/after-sale/orders')).status
+    await vi.waitUntil(async () => (await readStatus()) === 200, patience)
+  })
+  afterAll(async () => {
+    await house?.stop()
+    removeFolder(dataDir)
+  })
+
+  test('AFTER11 AFTER30 the permissions in a sale decide who sees, packs and records money', async () => {
+    const ada = await register('Ada')
+    const { saleId, orders } = await sell('Clock', [ada])
+    const other = await sell('Vase', [ada])
+    const [order] = orders
+    const manager = await hire('manager', saleId)
+    const cashier = await hire('cashier', saleId)
+    const clerk = await hire('clerk', saleId)
+    const door = await hire('door', saleId)
+
+    const row = {
+      id: order.id,
+      title: 'Clock 1',
+      saleTitle: 'Clock',
+      buyerName: 'Ada',
+      paddle: expect.any(Number),
+    }
+    for (const token of [manager, cashier])
+      expect(await list(token, 'view=office&counts=true')).toMatchObject({
+        orders: [{ ...row, total: 10_000, due: 10_000 }],
+        counts: { all: 1, payment: 1, packing: 0 },
+      })
+    const ofClerk = await list(clerk, 'view=office')
+    expect(ofClerk.orders).toMatchObject([{ ...row, amountsHidden: true, buyerAddress: '1 Ada Street' }])
+    expect(JSON.stringify(ofClerk)).not.toMatch(/:10000\b/)
+    expect(await list(door, 'view=office&counts=true')).toMatchObject({ orders: [], counts: { all: 0 } })
+
+    for (const [token, { id }] of [
+      [door, order],
+      [manager, other.orders[0]],
+    ] as const) {
+      expect((await send(token, 'GET', `/after-sale/orders/${id}`)).status).toBe(404)
+      expect((await mark(token, { ...order, id }, 'paid')).status).toBe(404)
+    }
+    expect((await mark(clerk, order, 'paid')).status).toBe(403)
+    expect((await mark(cashier, order, 'failed')).status).toBe(403)
+
+    expect((await mark(cashier, order, 'paid')).status).toBe(200)
+    expect(await mark(clerk, order, 'packed')).toMatchObject({ status: 200, body: { total: 0 } })
+    expect((await mark(manager, order, 'delivered')).status).toBe(200)
+    await expect
+      .poll(() => list(manager, 'view=office&counts=true'), patience)
+      .toMatchObject({ orders: [{ ...row, state: 'delivered' }], counts: { all: 1, delivery: 0 } })
+  })
+
+  test("AFTER30 one mark and one slip cover a buyer's lots from two sales, but not an unpaid lot", async () => {
+    const bob = await register('Bob')
+    const chairs = await sell('Chair', [bob, await register('Cy'), bob])
+    const tables = await sell('Table', [bob])
+    const [chair, ofCy, unpaid] = chairs.orders as [SaleOrderBody, SaleOrderBody, SaleOrderBody]
+    const [table] = tables.orders
+    const packer = await hire('clerk', chairs.saleId, tables.saleId)
+    const ofChairs = await hire('clerk', chairs.saleId)
+    for (const order of [chair, ofCy, table]) await mark(house.operatorToken(), order, 'paid')
+
+    const slip = await printSlip(packer, chairs.saleId, [chair, table])
+    for (const part of ['Packing slip', '1 Bob Street', 'Chair 1', 'Table 1'])
+      expect(slip.text).toContain(part)
+    expect(slip.text).not.toContain('100.00')
+    expect((await printSlip(packer, chairs.saleId, [chair, unpaid])).status).toBe(409)
+    expect((await printSlip(packer, chairs.saleId, [chair, ofCy])).status).toBe(422)
+    expect((await printSlip(ofChairs, chairs.saleId, [chair, table])).status).toBe(404)
+    expect((await send(packer, 'GET', `/sales/${chairs.saleId}/pick-up-list`)).status).toBe(403)
+
+    expect((await markAll(packer, [chair, ofCy], 'packed')).status).toBe(422)
+    expect((await markAll(ofChairs, [chair, table], 'packed')).status).toBe(404)
+    expect((await markAll(packer, [unpaid], 'packed')).status).toBe(409)
+    expect(await ask('GET', `/after-sale/orders/${chair.id}`)).toMatchObject({ state: 'paid' })
+
+    // The second request is a repeat.
+    for (const status of ['packed', 'packed', 'delivered'])
+      expect((await markAll(packer, [chair, unpaid, table], status)).body).toMatchObject({
+        orders: [{ id: chair.id }, { id: table.id }],
+        refused: [{ id: unpaid.id, detail: 'the order is waiting to be paid' }],
+      })
+    await expect
+      .poll(() => list(packer, 'view=office&counts=true'), patience)
+      .toMatchObject({ counts: { all: 4, payment: 1, packing: 1, delivery: 0 } })
+  })
+
+  test('AFTER11 a long list comes in pages, by buyer, and every row has its title and amount', async () => {
+    const dealers = await Promise.all(['Di', 'Ed', 'Flo', 'Gus', 'Hal'].map(register))
+    const buyers = Array.from({ length: 105 }, (_, at) => dealers[at % dealers.length] as Person)
+    const { saleId, orders } = await sell('Lamp', buyers)
+    expect(orders.filter(({ due, title }) => due !== 10_000 || title === undefined)).toEqual([])
+    const manager = await hire('manager', saleId)
+
+    // An order that leaves the list moves no other to a page that was already read.
+    const query = 'view=office&waitsFor=payment&limit=40'
+    let page = await list(manager, query)
+    const rows = [...page.orders]
+    await mark(manager, rows[0] as SaleOrderBody, 'paid')
+    while (page.next !== undefined) {
+      page = await list(manager, `${query}&after=${page.next}`)
+      rows.push(...page.orders)
+    }
+    expect(rows.map(({ id }) => id).sort()).toEqual(orders.map(({ id }) => id).sort())
+    expect(rows.filter(({ buyerId }, at) => buyerId !== rows[at - 1]?.buyerId)).toHaveLength(dealers.length)
+    expect((await send(manager, 'GET', '/after-sale/orders?after=next')).status).toBe(400)
+  })
+
+  test('AFTER30 the command records only the amount that it was given, and prints it', async () => {
+    const { orders } = await sell('Globe', [await register('Ida')])
+    const target = ['--url', house.url, '--data', house.dataDir]
+    const pay = (amount: string) =>
+      martillo(['after-sale', 'mark', orders[0].id, 'paid', '--amount', amount, ...target])
+
+    expect((await pay('130')).stderr).toMatch(/nothing was recorded: the mark would record .*100\.00/)
+    expect(succeeded(await pay('100')).stdout).toMatch(/recorded a payment of .*100\.00/)
+    expect(succeeded(await pay('100')).stdout).toContain('no new payment was recorded')
+  })
+})
