@@ -24,10 +24,12 @@ export const waitNames: Readonly<Record<OrderWait, string>> = {
   payment: t`Awaiting payment`,
 }
 
+/** The quantity comes before the title, because a phone cuts off the end of a long one. */
 export function nameLot({ auctionId, item, quantity, title = item }: SaleOrderBody): string {
   const number = lotOfId(auctionId as AuctionId)?.number
-  const name = [number && t`Lot ${number}`, title].filter(Boolean).join(' · ') || t`Auction ${auctionId}`
-  return quantity > 1 ? `${name} × ${quantity}` : name
+  const what = title ?? (number === undefined && t`Auction ${auctionId}`)
+  const counted = [quantity > 1 && `${quantity} ×`, what].filter(Boolean).join(' ')
+  return [number && t`Lot ${number}`, counted].filter(Boolean).join(' · ')
 }
 
 const nameSale = ({ paddle, saleTitle }: SaleOrderBody): string =>
