@@ -6,8 +6,7 @@ import { holdReasons } from '../../../protocol/office/order-marks.ts'
 import { bookIdOfAuction } from '../../../state-cluster/index.ts'
 import type { Verdict } from '../../engine/access/rules.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
-import type { Call } from '../../engine/http/route.ts'
-import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import type { WithParcel } from '../billing/documents/routes.ts'
 import { awaitsDelivery } from '../directory/debts.ts'
 import { askOrderDesk, type FindOrderDesk, readNamedOrders } from './order-desk.ts'
 import { noOrderAnswer } from './policy.ts'
@@ -30,28 +29,18 @@ function refuseUnready(orders: readonly SaleOrderBody[]): Verdict {
   return undefined
 }
 
-interface WantedParcel {
-  /** The sale or single item of at least one of the orders. */
-  readonly bookId: string
-  readonly orderIds: readonly string[]
-}
+/** `bookId` must be the sale or single item of at least one of the orders. */
+export function createParcelReader(findDesk: FindOrderDesk): WithParcel {
+  return (call, { bookId, orderIds }, use) =>
+    askOrderDesk(findDesk, async (desk) => {
+      const ids = uniq(orderIds)
+      const shown = await presentOrders(call, (await readNamedOrders(desk, ids)) ?? [])
+      const orders = shown.filter(({ allowed }) => allowed !== undefined)
+      const [first, ...others] = orders
+      if (first === undefined || orders.length < ids.length) return noOrderAnswer()
+      if (!orders.some(({ auctionId }) => bookIdOfAuction(auctionId as AuctionId) === bookId))
+        return noOrderAnswer('none of these orders is from this sale')
 
-/** Calls `use` with the orders as the caller sees them, if the caller works them all and they may leave. */
-export function withParcel(
-  findDesk: FindOrderDesk,
-  call: Call,
-  { bookId, orderIds }: WantedParcel,
-  use: (orders: readonly [SaleOrderBody, ...SaleOrderBody[]]) => Promise<HttpAnswer>,
-): Promise<HttpAnswer> {
-  return askOrderDesk(findDesk, async (desk) => {
-    const ids = uniq(orderIds)
-    const shown = await presentOrders(call, (await readNamedOrders(desk, ids)) ?? [])
-    const orders = shown.filter(({ allowed }) => allowed !== undefined)
-    const [first, ...others] = orders
-    if (first === undefined || orders.length < ids.length) return noOrderAnswer()
-    if (!orders.some(({ auctionId }) => bookIdOfAuction(auctionId as AuctionId) === bookId))
-      return noOrderAnswer('none of these orders is from this sale')
-
-    return refuseSeveralBuyers(orders) ?? refuseUnready(orders) ?? (await use([first, ...others]))
-  })
+      return refuseSeveralBuyers(orders) ?? refuseUnready(orders) ?? (await use([first, ...others]))
+    })
 }

@@ -5,6 +5,7 @@ import type { Clock } from '../../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../../lib/runtime/logger.ts'
 import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'
 import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import type { SaleOrderBody } from '../../../../protocol/office/after-sale.ts'
 import { missingGlyphsHeader, writeMissingGlyphs } from '../../../../protocol/office/billing/documents.ts'
 import { type PayerInvoice, toPayerView } from '../../../../protocol/office/billing/payer-view.ts'
 import { findMailObstacle } from '../../../../protocol/office/mail-kinds.ts'
@@ -16,8 +17,7 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http
 import { identityOf, propose } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers, Resources } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
-import type { FindOrderDesk } from '../../after-sale/order-desk.ts'
-import { withParcel } from '../../after-sale/parcels.ts'
+import type { DebtSources } from '../../directory/debts.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
 import { mailNotSetUp } from '../../mail/routes.ts'
 import type { PictureStores } from '../../pictures/open-store.ts'
@@ -38,8 +38,15 @@ import { readReceipt } from './receipts.ts'
 import { composeStatement } from './statement-sheet.ts'
 import { Stationery } from './stationery.ts'
 
-interface DocumentContext {
-  readonly orderDesk?: FindOrderDesk
+/** Calls `use` with the after-sale orders as the caller sees them, if the caller works them all and they may leave together. */
+export type WithParcel = (
+  call: Call,
+  wanted: { readonly bookId: string; readonly orderIds: readonly string[] },
+  use: (orders: readonly [SaleOrderBody, ...SaleOrderBody[]]) => Promise<HttpAnswer>,
+) => Promise<HttpAnswer>
+
+interface DocumentContext extends Pick<DebtSources, 'orderDesk'> {
+  readonly withParcel: WithParcel
   readonly config: ServerConfig
   readonly clock: Clock
   readonly webDir?: string | undefined
@@ -167,7 +174,7 @@ function printPackingSlip(
   book: BillingBookView,
   orderIds: readonly string[],
 ): Promise<HttpAnswer> {
-  return withParcel(context.orderDesk, call, { bookId: book.id, orderIds }, (orders) => {
+  return context.withParcel(call, { bookId: book.id, orderIds }, (orders) => {
     const about = { currency: book.currency, bidderId: orders[0].buyerId as SubjectId }
     return respond(context, call, about, (paper) => composePackingSlip(paper, orders))
   })
