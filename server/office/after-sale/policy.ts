@@ -19,6 +19,7 @@ import { actsAs, owns } from '../../engine/auth/caller.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readAllSales } from '../directory/all-sales.ts'
 import { refuseMoneyMark } from '../marketplace/policy.ts'
 
@@ -100,3 +101,6 @@ export async function refuseMark(
   const needed = permissionsByAction[mark].join(' or ')
   return refuseStaff(`marking an order as ${mark} needs the permission ${needed} in its sale`)
 }
+
+export const refuseUndo = (): HttpAnswer =>
+  refuseStaff('undoing a simulation needs the permission payments.record in its sale')

@@ -15,11 +15,11 @@ import type {
 import { bookIdOfAuction, bookIdOfRecord, type Cluster, reads } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { isStaff, may } from '../../engine/access/policy.ts'
-import { refuseStaff } from '../../engine/access/rules.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { onBook, proposeToBook, readPurchases } from '../billing/find-book.ts'
+import { refuseUndo } from './policy.ts'
 
 type SimulatedLot = SimulatedLotsBody['lots'][number]
 
@@ -45,8 +45,7 @@ export async function undoSimulation(
     const bookId = bookIdOfRecord(lot.purchaseId) as string
     const { book } = await call.cluster.read(reads.billingBook, { bookId })
     if (may(call.identity, 'payments.record', book)) lots.push(lot)
-    else if (of !== undefined && book !== undefined && isStaff(call.identity, book))
-      return refuseStaff('undoing a simulation needs the permission payments.record in its sale')
+    else if (of !== undefined && book !== undefined && isStaff(call.identity, book)) return refuseUndo()
   }
   if (dryRun || lots.length === 0) return jsonAnswer(200, { lots } satisfies SimulatedLotsBody)
   if (!(await isFeatureOn(call.cluster, 'simulation_undo'))) return featureOffAnswer('simulation_undo')
