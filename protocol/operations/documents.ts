@@ -58,12 +58,13 @@ export const documentOperations = {
   getPickUpList: {
     ...pdf,
     path: '/sales/:id/pick-up-list',
-    summary: 'The sold lots by buyer, as PDF',
+    summary: "The sold lots by buyer, which needs `money.read`, or one buyer's packing slip, as PDF",
     allow: staff,
     resource: 'book',
-    permission: 'money.read',
+    permission: 'sale.read',
+    query: 'pickUpList',
     audit: byDispatcher('Downloaded a document to print', plain),
-    refusals: ['sale_not_found'],
+    refusals: ['sale_not_found', 'state_changed', 'terms_invalid'],
   },
   getStatementPdf: {
     ...pdf,

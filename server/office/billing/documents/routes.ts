@@ -5,6 +5,7 @@ import type { Clock } from '../../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../../lib/runtime/logger.ts'
 import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'
 import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import type { SaleOrderBody } from '../../../../protocol/office/after-sale.ts'
 import { missingGlyphsHeader, writeMissingGlyphs } from '../../../../protocol/office/billing/documents.ts'
 import { type PayerInvoice, toPayerView } from '../../../../protocol/office/billing/payer-view.ts'
 import { findMailObstacle } from '../../../../protocol/office/mail-kinds.ts'
@@ -31,13 +32,21 @@ import { describeAll } from '../purchase-routes.ts'
 import { withStatement } from '../statement-routes.ts'
 import { composeAccount } from './account-sheet.ts'
 import { composeCreditNote, composeInvoice, composeReceipt } from './invoice-sheets.ts'
-import { composePickUpList } from './pick-up-sheet.ts'
+import { composePackingSlip, composePickUpList } from './pick-up-sheet.ts'
 import { type Printable, printSheet } from './print.ts'
 import { readReceipt } from './receipts.ts'
 import { composeStatement } from './statement-sheet.ts'
 import { Stationery } from './stationery.ts'
 
+/** Calls `use` with the after-sale orders as the caller sees them, if the caller works them all and they may leave together. */
+export type WithParcel = (
+  call: Call,
+  wanted: { readonly bookId: string; readonly orderIds: readonly string[] },
+  use: (orders: readonly [SaleOrderBody, ...SaleOrderBody[]]) => Promise<HttpAnswer>,
+) => Promise<HttpAnswer>
+
 interface DocumentContext extends Pick<DebtSources, 'orderDesk'> {
+  readonly withParcel: WithParcel
   readonly config: ServerConfig
   readonly clock: Clock
   readonly webDir?: string | undefined
@@ -102,7 +111,10 @@ export function documentHandlers(context: DocumentContext) {
         return problemAnswer('not_found', { detail: 'this invoice has no such credit note' })
       return respond(context, call, invoice, (paper) => composeCreditNote(paper, invoice, note))
     }),
-    getPickUpList: limited((call: PrintCall, book: BillingBookView) => printPickUpList(context, call, book)),
+    getPickUpList: limited((call: Call<HttpQueryOf<'pickUpList'>>, book: BillingBookView) => {
+      const ids = call.query.orders?.split(',')
+      return ids ? printPackingSlip(context, call, book, ids) : printPickUpList(context, call, book)
+    }),
     showPapers: (call, _, book) => jsonAnswer(200, locateSale(context, call, book)),
     getPaper: limited(async (call: Call<HttpQueryOf<'paper'>>, book: BillingBookView) => {
       const compose = await composePaper(context, call, book)
@@ -154,6 +166,18 @@ async function printPickUpList(
   return respond(context, call, book, (paper) =>
     composePickUpList(paper, book.title, [...purchases, ...orders], invoices),
   )
+}
+
+function printPackingSlip(
+  context: DocumentContext,
+  call: PrintCall,
+  book: BillingBookView,
+  orderIds: readonly string[],
+): Promise<HttpAnswer> {
+  return context.withParcel(call, { bookId: book.id, orderIds }, (orders) => {
+    const about = { currency: book.currency, bidderId: orders[0].buyerId as SubjectId }
+    return respond(context, call, about, (paper) => composePackingSlip(paper, orders))
+  })
 }
 
 /** Unless the request names a language, the document is in that of its addressee, `bidderId`. */
