@@ -53,6 +53,7 @@ export const doorOperations = {
     ...atDoor,
     method: 'DELETE',
     path: '/sales/:id/arrivals/:subject',
+    personFields: ['subject'],
     summary:
       "Takes back a guest's arrival, with its sign-in code, that code's session and the details that the door changed. Bids stay, and a substitute gives the seat back",
     refusals: changes,
@@ -65,6 +66,7 @@ export const doorOperations = {
     ...atDoor,
     method: 'GET',
     path: '/sales/:id/paddles/:subject/preview',
+    personFields: ['subject'],
     summary:
       'Lists the bids, pledges, payments and details that a block or an undone check-in changes or leaves',
     query: 'preview',

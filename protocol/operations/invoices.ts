@@ -71,6 +71,7 @@ export const invoiceOperations = {
     summary: 'Issues the invoices of a standalone auction',
     resource: 'book',
     permission: 'invoices.issue',
+    personFields: ['bidderId'],
     audit: byDispatcher('Issued invoices', {
       ...plain,
       concerns: ['body.bidderId'],
@@ -144,6 +145,7 @@ export const invoiceOperations = {
       amounts: 'deposits-due',
     }),
     body: 'refundDeposits',
+    personFields: ['bidderId'],
     status: 204,
     refusals: [...decided, ...inSale, 'balance_changed'],
   },

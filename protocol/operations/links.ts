@@ -32,6 +32,7 @@ export const linkOperations = {
     method: 'DELETE',
     path: '/sales/:id/links/:subject',
     summary: 'Undoes a link: the person gets back their own paddle, bids and unpaid charges',
+    personFields: ['subject'],
     answer: purchaseChangeBody,
     refusals,
     audit: byCommand({ unlink_paddle: 'Undid a link' }, plain),

@@ -91,7 +91,7 @@ interface Definition {
   readonly parts?: Readonly<Record<string, readonly string[]>>
   readonly query?: HttpQueryName
   readonly body?: HttpBodyName
-  /** The fields of the body in which staff name a person. The rules and the handler get the id that a merge has kept. */
+  /** The fields of the body, and the parameters of the path, in which staff name a person. The rules and the handler get the id that a merge has kept. */
   readonly personFields?: readonly string[]
   /** Instead of `body`: the request is a file of one of these media types, of at most `uploadBytesMax`. */
   readonly upload?: readonly string[]

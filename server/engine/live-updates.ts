@@ -62,6 +62,8 @@ export class LiveUpdates {
   /** This server may learn of a merge after the entries that join the paddles. Reads of bids and bills have this key. */
   touchPerson(personId: string): void {
     this.#registry.touch([keys.paddlesOf(personId)])
+    this.topics.followMerge(personId)
+    this.topics.count([keys.paddlesOf(personId)], [])
   }
 
   stop(): void {

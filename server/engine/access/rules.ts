@@ -43,6 +43,8 @@ export interface Policy {
   readonly ruleOfEffects?: (effects: Effects) => AnyRule | undefined
   readonly meters?: Partial<Meters>
   readonly owedMeter?: OwedMeter
+  /** The id that a merge has kept, as far as this server knows. Any other id is returned as it is. */
+  readonly findKeptId?: (id: SubjectId) => SubjectId
   /** For the `personFields` of every operation. */
   readonly findStoredId?: FindStoredId
   /** Runs after the read barrier, which may have brought a revocation of the caller's token. */

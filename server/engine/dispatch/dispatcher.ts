@@ -1,12 +1,11 @@
 /**
  * Runs an operation as its entry in `protocol/operations` declares:
  *
- *   read barrier ──► link scope ──► guard (loads the resource) ──► merged ids ──► rules ──► handler ──► audit event
+ *   read barrier ──► merged owner ──► link scope ──► guard (loads the resource) ──► merged ids ──► rules ──► handler ──► audit event
  *
  * An operation without a resource, such as a bid, costs no read here.
  */
 import { assert } from '../../../lib/runtime/assert.ts'
-import type { SubjectId } from '../../../protocol/ids.ts'
 import { type OperationId, operations } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import type { Admitted, Guard, Guards } from '../access/guards.ts'
@@ -18,6 +17,7 @@ import { type Call, type Handlers, type Outcome, type Route, routeOf } from '../
 import type { HttpAnswer } from '../transport/socket.ts'
 import { AuditLog } from './audit.ts'
 import { withReadBarrier } from './barrier.ts'
+import { NamedPeople } from './named-people.ts'
 
 type Handler = (call: Call, body: unknown, resource: unknown) => Outcome
 
@@ -44,7 +44,7 @@ function buildRoute(
   auditLog: AuditLog,
 ): Route {
   const operation: Operation = operations[id]
-  const { audit, live, personFields = [], resource: kind } = operation
+  const { audit, live, resource: kind } = operation
   const guard: Guard<unknown> | undefined = policies
     .map(({ guards }) => guards?.[kind as keyof Guards])
     .find(Boolean)
@@ -59,7 +59,7 @@ function buildRoute(
   const amounts = audit === 'none' ? 'none' : audit.amounts
   const meter = amounts === 'none' ? undefined : policies.map(({ meters }) => meters?.[amounts]).find(Boolean)
   const owedMeter = policies.map((policy) => policy.owedMeter).find(Boolean)
-  const findStoredId = policies.map((policy) => policy.findStoredId).find(Boolean)
+  const people = new NamedPeople(operation, policies)
   const recheckCaller = policies.map((policy) => policy.recheckCaller).find(Boolean)
 
   function handle(call: Call, body: unknown, admitted: Admitted): Outcome {
@@ -75,18 +75,12 @@ function buildRoute(
     }
     return handle(call, body, admitted)
   }
-  async function resolvePeople(call: Call, body: unknown, { homeId }: Admitted): Promise<unknown> {
-    const resolved = { ...(body as Record<string, SubjectId | undefined>) }
-    for (const field of personFields) {
-      const named = resolved[field]
-      if (named !== undefined) resolved[field] = (await findStoredId?.(call, named, homeId)) ?? named
-    }
-    return resolved
-  }
   function proceed(call: Call, body: unknown, decision: Admitted | HttpAnswer): Outcome {
     if ('status' in decision) return decision
-    if (personFields.length > 0 && decision.isGranted)
-      return resolvePeople(call, body, decision).then((resolved) => applyRules(call, resolved, decision))
+    if (people.hasFields && decision.isGranted)
+      return people
+        .resolveFields(call, body, decision.homeId)
+        .then((resolved) => applyRules(resolved.call, resolved.body, decision))
     return rules.length === 0 ? handle(call, body, decision) : applyRules(call, body, decision)
   }
   const dispatch = (call: Call, body: unknown): Outcome => {
@@ -95,7 +89,11 @@ function buildRoute(
       ? decision.then((later) => proceed(call, body, later))
       : proceed(call, body, decision)
   }
-  const confine = (call: Call, body: unknown): Outcome =>
-    call.identity?.link === undefined ? dispatch(call, body) : confineToSale(operation, call, body, dispatch)
+  function confine(given: Call, body: unknown): Outcome {
+    const call = people.resolveOwner(given)
+    return call.identity?.link === undefined
+      ? dispatch(call, body)
+      : confineToSale(operation, call, body, dispatch)
+  }
   return routeOf(id, operation, withReadBarrier(operation, confine, recheckCaller))
 }

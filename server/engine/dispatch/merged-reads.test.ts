@@ -1,5 +1,8 @@
 /** Takes every read from the table of operations, so that a new one is checked after a merge without being listed. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { httpBodies } from '../../../protocol/http/http-bodies.ts'
+import { operations } from '../../../protocol/operations/index.ts'
+import type { Operation } from '../../../protocol/operations/operation.ts'
 import { AccessServer } from './testing/access-server.ts'
 import { rows } from './testing/requests.ts'
 import { Scene } from './testing/scene.ts'
@@ -59,4 +62,26 @@ test('PERSON8 a person who is merged into another record still reads all their o
   expect(invoices).toContainEqual(
     expect.objectContaining({ bidderId: kept['id'], funds: [expect.objectContaining({ amount: 500 })] }),
   )
+})
+
+test('PERSON4 every operation that names a bidder has a merged id replaced', () => {
+  const forgetful = Object.entries<Operation>(operations).filter(([, { body, path, personFields = [] }]) => {
+    const inBody = body !== undefined && 'bidderId' in (Reflect.get(httpBodies[body], 'shape') ?? {})
+    // The rights of staff stay with the id that has them (PERSON8).
+    const inPath = /^\/sales\/:id\/(?!staff\/).*:subject/.test(path)
+    return (inBody && !personFields.includes('bidderId')) || (inPath && !personFields.includes('subject'))
+  })
+  expect(forgetful.map(([id]) => id)).toEqual([])
+})
+
+test('PERSON4 staff undo a check-in under a merged id that the sale has never seen', async () => {
+  const add = async (name: string) => (await server.arrange('operator', '/people', { name }))['id']
+  const keptId = await add('Max Kept')
+  const mergedId = await add('Max Twice')
+  await server.arrange('operator', `/buyers/${keptId}/merge`, { duplicateId: mergedId })
+  const sale = `/sales/${(await server.arrange('operator', '/sales', { title: 'Gala' }))['id']}`
+  await server.arrange('operator', `${sale}/arrivals`, { bidderId: mergedId })
+
+  const undone = await server.send('operator', 'DELETE', `${sale}/arrivals/${mergedId}`)
+  expect(undone).toMatchObject({ status: 200, body: { id: keptId } })
 })

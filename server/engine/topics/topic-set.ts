@@ -10,7 +10,7 @@ import { listRoles } from '../../../protocol/operations/operation.ts'
 import type { TopicKind, TopicValues } from '../../../protocol/socket/topics.ts'
 import { type Cluster, ClusterError, type Key } from '../../../state-cluster/engine.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
-import { owns } from '../auth/caller.ts'
+import { listOwnIds, owns } from '../auth/caller.ts'
 import { newRequestId } from '../http/derived-ids.ts'
 import type { Call, Route } from '../http/route.ts'
 
@@ -28,7 +28,7 @@ export interface Source<Value = unknown> {
   /** A private topic is read with its listener's token. Any other is shared, and is read without one. */
   readonly isPrivate?: true
   /** The keys whose touches `changes` counts. The listener must be entitled to know of each. */
-  readonly counts?: (id: string) => readonly Key[]
+  readonly counts?: (id: string, listener: Identity | undefined) => readonly Key[]
   /** Resolves with null if the thing does not exist for this reader. */
   read(reading: Reading): Promise<Value | null>
 }
@@ -66,9 +66,9 @@ export async function runOperation<Body>(
   return status === 200 ? JSON.parse(body as string) : null
 }
 
-/** A topic that only tells its own subject that something has changed. */
+/** A topic that only tells its own subject that something has changed, under any of their merged ids. */
 export const countOwnChanges = (counts: (subject: string) => readonly Key[]): Source<number> => ({
   isPrivate: true,
-  counts,
+  counts: (_, listener) => (listener === undefined ? [] : listOwnIds(listener).flatMap((id) => counts(id))),
   read: async ({ changes, id, identity }) => (owns(identity, id) ? changes : null),
 })

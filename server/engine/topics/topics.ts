@@ -9,6 +9,7 @@ import type { ClientFrameOf } from '../../../protocol/socket/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import type { Cluster, Key, StreamEvent } from '../../../state-cluster/engine.ts'
 import type { Tokens } from '../auth/auth.ts'
+import { subjectOf } from '../auth/caller.ts'
 import { clientOf } from '../limits/budget.ts'
 import { memoryCosts } from '../limits/socket-memory.ts'
 import { findAudience } from '../live/audience.ts'
@@ -37,13 +38,22 @@ interface Listener extends Subscriber {
   readonly read: LiveRead
 }
 
+interface Counter {
+  changes: number
+  /** The keys grow when another record is merged into the listener's. */
+  readonly listKeys: () => ReadonlySet<Key>
+}
+
+/** Finds the counters of one listener. The feed never touches it. */
+const listenerKey = (subject: string | undefined): Key => `listener ${subject}`
+
 export class Topics {
   readonly #context: TopicsContext
   readonly #sources: ReadonlyMap<string, Source>
   readonly #bySession = new Map<SocketSession, Map<string, Listener>>()
   /** The topics whose value is a count, by the keys that they count. */
   readonly #counters = new KeyIndex<LiveRead>()
-  readonly #counts = new Map<LiveRead, number>()
+  readonly #counts = new Map<LiveRead, Counter>()
   readonly #frames = new WeakMap<RunResult, EncodedFrame>()
 
   constructor(context: TopicsContext) {
@@ -105,9 +115,21 @@ export class Topics {
   count(touched: readonly Key[], events: readonly StreamEvent[]): void {
     if (this.#counts.size === 0) return
     this.#counters.touch([...touched, ...listPublicBids(events)], (read) => {
-      this.#counts.set(read, (this.#counts.get(read) ?? 0) + 1)
+      const counter = this.#counts.get(read) as Counter
+      counter.changes++
       this.#context.registry.mark(read)
     })
+  }
+
+  /** From now on, this person's topics also count the changes of a record that was merged into theirs. */
+  followMerge(personId: string): void {
+    const reads: LiveRead[] = []
+    this.#counters.touch([listenerKey(personId)], (read) => reads.push(read))
+    for (const read of reads) {
+      this.#counters.set(read, (this.#counts.get(read) as Counter).listKeys())
+      // A topic under the merged id has been null until now.
+      this.#context.registry.mark(read)
+    }
   }
 
   #open(session: SocketSession, name: string, source: Source): LiveRead {
@@ -123,7 +145,7 @@ export class Topics {
       plan: { audience, lane: audience, identity },
       compute: async ({ holder }, dependencies) => {
         const cluster = dependencies.record(clusterFor(clientOf(holder)))
-        const changes: number = this.#counts.get(read) ?? 0
+        const changes: number = this.#counts.get(read)?.changes ?? 0
         const value = await source.read({
           buildPayUrl: office.buildPayUrl,
           changes,
@@ -136,9 +158,11 @@ export class Topics {
       },
     })
 
-    if (source.counts !== undefined && !this.#counts.has(read)) {
-      this.#counts.set(read, 0)
-      this.#counters.set(read, new Set(source.counts(id)))
+    const { counts } = source
+    if (counts !== undefined && !this.#counts.has(read)) {
+      const listKeys = (): Set<Key> => new Set([listenerKey(subjectOf(identity)), ...counts(id, identity)])
+      this.#counts.set(read, { changes: 0, listKeys })
+      this.#counters.set(read, listKeys())
     }
     return read
   }

@@ -148,3 +148,26 @@ test('ROOM8 with state nodes that report no keys, a collected lot still reaches 
 
   await expect.poll(holdings, slowly).toBeGreaterThan(0)
 })
+
+test('ROOM8 after a merge, the topics of both ids follow the whole person', async () => {
+  const keptId = String((await post('/people', { name: 'Mia Kept' }))['id'])
+  const mergedId = String((await post('/people', { name: 'Mia Twice' }))['id'])
+  const client = await house.client({ token: await findToken(keptId) })
+  const topics = ['account', 'holdings', 'paddles'].map((kind) => `${kind}/${mergedId}`)
+  for (const topic of topics) await client.ask({ type: 'listen', topic })
+  const readValues = () =>
+    topics.map((topic) => client.all('pushed').findLast((one) => one['topic'] === topic)?.['value'])
+  await expect.poll(readValues, slowly).toEqual([null, null, null])
+
+  await post(`/buyers/${keptId}/merge`, { duplicateId: mergedId })
+  await expect.poll(readValues, slowly).toEqual(topics.map(() => expect.any(Number)))
+
+  // This sale has never heard of the merged id.
+  const saleId = await sellLot(keptId)
+  const holdings = await house.client({ token: await findToken(keptId) })
+  await holdings.ask({ type: 'listen', topic: `holdings/${mergedId}` })
+  expect((await holdings.next('pushed'))['value']).toBe(0)
+  const { purchases } = await house.call(house.operatorToken, 'listPurchases', { id: saleId })
+  await post(`/purchases/${purchases[0]?.id}/void`, { reason: 'A mistake' })
+  await expect.poll(() => holdings.all('pushed').at(-1)?.['value'], slowly).toBeGreaterThan(0)
+})

@@ -37,6 +37,7 @@ export const people = {
   policy: (engine: Engine): Policy => ({
     rules: { ...peoplePolicy.rules, issueToken: (call, body) => registerNamedUser(engine, call, body) },
     guards: personGuards,
+    findKeptId: (id) => engine.tokens.merges.resolve(id),
     findStoredId,
   }),
   jobs: (context: Engine & Pick<DebtSources, 'orderDesk'> & { readonly emailSignIn: EmailSignIn }): Job[] => [
