@@ -57,12 +57,11 @@ export async function readOtherRefunds(
   const elsewhere = (position ? toPayerView(position).toRefund : 0) - invoice.position.toRefund
   const { refundElsewhere, refundElsewhereToPayer } = words.mail
   const describeElsewhere = invoices.some(involvesOthers) ? refundElsewhereToPayer : refundElsewhere
+  const hasFreeCredit = invoice.position.toRefund + invoice.position.carried > 0
   return [
     ...describeRefundOwners(words, invoice, isolate),
     ...(invoice.position.withheld ? [words.whyWithheld] : []),
-    ...(invoice.position.toRefund > 0 && invoice.disputes?.at(-1)?.status === 'won'
-      ? [words.disputeIsOver]
-      : []),
+    ...(hasFreeCredit && invoice.disputes?.at(-1)?.status === 'won' ? [words.disputeIsOver] : []),
     ...(elsewhere > 0 ? [describeElsewhere(money(elsewhere))] : []),
     ...(depositToRefund > 0 ? [words.mail.depositBack(money(depositToRefund))] : []),
   ]

@@ -2,6 +2,7 @@
 import { expect, it, vi } from 'vitest'
 import { EntryContext } from '../../apply-context.ts'
 import type { Reply } from '../../core/domain.ts'
+import { featureNumberOf, knownFeatures } from '../../core/features.ts'
 import { CardRoom } from '../../testing/cards.ts'
 import { consignor } from '../../testing/consignors.ts'
 import { lot, saleId } from '../../testing/room.ts'
@@ -211,3 +212,21 @@ it('INVOICE17: a statement that was sent before anything was sold goes out again
   const expense = { consignorId: 'cleo', description: 'Transport', amount: 700 }
   expect(listMail(() => must(room.onBook('add_expense', expense)))).toEqual([`STATEMENT cleo ${saleId}`])
 })
+
+it.each([true, false])(
+  'CARD14: a won dispute is told also if the withheld credit goes on to another lot (held_lots: %s)',
+  (isOn) => {
+    const room = new CardRoom()
+    if (!isOn) room.state.group.features = knownFeatures.filter((one) => one !== featureNumberOf('held_lots'))
+    const { id: purchaseId } = room.sell('1', 'ann', 1_000)
+    const invoice = sendInvoice(room, 'ann')
+    room.paid(room.charge(invoice, { kind: 'checkout' }), 'pi_1')
+    room.returned('pi_1', 'dp_1', 'open', 1_000)
+    must(room.onBook('cancel_purchase', { purchaseId, reason: 'A mistake' }))
+    room.sell('2', 'ann', 2_000)
+
+    const win = () => room.returned('pi_1', 'dp_1', 'won', 1_000)
+    expect(listMail(win)).toEqual(isOn ? [`INVOICE ann ${invoice.id}`] : [])
+    expect(listMail(win)).toEqual([])
+  },
+)

@@ -92,12 +92,31 @@ function tellPayers(context: ApplyContext, book: Book, written: Written): void {
 
   // A credit note or an undone payment changes the document itself, even if its balance stays the same.
   const corrected = listCorrectedInvoices(context.state, book, [...written])
-  const untold = listUntold(context, book, written, compared, corrected)
+  const untold = [
+    ...listUntold(context, book, written, compared, corrected),
+    ...listFreedCredit(context, book, written),
+  ]
   const mailed = new Map([...corrected, ...untold.map(({ id, issued }) => [id, issued.payerId] as const)])
   mailInvoices(context, book, mailed)
   for (const { invoice, now, told } of compared)
     if (now !== told && !mailed.has(invoice.id)) tellPartners(context, book, written, invoice)
   recordBalances(context, book, compared)
+}
+
+/**
+ * The invoices whose credit an open dispute may have withheld, if that dispute is won now. Where the credit goes on to another
+ * purchase, the stated balance stays the same, so no difference would tell the payer.
+ */
+function listFreedCredit({ state }: ApplyContext, book: Book, written: Written): Invoice[] {
+  if (!state.group.has('held_lots')) return []
+
+  // A dispute that was lost first moves money when it is won, and so sends a receipt.
+  const payerIds = [...written].flatMap((event) =>
+    event.type === 'return_recorded' && event.status === 'won' && event.moved === 0 ? [event.payerId] : [],
+  )
+  return payerIds
+    .flatMap((payerId) => listPooledInvoices(book, payerId))
+    .filter((invoice) => invoice.balance < 0 && isWithPayer(state, book, invoice))
 }
 
 /** A receipt for somebody else's money does not reach a partner who paid earlier, so that partner gets the invoice. */
