@@ -3,8 +3,8 @@
 import { clamp, sumBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import type { Act } from '../stories/stage.ts'
-import { checkWithin, findBill, formatRange, sumElsewhere } from './bills.ts'
-import { listAttempts, type Scene } from './episode.ts'
+import { type Bill, checkWithin, findBill, formatRange, sumElsewhere, sumTotals } from './bills.ts'
+import { isCarried, listAttempts, listNew, listPayments, type Scene, sumNet } from './episode.ts'
 import { check, exempt, type Verdict } from './verdicts.ts'
 
 function* checkProblems({ after, unexplained }: Scene): Generator<Verdict> {
@@ -84,6 +84,26 @@ function* checkResolution(scene: Scene): Generator<Verdict> {
   else yield check(debtRule, now <= allowed, `after ${described}, the bill went from ${earlier} to ${now}`)
 }
 
+/** A payment frees a lot. If its warehouse or carrier then refuses it, the lot is credited, and its money is due back until it is refunded. */
+function sumDueForRefused({ after, before }: Scene, { invoices }: Bill): number {
+  const wasRefused = ({ id }: Json): boolean =>
+    before.providerCalls.some((call) => call.id === id && call.answer === 'refused')
+  const refusedLots = after.providerCalls
+    .filter((call) => call.answer === 'refused' && call.want !== 'taking' && !wasRefused(call))
+    .map(({ order }) => order.auctionId)
+
+  const affected = invoices.filter(({ lines }) =>
+    lines.some(({ auctionId }: Json) => refusedLots.includes(auctionId)),
+  )
+  return sumBy(affected, (invoice) => {
+    const { creditNotes = [], payments = [] } = before.findInvoice(invoice.id) ?? {}
+    const refunds = listNew(payments, listPayments([invoice])).filter(
+      (one) => one.kind === 'refund' && !isCarried(one),
+    )
+    return sumTotals(listNew(creditNotes, invoice.creditNotes)) + sumNet(refunds)
+  })
+}
+
 /** Paying the amount on the screen leaves nothing to ask for. */
 function* checkPayment(scene: Scene): Generator<Verdict> {
   const { acts, after, cast, saleId, unexplained } = scene
@@ -115,7 +135,7 @@ function* checkPayment(scene: Scene): Generator<Verdict> {
   if (isWholeBill)
     yield* checkWithin(
       'paying the amount shown settles the bill',
-      elsewhere.balance,
+      elsewhere.balance - sumDueForRefused(scene, bill),
       due,
       `${bidderId} paid ${amount}, and owes ${formatRange(due)}`,
     )

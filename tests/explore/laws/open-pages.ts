@@ -5,10 +5,10 @@ import { chunk } from 'es-toolkit'
 import { Random } from '../../../lib/runtime/random.ts'
 import { findRecordKind } from '../pages/addresses.ts'
 import type { Browser } from '../pages/browser.ts'
-import { describeDifference } from '../pages/compare.ts'
+import { describeDifference, listWonLots } from '../pages/compare.ts'
 import type { Mishap } from '../pages/network.ts'
 import type { PageWindow } from '../pages/window.ts'
-import { operator } from '../steps.ts'
+import { type Json, operator } from '../steps.ts'
 import type { Move, PageMove, Reader } from '../stories/moves.ts'
 import type { Stage } from '../stories/stage.ts'
 import type { View } from '../stories/view.ts'
@@ -132,12 +132,28 @@ export class OpenPages {
     })
   }
 
-  async #compare({ hash, tab, token }: OpenPage, waitMs: number): Promise<string | undefined> {
+  /** Resolves with undefined unless the page announces a win for which its reader has no purchase. */
+  async #describeFalseWin({ hash, tab, token }: OpenPage): Promise<string | undefined> {
+    const [lot] = listWonLots(tab)
+    if (lot === undefined) return undefined
+
+    const { cast, deployment } = this.#stage
+    const named = cast.sales.filter((id) => hash.includes(id))
+    if (token === undefined) return `it tells a visitor that they won lot ${lot}`
+    for (const saleId of named.length > 0 ? named : cast.sales) {
+      const { body } = await deployment.send({ method: 'GET', path: `/sales/${saleId}/purchases`, token })
+      if (body.purchases?.some((one: Json) => one.lot === lot)) return undefined
+    }
+    return `it says "You won lot ${lot}", and its reader has not bought that lot`
+  }
+
+  async #compare(page: OpenPage, waitMs: number): Promise<string | undefined> {
+    const { hash, tab, token } = page
     const fresh = await this.#browser.openCopy(hash, token, tab)
     try {
       for (const endMs = performance.now() + waitMs; ; await setTimeout(150)) {
         tab.recover()
-        const found = describeDifference(tab, fresh)
+        const found = describeDifference(tab, fresh) ?? (await this.#describeFalseWin(page))
         if (found === undefined || performance.now() > endMs) return found
       }
     } finally {

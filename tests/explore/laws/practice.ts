@@ -1,15 +1,31 @@
 /** Law 7. */
 
 import { listDifferences } from '../differences.ts'
+import type { Json } from '../steps.ts'
 import { isOperator, plantedReserve, staff } from '../stories/cast.ts'
 import { isPractice, type View } from '../stories/view.ts'
-import { listClosedByTimer, listSoldByTimer, type Scene } from './episode.ts'
+import { listClosedByTimer, listNew, listSoldByTimer, type Scene } from './episode.ts'
 import { isMail } from './mail-kinds.ts'
 import { practiceTextsNobody } from './texts.ts'
 import { check, type Verdict } from './verdicts.ts'
 
+const listConsignors = ({ lists }: View): Json[] => lists['/consignors']?.consignors ?? []
+
+/**
+ * An erased person stays a consignor, without contact details, until nothing is owed. A background job then takes them off the list
+ * (CONSIGN1), during any move. Everybody else must stay.
+ */
+async function listFinishedErasures({ after, before, stage }: Scene): Promise<string[]> {
+  const ids: string[] = []
+  for (const { email, id, phone } of listNew(listConsignors(after), listConsignors(before))) {
+    const wasAnonymous = email === undefined && phone === undefined
+    if (wasAnonymous && (await stage.deployment.read(`/buyers/${id}`)).status === 404) ids.push(id)
+  }
+  return ids
+}
+
 /** A real lot whose timer fires changes its own sale and the accounts of its buyer and consignor, whatever the move was. */
-function readOutside(scene: Scene, view: View): object {
+function readOutside(scene: Scene, view: View, erasedIds: readonly string[]): object {
   const closedIds = listClosedByTimer(scene).map(({ id }) => id)
   const partyIds = listSoldByTimer(scene).flatMap(({ consignorId, payerId }) => [consignorId, payerId])
   const sales = view.realSales.filter(({ lots }) => lots.every(({ id }) => !closedIds.includes(id)))
@@ -19,6 +35,7 @@ function readOutside(scene: Scene, view: View): object {
   const personIds = Object.keys(scene.before.people).filter((id) => !isPractice(id))
   return Object.fromEntries([
     ...lists,
+    ['/consignors', listConsignors(view).filter(({ id }) => !erasedIds.includes(id))],
     ...sales.map((sale) => [sale.id, sale]),
     ...personIds.map((id) => [id, view.people[id]]),
   ])
@@ -30,7 +47,12 @@ export async function* practiceLeavesNoTrace(scene: Scene): AsyncGenerator<Verdi
     isPractice(saleId) && acts.some(({ body, path }) => path.includes(saleId) || body.saleId === saleId)
   const isMadeReal = after.realSales.length > before.realSales.length
   if (!isInPractice || isMadeReal || acts.some(({ body }) => body.practice === false)) return
-  const [difference] = listDifferences(readOutside(scene, before), readOutside(scene, after), '')
+  const erasedIds = await listFinishedErasures(scene)
+  const [difference] = listDifferences(
+    readOutside(scene, before, erasedIds),
+    readOutside(scene, after, erasedIds),
+    '',
+  )
   yield check(
     `${acts[0]?.name} in practice changes nothing outside`,
     difference === undefined,

@@ -22,6 +22,13 @@ const isAskedOnce = (node: PageNode): boolean => node.hasClass('reach-prompt')
 /** A page that has shown the auctioneer's note beside its lot does not repeat it as an announcement (EVENING1). */
 const isLotNote = (node: PageNode): boolean => node.hasClass('announcement') && /^Lot \S+: /.test(node.text)
 
+const readWonLot = (node: PageNode): string | undefined =>
+  node.localName === 'mark' ? /^You won lot (\S+)$/.exec(node.text)?.[1] : undefined
+
+/** Only a page that saw the previous lot says who won it. So that news is compared with the purchases, and not with a fresh page. */
+export const listWonLots = ({ body }: PageWindow): string[] =>
+  body.findAll((node) => readWonLot(node) !== undefined).map((node) => readWonLot(node) as string)
+
 /** A page stays with the lot that it features, where a fresh one may choose another. */
 const isFeatured = (node: PageNode): boolean =>
   ['front', 'room-lot', 'desk-main', 'desk-lot'].some((name) => node.hasClass(name))
@@ -48,6 +55,7 @@ export function describeDifference(open: PageWindow, fresh: PageWindow): string 
     isPassing(node) ||
     isAskedOnce(node) ||
     isLotNote(node) ||
+    readWonLot(node) !== undefined ||
     (featuresOther && isFeatured(node)) ||
     (isFolded && node.hasClass('notice')) ||
     (hasStillForm && node.localName === 'form')
