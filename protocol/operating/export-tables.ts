@@ -134,7 +134,9 @@ export const exportTables = {
     withdrawnAt: 'number?',
     failedAt: 'number?',
     returnedAt: 'number?',
+    /** Absent if no money went back. */
     refundedAt: 'number?',
+    title: 'string?',
   },
 } as const
 
@@ -157,8 +159,13 @@ export type TableRecord<Name extends TableName> = {
   readonly [Column in keyof Columns<Name>]: Values[Columns<Name>[Column] & keyof Values]
 }
 
+export interface OrderRecord extends TableRecord<'after-sale'> {
+  /** When the order ended without a refund of its own. Only the books know whether staff refunded its invoice. */
+  readonly settledAt?: number | undefined
+}
+
 /** A part of the table `after-sale`, from the orders service. `next` is absent at the end. */
 export interface OrderRecordsPage {
-  readonly records: readonly TableRecord<'after-sale'>[]
+  readonly records: readonly OrderRecord[]
   readonly next?: number | undefined
 }

@@ -21,6 +21,7 @@ const record = {
   currency: 'USD',
   total: 138_60,
   paidAt: Date.UTC(2026, 10, 3, 9, 30),
+  title: 'Barley',
 }
 const page = {
   columns: Object.keys(record),
@@ -42,17 +43,22 @@ async function readBack(format: string, bytes: Uint8Array<ArrayBuffer>): Promise
   writeFileSync(file, bytes)
   const connection = await (await DuckDBInstance.create()).connect()
   const found = await connection.runAndReadAll(
-    `select "order", status, total, epoch_ms(paid_at) from '${file}'`,
+    `select "order", title, status, total, epoch_ms(paid_at) from '${file}'`,
   )
   return JSON.stringify(found.getRowsJson())
 }
 
-test.each(formats)('$name has the order, its total and the time of its payment', async (format) => {
-  const chunks: Uint8Array[] = []
-  const job = { report: afterSale, format, period, terms: {}, joins: [] }
-  for await (const { bytes } of chunksOf(job, async () => page)) chunks.push(bytes)
+test.each(formats)(
+  '$name has the order, its title, its total and the time of its payment',
+  async (format) => {
+    const chunks: Uint8Array[] = []
+    const job = { report: afterSale, format, period, terms: {}, joins: [] }
+    for await (const { bytes } of chunksOf(job, async () => page)) chunks.push(bytes)
 
-  const text = await readBack(format.name, new Uint8Array(Buffer.concat(chunks)))
-  expect(text).toMatch(/order-1.*paid.*138\.6/s)
-  expect(text).toMatch(new RegExp(`2026-11-03.09:30|${record.paidAt}`))
-})
+    const text = await readBack(format.name, new Uint8Array(Buffer.concat(chunks)))
+    expect(text).toMatch(/paid.*138\.6/s)
+    expect(text).toContain('order-1')
+    expect(text).toContain('Barley')
+    expect(text).toMatch(new RegExp(`2026-11-03.09:30|${record.paidAt}`))
+  },
+)

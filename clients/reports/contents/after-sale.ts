@@ -25,8 +25,9 @@ export const afterSale: Report<'after-sale'> = {
     failed_at: 'time',
     returned_at: 'time',
     refunded_at: 'time',
+    title: 'text',
   }),
-  listing: { title: 'After-sale orders', columns: ['order', 'status', 'quantity', 'currency', 'total'] },
+  listing: { title: 'After-sale orders', columns: ['title', 'status', 'quantity', 'currency', 'total'] },
   rowOf: (one) => [
     one.time,
     one.order,
@@ -46,5 +47,6 @@ export const afterSale: Report<'after-sale'> = {
     one.failedAt,
     one.returnedAt,
     one.refundedAt,
+    one.title,
   ],
 }

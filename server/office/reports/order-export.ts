@@ -2,8 +2,10 @@
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { exportTables, type OrderRecordsPage } from '../../../protocol/operating/export-tables.ts'
 import type { ExportBody } from '../../../protocol/operating/reports.ts'
+import type { Cluster } from '../../../state-cluster/index.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { completeOrders } from './order-facts.ts'
 
 export interface OrderRecordSource {
   reportPage(wanted: {
@@ -25,6 +27,7 @@ const cursorShape = /^0(?:\.0\.0\.0\.0\.(-?\d{1,15}))?$/
 const writeCursor = (number: number): string => `0.0.0.0.0.${number}`
 
 export async function readOrderPage(
+  cluster: Cluster,
   orderDesk: (() => OrderRecordSource | undefined) | undefined,
   { after: cursor = '0', from: fromMs, to: toMs }: HttpQueryOf<'export'>,
   limit: number,
@@ -46,9 +49,10 @@ export async function readOrderPage(
   if (page === undefined)
     return { refusal: problemAnswer('unavailable', { detail: 'orders cannot be read right now' }) }
 
+  const records = await completeOrders(cluster, page.records)
   const columns = Object.keys(exportTables['after-sale'])
   return {
-    rows: JSON.stringify(page.records.map((record) => columns.map((name) => Reflect.get(record, name)))),
+    rows: JSON.stringify(records.map((record) => columns.map((name) => Reflect.get(record, name)))),
     head,
     next: page.next === undefined ? undefined : writeCursor(page.next),
   }

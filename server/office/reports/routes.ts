@@ -146,7 +146,7 @@ async function exportPage(
   const serverTime = Math.floor(clock.nowMs())
   const page =
     table === 'after-sale'
-      ? await readOrderPage(orderDesk, query, limit)
+      ? await readOrderPage(cluster, orderDesk, query, limit)
       : await readHistoryPage(cluster, table, query, limit)
   if ('refusal' in page) return page.refusal
 

@@ -56,3 +56,12 @@ test('a later correction or merge does not change an earlier period', () => {
   expect(report(path, 0, 20, facts)).toMatchObject({ buyer: 'ann', quantity: 20, total: 130_00 })
   expect(report(path, 20, 30, facts)).toMatchObject({ buyer: 'ann-lee', quantity: 19, total: 117_00 })
 })
+
+test('an order that ended with nothing to give back is not called refunded', () => {
+  const path = ['SaleMade', 'PaymentDeferred', 'PreparationFailed', 'PaymentRefunded']
+  expect(report(path, 0, 99, { order, settledOn: 'invoice' })).toMatchObject({
+    status: 'failed',
+    refundedAt: undefined,
+    settledAt: 40,
+  })
+})

@@ -5,7 +5,7 @@
  * Source: docs/guides/reports.md.
  */
 import { z } from 'zod'
-import type { OrderRecordsPage, TableRecord } from '../../../protocol/operating/export-tables.ts'
+import type { OrderRecord, OrderRecordsPage } from '../../../protocol/operating/export-tables.ts'
 import type { Session } from '../kit/session.ts'
 import type { OrderRow } from '../kit/tables.ts'
 
@@ -41,13 +41,17 @@ const steps = [...new Set(stepsByEvent.values())]
 export function describeOrder(
   { facts, orderId, path }: Pick<OrderRow, 'orderId' | 'facts' | 'path'>,
   { fromMs, toMs }: Pick<WantedRecords, 'fromMs' | 'toMs'>,
-): TableRecord<'after-sale'> | undefined {
+): OrderRecord | undefined {
   const events = path.map(([, , type, atMs]) => ({ type, atMs })).filter(({ atMs }) => atMs < toMs)
   const times = new Map<string | undefined, number>()
   for (const { atMs, type } of events) {
     if (type === 'CollectionUndone') times.delete('collected')
     else times.set(stepsByEvent.get(type), atMs)
   }
+
+  // `PaymentRefunded` also ends an order that had nothing to give back.
+  const settledAt = facts.settledOn && times.get('refunded')
+  if (settledAt !== undefined) times.delete('refunded')
 
   const time = times.get('created')
   const { order } = facts.replaced?.find(({ untilMs }) => untilMs >= toMs) ?? facts
@@ -72,6 +76,8 @@ export function describeOrder(
     failedAt: times.get('failed'),
     returnedAt: times.get('returned'),
     refundedAt: times.get('refunded'),
+    title: order.item,
+    settledAt,
   }
 }
 
