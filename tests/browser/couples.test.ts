@@ -113,6 +113,12 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
   const paid = office.waitForResponse(/\/payments$/)
   await findButton(office, /^Record/).click()
   expect([(await paid).status(), (await paid).request().postDataJSON().paidBy]).toEqual([201, paidBy])
+
+  await openSaleTab(office, 'Guests')
+  await openPerson(office, 'Bob Lee')
+  await pressInMore(office, /^Unlink/)
+  await waitForText(office, 'they stay addressed to Ann Lee, whoever won them: Lot 1 · Wine')
+  await keepScreenshot(office, 'couples/unlink-paid')
 })
 
 test.runIf(here)('INVOICE23 a couple’s checkout page pays back the partner’s deposit', async () => {

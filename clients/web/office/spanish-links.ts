@@ -21,6 +21,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Cada cual sigue con su teléfono, comparten paleta y cuenta, y nunca pujan entre sí. Cada cual ve las pujas del otro, así que pregunta a ambos. Puedes deshacerlo.',
   'This person gets back their own paddle, bids and unpaid charges. Prices rise again on open lots where the two had competed. An invoice with any payment or a collected lot is not split: its lots, payments and balance stay with the holder of the paddle, whoever bid or paid. To split it, undo its payments first.':
     'Esta persona recupera su paleta, sus pujas y sus cargos sin pagar. El precio vuelve a subir en los lotes abiertos en que compitieron. Una factura con algún pago o un lote recogido no se divide: sus lotes, sus pagos y su saldo se quedan con el titular de la paleta, sin importar quién pujó o pagó. Para dividirla, deshaga antes sus pagos.',
+  'These lots have a payment, so they stay addressed to {0}, whoever won them: {1}.':
+    'Estos lotes tienen algún pago, así que siguen a nombre de {0}, sin importar quién los ganó: {1}.',
   'Undo the link': 'Deshacer el vínculo',
   'Unlink…': 'Desvincular…',
   'You share your paddle, bill and maximum bids with {0}.':

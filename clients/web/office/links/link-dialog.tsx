@@ -19,10 +19,14 @@ import { findCode } from '../../invoices/giving-words.ts'
 import { ActPreview } from '../../staff/act-preview.tsx'
 import { useOpenDialog } from '../../staff/dialog-host.tsx'
 import { SelectField } from '../../staff/parts.tsx'
+import { PaidLotsWarning } from './paid-lots-warning.tsx'
 
 interface Person {
   readonly bidderId: string
   readonly name?: string
+  readonly paddle: number
+  /** The holder of the shared paddle. */
+  readonly linkedTo?: string
 }
 
 interface Props {
@@ -124,6 +128,9 @@ export function UnlinkDialog({ onClose, person, saleId }: Props & { readonly per
     <Dialog title={person.name ?? person.bidderId} onClose={onClose}>
       <Form submit={t`Undo the link`} onSubmit={unlink}>
         <p>{t`This person gets back their own paddle, bids and unpaid charges. Prices rise again on open lots where the two had competed. An invoice with any payment or a collected lot is not split: its lots, payments and balance stay with the holder of the paddle, whoever bid or paid. To split it, undo its payments first.`}</p>
+        {person.linkedTo && (
+          <PaidLotsWarning saleId={saleId} paddle={person.paddle} holderId={person.linkedTo} />
+        )}
       </Form>
     </Dialog>
   )
