@@ -43,11 +43,25 @@ const restorePosition = <Given extends Position>(position: Given): Given => ({
   writtenOff: 0,
 })
 
+/** The references that the after-sale services make from an order's id, so that the books count its payment and refund once. */
+const orderReference =
+  /^(?:(?:staff-|pay-|order )[\da-f]{24}|[\da-f]{24}\/refunding)$| \(order [\da-f]{24}\)$/
+
+/** A payer sees a cheque's number or a provider's reference, but none that means something only to the books. */
+function omitOrderId<Given extends { readonly reference?: string }>(given: Given): Given {
+  const { reference = '', ...rest } = given
+  const shown = reference.replace(orderReference, '')
+  return (shown === '' ? rest : { ...given, reference: shown }) as Given
+}
+
 function restoreInvoice({ writeOff: _, writtenOff = 0, ...invoice }: InvoiceBody): InvoiceBody {
-  const { balance, paid, position, refunded, status } = invoice
+  const { balance, funds, paid, payments, position, refunded, status, undonePayments } = invoice
   const unpaidStatus = paid > refunded ? 'part_paid' : 'open'
   return {
     ...invoice,
+    payments: payments.map(omitOrderId),
+    ...(undonePayments && { undonePayments: undonePayments.map(omitOrderId) }),
+    ...(funds && { funds: funds.map(omitOrderId) }),
     balance: balance + writtenOff,
     position: restorePosition(position),
     status: status === 'written_off' ? unpaidStatus : status,
@@ -62,7 +76,7 @@ function restoreHistory(entries: History): History {
     const { amount, balance, currency, invoiceId, kind } = entry
     const soFar = writtenOff.get(currency) ?? 0
     if (kind === 'write_off' && invoiceId !== undefined) writtenOff.set(currency, soFar - amount)
-    else shown.push({ ...entry, balance: addCapped(balance, soFar) })
+    else shown.push({ ...omitOrderId(entry), balance: addCapped(balance, soFar) })
   }
   return shown
 }
