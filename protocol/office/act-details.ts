@@ -7,7 +7,9 @@ export const actDetails = {
   person: subjectId.exactOptional().describe('The buyer, consignor or member of staff concerned'),
   fields: list(z.string())
     .exactOptional()
-    .describe("The names of the fields that were set, or a person's new jobs"),
+    .describe(
+      "The names of the fields that were set, a person's new jobs, or a mark on orders and their lots' numbers",
+    ),
   amounts: list(z.strictObject({ name: z.string(), before: z.number().exactOptional(), after: z.number() }))
     .exactOptional()
     .describe('In minor units, or in hundredths of a percent if the name contains `Rate`'),

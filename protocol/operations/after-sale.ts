@@ -14,6 +14,7 @@ import {
   saleOrdersBody,
   simulatedLotsBody,
 } from '../office/after-sale.ts'
+import type { OrderMark } from '../office/order-marks.ts'
 import { byDispatcher, outsideSales, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
@@ -64,6 +65,18 @@ export const afterSaleOperations = {
       amounts: 'order',
       concerns: ['response.buyerId'],
       home: 'response.auctionId',
+      reason: 'body.reason',
+      mark: {
+        name: 'body.status',
+        lines: {
+          paid: 'Marked an order as paid',
+          packed: 'Marked an order as packed',
+          delivered: 'Marked an order as delivered',
+          failed: 'Marked an order as failed',
+          returned: 'Marked an order as back in stock',
+          refunded: 'Marked an order as refunded',
+        } satisfies Record<OrderMark, string>,
+      },
     }),
     body: 'markOrder',
     status: 200,

@@ -64,6 +64,18 @@ export interface Effects {
   readonly record?: FieldName
   /** The sale or lot in whose History the event appears. Default: the one that the resource belongs to. */
   readonly home?: FieldName
+  /** The reason that staff have given. A command records its own. */
+  readonly reason?: FieldName
+  readonly mark?: MarkEffect
+}
+
+/** A mark on orders. The event's `fields` get the mark, followed by the numbers of the orders' lots. */
+interface MarkEffect {
+  readonly name: FieldName
+  /** History's line for each mark. The operation's own line remains for events that name no mark. */
+  readonly lines: Readonly<Record<string, string>>
+  /** The list of marked orders. Default: the response is the one order. */
+  readonly orders?: FieldName
 }
 
 /** An act that concerns no particular person, changes no amount and voids no purchase. */

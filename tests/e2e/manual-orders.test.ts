@@ -3,7 +3,9 @@ import { chmodSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
+import { extractText } from 'unpdf'
 import { expect, onTestFinished, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { issueInvoices, listAllInvoices, markOrder } from '../../clients/core/billing/index.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
@@ -143,6 +145,25 @@ test.skipIf(!hasPostgres)(
     const paid = { name: 'paid', before: 0, after: 500 }
     expect(listMarkedAmounts(sent)).toEqual([paid])
     expect(listMarkedAmounts(lost)).toEqual([paid, { name: 'refunded', before: 0, after: 500 }])
+
+    // History says who failed the order and why, and that nobody voided its purchase by hand.
+    const { entries } = await apiOf(operator).listSaleHistory({ id: books.get(lost)?.auctionId as string })
+    expect(entries.find(({ line }) => line === 'Marked an order as failed')).toMatchObject({
+      actor: 'sara',
+      reason: 'lost',
+    })
+    const voided = entries.find(({ act }) => act === 'cancel_purchase')
+    expect(voided).toMatchObject({ reason: 'Automatic: the order could not be delivered' })
+    expect(voided).not.toHaveProperty('actor')
+
+    // The receipt has the payment and its refund, and not the order's id, under which the books know both.
+    const [invoice] = await listAllInvoices(operator, books.get(lost) as { auctionId: string })
+    const receipt = await fetch(`${house.url}/invoices/${invoice?.id}/receipt`, {
+      headers: { authorization: `Bearer ${bob.token}` },
+    })
+    const { text } = await extractText(new Uint8Array(await receipt.arrayBuffer()), { mergePages: true })
+    expect(text).toContain('Refund')
+    expect(text).not.toContain(lost)
 
     // A warehouse that is connected later gets the orders that were waiting for staff.
     await markOrder(operator, later, { status: 'paid' })

@@ -4,8 +4,8 @@
  * With `byDispatcher`, that is the whole event. With `byCommand`, the state machine has written it, and any amounts
  * follow in an event `note_amounts` with the same request id.
  *
- * An event is committed before the response leaves, so a download never starts unrecorded. It holds ids, amounts and the names of
- * fields only, because the ledger must have no contact details. Source: docs/internals/spec.md PERMIT4, PERMIT9.
+ * An event is committed before the response leaves, so a download never starts unrecorded. It holds only ids, amounts, a stated
+ * reason and the names of fields, because the ledger must have no contact details. Source: docs/internals/spec.md PERMIT4, PERMIT9.
  */
 import { hash } from 'node:crypto'
 import { snakeCase } from 'es-toolkit'
@@ -16,6 +16,7 @@ import { type Audit, isDryRun, isLaterPage } from '../../../protocol/operations/
 import { amountsAct } from '../../../protocol/operations/history-lines.ts'
 import type { OperationId } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { bookIdOfRecord, ClusterError, type Command } from '../../../state-cluster/engine.ts'
 import { isFeatureOn } from '../access/features.ts'
 import { type Fields, readField } from '../access/fields.ts'
@@ -46,6 +47,9 @@ type Note = Extract<Command, { readonly type: 'note_act' }>
 
 /** The most amounts that one audit event holds. */
 const amountsMax = 128
+
+/** The most `fields` that one audit event holds. */
+const fieldsMax = 64
 
 const roles = ['operator', 'seller', 'bookkeeper', 'auditor'] as const
 
@@ -149,9 +153,24 @@ function addOwed(part: ActPart, owed: ActPart['amounts'], isOverlapped: boolean)
 }
 
 interface Description {
-  readonly facts: Pick<Note, 'act' | 'actor' | 'object' | 'request'>
+  readonly facts: Pick<Note, 'act' | 'actor' | 'object' | 'reason' | 'request'>
   /** These need the feature `staff_jobs`. */
   readonly details: Pick<Note, 'amounts' | 'fields' | 'home' | 'person'>
+}
+
+function listFields(
+  { audit: { mark }, body, operation }: Act,
+  response: Fields,
+  home: string | undefined,
+): string[] | undefined {
+  if (mark === undefined) return operation.method === 'PATCH' ? Object.keys(body) : undefined
+
+  const sources = { body, response }
+  const orders = (mark.orders ? readField(sources, mark.orders) : [response]) as { auctionId: AuctionId }[]
+  const lots = orders
+    .filter(({ auctionId }) => findHomeId(auctionId) === home)
+    .flatMap(({ auctionId }) => lotOfId(auctionId)?.number ?? [])
+  return [String(readField(sources, mark.name)), ...lots].slice(0, fieldsMax)
 }
 
 function describe(act: Act, response: Fields, part: ActPart): Description {
@@ -164,17 +183,21 @@ function describe(act: Act, response: Fields, part: ActPart): Description {
   const person = audit.concerns
     .map((name) => (name === 'owner' ? admitted.ownerId : readField(sources, name)))
     .find(isId) as SubjectId | undefined
+  const reason = audit.reason && readField(sources, audit.reason)
+  const fields = listFields(act, response, home)
+
   return {
     facts: {
       act: audit.by === 'dispatcher' ? snakeCase(id) : amountsAct,
       actor: subjectOf(identityOf(call)),
       ...(object !== undefined && { object }),
       ...(operation.method !== 'GET' && { request: call.requestId }),
+      ...(typeof reason === 'string' && { reason }),
     },
     details: {
       ...(home && home !== findHomeId(object ?? '') && { home }),
       ...(person && { person }),
-      ...(operation.method === 'PATCH' && { fields: Object.keys(body) }),
+      ...(fields && { fields }),
       ...(part.amounts.length > 0 && { amounts: part.amounts }),
     },
   }

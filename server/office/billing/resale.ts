@@ -11,6 +11,7 @@ import {
   bookIdOfRecord,
   type Cluster,
   type Command,
+  featureNameOf,
   type OfferView,
   type Rejected,
   type Reply,
@@ -87,18 +88,22 @@ export async function readOffer(
     : (await cluster.read(reads.bookOffers, { bookId, offerId, nowMs }))[0]
 }
 
-/** The sender of an automatic step: the book's seller, with a request id that names the step. */
+/** The sender of an automatic step. It has the rights of the book's seller, and a request id that names the step. */
 async function actAsSeller(
   cluster: Cluster,
   bookId: string,
   ...step: readonly (string | number)[]
-): Promise<Sender> {
+): Promise<Sender & { readonly isAutomatic?: true }> {
   const { book } = await cluster.read(reads.billingBook, { bookId })
+  // Groups switch a feature on one after another, and a refusal would lose the step.
+  const { features } = await cluster.read(reads.house, { groupId: cluster.groupOf(bookId as AuctionId) })
+  const isOn = features.map(featureNameOf).includes('held_lots')
   return {
     bookId,
     subject: book?.sellerId as SubjectId,
     operator: false,
     requestId: deriveRequestId(...step),
+    ...(isOn && { isAutomatic: true }),
   }
 }
 
@@ -152,7 +157,7 @@ export async function relistUnpaid(
   return reply.ok ? (reply as Extract<Reply, { readonly type: 'auction' }>).auctionId : reply
 }
 
-/** Voids a purchase in the name of its seller. Does nothing if it is void already. */
+/** Voids a purchase as an automatic step. Does nothing if it is void already. */
 export async function voidAsSeller(cluster: Cluster, purchaseId: string, reason: string): Promise<void> {
   const bookId = bookIdOfRecord(purchaseId)
   if (bookId === undefined) return

@@ -8,7 +8,7 @@ import { isUndefined, omitBy, uniq } from 'es-toolkit'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import type { HistoryEntry, SaleHistoryBody } from '../../../protocol/office/sale-staff.ts'
-import { amountsAct, historyLines } from '../../../protocol/operations/history-lines.ts'
+import { amountsAct, readHistoryLine } from '../../../protocol/operations/history-lines.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import {
   type BillingBookView,
@@ -126,6 +126,7 @@ async function describeActs(
   const purchases = records.length > invoices.size ? await readPurchases(cluster, { bookId: book.id }) : []
   const lots = new Map(purchases.map(({ id, lot }) => [id, lot]))
   return acts.map(({ act, actor, amounts, atMs, fields, object = '', person, position, reason }) => {
+    const { line, lot } = readHistoryLine(act, fields)
     const known = {
       actor,
       amounts,
@@ -133,10 +134,10 @@ async function describeActs(
       person,
       reason,
       object: object || undefined,
-      line: historyLines.get(act),
+      line,
       actorName: actor && names.get(actor),
       personName: person && names.get(person),
-      lot: lots.get(object) ?? lotOfId(object as AuctionId)?.number,
+      lot: lot ?? lots.get(object) ?? lotOfId(object as AuctionId)?.number,
       // An act on a paddle has the object `SALE/NUMBER`.
       paddle: Number(object.split('/')[1]) || undefined,
       invoice: invoices.get(object),

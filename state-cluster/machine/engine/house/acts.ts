@@ -11,6 +11,7 @@ import {
   count,
   id,
   list,
+  mark,
   number,
   optional,
   record,
@@ -44,7 +45,7 @@ export const actFields = {
   home: added(id()),
   /** The buyer, consignor or member of staff concerned. */
   person: added(id<SubjectId>()),
-  /** The names of the fields that were set, never their values; or a person's new jobs. */
+  /** The names of the fields that were set, never their values; a person's new jobs; or a mark on orders and their lots' numbers. */
   fields: added(list(text(64), 64)),
   /** Minor units, or basis points if the name contains `Rate`. Never a reserve or a hidden bid. */
   amounts: added(list(record('amount', { name: text(64), before: optional(number), after: number }), 128)),
@@ -98,16 +99,26 @@ export function publishCreation(
   if (context.state.ledger.isOpen) publishAct(context, { act, object, actor, role, request })
 }
 
+/** A later field of the commands that the server also sends by itself, with the rights of a book's seller. It needs `held_lots`. */
+export const automatic = { isAutomatic: added(mark) }
+
 interface StaffCommand {
   readonly type: string
   readonly subject: SubjectId
   readonly requestId: RequestId
   readonly operator: boolean
   readonly reason?: string
+  readonly isAutomatic?: true
 }
 
+/** Who acted, unless the server did so by itself. */
+export const findActor = ({ isAutomatic, subject }: StaffCommand): { readonly by?: SubjectId } =>
+  isAutomatic ? {} : { by: subject }
+
 export function publishStaffAct(context: ApplyContext, command: StaffCommand, object: string): void {
-  const { operator, reason, requestId: request, subject: actor, type: act } = command
-  const role = operator ? 'operator' : 'seller'
-  publishAct(context, { act, object, actor, role, request, ...(reason !== undefined && { reason }) })
+  const { isAutomatic, operator, reason, requestId: request, subject: actor, type: act } = command
+  const sent: Pick<ActFacts, 'actor' | 'role'> = isAutomatic
+    ? { role: 'house' }
+    : { actor, role: operator ? 'operator' : 'seller' }
+  publishAct(context, { act, object, ...sent, request, ...(reason !== undefined && { reason }) })
 }

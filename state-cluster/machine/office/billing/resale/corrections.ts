@@ -18,7 +18,7 @@ import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { limitOf, publicExposureOf } from '../../../engine/auctions/sales/admission.ts'
-import { publishStaffAct } from '../../../engine/house/acts.ts'
+import { automatic, findActor, publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { moveDeposit, refuseDepositMove } from '../deposits/record-deposit.ts'
@@ -205,15 +205,18 @@ const correctPurchaseCommand = declareBookCommand(
   },
 })
 
-const cancelPurchaseCommand = declareBookCommand('cancel_purchase', 273, {
-  purchaseId: recordId,
-  reason,
-}).inBook(withStaffBook, {
-  feature: 'invoices',
+const cancelPurchaseCommand = declareBookCommand(
+  'cancel_purchase',
+  273,
+  { purchaseId: recordId, reason },
+  automatic,
+).inBook(withStaffBook, {
+  feature: ({ isAutomatic }) => (isAutomatic ? 'held_lots' : 'invoices'),
+  ignored: ['isAutomatic'],
   run(context, book, command) {
     const purchase = findLive(book, command.purchaseId)
     if ('ok' in purchase) return purchase
-    voidPurchase(context, book, purchase, { by: command.subject, reason: command.reason })
+    voidPurchase(context, book, purchase, { ...findActor(command), reason: command.reason })
     publishStaffAct(context, command, purchase.auctionId)
     return { ok: true, type: 'purchases_changed', voided: [purchase.id], created: [] }
   },

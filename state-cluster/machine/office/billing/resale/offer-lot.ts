@@ -19,7 +19,7 @@ import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../.
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { join } from '../../../engine/auctions/sales/joining.ts'
-import { publishStaffAct } from '../../../engine/house/acts.ts'
+import { automatic, publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive } from '../book.ts'
 import { declareBookCommand, withBook, withStaffBook } from '../book-commands.ts'
 import { recordId } from '../ids.ts'
@@ -69,18 +69,24 @@ function refuseDeal(
   )
 }
 
-const offerLotCommand = declareBookCommand('offer_lot', 274, {
-  auctionId: id<AuctionId>(),
-  ...buyer,
-  price: count,
-  quantity: optional(count),
-  expiresInMs: count,
-  replaces: optional(recordId),
-  /** The bidder agreed in person, so the purchase is recorded immediately. */
-  isAccepted: optional(mark),
-  reason: optional(reason),
-}).inBook(withStaffBook, {
-  feature: 'invoices',
+const offerLotCommand = declareBookCommand(
+  'offer_lot',
+  274,
+  {
+    auctionId: id<AuctionId>(),
+    ...buyer,
+    price: count,
+    quantity: optional(count),
+    expiresInMs: count,
+    replaces: optional(recordId),
+    /** The bidder agreed in person, so the purchase is recorded immediately. */
+    isAccepted: optional(mark),
+    reason: optional(reason),
+  },
+  automatic,
+).inBook(withStaffBook, {
+  feature: ({ isAutomatic }) => (isAutomatic ? 'held_lots' : 'invoices'),
+  ignored: ['isAutomatic'],
   run: offerLot,
 })
 
@@ -193,22 +199,25 @@ const answerOfferCommand = declareBookCommand('answer_offer', 275, {
   },
 })
 
-const withdrawOfferCommand = declareBookCommand('withdraw_offer', 276, { offerId: recordId }).inBook(
-  withStaffBook,
-  {
-    feature: 'invoices',
-    run(context, book, command) {
-      const { offerId, subject: by } = command
-      const offer = readResales(book).offers.get(offerId)
-      if (offer === undefined) return refuse('sale_not_found')
-      const status = findStatus(context.state, book, offer, context.atMs)
-      if (status !== 'open' && status !== 'withdrawn') return refuseState(status)
-      if (offer.ended !== undefined) return replyOf(offer)
-      book.write(context, offerEnded, { offerId, status: 'withdrawn', by })
-      publishStaffAct(context, command, offer.auctionId)
-      return replyOf(offer)
-    },
+const withdrawOfferCommand = declareBookCommand(
+  'withdraw_offer',
+  276,
+  { offerId: recordId },
+  automatic,
+).inBook(withStaffBook, {
+  feature: ({ isAutomatic }) => (isAutomatic ? 'held_lots' : 'invoices'),
+  ignored: ['isAutomatic'],
+  run(context, book, command) {
+    const { offerId, subject: by } = command
+    const offer = readResales(book).offers.get(offerId)
+    if (offer === undefined) return refuse('sale_not_found')
+    const status = findStatus(context.state, book, offer, context.atMs)
+    if (status !== 'open' && status !== 'withdrawn') return refuseState(status)
+    if (offer.ended !== undefined) return replyOf(offer)
+    book.write(context, offerEnded, { offerId, status: 'withdrawn', by })
+    publishStaffAct(context, command, offer.auctionId)
+    return replyOf(offer)
   },
-)
+})
 
 export const offerLotCommands = [offerLotCommand, answerOfferCommand, withdrawOfferCommand] as const

@@ -28,7 +28,7 @@ import { refuseLot } from '../../../engine/auctions/sales/lots.ts'
 import type { Sale } from '../../../engine/auctions/sales/sales.ts'
 import { withSaleDefaults } from '../../../engine/auctions/sales/schedule.ts'
 import { termsFault } from '../../../engine/auctions/terms.ts'
-import { publishStaffAct } from '../../../engine/house/acts.ts'
+import { automatic, findActor, publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { recordId } from '../ids.ts'
@@ -46,21 +46,29 @@ type RelistAuction = CommandOf<'relist_auction'>
 /** For a lot that followed its sale's schedule, and so has no duration of its own. */
 const durationMsDefault = 24 * 3_600_000
 
-export const relistAuctionCommand = declareBookCommand('relist_auction', 277, {
-  auctionId: id<AuctionId>(),
-  /** The id for a new standalone auction. It must map to the same group. A lot gets a number in its sale instead. */
-  newId: id<AuctionId>(),
-  serverId: id<ServerId>(),
-  replaces: optional(recordId),
-  lot: optional(text(16)),
-  openingBid: optional(count),
-  reserve: optional(count),
-  dropsReserve: optional(mark),
-  durationMs: optional(count),
-  reason: optional(reason),
-}).inBook(withStaffBook, {
-  feature: ({ lot }) => (hasLotPrefix(lot) ? 'working_lists' : 'invoices'),
-  ignored: ['serverId'],
+export const relistAuctionCommand = declareBookCommand(
+  'relist_auction',
+  277,
+  {
+    auctionId: id<AuctionId>(),
+    /** The id for a new standalone auction. It must map to the same group. A lot gets a number in its sale instead. */
+    newId: id<AuctionId>(),
+    serverId: id<ServerId>(),
+    replaces: optional(recordId),
+    lot: optional(text(16)),
+    openingBid: optional(count),
+    reserve: optional(count),
+    dropsReserve: optional(mark),
+    durationMs: optional(count),
+    reason: optional(reason),
+  },
+  automatic,
+).inBook(withStaffBook, {
+  feature({ isAutomatic, lot }) {
+    if (isAutomatic) return 'held_lots'
+    return hasLotPrefix(lot) ? 'working_lists' : 'invoices'
+  },
+  ignored: ['serverId', 'isAutomatic'],
   run(context, book, command) {
     const { atMs, state } = context
     const { auctionId: oldId, reason, replaces, serverId, subject: by } = command
@@ -102,7 +110,10 @@ export const relistAuctionCommand = declareBookCommand('relist_auction', 277, {
     if (owner === undefined) return refuse('limit_exceeded')
 
     if (replaced !== undefined && isLive(replaced))
-      voidPurchase(context, book, replaced, { by, reason: reason ?? 'Not paid, and listed again' })
+      voidPurchase(context, book, replaced, {
+        ...findActor(command),
+        reason: reason ?? 'Not paid, and listed again',
+      })
     const { seq } = addAuction(context, creation, owner, () => publishStaffAct(context, command, auctionId))
     state.privates.set(auctionId, fields)
     if (owner.id !== serverId) context.gain(owner.id)
