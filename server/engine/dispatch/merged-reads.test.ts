@@ -66,10 +66,11 @@ test('PERSON8 a person who is merged into another record still reads all their o
 
 test('PERSON4 every operation that names a bidder has a merged id replaced', () => {
   const forgetful = Object.entries<Operation>(operations).filter(([, { body, path, personFields = [] }]) => {
-    const inBody = body !== undefined && 'bidderId' in (Reflect.get(httpBodies[body], 'shape') ?? {})
+    const shape = (body && Reflect.get(httpBodies[body], 'shape')) ?? {}
+    const inBody = ['bidderId', 'paidBy', 'withId'].filter((field) => field in shape)
     // The rights of staff stay with the id that has them (PERSON8).
-    const inPath = /^\/sales\/:id\/(?!staff\/).*:subject/.test(path)
-    return (inBody && !personFields.includes('bidderId')) || (inPath && !personFields.includes('subject'))
+    const inPath = /^\/sales\/:id\/(?!staff\/).*:subject/.test(path) ? ['subject'] : []
+    return [...inBody, ...inPath].some((field) => !personFields.includes(field))
   })
   expect(forgetful.map(([id]) => id)).toEqual([])
 })
