@@ -166,10 +166,11 @@ function listFields(
   if (mark === undefined) return operation.method === 'PATCH' ? Object.keys(body) : undefined
 
   const sources = { body, response }
-  const orders = (mark.orders ? readField(sources, mark.orders) : [response]) as { auctionId: AuctionId }[]
+  const orders = (mark.orders ? readField(sources, mark.orders) : [response]) as Fields[]
   const lots = orders
-    .filter(({ auctionId }) => findHomeId(auctionId) === home)
-    .flatMap(({ auctionId }) => lotOfId(auctionId)?.number ?? [])
+    .flatMap(({ auctionId }) => lotOfId(String(auctionId)) ?? [])
+    .filter(({ saleId }) => saleId === home)
+    .map(({ number }) => number)
   return [String(readField(sources, mark.name)), ...lots].slice(0, fieldsMax)
 }
 

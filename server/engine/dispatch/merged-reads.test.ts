@@ -81,6 +81,7 @@ test('PERSON4 staff undo a check-in under a merged id that the sale has never se
   const mergedId = await add('Max Twice')
   await server.arrange('operator', `/buyers/${keptId}/merge`, { duplicateId: mergedId })
   const sale = `/sales/${(await server.arrange('operator', '/sales', { title: 'Gala' }))['id']}`
+  await server.arrange('operator', `${sale}/paddles`, { bidderId: mergedId, status: 'approved' })
   await server.arrange('operator', `${sale}/arrivals`, { bidderId: mergedId })
 
   const undone = await server.send('operator', 'DELETE', `${sale}/arrivals/${mergedId}`)
