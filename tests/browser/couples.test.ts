@@ -110,6 +110,7 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
   await office.getByRole('radio', { name: 'Cheque' }).check()
   const [paidBy] = await office.getByLabel('Who pays?').selectOption({ label: 'Bob Lee' })
   await keepScreenshot(office, 'couples/paid-by')
+  await office.getByLabel('Mark the lots collected once paid in full').uncheck()
   const paid = office.waitForResponse(/\/payments$/)
   await findButton(office, /^Record/).click()
   expect([(await paid).status(), (await paid).request().postDataJSON().paidBy]).toEqual([201, paidBy])

@@ -5,7 +5,6 @@ import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { extractText } from 'unpdf'
 import { expect, onTestFinished, test } from 'vitest'
-import { apiOf } from '../../clients/core/api/index.ts'
 import { issueInvoices, listAllInvoices, markOrder } from '../../clients/core/billing/index.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
@@ -146,14 +145,13 @@ test.skipIf(!hasPostgres)(
     expect(listMarkedAmounts(sent)).toEqual([paid])
     expect(listMarkedAmounts(lost)).toEqual([paid, { name: 'refunded', before: 0, after: 500 }])
 
-    // History says who failed the order and why, and that nobody voided its purchase by hand.
-    const { entries } = await apiOf(operator).listSaleHistory({ id: books.get(lost)?.auctionId as string })
-    expect(entries.find(({ line }) => line === 'Marked an order as failed')).toMatchObject({
-      actor: 'sara',
-      reason: 'lost',
-    })
-    const voided = entries.find(({ act }) => act === 'cancel_purchase')
-    expect(voided).toMatchObject({ reason: 'Automatic: the order could not be delivered' })
+    // It says who failed the order and why, and that nobody voided its purchase by hand.
+    const acts = events.flatMap(({ event }) => (event.type === 'act_done' ? event : []))
+    expect(acts).toContainEqual(
+      expect.objectContaining({ object: lost, fields: ['failed'], actor: 'sara', reason: 'lost' }),
+    )
+    const voided = acts.find(({ act }) => act === 'cancel_purchase')
+    expect(voided).toMatchObject({ role: 'house', reason: 'Automatic: the order could not be delivered' })
     expect(voided).not.toHaveProperty('actor')
 
     // The receipt has the payment and its refund, and not the order's id, under which the books know both.
