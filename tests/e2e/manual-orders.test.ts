@@ -3,6 +3,7 @@ import { chmodSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
+import { extractText } from 'unpdf'
 import { expect, onTestFinished, test } from 'vitest'
 import { issueInvoices, listAllInvoices, markOrder } from '../../clients/core/billing/index.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
@@ -143,6 +144,24 @@ test.skipIf(!hasPostgres)(
     const paid = { name: 'paid', before: 0, after: 500 }
     expect(listMarkedAmounts(sent)).toEqual([paid])
     expect(listMarkedAmounts(lost)).toEqual([paid, { name: 'refunded', before: 0, after: 500 }])
+
+    // It says who failed the order and why, and that nobody voided its purchase by hand.
+    const acts = events.flatMap(({ event }) => (event.type === 'act_done' ? event : []))
+    expect(acts).toContainEqual(
+      expect.objectContaining({ object: lost, fields: ['failed'], actor: 'sara', reason: 'lost' }),
+    )
+    const voided = acts.find(({ act }) => act === 'cancel_purchase')
+    expect(voided).toMatchObject({ role: 'house', reason: 'Automatic: the order could not be delivered' })
+    expect(voided).not.toHaveProperty('actor')
+
+    // The receipt has the payment and its refund, and not the order's id, under which the books know both.
+    const [invoice] = await listAllInvoices(operator, books.get(lost) as { auctionId: string })
+    const receipt = await fetch(`${house.url}/invoices/${invoice?.id}/receipt`, {
+      headers: { authorization: `Bearer ${bob.token}` },
+    })
+    const { text } = await extractText(new Uint8Array(await receipt.arrayBuffer()), { mergePages: true })
+    expect(text).toContain('Refund')
+    expect(text).not.toContain(lost)
 
     // A warehouse that is connected later gets the orders that were waiting for staff.
     await markOrder(operator, later, { status: 'paid' })
