@@ -26,8 +26,7 @@ import { systemClock } from '../../lib/runtime/clock.ts'
 import type { ConfigOf } from '../../lib/runtime/config.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import type { StartService } from '../../lib/runtime/services.ts'
-import type { SubjectId } from '../../protocol/ids.ts'
-import { describeDelivery, type SimulatedOrder } from '../../protocol/office/after-sale.ts'
+import type { SimulatedOrder } from '../../protocol/office/after-sale.ts'
 import type {
   AfterSaleOptions,
   Bus,
@@ -39,15 +38,13 @@ import type {
   LookUpDeliveries,
   Peer,
   Running,
-  UnpaidPolicy,
 } from '../../services/after-sale/index.ts'
-import { type Cluster, reads } from '../../state-cluster/index.ts'
+import type { Cluster } from '../../state-cluster/index.ts'
 import { followCluster } from './cluster-activity.ts'
 import type { FollowedOrders } from './followed-orders.ts'
-import { salesSource } from './sales-source.ts'
-import { relist, underbidderOf } from './unpaid-lots.ts'
 
 export const loadAfterSale = () => import('../../services/after-sale/index.ts')
+const loadAccounting = () => import('../../services/after-sale/accounting/index.ts')
 
 interface Options extends Pick<RoleParts, 'clock' | 'metrics'> {
   readonly config: ConfigOf<typeof afterSaleSection.settings>
@@ -56,7 +53,7 @@ interface Options extends Pick<RoleParts, 'clock' | 'metrics'> {
   readonly cluster: Cluster | undefined
   readonly followed?: FollowedOrders
   /** For a process that has no `cluster`: asks the orders service. */
-  readonly lookUpDeliveries?: LookUpDeliveries
+  readonly lookUpDeliveries?: LookUpDeliveries | undefined
   /** The orders service, through which the other services' processes reach the books. */
   readonly ordersPeer?: Peer | undefined
 }
@@ -161,8 +158,8 @@ export async function startConfigured(
 ): Promise<Running> {
   const { clock, cluster, config, followed, logger, metrics } = options
   const { listenForCarrier, orderIdOf, remoteBooks, startAfterSale } = await loadAfterSale()
-  const source = cluster && salesSource(cluster, logger)
-  const linked = cluster && (await linkToBooks(cluster, options))
+  const linked = cluster && (await loadAccounting()).connectAccounting(cluster, { ...config, clock, logger })
+  const { lookUpDeliveries = options.lookUpDeliveries, source } = linked ?? {}
   // Services that share their databases get work from other processes, of which this one would not hear.
   const maySleep = cluster !== undefined && !layout.isShared
   const feeds = maySleep ? await open(start, 'feeds', () => followCluster(cluster, clock)) : undefined
@@ -182,14 +179,14 @@ export async function startConfigured(
     stripe: layout.names.includes('payments') ? await openStripe(start, options) : undefined,
     unpaid: linked?.unpaid,
     simulatesDemo: config.providers !== 'manual',
-    parties: await openParties(start, options, layout.names),
+    parties: await openParties(start, { ...options, lookUpDeliveries }, layout.names),
     cdcLagBytesMax: config.outboxRelay === 'cdc' ? config.cdcLagMbMax * 2 ** 20 : undefined,
     clock,
     random: Math.random,
     logger,
     metrics,
   })
-  if (cluster !== undefined) running.lookUpDeliveries = (ids) => readDeliveries(cluster, ids)
+  if (linked !== undefined) running.lookUpDeliveries = linked.lookUpDeliveries
   const { delivery } = running
   const { carrierWebhookHost: host, carrierWebhookPort: port, carrierWebhookSecret: secret } = config
   if (delivery !== undefined && port !== undefined && secret !== undefined)
@@ -199,34 +196,8 @@ export async function startConfigured(
   return running
 }
 
-/** These modules load the server's code, which only the process with the link needs. */
-async function linkToBooks(cluster: Cluster, options: Options) {
-  const { clock, config, logger } = options
-  const { orderIdOf } = await loadAfterSale()
-  const { connectBooks } = await import('./order-books.ts')
-  const { connectResale } = await import('./order-resale.ts')
-  const resale = connectResale(cluster, orderIdOf, { ...config, clock, logger })
-  return { books: connectBooks(cluster, orderIdOf), unpaid: { ...unpaidPolicy(cluster, options), resale } }
-}
-
-function unpaidPolicy(
-  cluster: Cluster,
-  { config: { relistMs, secondChanceMs }, logger }: Options,
-): UnpaidPolicy {
-  return {
-    offerMs: secondChanceMs ?? 0,
-    ...(secondChanceMs !== undefined && { underbidderOf: (order) => underbidderOf(cluster, order) }),
-    ...(relistMs !== undefined && { relist: (order) => relist(cluster, order, relistMs, logger) }),
-  }
-}
-
-const readDeliveries = async (cluster: Cluster, buyerIds: readonly string[]) => {
-  const people = await cluster.read(reads.people, { ids: buyerIds as SubjectId[], withRetained: true })
-  return buyerIds.map((id) => describeDelivery(people.find((person) => person.id === id)))
-}
-
 async function openParties(start: StartService, options: Options, names: readonly ConsumerName[]) {
-  const { cluster, config, logger } = options
+  const { config, logger, lookUpDeliveries: lookUp } = options
   const { httpParty, withDeliveries } = await loadAfterSale()
   const parties: Record<string, ReturnType<typeof httpParty>> = {}
   for (const name of ['payments', 'distribution', 'delivery'] as const) {
@@ -235,7 +206,6 @@ async function openParties(start: StartService, options: Options, names: readonl
     if (name === 'payments' && config.stripeKey !== undefined) continue
     parties[name] = httpParty(await openClient(start, logger, { url, token: config.partiesToken }))
   }
-  const lookUp = cluster ? (ids: readonly string[]) => readDeliveries(cluster, ids) : options.lookUpDeliveries
   for (const name of ['distribution', 'delivery'])
     if (parties[name] && lookUp) parties[name] = withDeliveries(parties[name], lookUp)
   return parties

@@ -14,13 +14,7 @@ export {
   startAfterSale,
   subscriptions,
 } from './after-sale.ts'
-export {
-  type Changes,
-  type NamedOrder,
-  type OrderAccounting,
-  remoteBooks,
-  type Standing,
-} from './books/books.ts'
+export { remoteBooks } from './books/books.ts'
 export type { Bus } from './bus/bus.ts'
 export { directBus } from './bus/direct.ts'
 export { HttpBus } from './bus/http.ts'
@@ -33,11 +27,8 @@ export { HttpClient, type HttpClientOptions } from './kit/http-client.ts'
 export { httpParty } from './kit/http-party.ts'
 export { balanceCalls, type Peer } from './kit/peers.ts'
 export { orderIdOf, type Sale, type SalesSource } from './orders/bridge.ts'
-export type { BookOffer, Resale } from './orders/resale.ts'
 export { readStoredSimulations } from './orders/simulated.ts'
-export type { UnpaidPolicy } from './orders/unpaid.ts'
 export { stripeProvider } from './payments/stripe.ts'
-export type { Amendment, Order } from './schema/events.ts'
 export { openServicePort } from './service-port.ts'
 
 /** Each broker's client is loaded only where it is used. */

@@ -1,17 +1,17 @@
 /** Desk work on lots that have orders. All tests of one setup share its server and services, and each has its own sale. */
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import { systemClock as clock } from '../../lib/runtime/clock.ts'
-import { silentLogger as logger } from '../../lib/runtime/logger.ts'
-import { createMetrics } from '../../lib/runtime/metrics.ts'
-import { startServices } from '../../lib/runtime/services.ts'
-import { MemoryCluster } from '../../server/testing/memory-cluster.ts'
-import { TestHouse } from '../../server/testing/test-server.ts'
-import { type Desk, localDesk, orderIdOf, startAfterSale } from '../../services/after-sale/index.ts'
-import { partyOf, type Reply } from '../../services/after-sale/kit/party.ts'
-import { hasPostgres, testPostgres } from '../../services/after-sale/testing/postgres.ts'
-import { newDatabases } from '../../services/after-sale/testing/run.ts'
-import { featureNumberOf, knownFeatures } from '../../state-cluster/index.ts'
-import { connectBooks } from './order-books.ts'
+import { systemClock as clock } from '../../../lib/runtime/clock.ts'
+import { silentLogger as logger } from '../../../lib/runtime/logger.ts'
+import { createMetrics } from '../../../lib/runtime/metrics.ts'
+import { startServices } from '../../../lib/runtime/services.ts'
+import { MemoryCluster } from '../../../server/testing/memory-cluster.ts'
+import { TestHouse } from '../../../server/testing/test-server.ts'
+import { featureNumberOf, knownFeatures } from '../../../state-cluster/index.ts'
+import { type Desk, localDesk, startAfterSale } from '../index.ts'
+import { partyOf, type Reply } from '../kit/party.ts'
+import { hasPostgres, testPostgres } from '../testing/postgres.ts'
+import { newDatabases } from '../testing/run.ts'
+import { connectBooks } from './accounting.ts'
 import { salesSource } from './sales-source.ts'
 
 const patience = { timeout: 60_000, interval: 100 }
@@ -44,7 +44,7 @@ async function openWarehouse(postgres: Postgres, hasProviders: boolean, features
   })
 
   const urls = await newDatabases(postgres)
-  const books = connectBooks(cluster, orderIdOf)
+  const books = connectBooks(cluster)
   const outage = { isOn: false, timeline: '' }
   const { started: running, stop } = await startServices({ clock, logger }, (start) =>
     startAfterSale(start, {

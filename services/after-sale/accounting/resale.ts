@@ -1,7 +1,7 @@
 /** Makes second-chance offers and relistings for the after-sale services, through the books. Source: docs/internals/spec.md AFTER23. */
-import type { Clock } from '../../lib/runtime/clock.ts'
-import type { Logger } from '../../lib/runtime/logger.ts'
-import type { SubjectId } from '../../protocol/ids.ts'
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { Logger } from '../../../lib/runtime/logger.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
 import {
   answerAsBidder,
   areCardsOn,
@@ -10,13 +10,13 @@ import {
   relistUnpaid,
   sellToBidder,
   voidAsSeller,
-} from '../../server/index.ts'
-import type { BookOffer, Resale } from '../../services/after-sale/index.ts'
-import type { Cluster, OfferView } from '../../state-cluster/index.ts'
-import { findFirstPurchaseId, type NameOrder, readReadiness } from './order-books.ts'
-import { readSoldLot } from './sold-lots.ts'
+} from '../../../server/index.ts'
+import type { Cluster, OfferView } from '../../../state-cluster/index.ts'
+import type { BookOffer, Resale } from '../orders/resale.ts'
+import { readReadiness } from './changes.ts'
+import { findFirstPurchaseId, readSoldLot } from './sold-lots.ts'
 
-interface Options {
+export interface ResaleOptions {
   readonly clock: Clock
   readonly logger: Logger
   readonly secondChanceMs?: number | undefined
@@ -39,14 +39,14 @@ function describeOffer(offer: OfferView | undefined): BookOffer | undefined {
   }
 }
 
-export function connectResale(cluster: Cluster, nameOrder: NameOrder, options: Options): Resale {
+export function connectResale(cluster: Cluster, options: ResaleOptions): Resale {
   const { clock, logger, relistMs, secondChanceMs: expiresInMs } = options
   const read = async (offerId: string) => describeOffer(await readOffer(cluster, offerId, clock.nowMs()))
   return {
     async findPurchase(named) {
       const readiness = await readReadiness(cluster)
       if (readiness !== 'ready') return readiness
-      const firstId = await findFirstPurchaseId(cluster, nameOrder, named)
+      const firstId = await findFirstPurchaseId(cluster, named)
       const lot = firstId === undefined ? undefined : await readSoldLot(cluster, firstId)
       const latest = lot?.purchases.at(-1)
       if (lot === undefined || latest === undefined) return undefined

@@ -6,12 +6,12 @@
  */
 
 import { createHash } from 'node:crypto'
-import type { Logger } from '../../lib/runtime/logger.ts'
-import { readBidderName } from '../../protocol/auctions/bidder-names.ts'
-import { dropRetracted } from '../../protocol/auctions/retractions.ts'
-import type { AuctionId, RequestId } from '../../protocol/ids.ts'
-import type { Order } from '../../services/after-sale/index.ts'
-import { type BidPlaced, type Cluster, reads } from '../../state-cluster/index.ts'
+import type { Logger } from '../../../lib/runtime/logger.ts'
+import { readBidderName } from '../../../protocol/auctions/bidder-names.ts'
+import { dropRetracted } from '../../../protocol/auctions/retractions.ts'
+import type { AuctionId, RequestId } from '../../../protocol/ids.ts'
+import { type BidPlaced, type Cluster, reads } from '../../../state-cluster/index.ts'
+import type { Order } from '../schema/events.ts'
 
 /** Bids rise, so the underbidder is among the last events. */
 const eventsMax = 500

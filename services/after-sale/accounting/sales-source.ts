@@ -7,12 +7,13 @@
  * Source: docs/reference/protocol.md, "Streams" and "Sales".
  */
 
-import type { Logger } from '../../lib/runtime/logger.ts'
-import { chargesOn } from '../../protocol/sales/charges.ts'
-import { lotOfId } from '../../protocol/sales/lots.ts'
-import { type Place, readCursor, writeCursor } from '../../protocol/socket/streams.ts'
-import type { Amendment, Sale, SalesSource } from '../../services/after-sale/index.ts'
-import { type Cluster, reads, reopenedReason, type StreamEvent } from '../../state-cluster/index.ts'
+import type { Logger } from '../../../lib/runtime/logger.ts'
+import { chargesOn } from '../../../protocol/sales/charges.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { type Place, readCursor, writeCursor } from '../../../protocol/socket/streams.ts'
+import { type Cluster, reads, reopenedReason, type StreamEvent } from '../../../state-cluster/index.ts'
+import type { Sale, SalesSource } from '../orders/bridge.ts'
+import type { Amendment } from '../schema/events.ts'
 import { readSoldLot, toAmendment } from './sold-lots.ts'
 
 const eventsPerPage = 1_000

@@ -1,36 +1,25 @@
 /** The after-sale services against the books of a real server, with a generic provider and with a fake Stripe. */
 import { create, toBinary } from '@bufbuild/protobuf'
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { systemClock as clock } from '../../lib/runtime/clock.ts'
-import { silentLogger as logger } from '../../lib/runtime/logger.ts'
-import { StripeAdapter } from '../../lib/stripe/adapter.ts'
-import { readPurchases } from '../../server/index.ts'
-import { MemoryCluster } from '../../server/testing/memory-cluster.ts'
-import { TestHouse } from '../../server/testing/test-server.ts'
-import { allDone } from '../../services/after-sale/after-sale.ts'
-import {
-  consumerNames,
-  directBus,
-  localDesk,
-  orderIdOf,
-  stripeProvider,
-} from '../../services/after-sale/index.ts'
-import { partyOf, type Request } from '../../services/after-sale/kit/party.ts'
-import {
-  decodeFacts,
-  type Envelope,
-  fullType,
-  UnreadableEvent,
-} from '../../services/after-sale/schema/events.ts'
-import { CreateOrderSchema } from '../../services/after-sale/schema/martillo/aftersale/v1/events_pb.ts'
-import { hasPostgres, testPostgres } from '../../services/after-sale/testing/postgres.ts'
-import { newDatabases, runAfterSale } from '../../services/after-sale/testing/run.ts'
-import { featureNumberOf, knownFeatures } from '../../state-cluster/index.ts'
-import { read } from '../../tests/chaos/audit-orders.ts'
-import { testCards } from '../../tests/support/stripe/account.ts'
-import { FakeStripe, type StripeRequest } from '../../tests/support/stripe/fake-stripe.ts'
-import { connectBooks } from './order-books.ts'
-import { connectResale } from './order-resale.ts'
+import { systemClock as clock } from '../../../lib/runtime/clock.ts'
+import { silentLogger as logger } from '../../../lib/runtime/logger.ts'
+import { StripeAdapter } from '../../../lib/stripe/adapter.ts'
+import { readPurchases } from '../../../server/index.ts'
+import { MemoryCluster } from '../../../server/testing/memory-cluster.ts'
+import { TestHouse } from '../../../server/testing/test-server.ts'
+import { featureNumberOf, knownFeatures } from '../../../state-cluster/index.ts'
+import { read } from '../../../tests/chaos/audit-orders.ts'
+import { testCards } from '../../../tests/support/stripe/account.ts'
+import { FakeStripe, type StripeRequest } from '../../../tests/support/stripe/fake-stripe.ts'
+import { allDone } from '../after-sale.ts'
+import { consumerNames, directBus, localDesk, stripeProvider } from '../index.ts'
+import { partyOf, type Request } from '../kit/party.ts'
+import { decodeFacts, type Envelope, fullType, UnreadableEvent } from '../schema/events.ts'
+import { CreateOrderSchema } from '../schema/martillo/aftersale/v1/events_pb.ts'
+import { hasPostgres, testPostgres } from '../testing/postgres.ts'
+import { newDatabases, runAfterSale } from '../testing/run.ts'
+import { connectBooks } from './accounting.ts'
+import { connectResale } from './resale.ts'
 import { salesSource } from './sales-source.ts'
 
 const patience = { timeout: 90_000, interval: 100 }
@@ -110,10 +99,10 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
 
   async function start({ cluster }: Awaited<ReturnType<typeof openHouse>>, options: object, isNew = true) {
     if (isNew) urls = await newDatabases(server)
-    const resale = connectResale(cluster, orderIdOf, { clock, logger, ...options })
+    const resale = connectResale(cluster, { clock, logger, ...options })
     const run = await runAfterSale(urls, {
       source: salesSource(cluster, logger),
-      books: connectBooks(cluster, orderIdOf),
+      books: connectBooks(cluster),
       unpaid: { offerMs: 0, resale },
       ...options,
     })
@@ -200,7 +189,7 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
   test('AFTER24 a payment that only the books remember after a crash is still refunded by its provider', async () => {
     const house = await openHouse()
     const bank = openBank()
-    const books = connectBooks(house.cluster, orderIdOf)
+    const books = connectBooks(house.cluster)
     const recordPayment = vi.fn(books.recordPayment).mockImplementationOnce(async (report) => {
       await books.recordPayment(report)
       throw new Error('the service crashed')
@@ -342,7 +331,7 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
   test('AFTER27 a process that has lost its partition during a decision does not ask the provider', async () => {
     const house = await openHouse()
     const bank = openBank()
-    const books = connectBooks(house.cluster, orderIdOf)
+    const books = connectBooks(house.cluster)
     const { lot } = await house.sell({ ann: 10_000 })
     const beginCharge = vi.fn(books.beginCharge).mockImplementationOnce(async (charge) => {
       const decision = await books.beginCharge(charge)
@@ -402,7 +391,7 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
     const { fake, stripe } = await openStripe()
     fake.addCustomer('ann', testCards.works)
     fake.before = ({ method }) => (method === 'POST' && aheadMs === 0 ? 'stored 500' : undefined)
-    const books = connectBooks(house.cluster, orderIdOf)
+    const books = connectBooks(house.cluster)
     const readStanding: typeof books.readStanding = async (named) => {
       const standing = await books.readStanding(named)
       if (!('attempt' in standing) || standing.attempt?.status !== 'pending') return standing

@@ -1,15 +1,15 @@
 /** Real lots beside the demo's, on services that first simulate every order, as `--demo` did in release 0.10.0. */
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { systemClock as clock } from '../../lib/runtime/clock.ts'
-import { silentLogger as logger } from '../../lib/runtime/logger.ts'
-import { demoSellerId } from '../../protocol/sales/demo.ts'
-import { MemoryCluster } from '../../server/testing/memory-cluster.ts'
-import { TestHouse } from '../../server/testing/test-server.ts'
-import { type Desk, localDesk, orderIdOf } from '../../services/after-sale/index.ts'
-import { hasPostgres, testPostgres } from '../../services/after-sale/testing/postgres.ts'
-import { newDatabases, runAfterSale } from '../../services/after-sale/testing/run.ts'
-import { knownFeatures } from '../../state-cluster/index.ts'
-import { connectBooks } from './order-books.ts'
+import { systemClock as clock } from '../../../lib/runtime/clock.ts'
+import { silentLogger as logger } from '../../../lib/runtime/logger.ts'
+import { demoSellerId } from '../../../protocol/sales/demo.ts'
+import { MemoryCluster } from '../../../server/testing/memory-cluster.ts'
+import { TestHouse } from '../../../server/testing/test-server.ts'
+import { knownFeatures } from '../../../state-cluster/index.ts'
+import { type Desk, localDesk } from '../index.ts'
+import { hasPostgres, testPostgres } from '../testing/postgres.ts'
+import { newDatabases, runAfterSale } from '../testing/run.ts'
+import { connectBooks } from './accounting.ts'
 import { salesSource } from './sales-source.ts'
 
 const until = (read: () => Promise<unknown>, expected: object) =>
@@ -24,7 +24,7 @@ async function openHouse() {
   const urls = await newDatabases(await testPostgres())
 
   async function startOrders(options: Partial<Parameters<typeof runAfterSale>[1]> = {}) {
-    const linked = { source: salesSource(cluster, logger), books: connectBooks(cluster, orderIdOf) }
+    const linked = { source: salesSource(cluster, logger), books: connectBooks(cluster) }
     const running = await runAfterSale(urls, { ...linked, ...options })
     desk = localDesk(running, clock)
     return running

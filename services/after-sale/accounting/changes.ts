@@ -1,0 +1,57 @@
+/** Tells the services which lots have changed in the books, and what the books can do. Source: docs/internals/spec.md AFTER24. */
+import { readCursor, writeCursor } from '../../../protocol/socket/streams.ts'
+import { type Cluster, ClusterError, featureNameOf, reads } from '../../../state-cluster/index.ts'
+import type { Changes } from '../books/books.ts'
+
+/** Whether every sale has been recorded as a purchase. During a rolling upgrade, a state node may not support this read. */
+export async function readReadiness(cluster: Cluster): Promise<'off' | 'later' | 'ready'> {
+  try {
+    const groups = await Promise.all(
+      cluster.groups.map((groupId) => cluster.read(reads.billingReadiness, { groupId })),
+    )
+    if (!groups.some(({ isOn }) => isOn)) return 'off'
+    return groups.every(({ isReady }) => isReady) ? 'ready' : 'later'
+  } catch (error) {
+    if (error instanceof ClusterError && error.code === 'unsupported') return 'off'
+    throw error
+  }
+}
+
+export async function readChanges(
+  cluster: Cluster,
+  cursor: string | undefined,
+  isOn: boolean,
+): Promise<Changes> {
+  const places = [...((cursor && readCursor(cursor)) || [])]
+  const pages = []
+  for (const [at, groupId] of cluster.groups.entries()) {
+    const place = places[at]
+    const start = { groupId, kind: 'sales', key: '', limit: 1 } as const
+    const { end = 0, timeline = 0 } = (await cluster.read(reads.stream, start)) ?? {}
+    places[at] = { timeline, position: end }
+    if (!isOn || place?.timeline !== timeline) continue
+    const changed = await cluster.read(reads.changedLots, { groupId, after: place.position })
+    places[at] = { timeline, position: changed.next }
+    pages.push(changed)
+  }
+
+  const timelines = places.map(({ timeline }) => timeline)
+  const timeline = timelines.some((one) => one !== 0) ? timelines.join(' ') : ''
+  return {
+    cursor: writeCursor(places),
+    timeline,
+    isOn,
+    takesShipments: await isOnEverywhere(cluster, 'lot_handovers'),
+    lotIds: pages.flatMap(({ lotIds }) => lotIds),
+    payerIds: pages.flatMap(({ payerIds }) => payerIds),
+    isGeneral: pages.some(({ isGeneral }) => isGeneral),
+  }
+}
+
+export async function isOnEverywhere(
+  cluster: Cluster,
+  feature: 'lot_handovers' | 'one_position',
+): Promise<boolean> {
+  const houses = await Promise.all(cluster.groups.map((groupId) => cluster.read(reads.house, { groupId })))
+  return houses.every(({ features }) => features.map(featureNameOf).includes(feature))
+}
