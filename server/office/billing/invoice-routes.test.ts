@@ -131,6 +131,8 @@ describe('invoices over HTTP', () => {
     await sale.signIn()
     expect((await sale.post(invoice, 'payments', cheque)).body).toEqual({
       ...keyed.body,
+      // A response that its key must reproduce has no clearance, because that can change.
+      lines: invoice.lines.map((line) => ({ ...line, hold: 'unpaid' })),
       payment: first.body['payment'],
       repeated: true,
     })
