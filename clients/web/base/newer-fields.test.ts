@@ -16,6 +16,7 @@ const harmless = {
     'GET /buyers/{id}/purchases ?saleId',
     'GET /marketplace/sellers/{subject}/statements ?recent',
     'GET /people/{id}/account/history ?recent',
+    'GET /sales/{id}/catalogue ?outline',
     'GET /sales/{id}/paddle ?brief',
     'GET /streams/{kind} ?last',
     'GET /streams/{kind} ?saleId',

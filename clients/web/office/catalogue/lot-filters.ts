@@ -1,11 +1,12 @@
 /** The choices that narrow the office's list of lots. An address names one as `?show=NAME`. */
 import { factsOfFormat } from '../../../../protocol/auctions/formats.ts'
 import { detailsOf } from '../../../../protocol/auctions/lot-details.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { statusInWords } from '../../auction/auction-card.ts'
 import { findSection } from '../../auction/sale-words.ts'
 import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
-import type { Catalogue, Lot } from '../../staff/catalogue.ts'
+import type { Lot } from '../../staff/catalogue.ts'
 
 export interface LotFilter {
   readonly name: string
@@ -24,7 +25,7 @@ function awaitsFirstBid({ view }: Lot): boolean {
 export const belowReserveFilter = 'below-reserve'
 
 /** `belowReserve` has the numbers of the lots that the server lists as below their reserves. */
-export function listLotFilters({ sale }: Catalogue, belowReserve: ReadonlySet<string>): readonly LotFilter[] {
+export function listLotFilters(sale: SaleBody, belowReserve: ReadonlySet<string>): readonly LotFilter[] {
   const byStatus = (['open', 'sold', 'passed', 'cancelled'] as const).map(
     (status): LotFilter => ({
       name: status,

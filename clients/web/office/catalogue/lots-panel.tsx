@@ -24,10 +24,10 @@ import { formatRowTime } from '../../staff/typed-values.ts'
 import { hasEnded } from './lot-fields.tsx'
 import { belowReserveFilter, listLotFilters } from './lot-filters.ts'
 import { LotGrid } from './lot-grid.tsx'
-import { Pager, takePage } from './pager.tsx'
-import type { CatalogueProps } from './with-catalogue.tsx'
+import { Pager, pageSize, takePage } from './pager.tsx'
+import { type CatalogueStartProps, useLots } from './use-lots.ts'
 
-interface LotsPanelProps extends CatalogueProps {
+interface LotsPanelProps extends CatalogueStartProps {
   /** The name of the filter to start with. */
   readonly show: string | undefined
   readonly isGrid: Bound<boolean>
@@ -40,25 +40,27 @@ const searchTextFor = ({ terms, view }: Lot): SearchText =>
 
 export function LotsPanel(props: LotsPanelProps): JSX.Element {
   const { catalogue, isGrid, show } = props
-  const { lots } = catalogue
+  const { firstLots, sale, showsReserves } = catalogue
   const search = useSignal('')
-  const filterName = useSignal(
-    listLotFilters(catalogue, new Set()).find(({ name }) => name === show)?.name ?? '',
-  )
+  const filterName = useSignal(listLotFilters(sale, new Set()).find(({ name }) => name === show)?.name ?? '')
   const page = useSignal(0)
   useSignalEffect(() => {
     if (search.value !== '' || filterName.value !== '') page.value = 0
   })
 
-  const { id } = catalogue.sale
+  const { id } = sale
   const isBelowReserveOnly = filterName.value === belowReserveFilter
   const below = useLive(
     async (http) => (isBelowReserveOnly ? await apiOf(http).listBelowReserve({ id }) : undefined),
     [id, isBelowReserveOnly],
   )
-  const filters = listLotFilters(catalogue, new Set(below.data?.lots.map(({ lot }) => lot)))
+  const filters = listLotFilters(sale, new Set(below.data?.lots.map(({ lot }) => lot)))
 
   const isSearching = search.value.trim() !== ''
+  const needsAll = isSearching || filterName.value !== '' || isGrid.value
+  const load = useLots(catalogue, needsAll ? Number.POSITIVE_INFINITY : (page.value + 1) * pageSize)
+  const lots = load.data ?? firstLots
+
   const texts = useMemo(() => (isSearching ? lots.map(searchTextFor) : []), [lots, isSearching])
   const filter = filters.find(({ name }) => name === filterName.value)
   const found = lots.filter(
@@ -72,7 +74,7 @@ export function LotsPanel(props: LotsPanelProps): JSX.Element {
 
   return (
     <ListPanel title={t`Lots`}>
-      {lots.length > 0 && (
+      {firstLots.length > 0 && (
         <ListBar label={t`Search lots`} search={search}>
           <ListFilter
             label={t`Show`}
@@ -91,12 +93,14 @@ export function LotsPanel(props: LotsPanelProps): JSX.Element {
       )}
       {isBelowReserveOnly && below.data === undefined ? (
         <Loaded from={below}>{() => null}</Loaded>
+      ) : load.data === undefined ? (
+        <Loaded from={load}>{() => null}</Loaded>
       ) : isGrid.value ? (
-        <LotGrid catalogue={catalogue} found={found} page={page} onDone={closeGrid} />
+        <LotGrid catalogue={{ sale, lots, showsReserves }} found={found} page={page} onDone={closeGrid} />
       ) : (
         <>
           <LotList {...props} rows={takePage(found, page.value)} />
-          <Pager page={page} count={found.length} />
+          <Pager page={page} count={needsAll || catalogue.isWhole ? found.length : sale.lots} />
         </>
       )}
     </ListPanel>
@@ -110,7 +114,7 @@ function LotList({
   onEdit,
 }: LotsPanelProps & { readonly rows: readonly Lot[] }): JSX.Element {
   const app = useApp()
-  const { sale, lots } = catalogue
+  const { firstLots, sale } = catalogue
 
   async function withdraw({ terms, view }: Lot): Promise<void> {
     const question = t`Withdraw lot ${terms.lot}? Its bids will no longer count.`
@@ -149,7 +153,7 @@ function LotList({
       rows={rows}
       keyOf={({ terms }) => terms.lot}
       empty={
-        lots.length === 0
+        firstLots.length === 0
           ? t`There are no lots yet. Add one, or import a spreadsheet below.`
           : t`No lot matches this search.`
       }
