@@ -203,7 +203,7 @@ function listHandling(order: SaleOrderBody): (readonly [string, string])[] {
   if (order.due) rows.push(['due', formatAmount(order.due, order.currency)])
   if (order.parkedReason) rows.push(['parked', plain(order.parkedReason)])
   const hold = findUnusualHold(order)
-  if (hold !== undefined) rows.push(['held', holdReasons[hold]])
+  if (hold !== undefined) rows.push(['held', plain(order.holdReason ?? holdReasons[hold])])
   else if (waitsForStaff) rows.push(['next', `staff mark it ${findAwaitedMark(order)?.mark}`])
   if (order.testPayment) rows.push(['test payment', 'no money has moved'])
   if (simulated && Object.values(providers ?? {}).includes('simulated'))

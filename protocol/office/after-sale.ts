@@ -54,6 +54,7 @@ export const saleOrderBody = z.strictObject({
     .enum(lotHolds)
     .exactOptional()
     .describe('Why the books do not let the lot leave. The order goes on when the reason has gone'),
+  holdReason: z.string().exactOptional().describe('For staff: the reason that was given for a hold by staff'),
   parkedReason: z.string().exactOptional().describe('For operators: why the order needs a person'),
   collected: z.literal(true).exactOptional().describe('The buyer collected the lot at the desk'),
   released: z.literal(true).exactOptional().describe('Staff have allowed the lot to leave unpaid'),

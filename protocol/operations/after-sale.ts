@@ -97,6 +97,11 @@ export const afterSaleOperations = {
       ...plain,
       amounts: 'order',
       concerns: ['response.buyerId'],
+      mark: {
+        name: 'body.status',
+        orders: 'response.orders',
+        lines: { packed: 'Marked orders as packed', delivered: 'Marked orders as delivered' },
+      },
     }),
     body: 'markOrders',
     status: 200,

@@ -11,12 +11,14 @@ import { type Engine, type Feature, type Office, openFeatures } from '../engine/
 import type { Notifications } from '../engine/jobs/notification-routes.ts'
 import { meterOrderMarks } from './after-sale/audit-amounts.ts'
 import { watchOrderServices } from './after-sale/health.ts'
+import { createParcelReader } from './after-sale/parcels.ts'
 import { afterSaleHandlers, type OrderDesk, type ReadStoredSimulations } from './after-sale/routes.ts'
 import { markConsignors } from './billing/bidding-consignors.ts'
 import { type Cards, createCards } from './billing/cards/cards.ts'
 import type { ChangePerson } from './billing/consignor-routes.ts'
 import { defineTransfers } from './billing/customers/transfer.ts'
 import { readLook } from './billing/documents/look.ts'
+import type { WithParcel } from './billing/documents/routes.ts'
 import { billing } from './billing/feature.ts'
 import { listPushCorrections, writePushNote } from './billing/push-note.ts'
 import { peopleHandlers } from './directory/routes.ts'
@@ -91,6 +93,7 @@ interface OfficeContext extends Engine, OfficeOptions {
   readonly intents: Intents
   readonly notifications: Notifications | undefined
   readonly changePerson: ChangePerson
+  readonly withParcel: WithParcel
 }
 
 /** Rules run in this order, and the marketplace's must come before billing's. */
@@ -150,6 +153,7 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
     emailSignIn: new EmailSignIn({ ...engine, mailer, texts }),
     intents,
     changePerson: (call, body) => profileHandlers(context).changeBuyer(call, body),
+    withParcel: createParcelReader(options.orderDesk),
   }
   if (mailer !== undefined) noteMailer()
   const { jobs, ...features } = openFeatures<OfficeContext>(officeFeatures, context)

@@ -189,6 +189,20 @@ test.runIf(here)('PAGE12 the underbidder sees who else watches, and later buys t
   await expect.poll(() => offers.isVisible()).toBe(false)
 })
 
+/** Starts and ends in the dialog of the step `packed`. */
+async function holdAndLift(seller: Page, buyer: Page): Promise<void> {
+  await seller.getByRole('button', { name: 'Put on hold' }).click()
+  await seller.getByLabel('Why must it wait?').fill('Chipped')
+  await seller.getByRole('button', { name: 'Hold the lot' }).click()
+  await buyer.getByText('On hold').first().waitFor()
+  await expect.poll(() => buyer.getByText('Chipped').count()).toBe(0)
+
+  await seller.getByRole('button', { name: 'Resolve' }).click()
+  await seller.getByRole('dialog').getByText('On hold: Chipped.').waitFor()
+  await seller.getByRole('button', { name: 'Lift the hold' }).click()
+  await seller.getByRole('button', { name: 'Mark as packed' }).click()
+}
+
 test.runIf(here)(
   'AFTER30 the seller marks an order on its page and in the office, and the buyer sees it',
   async () => {
@@ -216,6 +230,7 @@ test.runIf(here)(
       if (name === 'Mark as packed') await sara.goto(`${manual.url}/#/office/orders`)
       if (name !== 'Mark as paid') await sara.getByRole('link', { name: 'A globe' }).waitFor()
       await sara.getByRole('button', { name }).click()
+      if (name === 'Mark as packed') await holdAndLift(sara, ada)
       await expect.poll(() => ada.getByRole('button', { name }).count()).toBe(0)
       await sara.getByRole('dialog').getByRole('button', { name }).click()
       await ada.getByText(shown).waitFor()

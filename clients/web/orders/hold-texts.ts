@@ -6,4 +6,7 @@ export const holdTexts = {
   credited: t`The lot was credited in full. Release it, or void the purchase.`,
   lost: t`The lot is lost or broken. Mark the order as failed.`,
   unmatched: t`An unmatched payment may be for this lot. Settle it under payment problems.`,
+  disputed: t`A payment for this lot is disputed. Wait for the bank, or release the lot.`,
+  shipping: t`The shipping is not paid. Collect it, or release the lot.`,
+  staff: t`On hold`,
 }

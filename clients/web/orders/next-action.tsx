@@ -10,6 +10,7 @@ import { hashOf, type Route } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
+import { HoldButton } from './hold-button.tsx'
 import { holdTexts } from './hold-texts.ts'
 import { FailButton, MarkForm, markLabels, type OrderActionProps } from './order-marks.tsx'
 import { describeDestination, orderInWords } from './order-steps.ts'
@@ -28,6 +29,7 @@ const cardTexts = {
 export function explainWait(order: SaleOrderBody, withDestination = true): string {
   const { currency, due, hold, parkedReason, reason, state, unpaidReason, waitsFor, waitsForStaff } = order
   if (parkedReason !== undefined) return `${parkedReason.charAt(0).toUpperCase()}${parkedReason.slice(1)}.`
+  if (order.holdReason !== undefined) return t`On hold: ${order.holdReason}.`
   if (hold !== undefined && hold !== 'unpaid') return holdTexts[hold]
   if (waitsFor === 'payment' && due === 0)
     return hold
@@ -62,7 +64,7 @@ export function findOpenMark(order: SaleOrderBody): AwaitedMark | undefined {
   if (awaited === undefined || !isAllowed(order, awaited.mark)) return undefined
   if (awaited.mark === 'refunded' && refundDue === 0) return undefined
   if (awaited.mark === 'paid' && order.due === 0) return undefined
-  const isFree = hold === undefined || (hold === 'unpaid' && state === 'created')
+  const isFree = hold === undefined || ((hold === 'unpaid' || hold === 'staff') && state === 'created')
   return waitsForStaff && isFree ? awaited : undefined
 }
 
@@ -71,8 +73,10 @@ export function nameNextAction(order: SaleOrderBody): string | undefined {
   if (order.parkedReason !== undefined) return t`Resolve`
   const awaited = findOpenMark(order)
   if (awaited !== undefined) return markLabels[awaited.mark]
+  if (order.hold === 'staff' && isAllowed(order, 'hold')) return t`Resolve`
   if (order.hold === undefined || order.amountsHidden) return undefined
-  return order.hold === 'unpaid' && order.due !== 0 ? t`Collect payment` : t`Resolve`
+  const isOwed = order.hold === 'shipping' || (order.hold === 'unpaid' && order.due !== 0)
+  return isOwed ? t`Collect payment` : t`Resolve`
 }
 
 function findBill({ auctionId, hold, invoiceId }: SaleOrderBody): readonly [label: string, to: Route] {
@@ -85,9 +89,12 @@ function findBill({ auctionId, hold, invoiceId }: SaleOrderBody): readonly [labe
     : [t`Checkout`, { page: 'manage', id: saleId, section: 'checkout' }]
 }
 
+const isInWarehouse = ({ state, withCarrier }: SaleOrderBody): boolean =>
+  ['created', 'paid', 'released', 'prepared'].includes(state) && !withCarrier
+
 export function NextAction(props: OrderActionProps): JSX.Element {
   const { order } = props
-  const { commandId, hold, parkedReason } = order
+  const { commandId, hold, parkedReason, purchaseId } = order
   const mark = findOpenMark(order)
   const awaited = findAwaitedMark(order)
   const isStuck =
@@ -106,6 +113,9 @@ export function NextAction(props: OrderActionProps): JSX.Element {
         )}
         {parkedReason !== undefined && <RetryButton {...props} />}
         {isAllowed(order, 'release') && <ReleaseButton {...props} />}
+        {purchaseId !== undefined && isAllowed(order, 'hold') && isInWarehouse(order) && (
+          <HoldButton purchaseId={purchaseId} hold={hold} onDone={props.onDone} />
+        )}
         {awaited?.canFail && isAllowed(order, 'failed') && (mark || isStuck) && !order.withCarrier && (
           <FailButton {...props} step={awaited.step} />
         )}

@@ -16,4 +16,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'These lots were not marked, so keep them back: {0}. The others are marked.':
     'Estos lotes no se han marcado, así que no deben salir: {0}. Los demás están marcados.',
   'Marked a buyer’s orders': 'Marcó los pedidos de un comprador',
+  'Marked orders as packed': 'Marcó pedidos como empaquetados',
+  'Marked orders as delivered': 'Marcó pedidos como entregados',
 }

@@ -74,6 +74,15 @@ export const spanish: Readonly<Record<string, string>> = {
   'Open the invoice': 'Abrir la factura',
   Retry: 'Reintentar',
   'Hold until paid': 'Retener hasta el pago',
+  'A payment for this lot is disputed. Wait for the bank, or release the lot.':
+    'Un pago de este lote está en disputa. Espera al banco o autoriza la salida.',
+  'The shipping is not paid. Collect it, or release the lot.':
+    'El envío no está pagado. Cóbralo o autoriza la salida.',
+  'Release anyway': 'Autorizar la salida de todos modos',
+  'The lot will be sent although the bank may take its payment back.':
+    'El lote se enviará aunque el banco pueda retirar su pago.',
+  'The lot will be sent although its shipping is not paid.':
+    'El lote se enviará aunque su envío no está pagado.',
   'Release unpaid': 'Autorizar la salida sin pago',
   'The lot will be sent although it is not paid. Any debt stays on the invoice.':
     'El lote se enviará aunque no está pagado. Lo que se deba seguirá en la factura.',

@@ -8,7 +8,7 @@ import { memoize, omit } from 'es-toolkit'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { describeDelivery, type SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { toPayerOrder } from '../../../protocol/office/billing/payer-view.ts'
-import { reads } from '../../../state-cluster/index.ts'
+import { bookIdOfRecord, reads } from '../../../state-cluster/index.ts'
 import { owns } from '../../engine/auth/caller.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -30,11 +30,23 @@ export async function presentOrders(call: Call, orders: readonly SaleOrderBody[]
       if (rights === undefined) return isBuyer ? [toPayerOrder(order)] : []
 
       const paddle = rights.sale && (await readPaddle(rights.sale.id, order.buyerId as SubjectId))
-      if (rights.seesAmounts) return [addStaffFields(order, rights, paddle)]
-      return [addStaffFields(isBuyer ? toPayerOrder(order) : hideAmounts(order), rights, paddle)]
+      const explained = await addHoldReason(call, order)
+      if (rights.seesAmounts) return [addStaffFields(explained, rights, paddle)]
+      return [addStaffFields(isBuyer ? toPayerOrder(order) : hideAmounts(explained), rights, paddle)]
     }),
   )
   return await nameBuyers(call, shown.flat())
+}
+
+/** The services never learn what staff wrote, so it cannot reach a buyer or a provider through them. */
+async function addHoldReason({ cluster }: Call, order: SaleOrderBody): Promise<SaleOrderBody> {
+  const { hold, purchaseId } = order
+  if (hold !== 'staff' || purchaseId === undefined) return order
+
+  const bookId = bookIdOfRecord(purchaseId) as string
+  const { holdReason } =
+    (await cluster.read(reads.soldLot, { bookId, purchaseId, withPosition: false })) ?? {}
+  return holdReason === undefined ? order : { ...order, holdReason }
 }
 
 function createPaddleReader({ cluster }: Call) {

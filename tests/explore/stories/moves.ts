@@ -148,7 +148,7 @@ export const featureByMove: ReadonlyMap<string, string> = new Map([
       .map(([id, operation]) => [id, findFeature(group, operation)] as const),
   ),
   ...Object.entries(deeds),
-  ...['markOrder', 'retryOrder', 'releasePurchase', 'undoSimulation'].map(
+  ...['markOrder', 'retryOrder', 'releasePurchase', 'holdPurchase', 'undoSimulation'].map(
     (name) => [name, 'orders'] as const,
   ),
 ])

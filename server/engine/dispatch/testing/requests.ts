@@ -141,6 +141,7 @@ const special: Readonly<Record<string, Describe>> = {
     return { params: { pledgeId: String(held['id']) } }
   },
   correctPurchase: withBody({ price: 900 }),
+  holdPurchase: withBody({ reason: 'Chipped' }),
   makeOffer: on((scene) => scene.unsoldLot(), { bidderId: 'buyer' }),
   relistAuction: on((scene) => scene.unsoldLot(), { durationMs: 60_000 }),
   swapPaddles: withBody({ paddle: 1, withPaddle: 2, dryRun: true }),
