@@ -176,6 +176,7 @@ export class Outbox implements OutboxPort {
   private readonly byRecipient = new Map<SubjectId, Waiting>()
   /** The waiting positions about each auction, in rising order. An auction without any has no entry. */
   private readonly byAuction = new Map<AuctionId, Set<number>>()
+  private readonly countsByKind = new Map<OutboxKind, number>()
   private readonly group: Group
   private readonly limits: Limits
 
@@ -292,6 +293,10 @@ export class Outbox implements OutboxPort {
     return this.log.first()?.atMs ?? Number.POSITIVE_INFINITY
   }
 
+  countOf(kind: OutboxKind): number {
+    return this.countsByKind.get(kind) ?? 0
+  }
+
   /** Outbox entries that wait for this owner. O(1). */
   lengthOf(owner: ServerId): number {
     const queue = this.queues.get(owner)
@@ -363,6 +368,7 @@ export class Outbox implements OutboxPort {
   private enqueue(record: OutboxRecord): void {
     const { auctionId, kind, number, recipient } = record
     this.queueOf(record.owner).records.push(record)
+    this.countsByKind.set(kind, this.countOf(kind) + 1)
 
     if (auctionId !== undefined) {
       const positions = this.byAuction.get(auctionId)
@@ -400,6 +406,7 @@ export class Outbox implements OutboxPort {
   /** Takes a record out of everything but its queue. */
   private remove(record: OutboxRecord): void {
     this.log.remove(record)
+    this.countsByKind.set(record.kind, this.countOf(record.kind) - 1)
     this.replaceWaiting(record, undefined)
 
     const { auctionId, number } = record

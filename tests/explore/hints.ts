@@ -29,6 +29,7 @@ export const fieldHints: Readonly<Record<string, (values: Values) => Json>> = {
   timeZone: oneOf('UTC', 'Pacific/Chatham', 'America/St_Johns'),
   tags: oneOf([], ['clocks'], ['clocks', 'art']),
   interests: oneOf([], ['clocks']),
+  interestNotices: oneOf(undefined, true, true, false),
   auctioneers: oneOf([], ['sue']),
   reference: ({ random }) => `r${random.below(1_000)}`,
   item: oneOf({}, { description: 'Brass\n"mint"', weight: 0.1 + 0.2 }, { fairValue: 333 }),

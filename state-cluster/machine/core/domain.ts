@@ -133,6 +133,8 @@ export interface OutboxFacts {
 /** What domains need of the outbox (outbox.ts). */
 export interface OutboxPort {
   lengthOf(owner: ServerId): number
+  /** The number of waiting entries of a kind. */
+  countOf(kind: OutboxKind): number
   listOwners(): readonly ServerId[]
   /** The timestamp of the oldest waiting entry, or `Infinity` if there is none. */
   oldestMs(): number

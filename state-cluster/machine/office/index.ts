@@ -62,6 +62,8 @@ import { identity } from './identity/index.ts'
 import { identityReads } from './identity/reads.ts'
 import { intents } from './intents/index.ts'
 import { intentReads } from './intents/reads.ts'
+import { interests } from './interests/index.ts'
+import { interestReads } from './interests/reads.ts'
 import { links } from './links/index.ts'
 import { linkReads } from './links/reads.ts'
 import { regroupReopened } from './links/regroup-bids.ts'
@@ -93,6 +95,7 @@ export const officeDomains: readonly Domain[] = [
   rates,
   texts,
   handovers,
+  interests,
 ]
 
 export const officeReads = {
@@ -119,6 +122,7 @@ export const officeReads = {
   ...textReads,
   ...exemptionReads,
   ...handoverReads,
+  ...interestReads,
 }
 
 export const office: Office = {

@@ -20,6 +20,7 @@ import { lane } from '../../core/plain.ts'
 import { type Contact, contactCodec, type RetainedDetails, retainedCodec } from './contact.ts'
 import { type DoorChange, doorChangeCodec } from './door-change.ts'
 import { type Endpoint, endpointCodec } from './endpoint.ts'
+import { type InterestNotices, interestNoticesCodec } from './interests.ts'
 import { type Invitation, invitationCodec, type MailHistory, mailHistoryCodec } from './mail-history.ts'
 import {
   type Mobile,
@@ -68,6 +69,7 @@ const row = record('buyer', {
   signIns: added(signInsCodec),
   sentTexts: added(list(sentTextCodec)),
   spared: added(sparedSessionsCodec),
+  interestNotices: added(interestNoticesCodec),
 })
 
 export class Buyer extends Stored {
@@ -125,6 +127,7 @@ export class Buyer extends Stored {
   signIns: SignIns | undefined = undefined
   /** The latest alerts, the oldest first. */
   sentTexts: readonly SentText[] | undefined = undefined
+  interestNotices: InterestNotices | undefined = undefined
 
   constructor(id: SubjectId, name: string, interests: readonly string[], endpoint: string | undefined) {
     super()

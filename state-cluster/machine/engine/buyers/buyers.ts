@@ -17,6 +17,7 @@ import { type Contact, type ContactChange, dropEmpty, type RetainedDetails } fro
 import { AddressIndex, formatEndedKey, WatchIndex } from './directory.ts'
 import type { DoorChange } from './door-change.ts'
 import type { Endpoint } from './endpoint.ts'
+import { InterestIndex, type InterestNotices } from './interests.ts'
 import type { Invitation } from './mail-history.ts'
 import type { Mailboxes } from './mailboxes.ts'
 import { hasSameDigits, type Mobile, NumberIndex, spellsNumber } from './mobile.ts'
@@ -38,6 +39,7 @@ export class Buyers {
   readonly addresses = new AddressIndex<Buyer>()
   readonly numbers = new NumberIndex<Buyer>()
   readonly watches = new WatchIndex()
+  readonly interests = new InterestIndex()
   /** Buyers with `tokensValidAfterMs`, by `formatEndedKey`. */
   readonly ended = new OrderedSet<string>()
   /** Buyers with retained details. */
@@ -126,6 +128,7 @@ export class Buyers {
     buyer.interests = interests
     buyer.endpoint = endpoint
     for (const tag of interests) this.tags.addBuyer(tag, buyer.id)
+    this.interests.update(buyer)
     this.idle.delete(buyer.idleKey)
     buyer.seenMs = atMs
     if (buyer.isIdle) this.idle.add(buyer.idleKey)
@@ -135,6 +138,13 @@ export class Buyers {
   /** Replaces a buyer's additional webhooks. They must be sorted by id. */
   setEndpoints(buyer: Buyer, endpoints: readonly Endpoint[]): void {
     buyer.endpoints = endpoints.length === 0 ? undefined : endpoints
+    this.interests.update(buyer)
+    this.changes.touch(buyer)
+  }
+
+  setInterestNotices(buyer: Buyer, notices: InterestNotices | undefined): void {
+    buyer.interestNotices = notices
+    this.interests.update(buyer)
     this.changes.touch(buyer)
   }
 
@@ -327,7 +337,9 @@ export class Buyers {
       textedMs: undefined,
       signIns: undefined,
       sentTexts: undefined,
+      interestNotices: undefined,
     })
+    this.interests.delete(buyer.id)
     if (!buyer.isIdle) {
       this.replace(buyer, { name: '', interests: [], endpoint: undefined }, buyer.seenMs)
       buyer.endpoints = undefined
@@ -438,6 +450,7 @@ export class Buyers {
     this.ids.add(buyer.id)
     this.addresses.add(buyer)
     this.numbers.add(buyer)
+    this.interests.update(buyer)
     for (const auctionId of buyer.watching ?? []) this.watches.add(auctionId, buyer.id)
     if (buyer.tokensValidAfterMs !== undefined)
       this.ended.add(formatEndedKey(buyer.tokensValidAfterMs, buyer.id))

@@ -75,6 +75,8 @@ const personCodec = message('person', {
   closedWays: added(list(wayCodec)),
   /** The exception to `tokensValidAfterMs`. */
   spared: added(sparedSessionsCodec),
+  /** The person has asked for notices of matching auctions. */
+  interestNotices: added(mark),
 })
 export type PersonView = ValueOf<typeof personCodec>
 
@@ -102,6 +104,7 @@ function viewPerson(state: DomainState, buyer: Buyer): PersonView {
     wasTexted: buyer.textHistory && true,
     closedWays: listClosedWays(state, buyer),
     spared: buyer.spared,
+    interestNotices: buyer.interestNotices?.isOn || undefined,
   })
 }
 

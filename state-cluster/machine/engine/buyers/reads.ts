@@ -8,7 +8,7 @@ import { type Codec, count, flag, id, list, optional, record, text } from '../..
 import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { keys } from '../../core/keys.ts'
 import { limits } from '../../core/limits.ts'
-import { readLimit, readOfGroup } from '../../core/read.ts'
+import { type ReadSource, readLimit, readOfGroup } from '../../core/read.ts'
 import { doorChange } from './door-change.ts'
 import { mailReads } from './mail-reads.ts'
 import { peopleReads } from './people.ts'
@@ -38,6 +38,17 @@ const interestedBuyers = readOfGroup({
   run: ({ state }, { after, limit, tags }) => interestedIn(state, tags, after, limit),
 })
 
+/** The same, but only those with a webhook that takes NEW_AUCTION. The others cost nothing. */
+const interestedWebhooks: typeof interestedBuyers = {
+  ...interestedBuyers,
+  code: 868,
+  run([source], { after, limit, tags }) {
+    const { state } = source as ReadSource
+    const buyerIds = state.buyers.interests.withWebhooks.page(tags, after, limit)
+    return buyerIds.flatMap((buyerId) => buyerView(state, buyerId) ?? [])
+  },
+}
+
 /** Whether a group refuses this person's bids because they have erased their details. */
 const isErased = readOfGroup({
   code: 514,
@@ -48,4 +59,12 @@ const isErased = readOfGroup({
   run: ({ state }, { buyerId }) => state.office.isErased(state, buyerId),
 })
 
-export const buyerReads = { buyer, doorChange, interestedBuyers, isErased, ...peopleReads, ...mailReads }
+export const buyerReads = {
+  buyer,
+  doorChange,
+  interestedBuyers,
+  interestedWebhooks,
+  isErased,
+  ...peopleReads,
+  ...mailReads,
+}

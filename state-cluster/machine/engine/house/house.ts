@@ -51,6 +51,7 @@ const row = record('house', {
   timeline: text(128),
   timelineEpoch: count,
   signOuts: added(signOuts),
+  restoredOutboxPosition: added(count),
 })
 
 const defaultSettings: HouseSettings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
@@ -70,6 +71,8 @@ export class House extends Stored {
   timeline = ''
   /** No epoch of this timeline is below it. */
   timelineEpoch = 0
+  /** The last outbox position of the previous timeline. Needs the feature `interest_notices`. */
+  declare restoredOutboxPosition?: number
 
   get archiveAfterMs(): number {
     return this.settings.archiveAfterMs ?? archiveAfterMsDefault

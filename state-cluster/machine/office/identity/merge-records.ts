@@ -21,6 +21,7 @@ import { type Contact, dropEmpty } from '../../engine/buyers/contact.ts'
 import { queueMailEntry } from '../../engine/buyers/mail.ts'
 import { type Seat, storedNotesMax } from '../../engine/buyers/seats.ts'
 import { joinSignIns } from '../../engine/buyers/ways-in.ts'
+import { joinNotices } from '../interests/notices.ts'
 
 /** Records of one person, which limits the work of an erasure and of checking a token. */
 const familyMax = 32
@@ -100,6 +101,7 @@ function moveDetails(
   buyers.changeContact(into, dropEmpty({ language, phone: mobile ? contact?.phone : phone, postalAddress }))
   buyers.setMobile(into, mobile)
   buyers.setMailOptOut(into, mailOptOut === true)
+  buyers.setInterestNotices(into, joinNotices(first.interestNotices, second.interestNotices))
   const seats = [...(second.seats ?? []), ...(first.seats ?? [])]
   for (const seat of seats) buyers.seat(into, group.has('own_records') ? withAllNotes(seat, seats) : seat)
 }

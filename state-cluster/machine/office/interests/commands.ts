@@ -1,0 +1,115 @@
+/**
+ * set_interest_notices: a buyer asks for notices of matching auctions, or stops them.
+ * note_matches: records that new lots match these buyers' interests.
+ * queue_matches: puts the next notices that are due into the outbox.
+ * note_items_mailed: records that a notice of single items has been mailed.
+ *
+ *   new lots ── note_matches ──► waits in the buyer's row ── queue_matches ──► outbox ──► mail, push
+ *
+ * Replies: done; set_interest_notices also terms_invalid (unknown buyer). Events: none. Outbox entries: NEW_MATCHES.
+ * Notices wait in the rows, because thousands in the outbox would fill the publisher's window and hold up all others.
+ * Source: docs/internals/spec.md MATCH1 to MATCH4.
+ */
+import { count, flag, id, list, optional } from '../../../../lib/wire/codec.ts'
+import type { SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import { declareCommand } from '../../core/command.ts'
+import type { DomainState, Reply } from '../../core/domain.ts'
+import { refuse } from '../../core/refuse.ts'
+import { findNextNotice } from '../../engine/buyers/interests.ts'
+import { queueMailEntry } from '../../engine/buyers/mail.ts'
+import { addMatch, dropWaiting, isNews, markQueued } from './notices.ts'
+
+/** Buyers whose rows one command changes. More would make the bids behind it wait. */
+export const buyersPerCommandMax = 100
+/** Notices in the outbox at a time. It is far below the publisher's window, and enough to keep a mail server busy. */
+const queuedNoticesMax = 400
+
+const done: Reply = { ok: true, type: 'done' }
+
+export const countRoom = ({ outbox }: DomainState): number => queuedNoticesMax - outbox.countOf('NEW_MATCHES')
+
+/** New lots of one sale, or else single items, and when the first and the last of them were created. */
+export const newLotsShape = { saleId: optional(id<SaleId>()), fromMs: count, untilMs: count }
+
+const setInterestNoticesCommand = declareCommand('set_interest_notices', 864, {
+  buyerId: id<SubjectId>(),
+  isOn: flag,
+}).as({
+  feature: 'interest_notices',
+  mayRepeat: true,
+  run({ state: { buyers } }, { buyerId, isOn }) {
+    const buyer = buyers.getPresent(buyerId)
+    if (buyer === undefined) return refuse('terms_invalid')
+
+    const notices = { sales: [], ...buyer.interestNotices, isOn }
+    buyers.setInterestNotices(buyer, isOn ? notices : dropWaiting(notices))
+    return done
+  },
+})
+
+const noteMatchesCommand = declareCommand('note_matches', 865, {
+  buyerIds: list(id<SubjectId>(), buyersPerCommandMax),
+  ...newLotsShape,
+}).as({
+  feature: 'interest_notices',
+  mayRepeat: true,
+  run({ state: { buyers } }, command) {
+    for (const buyerId of command.buyerIds) {
+      const buyer = buyers.getPresent(buyerId)
+      if (buyer?.interestNotices !== undefined && isNews(buyer.interestNotices, command))
+        buyers.setInterestNotices(buyer, addMatch(buyer.interestNotices, command))
+    }
+    return done
+  },
+})
+
+const queueMatchesCommand = declareCommand('queue_matches', 866, {
+  /** The server that publishes the outbox entries, if it is live. */
+  serverId: id<ServerId>(),
+}).as({
+  feature: 'interest_notices',
+  mayRepeat: true,
+  run(context, { serverId }) {
+    const { atMs, state } = context
+    const { buyers } = state
+
+    for (let left = Math.min(buyersPerCommandMax, countRoom(state)); left > 0; left--) {
+      const first = buyers.interests.firstDue
+      const buyer = first && buyers.get(first.buyerId)
+      const next = buyer?.interestNotices && findNextNotice(buyer.interestNotices)
+      if (buyer?.interestNotices === undefined || next === undefined || next.dueMs > atMs) break
+
+      buyers.setInterestNotices(buyer, markQueued(buyer.interestNotices, next.saleId, atMs))
+      queueMailEntry(context, {
+        kind: 'NEW_MATCHES',
+        recipient: buyer.id,
+        about: next.saleId,
+        through: serverId,
+      })
+    }
+    return done
+  },
+})
+
+/** Mail can wait long for the quota, so the day between two notices counts from here. */
+const noteItemsMailedCommand = declareCommand('note_items_mailed', 867, { buyerId: id<SubjectId>() }).as({
+  feature: 'interest_notices',
+  mayRepeat: true,
+  run({ atMs, state: { buyers } }, { buyerId }) {
+    const buyer = buyers.getPresent(buyerId)
+    const notices = buyer?.interestNotices
+    if (buyer !== undefined && notices?.itemsNotice !== undefined)
+      buyers.setInterestNotices(buyer, {
+        ...notices,
+        itemsNotice: { ...notices.itemsNotice, mailedAtMs: atMs },
+      })
+    return done
+  },
+})
+
+export const interestCommands = [
+  setInterestNoticesCommand,
+  noteMatchesCommand,
+  queueMatchesCommand,
+  noteItemsMailedCommand,
+] as const

@@ -1,0 +1,86 @@
+/** The changes to a buyer's notices of matching auctions. Each function returns a new value, and changes no state. */
+import type { SaleId } from '../../../../protocol/ids.ts'
+import { dropEmpty } from '../../engine/buyers/contact.ts'
+import type { InterestNotices } from '../../engine/buyers/interests.ts'
+
+/** Sales that a record remembers. A lot that is added to a sale which it has forgotten leads to a second notice. */
+const rememberedSalesMax = 100
+
+/** New lots of one sale, or else single items, which were created from `fromMs` to `untilMs`. */
+interface NewLots {
+  readonly saleId?: SaleId
+  readonly fromMs: number
+  readonly untilMs: number
+}
+
+/** Whether no notice covers these lots, neither a past one nor one that waits. */
+export function isNews(notices: InterestNotices | undefined, { saleId, untilMs }: NewLots): boolean {
+  if (notices?.isOn !== true) return false
+  if (saleId !== undefined) return !notices.sales.some((sale) => sale.saleId === saleId)
+  return notices.itemsSinceMs === undefined && untilMs > (notices.itemsNotice?.queuedAtMs ?? 0)
+}
+
+export function addMatch(notices: InterestNotices, { fromMs, saleId }: NewLots): InterestNotices {
+  if (saleId === undefined)
+    return { ...notices, itemsSinceMs: Math.max(fromMs, (notices.itemsNotice?.queuedAtMs ?? 0) + 1) }
+  return { ...notices, sales: [...notices.sales, { saleId, matchedAtMs: fromMs }].slice(-rememberedSalesMax) }
+}
+
+export function markQueued(
+  notices: InterestNotices,
+  saleId: SaleId | undefined,
+  atMs: number,
+): InterestNotices {
+  if (saleId !== undefined)
+    return { ...notices, sales: notices.sales.map((sale) => (sale.saleId === saleId ? { saleId } : sale)) }
+
+  const { itemsSinceMs: sinceMs = atMs, ...rest } = notices
+  return { ...rest, itemsNotice: { ...notices.itemsNotice, sinceMs, queuedAtMs: atMs } }
+}
+
+/** Gives up the notices that have yet to be queued. */
+export function dropWaiting({ itemsSinceMs: _, ...notices }: InterestNotices): InterestNotices {
+  return { ...notices, sales: notices.sales.map(({ saleId }) => ({ saleId })) }
+}
+
+export function shiftTimes(notices: InterestNotices, shift: (ms: number) => number): InterestNotices {
+  const { isOn, itemsNotice, itemsSinceMs, sales } = notices
+  const shiftAny = (ms: number | undefined): number | undefined => (ms === undefined ? ms : shift(ms))
+
+  return dropEmpty<InterestNotices>({
+    isOn,
+    sales: sales.map((sale) =>
+      sale.matchedAtMs === undefined ? sale : { ...sale, matchedAtMs: shift(sale.matchedAtMs) },
+    ),
+    itemsSinceMs: shiftAny(itemsSinceMs),
+    itemsNotice:
+      itemsNotice &&
+      dropEmpty<typeof itemsNotice>({
+        sinceMs: shift(itemsNotice.sinceMs),
+        queuedAtMs: shift(itemsNotice.queuedAtMs),
+        mailedAtMs: shiftAny(itemsNotice.mailedAtMs),
+      }),
+  })
+}
+
+/** For a merge of two records. A stop in either holds for the person, and so does a notice that either has had. */
+export function joinNotices(
+  one: InterestNotices | undefined,
+  other: InterestNotices | undefined,
+): InterestNotices | undefined {
+  if (one === undefined || other === undefined) return one ?? other
+
+  const sales = [...one.sales, ...other.sales]
+  const told = sales.filter(({ matchedAtMs }) => matchedAtMs === undefined)
+  const bySale = new Map([...sales, ...told].map((sale) => [sale.saleId, sale]))
+  const waitingMs = [one, other].flatMap(({ itemsSinceMs }) => itemsSinceMs ?? [])
+  const isOtherLater = (other.itemsNotice?.queuedAtMs ?? 0) > (one.itemsNotice?.queuedAtMs ?? 0)
+
+  const joined = dropEmpty<InterestNotices>({
+    isOn: one.isOn && other.isOn,
+    sales: [...bySale.values()].slice(-rememberedSalesMax),
+    itemsSinceMs: waitingMs.length === 0 ? undefined : Math.min(...waitingMs),
+    itemsNotice: (isOtherLater ? other : one).itemsNotice,
+  })
+  return joined.isOn ? joined : dropWaiting(joined)
+}
