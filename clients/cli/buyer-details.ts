@@ -50,6 +50,7 @@ export function describeBuyer(buyer: BuyerProfileBody): (readonly [string, strin
     'postal address': buyer.postalAddress?.replaceAll('\n', ', '),
     language: buyer.language,
     interests: buyer.interests.join(', ') || 'none',
+    'notices of interests': buyer.interestNotices && 'on',
     endpoint: buyer.endpoint,
   }
   return Object.entries(rows).flatMap(([label, text]) =>

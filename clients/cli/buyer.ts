@@ -33,6 +33,7 @@ export function collect(value: string, list: readonly string[] = []): readonly s
 interface AddOptions extends ContactOptions, TargetOptions {
   readonly name: string
   readonly interest?: readonly string[]
+  readonly interestNotices?: true
   readonly endpoint?: string
 }
 
@@ -52,6 +53,7 @@ export function registerBuyerVerbs(program: Command, io: Io): void {
         .description('register a buyer and print the token for bidding')
         .requiredOption('--name <name>', 'name of the buyer')
         .option('--interest <tag>', 'tag to receive notifications about; repeatable', collect)
+        .option('--interest-notices', 'the buyer has asked for e-mail and push about matching auctions')
         .option('--endpoint <url>', "webhook URL for the buyer's notifications"),
     ),
   )
@@ -135,10 +137,11 @@ async function revokeTokens(target: Target, options: RevokeOptions, io: Io): Pro
 }
 
 async function addBuyer(target: Target, options: AddOptions, io: Io): Promise<void> {
-  const { name, interest, endpoint } = options
+  const { name, interest, interestNotices, endpoint } = options
   const buyer = await target.http(target.managingToken).registerBuyer({
     name,
     interests: [...(interest ?? [])],
+    ...(interestNotices && { interestNotices }),
     ...(endpoint === undefined ? {} : { endpoint }),
     ...pickContact(options),
   })

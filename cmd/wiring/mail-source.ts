@@ -25,6 +25,7 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
         sale && {
           ...sale.terms,
           id: saleId,
+          isBeingPublished: sale.stage === 'publishing',
           isCloseUnannounced: sale.postponed?.stage === 'untold',
           ...(own?.status === 'approved' && { paddle: own.paddle }),
         }
@@ -65,6 +66,8 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
         lots.push(await cluster.read(reads.auction, { auctionId }))
       return lots.filter((lot) => lot !== undefined)
     },
+    listMatches: (buyerId, saleId, limit) =>
+      cluster.read(reads.matches, { buyerId, purpose: 'mail', ...(saleId && { saleId }), limit }),
     async isSummarised({ about, atMs, recipient: buyerId }) {
       const auctionId = about as AuctionId
       const bookId = lotOfId(auctionId)?.saleId
@@ -81,7 +84,9 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
       if (await isOn('one_account'))
         await cluster.propose(first(), { type: 'note_bounce', buyerId, hasBounced })
     },
-    async noteHistory(buyerId, { closes, standings, ...history }) {
+    async noteHistory(buyerId, { closes, hasMailedItems, standings, ...history }) {
+      if (hasMailedItems) return void (await cluster.propose(first(), { type: 'note_items_mailed', buyerId }))
+
       const told = standings && (await isOn('own_records')) && { standings }
       const times = closes && (await isOn('one_answer')) && { closes }
       await cluster.propose(first(), { type: 'note_mail', buyerId, ...history, ...told, ...times })

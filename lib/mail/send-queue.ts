@@ -10,14 +10,14 @@ import type { AccountProblem, MailError } from './mail-error.ts'
 import type { SentCount } from './sent-count.ts'
 
 /** In order of sending. A test message ignores a pause and the quota, so that staff can see the server's reply. */
-const priorities = ['test', 'code', 'billing', 'notice'] as const
+const priorities = ['test', 'code', 'billing', 'notice', 'interest'] as const
 export type MailPriority = (typeof priorities)[number]
 
 /** A priority waits once this share of the daily quota is used, which keeps the rest for those before it. */
-const quotaShares = { test: Number.POSITIVE_INFINITY, code: 1, billing: 0.9, notice: 0.6 }
+const quotaShares = { test: Number.POSITIVE_INFINITY, code: 1, billing: 0.9, notice: 0.6, interest: 0.4 }
 const firstPauseMs = 5_000
 /** Someone is waiting for a code, so it probes sooner. */
-const longestPauseMs = { test: 0, code: 30_000, billing: 600_000, notice: 600_000 }
+const longestPauseMs = { test: 0, code: 30_000, billing: 600_000, notice: 600_000, interest: 600_000 }
 const quotaCheckMs = 61_000
 
 export interface MailPause {
@@ -59,11 +59,13 @@ export class SendQueue {
     code: new Set(),
     billing: new Set(),
     notice: new Set(),
+    interest: new Set(),
   }
   #inFlight = 0
   #nextStartMs = 0
   #pause: Pause | undefined
-  #isAtQuota = false
+  /** The shares of the quota whose end has been logged. */
+  readonly #usedUp = new Set<'interest' | 'notice'>()
   #isStopped = false
   #cancelTimer: CancelTimer = () => undefined
 
@@ -92,7 +94,7 @@ export class SendQueue {
   }
 
   /** Counts the waiting messages of this priority and the more urgent ones. */
-  countWaiting(priority: MailPriority = 'notice'): number {
+  countWaiting(priority: MailPriority = 'interest'): number {
     const ahead = priorities.slice(0, priorities.indexOf(priority) + 1)
     return ahead.reduce((sum, one) => sum + this.#waiting[one].size, 0)
   }
@@ -166,15 +168,14 @@ export class SendQueue {
   }
 
   #startNext(): void {
-    const { clock, connections, intervalMs, logger } = this.#parts
+    const { clock, connections, intervalMs } = this.#parts
     this.#cancelTimer()
     while (this.#inFlight < (this.#pause === undefined ? connections : 1)) {
       const priority = priorities.find((one) => this.#waiting[one].size > 0)
       if (priority === undefined) return
       const nowMs = clock.monotonicMs()
       const isAtQuota = this.#countAllowed(priority) <= 0
-      if (isAtQuota && !this.#isAtQuota) logger.warn('mail_quota_reached', { priority, ...this.quota })
-      if (isAtQuota || priority === 'notice') this.#isAtQuota = isAtQuota
+      this.#reportQuota(priority, isAtQuota)
       const waitMs = isAtQuota
         ? quotaCheckMs
         : Math.max(this.#measurePause(priority), this.#nextStartMs - nowMs)
@@ -188,6 +189,16 @@ export class SendQueue {
       this.#nextStartMs = nowMs + intervalMs
       start(true)
     }
+  }
+
+  /** Warns once when notices of interests start to wait, and once when any other mail does. */
+  #reportQuota(priority: MailPriority, isAtQuota: boolean): void {
+    const share = priority === 'interest' ? priority : 'notice'
+    if (isAtQuota && !this.#usedUp.has(share))
+      this.#parts.logger.warn('mail_quota_reached', { priority, ...this.quota })
+
+    if (isAtQuota) this.#usedUp.add(share)
+    else if (priority === share) this.#usedUp.delete(share)
   }
 
   /** Milliseconds until a message of this priority may probe. */

@@ -8,6 +8,12 @@ import { auctionId, count, line, list } from '../values/fields.ts'
 
 const flag = z.boolean({ error: 'must be true or false' })
 
+export const interestNotices = flag
+  .exactOptional()
+  .describe(
+    'Asks for e-mail and push about new auctions that match the interests, or stops them. Default: as before, which is off for a new buyer',
+  )
+
 /** Body of PATCH /buyers/ID. An absent field stays as it is. */
 export const buyerChanges = z.object({
   name: line(nameLengthMax).exactOptional(),
@@ -15,6 +21,7 @@ export const buyerChanges = z.object({
   mailOptOut: flag
     .exactOptional()
     .describe('Stops notices by e-mail. Sign-in codes, invoices and statements are still sent'),
+  interestNotices,
   texts: flag
     .exactOptional()
     .describe(
@@ -35,8 +42,24 @@ export const contactDetails = {
   postalAddress: z.string().exactOptional(),
   language: language.exactOptional(),
   mailOptOut: z.literal(true).exactOptional().describe('The buyer has stopped notices by e-mail'),
+  interestNotices: z
+    .literal(true)
+    .exactOptional()
+    .describe('The buyer has asked for notices of matching auctions'),
   ...textDetails,
 }
+
+export const buyerQuery = z.object({
+  matches: z
+    .literal('true', { error: 'must be true' })
+    .exactOptional()
+    .describe("Adds the latest auctions that match the buyer's interests"),
+})
+
+/** Part of the response to that query. */
+export const buyerMatches = list(z.strictObject({ auctionId, title: z.string(), tags: list(z.string()) }))
+  .exactOptional()
+  .describe('Up to 20 auctions that have not ended, the latest first, each with the tags that match')
 
 /** 200 of GET /buyers/ID/watching. */
 export const watchListBody = z.strictObject({

@@ -8,7 +8,7 @@
 
 import { z } from 'zod'
 import { auctionTerms, lotTerms, termsChanges, version } from '../auctions/auction-terms.ts'
-import { buyerChanges } from '../auctions/buyers.ts'
+import { buyerChanges, interestNotices } from '../auctions/buyers.ts'
 import { notificationKind, notificationKinds } from '../auctions/notifications.ts'
 import { marketBodies, orderRequests } from '../exchange/exchange.ts'
 import * as limits from '../limits.ts'
@@ -115,6 +115,7 @@ export const httpBodies = {
   registerBuyer: z.object({
     name: line(limits.nameLengthMax),
     interests: tags(limits.interestsMax).default([]),
+    interestNotices,
     endpoint: endpoint.exactOptional().describe('Webhook for notifications'),
     ...contactFields,
     sale: z

@@ -4,7 +4,7 @@
  * Source: docs/guides/web.md; docs/internals/spec.md HTTP30.
  */
 import { z } from 'zod'
-import { contactDetails } from '../auctions/buyers.ts'
+import { buyerMatches, contactDetails } from '../auctions/buyers.ts'
 import { contactFields } from '../office/organisation.ts'
 import { clusterView } from '../operating/cluster-view.ts'
 import { count, instantMs, list, subjectId } from '../values/fields.ts'
@@ -33,6 +33,7 @@ export const pageFeatures = [
   'timed_sales',
   'lot_handovers',
   'public_pickup',
+  'interest_notices',
   'unseen_closes',
 ] as const
 export type PageFeature = (typeof pageFeatures)[number]
@@ -96,6 +97,7 @@ export const buyerProfile = z.strictObject({
   interests: list(z.string()),
   endpoint: z.string().exactOptional(),
   ...contactDetails,
+  matches: buyerMatches,
 })
 export type BuyerProfileBody = z.infer<typeof buyerProfile>
 

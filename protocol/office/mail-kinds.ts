@@ -20,6 +20,7 @@ export const mailKinds = [
   'PADDLE_APPROVED',
   'OUTBID',
   'CLOSING_SOON',
+  'NEW_MATCHES',
   'WON_AUCTION',
   'WIN_UNDONE',
   'WIN_REPRICED',
@@ -63,6 +64,7 @@ export const isAlwaysSent = (kind: MailKind): boolean =>
 interface Addressed {
   readonly emailStatus?: string
   readonly mailOptOut?: boolean
+  readonly interestNotices?: true
   readonly isRetained?: boolean
 }
 
@@ -74,6 +76,7 @@ export function findMailObstacle(
   if (person?.emailStatus === undefined) return 'no_address'
   if (person.isRetained === true) return 'removed'
   if (person.emailStatus === 'unverified' && kind !== 'INVITATION' && kind !== 'RECEIPT') return 'unverified'
+  if (kind === 'NEW_MATCHES' && person.interestNotices !== true) return 'unsubscribed'
   return person.mailOptOut === true && !isAlwaysSent(kind) ? 'unsubscribed' : undefined
 }
 

@@ -195,13 +195,16 @@ export interface MailMessage {
   readonly event: MailEvent
 }
 
+const ownMailQueues: Partial<Record<MailKind, string>> = { OUTBID: '~outbid', NEW_MATCHES: '~matches' }
+
 /**
  * Outbid notices are limited to one per minute, so they get a queue of their own and delay no other message. Invoices
- * have one too, so that they never wait behind a notice for which the daily quota has no room.
+ * have one too, so that they never wait behind a notice for which the daily quota has no room. Notices of
+ * matching auctions wait longest, so nothing waits behind them.
  */
 export function buildMailMessage(place: OutboxPosition, data: MailNotice): MailMessage {
   const queue = isAlwaysSent(data.kind) ? '~billing' : '~mail'
-  return buildMessage(place, data, mailEndpoint, data.kind === 'OUTBID' ? '~outbid' : queue)
+  return buildMessage(place, data, mailEndpoint, ownMailQueues[data.kind] ?? queue)
 }
 
 /** A win never waits behind a text for which the daily limit has no room, or behind a delayed copy. */

@@ -32,6 +32,7 @@ export const buyerExportBody = z.strictObject({
   emailStatus: z.enum(['unverified', 'vouched', 'verified']).exactOptional(),
   language: text,
   mailOptOut: z.boolean().exactOptional(),
+  interestNotices: z.literal(true).exactOptional(),
   ...textDetails,
   seats: z
     .array(z.strictObject({ saleId: text, ...seatShape }))

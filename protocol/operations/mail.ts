@@ -107,7 +107,8 @@ export const mailOperations = {
   unsubscribe: {
     method: 'POST',
     path: '/mail/unsubscribe/:id/:key',
-    summary: 'Stops all e-mail to a person except sign-in codes, invoices and statements (RFC 8058)',
+    summary:
+      'Stops notices of interests if the link is from one, and otherwise all e-mail except sign-in codes, invoices and statements (RFC 8058)',
     resource: 'none',
     permission: 'public',
     link: 'none',

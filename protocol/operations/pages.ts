@@ -171,6 +171,7 @@ export const pageOperations = {
     allowsOwn: true,
     link: 'account',
     audit: 'none',
+    query: 'buyer',
     status: 200,
     answer: buyerProfile,
   },

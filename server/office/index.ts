@@ -22,6 +22,7 @@ import { listPushCorrections, writePushNote } from './billing/push-note.ts'
 import { peopleHandlers } from './directory/routes.ts'
 import { Intents } from './intents.ts'
 import { mail } from './mail/feature.ts'
+import { listMatchPushes, noteNewAuctions } from './mail/interest-notices.ts'
 import { MailLinks } from './mail/mail-links.ts'
 import { createOutboxMail } from './mail/outbox-mail.ts'
 import { marketplace } from './marketplace/feature.ts'
@@ -166,7 +167,14 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
     mail: {
       ...createOutboxMail(context),
       writePushNote: (data) => writePushNote(directCluster, mailLinks, data),
-      listPushCorrections: (...cause) => listPushCorrections(mailLinks, ...cause),
+      listPushCorrections: (outbox, entry, facts) =>
+        (entry.kind === 'NEW_MATCHES' ? listMatchPushes : listPushCorrections)(
+          mailLinks,
+          outbox,
+          entry,
+          facts,
+        ),
+      noteNewAuctions,
     },
     sessionRecords: {
       readMerges: (skip) => directCluster.read(reads.merges, { skip }),

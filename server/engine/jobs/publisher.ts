@@ -35,9 +35,11 @@ import { isPersonalEndpoint, type MailMessage } from '../../../protocol/office/m
 import { type MailKind, mailKinds } from '../../../protocol/office/mail-kinds.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type BuyerView, ClusterError, type OutboxEntry, reads } from '../../../state-cluster/engine.ts'
+import { ifUnsupported } from '../access/features.ts'
 import { wireView } from '../frames/frames.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { BidPace } from './bid-pace.ts'
+import { NewAuctionBatches, type NoteNewAuctions } from './new-auctions.ts'
 import { OutboxFacts } from './outbox-facts.ts'
 import {
   idleMs,
@@ -87,6 +89,8 @@ export interface OutboxMail {
     entry: OutboxEntry,
     facts: OutboxFacts,
   ): AsyncIterable<PushCorrection>
+  /** Receives the new auctions that have tags, for the notices of people's interests. */
+  readonly noteNewAuctions?: NoteNewAuctions
   /** Starts to read the recipients of a page of entries, so that they are read concurrently. */
   prefetch(entries: readonly OutboxEntry[], facts: OutboxFacts): void
   /** Yields one message for each recipient who gets e-mail. Rejects with `ClusterError`. */
@@ -226,6 +230,7 @@ export class Publisher {
   readonly #lines = new Map<string, Line>()
   readonly #noted = new Set<SubjectId>()
   readonly #pace: BidPace
+  readonly #newAuctions: NewAuctionBatches | undefined
   readonly #stopping = new AbortController()
   #readPosition = 0
   #hasGained = false
@@ -250,6 +255,9 @@ export class Publisher {
     this.#pace = new BidPace(context.clock)
     this.#heldBackoff = new Backoff(heldRetryLimits, context.random)
     this.#entries = new PublishedEntries(context, () => this.wake())
+
+    const note = context.mail?.noteNewAuctions
+    this.#newAuctions = note && new NewAuctionBatches(context, note, this.#stopping.signal)
   }
 
   start(): void {
@@ -401,11 +409,7 @@ export class Publisher {
       return this.#hand(published, buyer ?? { id: recipient }, data)
     }
     if (auctionId === undefined || auction === undefined) return
-    if (kind === 'NEW_AUCTION') {
-      for await (const buyer of this.#interested(auction.tags))
-        await this.#hand(published, buyer, { auction })
-      return
-    }
+    if (kind === 'NEW_AUCTION') return await this.#announce(published, auction)
     if (kind === 'REVEAL_BID') {
       // After the reveal phase, a bidder can no longer act on this notification.
       if (auction.revealing === true)
@@ -419,6 +423,15 @@ export class Publisher {
     const winners = new Set(kind === 'END_OF_AUCTION' ? won : [])
     for await (const buyer of this.#biddersBut(winners, auctionId, facts))
       await this.#hand(published, buyer, { auction })
+  }
+
+  async #announce(published: Published<NotificationKind>, auction: WireView): Promise<void> {
+    const { id, tags } = auction
+    const { atMs, position } = published.entry
+    if (tags.length === 0) return
+
+    for await (const buyer of this.#interested(tags)) await this.#hand(published, buyer, { auction })
+    this.#newAuctions?.add({ id, tags, position, atMs }, published.publication)
   }
 
   /**
@@ -460,9 +473,14 @@ export class Publisher {
   }
 
   async #hand(published: Published<NotificationKind>, recipient: Recipient, facts: Facts): Promise<void> {
-    if (isPractice(published.entry.auctionId)) return
-    for (const target of targetsOf(recipient, published.entry.kind, this.#context.clock.nowMs()))
-      await this.#handTo(target, recipient.id, published, facts)
+    const { clock, sink } = this.#context
+    const { auctionId, kind } = published.entry
+    if (isPractice(auctionId)) return
+
+    const needsWebhook = kind === 'NEW_AUCTION' && sink.webhooksOnly === true
+    for (const target of targetsOf(recipient, kind, clock.nowMs()))
+      if (target.endpoint !== undefined || !needsWebhook)
+        await this.#handTo(target, recipient.id, published, facts)
   }
 
   /** Waits for capacity, then queues the message behind the recipient's previous one. */
@@ -642,14 +660,16 @@ export class Publisher {
     return [...found.values()]
   }
 
+  /** A reader of the queue can receive every buyer's notifications. Without a queue, only a webhook can. */
   async *#interested(tags: readonly string[]): AsyncGenerator<Recipient> {
+    const { cluster, sink } = this.#context
     let after: SubjectId | undefined
     for (;;) {
-      const page = await this.#context.cluster.read(reads.interestedBuyers, {
-        tags,
-        ...(after !== undefined && { after }),
-        limit: recipientsPageMax,
-      })
+      const query = { tags, ...(after !== undefined && { after }), limit: recipientsPageMax }
+      const withWebhooks = sink.webhooksOnly
+        ? await cluster.read(reads.interestedWebhooks, query).catch(ifUnsupported)
+        : undefined
+      const page: readonly BuyerView[] = withWebhooks ?? (await cluster.read(reads.interestedBuyers, query))
       yield* page
       after = page.at(-1)?.id
       if (page.length < recipientsPageMax) return

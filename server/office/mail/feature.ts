@@ -1,9 +1,10 @@
-/** The routes of e-mail and dead letters, and the job that reminds watchers of closing lots. */
+/** The routes of e-mail and dead letters, and the jobs that queue closing reminders and notices of matching auctions. */
 
 import type { ServerId } from '../../../protocol/ids.ts'
 import type { Engine, Job } from '../../engine/feature.ts'
 import { notificationHandlers } from '../../engine/jobs/notification-routes.ts'
 import { remindWatchers } from './closing-reminders.ts'
+import { queueDueMatches } from './interest-notices.ts'
 import { reachHandlers } from './reach-routes.ts'
 import { RetryAllMail } from './retry-all.ts'
 import { mailHandlers } from './routes.ts'
@@ -15,22 +16,20 @@ function createMailHandlers(context: Context) {
   return { ...notificationHandlers(retryAll.guarded), ...mailHandlers(context, retryAll) }
 }
 
-function startReminders({
-  clock,
-  config,
-  directCluster: cluster,
-  faults,
-  readAuctionTime: nowMs,
-  released,
-}: Engine): void {
+function startJob(
+  job: typeof remindWatchers,
+  { clock, config, directCluster: cluster, faults, readAuctionTime: nowMs, released }: Engine,
+): void {
   const serverId = config.serverId as ServerId
-  void remindWatchers({ cluster, clock, nowMs, serverId, fault: faults.reportBackground }, released)
+  void job({ cluster, clock, nowMs, serverId, fault: faults.reportBackground }, released)
 }
 
 export const mail = {
   routes: [createMailHandlers, reachHandlers],
   /** `hasMailer` resolves once a mail server is configured, which can be after the start. */
   jobs: (context: Engine & { readonly hasMailer: Promise<void> }): Job[] => [
-    { start: () => void context.hasMailer.then(() => startReminders(context)) },
+    { start: () => void context.hasMailer.then(() => startJob(remindWatchers, context)) },
+    // Push needs no mail server.
+    { start: () => startJob(queueDueMatches, context) },
   ],
 } as const

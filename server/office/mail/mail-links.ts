@@ -9,6 +9,10 @@ import { bookIdOfAuction } from '../../../state-cluster/index.ts'
 import { type Invitation, writeInvitationKey } from '../../engine/auth/invitation-key.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 
+/** What a link to unsubscribe stops, and the purpose for which its key is made. */
+const unsubscribePurposes = { all: '/unsubscribe', interests: '/unsubscribe-interests' } as const
+type Subscription = keyof typeof unsubscribePurposes
+
 export class MailLinks {
   readonly #config: Pick<ServerConfig, 'publicUrl' | 'host' | 'stripeKey'>
   readonly #listeningUrl: () => string
@@ -35,9 +39,10 @@ export class MailLinks {
     return this.#baseUrl
   }
 
-  buildFor(buyerId: SubjectId): Pick<MailNotice, 'baseUrl' | 'unsubscribeUrl'> {
+  buildFor(buyerId: SubjectId, stops: Subscription = 'all'): Pick<MailNotice, 'baseUrl' | 'unsubscribeUrl'> {
     const { baseUrl } = this
-    const path = `/mail/unsubscribe/${encodeURIComponent(buyerId)}/${this.computeKey(`/unsubscribe/${buyerId}`)}`
+    const key = this.computeKey(`${unsubscribePurposes[stops]}/${buyerId}`)
+    const path = `/mail/unsubscribe/${encodeURIComponent(buyerId)}/${key}`
     return { baseUrl, unsubscribeUrl: baseUrl + path }
   }
 
@@ -45,8 +50,10 @@ export class MailLinks {
     return writeInvitationKey({ hashWithKey: this.#hashWithKey }, invitation)
   }
 
-  isUnsubscribeKey(buyerId: SubjectId, key: string): boolean {
-    return this.#isKey(`/unsubscribe/${buyerId}`, key)
+  /** Returns what the link stops, or `undefined` if its key is not valid. */
+  readUnsubscribeKey(buyerId: SubjectId, key: string): Subscription | undefined {
+    const subscriptions = Object.keys(unsubscribePurposes) as Subscription[]
+    return subscriptions.find((one) => this.#isKey(`${unsubscribePurposes[one]}/${buyerId}`, key))
   }
 
   /** For a sale or an invoice. False without a Stripe key, and in a practice sale. */

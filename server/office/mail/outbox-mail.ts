@@ -26,6 +26,7 @@ import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
 import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
 import type { OutboxMail } from '../../engine/jobs/publisher.ts'
 import { isAccountInUse } from '../directory/account-use.ts'
+import { prepareMatchMail } from './interest-notices.ts'
 import type { MailLinks } from './mail-links.ts'
 import { readNewClose } from './new-close.ts'
 import { mayLeaveSale } from './practice-mail.ts'
@@ -70,8 +71,10 @@ export function createOutboxMail(channels: Channels): OutboxMail {
       for (const { kind, recipient } of entries)
         if (recipient !== undefined && isMailKind(kind)) void facts.person(recipient)
     },
-    prepare: (context, entry, ...rest) =>
-      (entry.kind in resentTexts ? prepareResend : prepareNotices)(context, channels, entry, ...rest),
+    prepare(context, entry, ...rest) {
+      if (entry.kind === 'NEW_MATCHES') return prepareMatchMail(context, channels, entry, ...rest)
+      return (entry.kind in resentTexts ? prepareResend : prepareNotices)(context, channels, entry, ...rest)
+    },
   }
 }
 

@@ -21,6 +21,7 @@ import type { Notifications } from '../../engine/jobs/notification-routes.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readPeople } from '../directory/contacts.ts'
 import { maySeePerson } from '../directory/person-access.ts'
+import { setInterestNotices } from '../people/buyers/interests.ts'
 import { planConsent, saveConsent } from '../texts/consent.ts'
 import type { Texts } from '../texts/texts.ts'
 import type { MailLinks } from './mail-links.ts'
@@ -63,6 +64,19 @@ const words = {
       '¿Quieres dejar de recibir correos sobre tus pujas, incluidos los avisos de puja superada y de lote ganado? Seguirás recibiendo los códigos de acceso, las facturas, los recibos y las solicitudes de pago.',
     unsubscribed: 'Te has dado de baja',
     undo: 'Puedes volver a activar el correo en la página de tu cuenta.',
+  },
+}
+
+const interestWords = {
+  en: {
+    question:
+      'Stop messages about new auctions that match your interests? All other e-mail will still arrive.',
+    undo: 'You get no more messages about your interests. To get them again, save your interests on your account page.',
+  },
+  es: {
+    question:
+      '¿Quieres dejar de recibir mensajes sobre subastas nuevas que coincidan con tus intereses? Seguirás recibiendo el resto del correo.',
+    undo: 'Ya no recibirás mensajes sobre tus intereses. Para volver a recibirlos, guarda tus intereses en la página de tu cuenta.',
   },
 }
 
@@ -248,20 +262,24 @@ async function listFailures(
 /** Mail scanners open links, so a GET only shows the button. */
 async function unsubscribe({ cluster, mailLinks }: MailContext, call: Call, isConfirmed: boolean) {
   const buyerId = call.params['id'] as SubjectId
-  if (!isId(buyerId) || !mailLinks.isUnsubscribeKey(buyerId, call.params['key'] ?? ''))
+  const stops = isId(buyerId) ? mailLinks.readUnsubscribeKey(buyerId, call.params['key'] ?? '') : undefined
+  if (stops === undefined)
     return problemAnswer('not_found', {
       detail: 'This link is not valid. Turn e-mail off on your account page.',
     })
+
   const person = await call.cluster.read(reads.person, { buyerId })
   const language = person?.language ?? 'en'
-  const text = words[language]
-  const isSubscribed = person !== undefined && !person.mailOptOut
+  const text = { ...words[language], ...(stops === 'interests' && interestWords[language]) }
+  const isSubscribed = stops === 'interests' ? person?.interestNotices : person?.mailOptOut === false
   if (isSubscribed && !isConfirmed) {
     const form = `<form method="post"><button name="List-Unsubscribe" value="One-Click">${text.unsubscribe}</button></form>`
     return showPlainPage(language, text.unsubscribe, text.question, form)
   }
+
   // The only possible refusal is for a buyer who was removed meanwhile, and who gets no mail either.
-  if (isSubscribed)
+  if (isSubscribed && stops === 'interests') await setInterestNotices(cluster, buyerId, false)
+  else if (isSubscribed)
     await propose(cluster, firstGroup(cluster), { type: 'change_buyer', buyerId, mailOptOut: true })
   return showPlainPage(language, text.unsubscribed, text.undo, '')
 }

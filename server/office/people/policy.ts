@@ -112,6 +112,8 @@ export function refuseStaffFields(relation: Relation, changes: Changes, person: 
   if (relation === 'self' && changes.vouch === true) return refuseRole('only staff can vouch for an address')
   if (relation === 'seller' && changes.mailOptOut === false && person.mailOptOut)
     return refuseRole('only the buyer or an operator can undo an unsubscribe')
+  if (relation === 'seller' && changes.interestNotices === true && !person.interestNotices)
+    return refuseRole('only the buyer or an operator can ask for notices of matching auctions')
   return undefined
 }
 

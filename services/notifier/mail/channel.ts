@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto'
 import { layOutMail, type MailContent } from '../../../lib/mail/layout.ts'
 import { MailError } from '../../../lib/mail/mail-error.ts'
 import type { Mail, Mailer } from '../../../lib/mail/mailer.ts'
+import type { MailPriority } from '../../../lib/mail/send-queue.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { MailMessage, MailNotice } from '../../../protocol/office/mail.ts'
@@ -53,6 +54,11 @@ const unconfirmed = fail('gone', 'The e-mail address is not confirmed. Confirm i
 /** A donor of lots has no record. The letter brings the name and address that staff entered. */
 const donor: Reader = { name: '', email: '', emailStatus: 'vouched', mailOptOut: false }
 const practiceWords = { en: '[PRACTICE]', es: '[ENSAYO]' }
+
+function choosePriority({ kind }: MailNotice): MailPriority {
+  if (kind === 'NEW_MATCHES') return 'interest'
+  return isAlwaysSent(kind) ? 'billing' : 'notice'
+}
 
 type Signals = Pick<Passage, 'stop' | 'recall' | 'isOwned'>
 
@@ -102,7 +108,7 @@ export class MailChannel {
       return fail('network', 'The notifier cannot look up addresses. Give it --state and the cluster secret.')
     try {
       const { id, data } = JSON.parse(body) as MailMessage['event']
-      const priority = isAlwaysSent(data.kind) ? 'billing' : 'notice'
+      const priority = choosePriority(data)
       const delay = mailer.queue.explainDelay(priority)
       if (!mayWait && delay !== undefined) return fail('held', delay)
       if (mailer.queue.countWaiting(priority) >= waitingForConnection) {
@@ -125,7 +131,7 @@ export class MailChannel {
 
   async #attempt(
     mailer: Mailer,
-    priority: 'billing' | 'notice',
+    priority: MailPriority,
     source: MailSource,
     { id, data: notice }: Pick<MailMessage['event'], 'id' | 'data'>,
     { isOwned, recall, stop }: Signals,
@@ -173,7 +179,7 @@ export class MailChannel {
     const found = isBilling ? undefined : await findNews(source, notice, this.#parts.clock.nowMs())
     if (found === undefined && !isBilling) return obsolete
     if (found !== undefined && 'waitMs' in found) {
-      const detail = 'This person got an outbid message less than a minute ago.'
+      const detail = found.reason ?? 'This person got an outbid message less than a minute ago.'
       return { ok: false, failure: 'deferred', detail, retryAfterMs: found.waitMs }
     }
     const organisation = await source.readOrganisation()

@@ -14,6 +14,7 @@ import { billOf } from '../../../protocol/sales/charges.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { belongsIn, type ClosingNews, findClosingNews, forgetMovedCloses, sortByClose } from './closing.ts'
+import { findMatchNews, type MatchNews } from './matches.ts'
 import type { InvitationDetails, Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
 import { addTold, findStandingNews, isStandingNotice, type StandingNews } from './standing.ts'
 
@@ -26,6 +27,7 @@ export type News =
   | { readonly kind: 'PADDLE_APPROVED'; readonly sale: Sale; readonly paddle: number }
   | { readonly kind: 'OUTBID'; readonly lots: readonly Lot[] }
   | ClosingNews
+  | MatchNews
   | {
       readonly kind: 'WON_AUCTION' | 'WIN_REPRICED'
       readonly lot: Lot
@@ -48,13 +50,14 @@ export type News =
  */
 export type Finding =
   | { readonly news: News; readonly remember?: (sentAtMs: number) => MailHistory }
-  | { readonly waitMs: number }
+  | { readonly waitMs: number; readonly reason?: string }
   | undefined
 
 export async function findNews(source: MailSource, notice: MailNotice, nowMs: number): Promise<Finding> {
   const { kind, about, recipient } = notice
   if (kind === 'OUTBID') return await findOutbid(source, notice, nowMs)
   if (kind === 'CLOSING_SOON') return await findClosingNews(source, notice, nowMs)
+  if (kind === 'NEW_MATCHES') return await findMatchNews(source, notice, nowMs)
   if (notice.newClose !== undefined) return await findNewClose(source, notice, notice.newClose, nowMs)
   if (isStandingNotice(notice)) {
     const found = await findStandingNews(source, notice)

@@ -16,6 +16,7 @@ export interface Reader {
   readonly email?: string
   readonly emailStatus?: string
   readonly mailOptOut: boolean
+  readonly interestNotices?: true
   readonly bouncedAtMs?: number
   /** The person was removed, and only the details on their invoices are kept. */
   readonly isRetained?: boolean
@@ -94,8 +95,21 @@ export interface Sale extends SaleCloses {
   }[]
   /** An interruption has moved the close, and the message about that is still to come. */
   readonly isCloseUnannounced?: boolean
+  /** Some of its lots are still drafts. */
+  readonly isBeingPublished?: boolean
   /** The reader's paddle number, if it is approved. */
   readonly paddle?: number
+}
+
+/** An auction that matches the reader's interests. */
+export interface Match {
+  readonly id: AuctionId
+  readonly title: string
+  /** The interests that it matches. */
+  readonly tags: readonly string[]
+  readonly isScheduled: boolean
+  readonly opensAtMs: number
+  readonly closesAtMs?: number
 }
 
 export interface InvitationDetails {
@@ -112,6 +126,8 @@ export interface MailHistory {
     readonly lots: readonly { readonly auctionId: AuctionId; readonly bid: number }[]
   }
   readonly closing?: readonly AuctionId[]
+  /** Only for `noteHistory`, and without other parts: the message named the single items that match the reader's interests. */
+  readonly hasMailedItems?: true
   readonly standings?: readonly ToldStanding[]
   readonly closes?: readonly (ToldClose & { readonly auctionId: AuctionId })[]
 }
@@ -148,6 +164,8 @@ export interface MailSource {
   /** The lots that are not over and on which the buyer has bid. */
   listOwnBids(buyerId: SubjectId): AsyncIterable<OwnBid>
   listWatchedLots(buyerId: SubjectId): Promise<readonly Lot[]>
+  /** What a notice of matching auctions may name now: lots of the sale, or else new single items. */
+  listMatches(buyerId: SubjectId, saleId: SaleId | undefined, limit: number): Promise<readonly Match[]>
   /** Whether the sale's summary takes the place of this notice of a win. */
   isSummarised(notice: MailNotice): Promise<boolean>
   /** What the recipient of a notice about a win does next. `undefined` if they have no bill. */

@@ -19,6 +19,7 @@ import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { listCloses } from '../../../protocol/sales/sale-modes.ts'
 import { createAmountFormat, formatMoney, formatTime } from '../../../protocol/values/local-formats.ts'
 import type { ClosingNews } from './closing.ts'
+import { type MatchNews, writeMatches } from './matches.ts'
 import type { News } from './news.ts'
 import type { Lot, Organisation, Reader, Sale } from './source.ts'
 
@@ -274,12 +275,15 @@ export function writeMail(
 ): MailContent {
   const { baseUrl, unsubscribeUrl } = notice
   const findTimeZone = ({ id }: Lot): string => timeZonesBySale.get(lotOfId(id)?.saleId) ?? timeZone
-  const letter =
-    'sale' in news
-      ? writeAboutSale(news, language, notice, timeZone)
-      : writeAboutLots(news, language, notice, findTimeZone)
+
+  function writeLetter(): Letter {
+    if (news.kind === 'NEW_MATCHES') return writeMatches(news, language, baseUrl, timeZone)
+    if ('sale' in news) return writeAboutSale(news, language, notice, timeZone)
+    return writeAboutLots(news, language, notice, findTimeZone)
+  }
+
   return layOutMail({
-    ...addOwnWords({ ...letter, name }, news),
+    ...addOwnWords({ ...writeLetter(), name }, news),
     language,
     organisation,
     baseUrl,
@@ -373,7 +377,7 @@ function writeNewClose(close: NewClose, language: Language, { baseUrl }: Notice)
 }
 
 function writeAboutLots(
-  news: Exclude<News, SaleNews>,
+  news: Exclude<News, SaleNews | MatchNews>,
   language: Language,
   notice: Notice,
   findTimeZone: (lot: Lot) => string,

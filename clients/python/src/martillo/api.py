@@ -843,9 +843,9 @@ class Api:
         """Exchanges the response of the identity provider for a token."""
         return cast(models.SignedIn, await self._house.request("POST", path_of("sign-in", "oidc", "finish"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def show_buyer(self, id: str) -> models.BuyerProfile:
+    async def show_buyer(self, id: str, *, matches: Literal['true'] | None = None) -> models.BuyerProfile:
         """Shows a buyer's record; sellers see only the name and contact details of people in their sales."""
-        return cast(models.BuyerProfile, await self._house.request("GET", path_of("buyers", id), result="json"))
+        return cast(models.BuyerProfile, await self._house.request("GET", path_of("buyers", id), result="json", query={"matches": matches}))
 
     async def show_push_key(self) -> models.PushKey:
         """The key that browsers subscribe to web push with."""
@@ -1000,7 +1000,7 @@ class Api:
         return cast(bytes, await self._house.request("GET", path_of("mail", "unsubscribe", id, key), result="bytes"))
 
     async def unsubscribe(self, id: str, key: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> bytes:
-        """Stops all e-mail to a person except sign-in codes, invoices and statements (RFC 8058)."""
+        """Stops notices of interests if the link is from one, and otherwise all e-mail except sign-in codes, invoices and statements (RFC 8058)."""
         return cast(bytes, await self._house.request("POST", path_of("mail", "unsubscribe", id, key), result="bytes", key=idempotency_key, headers=headers))
 
     async def start_text_sign_in(self, body: models.StartTextSignInRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.TextSignInStarted:

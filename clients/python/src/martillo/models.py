@@ -3287,8 +3287,15 @@ ChangeBuyerRequest = TypedDict("ChangeBuyerRequest", {
     "postalAddress": "NotRequired[str | None]",
     "language": "NotRequired[Literal['en', 'es']]",
     "mailOptOut": "NotRequired[bool]",
+    "interestNotices": "NotRequired[bool]",
     "texts": "NotRequired[bool]",
     "vouch": "NotRequired[bool]",
+})
+
+_BuyerProfile_matches = TypedDict("_BuyerProfile_matches", {
+    "auctionId": "str",
+    "title": "str",
+    "tags": "list[str]",
 })
 
 BuyerProfile = TypedDict("BuyerProfile", {
@@ -3302,12 +3309,14 @@ BuyerProfile = TypedDict("BuyerProfile", {
     "postalAddress": "NotRequired[str]",
     "language": "NotRequired[Literal['en', 'es']]",
     "mailOptOut": "NotRequired[Literal[True]]",
+    "interestNotices": "NotRequired[Literal[True]]",
     "texts": "NotRequired[Literal['on', 'off', 'stopped', 'failing']]",
     "textNumber": "NotRequired[str]",
     "closedWays": "NotRequired[list[Literal['email', 'phone']]]",
     "textFailure": "NotRequired[Literal['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit', 'code_limit', 'number_limit', 'country', 'number', 'stopped', 'unreachable', 'filtered', 'expired', 'other']]",
     "textReply": "NotRequired[_InvoicesIssuedBody_unreached_textReply]",
     "textConsent": "NotRequired[_InvoicesIssuedBody_unreached_textConsent]",
+    "matches": "NotRequired[list[_BuyerProfile_matches]]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -3343,7 +3352,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "replaced": "NotRequired[Literal[True]]",
     "upgradeWaits": "NotRequired[Literal[True]]",
     "featuresOn": "NotRequired[list[str]]",
-    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers', 'public_pickup', 'unseen_closes']]]",
+    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers', 'public_pickup', 'interest_notices', 'unseen_closes']]]",
 })
 
 _SearchLotsResponse_summary_sections = TypedDict("_SearchLotsResponse_summary_sections", {
@@ -4121,6 +4130,7 @@ BuyerExportBody = TypedDict("BuyerExportBody", {
     "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
     "language": "NotRequired[str]",
     "mailOptOut": "NotRequired[bool]",
+    "interestNotices": "NotRequired[Literal[True]]",
     "texts": "NotRequired[Literal['on', 'off', 'stopped', 'failing']]",
     "textNumber": "NotRequired[str]",
     "closedWays": "NotRequired[list[Literal['email', 'phone']]]",
@@ -4875,6 +4885,7 @@ _RegisterBuyerRequest_sale = TypedDict("_RegisterBuyerRequest_sale", {
 RegisterBuyerRequest = TypedDict("RegisterBuyerRequest", {
     "name": "str",
     "interests": "NotRequired[list[str]]",
+    "interestNotices": "NotRequired[bool]",
     "endpoint": "NotRequired[str]",
     "email": "NotRequired[str | None]",
     "phone": "NotRequired[str | None]",
@@ -4894,6 +4905,7 @@ BuyerRegistered = TypedDict("BuyerRegistered", {
     "postalAddress": "NotRequired[str]",
     "language": "NotRequired[Literal['en', 'es']]",
     "mailOptOut": "NotRequired[Literal[True]]",
+    "interestNotices": "NotRequired[Literal[True]]",
     "texts": "NotRequired[Literal['on', 'off', 'stopped', 'failing']]",
     "textNumber": "NotRequired[str]",
     "closedWays": "NotRequired[list[Literal['email', 'phone']]]",

@@ -19,7 +19,7 @@ export async function readPerson(cluster: Cluster, buyerId: SubjectId): Promise<
 
 export function describeContact(person: PersonView | undefined): Partial<BuyerProfileBody> {
   if (person === undefined) return {}
-  const { email, emailStatus, language, mailOptOut, phone, postalAddress } = person
+  const { email, emailStatus, interestNotices, language, mailOptOut, phone, postalAddress } = person
   return {
     ...(email !== undefined && { email }),
     ...(emailStatus !== undefined && { emailStatus }),
@@ -27,6 +27,7 @@ export function describeContact(person: PersonView | undefined): Partial<BuyerPr
     ...(postalAddress !== undefined && { postalAddress }),
     ...(language !== undefined && { language }),
     ...(mailOptOut && { mailOptOut }),
+    ...(interestNotices && { interestNotices }),
     ...describeTexts(person),
   }
 }

@@ -127,12 +127,13 @@ async function describePerson(sources: DebtSources, person: PersonView): Promise
     const debts = await findDebts(sources, await resolvePerson(sources.cluster, person.id))
     return hasUnpaid(debts) ? { ...pickDetails(person), erasureWaitsFor: debts.unpaid } : {}
   }
-  const { addedBy, emailStatus, language, mailOptOut } = person
+  const { addedBy, emailStatus, interestNotices, language, mailOptOut } = person
   return {
     ...pickDetails(person),
     ...(emailStatus !== undefined && { emailStatus }),
     ...(language !== undefined && { language }),
     mailOptOut,
+    ...(interestNotices && { interestNotices }),
     ...describeTexts(person),
     ...(addedBy !== undefined && { addedBy }),
     ...(person.seats !== undefined && { seats: person.seats }),

@@ -6,7 +6,12 @@ import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { BuyerProfileBody } from '../../../../protocol/http/page-answers.ts'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
-import { isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'
+import {
+  featureOffAnswer,
+  isFeatureOn,
+  isPeopleOn,
+  peopleOffAnswer,
+} from '../../../engine/access/features.ts'
 import { firstGroup, revokedAnswer } from '../../../engine/access/revoked.ts'
 import { isEndedSession } from '../../../engine/auth/auth.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
@@ -20,6 +25,7 @@ import type { Texts } from '../../texts/texts.ts'
 import { findRelation, refuseEditBySeller, refuseProfile, refuseStaffFields } from '../policy.ts'
 import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
 import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
+import { readMatches, setInterestNotices } from './interests.ts'
 
 interface ProfileContext {
   readonly cluster: Cluster
@@ -30,10 +36,11 @@ interface ProfileContext {
 }
 
 type Changes = HttpBodyOf<'changeBuyer'>
+type Details = Omit<Changes, 'interestNotices' | 'texts' | 'vouch'>
 
 export function profileHandlers(context: ProfileContext) {
   return {
-    showBuyer,
+    showBuyer: (call) => showBuyer(call, call.query.matches === 'true'),
     changeBuyer: (call, changes) => changeBuyer(context, call, changes),
   } satisfies Partial<Handlers>
 }
@@ -43,15 +50,23 @@ const idOf = (call: Call): SubjectId => call.params['id'] as SubjectId
 export const noSuchBuyer = (): HttpAnswer =>
   problemAnswer('not_found', { detail: 'there is no such buyer: register it first' })
 
-async function showBuyer(call: Call): Promise<HttpAnswer> {
+async function showBuyer(call: Call, withMatches = false): Promise<HttpAnswer> {
   const buyerId = idOf(call)
   const buyer = isId(buyerId) ? await call.cluster.read(reads.buyer, { buyerId }) : undefined
   if (buyer === undefined) return noSuchBuyer()
   const { endpoint, id, interests, name } = buyer
-  const own =
-    findRelation(call) === 'seller' ? {} : { interests, ...(endpoint !== undefined && { endpoint }) }
+  const seesOwn = findRelation(call) !== 'seller'
+  const own = seesOwn && { interests, ...(endpoint !== undefined && { endpoint }) }
+  const matches = seesOwn && withMatches && (await readMatches(call.cluster, id))
   const contact = describeContact(await readPerson(call.cluster, buyerId))
-  return jsonAnswer(200, { id, name, interests: [], ...own, ...contact } satisfies BuyerProfileBody)
+  return jsonAnswer(200, {
+    id,
+    name,
+    interests: [],
+    ...own,
+    ...contact,
+    ...matches,
+  } satisfies BuyerProfileBody)
 }
 
 async function changeBuyer(
@@ -60,6 +75,8 @@ async function changeBuyer(
   changes: Changes,
 ): Promise<HttpAnswer> {
   if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
+  if (changes.interestNotices !== undefined && !(await isFeatureOn(call.cluster, 'interest_notices')))
+    return featureOffAnswer('interest_notices')
   // A change to a consignor comes here too, without the rules of this operation.
   const hidden = await refuseProfile(call)
   if (hidden !== undefined) return hidden
@@ -69,7 +86,7 @@ async function changeBuyer(
   const person = isId(buyerId) ? await call.cluster.read(reads.person, { buyerId }) : undefined
   if (person === undefined) return noSuchBuyer()
   if (access === 'self' && isEndedSession(identity, person)) return revokedAnswer()
-  const { texts: wanted, vouch = false, ...given } = changes
+  const { interestNotices, texts: wanted, vouch = false, ...given } = changes
   const fields = dropUnchanged(given, person)
   const isEditBySeller = access === 'seller' && Object.keys(fields).length > 0
   const consent = await planConsent(texts, call, person, { texts: wanted, phone: fields.phone })
@@ -90,6 +107,7 @@ async function changeBuyer(
     ...guardByToken(identity, person),
   })
   if (!reply.ok) return rejectionAnswer(reply)
+  if (interestNotices !== undefined) await setInterestNotices(cluster, buyerId, interestNotices)
   const changed = await readPerson(call.cluster, buyerId)
   if (changed?.tokensValidAfterMs !== person.tokensValidAfterMs) await revoked()
   emailSignIn.tellOldAddress(call, person, changed)
@@ -98,10 +116,7 @@ async function changeBuyer(
 }
 
 /** A form sends every field, and only the ones that differ need permission. */
-function dropUnchanged(
-  given: Omit<Changes, 'texts' | 'vouch'>,
-  person: PersonView,
-): Omit<Changes, 'texts' | 'vouch'> {
+function dropUnchanged(given: Details, person: PersonView): Details {
   return Object.fromEntries(
     Object.entries(given).filter(([field, value]) => value !== (person[field as keyof PersonView] ?? '')),
   )

@@ -37,6 +37,7 @@ import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
 import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
 import { erasePerson, noteErased } from './erasure.ts'
 import { requestFirstPaddle } from './first-paddle.ts'
+import { setInterestNotices } from './interests.ts'
 
 interface BuyerContext extends DebtSources, Pick<Engine, 'findRoute'> {
   readonly admission: Admission
@@ -90,11 +91,13 @@ async function registerBuyer(
   const subject = subjectOf(identity) ?? strangerOf(requestId, admission.originOf(call.request))
   const isOwn = hasRole(identity, 'bidder') && !isOperator
   const interests = body.interests.toSorted()
-  const { name, endpoint, interests: _interests, sale, ...given } = body
+  const { name, endpoint, interests: _interests, interestNotices, sale, ...given } = body
   const account = { name, interests: body.interests, ...(endpoint !== undefined && { endpoint }) }
   // Until the feature is on, contact details are ignored, as release 0.3.0 ignored them.
   const contact: typeof given = (await isPeopleOn(cluster)) ? given : {}
   const ignored = Object.keys(given).filter((field) => !(field in contact))
+  if (interestNotices !== undefined && !(await isFeatureOn(cluster, 'interest_notices')))
+    ignored.push('interestNotices')
   const known = isOwn ? await readPerson(cluster, subject) : undefined
   const incomplete = isOperator ? undefined : await refuseMissingContact(cluster, contact, known)
   if (incomplete !== undefined) return incomplete
@@ -141,6 +144,8 @@ async function registerBuyer(
   if ((endedMs > 0 && !isOwn) || buyer?.id !== buyerId) return keyRefused(keyUsed)
   if (identity !== undefined && isEndedSession(identity, person)) return revokedAnswer()
   if (isOwn) await noteErased(cluster, buyerId, false)
+  const setsNotices = interestNotices !== undefined && !ignored.includes('interestNotices')
+  if (setsNotices) await setInterestNotices(cluster, buyerId, interestNotices)
   // Two milliseconds, because a token's time may be read back one lower.
   const issuedAtMs = Math.max(startedMs, endedMs + 2)
   const ttlSeconds = ttlOf(context, identity, isOwn)
@@ -151,7 +156,7 @@ async function registerBuyer(
   const answer: BuyerRegisteredBody = {
     id: buyerId,
     ...account,
-    ...describeContact(person),
+    ...describeContact(setsNotices ? await readPerson(cluster, buyerId) : person),
     token,
     ...(paddle !== undefined && { paddle }),
     ...(endpoint !== undefined && webhookSecretOf && { webhookSecret: webhookSecretOf(buyerId) }),
