@@ -18,6 +18,7 @@ import { BidsAndBills } from './bids-page.tsx'
 import { ContactPanel, DataPanel, NotificationsPanel, UnconfirmedEmail } from './buyer-settings.tsx'
 import { awaitCode } from './code-prompt.tsx'
 import { endDeviceCode } from './device-code.ts'
+import { MatchesPanel } from './matches.tsx'
 import { stopPush } from './push.ts'
 import { WaysIn } from './ways-in.tsx'
 import './account.css'
@@ -70,6 +71,7 @@ function SignedIn({ identity }: { readonly identity: Identity }): JSX.Element {
       {sidesOf(identity).map((side) => (
         <OrdersPanel key={side} side={side} />
       ))}
+      {known?.buyer && known.buyer.interests.length > 0 && <MatchesPanel buyerId={known.buyer.id} />}
       {isBuyer(identity) && (
         <Loaded from={account}>
           {({ buyer, methods }) => (

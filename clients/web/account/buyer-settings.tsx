@@ -8,6 +8,7 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { buyerDataOf } from '../../core/http/audit.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
+import { isFeatureOn } from '../base/features.ts'
 import type { Identity } from '../base/identity.ts'
 import { language, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -118,7 +119,7 @@ export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Eleme
   async function saveInterests(): Promise<string> {
     await app.http.registerBuyer({
       name,
-      interests: readInterests(interests.value),
+      ...readInterests(interests.value, methods),
       ...(endpoint && { endpoint }),
     })
     return t`Saved.`
@@ -145,11 +146,32 @@ export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Eleme
       <Form submit={t`Save`} onSubmit={saveInterests}>
         <TextField label={t`Interests`} name="interests" value={interests} optional hint={interestsHint} />
       </Form>
+      {buyer.interests.length > 0 && isFeatureOn('interest_notices', methods) && (
+        <MatchAlerts buyer={buyer} />
+      )}
       <details class="details">
         <summary>{t`Webhooks`}</summary>
         <Webhooks buyerId={id} first={endpoint} />
       </details>
     </section>
+  )
+}
+
+function MatchAlerts({ buyer }: Pick<SettingsProps, 'buyer'>): JSX.Element {
+  const app = useApp()
+  async function stop(): Promise<void> {
+    await app.http.changeBuyer(buyer.id, { interestNotices: false })
+  }
+
+  return (
+    <div class="actions">
+      {buyer.interestNotices && <ActionButton label={t`Stop alerts of matching auctions`} onPress={stop} />}
+      <p class="hint">
+        {buyer.interestNotices
+          ? t`One alert for each sale, and at most one a day for single items.`
+          : t`Matches appear only on this page. Save your interests to get alerts too.`}
+      </p>
+    </div>
   )
 }
 

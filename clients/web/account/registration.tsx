@@ -19,13 +19,18 @@ import { ContactFields, readContactForm, useContactForm } from './contact-fields
 
 export const interestsHint = t`Separate tags with commas. We will notify you of matching auctions.`
 
-/** Throws `FieldError` for the field named `interests`. */
-export function readInterests(text: string): string[] {
+/** Saving interests asks for notices of their matches. Throws `FieldError` for the field named `interests`. */
+export function readInterests(
+  text: string,
+  methods: SignInMethodsBody,
+): { readonly interests: string[]; readonly interestNotices?: true } {
   const tags = tagsOf(text)
   if (tags.length > interestsMax) throw new FieldError('interests', t`Use up to ${interestsMax} tags.`)
   if (tags.some((tag) => tag.length > tagLengthMax))
     throw new FieldError('interests', t`Each tag can have up to ${tagLengthMax} characters.`)
-  return [...tags]
+
+  const asksForNotices = tags.length > 0 && isFeatureOn('interest_notices', methods)
+  return { interests: [...tags], ...(asksForNotices && { interestNotices: true }) }
 }
 
 function readEndpoint(text: string): { readonly endpoint?: string } {
@@ -66,7 +71,7 @@ export function Registration({ methods, sale, next }: RegistrationProps): JSX.El
     const isEmailLeftOut = details.email !== undefined && !isFeatureOn('people', methods)
     const body = {
       ...(isEmailLeftOut ? { name: details.name } : details),
-      interests: readInterests(interests.value),
+      ...readInterests(interests.value, methods),
       ...readEndpoint(endpoint.value),
       language,
       ...(sale && { sale: describeEntry(sale) }),

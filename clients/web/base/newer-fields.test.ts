@@ -43,6 +43,11 @@ const harmless = {
     'PATCH /sales/{id} extendsAlone',
     'POST /sales extendsAlone',
   ],
+  'pages send it only with the feature `interest_notices`': [
+    'PATCH /buyers/{id} interestNotices',
+    'POST /buyers interestNotices',
+  ],
+  'without `matches` in the response, the page shows no such panel': ['GET /buyers/{id} ?matches'],
   'pages offer it only with the feature `unseen_closes`': ['PATCH /sales/{id} clearMissingBids'],
   'pages offer these only with the feature `public_pickup`': [
     'PATCH /sales/{id} showsCollection',
