@@ -294,7 +294,7 @@ async function startOverQueue(
   const { awaitQueue, sinkOver, consume } = await import('./over-queue.ts')
   const queue = await awaitQueue(config, parts)
   const counters = notifierCounters(parts.metrics)
-  const sink = sinkOver(queue, counters, parts)
+  const sink = sinkOver(queue, counters, { ...parts, isReadByNotifier: config.notifierReadsQueue })
 
   let consumer: ReturnType<typeof consume> | undefined
   const { drill = noDrill } = parts

@@ -408,6 +408,7 @@ describe('notifiers over a queue', () => {
   it('NOTE31 a notifier that does not read the queue leaves each message to another program', async () => {
     const outside = await queueOutside()
     const house = await starting({ ...outside.settings, notifierReadsQueue: false })
+    expect(house.sink.isReadByNotifier).toBe(false)
     const receiver = await receiving()
     await house.sink.publish([bidNotification(1, 'ana', receiver.endpoint('ana'))])
     const { Messages } = await outside.client.send(
@@ -428,6 +429,7 @@ describe('notifiers over a queue', () => {
       response.writeHead(got.path === '/gone' ? 410 : 204).end()
     })
     const house = await starting(outside.settings)
+    expect(house.sink.isReadByNotifier).toBe(true)
     await house.sink.publish([
       bidNotification(1, 'gone', receiver.endpoint('gone')),
       bidNotification(2, 'ana', receiver.endpoint('ana')),

@@ -139,7 +139,11 @@ async function reopenQueue(
   }
 }
 
-export function sinkOver(queue: AwaitedQueue, counters: Counters, parts: Parts): QueueSink {
+export function sinkOver(
+  queue: AwaitedQueue,
+  counters: Counters,
+  parts: Parts & { readonly isReadByNotifier?: boolean },
+): QueueSink {
   return new QueueSink({
     ...parts,
     queue: { send: async (batch) => await queue.current().send(batch) },

@@ -29,6 +29,7 @@ export interface QueueSinkParts {
   readonly random: () => number
   readonly onSent: (messages: number) => void
   readonly onRefused: (messages: number) => void
+  readonly isReadByNotifier?: boolean
 }
 
 /** A message that is not in the queue yet. */
@@ -40,6 +41,7 @@ interface Unsent extends Waiting {
 export class QueueSink implements NotificationSink {
   readonly waitsForReceivers = false
   readonly webhooksOnly = false
+  readonly isReadByNotifier: boolean
   readonly #parts: QueueSinkParts
   /** In the order of `publish`. */
   #unsent: Unsent[] = []
@@ -51,6 +53,7 @@ export class QueueSink implements NotificationSink {
 
   constructor(parts: QueueSinkParts) {
     this.#parts = parts
+    this.isReadByNotifier = parts.isReadByNotifier ?? false
     this.#batchDelay = new BatchDelay(parts.clock, () => this.#sendWhatFits())
   }
 

@@ -19,6 +19,8 @@ export interface NotificationSink {
    * read.
    */
   readonly webhooksOnly: boolean
+  /** Whether this process's notifier reads the queue, which leaves nothing to other readers. */
+  readonly isReadByNotifier?: boolean
   /**
    * Publishes messages in order. Rejects with `QueueError` only if the sink is closed, or if `isOwned` returned
    * false when the messages were about to be sent to the queue, or delivered by a member.

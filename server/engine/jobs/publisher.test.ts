@@ -6,7 +6,7 @@ import type { NotificationMessage } from '../../../protocol/auctions/notificatio
 import type { AuctionId, GroupId, RequestId, SaleId, ServerId, SubjectId } from '../../../protocol/ids.ts'
 import { ClusterError, type Command, type Reply, reads } from '../../../state-cluster/index.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
-import { behindPerRecipientMax, Publisher } from './publisher.ts'
+import { behindPerRecipientMax, type NotificationSink, Publisher } from './publisher.ts'
 
 const groupId = 0 as GroupId
 const serverId = 'server-1' as ServerId
@@ -32,7 +32,7 @@ class Bench {
     this.publisher = this.start(windowMax)
   }
 
-  start(windowMax = 100): Publisher {
+  start(windowMax = 100, readers: Partial<NotificationSink> = {}): Publisher {
     const publisher = new Publisher({
       cluster: this.cluster,
       clock: this.clock,
@@ -48,6 +48,7 @@ class Bench {
         },
       },
       sink: {
+        ...readers,
         waitsForReceivers: this.waitsForReceivers,
         publish: async (messages) => {
           this.underWay += 1
@@ -525,6 +526,25 @@ describe('the publisher', () => {
     expect(bench.messages().sort()).toEqual(['MATCHING_AUCTIONS ann', 'NEW_AUCTION ann'])
     expect(bench.dropped).toBe(waiting - 1)
     expect(bench.dropped).toBeGreaterThan(1)
+  })
+
+  test.each([
+    [{}, ['ann', 'bob']],
+    [{ isReadByNotifier: true }, ['ann']],
+    [{ webhooksOnly: true }, ['ann']],
+  ])('MATCH7 with the sink %o, each lot makes a NEW_AUCTION for %o', async (readers, recipients) => {
+    bench = new Bench()
+    bench.publisher = bench.start(100, readers)
+    await bench.register()
+    await bench.buyer('ann', ['maps'], 'https://ann.example/hook')
+    await bench.buyer('bob', ['maps'])
+    bench.publisher.start()
+    await bench.drain()
+
+    for (const lot of ['atlas', 'chart']) await bench.create(lot, ['maps'])
+    await bench.drain()
+
+    expect(bench.messages().sort()).toEqual(recipients.flatMap((id) => Array(2).fill(`NEW_AUCTION ${id}`)))
   })
 
   test('PUBLISH4 a message that the queue does not take is offered again, in order, until it does', async () => {

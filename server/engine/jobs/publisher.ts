@@ -58,6 +58,8 @@ export interface NotificationSink {
   readonly waitsForReceivers?: boolean
   /** Whether messages for recipients without a webhook are useless. Default: false, as for a queue. */
   readonly webhooksOnly?: boolean
+  /** Whether this process's notifier reads the queue, which leaves nothing to other readers. Default: false. */
+  readonly isReadByNotifier?: boolean
   /**
    * Resolves when none of the messages can be lost any more. If it rejects, they are published again. Many
    * calls may be in flight, but never two for one recipient. A sink that retries by itself asks `isOwned`
@@ -219,6 +221,7 @@ function targetsOf(
   ]
 }
 
+const mayHaveOtherReaders = (sink: NotificationSink): boolean => !sink.webhooksOnly && !sink.isReadByNotifier
 const isPush = ({ endpoint = '' }: Target): boolean => subscriptionOf(endpoint) !== undefined
 const isNotificationKind = (kind: string): kind is NotificationKind => kind in notificationKinds
 const isMail = (message: Message): message is MailMessage => isPersonalEndpoint(message.endpoint)
@@ -477,7 +480,7 @@ export class Publisher {
     const { auctionId, kind } = published.entry
     if (isPractice(auctionId)) return
 
-    const needsWebhook = kind === 'NEW_AUCTION' && sink.webhooksOnly === true
+    const needsWebhook = kind === 'NEW_AUCTION' && !mayHaveOtherReaders(sink)
     for (const target of targetsOf(recipient, kind, clock.nowMs()))
       if (target.endpoint !== undefined || !needsWebhook)
         await this.#handTo(target, recipient.id, published, facts)
@@ -660,15 +663,15 @@ export class Publisher {
     return [...found.values()]
   }
 
-  /** A reader of the queue can receive every buyer's notifications. Without a queue, only a webhook can. */
+  /** A reader of the queue can receive every buyer's notifications. Without one, only a webhook can. */
   async *#interested(tags: readonly string[]): AsyncGenerator<Recipient> {
     const { cluster, sink } = this.#context
     let after: SubjectId | undefined
     for (;;) {
       const query = { tags, ...(after !== undefined && { after }), limit: recipientsPageMax }
-      const withWebhooks = sink.webhooksOnly
-        ? await cluster.read(reads.interestedWebhooks, query).catch(ifUnsupported)
-        : undefined
+      const withWebhooks = mayHaveOtherReaders(sink)
+        ? undefined
+        : await cluster.read(reads.interestedWebhooks, query).catch(ifUnsupported)
       const page: readonly BuyerView[] = withWebhooks ?? (await cluster.read(reads.interestedBuyers, query))
       yield* page
       after = page.at(-1)?.id
