@@ -158,6 +158,22 @@ it('keeps room in the daily quota for invoices and codes, also after a restart',
   expect(server.messages).toHaveLength(12)
 })
 
+it('MATCH4 sends notices of matching auctions last, and only within 40% of the daily quota', async () => {
+  const mailer = connect({ mailDailyQuota: 10, query: '?maxConnections=1' })
+  const first = enqueue(mailer, 'interest', 2)
+  await enqueue(mailer, 'notice', 2)
+  await first
+  expect(subjects()).toEqual(['interest', 'notice', 'notice', 'interest'])
+
+  const late = enqueue(mailer, 'interest')
+  await enqueue(mailer, 'notice', 2)
+  expect([server.messages.length, mailer.queue.countWaiting()]).toEqual([6, 1])
+
+  pass(86_700_000)
+  await late
+  expect(subjects().at(-1)).toBe('interest')
+})
+
 it('spaces messages by rateLimit', async () => {
   const mailer = connect({ query: '?rateLimit=30&rateDelta=60000' })
   const sent = enqueue(mailer, 'notice', 2)

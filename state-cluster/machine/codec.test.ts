@@ -25,6 +25,7 @@ import { transferCommands } from './testing/customers.ts'
 import { buildDraftCommand, draftCommandKinds } from './testing/drafts.ts'
 import { givingCommands } from './testing/giving.ts'
 import { guestCommands } from './testing/guests.ts'
+import { playInterests } from './testing/interests.ts'
 import { invoiceCommands } from './testing/invoices.ts'
 import { letterCommands } from './testing/letters.ts'
 import { recordLinks } from './testing/links.ts'
@@ -115,6 +116,7 @@ function entries(count = 1_500, seed = 1) {
       },
       ...taxCommands,
       ...linkCommands,
+      ...playInterests().flatMap((entry) => decodeEntry(entry).commands),
       ...[...recordOwnRecords(), ...recordPaddleSwap()].flatMap((entry) => decodeEntry(entry).commands),
       ...recordResale()
         .flatMap((entry) => decodeEntry(entry).commands)

@@ -328,9 +328,9 @@ test.runIf(here)(
 )
 
 test.runIf(here)(
-  'OFFICE4 a buyer adds a webhook and an interest; an operator retries what failed',
+  'OFFICE4 a buyer adds a webhook and an interest, sees a match and stops alerts; an operator retries what failed',
   async () => {
-    const { token } = await http.registerBuyer({ name: 'Wim' })
+    const { id, token } = await http.registerBuyer({ name: 'Wim' })
     const page = await open('#/account', token)
     await page.getByText('Webhooks').click()
     await page.getByLabel('Address', { exact: true }).fill(`${receiver}/hook`)
@@ -340,13 +340,18 @@ test.runIf(here)(
     await buttonOf(page, 'Save').click()
     await sees(page, 'Saved.')
     receiverStatus = 410
-    await http.createAuction({ ...sampleLot(1), tags: ['maps'] })
+    await http.createAuction({ ...sampleLot(1), title: 'A sea chart', tags: ['maps'] })
     await until('it is given up', async () => (await http.deadLetters()).letters.length === 1)
     receiverStatus = 201
     const office = await open('#/house', house.operatorToken())
     await buttonOf(office, /^Try again/).click()
     await sees(office, 'No failed notifications.')
     expect(String(posts.at(-1)?.body)).toContain('NEW_AUCTION')
+
+    await page.getByRole('region', { name: 'New for your interests' }).getByText('A sea chart').waitFor()
+    await buttonOf(page, 'Stop alerts of matching auctions').click()
+    await sees(page, 'Matches appear only on this page')
+    expect(await http.buyer(id)).not.toHaveProperty('interestNotices')
   },
 )
 

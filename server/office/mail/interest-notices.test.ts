@@ -1,0 +1,195 @@
+/** Notices of matching auctions from end to end: a server, three Raft groups, the notifier and an SMTP server. */
+import { createECDH, randomBytes } from 'node:crypto'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { buyersIn } from '../../../cmd/wiring/buyer-source.ts'
+import { systemClock as clock } from '../../../lib/runtime/clock.ts'
+import { loadConfig } from '../../../lib/runtime/config.ts'
+import { silentLogger } from '../../../lib/runtime/logger.ts'
+import { createMetrics } from '../../../lib/runtime/metrics.ts'
+import { pushAddressOf } from '../../../protocol/auctions/web-push.ts'
+import type { ServerId } from '../../../protocol/ids.ts'
+import { notifierConfig, startNotifier } from '../../../services/notifier/index.ts'
+import { type Cluster, openSingleNode, reads } from '../../../state-cluster/index.ts'
+import { startMailServer } from '../../../tests/support/mail-server.ts'
+import { removeFolder, temporaryFolder, until } from '../../../tests/support/processes.ts'
+import type { Json } from '../../../tests/support/stripe/account.ts'
+import type { NotificationSink } from '../../index.ts'
+import { TestHouse } from '../../testing/test-server.ts'
+
+const publicUrl = 'https://auction.example'
+const folder = temporaryFolder()
+const smtp = await startMailServer()
+/** Every message that is not an e-mail. None of them is delivered. */
+const notifications: Json[] = []
+let house: TestHouse<Cluster>
+let stop: () => Promise<void>
+let guests = 0
+
+beforeAll(async () => {
+  const onFatal = (error: unknown) => expect.fail(String(error))
+  const cluster = await openSingleNode({ dataDir: join(folder, 'node'), clock, groupCount: 3, onFatal })
+  const mail = { smtpUrl: smtp.loginUrl, mailFrom: 'bids@auction.example' }
+  const notifier = await startNotifier({
+    config: loadConfig({ config: notifierConfig }, { env: {}, overrides: mail }).config,
+    dataFolder: join(folder, 'notifier'),
+    clock,
+    buyers: () => buyersIn(cluster),
+    logger: silentLogger,
+    metrics: createMetrics({ withProcess: false }),
+    random: Math.random,
+  })
+
+  const sink: NotificationSink = {
+    waitsForReceivers: true,
+    webhooksOnly: true,
+    async publish(messages, isOwned) {
+      for (const message of messages)
+        if (message.endpoint === 'mailto:') await notifier.sink.publish([message], isOwned)
+        else notifications.push(message.event.data)
+    },
+  }
+  const settings = { ...mail, publicUrl, requestsBurst: 10_000 }
+  house = await TestHouse.openOn(cluster, { settings, sink, mailer: notifier.mailer })
+
+  stop = async () => {
+    await house.close()
+    await notifier.stop()
+    await cluster.close()
+  }
+})
+afterAll(async () => {
+  await stop()
+  await smtp.close()
+  removeFolder(folder)
+})
+
+async function send(request: string, body?: object, token = house.operatorToken): Promise<Json> {
+  const [method = '', path = ''] = request.split(' ')
+  const answer = await house.ask(path, { method, token, body })
+  expect(answer.status, answer.text).toBeLessThan(300)
+  return answer.body
+}
+
+async function addGuest(tag: string, fields: object = {}) {
+  const email = `guest${++guests}@example.org`
+  const body = { name: 'Ada', email, interests: [tag], interestNotices: true, ...fields }
+  const { id, token } = await send('POST /buyers', body)
+  return {
+    id,
+    token,
+    email,
+    listSubjects: () => smtp.messages.filter(({ to }) => to === email).map(({ subject }) => subject),
+    listNotifications: () => notifications.filter(({ recipient }) => recipient === id),
+    listMatches: async () => (await send(`GET /buyers/${id}?matches=true`, undefined, token))['matches'],
+  }
+}
+
+async function createDraft(title: string, tags: readonly string[]): Promise<string> {
+  const { id } = await send('POST /sales', { title, draft: true, closesAt: Date.now() + 3_600_000 })
+  const lots = tags.map((tag, index) => ({
+    lot: String(index + 1),
+    title: `<b>${tag}</b> ${index + 1}`,
+    tags: [tag],
+    openingBid: 100,
+  }))
+  await send(`POST /sales/${id}/lots/batch`, { lots })
+  return id
+}
+
+/** Waits until no notice is in an outbox, or has yet to be queued. */
+function untilDrained(): Promise<unknown> {
+  const { cluster } = house
+  async function isOutboxEmpty(): Promise<boolean> {
+    const query = { serverId: 'server-1' as ServerId, after: 0, limit: 1 }
+    const pages = cluster.groups.map((groupId) => cluster.read(reads.outbox, { ...query, groupId }))
+    return (await Promise.all(pages)).flat().length === 0
+  }
+  const isNoneDue = async (): Promise<boolean> =>
+    (await cluster.read(reads.dueMatches, { nowMs: Date.now() + 60_000 })) === 'none'
+
+  return until(
+    'every notice is sent',
+    async () => (await isOutboxEmpty()) && (await isNoneDue()) && (await isOutboxEmpty()),
+  )
+}
+
+test('MATCH1, MATCH2, MATCH5 a published sale sends one message to each person who may get it', async () => {
+  const ada = await addGuest('clocks')
+  const keys = {
+    p256dh: createECDH('prime256v1').generateKeys('base64url'),
+    auth: randomBytes(16).toString('base64url'),
+  }
+  const url = pushAddressOf({ endpoint: 'https://push.example/1', keys })
+  await send(`POST /buyers/${ada.id}/endpoints/phone`, { url, kinds: ['OUTBID', 'WON_AUCTION'] }, ada.token)
+
+  const ana = await addGuest('clocks', { language: 'es' })
+  const duplicate = await addGuest('clocks')
+  await send(`POST /buyers/${ana.id}/merge`, { duplicateId: duplicate.id })
+
+  const neverAsked = await addGuest('clocks', { interestNotices: undefined })
+  const optedOut = await addGuest('clocks')
+  await send(`PATCH /buyers/${optedOut.id}`, { mailOptOut: true }, optedOut.token)
+  const unverified = { name: 'Eve', email: 'eve@example.org', interests: ['clocks'], interestNotices: true }
+  expect((await house.ask('/buyers', { body: unverified })).body).toMatchObject({ emailStatus: 'unverified' })
+
+  const sale = await createDraft('Spring', ['maps', ...Array(12).fill('clocks')])
+  await send(`POST /sales/${sale}/publish`, {})
+  await untilDrained()
+
+  const mails = smtp.messages.filter(({ subject }) => subject.includes('Spring'))
+  expect(mails.map(({ subject, to }) => `${to} ${subject}`).sort()).toEqual([
+    `${ada.email} 12 lots match your interests in Spring`,
+    `${ana.email} 12 lotes coinciden con tus intereses en Spring`,
+  ])
+  const { html, text } = await smtp.next(ada.email)
+  expect(text.match(/<b>clocks<\/b> \d+/g)).toHaveLength(12)
+  expect(text).not.toContain('maps')
+  expect(html).not.toContain('<b>clocks')
+
+  expect(ada.listNotifications()).toMatchObject([
+    { push: { heading: 'New lots match your interests', path: `/#/sale/${sale}` } },
+  ])
+  expect(await neverAsked.listMatches()).toHaveLength(12)
+})
+
+test('MATCH1 the link in a notice stops further notices, and no other mail', async () => {
+  const ada = await addGuest('globes')
+  const item = await house.createAuction({ title: 'A globe', tags: ['globes'], durationMs: 3_600_000 })
+  const { text } = await smtp.next(ada.email, /^New for you: A globe$/)
+  const link = /\/mail\/unsubscribe\/\S+/.exec(text)?.[0] ?? ''
+
+  expect((await house.ask(link)).text).toContain('All other e-mail will still arrive')
+  expect(await send(`GET /buyers/${ada.id}`)).toMatchObject({ interestNotices: true })
+  await house.ask(link, { method: 'POST' })
+
+  // A program that renews the registration does not undo the stop.
+  await send('POST /buyers', { name: 'Ada', interests: ['globes'] }, ada.token)
+  await send(`POST /sales/${await createDraft('Summer', ['globes'])}/publish`, {})
+  await send('POST /bids', { auctionId: item, amount: 100 }, ada.token)
+  await send('POST /bids', { auctionId: item, amount: 900 }, await house.tokenFor('ben', 'bidder'))
+  await untilDrained()
+
+  expect(ada.listSubjects()).toEqual(['New for you: A globe', expect.stringContaining('outbid')])
+})
+
+test('MATCH6 a draft and a practice sale send nothing, and are on no page', async () => {
+  const ada = await addGuest('vases')
+  const draft = await createDraft('Autumn', ['vases'])
+  const practice = await send(`POST /sales/${draft}/copy`, { title: 'Rehearsal', practice: true, lots: 'all' })
+  await send(`POST /sales/${practice['id']}/publish`, {})
+  expect(await send(`GET /auctions/${practice['id']}:1`)).toMatchObject({ tags: ['vases'] })
+  await untilDrained()
+
+  expect([ada.listSubjects(), ada.listNotifications(), await ada.listMatches()]).toEqual([[], [], []])
+})
+
+test('MATCH2, MATCH7 100 lots make 30 e-mails for 30 people without webhooks, and nothing else', async () => {
+  const people = await Promise.all(Array.from({ length: 30 }, () => addGuest('coins')))
+  await send(`POST /sales/${await createDraft('Winter', Array(100).fill('coins'))}/publish`, {})
+  await untilDrained()
+
+  const subject = 'More than 20 lots match your interests in Winter'
+  expect(people.map((one) => one.listSubjects())).toEqual(Array(30).fill([subject]))
+  expect(people.flatMap((one) => one.listNotifications())).toEqual([])
+})
