@@ -431,7 +431,7 @@ export class Publisher {
   async #announce(published: Published<NotificationKind>, auction: WireView): Promise<void> {
     const { id, tags } = auction
     const { atMs, position } = published.entry
-    if (tags.length === 0) return
+    if (tags.length === 0 || isPractice(id)) return
 
     for await (const buyer of this.#interested(tags)) await this.#hand(published, buyer, { auction })
     this.#newAuctions?.add({ id, tags, position, atMs }, published.publication)

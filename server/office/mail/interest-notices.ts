@@ -14,7 +14,6 @@ import { tagsPerAuctionMax } from '../../../protocol/limits.ts'
 import { buildMailMessage, type MailMessage } from '../../../protocol/office/mail.ts'
 import { mayReceiveMail } from '../../../protocol/office/mail-kinds.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type Cluster, ClusterError, type OutboxEntry, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
@@ -42,7 +41,7 @@ export async function noteNewAuctions(
 ): Promise<void> {
   if (!(await isFeatureOn(cluster, 'interest_notices'))) return
   const restored = await cluster.read(reads.restoredOutboxPosition, { groupId })
-  const fresh = auctions.filter(({ id, position }) => position > restored && !isPractice(id))
+  const fresh = auctions.filter(({ position }) => position > restored)
 
   for (const lots of Object.values(groupBy(fresh, ({ id }) => `sale ${lotOfId(id)?.saleId ?? ''}`)))
     await noteMatches(cluster, lots)
