@@ -21,7 +21,6 @@ import type { Notifications } from '../../engine/jobs/notification-routes.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readPeople } from '../directory/contacts.ts'
 import { maySeePerson } from '../directory/person-access.ts'
-import { setInterestNotices } from '../people/buyers/interests.ts'
 import { planConsent, saveConsent } from '../texts/consent.ts'
 import type { Texts } from '../texts/texts.ts'
 import type { MailLinks } from './mail-links.ts'
@@ -278,7 +277,8 @@ async function unsubscribe({ cluster, mailLinks }: MailContext, call: Call, isCo
   }
 
   // The only possible refusal is for a buyer who was removed meanwhile, and who gets no mail either.
-  if (isSubscribed && stops === 'interests') await setInterestNotices(cluster, buyerId, false)
+  if (isSubscribed && stops === 'interests')
+    await propose(cluster, firstGroup(cluster), { type: 'set_interest_notices', buyerId, isOn: false })
   else if (isSubscribed)
     await propose(cluster, firstGroup(cluster), { type: 'change_buyer', buyerId, mailOptOut: true })
   return showPlainPage(language, text.unsubscribed, text.undo, '')
