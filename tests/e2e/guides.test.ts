@@ -81,7 +81,7 @@ async function runScript(script: string) {
   })
   const { code } = await exit
   // Errors that leave the exit code at 0: those of a server in the background, or inside `export NAME=$(…)`.
-  const errors = stderr().match(/^martillo: (?!loading).*/gm) ?? []
+  const errors = stderr().match(/^martillo: (?!loading|starting \d+ processes).*/gm) ?? []
   return { code, errors, transcript: transcript() }
 }
 
