@@ -25,6 +25,7 @@ import { transferCommands } from './testing/customers.ts'
 import { buildDraftCommand, draftCommandKinds } from './testing/drafts.ts'
 import { givingCommands } from './testing/giving.ts'
 import { guestCommands } from './testing/guests.ts'
+import { playInterests } from './testing/interests.ts'
 import { invoiceCommands } from './testing/invoices.ts'
 import { letterCommands } from './testing/letters.ts'
 import { recordLinks } from './testing/links.ts'
@@ -115,6 +116,7 @@ function entries(count = 1_500, seed = 1) {
       },
       ...taxCommands,
       ...linkCommands,
+      ...playInterests().flatMap((entry) => decodeEntry(entry).commands),
       ...[...recordOwnRecords(), ...recordPaddleSwap()].flatMap((entry) => decodeEntry(entry).commands),
       ...recordResale()
         .flatMap((entry) => decodeEntry(entry).commands)
@@ -444,6 +446,10 @@ describe('entries', () => {
       note_text: 807,
       note_texted: 808,
       note_reply: 809,
+      set_interest_notices: 864,
+      note_matches: 865,
+      queue_matches: 866,
+      note_items_mailed: 867,
       record_shipment: 832,
       release_purchase: 833,
       undo_simulation: 834,

@@ -66,6 +66,19 @@ const words = {
   },
 }
 
+const interestWords = {
+  en: {
+    question:
+      'Stop messages about new auctions that match your interests? All other e-mail will still arrive.',
+    undo: 'You get no more messages about your interests. To get them again, save your interests on your account page.',
+  },
+  es: {
+    question:
+      '¿Quieres dejar de recibir mensajes sobre subastas nuevas que coincidan con tus intereses? Seguirás recibiendo el resto del correo.',
+    undo: 'Ya no recibirás mensajes sobre tus intereses. Para volver a recibirlos, guarda tus intereses en la página de tu cuenta.',
+  },
+}
+
 const firstGroup = (cluster: Cluster): GroupId => cluster.groups[0] as GroupId
 const refuse = (detail: string): HttpAnswer => problemAnswer('terms_invalid', { detail })
 
@@ -248,20 +261,25 @@ async function listFailures(
 /** Mail scanners open links, so a GET only shows the button. */
 async function unsubscribe({ cluster, mailLinks }: MailContext, call: Call, isConfirmed: boolean) {
   const buyerId = call.params['id'] as SubjectId
-  if (!isId(buyerId) || !mailLinks.isUnsubscribeKey(buyerId, call.params['key'] ?? ''))
+  const stops = isId(buyerId) ? mailLinks.readUnsubscribeKey(buyerId, call.params['key'] ?? '') : undefined
+  if (stops === undefined)
     return problemAnswer('not_found', {
       detail: 'This link is not valid. Turn e-mail off on your account page.',
     })
+
   const person = await call.cluster.read(reads.person, { buyerId })
   const language = person?.language ?? 'en'
-  const text = words[language]
-  const isSubscribed = person !== undefined && !person.mailOptOut
+  const text = { ...words[language], ...(stops === 'interests' && interestWords[language]) }
+  const isSubscribed = stops === 'interests' ? person?.interestNotices : person?.mailOptOut === false
   if (isSubscribed && !isConfirmed) {
     const form = `<form method="post"><button name="List-Unsubscribe" value="One-Click">${text.unsubscribe}</button></form>`
     return showPlainPage(language, text.unsubscribe, text.question, form)
   }
+
   // The only possible refusal is for a buyer who was removed meanwhile, and who gets no mail either.
-  if (isSubscribed)
+  if (isSubscribed && stops === 'interests')
+    await propose(cluster, firstGroup(cluster), { type: 'set_interest_notices', buyerId, isOn: false })
+  else if (isSubscribed)
     await propose(cluster, firstGroup(cluster), { type: 'change_buyer', buyerId, mailOptOut: true })
   return showPlainPage(language, text.unsubscribed, text.undo, '')
 }
