@@ -17,6 +17,8 @@ export function Dialog({ title, onClose, mayClose, children }: DialogProps): JSX
   useLayoutEffect(() => {
     const opener = document.activeElement
     dialog.current?.showModal()
+    // The browser scrolls to the first control, which in a long dialog is far below the title.
+    if (dialog.current) dialog.current.scrollTop = 0
     return () => {
       // The browser returns the focus when a dialog is closed, but not when it is removed.
       if (opener instanceof HTMLElement) queueMicrotask(() => opener.focus())

@@ -68,9 +68,10 @@ export function Schedule({ catalogue: { sale, lots }, zone }: ScheduleProps): JS
 function SaleTexts({ sale }: Pick<Catalogue, 'sale'>): JSX.Element | null {
   const giving = useLive((http) => getGiving(http, sale.id), [sale.id]).data
   const offerings = giving ? [...giving.appeals, ...giving.items] : []
-  // A long dialog opens at its button, so the texts that most often change come last.
-  const names = ['conditions', 'videoUrl', 'description', 'place', 'collection'] as const
+  // A long dialog opens at its title, so the texts that most often change come first.
+  const names = ['collection', 'place', 'description', 'videoUrl', 'conditions'] as const
   const texts = [
+    ...names.map((name) => [saleLabels[name], sale[name]]),
     [t`Sections`, sale.sections?.map(({ title }) => title).join('\n')],
     [
       t`Giving`,
@@ -78,7 +79,6 @@ function SaleTexts({ sale }: Pick<Catalogue, 'sale'>): JSX.Element | null {
         .map(({ description, title }) => (description ? `${title}: ${description}` : title))
         .join('\n'),
     ],
-    ...names.map((name) => [saleLabels[name], sale[name]]),
   ].filter(([, text]) => text)
 
   if (texts.length === 0) return null

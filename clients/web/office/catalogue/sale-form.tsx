@@ -131,8 +131,10 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
           : t`Until the upgrade is finished, a new sale is public immediately and cannot be edited. You choose the times when you add its lots.`}
       </p>
       {hasKinds && <KindChoice kind={chosenKind} isLocked={false} />}
-      <TitleField {...props} />
-      {hasCatalogue && <DateField {...props} />}
+      <div class="field-pair">
+        <TitleField {...props} />
+        {hasCatalogue && <DateField {...props} />}
+      </div>
       {!foldsRates && usual.field}
       <div class="field-pair">
         {first('currency') && <CurrencyField {...props} />}
