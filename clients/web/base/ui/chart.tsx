@@ -9,6 +9,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import uPlot from 'uplot'
 import { t } from '../text.ts'
 import { momentInWords } from '../words.ts'
+import { blankRepeats, wholeSteps } from './chart-ticks.ts'
 
 const dayS = 86_400
 
@@ -58,7 +59,7 @@ export function Chart({ height, data, zone, options }: ChartProps): JSX.Element 
 interface ChartLook {
   /** Looks up a colour in tokens.css. */
   colour(name: string): string
-  /** An axis with these labels for its values. */
+  /** An axis of whole numbers, such as minor units, with these labels for its values. */
   axis(labelOf: (value: number) => string): uPlot.Axis
   /** The time axis at the bottom. */
   readonly timeAxis: uPlot.Axis
@@ -78,14 +79,15 @@ function lookOf(element: HTMLElement, zone: string | undefined): ChartLook {
     axis: (labelOf) => ({
       ...axis,
       size: (_, labels) => 16 + 7 * Math.max(0, ...(labels ?? []).map((label) => label.length)),
-      values: (_, values) => values.map(labelOf),
+      incrs: wholeSteps,
+      values: (_, values) => blankRepeats(values.map(labelOf)),
     }),
     timeAxis: {
       ...axis,
       space: 90,
       size: 30,
       grid: { show: false },
-      values: (plot, seconds) => seconds.map(timeFormat(plot, zone).format),
+      values: (plot, seconds) => blankRepeats(seconds.map(timeFormat(plot, zone).format)),
     },
   }
 }
