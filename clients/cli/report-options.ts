@@ -10,14 +10,18 @@ import { isId } from '../../protocol/ids.ts'
 import { isVisibleText } from '../../protocol/values/visible-text.ts'
 import { parseMoment } from '../core/index.ts'
 import {
+  cutPeriod,
   type Feed,
+  formatCompactTime,
   formats,
+  isOver,
   keyColumns,
   lastPeriod,
   type NamedPeriod,
   namePeriod,
   type Plan,
   parsePeriod,
+  periodAt,
   reports,
   settleMs,
   sources,
@@ -32,6 +36,7 @@ export interface PeriodOptions {
   readonly day?: string
   readonly from?: string
   readonly to?: string
+  readonly soFar?: true
 }
 
 export interface ContentOptions {
@@ -51,28 +56,38 @@ export function named<T extends { readonly name: string }>(what: string, all: re
   return found
 }
 
-/** Fails if the period is not over. */
+/** Fails if the period is not over, or with `soFar` if it has not begun. */
 export function readPeriod(
-  { day, from, month, to }: PeriodOptions,
+  { day, from, month, soFar, to }: PeriodOptions,
   nowMs: number,
   timeZone?: string,
 ): NamedPeriod {
   if ([month, day, from ?? to].filter((one) => one !== undefined).length > 1)
     throw usageFailure('specify --month, --day, or --from and --to')
   if ((from === undefined) !== (to === undefined)) throw usageFailure('--from and --to must be used together')
-  let read = lastPeriod('month', nowMs, timeZone)
+  if (soFar && from !== undefined) throw usageFailure('--so-far applies to a month or a day')
+
+  let read = (soFar ? periodAt : lastPeriod)('month', nowMs, timeZone)
   if (month !== undefined) read = readCalendar('month', month, timeZone)
   if (day !== undefined) read = readCalendar('day', day, timeZone)
   if (from !== undefined && to !== undefined) {
     const fromMs = momentOf(from)
     const toMs = momentOf(to)
-    read = namePeriod(`${compact(fromMs)}-${compact(toMs)}`, fromMs, toMs, timeZone)
+    read = namePeriod(`${formatCompactTime(fromMs)}-${formatCompactTime(toMs)}`, fromMs, toMs, timeZone)
   }
-  const { fromMs, toMs } = read.period
-  if (fromMs >= toMs) throw usageFailure('--from must be before --to')
-  if (toMs > nowMs - settleMs)
-    throw usageFailure(`the period is not over yet: try again ${settleMs / 1_000} seconds after its end`)
-  return read
+  if (read.period.fromMs >= read.period.toMs) throw usageFailure('--from must be before --to')
+  if (isOver(read.period, nowMs)) return read
+
+  if (!soFar) {
+    const instead = from === undefined ? ', or add --so-far' : ''
+    throw usageFailure(
+      `the period is not over yet: try again ${settleMs / 1_000} seconds after its end${instead}`,
+    )
+  }
+  // The file's name has whole seconds. The next one includes all that happened before the command.
+  const cut = cutPeriod(read, nowMs - (nowMs % 1_000) + 1_000)
+  if (cut === undefined) throw usageFailure('the period has not begun yet')
+  return cut
 }
 
 export function readCalendar(unit: Unit, text: string, timeZone?: string): NamedPeriod {
@@ -88,9 +103,6 @@ export function momentOf(text: string): number {
     throw usageFailure(`not a date and time: ${text} (include the time zone, e.g. 2026-11-20T18:00:00Z)`)
   return moment.atMs
 }
-
-/** Formats a time like 20261120T180000Z. */
-const compact = (atMs: number): string => new Date(atMs).toISOString().replace(/[-:]|\.000/g, '')
 
 /** Returns the feeds in registry order, so that the order of the options does not affect the output. */
 export function readFeeds(options: readonly string[] = []): readonly Feed[] {

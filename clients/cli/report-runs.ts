@@ -3,7 +3,7 @@
  * web client. A failure to publish progress does not fail the run.
  */
 
-import { systemClock } from '../../lib/runtime/clock.ts'
+import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import type { SignInMethodsBody } from '../../protocol/http/page-answers.ts'
 import type { ReportRun } from '../../protocol/operating/reports.ts'
 import { withHiddenReplaced } from '../../protocol/values/visible-text.ts'
@@ -19,6 +19,7 @@ import {
   type Result,
   runReport,
   SourceCache,
+  settleMs,
 } from '../reports/index.ts'
 import { CliFailure, exitCodes, failureOf, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
@@ -31,6 +32,8 @@ export interface OutputOptions extends TargetOptions {
 }
 
 const publishMs = 1_000
+/** Time for the commands that were in flight at the end of a period to be committed. */
+const commitMs = 500
 
 export const sizeText = ({ bytes, rows }: Pick<Manifest, 'bytes' | 'rows'>): string =>
   `${rows} rows, ${(bytes / 1e6).toFixed(1)} MB`
@@ -106,6 +109,15 @@ export class ReportRuns {
   async fetchTimeZone(): Promise<string> {
     const methods: Partial<SignInMethodsBody> = await (await patientHttp(this.#target)).signInMethods()
     return methods.organisation?.timeZone ?? 'UTC'
+  }
+
+  /** Waits until the server's clock, which may be behind this machine's, has passed the end of a period so far. */
+  async waitForEnd({ period: { toMs }, report }: Plan): Promise<void> {
+    const http = await patientHttp(this.#target)
+    const { serverTime } = await http.exportPage(report.table, { from: toMs, to: toMs })
+    const waitMs = toMs + commitMs - serverTime
+    // With clocks that are further apart, the run fails and names the server's time.
+    if (waitMs <= settleMs) await sleep(systemClock, waitMs, this.#io.signal)
   }
 
   /** Writes one report and prints its result. Rejects with CliFailure. */

@@ -6,10 +6,11 @@ import { promisify } from 'node:util'
 import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { systemClock } from '../../lib/runtime/clock.ts'
+import { downloadableReports } from '../../protocol/operating/report-names.ts'
 import { openMarket } from '../../server/testing/market.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { root } from '../../tests/support/processes.ts'
-import { periodAt } from '../reports/index.ts'
+import { reports as allReports, periodAt } from '../reports/index.ts'
 import { readPeriod } from './report-options.ts'
 import { type Ran, startVerb, temporaryFolder } from './testing/harness.ts'
 
@@ -146,6 +147,52 @@ describe('martillo reports', () => {
       expect((await house.ask(`/exports/${path}`, { token: auditor })).status, path).toBe(status)
   })
 
+  it('a download has the bytes of the command’s file, and the access rules of the export', async () => {
+    const needsNoCommission = allReports.filter(({ terms }) => !terms?.includes('commissionBasisPoints'))
+    expect([...downloadableReports].sort()).toEqual(needsNoCommission.map(({ name }) => name).sort())
+
+    const { status, text, headers } = await house.ask(`/reports/buyers?period=${day}`, { token: auditor })
+    expect([status, text]).toEqual([200, readFileSync(await fileOf('buyers'), 'utf8')])
+    expect(headers.get('content-disposition')).toBe(`attachment; filename="buyers-${day}.csv"`)
+
+    const askAsOperator = async (path: string): Promise<number> =>
+      (await house.ask(path, { token: house.operatorToken })).status
+    for (const { name, table } of needsNoCommission)
+      expect(await askAsOperator(`/reports/${name}`), name).toBe(await askAsOperator(`/exports/${table}`))
+
+    const statuses = {
+      bids: 403,
+      'sealed-bids': 403,
+      sellers: 404,
+      'after-sale': 404,
+      'sales?period=2999-01': 400,
+      'sales?period=2026-02-30': 400,
+      'sales?format=pdf': 400,
+    }
+    for (const [path, expected] of Object.entries(statuses))
+      expect(await askAsOperator(`/reports/${path}`), path).toBe(expected)
+  })
+
+  it('a report so far has what has just happened, and says so in its name and manifest', async () => {
+    const token = house.operatorToken
+    const buyer = (await house.ask('/buyers', { body: { name: 'Zoë' } })).body
+    const terms = { title: 'A vase', openingBid: 700, durationMs: 3_600_000 }
+    const auctionId = (await house.ask('/auctions', { token, body: terms })).body['id']
+    await house.ask('/bids', { token: String(buyer['token']), body: { auctionId, amount: 700 } })
+    await house.ask(`/auctions/${auctionId}/close`, { token, body: {} })
+
+    const ran = await reports('run', 'sales', '--so-far', '--json')
+    const { file, ...manifest } = JSON.parse(ran.stdout)
+    const name = /sales-\d{4}-\d\d-so-far-\d{8}T\d{6}Z\.csv/
+    expect([file, manifest.soFar]).toEqual([expect.stringMatching(name), true])
+    expect(readFileSync(file, 'utf8')).toContain(auctionId)
+    expect(await reports('verify', file, '--again')).toMatchObject({ code: 0 })
+
+    const { headers, text } = await house.ask('/reports/sales', { token })
+    expect(headers.get('content-disposition')).toMatch(name)
+    expect(parse(text, { columns: true }).at(-1)).toMatchObject({ auction: auctionId, name: 'Zoë' })
+  })
+
   it('a file is listed, shown as done, and verified with its terms and sources', async () => {
     const clients = join(folder.path, 'clients.csv')
     writeFileSync(clients, 'account,name\nsam,Sam Ortiz\n')
@@ -253,8 +300,17 @@ describe('martillo reports', () => {
     expect(of({ from: '2026-11-20T18:00:00+01:00', to: '2026-11-20T18:00:00Z' })[0]).toBe(
       '20261120T170000Z-20261120T180000Z',
     )
+    expect(of({ soFar: true })).toEqual([
+      '2026-12-so-far-20261221T100001Z',
+      '2026-12-01T00:00:00.000Z',
+      '2026-12-21T10:00:01.000Z',
+    ])
+    expect(of({ day: '2026-12-21', soFar: true })[1]).toBe('2026-12-21T00:00:00.000Z')
+    expect(of({ month: '2026-11', soFar: true })).toEqual(of({}))
     for (const [options, text] of [
-      [{ month: '2026-12' }, 'not over yet'],
+      [{ month: '2026-12' }, 'or add --so-far'],
+      [{ month: '2027-01', soFar: true }, 'not begun'],
+      [{ from: '2026-11-20T18:00:00Z', to: '2026-11-21T18:00:00Z', soFar: true }, 'a month or a day'],
       [{ day: '2026-12-21' }, 'not over yet'],
       [{ month: '2026-13' }, 'not a month'],
       [{ day: '2026-02-30' }, 'not a day'],

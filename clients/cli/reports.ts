@@ -1,8 +1,8 @@
 /**
  * `martillo reports`: writes a deployment's history to files for accountants, auditors and other programs.
  *
- * A report covers only a period that has ended, so generating it again always gives the same bytes. An
- * interrupted run can be resumed. Source: docs/guides/reports.md.
+ * A report covers a period that has ended, or one up to a fixed moment, so generating it again gives the same
+ * bytes. An interrupted run can be resumed. Source: docs/guides/reports.md.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -117,11 +117,12 @@ export function registerReportVerbs(program: Command, io: Io): void {
   withReportOptions(
     verbs
       .command('run')
-      .description('write reports for a completed period; default: last month')
+      .description('write reports for a period; default: last month')
       .option('--month <month>', 'a calendar month, e.g. 2026-11')
       .option('--day <day>', 'a day, e.g. 2026-11-20')
       .option('--from <moment>', 'start of the period (inclusive), e.g. 2026-11-20T18:00:00Z')
-      .option('--to <moment>', 'end of the period (exclusive)'),
+      .option('--to <moment>', 'end of the period (exclusive)')
+      .option('--so-far', 'this month up to now, or the running --month or --day'),
   )
     .addHelpText(
       'after',
@@ -129,6 +130,7 @@ export function registerReportVerbs(program: Command, io: Io): void {
         '',
         'Examples:',
         '  $ martillo reports run sales --month 2026-11',
+        '  $ martillo reports run sales --so-far',
         '  $ martillo reports run bids --format parquet --s3 s3://archive/martillo',
         '  $ martillo reports run buyers --format pdf --source forms=clients.csv',
         'Run the same command again to resume a run that was stopped or killed.',
@@ -169,8 +171,11 @@ async function run(names: readonly string[], options: RunOptions, io: Io): Promi
   const runs = new ReportRuns(options, io)
   // A period that is wrong in every zone is refused before the server is asked.
   readPeriod(options, Date.now(), options.timeZone ?? earliestZone)
-  const plans = findPlans(readPeriod(options, Date.now(), options.timeZone ?? (await runs.fetchTimeZone())))
+  const timeZone = options.timeZone ?? (await runs.fetchTimeZone())
+  const plans = findPlans(readPeriod(options, Date.now(), timeZone))
   io.runInBackground?.()
+  if (plans[0]?.period.isSoFar) await runs.waitForEnd(plans[0])
+
   const late = []
   for (const plan of plans) late.push({ plan, feeds: pendingFeeds(plan, await runs.run(plan)) })
   await runs.cache.settled()
@@ -279,7 +284,12 @@ async function changeOf(manifest: Manifest, folder: string, target: Target): Pro
   const job = {
     report: named('report', reports, manifest.report),
     format: named('format', formats, manifest.format),
-    period: { fromMs: manifest.from, toMs: manifest.to, timeZone: manifest.timeZone },
+    period: {
+      fromMs: manifest.from,
+      toMs: manifest.to,
+      timeZone: manifest.timeZone,
+      isSoFar: manifest.soFar,
+    },
     terms: manifest.terms,
     joins: await Promise.all(joins.map((one) => cache.load(one))),
   }

@@ -1,7 +1,7 @@
 /** Calendar months and days as the periods of reports. The time zone is UTC unless one is given. */
 import { type CalendarUnit, formatLocalDate, parseCalendarPeriod } from '../../protocol/values/calendar.ts'
 import type { Period } from './report.ts'
-import { settleMs } from './rows.ts'
+import { isOver, settleMs } from './rows.ts'
 
 export type Unit = CalendarUnit
 
@@ -31,6 +31,25 @@ export const periodAt = (unit: Unit, atMs: number, timeZone = 'UTC'): NamedPerio
   // West of Greenwich, the epoch began in 1969.
   periodAt(unit, 86_400_000, timeZone)
 
+/** Formats a time like 20261120T180000Z. */
+export const formatCompactTime = (atMs: number): string =>
+  new Date(atMs).toISOString().replace(/[-:]|\.000/g, '')
+
+/**
+ * The part of a period before `atMs`, named like `2026-11-so-far-20261120T180000Z`. A period that is over stays whole. Returns
+ * `undefined` if it has not begun.
+ */
+export function cutPeriod({ label, period }: NamedPeriod, atMs: number): NamedPeriod | undefined {
+  if (isOver(period, atMs)) return { label, period }
+  if (atMs < period.fromMs) return undefined
+
+  const toMs = Math.min(period.toMs, atMs)
+  return {
+    label: `${label}-so-far-${formatCompactTime(toMs - (toMs % 1_000))}`,
+    period: { ...period, toMs, isSoFar: true },
+  }
+}
+
 /** The latest period that is over. */
 export const lastPeriod = (unit: Unit, nowMs: number, timeZone?: string): NamedPeriod =>
   periodAt(unit, periodAt(unit, nowMs - settleMs, timeZone).period.fromMs - 1, timeZone)
@@ -44,7 +63,7 @@ export function* periodsSince(
 ): Generator<NamedPeriod> {
   for (
     let one = periodAt(unit, sinceMs, timeZone);
-    one.period.toMs + settleMs <= nowMs;
+    isOver(one.period, nowMs);
     one = periodAt(unit, one.period.toMs, timeZone)
   )
     yield one

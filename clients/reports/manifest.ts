@@ -22,6 +22,8 @@ const manifestSchema = z.object({
   format: z.string(),
   from: instantMs,
   to: instantMs,
+  /** The month or day was still running, and `to` is the moment at which it was cut. */
+  soFar: z.literal(true).optional(),
   /** The zone of printed dates. Absent: UTC. */
   timeZone: z.string().refine(isTimeZone).optional(),
   terms: z

@@ -10,7 +10,7 @@ import { z } from 'zod'
 import { exportTables, type TableName } from '../../protocol/operating/export-tables.ts'
 import { writeAtomically } from './files.ts'
 import { columnsOf, type Period } from './report.ts'
-import { type Job, type ReadPage, settleMs } from './rows.ts'
+import { isOver, type Job, type ReadPage } from './rows.ts'
 import { checked, decodeDocument, type Source } from './source.ts'
 import { type Feed, sourceLimits } from './source-cache.ts'
 
@@ -30,21 +30,24 @@ export const people: Source = {
   },
 }
 
-async function readNames(
+/** Reads the document of `people`. It is `undefined` in the cases that `findNameFeeds` lists. */
+export async function readNames(
   read: ReadPage,
   table: TableName,
-  { fromMs, toMs }: Period,
-): Promise<Map<unknown, string>> {
+  period: Period,
+): Promise<string | undefined> {
+  if (!('buyer' in exportTables[table])) return undefined
+
   const names = new Map<unknown, string>()
   let after: string | undefined
   do {
     const { columns, next, rows, serverTime } = await read(table, {
-      from: fromMs,
-      to: toMs,
+      from: period.fromMs,
+      to: period.toMs,
       ...(after !== undefined && { after }),
     })
     // Only operators get names. The report itself refuses a period that is not over.
-    if (!columns?.includes('buyerName') || serverTime < toMs + settleMs) break
+    if (!columns?.includes('buyerName') || !isOver(period, serverTime)) break
     for (const row of rows)
       for (const party of ['buyer', 'seller', 'consignor']) {
         const name = row[columns.indexOf(`${party}Name`)]
@@ -52,7 +55,9 @@ async function readNames(
       }
     after = next
   } while (after !== undefined)
-  return names
+
+  const text = JSON.stringify([...names])
+  return names.size === 0 || Buffer.byteLength(text) > sourceLimits.bytesMax ? undefined : text
 }
 
 /**
@@ -65,13 +70,11 @@ export async function findNameFeeds(
   folder: string,
 ): Promise<readonly Feed[]> {
   const { table } = report
-  if (!('buyer' in exportTables[table])) return []
   const file = table === 'sales' ? label : `${label}-${table}`
   const feed = { source: people, address: join(folder, 'source-cache', 'names', `${file}.json`) }
   if (existsSync(feed.address)) return [feed]
-  const names = await readNames(read, table, period)
-  const text = JSON.stringify([...names])
-  if (names.size === 0 || Buffer.byteLength(text) > sourceLimits.bytesMax) return []
+  const text = await readNames(read, table, period)
+  if (text === undefined) return []
   writeAtomically(feed.address, text)
   return [feed]
 }

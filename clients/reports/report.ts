@@ -22,6 +22,8 @@ export interface Period {
   readonly toMs: number
   /** The IANA time zone in which dates are printed. Absent: UTC. */
   readonly timeZone?: string | undefined
+  /** The month or day was still running, and `toMs` is the moment at which it was cut. */
+  readonly isSoFar?: true | undefined
 }
 
 /** Choices that change the content of a file. The manifest records them. */

@@ -21,6 +21,10 @@ import { type Join, joinedColumns, joiner } from './source.ts'
 /** A period counts as over this long after its end. The clocks in a cluster differ by less. */
 export const settleMs = 60_000
 
+/** A period so far must show what has just happened, so it does not wait for the clocks. */
+export const isOver = ({ isSoFar, toMs }: Period, nowMs: number): boolean =>
+  nowMs >= toMs + (isSoFar ? 0 : settleMs)
+
 /** Everything that determines the bytes of a file. */
 export interface Job {
   readonly report: Report
@@ -146,7 +150,7 @@ async function* pagesOf(
     const page = await coming
     if (!pageSchema.safeParse(page).success || (page.next ?? null) === cursor)
       throw badData('a malformed page')
-    if (page.serverTime < period.toMs + settleMs)
+    if (!isOver(period, page.serverTime))
       throw new ReportError(
         'not_over',
         `the period is not over yet according to the server's clock (${new Date(page.serverTime).toISOString()})`,

@@ -66,6 +66,7 @@ export async function writeReport(job: Job, writing: Writing): Promise<Manifest>
     format: job.format.name,
     from: job.period.fromMs,
     to: job.period.toMs,
+    ...(job.period.isSoFar && { soFar: true as const }),
     ...(job.period.timeZone !== undefined && { timeZone: job.period.timeZone }),
     terms: job.terms,
     sources: job.joins.map(({ snapshot, source }) => ({ name: source.name, ...(snapshot && { snapshot }) })),

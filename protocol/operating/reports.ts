@@ -1,10 +1,11 @@
 /**
- * Schemas of export pages, report progress and log lines.
+ * Schemas of export pages, report downloads, report progress and log lines.
  *
  * Invariant: times are epoch milliseconds, except in log lines, which are returned as they were written.
  * Source: docs/guides/reports.md; docs/operating/logs.md.
  */
 import { z } from 'zod'
+import { parseCalendarPeriod } from '../values/calendar.ts'
 import { count, instantMs, line, list } from '../values/fields.ts'
 
 /** 200 of GET /exports/:table. */
@@ -19,6 +20,27 @@ export const exportBody = z.strictObject({
   serverTime: instantMs,
 })
 export type ExportBody = z.infer<typeof exportBody>
+
+export const reportQueries = {
+  reportFile: z.object({
+    period: z
+      .string()
+      .refine(
+        (text) => parseCalendarPeriod('month', text, 'UTC') ?? parseCalendarPeriod('day', text, 'UTC'),
+        {
+          error: 'must be a month or a day, such as 2026-11 or 2026-11-20',
+        },
+      )
+      .exactOptional()
+      .describe(
+        "A month or a day in the organisation's time zone, so far if it is running. Default: this month",
+      ),
+    format: z
+      .enum(['csv', 'csv-bom'], { error: 'must be csv or csv-bom' })
+      .default('csv')
+      .describe('`csv-bom` adds the byte-order mark that Excel needs for accents'),
+  }),
+}
 
 /** Body of POST /report-runs. */
 export const reportRun = z.object({

@@ -5,6 +5,7 @@
  * Source: docs/guides/reports.md; docs/operating/logs.md.
  */
 import { tableNames } from '../operating/export-tables.ts'
+import { downloadableReports } from '../operating/report-names.ts'
 import { exportBody, logLinesBody, reportRunsBody } from '../operating/reports.ts'
 import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
@@ -25,6 +26,22 @@ export const reportOperations = {
     status: 200,
     answer: exportBody,
     refusals: ['cursor_unknown', 'history_removed'],
+  },
+  downloadReport: {
+    method: 'GET',
+    path: '/reports/:report',
+    summary: 'A report of a month or a day, as a CSV file',
+    allow,
+    resource: 'none',
+    permission: 'history.read',
+    audit: byDispatcher(outsideSales, plain),
+    parts: { report: downloadableReports },
+    query: 'reportFile',
+    status: 200,
+    mediaTypes: ['text/csv'],
+    isBinary: true,
+    headers: ['Content-Disposition'],
+    refusals: ['cursor_unknown', 'history_removed', 'limit_exceeded'],
   },
   listReportRuns: {
     method: 'GET',

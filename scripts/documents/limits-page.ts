@@ -141,6 +141,7 @@ const userLimits = {
     'tradesMax',
     'accountsExportsMax',
     'pagesMax',
+    'reportDownloadBytesMax',
     'logSearchesMax',
     'lotsSearchedMax',
   ],

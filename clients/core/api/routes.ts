@@ -287,6 +287,7 @@ export const routes: Readonly<Record<string, Route>> = {
   showSaleTotals: ['GET', '/sales/:id/totals', 'json'],
   exportSaleWorkbook: ['GET', '/sales/:id/workbook', 'bytes'],
   exportTable: ['GET', '/exports/:table', 'json'],
+  downloadReport: ['GET', '/reports/:report', 'bytes'],
   listReportRuns: ['GET', '/report-runs', 'json'],
   noteReportRun: ['POST', '/report-runs', 'none'],
   searchLogs: ['GET', '/log-lines', 'json'],

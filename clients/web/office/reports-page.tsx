@@ -1,4 +1,7 @@
-/** The progress of report runs, as their runners publish it. A run that has been silent for a while is not shown as running. */
+/**
+ * Offers reports for download, and shows the progress of report runs, as their runners publish it. A run that has been silent
+ * for a while is not shown as running.
+ */
 import type { JSX } from 'preact'
 import type { ReportRunsBody } from '../../../protocol/operating/reports.ts'
 import { locale, t } from '../base/text.ts'
@@ -8,6 +11,7 @@ import { momentInWords } from '../base/words.ts'
 import './operations.css'
 import { useLive } from '../base/ui/use-live.ts'
 import { askForAuditor } from './auditors-only.ts'
+import { ReportDownload } from './report-download.tsx'
 
 const silentMs = 60_000
 
@@ -29,6 +33,12 @@ export function ReportsPage(): JSX.Element {
       <div class="page-head">
         <h1>{t`Reports`}</h1>
       </div>
+      {data !== undefined && (
+        <>
+          <ReportDownload />
+          <h2>{t`Reports from the command line`}</h2>
+        </>
+      )}
       <p class="hint" role="status">
         {error ?? (data === undefined ? t`Loading…` : empty)}
       </p>

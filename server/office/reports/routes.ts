@@ -24,6 +24,7 @@ import type { Handlers } from '../../engine/http/route.ts'
 import type { ExportPace } from '../../engine/limits/export-pace.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readPeople } from '../directory/contacts.ts'
+import { createReportDownload, type ReadExport } from './download.ts'
 import { type OrderRecordSource, readOrderPage, type TablePage } from './order-export.ts'
 
 /** Report runs that `/reports` lists. The oldest is dropped. */
@@ -46,19 +47,25 @@ export function reportHandlers(context: ReportContext): Pick<Handlers, keyof typ
   const { clock, exportPace, searchLogs } = context
   const runs = new Map<string, ReportRunsBody['runs'][number]>()
   let searches = 0
+
+  const readExport: ReadExport = async (identity, table, query) => {
+    if (exportPace.isFull)
+      return problemAnswer('overloaded', { detail: 'too many exports are running: try again shortly' })
+    const hasNames =
+      query.names !== undefined && may(identity, 'people.manage') && 'buyer' in exportTables[table]
+    return await exportPace.inTurn((limit, waitedMs) =>
+      exportPage(context, table, query, { limit, waitedMs, hasNames }),
+    )
+  }
+
   return {
     exportTable({ identity, params, query }) {
       const table = tableNames.find((name) => name === params['table'])
       if (table === undefined)
         return problemAnswer('not_found', { detail: `the tables are ${tableNames.join(', ')}` })
-      if (exportPace.isFull)
-        return problemAnswer('overloaded', { detail: 'too many exports are running: try again shortly' })
-      const hasNames =
-        query.names !== undefined && may(identity, 'people.manage') && 'buyer' in exportTables[table]
-      return exportPace.inTurn((limit, waitedMs) =>
-        exportPage(context, table, query, { limit, waitedMs, hasNames }),
-      )
+      return readExport(identity, table, query)
     },
+    downloadReport: createReportDownload({ clock, readExport }),
     listReportRuns: () => jsonAnswer(200, { runs: [...runs.values()].reverse() } satisfies ReportRunsBody),
     noteReportRun(_, run) {
       runs.set(run.file, { ...run, updatedAt: Math.floor(clock.nowMs()) })

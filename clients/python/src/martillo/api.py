@@ -1147,6 +1147,10 @@ class Api:
         """One page of the history of a period, as rows."""
         return cast(models.ExportBody, await self._house.request("GET", path_of("exports", table), result="json", query={"from": from_, "to": to, "after": after, "names": names}))
 
+    async def download_report(self, report: Literal['sales', 'buyers', 'deposits', 'after-sale', 'trades', 'orders', 'bids', 'sealed-bids', 'acts', 'audit'], *, period: str | None = None, format: Literal['csv', 'csv-bom'] | None = None) -> bytes:
+        """A report of a month or a day, as a CSV file."""
+        return cast(bytes, await self._house.request("GET", path_of("reports", report), result="bytes", query={"period": period, "format": format}))
+
     async def list_report_runs(self) -> models.ReportRunsBody:
         """Progress of the report runs that use this server."""
         return cast(models.ReportRunsBody, await self._house.request("GET", path_of("report-runs"), result="json"))

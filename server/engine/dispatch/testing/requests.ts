@@ -225,6 +225,7 @@ const special: Readonly<Record<string, Describe>> = {
   finishOidc: withBody({ query: 'code=1', state: 's', nonce: 'n', verifier: 'v' }),
   markOrder: withBody({ status: 'paid' }),
   'exportTable bids': () => ({ params: { table: 'bids' } }),
+  'downloadReport bids': () => ({ params: { report: 'bids' } }),
   noteReportRun: withBody({ file: 'a.csv', state: 'done', rows: 1, bytes: 1 }),
   createMarket: withBody({ id: 'market', feesTo: 'nobody' }),
   createBook: withBody({ id: 'none:none', base: 'A', quote: 'B' }),
