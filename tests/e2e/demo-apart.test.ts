@@ -61,5 +61,13 @@ test('AFTER38 the demo and a real deployment do not meet, in either order', asyn
   await expect.poll(countSales, patience).toBeGreaterThan(1)
   const site = await visitor.signInMethods()
   expect([site.demo, site.organisation.name]).toEqual([undefined, undefined])
+  // Visitors of a real deployment get no play money, while the demo's traders go on.
+  const { token } = await visitor.registerBuyer({ name: 'Nina' })
+  const readSeq = async (): Promise<number> => (await visitor.book('demo:silver', 0)).seq
+  const seq = await readSeq()
+  await expect.poll(readSeq, patience).toBeGreaterThan(seq + 4)
+  await expect(houseHttp(url, token).account('demo')).rejects.toMatchObject({
+    problem: { code: 'account_not_found' },
+  })
   expect((await stop()).stderr).toContain('is not a demo')
 })

@@ -2,7 +2,7 @@
  * `martillo demo`: fills a server with simulated activity.
  *
  *     a timed sale, a silent auction and a live sale ─► eight bidders ─► when one ends, the next of its kind
- *     a market of silver ─► two traders
+ *     a market of silver ─► two traders, and in a demo deployment an account for each visitor
  *
  * The demo is an ordinary client with its own tokens, and runs until Ctrl-C. The data that it creates stays
  * on the server.
@@ -21,7 +21,7 @@ import { readDuration, readInteger } from '../values.ts'
 import { callLots } from './auctioneer.ts'
 import { bidInSale, type Demo } from './bidders.ts'
 import { printOtherLinks } from './links.ts'
-import { openMarket, trade } from './market.ts'
+import { fundVisitors, openMarket, trade } from './market.ts'
 import { openSale, saleKinds } from './sales.ts'
 import { things } from './things.ts'
 
@@ -125,7 +125,8 @@ export async function playDemo(options: TargetOptions & Partial<DemoOptions>, io
     await Promise.all([
       ...opened.map(([kind, sale]) => holdSales(kind, sale)),
       trade(demo),
-      !target.isJson && printOtherLinks(operator, target.url, io, demo.signal),
+      isDemoHouse && fundVisitors(operator, demo.signal),
+      !target.isJson && printOtherLinks(operator, { url: target.url, isDemoHouse }, io, demo.signal),
     ])
   } finally {
     // If one simulated client fails, stop the others too.

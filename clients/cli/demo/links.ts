@@ -10,11 +10,16 @@ const pollMs = 2_000
 /** Resolves once a lot has an order, or the demo has ended. */
 export async function printOtherLinks(
   operator: HouseHttp,
-  url: string,
+  { isDemoHouse, url }: { readonly url: string; readonly isDemoHouse: boolean },
   io: Io,
   signal: AbortSignal,
 ): Promise<void> {
-  printLine(io, `Two traders buy and sell silver in an order book:\n  ${url}/#/book/${bookId}`)
+  const invitation = isDemoHouse ? '. Register, and trade with play money' : ''
+  printLine(io, `Two traders buy and sell silver in an order book${invitation}:\n  ${url}/#/book/${bookId}`)
+  printLine(
+    io,
+    `Sign in to the office, and download a report of today's sales or trades:\n  ${url}/#/reports`,
+  )
 
   const readLatest = () => operator.saleOrders({ limit: 1 })
   const hasOrders = await readLatest().then(
@@ -26,7 +31,8 @@ export async function printOtherLinks(
     return
   }
 
-  printLine(io, `Each sold lot gets an after-sale order, which the office lists:\n  ${url}/#/office/orders`)
+  // The list of orders is empty until a lot is sold, so its link waits too.
+  printLine(io, 'Each sold lot gets an after-sale order. A link follows when the first lot is sold.')
   while (!signal.aborted) {
     const order = (await refusable(readLatest()))?.orders[0]
     if (order !== undefined) {
@@ -34,6 +40,7 @@ export async function printOtherLinks(
         io,
         `A lot is sold. Sign in to the office, and follow its order:\n  ${url}/#/order/${order.id}`,
       )
+      printLine(io, `The office lists all orders:\n  ${url}/#/office/orders`)
       return
     }
     await sleep(systemClock, pollMs, signal)

@@ -14,4 +14,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'You have no recent trades.': 'No tienes operaciones recientes.',
   'You have no account in this market. Ask the auction house to open one.':
     'No tienes cuenta en este mercado. Pide a la casa de subastas que te abra una.',
+  'Register or sign in, and trade with play money.':
+    'Regístrate o inicia sesión, y opera con dinero ficticio.',
+  'While the demo runs, it opens an account with play money for everybody who registers.':
+    'Mientras la demostración está en marcha, abre una cuenta con dinero ficticio a quien se registra.',
+  'Staff accounts cannot trade. Open this page in a private window, and register there.':
+    'Las cuentas del personal no pueden operar. Abre esta página en una ventana privada y regístrate allí.',
 }

@@ -5,6 +5,7 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
 import type { BookBody } from '../../../protocol/exchange/exchange-answers.ts'
 import { InputError } from '../base/errors.ts'
+import { isDemo } from '../base/organisation.ts'
 import { hashOf } from '../base/route.ts'
 import { locale } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -70,17 +71,30 @@ function Book({ book }: { readonly book: BookBody }): JSX.Element {
               <Balances account={trader.account.value} />
             </>
           ) : (
-            <div class="panel stack trade-barrier">
-              <p>{trader === undefined ? words.signIn : words.noAccount}</p>
-              {trader === undefined && (
-                <a class="button button-primary button-wide" href={hashOf({ page: 'account' })}>
-                  {words.signInLabel}
-                </a>
-              )}
-            </div>
+            <Barrier mayTrade={trader !== undefined} />
           )}
         </div>
       </div>
+    </div>
+  )
+}
+
+/** Says why the reader has no order form, and what to do about it. */
+function Barrier({ mayTrade }: { readonly mayTrade: boolean }): JSX.Element {
+  const { identity } = useApp()
+  const noAccount = isDemo.value ? words.demoAccount : words.noAccount
+  return (
+    <div class="panel stack trade-barrier">
+      {identity === undefined ? (
+        <>
+          <p>{isDemo.value ? words.demoSignIn : words.signIn}</p>
+          <a class="button button-primary button-wide" href={hashOf({ page: 'account' })}>
+            {words.signInLabel}
+          </a>
+        </>
+      ) : (
+        <p>{mayTrade ? noAccount : words.notATrader}</p>
+      )}
     </div>
   )
 }

@@ -58,6 +58,9 @@ const texts = {
   held: (amount: string) => t`${amount} held`,
   signIn: t`Sign in to trade.`,
   signInLabel: t`Sign in`,
+  demoSignIn: t`Register or sign in, and trade with play money.`,
+  demoAccount: t`While the demo runs, it opens an account with play money for everybody who registers.`,
+  notATrader: t`Staff accounts cannot trade. Open this page in a private window, and register there.`,
   noAccount: t`You have no account in this market. Ask the auction house to open one.`,
 }
 
