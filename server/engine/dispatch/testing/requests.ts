@@ -227,6 +227,7 @@ const special: Readonly<Record<string, Describe>> = {
   markOrder: withBody({ status: 'paid' }),
   markOrders: withBody({ orderIds: ['order'], status: 'packed' }),
   'exportTable bids': () => ({ params: { table: 'bids' } }),
+  'downloadReport bids': () => ({ params: { report: 'bids' } }),
   noteReportRun: withBody({ file: 'a.csv', state: 'done', rows: 1, bytes: 1 }),
   createMarket: withBody({ id: 'market', feesTo: 'nobody' }),
   createBook: withBody({ id: 'none:none', base: 'A', quote: 'B' }),
