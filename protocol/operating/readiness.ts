@@ -38,6 +38,8 @@ export interface OrderServiceHealth {
   readonly service: (typeof orderServiceNames)[number]
   /** Why the service cannot work. */
   readonly problem?: string
+  /** Why its latest call to its provider failed. The service itself works, and retries the call. */
+  readonly callProblem?: string
   /** The number of its orders that wait for an operator. Absent if the service did not respond. */
   readonly parked?: number
 }

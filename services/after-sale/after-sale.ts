@@ -103,7 +103,8 @@ export const allSimulated = {
   delivery: 'simulated',
 } as const
 
-const deadlines = { startDeadlineMs: 60_000, stopDeadlineMs: 30_000 }
+/** A start outlasts a statement's timeout, so that a database that hangs delays the service and does not end the process. */
+const deadlines = { startDeadlineMs: 120_000, stopDeadlineMs: 30_000 }
 
 export type Running = { [Name in ServiceName]?: Service } & {
   reporting?: Reporting

@@ -24,7 +24,9 @@ export async function measureService(service: Service | Reporting, isOrders: boo
     'select count(*)::int as parked from orders where parked is not null',
   )
   const parked = (row?.parked ?? 0) + (isOrders ? await countLateChanges(service.reader) : 0)
-  return service.isWriter ? { parked } : { parked, problem: 'it cannot write to its database' }
+  if (!service.isWriter) return { parked, problem: 'it cannot write to its database' }
+  const { callProblem } = service
+  return callProblem === undefined ? { parked } : { parked, callProblem }
 }
 
 /** Never rejects. `ask` resolves with undefined for a service that the deployment does not have. */

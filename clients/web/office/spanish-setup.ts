@@ -79,6 +79,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'These services are running: {0}.': 'Estos servicios funcionan: {0}.',
   'The after-sale services are not ready yet.': 'Los servicios de posventa aún no están listos.',
   'An after-sale service is not working: {0}': 'Un servicio de posventa no funciona: {0}',
+  'Orders wait for a provider: {0}': 'Hay pedidos que esperan a un proveedor: {0}',
   'No order is parked.': 'No hay pedidos detenidos.',
   'Parked orders cannot be counted while a service is down.':
     'No se pueden contar los pedidos detenidos mientras un servicio no funciona.',

@@ -8,7 +8,7 @@ import { judgeReach } from '../../../lib/runtime/reach.ts'
 import { isLiveKey } from '../../../lib/stripe/settings.ts'
 import { findShownCause } from '../../../lib/texts/twilio.ts'
 import { shownTextCauses } from '../../../protocol/office/text-kinds.ts'
-import type { Readiness, ReadinessCheck } from '../../../protocol/operating/readiness.ts'
+import type { OrderServiceHealth, Readiness, ReadinessCheck } from '../../../protocol/operating/readiness.ts'
 import { type Cluster, ClusterError, reads } from '../../../state-cluster/index.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import type { BackupContext } from '../../engine/deployment/backup-routes.ts'
@@ -130,6 +130,7 @@ const results = {
   services_running: ['after-sale', 'well', 'running: {}'],
   services_starting: ['after-sale', 'warning', 'not ready yet'],
   services_down: ['after-sale', 'fault', 'not working: {}. Check the process and its database'],
+  services_waiting: ['after-sale', 'fault', 'orders wait for a provider: {}. The calls are retried'],
   parked_none: ['parked', 'well', 'no order is parked'],
   parked_unknown: ['parked', 'warning', 'parked orders cannot be counted while a service is down'],
   parked_orders: [
@@ -248,15 +249,21 @@ async function checkOrders({ drill, orderDesk }: ReadinessContext): Promise<Read
   const services = await orderDesk()?.health()
   if (services === undefined) return [report('services_starting'), report('parked_unknown')]
 
-  const down = services.filter(({ problem }) => problem !== undefined)
-  const running =
-    down.length > 0
-      ? report('services_down', down.map(({ problem, service }) => `${service} (${problem})`).join('; '))
-      : report('services_running', services.map(({ service }) => service).join(', '))
-
+  const running = checkServices(services)
   const count = services.reduce((sum, { parked = 0 }) => sum + parked, 0)
   if (count > 0) return [running, report('parked_orders', String(count))]
-  return [running, report(down.length > 0 ? 'parked_unknown' : 'parked_none')]
+  return [running, report(running.code === 'services_down' ? 'parked_unknown' : 'parked_none')]
+}
+
+function checkServices(services: readonly OrderServiceHealth[]): ReadinessCheck {
+  const listReasons = (kind: 'callProblem' | 'problem'): string =>
+    services.flatMap((one) => (one[kind] === undefined ? [] : `${one.service} (${one[kind]})`)).join('; ')
+
+  const down = listReasons('problem')
+  if (down !== '') return report('services_down', down)
+  const waiting = listReasons('callProblem')
+  if (waiting !== '') return report('services_waiting', waiting)
+  return report('services_running', services.map(({ service }) => service).join(', '))
 }
 
 /** `offsetMs` is auction time less the time of the machine that checks. */

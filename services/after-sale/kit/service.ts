@@ -22,6 +22,7 @@ import { type Envelope, shortType } from '../schema/events.ts'
 import { type AnsweredTask, Batch, type Saved } from './batch.ts'
 import type { Capture } from './cdc.ts'
 import { Database, DatabaseError } from './database.ts'
+import { CallError } from './http-client.ts'
 import type { Machine } from './machine.ts'
 import type { Migration } from './migrations.ts'
 import { OrderStore, type Store } from './order-store.ts'
@@ -129,6 +130,8 @@ export class Service {
   /** When the database was last polled for due tasks (monotonic ms). */
   #lookedMs = 0
   #hasStopped = false
+  /** `atMs` is monotonic. */
+  #failedCall: { readonly reason: string; readonly atMs: number } | undefined
 
   private constructor(options: ServiceOptions) {
     this.#options = options
@@ -286,6 +289,13 @@ export class Service {
   /** Whether this process holds the database's lock. */
   get isWriter(): boolean {
     return this.#relay !== undefined && this.#writer.isConnected
+  }
+
+  /** Why the latest call to the provider failed, while that call is still being retried. */
+  get callProblem(): string | undefined {
+    const { atMs = 0, reason } = this.#failedCall ?? {}
+    // A withdrawn order is not retried, so a failure must not outlast the longest backoff by much.
+    return this.#options.clock.monotonicMs() - atMs < 2 * askAgain.maxMs ? reason : undefined
   }
 
   /** Whether this process does the work that only one process should do. */
@@ -513,6 +523,11 @@ export class Service {
     } catch (error) {
       fault = error
     }
+
+    if (fault instanceof CallError) this.#failedCall = { reason: fault.message, atMs: clock.monotonicMs() }
+    else if (replies.some(({ answer }) => answer === 'done' || answer === 'refused'))
+      this.#failedCall = undefined
+
     // The new holder asks again with the same keys, and may know more by now.
     if (share.isHeld())
       await this.#submit({ answers: rows.map((row, at) => this.#answered(row, replies[at])) })

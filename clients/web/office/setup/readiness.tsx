@@ -82,6 +82,7 @@ const sentences: Readonly<Record<string, (detail: string) => string>> = {
   services_running: (names) => t`These services are running: ${names}.`,
   services_starting: () => t`The after-sale services are not ready yet.`,
   services_down: (why) => t`An after-sale service is not working: ${why}`,
+  services_waiting: (why) => t`Orders wait for a provider: ${why}`,
   parked_none: () => t`No order is parked.`,
   parked_unknown: () => t`Parked orders cannot be counted while a service is down.`,
   parked_orders: (count) => t`Parked orders, which wait for a person: ${count}.`,
