@@ -3,17 +3,12 @@ import { expect, onTestFinished, test } from 'vitest'
 import { folderForTest } from '../support/backups.ts'
 import { sellToHighestBidder } from '../support/competing-bids.ts'
 import { startHouse } from '../support/processes.ts'
+import { startStandIn } from './outages.ts'
 import { awsEnv, type OutsideService, outsideServices } from './services.ts'
-import { type Fault, faults, StandIn } from './stand-in.ts'
+import { type Fault, faults } from './stand-in.ts'
 
 async function startFailing({ inServer, name, protocol }: OutsideService, fault: Fault) {
-  const standIn = await StandIn.start(protocol)
-  standIn.fault = fault
-  const drips = setInterval(() => standIn.drip(), 200)
-  onTestFinished(() => {
-    clearInterval(drips)
-    standIn.close()
-  })
+  const standIn = await startStandIn(protocol, fault)
   return { name, standIn, env: inServer?.env(standIn.url), provoke: inServer?.provoke }
 }
 
@@ -31,6 +26,13 @@ async function sellDespite(fault: Fault, services: readonly OutsideService[]): P
 
   await sellToHighestBidder(server.token, server.url)
 }
+
+test('SERVICE6 only the services that no server calls are left to the test of their clients', () => {
+  const left = outsideServices.filter(({ inServer, testedIn }) => !inServer && !testedIn)
+  const files = left.flatMap(({ files }) => files)
+  // The command that writes reports runs in a process that takes no bids.
+  expect(files.filter((file) => !file.startsWith('clients/reports/'))).toEqual([])
+})
 
 test('SERVICE6 bids go on while every outside service refuses, hangs or trickles', async () => {
   const called = outsideServices.filter(({ inServer }) => inServer !== undefined)

@@ -1,7 +1,13 @@
 /** Gives each outside service's client each fault, on timers that run only when the test moves them. */
 import { setImmediate } from 'node:timers/promises'
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { systemClock as clock } from '../../lib/runtime/clock.ts'
+import { silentLogger as logger } from '../../lib/runtime/logger.ts'
+import { Metrics } from '../../lib/runtime/metrics.ts'
+import { startServices } from '../../lib/runtime/services.ts'
+import { startAfterSale } from '../../services/after-sale/index.ts'
 import { folderForTest } from '../support/backups.ts'
+import { postgresThatOnlyLogsIn } from './protocols.ts'
 import { awsEnv, outsideServices } from './services.ts'
 import { faults, StandIn } from './stand-in.ts'
 
@@ -88,4 +94,23 @@ describe.each(outsideServices)('SERVICE6 $name', ({ deadlineS, open, protocol })
     expect(standIn.stalled.size).toBe(0)
     await client.close?.()
   })
+})
+
+test('SERVICE6 a database that hangs after the login does not fail the start', async () => {
+  const standIn = await StandIn.start(postgresThatOnlyLogsIn)
+  onTestFinished(() => standIn.close())
+  const urlOf = () => `${standIn.url}/reporting?user=test&password=test`
+  const options = { clock, logger, metrics: new Metrics(), random: Math.random, urlOf }
+
+  const starting = startServices(options, (start) =>
+    startAfterSale(start, { ...options, names: ['reporting'] }),
+  )
+  const start = watch(starting)
+  for (let second = 0; second < 200 && start.outcome === undefined; second++) {
+    await deliverBytes()
+    await vi.advanceTimersByTimeAsync(1_000)
+  }
+
+  expect(start.outcome).toBe('done')
+  await (await starting).stop()
 })

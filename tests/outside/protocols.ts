@@ -1,11 +1,25 @@
 /** Just enough of each protocol for one call to succeed. */
 import { createServer as createHttpServer } from 'node:http'
-import { createServer } from 'node:net'
+import { connect, createServer, type Server, type Socket } from 'node:net'
 import { SMTPServer } from 'smtp-server'
 import { WebSocketServer } from 'ws'
 import type { Protocol } from './stand-in.ts'
 
 const fromHex = (hex: string): Buffer => Buffer.from(hex.replaceAll(' ', ''), 'hex')
+
+export function createRelay(dial: () => Socket): Server {
+  return createServer({ noDelay: true }, (client) => {
+    const target = dial().on('error', () => client.destroy())
+    client.on('error', () => undefined).on('close', () => target.destroy())
+    client.pipe(target).pipe(client)
+  })
+}
+
+/** Fails as `protocol` does, and otherwise leads to the real service at `url`. */
+export function relayTo(protocol: Protocol, url: URL): Protocol {
+  const target = { host: url.hostname, port: Number(url.port), noDelay: true }
+  return { ...protocol, createServer: () => createRelay(() => connect(target)) }
+}
 
 /** Responds to every request with the same body. `stalledStatus` is the status of a response that never ends. */
 export function http(
@@ -59,6 +73,15 @@ export const postgres: Protocol = {
     createServer((socket) => {
       socket.on('error', () => undefined).once('data', () => socket.write(postgresAccepted))
       socket.on('data', () => socket.write(postgresReady))
+    }),
+}
+
+export const postgresThatOnlyLogsIn: Protocol = {
+  ...postgres,
+  createServer: () =>
+    createServer((socket) => {
+      socket.on('error', () => undefined)
+      socket.once('data', () => socket.write(Buffer.concat([postgresAccepted, postgresReady])))
     }),
 }
 

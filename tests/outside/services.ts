@@ -56,8 +56,9 @@ export interface OutsideService {
   /** A call ends within this long, with all its retries. */
   readonly deadlineS: number
   open(url: string, folder: string): ServiceClient | Promise<ServiceClient>
-  /** Absent for a call from a command, and for one that needs PostgreSQL or a domain first. */
   readonly inServer?: ServerSetup
+  /** Where a real server meets its faults, if that takes more setting up than `inServer` can describe. */
+  readonly testedIn?: 'occasions.test.ts' | 'orders.test.ts'
 }
 
 export const awsEnv = {
@@ -285,6 +286,7 @@ export const outsideServices: readonly OutsideService[] = [
   },
   {
     name: "the keys of the identity provider's access tokens",
+    testedIn: 'occasions.test.ts',
     files: ['server/engine/auth/auth.ts'],
     protocol: http(() => ({ keys: [] })),
     deadlineS: 5,
@@ -299,6 +301,7 @@ export const outsideServices: readonly OutsideService[] = [
   },
   {
     name: 'the certificate authority',
+    testedIn: 'occasions.test.ts',
     files: ['deployment/certificates/acme.ts', 'deployment/certificates/retry-after.ts'],
     protocol: http((url) => ({ newNonce: url })),
     deadlineS: 30,
@@ -358,6 +361,7 @@ export const outsideServices: readonly OutsideService[] = [
   },
   {
     name: "a state node's backup",
+    testedIn: 'occasions.test.ts',
     files: ['deployment/backup/state-nodes.ts'],
     protocol: http(),
     deadlineS: 120,
@@ -365,6 +369,7 @@ export const outsideServices: readonly OutsideService[] = [
   },
   {
     name: 'a payment provider, a warehouse or a carrier',
+    testedIn: 'orders.test.ts',
     files: ['services/after-sale/kit/http-client.ts'],
     protocol: http(),
     deadlineS: 4,
@@ -375,6 +380,7 @@ export const outsideServices: readonly OutsideService[] = [
   },
   {
     name: 'PostgreSQL',
+    testedIn: 'orders.test.ts',
     files: ['services/after-sale/kit/database.ts', 'services/after-sale/kit/cdc.ts'],
     protocol: postgres,
     deadlineS: 60,
@@ -385,6 +391,7 @@ export const outsideServices: readonly OutsideService[] = [
   },
   {
     name: 'RabbitMQ',
+    testedIn: 'orders.test.ts',
     files: ['services/after-sale/bus/amqp.ts'],
     protocol: amqp,
     deadlineS: 15,
@@ -395,6 +402,7 @@ export const outsideServices: readonly OutsideService[] = [
   },
   {
     name: 'Pulsar',
+    testedIn: 'orders.test.ts',
     files: ['services/after-sale/bus/pulsar-api.ts'],
     protocol: webSocket,
     deadlineS: 15,

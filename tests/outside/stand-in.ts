@@ -47,6 +47,12 @@ export class StandIn {
     if (this.fault === 'trickles') for (const client of this.stalled) client.write('x')
   }
 
+  /** Ends the connections that have stalled. Without a `fault`, the service then works again. */
+  restart(fault?: Fault): void {
+    this.fault = fault
+    for (const client of this.stalled) client.destroy()
+  }
+
   close(): void {
     for (const client of this.#clients) client.destroy()
     this.#front.close()
