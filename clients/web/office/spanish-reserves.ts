@@ -6,6 +6,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'These lots have had an offer, and are left out: {0}.':
     'Estos lotes ya tuvieron una oferta y quedan fuera: {0}.',
   'These lots cannot be offered, and are left out:': 'Estos lotes no se pueden ofrecer y quedan fuera:',
+  'These lots can be offered:': 'Estos lotes se pueden ofrecer:',
   'This bidder is blocked.': 'Este postor está bloqueado.',
   'This bidder has no approved paddle in this sale.':
     'Este postor no tiene una paleta aprobada en este remate.',

@@ -97,6 +97,7 @@ function RefusedOffers({ offers }: { readonly offers: readonly PlannedOffer[] })
             ),
         )}
       </ul>
+      {offers.some(({ refusal }) => refusal === undefined) && <p>{t`These lots can be offered:`}</p>}
     </>
   )
 }
