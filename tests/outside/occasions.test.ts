@@ -4,59 +4,63 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import type { AddressInfo } from 'node:net'
 import { dirname } from 'node:path'
 import { connect as connectTls } from 'node:tls'
-import acme from 'acme-client'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { planDomain } from '../../deployment/certificates/settings.ts'
+import { TestAuthority } from '../../lib/wire/testing/tls.ts'
 import { Authority } from '../support/authority.ts'
 import { folderForTest } from '../support/backups.ts'
 import { TestCluster } from '../support/cluster.ts'
+import { isLongRun } from '../support/long-run.ts'
 import { call, freePort, startHouse } from '../support/processes.ts'
 import { readCheck, readLog, sellUnderEachFault, startStandIn } from './outages.ts'
 import { createRelay, http, relayTo } from './protocols.ts'
 
-/** Writes a self-signed certificate with 5 of its 30 days left. */
-async function writeAgingCertificate(file: string, domain: string): Promise<void> {
-  const authorization = { identifier: { type: 'dns', value: domain } } as acme.Authorization
-  const key = await acme.crypto.createPrivateEcdsaKey()
-  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() - 25 * 86_400_000 })
-  const [, certificate] = await acme.crypto
-    .createAlpnCertificate(authorization, 'unused', key)
-    .finally(vi.useRealTimers)
+/** Writes a certificate with 4 of its 25 hours left, and its key. Returns the certificate of its signer. */
+function writeAgingCertificate(file: string, domain: string): string {
+  vi.setSystemTime(Date.now() - 20 * 3_600_000)
+  const signer = new TestAuthority('earlier')
+  const { cert, key } = signer.issue({ hosts: [domain] })
+  vi.useRealTimers()
+
   mkdirSync(dirname(file), { recursive: true })
-  writeFileSync(file, `${certificate}\n${key}`)
+  writeFileSync(file, `${cert}\n${key}`)
+  return signer.cert
 }
 
 // The operator's journey shows a renewal that succeeds, which needs a real authority.
-test('SERVICE6 a server keeps its certificate and sells while the certificate authority fails', async () => {
-  const authority = await startStandIn(http(), 'refuses')
-  const domain = 'gala.localhost'
-  const dataDir = folderForTest()
-  const port = await freePort()
-  const env = {
-    MARTILLO_DOMAIN: domain,
-    MARTILLO_HOST: '127.0.0.1',
-    MARTILLO_HTTP_PORT: String(await freePort()),
-    MARTILLO_ACME_DIRECTORY: authority.url,
-    MARTILLO_ACME_RETRY_MS: '100',
-  }
-  await writeAgingCertificate(planDomain({ dataDir }, env)?.['serverTlsCert'] as string, domain)
-  const house = await startHouse({ dataDir, port, env })
-  onTestFinished(async () => void (await house.stop('SIGKILL')))
+test.runIf(isLongRun)(
+  'SERVICE6 a server keeps its certificate and sells while the certificate authority fails',
+  async () => {
+    const authority = await startStandIn(http(), 'refuses')
+    const domain = 'gala.localhost'
+    const dataDir = folderForTest()
+    const port = await freePort()
+    const env = {
+      MARTILLO_DOMAIN: domain,
+      MARTILLO_HOST: '127.0.0.1',
+      MARTILLO_HTTP_PORT: String(await freePort()),
+      MARTILLO_ACME_DIRECTORY: authority.url,
+      MARTILLO_ACME_RETRY_MS: '100',
+    }
+    const ca = writeAgingCertificate(planDomain({ dataDir }, env)?.['serverTlsCert'] as string, domain)
+    const house = await startHouse({ dataDir, port, env })
+    onTestFinished(async () => void (await house.stop('SIGKILL')))
 
-  // The test's clients would not trust that certificate.
-  const plain = createRelay(() => connectTls({ host: '127.0.0.1', port, rejectUnauthorized: false }))
-  await once(plain.listen(0, '127.0.0.1'), 'listening')
-  onTestFinished(() => void plain.close())
-  const server = {
-    url: `http://127.0.0.1:${(plain.address() as AddressInfo).port}`,
-    token: house.operatorToken(),
-  }
+    // The test's clients would not trust that certificate.
+    const plain = createRelay(() => connectTls({ host: '127.0.0.1', port, servername: domain, ca }))
+    await once(plain.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => void plain.close())
+    const server = {
+      url: `http://127.0.0.1:${(plain.address() as AddressInfo).port}`,
+      token: house.operatorToken(),
+    }
 
-  const trouble = `authority at ${new URL(authority.url).host} cannot be reached`
-  await expect.poll(() => readCheck(server, 'certificate')).toContain(trouble)
-  await sellUnderEachFault(authority, server)
-  await expect.poll(() => readCheck(server, 'certificate')).not.toContain(trouble)
-})
+    const trouble = `authority at ${new URL(authority.url).host} cannot be reached`
+    await expect.poll(() => readCheck(server, 'certificate')).toContain(trouble)
+    await sellUnderEachFault(authority, server)
+    await expect.poll(() => readCheck(server, 'certificate')).not.toContain(trouble)
+  },
+)
 
 test("SERVICE6 a server sells while the keys of access tokens fail, and reads the tokens' roles afterwards", async () => {
   const signer = await Authority.open()

@@ -4,6 +4,7 @@ import { hasPostgres, testPostgres } from '../../services/after-sale/testing/pos
 import { folderForTest } from '../support/backups.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { sellToHighestBidder } from '../support/competing-bids.ts'
+import { isLongRun } from '../support/long-run.ts'
 import { startHouse } from '../support/processes.ts'
 import { type RunningServer, readCheck, readLog, sellUnderEachFault, startStandIn } from './outages.ts'
 import { amqp, http, postgres, relayTo, webSocket } from './protocols.ts'
@@ -79,7 +80,7 @@ test.skipIf(!hasPostgres)(
 )
 
 // The tests of each bus, which need its real broker, show that the events arrive once it is back.
-test.each([
+test.runIf(isLongRun).each([
   ['MARTILLO_AMQP_URL', amqp],
   ['MARTILLO_PULSAR_URL', webSocket],
 ])(
