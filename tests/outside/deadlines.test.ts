@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { systemClock as clock } from '../../lib/runtime/clock.ts'
 import { silentLogger as logger } from '../../lib/runtime/logger.ts'
-import { Metrics } from '../../lib/runtime/metrics.ts'
+import { createMetrics } from '../../lib/runtime/metrics.ts'
 import { startServices } from '../../lib/runtime/services.ts'
 import { startAfterSale } from '../../services/after-sale/index.ts'
 import { folderForTest } from '../support/backups.ts'
@@ -100,7 +100,8 @@ test('SERVICE6 a database that hangs after the login does not fail the start', a
   const standIn = await StandIn.start(postgresThatOnlyLogsIn)
   onTestFinished(() => standIn.close())
   const urlOf = () => `${standIn.url}/reporting?user=test&password=test`
-  const options = { clock, logger, metrics: new Metrics(), random: Math.random, urlOf }
+  const metrics = createMetrics({ withProcess: false })
+  const options = { clock, logger, metrics, random: Math.random, urlOf }
 
   const starting = startServices(options, (start) =>
     startAfterSale(start, { ...options, names: ['reporting'] }),
