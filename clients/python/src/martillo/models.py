@@ -1584,6 +1584,7 @@ _BelowReserveBody_lots = TypedDict("_BelowReserveBody_lots", {
     "name": "NotRequired[str]",
     "email": "NotRequired[str]",
     "phone": "NotRequired[str]",
+    "offerRefusal": "NotRequired[str]",
 })
 
 BelowReserveBody = TypedDict("BelowReserveBody", {
@@ -3615,10 +3616,16 @@ _ServersBody_groups_servers = TypedDict("_ServersBody_groups_servers", {
     "auctions": "int",
 })
 
+_ServersBody_groups_unreachableSales = TypedDict("_ServersBody_groups_unreachableSales", {
+    "saleId": "str",
+    "since": "int",
+})
+
 _ServersBody_groups = TypedDict("_ServersBody_groups", {
     "group": "int",
     "ready": "bool",
     "servers": "list[_ServersBody_groups_servers]",
+    "unreachableSales": "NotRequired[list[_ServersBody_groups_unreachableSales]]",
 })
 
 _ServersBody_cluster_spare = TypedDict("_ServersBody_cluster_spare", {
