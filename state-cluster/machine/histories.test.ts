@@ -33,6 +33,7 @@ import { playTransfers } from './testing/customers.ts'
 import { playGala } from './testing/gala.ts'
 import { playGiving } from './testing/giving.ts'
 import { recordHeldWins } from './testing/held-wins.ts'
+import { playInterests } from './testing/interests.ts'
 import { playDepositRefunds, playInvoices, playMoneyCorrections } from './testing/invoices.ts'
 import { recordLinks } from './testing/links.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
@@ -806,6 +807,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-lost-room': () => withFeatures(44, lostRoom),
   'v1-unseen-closes': () => withFeatures(46, playUnseenCloses),
   'v1-shared-record': sharedRecord,
+  'v1-interests': playInterests,
   'v1-staff-jobs': playStaffJobs,
   'v1-site-users': () => withFeatures(35, recordSiteUsers),
 }

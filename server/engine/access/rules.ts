@@ -71,6 +71,14 @@ function refuseStream({ identity, params: { id, kind } }: Call): Verdict {
   })
 }
 
+/** `name` is that of an export table or of a report. */
+function refuseBidHistory({ identity }: Call, name: string | undefined): Verdict {
+  if ((name !== 'bids' && name !== 'sealed-bids') || may(identity, 'secrets.read')) return undefined
+  return refuseRole(
+    'only auditors see who bid: get a token with `martillo token --role auditor --subject NAME`',
+  )
+}
+
 /** A socket's read has no header. Others may share its response, so the socket's token is checked before each frame instead. */
 function refuseEndedToken(tokens: Pick<Tokens, 'recheck'>, { identity, request }: Call): Verdict {
   if (identity === undefined || request.header('authorization') === '') return undefined
@@ -96,12 +104,8 @@ export function createEnginePolicy(
       admission.isFromOperator(request, identity)
         ? undefined
         : refuseRole("metrics need an operator's token, or a request from an operator network"),
-    exportTable: ({ identity, params: { table } }) =>
-      (table === 'bids' || table === 'sealed-bids') && !may(identity, 'secrets.read')
-        ? refuseRole(
-            'only auditors see who bid: get a token with `martillo token --role auditor --subject NAME`',
-          )
-        : undefined,
+    exportTable: (call) => refuseBidHistory(call, call.params['table']),
+    downloadReport: (call) => refuseBidHistory(call, call.params['report']),
     endOtherSessions: (call) =>
       identityOf(call).isOwn
         ? undefined
