@@ -3317,8 +3317,15 @@ ChangeBuyerRequest = TypedDict("ChangeBuyerRequest", {
     "postalAddress": "NotRequired[str | None]",
     "language": "NotRequired[Literal['en', 'es']]",
     "mailOptOut": "NotRequired[bool]",
+    "interestNotices": "NotRequired[bool]",
     "texts": "NotRequired[bool]",
     "vouch": "NotRequired[bool]",
+})
+
+_BuyerProfile_matches = TypedDict("_BuyerProfile_matches", {
+    "auctionId": "str",
+    "title": "str",
+    "tags": "list[str]",
 })
 
 BuyerProfile = TypedDict("BuyerProfile", {
@@ -3332,12 +3339,14 @@ BuyerProfile = TypedDict("BuyerProfile", {
     "postalAddress": "NotRequired[str]",
     "language": "NotRequired[Literal['en', 'es']]",
     "mailOptOut": "NotRequired[Literal[True]]",
+    "interestNotices": "NotRequired[Literal[True]]",
     "texts": "NotRequired[Literal['on', 'off', 'stopped', 'failing']]",
     "textNumber": "NotRequired[str]",
     "closedWays": "NotRequired[list[Literal['email', 'phone']]]",
     "textFailure": "NotRequired[Literal['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit', 'code_limit', 'number_limit', 'country', 'number', 'stopped', 'unreachable', 'filtered', 'expired', 'other']]",
     "textReply": "NotRequired[_InvoicesIssuedBody_unreached_textReply]",
     "textConsent": "NotRequired[_InvoicesIssuedBody_unreached_textConsent]",
+    "matches": "NotRequired[list[_BuyerProfile_matches]]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -3373,7 +3382,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "replaced": "NotRequired[Literal[True]]",
     "upgradeWaits": "NotRequired[Literal[True]]",
     "featuresOn": "NotRequired[list[str]]",
-    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers', 'public_pickup', 'unseen_closes', 'held_lots']]]",
+    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers', 'public_pickup', 'interest_notices', 'unseen_closes', 'held_lots']]]",
 })
 
 _SearchLotsResponse_summary_sections = TypedDict("_SearchLotsResponse_summary_sections", {
@@ -4112,6 +4121,7 @@ SaleOrderBody = TypedDict("SaleOrderBody", {
     "purchaseId": "NotRequired[str]",
     "waitsFor": "NotRequired[Literal['payment', 'packing', 'delivery', 'person']]",
     "hold": "NotRequired[Literal['unpaid', 'written_off', 'credited', 'lost', 'unmatched', 'disputed', 'shipping', 'staff']]",
+    "holdReason": "NotRequired[str]",
     "parkedReason": "NotRequired[str]",
     "collected": "NotRequired[Literal[True]]",
     "released": "NotRequired[Literal[True]]",
@@ -4128,7 +4138,7 @@ SaleOrderBody = TypedDict("SaleOrderBody", {
     "sellerId": "str",
     "saleTitle": "NotRequired[str]",
     "paddle": "NotRequired[int]",
-    "allowed": "NotRequired[list[Literal['paid', 'packed', 'delivered', 'failed', 'returned', 'refunded', 'release']]]",
+    "allowed": "NotRequired[list[Literal['paid', 'packed', 'delivered', 'failed', 'returned', 'refunded', 'release', 'hold']]]",
     "amountsHidden": "NotRequired[Literal[True]]",
     "buyerId": "str",
     "buyerName": "NotRequired[str]",
@@ -4161,6 +4171,7 @@ BuyerExportBody = TypedDict("BuyerExportBody", {
     "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
     "language": "NotRequired[str]",
     "mailOptOut": "NotRequired[bool]",
+    "interestNotices": "NotRequired[Literal[True]]",
     "texts": "NotRequired[Literal['on', 'off', 'stopped', 'failing']]",
     "textNumber": "NotRequired[str]",
     "closedWays": "NotRequired[list[Literal['email', 'phone']]]",
@@ -4943,6 +4954,7 @@ _RegisterBuyerRequest_sale = TypedDict("_RegisterBuyerRequest_sale", {
 RegisterBuyerRequest = TypedDict("RegisterBuyerRequest", {
     "name": "str",
     "interests": "NotRequired[list[str]]",
+    "interestNotices": "NotRequired[bool]",
     "endpoint": "NotRequired[str]",
     "email": "NotRequired[str | None]",
     "phone": "NotRequired[str | None]",
@@ -4962,6 +4974,7 @@ BuyerRegistered = TypedDict("BuyerRegistered", {
     "postalAddress": "NotRequired[str]",
     "language": "NotRequired[Literal['en', 'es']]",
     "mailOptOut": "NotRequired[Literal[True]]",
+    "interestNotices": "NotRequired[Literal[True]]",
     "texts": "NotRequired[Literal['on', 'off', 'stopped', 'failing']]",
     "textNumber": "NotRequired[str]",
     "closedWays": "NotRequired[list[Literal['email', 'phone']]]",
