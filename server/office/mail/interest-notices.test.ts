@@ -176,7 +176,11 @@ test('MATCH1 the link in a notice stops further notices, and no other mail', asy
 test('MATCH6 a draft and a practice sale send nothing, and are on no page', async () => {
   const ada = await addGuest('vases')
   const draft = await createDraft('Autumn', ['vases'])
-  const practice = await send(`POST /sales/${draft}/copy`, { title: 'Rehearsal', practice: true, lots: 'all' })
+  const practice = await send(`POST /sales/${draft}/copy`, {
+    title: 'Rehearsal',
+    practice: true,
+    lots: 'all',
+  })
   await send(`POST /sales/${practice['id']}/publish`, {})
   expect(await send(`GET /auctions/${practice['id']}:1`)).toMatchObject({ tags: ['vases'] })
   await untilDrained()
