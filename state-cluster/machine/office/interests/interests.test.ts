@@ -36,7 +36,8 @@ function queueAfter(house: Sale, ms: number): number {
 }
 
 function listMailed({ state }: Sale): string[] {
-  const found = matches.run([{ state } as ReadSource], { buyerId: ada, purpose: 'mail', limit: 20 })
+  const source = { state } as unknown as ReadSource
+  const found = matches.run([source], { buyerId: ada, purpose: 'mail', limit: 20 })
   return found.map(({ title }) => title)
 }
 
