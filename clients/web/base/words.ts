@@ -175,6 +175,7 @@ const dateParts = {
   whole: { ...day, ...zonedMinute },
   day,
   monthDay,
+  month: { month: 'long', year: 'numeric' },
   zonedMinute,
   minute,
   second: { ...minute, second: '2-digit' },

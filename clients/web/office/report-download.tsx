@@ -4,11 +4,12 @@ import type { JSX } from 'preact'
 import { type DownloadableReport, downloadableReports } from '../../../protocol/operating/report-names.ts'
 import { formatLocalDate } from '../../../protocol/values/calendar.ts'
 import { buildPath } from '../../core/api/call.ts'
-import { locale, t } from '../base/text.ts'
+import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { TextField } from '../base/ui/form.tsx'
 import { SelectField } from '../base/ui/select-field.tsx'
 import { useLive } from '../base/ui/use-live.ts'
+import { momentInWords } from '../base/words.ts'
 import { DownloadButton } from '../documents/download-button.tsx'
 
 const reportWords: Readonly<Record<DownloadableReport, string>> = {
@@ -28,10 +29,9 @@ const earlierMonthCount = 24
 
 /** The months before that of `today`, latest first, as the options of a list. */
 function listEarlierMonths(today: string): (readonly [string, string])[] {
-  const words = new Intl.DateTimeFormat(locale, { month: 'long', year: 'numeric', timeZone: 'UTC' })
   return Array.from({ length: earlierMonthCount }, (_, ago) => {
     const atMs = Date.UTC(Number(today.slice(0, 4)), Number(today.slice(5, 7)) - 2 - ago)
-    return [formatLocalDate(atMs, 'UTC').slice(0, 7), words.format(atMs)]
+    return [formatLocalDate(atMs, 'UTC').slice(0, 7), momentInWords(atMs, 'UTC', 'month')]
   })
 }
 
