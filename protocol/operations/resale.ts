@@ -89,7 +89,11 @@ export const resaleOperations = {
     allow: staff,
     resource: 'book',
     permission: 'collection.record',
-    audit: byDispatcher('Changed whether a lot is on hold', { ...plain, concerns: ['response.bidderId'], reason: 'body.reason' }),
+    audit: byDispatcher('Changed whether a lot is on hold', {
+      ...plain,
+      concerns: ['response.bidderId'],
+      reason: 'body.reason',
+    }),
     body: 'holdPurchase',
     status: 200,
     answer: purchaseHoldBody,

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import type { SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
-import type { ReadSource } from '../../core/read.ts'
 import { Sale } from '../../testing/sale.ts'
 import { matches } from './matches.ts'
 import { joinNotices } from './notices.ts'
@@ -35,9 +34,8 @@ function queueAfter(house: Sale, ms: number): number {
   return house.outbox().filter(({ kind }) => kind === 'NEW_MATCHES').length
 }
 
-function listMailed({ state }: Sale): string[] {
-  const source = { state } as unknown as ReadSource
-  const found = matches.run([source], { buyerId: ada, purpose: 'mail', limit: 20 })
+function listMailed({ group }: Sale): string[] {
+  const found = matches.run([group.source], { buyerId: ada, purpose: 'mail', limit: 20 })
   return found.map(({ title }) => title)
 }
 
