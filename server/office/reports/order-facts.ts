@@ -1,6 +1,8 @@
 /** Adds what only the books know to the rows of the table `after-sale`: a lot's title, and a refund from its invoice. */
 import { chunk, memoize } from 'es-toolkit'
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { pageLimitMax } from '../../../protocol/limits.ts'
 import type { OrderRecord } from '../../../protocol/operating/export-tables.ts'
 import {
   bookIdOfAuction,
@@ -9,7 +11,6 @@ import {
   type PurchaseView,
   reads,
 } from '../../../state-cluster/index.ts'
-import { readPurchases } from '../billing/find-book.ts'
 
 /** Rows whose books are read concurrently. More would crowd out other readers of the link. */
 const rowsPerStep = 16
@@ -38,9 +39,12 @@ export async function completeOrders(
   records: readonly OrderRecord[],
 ): Promise<OrderRecord[]> {
   const readBook = memoize(async (bookId: string) => {
-    const purchases = await readPurchases(cluster, { bookId })
+    const pages = iteratePages((after: number = 0) =>
+      cluster.read(reads.bookPurchases, { bookId, after, limit: pageLimitMax }),
+    )
     const byLot = new Map<string, PurchaseView[]>()
-    for (const one of purchases) byLot.set(one.auctionId, [...(byLot.get(one.auctionId) ?? []), one])
+    for await (const { purchases } of pages)
+      for (const one of purchases) byLot.set(one.auctionId, [...(byLot.get(one.auctionId) ?? []), one])
     return byLot
   })
 
