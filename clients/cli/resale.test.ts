@@ -34,6 +34,8 @@ it('a lot gets a second chance, is corrected, voided and listed again from the c
   expect(await run(seller, 'sale', 'merge-paddles', sale, '1', '2', '--reason', 'Twice')).toContain(
     'paddle 2: 1',
   )
+  expect(await run(seller, 'lot', 'hold', lot, '--reason', 'Chipped')).toContain('is on hold')
+  expect(await run(seller, 'lot', 'hold', lot, '--lift')).toContain('has no hold by staff')
   expect(await run(seller, 'lot', 'void', lot, '--reason', 'Not paid')).toContain('voided')
   expect(await run(seller, 'lot', 'offer', lot, '9', '--paddle', '2')).toContain('open until')
   expect(await run(seller, 'lot', 'relist', lot)).toContain(`${lot}A`)

@@ -1,6 +1,6 @@
 /**
- * Commands that change who buys a lot after it has ended: `martillo lot correct | void | second-chance | offer | relist`,
- * `martillo offer list | accept | decline | withdraw`, and `martillo sale merge-paddles | exempt`.
+ * Commands that change who buys a lot after it has ended: `martillo lot correct | void | hold | second-chance |
+ * offer | relist`, `martillo offer list | accept | decline | withdraw`, and `martillo sale merge-paddles | exempt`.
  */
 import type { Command } from 'commander'
 import { computeLotTotal, multiplierMax } from '../../protocol/auctions/multiplier.ts'
@@ -36,6 +36,7 @@ interface Options extends TargetOptions {
   readonly send?: true
   readonly accepted?: true
   readonly unpaid?: true
+  readonly lift?: true
   readonly lot?: string
   readonly opening?: string
   readonly reserve?: string
@@ -101,6 +102,14 @@ export function registerResaleVerbs(program: Command, sale: Command, lot: Comman
     .option(...purchaseOption)
     .requiredOption(...reasonOption)
   define(cancel, io, 'lot void SALE:12 --reason "Not paid"', voidLot)
+
+  const hold = lot
+    .command('hold <id>')
+    .description('keep a sold lot from being packed or sent; the purchase and its payments stay')
+    .option('--reason <text>', 'why the lot must wait; only staff see it')
+    .option('--lift', 'lift the hold')
+    .option(...purchaseOption)
+  define(hold, io, 'lot hold SALE:12 --reason "Chipped, calling the buyer"', holdLot)
 
   const secondChance = lot
     .command('second-chance <id>')
@@ -249,6 +258,17 @@ async function voidLot(session: Session, id = ''): Promise<void> {
   const { http, io, options, target } = session
   const purchase = await findPurchase(session, id)
   print(target, io, await resale.voidPurchase(http, purchase.id, options.reason ?? ''), formatChange)
+}
+
+async function holdLot(session: Session, id = ''): Promise<void> {
+  const { http, io, options, target } = session
+  const held = !options.lift
+  if (held && options.reason === undefined)
+    throw usageFailure('say why with --reason, or lift the hold with --lift')
+
+  const purchase = await findPurchase(session, id)
+  const result = await apiOf(http).holdPurchase({ id: purchase.id, body: { held, ...pickReason(options) } })
+  print(target, io, result, () => `${plain(id)} ${held ? 'is on hold' : 'has no hold by staff'}`)
 }
 
 const whyNobody: Readonly<Record<NoSecondChance, string>> = {

@@ -34,6 +34,7 @@ export const pageFeatures = [
   'lot_handovers',
   'public_pickup',
   'unseen_closes',
+  'held_lots',
 ] as const
 export type PageFeature = (typeof pageFeatures)[number]
 

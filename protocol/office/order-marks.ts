@@ -7,9 +7,22 @@ export type OrderStepName = (typeof orderSteps)[number]
 export const orderMarks = ['paid', 'packed', 'delivered', 'failed', 'returned', 'refunded'] as const
 export type OrderMark = (typeof orderMarks)[number]
 
-/** Why the books keep a sold lot back. `unmatched`: a payment that the books cannot match to a purchase may be for it. */
-export const lotHolds = ['unpaid', 'written_off', 'credited', 'lost', 'unmatched'] as const
+/** Why a sold lot does not count as paid. `unmatched`: a payment that the books cannot match to a purchase may be for it. */
+const paymentHolds = ['unpaid', 'written_off', 'credited', 'lost', 'unmatched'] as const
+export type PaymentHold = (typeof paymentHolds)[number]
+
+/** Why the books keep a sold lot back. The last three need the feature `held_lots`, and can hold a lot that is paid. */
+export const lotHolds = [...paymentHolds, 'disputed', 'shipping', 'staff'] as const
 export type LotHold = (typeof lotHolds)[number]
+
+export const isPaymentHold = (hold: LotHold): hold is PaymentHold => paymentHolds.some((one) => one === hold)
+
+/** Whether the buyer ends the hold by paying. */
+export const awaitsMoney = (hold: LotHold | undefined): boolean => hold === 'unpaid' || hold === 'shipping'
+
+/** Picks a hold out of the books' answer to "may this lot leave?". A lot that is void or has left is not held. */
+export const toLotHold = (refusal: LotHold | 'void' | 'handed_over' | undefined): LotHold | undefined =>
+  refusal === 'void' || refusal === 'handed_over' ? undefined : refusal
 
 export const holdReasons: Readonly<Record<LotHold, string>> = {
   unpaid: 'the lot is not paid in full',
@@ -17,6 +30,9 @@ export const holdReasons: Readonly<Record<LotHold, string>> = {
   credited: 'the lot was credited in full, so nobody has paid for it',
   lost: 'the lot is lost or broken',
   unmatched: 'an unmatched payment may be for this lot',
+  disputed: 'a payment for the lot is disputed',
+  shipping: 'the shipping is not paid',
+  staff: 'staff have put the lot on hold',
 }
 
 /** What an order that has not ended waits for. `person`: staff must decide something. */

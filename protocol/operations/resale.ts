@@ -4,6 +4,7 @@
  * Source: docs/reference/billing.md; docs/internals/spec.md HTTP30.
  */
 
+import { purchaseHoldBody } from '../office/billing/holds.ts'
 import {
   belowReserveBody,
   mergeBody,
@@ -68,7 +69,7 @@ export const resaleOperations = {
   releasePurchase: {
     method: 'POST',
     path: '/purchases/:id/release',
-    summary: 'Lets the after-sale services send a lot that is not paid, or takes that back. The debt stays',
+    summary: 'Lets a lot leave despite a debt or an open dispute, or takes that back. The debt stays',
     allow: staff,
     resource: 'book',
     permission: 'invoices.adjust',
@@ -79,6 +80,19 @@ export const resaleOperations = {
     body: 'releasePurchase',
     status: 200,
     answer: purchaseReleaseBody,
+    refusals: changes,
+  },
+  holdPurchase: {
+    method: 'POST',
+    path: '/purchases/:id/hold',
+    summary: 'Keeps a sold lot from being packed or sent, or lifts that hold',
+    allow: staff,
+    resource: 'book',
+    permission: 'collection.record',
+    audit: byDispatcher('Changed whether a lot is on hold', { ...plain, concerns: ['response.bidderId'] }),
+    body: 'holdPurchase',
+    status: 200,
+    answer: purchaseHoldBody,
     refusals: changes,
   },
   showSecondChance: {

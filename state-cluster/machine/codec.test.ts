@@ -447,6 +447,7 @@ describe('entries', () => {
       record_shipment: 832,
       release_purchase: 833,
       undo_simulation: 834,
+      hold_purchase: 835,
       check_in: 576,
       approve_pledge: 577,
       cover_card_fee: 578,

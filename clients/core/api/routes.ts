@@ -100,6 +100,7 @@ export const routes: Readonly<Record<string, Route>> = {
   correctPurchase: ['POST', '/purchases/:id/correction', 'json'],
   voidPurchase: ['POST', '/purchases/:id/void', 'json'],
   releasePurchase: ['POST', '/purchases/:id/release', 'json'],
+  holdPurchase: ['POST', '/purchases/:id/hold', 'json'],
   showSecondChance: ['GET', '/purchases/:id/second-chance', 'json'],
   makeOffer: ['POST', '/auctions/:id/offers', 'json'],
   sellSecond: ['POST', '/auctions/:id/second', 'json'],

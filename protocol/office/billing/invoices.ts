@@ -22,10 +22,12 @@ import {
   saleId,
   subjectId,
 } from '../../values/fields.ts'
+import { lotHolds } from '../order-marks.ts'
 import { unreachedPerson } from '../reach.ts'
 import { cardStatuses, disputeStatuses, paymentProviders, refundStatuses } from './card-terms.ts'
 import { cardBodies, chargeOutcomes } from './cards.ts'
 import { dueDeposits } from './deposits.ts'
+import { holdBodies } from './holds.ts'
 import {
   extraLineKinds,
   invoiceLinesMax,
@@ -68,6 +70,13 @@ export const invoiceLineBody = z.strictObject({
     .enum(['released', 'with_carrier', 'delivered'])
     .exactOptional()
     .describe('From its after-sale order. `released`: staff have allowed the lot to leave unpaid'),
+  hold: z
+    .enum(lotHolds)
+    .exactOptional()
+    .describe(
+      'For staff: why the lot may not leave. They can still hand it over. The response to a write may lack it',
+    ),
+  holdReason: text.exactOptional().describe('For staff: the reason that was given for a hold by staff'),
   chargeClass: appliedClass,
   premiumBasisPoints: count
     .exactOptional()
@@ -458,6 +467,7 @@ const part = z
 
 export const invoiceBodies = {
   ...cardBodies,
+  ...holdBodies,
   /** POST /sales/:id/invoices */
   issueInvoices: z.object({
     bidderId: namedSubject.exactOptional().describe('Issues only the invoice of this buyer'),

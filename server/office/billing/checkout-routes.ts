@@ -40,7 +40,7 @@ import { capSum, markCapped } from './capped-sums.ts'
 import { addOtherDebts } from './customers/debtors.ts'
 import { readSaleDeposits } from './due-deposits.ts'
 import { sendToBook } from './find-book.ts'
-import { describeInvoices, disclose, readIssuer, readRecipients } from './invoice-reader.ts'
+import { addHolds, describeInvoices, disclose, readIssuer, readRecipients } from './invoice-reader.ts'
 import { readPayerPosition, sumUninvoiced } from './read-position.ts'
 
 /** Buyers in the result of one search. */
@@ -100,7 +100,7 @@ async function searchCheckout(
       position,
       taxExempt,
       ...(account.taxExemptLater && { taxExemptLater: true }),
-      uninvoiced: { purchases, lines, total },
+      uninvoiced: { purchases: addHolds(purchases, account.heldLots), lines, total },
       invoices,
       deposit,
       balance,

@@ -8,7 +8,12 @@ import { omit } from 'es-toolkit'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import { awaitsCollection, type InvoiceStatus } from '../../../protocol/office/billing/invoice-terms.ts'
-import type { InvoiceBody, IssuerBody, RecipientBody } from '../../../protocol/office/billing/invoices.ts'
+import type {
+  InvoiceBody,
+  InvoiceLineBody,
+  IssuerBody,
+  RecipientBody,
+} from '../../../protocol/office/billing/invoices.ts'
 import { type PayerInvoice, toPayerView } from '../../../protocol/office/billing/payer-view.ts'
 import {
   type BillingBookView,
@@ -202,6 +207,7 @@ async function describeViews(
       disputes,
       creditNotes,
       disclosure,
+      heldLots,
       issuedBy,
       payments,
       recipient,
@@ -219,6 +225,8 @@ async function describeViews(
       const payee = supplier && disclose(reader, supplier, supplier.details)
       return {
         ...view,
+        // The server itself reads invoices to show them to their payers.
+        lines: isStaff && reader.identity !== theServer ? addHolds(view.lines, heldLots) : view.lines,
         position,
         ...(isStaff && { suggestedPayment: toPayerView(position).toAsk }),
         ...(payUrl && { payUrl }),
@@ -245,6 +253,15 @@ async function describeViews(
       }
     },
   )
+}
+
+/** Puts the clearance on the lines of the lots that may not leave. Only staff may see the result. */
+export function addHolds(
+  lines: readonly InvoiceLineBody[],
+  heldLots: InvoiceView['heldLots'] = [],
+): InvoiceLineBody[] {
+  const byPurchase = new Map(heldLots.map((lot) => [lot.purchaseId, lot]))
+  return lines.map((line) => ({ ...line, ...byPurchase.get(line.id) }))
 }
 
 /** A seller can place a floor bid for any id, so a purchase alone does not entitle them to the buyer's details. */

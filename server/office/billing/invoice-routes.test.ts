@@ -129,13 +129,17 @@ describe('invoices over HTTP', () => {
     await close()
     await open()
     await sale.signIn()
+    // A repeat shows the present invoice, which has the clearance.
+    const lines = invoice.lines.map((line) => ({ ...line, hold: 'unpaid' }))
     expect((await sale.post(invoice, 'payments', cheque)).body).toEqual({
       ...keyed.body,
+      lines,
       payment: first.body['payment'],
       repeated: true,
     })
     expect((await sale.post(invoice, 'payments', cash, 'till-1')).body).toEqual({
       ...keyed.body,
+      lines,
       repeated: true,
     })
     const refusals = [

@@ -38,6 +38,7 @@ import { readOfferedBooks } from '../directory/person-books.ts'
 import type { ResolvedPerson } from '../directory/resolved-person.ts'
 import { listBelowReserve } from './below-reserve.ts'
 import { findBook, onBook, proposeToBook, sendToBook } from './find-book.ts'
+import { holdPurchase, releasePurchase } from './holds.ts'
 import { type InvoiceSender, issueReplacements } from './mail-invoices.ts'
 import { joinWithBids, previewJoin } from './paddle-links.ts'
 import { proposeInSteps, readOffer, relistAuction } from './resale.ts'
@@ -81,6 +82,7 @@ export function resaleHandlers(context: ResaleContext) {
       return changeAnswer(await proposeToBook(call, command), true)
     },
     releasePurchase,
+    holdPurchase,
     mergePaddles: async (call, { dryRun, ...body }, book) => {
       if (dryRun) {
         const preview = await previewJoin(call, book, body)
@@ -415,20 +417,4 @@ async function listBuyerOffers(
 ): Promise<HttpAnswer> {
   if (!isId(person.id)) return problemAnswer('not_found')
   return jsonAnswer(200, { offers: await readOffersTo(call.cluster, person, clock.nowMs()) })
-}
-
-async function releasePurchase(
-  call: Call,
-  { released = true, ...why }: HttpBodyOf<'releasePurchase'>,
-  book: BillingBookView,
-): Promise<HttpAnswer> {
-  if (!(await isFeatureOn(call.cluster, 'lot_handovers'))) return featureOffAnswer('lot_handovers')
-  const purchaseId = idOf(call)
-  const reply = await sendToBook(call, book, 'release_purchase', { purchaseId, isReleased: released, ...why })
-  if (!reply.ok && reply.code === 'state_changed')
-    return problemAnswer('state_changed', { detail: 'the purchase is void or corrected, or its lot is lost' })
-  if (!reply.ok) return resaleRefusal(reply)
-
-  const purchase = await call.cluster.read(reads.purchase, { purchaseId })
-  return jsonAnswer(200, { purchaseId, bidderId: purchase?.bidderId, released })
 }

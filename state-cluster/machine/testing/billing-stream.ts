@@ -355,6 +355,7 @@ export class BillingStream {
       { type: 'issue_credit_note', invoiceId, reason: this.text(), lineIds },
       { type: 'issue_credit_note', invoiceId, reason: this.text(), amount: this.amount() },
       { type: 'release_purchase', purchaseId, isReleased: random.chance(0.7) },
+      { type: 'hold_purchase', purchaseId, isHeld: random.chance(0.6), reason: this.text() },
       { type: 'record_shipment', purchaseId, status: random.pick(['with_carrier', 'delivered', 'failed']) },
       {
         type: 'record_collection',

@@ -135,6 +135,27 @@ export function playSimulationUndo(): EntryTuple[] {
   return [...upgrade.entries, ...room.entries]
 }
 
+/** Uses the command and the event of the feature `held_lots`, and renews a release that a dispute has overtaken. */
+export function playHolds(): EntryTuple[] {
+  const upgrade = new Sale()
+  const features = Array.from({ length: featureNumbers.held_lots }, (_, at) => at + 1)
+  const settings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
+  upgrade.ask({ type: 'configure_house', settings, features })
+
+  const room = new CardRoom()
+  for (const [at, buyer] of ['ann', 'bob'].entries()) {
+    const purchase = room.sell(String(at + 1), buyer)
+    const { id: purchaseId, total } = purchase
+    room.onBook('release_purchase', { purchaseId, isReleased: true })
+    room.paid(room.charge(purchase), `pi_${at}`)
+    room.returned(`pi_${at}`, `dp_${at}`, 'open', total)
+    room.onBook('release_purchase', { purchaseId, isReleased: true })
+    room.onBook('hold_purchase', { purchaseId, isHeld: true, reason: 'Chipped' })
+    room.onBook('hold_purchase', { purchaseId, isHeld: false })
+  }
+  return [...upgrade.entries, ...room.entries]
+}
+
 /** Uses every command and event of the feature `traced_money`. */
 export function playTracedMoney(): EntryTuple[] {
   const premium = [{ from: 0, basisPoints: 2_000 }]
@@ -175,6 +196,6 @@ export function playTracedMoney(): EntryTuple[] {
 }
 
 export const cardCommands = (): Command[] =>
-  [...playCards(), ...playTracedMoney(), ...playHandovers(), ...playSimulationUndo()]
+  [...playCards(), ...playTracedMoney(), ...playHandovers(), ...playSimulationUndo(), ...playHolds()]
     .flatMap((entry) => decodeEntry(entry).commands)
     .filter((command) => 'bookId' in command)

@@ -396,8 +396,12 @@ class Api:
         return cast(models.PurchaseChangeBody, await self._house.request("POST", path_of("purchases", id, "void"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def release_purchase(self, id: str, body: models.ReleasePurchaseRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PurchaseReleaseBody:
-        """Lets the after-sale services send a lot that is not paid, or takes that back. The debt stays."""
+        """Lets a lot leave despite a debt or an open dispute, or takes that back. The debt stays."""
         return cast(models.PurchaseReleaseBody, await self._house.request("POST", path_of("purchases", id, "release"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def hold_purchase(self, id: str, body: models.HoldPurchaseRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.HoldPurchaseResponse:
+        """Keeps a sold lot from being packed or sent, or lifts that hold."""
+        return cast(models.HoldPurchaseResponse, await self._house.request("POST", path_of("purchases", id, "hold"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def show_second_chance(self, id: str) -> models.SecondChance:
         """Shows who would have won without the buyer of a purchase, and at what price."""

@@ -1498,6 +1498,18 @@ PurchaseReleaseBody = TypedDict("PurchaseReleaseBody", {
     "ignoredFields": "NotRequired[list[str]]",
 })
 
+HoldPurchaseRequest = TypedDict("HoldPurchaseRequest", {
+    "held": "NotRequired[bool]",
+    "reason": "NotRequired[str]",
+})
+
+HoldPurchaseResponse = TypedDict("HoldPurchaseResponse", {
+    "purchaseId": "str",
+    "bidderId": "str",
+    "held": "bool",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
 _SecondChance1 = TypedDict("_SecondChance1", {
     "auctionId": "str",
     "bidderId": "str",
@@ -2052,6 +2064,8 @@ InvoiceLineBody = TypedDict("InvoiceLineBody", {
     "credited": "bool",
     "collectedAt": "NotRequired[int]",
     "handover": "NotRequired[Literal['released', 'with_carrier', 'delivered']]",
+    "hold": "NotRequired[Literal['unpaid', 'written_off', 'credited', 'lost', 'unmatched', 'disputed', 'shipping', 'staff']]",
+    "holdReason": "NotRequired[str]",
     "chargeClass": "NotRequired[_PurchaseBody_chargeClass]",
     "premiumBasisPoints": "NotRequired[int]",
     "discounted": "NotRequired[_InvoiceLineBody_discounted]",
@@ -2529,6 +2543,8 @@ ExtraLineBody = TypedDict("ExtraLineBody", {
     "credited": "bool",
     "collectedAt": "NotRequired[int]",
     "handover": "NotRequired[Literal['released', 'with_carrier', 'delivered']]",
+    "hold": "NotRequired[Literal['unpaid', 'written_off', 'credited', 'lost', 'unmatched', 'disputed', 'shipping', 'staff']]",
+    "holdReason": "NotRequired[str]",
     "chargeClass": "NotRequired[_PurchaseBody_chargeClass]",
     "premiumBasisPoints": "NotRequired[int]",
     "discounted": "NotRequired[_InvoiceLineBody_discounted]",
@@ -3343,7 +3359,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "replaced": "NotRequired[Literal[True]]",
     "upgradeWaits": "NotRequired[Literal[True]]",
     "featuresOn": "NotRequired[list[str]]",
-    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers', 'public_pickup', 'unseen_closes']]]",
+    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers', 'public_pickup', 'unseen_closes', 'held_lots']]]",
 })
 
 _SearchLotsResponse_summary_sections = TypedDict("_SearchLotsResponse_summary_sections", {
@@ -4075,7 +4091,7 @@ SaleOrderBody = TypedDict("SaleOrderBody", {
     "state": "str",
     "purchaseId": "NotRequired[str]",
     "waitsFor": "NotRequired[Literal['payment', 'packing', 'delivery', 'person']]",
-    "hold": "NotRequired[Literal['unpaid', 'written_off', 'credited', 'lost', 'unmatched']]",
+    "hold": "NotRequired[Literal['unpaid', 'written_off', 'credited', 'lost', 'unmatched', 'disputed', 'shipping', 'staff']]",
     "parkedReason": "NotRequired[str]",
     "collected": "NotRequired[Literal[True]]",
     "released": "NotRequired[Literal[True]]",

@@ -12,7 +12,7 @@ export const shipmentRecorded = bookEvent('shipment_recorded', 832, {
   status: shipmentStatus,
 }).concerns({ records: ['purchaseId'] })
 
-/** Staff let the lot leave although it is not paid, or take that back. */
+/** Staff let the lot leave although money holds it, or take that back. */
 export const purchaseReleased = bookEvent('purchase_released', 833, {
   purchaseId: recordId,
   isReleased: flag,
@@ -28,10 +28,19 @@ export const deliveryUndone = bookEvent('delivery_undone', 834, {
   reason: text(),
 }).concerns({ records: ['purchaseId'] })
 
+/** Staff keep the lot back, whether or not it is paid, or lift that hold. */
+export const purchaseHeld = bookEvent('purchase_held', 835, {
+  purchaseId: recordId,
+  isHeld: flag,
+  by: id<SubjectId>(),
+  reason: optional(text()),
+}).concerns({ records: ['purchaseId'] })
+
+export type PurchaseHeld = VariantOf<typeof purchaseHeld>
 export type DeliveryUndone = VariantOf<typeof deliveryUndone>
 export type ShipmentRecorded = VariantOf<typeof shipmentRecorded>
 
-export const handoverEvents = [shipmentRecorded, purchaseReleased, deliveryUndone] as const
+export const handoverEvents = [shipmentRecorded, purchaseReleased, deliveryUndone, purchaseHeld] as const
 
 declare module '../../../core/domain.ts' {
   interface BookEventTypes extends ByType<typeof handoverEvents> {}

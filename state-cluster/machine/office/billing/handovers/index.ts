@@ -1,13 +1,14 @@
 /**
- * The handovers domain: what the after-sale services report of a shipment, and staff's release of an unpaid lot.
+ * The handovers domain: what the after-sale services report of a shipment, and staff's hold or release of a lot.
  *
  * | command | replies | events |
  * |---|---|---|
  * | record_shipment | done · sale_not_found | shipment_recorded, collection_recorded, prepayment_moved, payment_recorded |
  * | release_purchase | done · sale_not_found · state_changed (the purchase is void, or the lot is lost) | purchase_released |
+ * | hold_purchase | done · sale_not_found · terms_invalid (no reason) · state_changed (the purchase is void, or the lot has left) | purchase_held |
  * | undo_simulation | see undo-simulation.ts | |
  *
- * Source: docs/internals/spec.md AFTER34, AFTER35.
+ * Source: docs/internals/spec.md AFTER34, AFTER35, AFTER39.
  */
 import { flag, optional } from '../../../../../lib/wire/codec.ts'
 import { type ByType, declareCommand } from '../../../core/command.ts'
@@ -21,7 +22,8 @@ import { bookId, recordId } from '../ids.ts'
 import { writeCollection } from '../invoices/collect.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { reason } from '../resale/commands.ts'
-import { handoverEvents, purchaseReleased, shipmentRecorded, shipmentStatus } from './events.ts'
+import { Clearances } from './clearance.ts'
+import { handoverEvents, purchaseHeld, purchaseReleased, shipmentRecorded, shipmentStatus } from './events.ts'
 import { undoSimulationCommand } from './undo-simulation.ts'
 
 const done = { ok: true, type: 'done' } as const
@@ -67,13 +69,44 @@ const releasePurchaseCommand = declareBookCommand('release_purchase', 833, {
     if (purchase === undefined) return refuse('sale_not_found')
     if (!isLive(purchase) || (isReleased && lost.has(purchaseId))) return refuse('state_changed')
 
-    if (lineages.get(purchaseId).isReleased !== isReleased)
-      book.write(context, purchaseReleased, compact({ purchaseId, isReleased, by, reason }))
+    // A dispute can overtake a release, which staff may then renew.
+    const isNews = isReleased
+      ? !new Clearances(context.state, book).find(purchase).isReleased
+      : lineages.get(purchaseId).isReleased
+    if (isNews) book.write(context, purchaseReleased, compact({ purchaseId, isReleased, by, reason }))
     return done
   },
 })
 
-const commands = [recordShipmentCommand, releasePurchaseCommand, undoSimulationCommand] as const
+/** The carrier is asked only after the books have recorded that, so a hold that succeeds is in time. */
+const holdPurchaseCommand = declareBookCommand('hold_purchase', 835, {
+  purchaseId: recordId,
+  isHeld: flag,
+  reason: optional(reason),
+}).inBook(withStaffBook, {
+  feature: 'held_lots',
+  run(context, book, { isHeld, purchaseId, reason, subject: by }) {
+    const invoices = invoicesOf(book)
+    const purchase = book.purchase(purchaseId)
+    if (purchase === undefined) return refuse('sale_not_found')
+    if (isHeld && reason === undefined) return refuse('terms_invalid')
+    const hasLeft =
+      invoices.isHandedOver(purchaseId) || invoices.lineages.describe(purchaseId) === 'with_carrier'
+    if (!isLive(purchase) || (isHeld && hasLeft)) return refuse('state_changed')
+
+    const { staffHold } = invoices.lineages.get(purchaseId)
+    const isNews = isHeld ? staffHold?.reason !== reason : staffHold !== undefined
+    if (isNews) book.write(context, purchaseHeld, compact({ purchaseId, isHeld, by, reason }))
+    return done
+  },
+})
+
+const commands = [
+  recordShipmentCommand,
+  releasePurchaseCommand,
+  holdPurchaseCommand,
+  undoSimulationCommand,
+] as const
 
 declare module '../../../core/domain.ts' {
   interface CommandTypes extends ByType<typeof commands> {}

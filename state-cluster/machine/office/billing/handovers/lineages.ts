@@ -1,12 +1,12 @@
 /**
  * Follows a sold lot through the purchases that replace each other while its buyer stays the same.
  *
- * A correction, a merge and a link each void a purchase and record another. Shipments and releases belong to the whole lineage,
- * so no replacement has to copy them. Lineages are folded from events that earlier releases wrote too.
+ * A correction, a merge and a link each void a purchase and record another. Shipments, holds and releases belong to the whole
+ * lineage, so no replacement has to copy them. Lineages are folded from events that earlier releases wrote too.
  * Source: docs/internals/spec.md AFTER33.
  */
 import type { BookEvent } from '../../../core/domain.ts'
-import type { DeliveryUndone, ShipmentRecorded } from './events.ts'
+import type { DeliveryUndone, PurchaseHeld, ShipmentRecorded } from './events.ts'
 
 type EventOf<Type> = Extract<BookEvent, { readonly type: Type }>
 
@@ -15,6 +15,9 @@ interface Lineage {
   readonly purchaseIds: string[]
   shipment: ShipmentRecorded | undefined
   isReleased: boolean
+  /** How many disputes the book had seen at the latest release. */
+  disputesAtRelease?: number
+  staffHold?: PurchaseHeld | undefined
   /** Oldest first. */
   undoneDeliveries?: readonly DeliveryUndone[]
 }
@@ -24,6 +27,9 @@ export class Lineages {
   private readonly byPurchase = new Map<string, Lineage>()
   private readonly findPurchase: (id: string) => EventOf<'purchase_recorded'>
   private lastVoid: EventOf<'purchase_voided'> | undefined = undefined
+  /** Each dispute's place in the order of opening. One that is opened again counts as new. */
+  private readonly disputes = new Map<string, { readonly place: number; readonly isOpen: boolean }>()
+  private disputesSeen = 0
 
   constructor(findPurchase: (id: string) => EventOf<'purchase_recorded'>) {
     this.findPurchase = findPurchase
@@ -45,6 +51,16 @@ export class Lineages {
     return shipment?.status === 'delivered' ? shipment : undefined
   }
 
+  get hasDisputes(): boolean {
+    return this.disputesSeen > 0
+  }
+
+  /** Whether staff could know of the dispute when they last released the lot. */
+  isReleasedAfter(purchaseId: string, disputeId: string): boolean {
+    const { disputesAtRelease = 0 } = this.get(purchaseId)
+    return (this.disputes.get(disputeId)?.place ?? 0) <= disputesAtRelease
+  }
+
   /** The field `handover` of an invoice's line. */
   describe(purchaseId: string): 'released' | 'with_carrier' | 'delivered' | undefined {
     const { isReleased, shipment } = this.byPurchase.get(purchaseId) ?? {}
@@ -57,8 +73,24 @@ export class Lineages {
     else if (event.type === 'purchase_recorded' && this.keepsBuyer(event)) this.extend(event)
     else if (event.type === 'purchase_moved') this.extend(this.findPurchase(event.purchaseId))
     else if (event.type === 'shipment_recorded') this.open(event.purchaseId).shipment = event
-    else if (event.type === 'purchase_released') this.open(event.purchaseId).isReleased = event.isReleased
+    else if (event.type === 'purchase_released') this.release(event)
+    else if (event.type === 'purchase_held')
+      this.open(event.purchaseId).staffHold = event.isHeld ? event : undefined
+    else if (event.type === 'return_recorded' && event.kind === 'dispute') this.noteDispute(event)
     else if (event.type === 'delivery_undone') this.undoDelivery(event)
+  }
+
+  private release({ isReleased, purchaseId }: EventOf<'purchase_released'>): void {
+    const lineage = this.open(purchaseId)
+    lineage.isReleased = isReleased
+    lineage.disputesAtRelease = this.disputesSeen
+  }
+
+  private noteDispute({ id, status }: EventOf<'return_recorded'>): void {
+    const known = this.disputes.get(id)
+    const isOpen = status === 'open'
+    const isNew = known === undefined || (isOpen && !known.isOpen)
+    this.disputes.set(id, { place: isNew ? ++this.disputesSeen : known.place, isOpen })
   }
 
   private undoDelivery(event: DeliveryUndone): void {

@@ -30,17 +30,15 @@ import { readFeed } from '../feed.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { findBillPosition, findInvoicePosition, findPosition } from '../invoices/position.ts'
-import { handover, payerPosition } from '../invoices/view.ts'
+import { handover, lotHoldCodes, payerPosition, paymentHoldCodes } from '../invoices/view.ts'
 import { resolveParty } from '../shared-bills.ts'
-import { findClearance } from './clearance.ts'
-
-const holdCodes = { unpaid: 1, written_off: 2, credited: 3, lost: 4, unmatched: 5 }
+import { Clearances } from './clearance.ts'
 
 const soldLotView = message('sold lot', {
   /** The purchases of its lineage, oldest first. The other fields describe the last. */
   purchases: list(message('purchase of a lineage', purchaseShape)),
-  refusal: optional(word({ ...holdCodes, void: 6, handed_over: 7 })),
-  hold: optional(word(holdCodes)),
+  refusal: optional(word({ ...lotHoldCodes, void: 6, handed_over: 7 })),
+  hold: optional(word(paymentHoldCodes)),
   due: count,
   isHandedOver: flag,
   isReleased: flag,
@@ -56,6 +54,8 @@ const soldLotView = message('sold lot', {
   payments: list(providerPaymentView),
   /** The orders whose simulated delivery was undone. */
   undoneOrderIds: added(list(text())),
+  /** What staff wrote, if `refusal` is their hold. */
+  holdReason: added(text()),
 })
 export type SoldLotView = ValueOf<typeof soldLotView>
 
@@ -69,9 +69,9 @@ function findShownPosition(book: Book, { bidderId, id, payerId }: Purchase): Pos
 
 function viewSoldLot(state: DomainState, book: Book, purchaseId: string, withPosition: boolean): SoldLotView {
   const invoices = invoicesOf(book)
-  const { isReleased, purchaseIds, undoneDeliveries } = invoices.lineages.get(purchaseId)
+  const { purchaseIds, undoneDeliveries } = invoices.lineages.get(purchaseId)
   const latest = book.purchase(invoices.lineages.findLatestId(purchaseId)) as Purchase
-  const clearance = findClearance(book, latest)
+  const clearance = new Clearances(state, book).find(latest)
   const invoiceId = invoiceOf(book, latest.id)?.id
 
   const payments = listLotPayments(book, purchaseId)
@@ -91,7 +91,6 @@ function viewSoldLot(state: DomainState, book: Book, purchaseId: string, withPos
     ...clearance,
     purchases: purchaseIds.map((one) => invoices.lines.get(one) as SoldLotView['purchases'][number]),
     isHandedOver: invoices.isHandedOver(purchaseId),
-    isReleased,
     handover: invoices.lineages.describe(purchaseId),
     takesShipments: state.group.has('lot_handovers'),
     invoiceId,
@@ -117,7 +116,7 @@ const soldLot = readOfGroup({
 })
 
 const eventsPerPage = 500
-const ofAnybody: readonly BookEvent['type'][] = ['purchase_voided', 'problem_resolved', 'return_recorded']
+const ofAnybody: readonly BookEvent['type'][] = ['problem_resolved', 'return_recorded']
 
 /** A hammer changes no earlier lot, and an attempt that is still undecided releases nothing. */
 function changesNothing(event: BookEvent): boolean {
@@ -140,6 +139,7 @@ const changedLots = readOfGroup({
   args: record('changed lots', { groupId: count as Codec<GroupId>, after: count }),
   answer: message('changed lots', {
     lotIds: list(id<AuctionId>()),
+    /** Always empty. Release 0.10.0 still decodes it. */
     payerIds: list(id<SubjectId>()),
     /** A payment problem or a refund may have ended, which can release a lot of any payer. */
     isGeneral: flag,
@@ -164,7 +164,7 @@ const changedLots = readOfGroup({
 
     return {
       lotIds: [...new Set(purchases.map(({ auctionId }) => auctionId))],
-      payerIds: [...new Set(purchases.map(({ payerId }) => payerId))],
+      payerIds: [],
       isGeneral: events.some(({ event }) => ofAnybody.includes(event.type)),
       next,
     }

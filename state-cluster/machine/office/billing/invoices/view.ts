@@ -34,6 +34,17 @@ export const paymentState = word({ unpaid: 0, paid: 1, credited: 2, written_off:
 
 export const handover = word({ released: 1, with_carrier: 2, delivered: 3 })
 
+export const paymentHoldCodes = { unpaid: 1, written_off: 2, credited: 3, lost: 4, unmatched: 5 }
+/** The read `soldLot` uses 6 and 7 for refusals that are not holds. */
+export const lotHoldCodes = { ...paymentHoldCodes, disputed: 8, shipping: 9, staff: 10 }
+
+/** A lot that may not leave. It is kept apart from the lot's line, because only staff may see it. */
+const heldLotView = message('held lot', {
+  purchaseId: text(),
+  hold: word(lotHoldCodes),
+  holdReason: optional(text()),
+})
+
 export const lineView = message('invoice line', {
   id: text(),
   kind: word({ lot: 0, ...lineCodes }),
@@ -174,6 +185,7 @@ export const invoiceView = message('invoice', {
   position: added(message('position of an invoice', { ...positionShape, carried: count, ...disputeShape })),
   /** The other people whose money has reached it. A partner keeps its receipt, but the account of a closed paddle never sees it. */
   contributors: added(list(message('contributor', { bidderId: person, disclosure, wasPartner: flag }))),
+  heldLots: added(list(heldLotView)),
 })
 export type InvoiceView = ValueOf<typeof invoiceView>
 
@@ -206,6 +218,8 @@ export const accountView = message('account', {
   /** The part of `deposit` that the payer can no longer use. */
   depositToRefund: added(count),
   taxExemptLater: added(mark),
+  /** The held lots among `purchases`. */
+  heldLots: added(list(heldLotView)),
 })
 export type PayerAccountView = ValueOf<typeof accountView>
 

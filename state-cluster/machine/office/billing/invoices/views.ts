@@ -2,15 +2,17 @@
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { sumPositions } from '../../../../../protocol/office/billing/position-terms.ts'
+import { toLotHold } from '../../../../../protocol/office/order-marks.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import { compact } from '../../../core/compact.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import { findOwnRow } from '../../../engine/auctions/sales/party.ts'
 import { isKnownToBid } from '../../../engine/auctions/visibility.ts'
-import type { Book } from '../book.ts'
+import type { Book, Purchase } from '../book.ts'
 import { prepaidBy } from '../cards/cover.ts'
 import { viewCardsOn, viewFunds, viewSource } from '../cards/views.ts'
 import { findDepositToRefund } from '../deposits/due.ts'
+import { Clearances } from '../handovers/clearance.ts'
 import { describeSharing, resolveParty } from '../shared-bills.ts'
 import { holderIn } from '../view.ts'
 import { viewCorrections } from './corrected-account.ts'
@@ -86,9 +88,24 @@ export function viewLine(line: Line, credited = false, collectedAt?: number): Li
   }
 }
 
-function viewHandover(book: Book, { id }: Line): Pick<LineView, 'handover'> {
+function viewHandover(book: Book, clearances: Clearances, { id }: Line): Pick<LineView, 'handover'> {
   const handover = invoicesOf(book).lineages.describe(id)
-  return handover === undefined ? {} : { handover }
+  const isOvertaken = handover === 'released' && !clearances.find(book.purchase(id) as Purchase).isReleased
+  return handover === undefined || isOvertaken ? {} : { handover }
+}
+
+function viewHeldLots(
+  book: Book,
+  clearances: Clearances,
+  lines: readonly Line[],
+): Pick<InvoiceView, 'heldLots'> {
+  const heldLots = lines.flatMap(({ id: purchaseId }) => {
+    const purchase = book.purchase(purchaseId)
+    const { holdReason, refusal } = (purchase && clearances.find(purchase)) ?? {}
+    const hold = toLotHold(refusal)
+    return hold === undefined ? [] : compact({ purchaseId, hold, holdReason })
+  })
+  return heldLots.length === 0 ? {} : { heldLots }
 }
 
 function viewRemaining(invoice: Invoice, position: number): Pick<LineView, 'remaining'> {
@@ -232,6 +249,8 @@ export function viewInvoice(state: DomainState, book: Book, invoice: Invoice, up
   const recipient = state.recipients.get(bidderId, issued.recipient)
   const funds = viewFunds(book, invoice)
   const details = payeeId && state.recipients.get(payeeId, issued.supplier)
+  const clearances = new Clearances(state, book)
+  const liveLines = invoice.lines.filter((_, at) => upTo === undefined && !cancelled.has(at))
   return {
     id,
     number: formatNumber(issued),
@@ -260,10 +279,11 @@ export function viewInvoice(state: DomainState, book: Book, invoice: Invoice, up
       Object.assign(
         viewLine(line, cancelled.has(at), invoice.findHandOver(at, standing)?.atMs),
         viewRemaining(invoice, at),
-        upTo === undefined && !cancelled.has(at) && viewHandover(book, line),
+        upTo === undefined && !cancelled.has(at) && viewHandover(book, clearances, line),
         invoicesOf(book).lost.has(line.id) && { lost: true as const },
       ),
     ),
+    ...viewHeldLots(book, clearances, liveLines),
     ...viewPayments(book, standing),
     ...(funds.length > 0 && { funds }),
     ...viewContributors(book, invoice),
@@ -289,8 +309,11 @@ export function viewAccount(
   const account = invoicesOf(book).byPayer.get(payerId)
   const paddle = book.paddleOf(payerId)
   if (account === undefined && paddle === undefined) return undefined
-  const waiting =
-    account?.waiting().map((line) => Object.assign(viewLine(line), viewHandover(book, line))) ?? []
+  const clearances = new Clearances(state, book)
+  const uninvoiced = account?.waiting() ?? []
+  const waiting = uninvoiced.map((line) =>
+    Object.assign(viewLine(line), viewHandover(book, clearances, line)),
+  )
   // A sealed or absentee bid must not show, because staff may not learn of it before the close.
   const stillBidding = (paddle?.party ?? [])
     .flatMap(({ claims }) => [...claims.keys()])
@@ -308,6 +331,7 @@ export function viewAccount(
     prepaid: prepaidBy(book, payerId),
     purchases: waiting.filter(({ kind }) => kind === 'lot'),
     lines: waiting.filter(({ kind }) => kind !== 'lot'),
+    ...viewHeldLots(book, clearances, uninvoiced),
     invoices: account?.invoices.map((invoice) => viewInvoice(state, book, invoice)) ?? [],
     ...(account && viewCorrections(state, book, account)),
     position: sumPositions([findPosition(book, payerId)]),

@@ -1,0 +1,196 @@
+import { describe, expect, it } from 'vitest'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { featureNumbers } from '../../../core/feature-numbers.ts'
+import { CardRoom } from '../../../testing/cards.ts'
+import { saleId } from '../../../testing/room.ts'
+import { invoiceReads } from '../invoices/reads.ts'
+import { handoverReads } from './reads.ts'
+
+interface Lot {
+  readonly id: string
+  readonly total: number
+}
+
+const reason = 'Chipped'
+
+class Warehouse extends CardRoom {
+  readLot({ id: purchaseId }: Lot) {
+    return handoverReads.soldLot.run([this.group.source], { bookId: saleId, purchaseId, withPosition: false })
+  }
+
+  listRefusals(...lots: readonly Lot[]): string[] {
+    return lots.map((lot) => this.readLot(lot)?.refusal ?? 'free')
+  }
+
+  /** Sells a lot to Ann, who pays for it alone with the payment `pi_NUMBER`. */
+  sellPaid(number: string): Lot {
+    const lot = this.sell(number, 'ann')
+    this.paid(this.charge(lot), `pi_${number}`)
+    return lot
+  }
+
+  dispute(number: string, { total }: Lot, status = 'open'): void {
+    expect(this.returned(`pi_${number}`, `dp_${number}`, status, total)).toMatchObject({ ok: true })
+  }
+
+  release({ id: purchaseId }: Lot): void {
+    expect(this.onBook('release_purchase', { purchaseId, isReleased: true })).toMatchObject({ ok: true })
+  }
+
+  hold({ id: purchaseId }: Lot, isHeld = true) {
+    return this.onBook('hold_purchase', { purchaseId, isHeld, reason })
+  }
+
+  correct({ id: purchaseId }: Lot, price: number): void {
+    expect(this.onBook('correct_purchase', { purchaseId, price, reason })).toMatchObject({ ok: true })
+  }
+}
+
+describe('AFTER39 a dispute', () => {
+  it('holds only the lot that its payment paid for, before and after the invoice, until it is won', () => {
+    const room = new Warehouse()
+    const lots = [room.sellPaid('1'), room.sellPaid('2'), room.sell('3', 'ann')] as const
+    room.dispute('1', lots[0])
+    expect(room.listRefusals(...lots)).toEqual(['disputed', 'free', 'unpaid'])
+    expect(room.readLot(lots[0])).not.toHaveProperty('hold')
+
+    const invoice = room.invoice('ann')
+    room.pay(invoice, invoice.balance)
+    expect(room.listRefusals(...lots)).toEqual(['disputed', 'free', 'free'])
+
+    room.dispute('1', lots[0], 'won')
+    expect(room.listRefusals(...lots)).toEqual(['free', 'free', 'free'])
+  })
+
+  it("of an invoice's payment spares the lots that were paid alone or on another invoice", () => {
+    const room = new Warehouse()
+    const earlier = room.sell('1', 'ann')
+    room.pay(room.invoice('ann'), earlier.total)
+    const alone = room.sellPaid('2')
+    const rest = room.sell('3', 'ann')
+    room.paid(room.charge(room.invoice('ann'), { kind: 'checkout' }), 'pi_3')
+
+    room.dispute('3', rest)
+    expect(room.listRefusals(earlier, alone, rest)).toEqual(['free', 'free', 'disputed'])
+  })
+
+  it('follows its lot through a correction, and spares a new lot on the next invoice', () => {
+    const room = new Warehouse()
+    const lot = room.sell('1', 'ann', 2_000)
+    room.paid(room.charge(room.invoice('ann'), { kind: 'checkout' }), 'pi_1')
+    room.dispute('1', lot)
+    room.correct(lot, 2_100)
+    expect(room.listRefusals(lot)).toEqual(['disputed'])
+
+    const later = room.sell('2', 'ann')
+    const invoice = room.invoice('ann')
+    room.pay(invoice, invoice.balance)
+    expect(room.listRefusals(lot, later)).toEqual(['disputed', 'free'])
+  })
+
+  it('holds nothing once the buyer has paid again', () => {
+    const room = new Warehouse()
+    const lot = room.sellPaid('1')
+    const invoice = room.invoice('ann')
+    room.dispute('1', lot)
+    room.paid({}, 'pi_again', { invoiceId: invoice.id, payerId: 'ann', amount: lot.total, lots: '1' })
+    expect(room.listRefusals(lot)).toEqual(['free'])
+  })
+
+  it('overtakes an earlier release, also when it is lost, and yields to a later one', () => {
+    const room = new Warehouse()
+    const lot = room.sell('1', 'ann')
+    room.release(lot)
+    room.paid(room.charge(room.invoice('ann'), { kind: 'checkout' }), 'pi_1')
+    room.dispute('1', lot)
+    expect(room.readLot(lot)).toMatchObject({ refusal: 'disputed', isReleased: false })
+    expect(room.invoices()[0]?.lines[0]).not.toHaveProperty('handover')
+
+    room.dispute('1', lot, 'lost')
+    expect(room.listRefusals(lot)).toEqual(['unpaid'])
+    room.release(lot)
+    expect(room.listRefusals(lot)).toEqual(['free'])
+  })
+})
+
+describe('AFTER39 unpaid shipping', () => {
+  it('holds a paid lot from when it is added until the invoice is paid', () => {
+    const room = new Warehouse()
+    const lot = room.sellPaid('1')
+    room.addLine('ann', 'donation', 100)
+    expect(room.listRefusals(lot)).toEqual(['free'])
+    room.addLine('ann', 'shipping', 400)
+    expect(room.listRefusals(lot)).toEqual(['shipping'])
+
+    const invoice = room.invoice('ann')
+    expect(invoice.heldLots).toEqual([{ purchaseId: lot.id, hold: 'shipping' }])
+    room.pay(invoice, 500)
+    expect(room.listRefusals(lot)).toEqual(['free'])
+  })
+
+  it('on an invoice of its own holds the earlier lots, until they are released or it is credited', () => {
+    const room = new Warehouse()
+    const lots = [room.sellPaid('1'), room.sellPaid('2')] as const
+    room.invoice('ann')
+    room.addLine('ann', 'shipping', 400)
+    const freight = room.invoice('ann')
+    room.release(lots[0])
+    room.pass(1_000)
+    expect(room.listRefusals(...lots, room.sellPaid('3'))).toEqual(['free', 'shipping', 'free'])
+
+    room.credit(freight, { lineIds: freight.lines.map(({ id }) => id) })
+    expect(room.listRefusals(...lots)).toEqual(['free', 'free'])
+  })
+
+  it("does not hold the lots of the buyer's other invoice", () => {
+    const room = new Warehouse()
+    const first = room.sellPaid('1')
+    room.invoice('ann')
+    const second = room.sellPaid('2')
+    room.addLine('ann', 'shipping', 400)
+    expect(room.listRefusals(first, second)).toEqual(['free', 'shipping'])
+    room.invoice('ann')
+    expect(room.listRefusals(first, second)).toEqual(['free', 'shipping'])
+  })
+})
+
+describe('AFTER39 a hold by staff', () => {
+  it('outlasts a release and a correction, and ends when it is lifted', () => {
+    const room = new Warehouse()
+    const lot = room.sell('1', 'ann', 2_000)
+    room.hold(lot)
+    room.release(lot)
+    room.correct(lot, 2_100)
+    const latest = room.readLot(lot)?.purchases.at(-1) as Lot
+    const wanted = { bookId: saleId, payerIds: ['ann' as SubjectId] }
+    expect(invoiceReads.payerAccounts.run([room.group.source], wanted)[0]?.heldLots).toEqual([
+      { purchaseId: latest.id, hold: 'staff', holdReason: reason },
+    ])
+
+    expect(room.hold(lot, false)).toMatchObject({ code: 'state_changed' })
+    room.hold(latest, false)
+    expect(room.listRefusals(lot)).toEqual(['free'])
+  })
+
+  it('needs a reason, and is refused once the carrier has been asked', () => {
+    const room = new Warehouse()
+    const lot = room.sellPaid('1')
+    const purchaseId = lot.id
+    expect(room.onBook('hold_purchase', { purchaseId, isHeld: true })).toMatchObject({
+      code: 'terms_invalid',
+    })
+    room.tell('record_shipment', { purchaseId, status: 'with_carrier' })
+    expect(room.hold(lot)).toMatchObject({ code: 'state_changed' })
+  })
+})
+
+it('AFTER39 disputes and shipping hold nothing until the feature is on', () => {
+  const room = new Warehouse()
+  const lot = room.sellPaid('1')
+  room.dispute('1', lot)
+  room.addLine('ann', 'shipping', 400)
+
+  const { group } = room.state
+  group.features = group.features.filter((feature) => feature !== featureNumbers.held_lots)
+  expect(room.listRefusals(lot)).toEqual(['free'])
+})

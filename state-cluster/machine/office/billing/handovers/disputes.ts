@@ -1,0 +1,71 @@
+/** Finds the disputes of the payments that paid for one lot. Source: docs/internals/spec.md AFTER39. */
+import type { Book, Purchase } from '../book.ts'
+import { listLotPayments, lotOf } from '../cards/cover.ts'
+import { cardsOf, type Payment, type Return } from '../cards/records.ts'
+import { findProviderPayment } from '../cards/whereabouts.ts'
+import { listFunds } from '../invoices/funds.ts'
+import { type Invoice, invoicesOf, type Line } from '../invoices/invoice.ts'
+import { sumGross } from '../invoices/shares.ts'
+import { findEarlierInvoice, type LotDebts } from './debts.ts'
+
+const listDisputes = ({ net, returns }: Payment): Return[] =>
+  returns.filter(({ last: { status } }) => status === 'lost' || (status === 'open' && net > 0))
+
+const isDisputed = (payment: Payment): boolean => listDisputes(payment).length > 0
+
+const sumNet = (payments: readonly Payment[]): number =>
+  payments.reduce((sum, { net }) => sum + Math.max(0, net), 0)
+
+/** The disputes that are open or lost. `cost` is what the lot costs now. */
+export function listLotDisputes(debts: LotDebts, purchase: Purchase, cost: number): Return[] {
+  const { book } = debts
+  if (!invoicesOf(book).lineages.hasDisputes) return []
+
+  // Money that was paid for this lot alone comes first, and the invoice's other money pays only for the rest.
+  const own = listLotPayments(book, purchase.id)
+  if (sumNet(own.filter((payment) => !isDisputed(payment))) >= cost) return []
+  const others =
+    sumNet(own) >= cost ? [] : [...listPrepayments(book, purchase), ...listShared(debts, purchase)]
+  return [...new Set([...own, ...others])].flatMap(listDisputes)
+}
+
+/** A payment for an earlier purchase of the same lot covers this one too. */
+function listPrepayments(book: Book, purchase: Purchase): Payment[] {
+  const { payments = [] } = cardsOf(book).byPayer.get(purchase.payerId) ?? {}
+  return payments.filter(
+    ({ invoiceId, isUnmatched, lots }) =>
+      invoiceId === undefined && !isUnmatched && lots.has(lotOf(purchase)),
+  )
+}
+
+/** The disputed payments on the lot's invoice. Until a corrected lot is invoiced again, its money is on the earlier one. */
+function listShared(debts: LotDebts, purchase: Purchase): Payment[] {
+  const { book } = debts
+  const { lines, placements } = invoicesOf(book)
+  const placed = placements.get(purchase.id)
+  const earlier = findEarlierInvoice(book, lines.get(purchase.id) as Line)
+  const invoice = placed?.invoice ?? earlier
+  if (invoice === undefined) return []
+  const cameWithMoney = placed !== undefined && (debts.measureCarried(invoice, placed.position) ?? 1) <= 0
+
+  return listFunds(book, invoice.id).flatMap(({ held, origin }) => {
+    const payment = findProviderPayment(book, origin)
+    if (payment === undefined || !isDisputed(payment)) return []
+    if (cameWithMoney && !origin.funds.has(earlier?.id ?? '')) return []
+
+    const isNamed = payment.lots.has(lotOf(purchase)) || payment.lots.has('*')
+    if (!isNamed) return held > sumNamedLots(book, invoice, payment) ? payment : []
+    const isLost = payment.returns.some(({ last }) => last.status === 'lost')
+    return held > 0 || isLost ? payment : []
+  })
+}
+
+/** What the payment's own lots on this invoice cost. Only money beyond that pays for other lots. */
+function sumNamedLots(book: Book, invoice: Invoice, { lots }: Payment): number {
+  let cost = 0
+  for (const at of invoice.listLiveLots()) {
+    const purchase = book.purchase((invoice.lines[at] as Line).id) as Purchase
+    if (lots.has(lotOf(purchase))) cost += sumGross(invoice.leftOf(at))
+  }
+  return cost
+}
