@@ -34,7 +34,6 @@ const bookAnswers: Readonly<Record<string, object>> = {
     isOn: true,
     takesShipments: true,
     lotIds: [],
-    payerIds: [],
     isGeneral: false,
   } satisfies Changes,
   '/books/readStanding': {

@@ -17,7 +17,7 @@ import {
 } from '../../../server/index.ts'
 import { bookIdOfAuction, type Cluster } from '../../../state-cluster/index.ts'
 import type { KeptPayment, OrderAccounting } from '../books/books.ts'
-import { isOnEverywhere, readChanges, readReadiness } from './changes.ts'
+import { readChanges, readCommonFeatures, readReadiness } from './changes.ts'
 import { recordShipment } from './shipments.ts'
 import { findBook, findFirstPurchaseId, readSoldLot } from './sold-lots.ts'
 import { describeStanding } from './standing.ts'
@@ -90,7 +90,7 @@ export function connectBooks(cluster: Cluster): OrderAccounting {
     beginCharge: async ({ part, ...charge }) =>
       beginCharge(cluster, {
         ...charge,
-        part: (await isOnEverywhere(cluster, 'one_position')) ? part : undefined,
+        part: (await readCommonFeatures(cluster)).includes('one_position') ? part : undefined,
       }),
     recordAttempt: (report) => recordAttempt(cluster, report),
 

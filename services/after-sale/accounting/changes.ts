@@ -37,21 +37,21 @@ export async function readChanges(
 
   const timelines = places.map(({ timeline }) => timeline)
   const timeline = timelines.some((one) => one !== 0) ? timelines.join(' ') : ''
+  const features = await readCommonFeatures(cluster)
   return {
     cursor: writeCursor(places),
     timeline,
     isOn,
-    takesShipments: await isOnEverywhere(cluster, 'lot_handovers'),
+    takesShipments: features.includes('lot_handovers'),
+    holdsLots: features.includes('held_lots') || undefined,
     lotIds: pages.flatMap(({ lotIds }) => lotIds),
-    payerIds: pages.flatMap(({ payerIds }) => payerIds),
     isGeneral: pages.some(({ isGeneral }) => isGeneral),
   }
 }
 
-export async function isOnEverywhere(
-  cluster: Cluster,
-  feature: 'lot_handovers' | 'one_position',
-): Promise<boolean> {
+/** The features that are on in every group. */
+export async function readCommonFeatures(cluster: Cluster): Promise<ReturnType<typeof featureNameOf>[]> {
   const houses = await Promise.all(cluster.groups.map((groupId) => cluster.read(reads.house, { groupId })))
-  return houses.every(({ features }) => features.map(featureNameOf).includes(feature))
+  const common = houses[0]?.features.filter((one) => houses.every(({ features }) => features.includes(one)))
+  return common?.map(featureNameOf) ?? []
 }

@@ -254,6 +254,30 @@ describe.skipIf(!hasPostgres)('orders follow the desk', () => {
       ])
     })
 
+    test('AFTER39 freight and a hold by staff each stop a paid lot, which then goes on by itself', async () => {
+      const sold = await sell(automatic, { stopAt: 'preparing' })
+      const freight = { bidderId: sold.buyer.id, kind: 'shipping', description: 'Freight', amount: 40_000 }
+      await automatic.ask(`/sales/${sold.saleId}/invoice-lines`, freight)
+      await sold.resume()
+      await sold.isHeldBy('delivery')
+      await sold.reaches({ state: 'prepared', hold: 'shipping', waitsFor: 'payment' })
+
+      await sold.onPurchase('hold', { reason: 'Chipped' })
+      await sold.payRest()
+      await sold.reaches({ state: 'prepared', hold: 'staff', waitsFor: 'person' })
+      const { id, lines } = await sold.invoice()
+      expect(lines[0]).toMatchObject({ hold: 'staff', holdReason: 'Chipped' })
+      for (const path of [`/invoices/${id}`, `/after-sale/orders/${sold.id}`])
+        expect(JSON.stringify(await automatic.ask(path, undefined, sold.buyer.token))).not.toContain(
+          'Chipped',
+        )
+      expect(sold.acts()).toEqual(['taking 13000', 'preparing 13000'])
+
+      await sold.onPurchase('hold', { held: false })
+      await sold.reaches(delivered)
+      expect(sold.acts()).toEqual(once)
+    })
+
     test('AFTER35 a collection completes the order, and undoing it resumes the order', async () => {
       const sold = await sell(automatic, { stopAt: 'preparing' })
       await sold.onInvoice('collection')

@@ -1,4 +1,5 @@
 /** Puts a sold lot's clearance and money into the terms of one order. Source: docs/internals/spec.md AFTER24, AFTER34. */
+import { toLotHold } from '../../../protocol/office/order-marks.ts'
 import { readSavedCards } from '../../../server/index.ts'
 import type { Cluster, SoldLotView } from '../../../state-cluster/index.ts'
 import type { NamedOrder, Standing } from '../books/books.ts'
@@ -48,6 +49,7 @@ export async function describeStanding(
     spare: lot.payments.reduce((sum, { spare }) => sum + spare, 0),
     title: latest.title,
     mayLeave: lot.refusal === undefined,
+    keptFor: toLotHold(lot.refusal),
     shipment: lot.takesShipments ? shipment : 'off',
     amendment: amend(latest),
     earlierIds: ids.slice(0, firstAt),

@@ -7,7 +7,7 @@
 import type { OrderProvider } from '../../../protocol/office/after-sale.ts'
 import type { PaymentMethod } from '../../../protocol/office/billing/invoice-terms.ts'
 import type { Position } from '../../../protocol/office/billing/position-terms.ts'
-import type { LotHold } from '../../../protocol/office/order-marks.ts'
+import type { LotHold, PaymentHold } from '../../../protocol/office/order-marks.ts'
 import { CallError } from '../kit/http-client.ts'
 import type { Peer } from '../kit/peers.ts'
 import type { Amendment, Order } from '../schema/events.ts'
@@ -65,8 +65,10 @@ export interface PurchaseState {
   /** Staff have undone this order's simulated delivery, so the lot belongs to a later order. */
   readonly isDeliveryUndone?: boolean
   readonly mayLeave: boolean
+  /** Why the books keep the lot back. An orders process of release 0.10.0 gives only `hold`. */
+  readonly keptFor?: LotHold | undefined
   /** Why the lot does not count as paid, even if it is released or has left. */
-  readonly hold?: LotHold | undefined
+  readonly hold?: PaymentHold | undefined
   readonly isReleased: boolean
   /** The buyer has collected the lot, or it was delivered. */
   readonly isHandedOver: boolean
@@ -113,11 +115,15 @@ export interface Changes {
   readonly takesShipments: boolean
   /** The lots whose standing may have changed. */
   readonly lotIds: readonly string[]
-  /** Their payers, for a payments process of release 0.9.0. */
-  readonly payerIds: readonly string[]
-  /** Something changed that may release an order of any payer. */
+  /** A payment problem or a refund has changed, which may concern a lot that the books do not have. */
   readonly isGeneral: boolean
+  /** Present once disputes, shipping and staff can hold a lot. */
+  readonly holdsLots?: true | undefined
 }
+
+/** Changes with a restore or an upgrade of the books, after which any order's standing may differ. */
+export const nameEra = ({ holdsLots, isOn, takesShipments, timeline }: Changes): string =>
+  JSON.stringify({ timeline, isOn, takesShipments, holdsLots })
 
 /** A payment that Stripe lists, with the metadata of the attempt that made it. */
 interface ListedPayment {

@@ -47,7 +47,8 @@ export function findObstacle({ order, parkedFor = [] }: Facts, standing: Standin
 
   if (standing.mayLeave) return undefined
   if (standing.status === 'void') return 'the purchase was voided'
-  return standing.isHandedOver ? 'the buyer already has the lot' : holdReasons[standing.hold ?? 'unpaid']
+  if (standing.isHandedOver) return 'the buyer already has the lot'
+  return holdReasons[standing.keptFor ?? standing.hold ?? 'unpaid']
 }
 
 /** Restored books may have forgotten the sale, or that the lot was collected. */

@@ -5,12 +5,11 @@
  * its own partitions, and all of them after a start, a restore or a takeover. Source: docs/internals/spec.md AFTER24, AFTER34.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import { CallError } from '../kit/http-client.ts'
 import type { Migration } from '../kit/migrations.ts'
 import { inPartitions } from '../kit/partitions.ts'
 import type { Host } from '../kit/party.ts'
 import type { Wait } from '../schema/events.ts'
-import type { Changes, OrderAccounting } from './books.ts'
+import { type Changes, nameEra, type OrderAccounting } from './books.ts'
 
 export const waitingLotsIndex: Migration = `
   drop index if exists orders_waiting;
@@ -49,9 +48,7 @@ export class Waker {
 
     const seen = this.#seen
     const changes = await this.#books.readChanges({ cursor: seen?.cursor })
-    if (changes.lotIds === undefined)
-      throw new CallError('the orders service runs an earlier release: upgrade it')
-    const isNewStart = seen?.timeline !== changes.timeline || seen.isOn !== changes.isOn
+    const isNewStart = seen === undefined || nameEra(seen) !== nameEra(changes)
     if (isNewStart) await hooks.onNewStart?.(changes, seen)
     await wake(host, changes.lotIds, hooks.listWaits?.(changes) ?? [], isNewStart || hasGained)
 

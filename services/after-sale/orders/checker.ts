@@ -8,7 +8,7 @@
  * restore or an upgrade, every order is checked again. Source: docs/internals/spec.md AFTER35, AFTER36.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import type { OrderAccounting, PurchaseState } from '../books/books.ts'
+import { nameEra, type OrderAccounting, type PurchaseState } from '../books/books.ts'
 import { readStandingOf } from '../books/gate.ts'
 import { hasHeard } from '../books/replies.ts'
 import { texts } from '../kit/columns.ts'
@@ -70,10 +70,9 @@ async function followFeed({ books, orders: { reader } }: Parts): Promise<void> {
   const [place] = await reader.rows<{ readonly cursor: string | null; readonly era: string | null }>(
     'select cursor, era from checked',
   )
-  const { cursor, isOn, lotIds, takesShipments, timeline } = await books.readChanges({
-    cursor: place?.cursor ?? undefined,
-  })
-  const era = JSON.stringify({ timeline, isOn, takesShipments })
+  const changes = await books.readChanges({ cursor: place?.cursor ?? undefined })
+  const { cursor, lotIds } = changes
+  const era = nameEra(changes)
   if (era === place?.era && cursor === place.cursor) return
 
   await reader.rows(

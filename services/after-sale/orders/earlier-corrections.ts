@@ -51,6 +51,7 @@ function supersede({ order }: NamedOrder, { attempt, ...standing }: PurchaseStat
     payerId: order.buyerId,
     due: 0,
     mayLeave: false,
+    keptFor: undefined,
     hold: undefined,
     amendment: undefined,
   }

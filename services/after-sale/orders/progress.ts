@@ -1,5 +1,5 @@
 /** Works out how far an order is and what it waits for, from its events and from the books. Pure. */
-import type { LotHold, OrderWait } from '../../../protocol/office/order-marks.ts'
+import { awaitsMoney, type LotHold, type OrderWait } from '../../../protocol/office/order-marks.ts'
 import type { PurchaseState, Standing } from '../books/books.ts'
 import { hasHeard } from '../books/replies.ts'
 import type { OrderRow } from '../kit/tables.ts'
@@ -26,15 +26,15 @@ const nextSteps: Readonly<Record<string, OrderWait>> = {
 /** Why the books keep back a lot that has not left. */
 export function findHold(order: Progress, standing: Standing): LotHold | undefined {
   if (!('purchaseId' in standing) || nextSteps[nameState(order)] === undefined) return undefined
-  const { hold, isHandedOver, mayLeave, shipment } = standing
-  return mayLeave || isHandedOver || shipment === 'with_carrier' ? undefined : hold
+  const { isHandedOver, keptFor, shipment } = standing
+  return isHandedOver || shipment === 'with_carrier' ? undefined : keptFor
 }
 
 /** Undefined if the order has ended. */
 export function findWait(order: Progress, hold: LotHold | undefined): OrderWait | undefined {
   const state = nameState(order)
   if (state === 'returning' || (state === 'delivered' && hasHeard(order, 'SaleUndone'))) return 'person'
-  if (hold !== undefined) return hold === 'unpaid' ? 'payment' : 'person'
+  if (hold !== undefined) return awaitsMoney(hold) ? 'payment' : 'person'
   return nextSteps[state]
 }
 

@@ -50,8 +50,10 @@ export class Collector implements Party {
     this.#payments = payments
     const hasLooked = await this.#waker.look(payments, {
       onNewStart: ({ timeline }, previous) => noteTimeline(payments.reader, timeline, previous?.timeline),
-      listWaits: ({ isGeneral }) =>
-        isGeneral ? ['staff', 'earlier_order'] : this.#hasEnded ? ['earlier_order'] : [],
+      listWaits: ({ isGeneral }) => [
+        ...(isGeneral ? (['staff'] as const) : []),
+        ...(this.#hasEnded ? (['earlier_order'] as const) : []),
+      ],
     })
     if (hasLooked) {
       this.#hasEnded = false
