@@ -270,6 +270,43 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
     await waitForBalance(page, '$135.00')
   })
 
+  test('the desk and the invoice warn about a held lot, but not about a released one', async () => {
+    const { id } = await http.createSale({ title: 'Vases' })
+    await sell(id, '1', 10_000, 'Dee Dealer')
+    await sell(id, '2', 10_000, 'Hal Held')
+    await issueInvoices(http, id, {})
+    const invoices = await listAllInvoices(http, id)
+    const [released, held] = invoices.map(({ lines }) => lines[0]?.id)
+    await http.send('POST', `/purchases/${released}/release`, {})
+
+    const page = await open(house.operatorToken(), `manage/${id}/checkout`, 'desktop')
+    await findButton(page, /Dee Dealer/).click()
+    await findButton(page, 'Mark collected').click()
+    await waitForText(page, /^Collected /)
+
+    await page.goto(`${house.url}/#/manage/${id}/invoices`)
+    await findLink(page, invoices[1]?.number ?? '').click()
+    await findButton(page, /^Put on hold/).click()
+    await submitDialog(page, { 'Why must it wait?': 'Chipped <rim>' }, 'Hold the lot')
+    await waitForText(page, /^On hold: .*\(Chipped <rim>\)/)
+    await inspect(page, 'held-lot')
+    await findButton(page, /^Lift the hold/).click()
+    await findButton(page, /^Put on hold/).waitFor()
+    await findButton(page, /^Mark collected/).click()
+    await waitForText(page.getByRole('dialog'), /Not paid in full: Lot 2/)
+    await findButton(page.getByRole('dialog'), 'Go back').click()
+
+    await http.send('POST', `/purchases/${held}/hold`, { reason: 'Chipped' })
+    await page.goto(`${house.url}/#/manage/${id}/checkout`)
+    await findButton(page, /Hal Held/).click()
+    await expect.poll(() => page.getByLabel('Mark the lots collected').isChecked()).toBe(false)
+    await findButton(page, 'Mark collected').click()
+    await waitForText(page.getByRole('dialog'), /On hold: Lot 2/)
+    await inspect(page, 'held-lot-at-the-desk')
+    await findButton(page.getByRole('dialog'), 'Mark collected').click()
+    await waitForText(page, /^Collected /)
+  })
+
   test('a payout that was keyed wrongly is undone', async () => {
     const { id } = await http.createSale({ title: 'Clocks' })
     await http.send('POST', '/consignors', { name: 'Cleo', commission: { bands: [] } })

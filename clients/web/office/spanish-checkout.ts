@@ -8,8 +8,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'La caja, las facturas y la liquidación siguen desactivadas.',
   'This buyer has bids on lots that are still open. Later wins go on a further invoice.':
     'Este comprador tiene pujas en lotes que siguen abiertos. Lo que gane después irá en otra factura.',
-  'This buyer still owes {0}. Hand over the lots anyway?':
-    'Este comprador aún debe {0}. ¿Entregar los lotes de todos modos?',
+  'Hand over the lots anyway?': '¿Entregar los lotes de todos modos?',
+  'Hand over the lot anyway?': '¿Entregar el lote de todos modos?',
   'Mark collected': 'Marcar como retirado',
   'Mark the lots collected once paid in full': 'Marcar los lotes como retirados al completar el pago',
   'Open the invoice to record the refund.': 'Abre la factura para registrar el reembolso.',

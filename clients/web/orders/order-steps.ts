@@ -6,7 +6,12 @@
  * Source: docs/guides/after-sale.md, "The way of an order".
  */
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
-import { hasEvent, type OrderStepName, orderSteps } from '../../../protocol/office/order-marks.ts'
+import {
+  awaitsMoney,
+  hasEvent,
+  type OrderStepName,
+  orderSteps,
+} from '../../../protocol/office/order-marks.ts'
 import type { StandingLine } from '../auction/standing.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -88,7 +93,7 @@ export function stepsOf(order: SaleOrderBody): readonly OrderStep[] {
         : { text: fault, tone: 'failed', atMs }
     })
   const isTakenBack = state !== 'returning' && path.some(({ event }) => event === 'SaleUndone')
-  const paysAgain = order.hold === 'unpaid' && state !== 'created' ? [t`Payment`] : []
+  const paysAgain = awaitsMoney(order.hold) && state !== 'created' ? [t`Payment`] : []
   const next =
     isTakenBack && toCome[state] !== undefined ? [t`Return`] : [...paysAgain, ...(toCome[state] ?? [])]
   return [...past, ...next.map((text, at): OrderStep => ({ text, tone: at === 0 ? 'now' : 'next' }))]
@@ -106,7 +111,7 @@ export function orderInWords({
   waitsForStaff,
 }: SaleOrderBody): string {
   if (hold !== undefined)
-    return flagIf(simulated === true, hold === 'unpaid' ? t`Awaiting payment` : t`On hold`)
+    return flagIf(simulated === true, awaitsMoney(hold) ? t`Awaiting payment` : t`On hold`)
   const words: Readonly<Record<string, string>> = {
     created: t`Awaiting payment`,
     paid: t`Being packed`,

@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals'
 import { type ComponentChildren, Fragment, type JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { RequestId } from '../../../../protocol/ids.ts'
-import type { PaymentMethod } from '../../../../protocol/office/billing/invoice-terms.ts'
+import { awaitsCollection, type PaymentMethod } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { CheckoutBuyerBody, InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { issueInvoices, removeInvoiceLine } from '../../../core/billing/invoices.ts'
 import { setTaxExempt } from '../../../core/billing/resale.ts'
@@ -37,6 +37,7 @@ import { CarrierWarning } from './carrier-warning.tsx'
 import { CorrectPaymentButton } from './correct-payment.tsx'
 import { DepositRefund, PartnerDeposits } from './deposit-refund.tsx'
 import { ExtraLineDialog } from './extra-line.tsx'
+import { HoldWarning, staysHeld, warnOfHolds } from './hold-warning.tsx'
 import { MoneyForm } from './money-form.tsx'
 import { PaidByField } from './paid-by.tsx'
 import type { CheckoutQueue } from './queue.ts'
@@ -168,6 +169,7 @@ function BuyerDesk({
         )}
         <DebtWarning personId={buyer.bidderId} debts={buyer.otherDebts} />
         <CarrierWarning lines={listLines(buyer)} />
+        <HoldWarning lines={listLines(buyer)} />
         <BillPosition buyer={buyer} currency={currency} onChange={refresh} />
         {children}
         <DepositRefund {...props} onRecorded={props.retake} />
@@ -192,14 +194,14 @@ interface Unconfirmed {
   readonly key: RequestId
 }
 
-async function confirmHandOver(app: App, buyer: CheckoutBuyerBody, currency: string): Promise<boolean> {
-  const unpaid = buyer.balance + buyer.position.writtenOff + buyer.position.waiting
-  const text = t`This buyer still owes ${money(Math.max(0, unpaid), currency)}. Hand over the lots anyway?`
-  if (
-    unpaid > 0 &&
-    !(await app.ask({ person: nameBuyer(buyer), amount: money(unpaid, currency), text }, t`Mark collected`))
-  )
-    return false
+async function confirmHandOver(
+  app: App,
+  buyer: CheckoutBuyerBody,
+  lines: InvoiceBody['lines'],
+): Promise<boolean> {
+  const warning = warnOfHolds(lines.filter(awaitsCollection))
+  const question = `${nameBuyer(buyer)}. ${warning} ${t`Hand over the lots anyway?`}`
+  if (warning !== '' && !(await app.ask(question, t`Mark collected`))) return false
   return confirmDespiteDebts(app, nameBuyer(buyer), buyer.otherDebts, t`Hand over anyway`)
 }
 
@@ -223,8 +225,9 @@ function Payment(props: BuyerDeskProps): JSX.Element {
   const app = useApp()
   const { http } = app
   const method = useSignal<PaymentMethod | undefined>(undefined)
+  const mayLeave = buyer.otherDebts === undefined && !listLines(buyer).some(staysHeld)
   // A transfer arrives without its payer.
-  const collects = useChoice(buyer.otherDebts === undefined && method.value !== 'transfer')
+  const collects = useChoice(mayLeave && method.value !== 'transfer')
   const paidBy = useSignal('')
   const refusal = useSignal('')
   const hasCards = useAreCardsOn()
@@ -273,8 +276,12 @@ function Payment(props: BuyerDeskProps): JSX.Element {
     onPaid({ ...tender, change, left, invoices })
   }
   async function handOver(): Promise<void> {
-    if (!(await confirmHandOver(app, buyer, currency))) return
-    await collectAll(http, await issue())
+    // A deposit or credit pays for a lot only on its invoice, so a settled bill is issued before the books are asked.
+    const settled = buyer.balance <= 0 ? await issue() : undefined
+    const lines = settled?.flatMap((invoice) => invoice.lines) ?? listLines(await retake())
+    if (!(await confirmHandOver(app, buyer, lines))) return
+
+    await collectAll(http, settled ?? (await issue()))
     await retake()
   }
   async function showCodes(): Promise<void> {

@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact'
 import { useContext } from 'preact/hooks'
+import { awaitsCollection } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type {
   InvoiceBody,
   InvoiceLineBody,
@@ -23,9 +24,10 @@ import {
   StatusPill,
 } from '../../invoices/invoice-parts.tsx'
 import { describeLine } from '../../invoices/words.ts'
+import { HoldButton } from '../../orders/hold-button.tsx'
 import { UndoSimulationButton } from '../../orders/undo-simulation.tsx'
 import { DebtWarning } from '../../staff/debt-warning.tsx'
-import { type SnapshotControls, useSnapshotDialog } from '../../staff/dialog-host.tsx'
+import { type SnapshotControls, useOpenDialog, useSnapshotDialog } from '../../staff/dialog-host.tsx'
 import { Menu } from '../../staff/menu.tsx'
 import { Link, PageHead } from '../../staff/parts.tsx'
 import { Permitted, SalePermissions } from '../../staff/permissions.tsx'
@@ -37,6 +39,7 @@ import { useAreCardsOn } from '../cards/state.ts'
 import { confirmLocalLinks, useHasMail } from '../mail-sending.tsx'
 import { CarrierWarning, isWithCarrier, warnOfCarrier } from './carrier-warning.tsx'
 import { CorrectPaymentButton } from './correct-payment.tsx'
+import { HoldWarning, warnOfHolds } from './hold-warning.tsx'
 import { CreditDialog, LostLotDialog, ReissueDialog } from './invoice-corrections.tsx'
 import { DisputedPaymentButton, MoneyDialog } from './money-dialog.tsx'
 import { ReservedCredit } from './reserved-credit.tsx'
@@ -85,9 +88,13 @@ function listCards(invoice: InvoiceBody, payment: PaymentBody): Card[] {
 function useRowActions({ invoice }: InvoiceProps, open: (form: Opened) => () => Promise<void>) {
   const app = useApp()
   const hasCards = useAreCardsOn()
+  const openDialog = useOpenDialog()
   const { balance, id } = invoice
   async function markCollected(line: InvoiceLineBody, collected: boolean): Promise<void> {
     if (isWithCarrier(line) && !(await app.ask(warnOfCarrier([line]), t`Mark collected`))) return
+    const warning = collected ? warnOfHolds([line]) : ''
+    if (warning !== '' && !(await app.ask(`${warning} ${t`Hand over the lot anyway?`}`, t`Mark collected`)))
+      return
     await recordCollection(app.http, id, { purchaseIds: [line.id], collected })
   }
   function lineActions(line: InvoiceLineBody): JSX.Element | false {
@@ -104,6 +111,9 @@ function useRowActions({ invoice }: InvoiceProps, open: (form: Opened) => () => 
             label={collected ? t`Mark collected` : t`Mark not collected`}
             onPress={() => markCollected(line, collected)}
           />
+        )}
+        {purchaseId !== undefined && awaitsCollection(line) && (
+          <HoldButton {...small} purchaseId={purchaseId} hold={line.hold} openDialog={openDialog} />
         )}
         {line.kind !== 'discount' && (
           <Permitted to="invoices.adjust">
@@ -275,6 +285,7 @@ function Invoice({ invoice }: InvoiceProps): JSX.Element {
           <ReservedCredit invoice={invoice} />
           <DebtWarning personId={invoice.bidderId} debts={invoice.otherDebts} />
           <CarrierWarning lines={invoice.lines} />
+          <HoldWarning lines={invoice.lines} />
           <CardWarnings invoice={invoice} />
           {hasMail && invoice.paid > 0 && invoice.email === undefined && (
             <p class="hint">{t`This invoice has no e-mail address, so its receipt may not have been sent. You can print it.`}</p>
