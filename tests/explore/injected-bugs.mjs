@@ -26,5 +26,6 @@ export const injectedBugs = {
   signOutDoesNothing: atStartOf('endSessions', 'cluster', 'return'),
   setOffStopsHalfway: atStartOf('send', 'cluster, command', 'if (command.leg === 1) return true'),
   keysAreNotReported: atStartOf('touch', 'touched', 'return'),
-  booksHoldNothingBack: atStartOf('findHold', 'book, purchase', 'return'),
+  booksHoldNothingBack: atStartOf('listMoneyHolds', 'lot', 'return []'),
+  disputeHoldsNothing: atStartOf('listLotDisputes', 'debts', 'return []'),
 }

@@ -1,8 +1,10 @@
 /** Law 14. It compares the orders with the books, and with what the warehouse and the carrier were asked to do. */
 
 import type { Json } from '../steps.ts'
+import type { Act } from '../stories/stage.ts'
 import type { View } from '../stories/view.ts'
 import { isLive, listNew, type Scene } from './episode.ts'
+import { type Holds, judgeHolds, mayBeHeld } from './holds.ts'
 import {
   describeOrder,
   findParked,
@@ -25,8 +27,11 @@ function listSent({ acts, after, before }: Scene): Json[] {
   const asked = listNew(before.providerCalls, after.providerCalls).filter(
     ({ want }) => want === 'preparing' || want === 'delivering',
   )
+  // One request can mark several orders, and its response lists those that took the mark.
+  const isNamed = ({ path, response }: Act, orderId: string): boolean =>
+    path.includes(orderId) || response?.orders?.some(({ id }: Json) => id === orderId) === true
   const isMarked = (order: Json, status: string, event: string): boolean =>
-    acts.some(({ body, path }) => body.status === status && path.includes(order.id)) &&
+    acts.some((act) => act.body.status === status && isNamed(act, order.id)) &&
     !hasEvent(before.findOrder(order.id), event)
   return after.orders.filter(
     (order) =>
@@ -58,6 +63,36 @@ function* checkPermission(scene: Scene, order: Json): Generator<Verdict> {
   if (payments.includes('partly') && !payments.includes('paid'))
     yield exempt(rule, 'its bill is partly paid or credited')
   else yield check(rule, payments.includes('paid'), describeOrder(order))
+}
+
+const rulesByHold: readonly (readonly [keyof Holds, string])[] = [
+  ['disputed', 'a lot whose payment is disputed stays'],
+  ['shipping', 'a lot whose shipping is unpaid stays'],
+  ['staff', 'a lot that staff hold stays'],
+]
+
+/** A lot that was held at both ends of the episode has not been sent, and its order says that it is held. */
+function* checkHolds(scene: Scene, order: Json, purchase: Json): Generator<Verdict> {
+  const { before } = scene
+  const earlier = before.findOrder(order.id)
+  const earlierPurchase = before.findPurchase(earlier?.purchaseId)
+  const isInHouse = (one: Json): boolean =>
+    ['paid', 'released', 'prepared'].includes(one.state) && !one.withCarrier
+  if (earlierPurchase === undefined || !isInHouse(earlier)) return
+
+  const was = judgeHolds(scene, earlierPurchase, 'before')
+  const now = judgeHolds(scene, purchase)
+  const isSent = listSent(scene).includes(order)
+  for (const [hold, rule] of rulesByHold) {
+    if (was[hold] === 'yes' && now[hold] === 'yes') yield check(rule, !isSent, describeOrder(order))
+    else if (isSent && was[hold] !== 'no' && now[hold] !== 'no')
+      yield exempt(rule, 'the money on its bill may be for other lots')
+
+    if (now[hold] === 'yes' && isInHouse(order))
+      yield check('a held order says so', order.hold !== undefined, `${hold}: ${describeOrder(order)}`)
+    if (order.hold === hold)
+      yield check('an order names only a hold that it has', now[hold] !== 'no', describeOrder(order))
+  }
 }
 
 function* checkParcels(scene: Scene): Generator<Verdict> {
@@ -103,10 +138,13 @@ function* checkProgress(scene: Scene, order: Json, purchase: Json): Generator<Ve
   const hasRival = after.orders.some(
     (one) => one.auctionId === order.auctionId && one.state !== 'cancelled' && hasEvent(one, 'SaleUndone'),
   )
-  if (payment === 'paid' || (payment === 'unpaid' && isReleased(scene, purchase)))
-    yield hasRival
-      ? exempt(rule, 'an undone order of the lot has not ended')
-      : check(rule, listRestingStates(scene).includes(order.state), detail)
+  const holds = judgeHolds(scene, purchase)
+  const isCleared = payment === 'paid' || (payment === 'unpaid' && isReleased(scene, purchase))
+  if (isCleared && !Object.values(holds).includes('yes')) {
+    if (hasRival) yield exempt(rule, 'an undone order of the lot has not ended')
+    else if (mayBeHeld(holds)) yield exempt(rule, 'a dispute or shipping on its bill may be for it')
+    else yield check(rule, listRestingStates(scene).includes(order.state), detail)
+  }
 
   const isCollected = purchase.collectedAt !== undefined
   if (purchase.invoiceId !== undefined)
@@ -154,7 +192,10 @@ export function* lotLeavesOnce(scene: Scene): Generator<Verdict> {
   yield* checkOrders(scene)
   yield* checkParcels(scene)
   for (const order of listSent(scene)) yield* checkPermission(scene, order)
-  for (const { order, purchase } of listOrdered(after)) yield* checkProgress(scene, order, purchase)
+  for (const { order, purchase } of listOrdered(after)) {
+    yield* checkHolds(scene, order, purchase)
+    yield* checkProgress(scene, order, purchase)
+  }
 
   const { answers } = stage.deployment.services.providers
   for (const { answer, id, want } of after.providerCalls)

@@ -1,6 +1,7 @@
 /** The observer's own reading of an order's purchase. It uses invoices and the story's acts, and never an order's account of them. */
 import { sumBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
+import type { Act } from '../stories/stage.ts'
 import type { View } from '../stories/view.ts'
 import { findBill, sumCredit, sumInvoice } from './bills.ts'
 import { type Episode, isLive, listPayments, type Scene, sumNet } from './episode.ts'
@@ -33,17 +34,26 @@ export function findPredecessor(scene: Scene, purchase: Json): Json {
 export const listLineage = (scene: Scene, purchase: Json): string[] =>
   purchase === undefined ? [] : [purchase.id, ...listLineage(scene, findPredecessor(scene, purchase))]
 
+/** The latest request to `/purchases/ID/VERB` for any of these purchases. */
+export function findLastAct(
+  purchaseIds: readonly string[],
+  verb: 'hold' | 'release',
+  episodes: readonly Episode[],
+): { readonly act: Act; readonly episode: Episode } | undefined {
+  const paths = purchaseIds.map((id) => `/purchases/${id}/${verb}`)
+  return episodes
+    .flatMap((episode) => episode.acts.map((act) => ({ act, episode })))
+    .findLast(({ act }) => paths.includes(decodeURIComponent(act.path)))
+}
+
 /** Whether staff have released the lot on purpose, and have not taken that back. */
 export function isReleased(
   scene: Scene,
   purchase: Json,
   episodes: readonly Episode[] = [...scene.past, scene],
 ): boolean {
-  const paths = listLineage(scene, purchase).map((id) => `/purchases/${id}/release`)
-  const last = episodes
-    .flatMap(({ acts }) => acts)
-    .findLast(({ path }) => paths.includes(decodeURIComponent(path)))
-  return last !== undefined && last.body.released !== false
+  const { act } = findLastAct(listLineage(scene, purchase), 'release', episodes) ?? {}
+  return act !== undefined && act.body.released !== false
 }
 
 /** `partly`: the bill has some money or credit, and the product chooses the lots that it pays for. */

@@ -5,6 +5,7 @@ import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
 import { checkWithin, findBill, formatRange, listChangedBills, sumInvoice } from './bills.ts'
 import { isCarried, isLive, listAttempts, listNew, listPayments, type Scene, sumNet } from './episode.ts'
+import { judgeHolds, mayBeHeld } from './holds.ts'
 import {
   describeOrder,
   findParked,
@@ -159,7 +160,9 @@ export function* paidOrderIsPaid(scene: Scene): Generator<Verdict> {
       yield check('only money makes an order paid', payment !== 'unpaid', detail)
 
     const isWaiting = ['paid', 'prepared'].includes(order.state) && !order.withCarrier
-    if (isWaiting && payment !== 'partly' && !isReleased(scene, purchase))
+    // Law 14 judges the holds of a lot that is paid.
+    const isClear = payment === 'unpaid' || (payment === 'paid' && !mayBeHeld(judgeHolds(scene, purchase)))
+    if (isWaiting && isClear && !isReleased(scene, purchase))
       yield check(
         'an order says that it is held exactly if its money has gone',
         (order.hold !== undefined) === (payment === 'unpaid'),

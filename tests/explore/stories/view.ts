@@ -113,10 +113,12 @@ async function readAuction(deployment: Deployment, id: string): Promise<AuctionV
 export class View {
   readonly sales: readonly SaleView[]
   auctions: readonly AuctionView[] = []
-  /** These three are empty unless the after-sale services are on. */
+  /** These four are empty unless the after-sale services are on. */
   orders: readonly Json[] = []
   parked: readonly Json[] = []
   providerCalls: readonly ProviderCall[] = []
+  /** As Stripe has them at this moment, each with the metadata of its payment. */
+  disputes: readonly Json[] = []
   /** By the id of each record. A merged record shows the one that was kept. */
   readonly people: Readonly<Record<string, Json>>
   /** The lists that span sales, by path. They are read only around a move in a practice sale. */
@@ -165,6 +167,14 @@ export class View {
     this.providerCalls = [...deployment.services.providers.calls.values()].filter(({ order }) =>
       lotIds.includes(order.auctionId),
     )
+
+    const { stripe } = deployment.services
+    this.disputes = stripe.all('dispute').map(({ amount, id, payment_intent, status }) => ({
+      id,
+      amount,
+      status,
+      metadata: stripe.get(payment_intent)['metadata'],
+    }))
 
     const lists = await Promise.all(lotIds.map((id) => read(`/after-sale/orders?auction=${id}`)))
     this.orders = lists.flatMap(({ orders }) => orders)
