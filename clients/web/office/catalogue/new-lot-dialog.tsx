@@ -48,7 +48,7 @@ export function useNewLotDialog({ catalogue: { sale }, zone }: SaleProps): () =>
   const open = useOpenDialog()
   const sender = useSender()
   const register = useRegister()
-  const followed = useLive((live) => loadOutline(live, sale.id), [sale.id]).data
+  const followed = useLive((http) => loadOutline(http, sale.id), [sale.id]).data
   const outline = followed?.sale.id === sale.id ? followed : undefined
   useLayoutEffect(() => {
     shownSale = outline && { outline, zone, register }
