@@ -76,6 +76,7 @@ export const resaleOperations = {
     audit: byDispatcher('Changed whether a lot may leave unpaid', {
       ...plain,
       concerns: ['response.bidderId'],
+      reason: 'body.reason',
     }),
     body: 'releasePurchase',
     status: 200,

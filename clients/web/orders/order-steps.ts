@@ -149,6 +149,8 @@ function describeDue(order: SaleOrderBody): string {
   if (asked === undefined) return t`The invoice shows what is due.`
   if (asked === 0 && position?.waiting)
     return t`${money(position.waiting, currency)} is under review by the organiser, and is not due now.`
+  if (asked === 0 && (hold === 'staff' || hold === 'disputed'))
+    return t`Nothing is due, but the lot is on hold.`
   if (asked === 0)
     return hold ? t`Nothing is due. The order goes on when the invoice is issued.` : t`The lot is paid.`
 

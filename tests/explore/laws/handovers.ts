@@ -4,7 +4,7 @@ import type { Json } from '../steps.ts'
 import type { Act } from '../stories/stage.ts'
 import type { View } from '../stories/view.ts'
 import { isLive, listNew, type Scene } from './episode.ts'
-import { type Holds, judgeHolds, mayBeHeld } from './holds.ts'
+import { type Holds, judgeHolds, mayBeHeld, mayBeReleasedForShipping } from './holds.ts'
 import {
   describeOrder,
   findParked,
@@ -139,7 +139,8 @@ function* checkProgress(scene: Scene, order: Json, purchase: Json): Generator<Ve
     (one) => one.auctionId === order.auctionId && one.state !== 'cancelled' && hasEvent(one, 'SaleUndone'),
   )
   const holds = judgeHolds(scene, purchase)
-  const isCleared = payment === 'paid' || (payment === 'unpaid' && isReleased(scene, purchase))
+  const isReleasedUnpaid = isReleased(scene, purchase) && !mayBeReleasedForShipping(scene, purchase)
+  const isCleared = payment === 'paid' || (payment === 'unpaid' && isReleasedUnpaid)
   if (isCleared && !Object.values(holds).includes('yes')) {
     if (hasRival) yield exempt(rule, 'an undone order of the lot has not ended')
     else if (mayBeHeld(holds)) yield exempt(rule, 'a dispute or shipping on its bill may be for it')

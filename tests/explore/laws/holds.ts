@@ -100,4 +100,15 @@ export function judgeHolds(scene: Scene, purchase: Json, end: 'before' | 'after'
   }
 }
 
+/** Such a release does not cover a payment that bounces later. */
+export function mayBeReleasedForShipping(scene: Scene, purchase: Json): boolean {
+  const lineage = listLineage(scene, purchase)
+  const view = findLastAct(lineage, 'release', [...scene.past, scene])?.episode.before
+  if (view === undefined) return false
+
+  const released = lineage.map((id) => view.findPurchase(id)).find((one) => one?.status === 'live')
+  const bill = released && findBill(view, released)
+  return bill !== undefined && judgeShipping(view, bill, released) !== 'no'
+}
+
 export const mayBeHeld = (holds: Holds): boolean => Object.values(holds).some((one) => one !== 'no')

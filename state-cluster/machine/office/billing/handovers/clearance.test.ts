@@ -142,6 +142,28 @@ describe('AFTER39 unpaid shipping', () => {
     expect(room.listRefusals(...lots)).toEqual(['free', 'free'])
   })
 
+  it('is all that its release covers, so a bounced cheque holds the lot again', () => {
+    const room = new Warehouse()
+    const lot = room.sell('1', 'ann')
+    const invoice = room.invoice('ann')
+    room.pay(invoice, invoice.balance, { method: 'cheque' })
+    room.addLine('ann', 'shipping', 400)
+    room.release(lot)
+    expect(room.listRefusals(lot)).toEqual(['free'])
+
+    const paymentId = room.invoices()[0]?.payments[0]?.id
+    room.onBook('undo_payment', {
+      invoiceId: invoice.id,
+      paymentId,
+      cause: 'bounced',
+      reason,
+      uncollects: false,
+    })
+    expect(room.listRefusals(lot)).toEqual(['unpaid'])
+    room.release(lot)
+    expect(room.listRefusals(lot)).toEqual(['free'])
+  })
+
   it("does not hold the lots of the buyer's other invoice", () => {
     const room = new Warehouse()
     const first = room.sellPaid('1')

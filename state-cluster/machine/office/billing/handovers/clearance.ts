@@ -20,7 +20,7 @@ export interface Clearance {
   /** Why the lot does not count as paid. It stays after a release or a handover. */
   readonly hold: PaymentHold | undefined
   readonly due: Amount
-  /** Staff have released the lot, and no later dispute has overtaken that. */
+  /** Staff have released the lot, and no graver hold has overtaken that. */
   readonly isReleased: boolean
   /** What staff wrote, if `refusal` is their hold. */
   readonly holdReason?: string | undefined
@@ -80,12 +80,15 @@ export class Clearances {
     const { id } = purchase
     const invoices = invoicesOf(this.debts.book)
     const { lineages } = invoices
-    const { staffHold, isReleased: wasReleased } = lineages.get(id)
+    const { staffHold, isReleased: wasReleased, isReleasedForShipping } = lineages.get(id)
     if (!isLive(purchase)) return { refusal: 'void', hold: undefined, due: 0, isReleased: wasReleased }
 
     const lot = this.judge(purchase)
     const holds = listMoneyHolds(lot)
-    const isReleased = wasReleased && lot.disputes.every(({ last }) => lineages.isReleasedAfter(id, last.id))
+    const isOvertaken =
+      lot.disputes.some(({ last }) => !lineages.isReleasedAfter(id, last.id)) ||
+      (isReleasedForShipping === true && holds.some((hold) => hold !== 'shipping'))
+    const isReleased = wasReleased && !isOvertaken
     const isLost = invoices.lost.has(id)
     const facts = { hold: isLost ? 'lost' : holds.find(isPaymentHold), due: lot.due, isReleased } as const
 
@@ -93,6 +96,10 @@ export class Clearances {
     if (isLost) return { ...facts, refusal: 'lost' }
     if (staffHold !== undefined) return { ...facts, refusal: 'staff', holdReason: staffHold.reason }
     return { ...facts, refusal: isReleased ? undefined : holds[0] }
+  }
+
+  owesOnlyShipping(purchase: Purchase): boolean {
+    return listMoneyHolds(this.judge(purchase))[0] === 'shipping'
   }
 
   private judge(purchase: Purchase): JudgedLot {

@@ -1,5 +1,5 @@
 /** The events that say where a sold lot is, apart from its collection at the desk. */
-import { flag, id, optional, text, type VariantOf, word } from '../../../../../lib/wire/codec.ts'
+import { added, flag, id, mark, optional, text, type VariantOf, word } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { ByType } from '../../../core/command.ts'
 import { bookEvent } from '../events.ts'
@@ -18,6 +18,8 @@ export const purchaseReleased = bookEvent('purchase_released', 833, {
   isReleased: flag,
   by: id<SubjectId>(),
   reason: optional(text()),
+  /** Only its shipping held the lot, so the release covers nothing else. */
+  isForShipping: added(mark),
 }).concerns({ records: ['purchaseId'] })
 
 /** The delivery that an order had only simulated no longer counts. */

@@ -69,11 +69,13 @@ const releasePurchaseCommand = declareBookCommand('release_purchase', 833, {
     if (purchase === undefined) return refuse('sale_not_found')
     if (!isLive(purchase) || (isReleased && lost.has(purchaseId))) return refuse('state_changed')
 
-    // A dispute can overtake a release, which staff may then renew.
-    const isNews = isReleased
-      ? !new Clearances(context.state, book).find(purchase).isReleased
-      : lineages.get(purchaseId).isReleased
-    if (isNews) book.write(context, purchaseReleased, compact({ purchaseId, isReleased, by, reason }))
+    // A graver hold can overtake a release, which staff may then renew.
+    const clearances = new Clearances(context.state, book)
+    const isNews = isReleased ? !clearances.find(purchase).isReleased : lineages.get(purchaseId).isReleased
+    if (!isNews) return done
+
+    const isForShipping = (isReleased && clearances.owesOnlyShipping(purchase)) || undefined
+    book.write(context, purchaseReleased, compact({ purchaseId, isReleased, by, reason, isForShipping }))
     return done
   },
 })

@@ -17,6 +17,7 @@ interface Lineage {
   isReleased: boolean
   /** How many disputes the book had seen at the latest release. */
   disputesAtRelease?: number
+  isReleasedForShipping?: boolean
   staffHold?: PurchaseHeld | undefined
   /** Oldest first. */
   undoneDeliveries?: readonly DeliveryUndone[]
@@ -80,9 +81,10 @@ export class Lineages {
     else if (event.type === 'delivery_undone') this.undoDelivery(event)
   }
 
-  private release({ isReleased, purchaseId }: EventOf<'purchase_released'>): void {
+  private release({ isForShipping, isReleased, purchaseId }: EventOf<'purchase_released'>): void {
     const lineage = this.open(purchaseId)
     lineage.isReleased = isReleased
+    lineage.isReleasedForShipping = isForShipping === true
     lineage.disputesAtRelease = this.disputesSeen
   }
 
