@@ -60,6 +60,19 @@ test.each([csv, parquet])(
   },
 )
 
+test("an earlier file of another deployment's ledger is not passed off as this one's", async () => {
+  const withLedger = (origin: string, size: number) => ({
+    ...houseOf([{}]),
+    checkpoint: async () => `${origin}\n${size}\n`,
+  })
+  const runner = runnerOf(withLedger('demo', 1))
+  await runReport(plan, runner)
+  const again = await runReport(plan, { ...runner, house: withLedger('demo', 2) })
+  expect(again.manifest.warnings).toBeUndefined()
+  const other = await runReport(plan, { ...runner, house: withLedger('real', 1) })
+  expect(other.manifest.warnings).toEqual([expect.stringContaining('another deployment')])
+})
+
 test('a damaged part is written again, and a damaged file is found', async () => {
   const runner = runnerOf(houseOf(bills))
   const path = join(runner.folder, name)

@@ -76,7 +76,8 @@ export async function runReport(plan: Plan, runner: Runner): Promise<Result> {
     const destination = await openDestination(location, runner.s3Endpoint)
     const known = await readManifest(destination)
     if (known !== undefined) {
-      if (await destination.exists()) return { name, location, manifest: known, isNew: false }
+      if (await destination.exists())
+        return { name, location, manifest: await warnOfOtherLedger(known, house), isNew: false }
       throw new ReportError(
         'damaged',
         `${location} is missing: restore it, or remove its manifest to write it again`,
@@ -100,6 +101,18 @@ export async function runReport(plan: Plan, runner: Runner): Promise<Result> {
   } finally {
     unlock()
   }
+}
+
+/** File names do not name the deployment, so a folder can hold another's report, such as the demo's. */
+async function warnOfOtherLedger(manifest: Manifest, house: House): Promise<Manifest> {
+  const [head] = manifest.journal
+  if (head?.checkpoint === undefined) return manifest
+
+  // A checkpoint's first line names its ledger.
+  const [ledger] = (await house.checkpoint(head))?.split('\n') ?? []
+  if (ledger === undefined || head.checkpoint.split('\n')[0] === ledger) return manifest
+  const warning = "it was written from another deployment's ledger, or before a restore. Use another --folder"
+  return { ...manifest, warnings: [...(manifest.warnings ?? []), warning] }
 }
 
 /**
