@@ -266,6 +266,25 @@ it('stops when the line is down, and does not send the earlier photos again', as
   expect(new Set((await readPictures(id)).flat()).size).toBe(9)
 })
 
+it('leaves out a new lot whose number a colleague has taken since the check', async () => {
+  const id = await create()
+  const { batchLots } = HouseHttp.prototype
+  const check = vi.spyOn(HouseHttp.prototype, 'batchLots')
+  onTestFinished(() => check.mockRestore())
+  check.mockImplementationOnce(async function (this: HouseHttp, ...given) {
+    const checked = await batchLots.apply(this, given)
+    const body = { lot: '2', title: 'Telescope', openingBid: 500, durationMs: 3_600_000 }
+    await house.ask(`/sales/${id}/lots`, { token: house.operatorToken, body })
+    return checked
+  })
+
+  expect(await load(id, '1,Jug,10\n2,Mirror,40')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('has just added a lot with this number'),
+  })
+  expect((await readViews(id)).map(({ title }) => title)).toEqual(['Jug', 'Telescope'])
+})
+
 it('only adds lots while the catalogue feature is off', async () => {
   const { group } = house.cluster.state
   const { features } = group

@@ -165,14 +165,13 @@ export function listUploads<File extends Photo>({ lots, sources }: ImportPlan<Fi
  * Private fields are replaced as a whole, and a lot's version does not cover them. So the import's changes are laid over
  * the fields as they are now, and a lot is refused if someone has changed one of the same fields since the plan.
  */
-async function mergePrivate<File extends Photo>(
-  http: HouseHttp,
-  { lots, sale }: ImportPlan<File>,
-): Promise<readonly PlannedLot<File>[]> {
+function mergePrivate<File extends Photo>(
+  lots: readonly PlannedLot<File>[],
+  stored: readonly SaleLot[],
+): readonly PlannedLot<File>[] {
   const changesPrivate = ({ differences, outcome }: PlannedLot): boolean =>
     outcome === 'changed' && differences.some(({ field }) => field.startsWith('private'))
-  if (!lots.some(changesPrivate)) return lots
-  const current = new Map((await readSaleLots(http, sale.id)).map((lot) => [lot.lot, lot.private]))
+  const current = new Map(stored.map((lot) => [lot.lot, lot.private]))
   const toMap = (fields: unknown): Map<string, string> => new Map(Object.entries(fields ?? {}))
   return lots.map((lot) => {
     if (!changesPrivate(lot)) return lot
@@ -194,6 +193,20 @@ async function mergePrivate<File extends Photo>(
     const { private: _planned, ...terms } = lot.terms
     return { ...lot, terms: { ...terms, ...(fields.length > 0 && { private: Object.fromEntries(fields) }) } }
   })
+}
+
+/** A batch would treat a new lot as a change to the one that a colleague has added under its number since the plan. */
+function refuseTaken<File extends Photo>(
+  lots: readonly PlannedLot<File>[],
+  stored: readonly SaleLot[],
+): readonly PlannedLot<File>[] {
+  const taken = new Set(stored.filter(({ status }) => status !== 'cancelled').map(({ lot }) => lot))
+  const detail = 'someone else has just added a lot with this number'
+  return lots.map((lot) =>
+    lot.outcome === 'added' && taken.has(lot.lot)
+      ? { ...lot, outcome: 'refused', code: 'state_changed', detail }
+      : lot,
+  )
 }
 
 async function withdraw(http: HouseHttp, sale: SaleBody, lot: string): Promise<void> {
@@ -221,7 +234,8 @@ export async function runImport<File extends Photo>(
 
   for (const { lot } of lots.filter(({ act, outcome }) => act === 'withdraw' && outcome === 'changed'))
     await withdraw(http, plan.sale, lot)
-  return plan.isAddOnly
-    ? addOneByOne(http, { ...plan, lots }, onProgress)
-    : send(http, { ...plan, lots: await mergePrivate(http, { ...plan, lots }) }, 'lots', onProgress)
+  if (plan.isAddOnly) return addOneByOne(http, { ...plan, lots }, onProgress)
+
+  const stored = await readSaleLots(http, plan.sale.id)
+  return send(http, { ...plan, lots: mergePrivate(refuseTaken(lots, stored), stored) }, 'lots', onProgress)
 }
