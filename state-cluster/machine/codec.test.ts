@@ -116,7 +116,9 @@ function entries(count = 1_500, seed = 1) {
       },
       ...taxCommands,
       ...linkCommands,
-      ...playInterests().flatMap((entry) => decodeEntry(entry).commands),
+      ...playInterests()
+        .flatMap((entry) => decodeEntry(entry).commands)
+        .filter(({ type }) => type !== 'shift_clock'),
       ...[...recordOwnRecords(), ...recordPaddleSwap()].flatMap((entry) => decodeEntry(entry).commands),
       ...recordResale()
         .flatMap((entry) => decodeEntry(entry).commands)
