@@ -55,7 +55,11 @@ export function withTermOptions(
       .option('--reserve <amount>', 'reserve price: the item is not sold for less')
       .option('--hide-reserve', 'do not show that there is a reserve, or whether it is met')
       .option('--buy-now <amount>', 'price at which a bidder can buy the item immediately')
-      .option('--tag <tag>', 'notify buyers who are interested in this tag; repeatable', collect)
+      .option(
+        '--tag <tag>',
+        'a tag; interested buyers hear of a new auction that has it; repeatable',
+        collect,
+      )
       .option(
         '--soft-close <window[:extension[:any]]>',
         'extend the auction when a bid in the last WINDOW changes the price or the leader, e.g. 1m or 1m:2m; with 1m:2m:any, every bid extends it',
