@@ -9,6 +9,7 @@ import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answer
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { newId } from '../../../core/index.ts'
 import type { App } from '../../base/app.ts'
+import { ifMissing } from '../../base/buyer-panels.ts'
 import { InputError } from '../../base/errors.ts'
 import { zoneName } from '../../base/local-moment.ts'
 import { hashOf } from '../../base/route.ts'
@@ -186,7 +187,8 @@ function EditForm({
     }
     const saved = await app.http.editAuction(id, request).catch(async (error: unknown) => {
       if (isConflict(error)) await refresh()
-      throw error
+      ifMissing(error)
+      throw new InputError(t`This lot no longer exists.`)
     })
     await group.joinOthers()
     app.say(t`Saved.`, 'good')
