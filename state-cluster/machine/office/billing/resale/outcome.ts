@@ -55,7 +55,7 @@ function listHoldings(book: Book, auction: Auction): PublicAllocation[] {
           (hasPaddleNames && paddle !== undefined ? codeOfPaddle(paddle) : alias),
       ),
       quantity: before.quantity + quantity,
-      total: before.total + price,
+      total: addCapped(before.total, price),
     })
   }
   return [...holdings.values()]
@@ -72,10 +72,7 @@ export function withOutcome(state: DomainState, auction: Auction, view: AuctionV
   const book = findBookOfLot(state, auction)
   if (book === undefined || !book.hasHeader) return view
   const shown = withBuyers(book, auction, view)
-  const hammerTotal = book
-    .purchasesOfLot(auction.id)
-    .filter(isLive)
-    .reduce((sum, { price }) => addCapped(sum, price), 0)
+  const hammerTotal = sumPrices(book.purchasesOfLot(auction.id).filter(isLive))
   const isMore = book.isTraced && hammerTotal > computeLotTotal(shown, shown.hammerPrice ?? 0)
   return isMore ? { ...shown, hammerTotal } : shown
 }
@@ -136,17 +133,24 @@ export function withPurchases(
   return { ...rest, status: 'won', ...(state.group.has('one_answer') && { held: sumPurchases(held) }) }
 }
 
+/** Each price is an amount, but staff can correct several so that their sum is none. */
+const sumPrices = (purchases: readonly Purchase[]): number =>
+  purchases.reduce((sum, { price }) => addCapped(sum, price), 0)
+
 const sumPurchases = (purchases: readonly Purchase[]): Holding => ({
   quantity: purchases.reduce((sum, { quantity }) => sum + quantity, 0),
-  total: purchases.reduce((sum, { price }) => sum + price, 0),
+  total: sumPrices(purchases),
 })
 
 /** What a person owes for a lot in hammer prices, or `undefined` if the result of the bidding still says that. */
-export const findChangedPrice = (
+export function findChangedPrice(
   state: DomainState,
   auction: Auction,
   personId: SubjectId,
-): number | undefined => findChanged(state, auction, personId)?.reduce((sum, { price }) => sum + price, 0)
+): number | undefined {
+  const held = findChanged(state, auction, personId)
+  return held && sumPrices(held)
+}
 
 function findChanged(state: DomainState, auction: Auction, personId: SubjectId): Purchase[] | undefined {
   const book = findBookOfLot(state, auction)

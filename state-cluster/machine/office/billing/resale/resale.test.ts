@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
+import { amountMax } from '../../../../../protocol/money.ts'
 import type { AuctionTerms } from '../../../engine/auctions/commands.ts'
 import type { TermsRecorded } from '../../../engine/ledger/events.ts'
 import { replayAuction } from '../../../engine/ledger/replay.ts'
@@ -384,6 +385,20 @@ describe('a second chance', () => {
     expect(room.relist({}, 'a1')).toBe('again')
     expect(room.view('again').formatTerms).toMatchObject({ quantity: 1 })
     expect(room.second(sold)).toBe('sold_again')
+  })
+
+  it("RESALE7: the total of a buyer's purchases of one lot stops at the largest amount", () => {
+    const room = new ResaleRoom()
+    const formatTerms = { quantity: 5, pricing: 'pay_as_bid' }
+    const bids: Bid[] = [
+      ['broke', 900, { quantity: 3 }],
+      ['ann', 200, { quantity: 2 }],
+    ]
+    const sold = room.run('a1', { format: 'multi_unit', formatTerms }, ...bids)
+
+    room.answer(room.offer('ann', amountMax, { replaces: sold, quantity: 2 }, 'a1'), 'ann')
+
+    expect(room.view('a1').allocations).toEqual([{ bidder: 'bidder-2', quantity: 4, total: amountMax }])
   })
 })
 
