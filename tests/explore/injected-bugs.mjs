@@ -21,7 +21,7 @@ export const injectedBugs = {
     /isSecret: lot\.terms\.hidesReserve/,
     '...(IS_ON && { price: highBidder.maxBid }), $&',
   ],
-  practiceCallsWebhooks: [/isPractice\(published\.entry\.auctionId\)/, '$& && !IS_ON'],
+  practiceCallsWebhooks: [/(?<== published\.entry;\s+if \()isPractice\(auctionId\)/, '$& && !IS_ON'],
   linkIsNotMailed: dropMail('PADDLE_SHARED'),
   signOutDoesNothing: atStartOf('endSessions', 'cluster', 'return'),
   setOffStopsHalfway: atStartOf('send', 'cluster, command', 'if (command.leg === 1) return true'),
