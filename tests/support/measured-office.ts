@@ -45,7 +45,8 @@ export class MeasuredOffice {
     // The audit would run reads that no change has marked.
     vi.spyOn(ReadAudit.prototype, 'start').mockReturnValue()
     const repeat = vi.spyOn(ReadRegistry.prototype, 'repeat')
-    await office.#server.start()
+    // The stand-in's order has too few fields for a page to show.
+    await office.#server.start({ hasOrders: false })
     office.#registry = repeat.mock.contexts.at(-1) as ReadRegistry
     vi.restoreAllMocks()
 

@@ -75,7 +75,7 @@ export class AccessServer {
   #server: RunningServer | undefined
   #dataDir = ''
 
-  async start(): Promise<void> {
+  async start({ hasOrders = true }: { readonly hasOrders?: boolean } = {}): Promise<void> {
     const dataDir = await mkdtemp(join(tmpdir(), 'martillo-access-'))
     this.#dataDir = dataDir
     const overrides = { port: 0, dataDir, drainGraceMs: 0, ...unlimited }
@@ -86,7 +86,7 @@ export class AccessServer {
       random: Math.random,
       logger: createLogger({ level: 'error', role: 'server', destination: process.stderr }),
       metrics: createMetrics({ withProcess: false }),
-      orderDesk: () => createOrderDesk(this.buyerId),
+      ...(hasOrders && { orderDesk: () => createOrderDesk(this.buyerId) }),
       openBackup: async () => ({ body: Readable.from([new Uint8Array(1)]), extension: 'tar' }),
     })
     this.#tokens.set('operator', (await readFile(join(dataDir, 'operator.token'), 'utf8')).trim())
