@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { countSleep, ManualClock, sleep, systemClock } from './clock.ts'
 
 describe('the manual clock', () => {
@@ -89,6 +89,11 @@ describe('the system clock', () => {
     cancel()
     expect(hasFired).toBe(false)
     expect(Number.isInteger(systemClock.nowMs())).toBe(true)
+  })
+
+  test('a date before 1970 reads as 0', () => {
+    vi.spyOn(Date, 'now').mockReturnValueOnce(-1)
+    expect(systemClock.nowMs()).toBe(0)
   })
 })
 

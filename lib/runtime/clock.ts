@@ -14,7 +14,7 @@ import { assert } from './assert.ts'
 export type CancelTimer = () => void
 
 export interface Clock {
-  /** Epoch milliseconds, an integer. May jump either way. */
+  /** Epoch milliseconds, an integer. May jump either way, but is never negative, so that every codec takes it. */
   nowMs(): number
   /** Milliseconds since some fixed moment, with a fraction. Never falls, and includes sleep: measure durations with it. */
   monotonicMs(): number
@@ -59,7 +59,7 @@ export function countSleep({ awakeMs, uptimeMs, wallMs }: MachineClocks): () => 
 }
 
 export const systemClock: Clock = {
-  nowMs: () => Date.now(),
+  nowMs: () => Math.max(0, Date.now()),
   monotonicMs: countSleep({
     wallMs: () => Date.now(),
     awakeMs: () => performance.now(),

@@ -22,8 +22,9 @@ export class HostClock {
     this.rate = rate
   }
 
+  /** Stops at 1970, as `systemClock` does. */
   nowMs(): number {
-    return Math.floor(beginningMs + this.#skewMs + this.#world.elapsedMs * this.rate)
+    return Math.max(0, Math.floor(beginningMs + this.#skewMs + this.#world.elapsedMs * this.rate))
   }
 
   monotonicMs(): number {
