@@ -1,7 +1,8 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { Random } from '../../lib/runtime/random.ts'
 import { type Row, stateHash, streamCodes } from '../machine/index.ts'
 import { newConfState } from '../raft/index.ts'
+import { newEntry, newMessage } from '../raft/types.ts'
 import { eventsRange, incomingRange, installingKey, isEventKey, keyAfter } from '../storage/layout.ts'
 import type { StoreRange } from '../storage/store.ts'
 import { auctionMachine } from './applied-state.ts'
@@ -417,6 +418,25 @@ describe('members', () => {
 })
 
 describe('reads and succession', () => {
+  it('a follower does not pass on a read that a peer meant for the leader', async () => {
+    const bench = await begin([1, 2, 3])
+    const leader = await leaderOf(bench)
+    await propose(bench, enlistServer)
+    const [asked, asker] = [...bench.nodes.values()].filter((node) => node !== leader) as [Node, Node]
+    const step = vi.spyOn(leader.replica, 'step')
+
+    const entries = [newEntry('EntryNormal', new Uint8Array(8))]
+    asked.replica.step({ ...newMessage('MsgReadIndex', asked.id), from: asker.id, entries })
+    let index: number | undefined
+    void asked.replica.confirmedCommitIndex().then((answer) => {
+      index = answer
+    })
+    await bench.until(() => index !== undefined)
+
+    const reads = step.mock.calls.filter(([{ type }]) => type === 'MsgReadIndex')
+    expect(reads.map(([{ from }]) => from)).toEqual([asked.id])
+  })
+
   it('NODE3: a linearizable read waits for the index that a majority confirms; an old leader gives none', async () => {
     const bench = await begin([1, 2, 3])
     const leader = await leaderOf(bench)

@@ -837,6 +837,9 @@ export class Replica {
   }
 
   #send(message: Message): void {
+    // Raft passes on a request that reached a former leader, in its sender's name. A peer would close the connection
+    // over such a message, so it is dropped, and its sender asks again.
+    if (message.from !== this.#nodeId) return
     if (message.type === 'MsgSnap') this.#transfers.send(message)
     else this.#ports.transport.send(this.groupId, message)
   }
