@@ -56,7 +56,7 @@ export function named<T extends { readonly name: string }>(what: string, all: re
   return found
 }
 
-/** Fails if the period is not over, or with `soFar` if it has not begun. */
+/** Throws if the period has not ended. With `soFar`, it only needs to have begun. */
 export function readPeriod(
   { day, from, month, soFar, to }: PeriodOptions,
   nowMs: number,

@@ -19,7 +19,7 @@ export interface NotificationSink {
    * read.
    */
   readonly webhooksOnly: boolean
-  /** Whether this process's notifier reads the queue, which leaves nothing to other readers. */
+  /** Whether this process's notifier consumes the queue, so that no other program gets its messages. */
   readonly isReadByNotifier?: boolean
   /**
    * Publishes messages in order. Rejects with `QueueError` only if the sink is closed, or if `isOwned` returned

@@ -422,7 +422,9 @@ describe('reads and succession', () => {
     const bench = await begin([1, 2, 3])
     const leader = await leaderOf(bench)
     await propose(bench, enlistServer)
-    const [asked, asker] = [...bench.nodes.values()].filter((node) => node !== leader) as [Node, Node]
+    const followers = [...bench.nodes.values()].filter((node) => node !== leader)
+    const asked = followers[0] as Node
+    const asker = followers[1] as Node
     const step = vi.spyOn(leader.replica, 'step')
 
     const entries = [newEntry('EntryNormal', new Uint8Array(8))]

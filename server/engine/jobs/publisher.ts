@@ -58,7 +58,7 @@ export interface NotificationSink {
   readonly waitsForReceivers?: boolean
   /** Whether messages for recipients without a webhook are useless. Default: false, as for a queue. */
   readonly webhooksOnly?: boolean
-  /** Whether this process's notifier reads the queue, which leaves nothing to other readers. Default: false. */
+  /** Whether this process's notifier consumes the queue, so that no other program gets its messages. Default: false. */
   readonly isReadByNotifier?: boolean
   /**
    * Resolves when none of the messages can be lost any more. If it rejects, they are published again. Many
@@ -663,7 +663,7 @@ export class Publisher {
     return [...found.values()]
   }
 
-  /** A reader of the queue can receive every buyer's notifications. Without one, only a webhook can. */
+  /** Lists buyers with a matching interest. Those without a webhook are left out, unless other programs may read the queue. */
   async *#interested(tags: readonly string[]): AsyncGenerator<Recipient> {
     const { cluster, sink } = this.#context
     let after: SubjectId | undefined

@@ -13,7 +13,7 @@ export async function readDeliveries(
   return buyerIds.map((id) => describeDelivery(people.find((person) => person.id === id)))
 }
 
-/** A pick-up is no shipment: its lot waits at the desk, so it never counts as being with the carrier. */
+/** A lot that its buyer will pick up stays at the desk, so it is never recorded as being with the carrier. */
 export async function recordShipment(
   cluster: Cluster,
   { payerId, purchaseId, status }: Parameters<OrderAccounting['recordShipment']>[0],

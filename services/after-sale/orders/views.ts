@@ -1,4 +1,4 @@
-/** Shows orders with what the books say. Orders can be read while the cluster is down, and then lack that part. */
+/** Adds billing's data to each order for a response. While the cluster is down, orders are returned without it. */
 import { chunk } from 'es-toolkit'
 import type { SaleOrderBody, SaleOrdersBody } from '../../../protocol/office/after-sale.ts'
 import { measureAsked, type OrderAccounting, type PurchaseState, type Standing } from '../books/books.ts'

@@ -11,7 +11,8 @@ export function playInterests(): EntryTuple[] {
   house.ask({ type: 'configure_house', settings: house.state.house.settings, features })
   house.enlist()
 
-  const [ann, bob] = ['ann', 'bob'] as [SubjectId, SubjectId]
+  const ann = 'ann' as SubjectId
+  const bob = 'bob' as SubjectId
   for (const buyerId of [ann, bob]) {
     house.buyer(buyerId, ['clocks'])
     house.ask({ type: 'set_interest_notices', buyerId, isOn: true })

@@ -29,7 +29,7 @@ export const interestNoticesCodec = record('notices of interests', {
 })
 export type InterestNotices = ValueOf<typeof interestNoticesCodec>
 
-/** A notice that has yet to be queued. Without a sale, it is about single items. */
+/** A notice of matching auctions that is not queued yet. `saleId` is absent if they belong to no sale. */
 interface DueNotice {
   readonly saleId?: SaleId
   readonly dueMs: number
