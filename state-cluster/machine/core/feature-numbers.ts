@@ -108,4 +108,10 @@ export const featureNumbers = {
   held_lots: 48,
   /** Buyers who ask for it hear of auctions that match their interests, and no notification is made that nobody can receive. */
   interest_notices: 49,
+  /** An independent seller can put no debt on a stranger, and cannot use up what all sellers share. */
+  independent_sellers: 50,
+  /** While no bidder can reach the deployment, no timed lot closes in any sale. */
+  unreachable: 51,
+  /** A hold lasts until a release, a lift or the end of its cause, and a release covers only what staff saw. */
+  lasting_holds: 52,
 } as const satisfies Readonly<Record<string, number>>
