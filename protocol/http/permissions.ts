@@ -28,6 +28,7 @@ export const salePermissions = {
   'payments.record': 'Record payments and deposits, and charge cards',
   'refunds.record': 'Refund payments, and settle payment problems',
   'collection.record': 'Mark lots as collected',
+  'purchases.hold': 'Hold a sold lot back, and end that hold',
   'purchases.correct': 'Correct and void purchases, merge paddles, and make offers',
   'statements.read': "Read consignors' statements",
   'statements.edit': 'Change expenses and commission, and settle and send statements',

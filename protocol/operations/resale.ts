@@ -89,7 +89,7 @@ export const resaleOperations = {
     summary: 'Keeps a sold lot from being packed or sent, or lifts that hold',
     allow: staff,
     resource: 'book',
-    permission: 'collection.record',
+    permission: 'purchases.hold',
     audit: byDispatcher('Changed whether a lot is on hold', {
       ...plain,
       concerns: ['response.bidderId'],

@@ -20,6 +20,7 @@ import type { StreamName } from '../../../protocol/socket/streams.ts'
 import type { Cluster, SaleView } from '../../../state-cluster/engine.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import { owns, subjectOf } from '../auth/caller.ts'
+import type { Standing } from './standings.ts'
 
 /** The identity of the server itself, when it reads for a mail, a pay link or a job. It holds every permission. */
 export const theServer = Symbol('the server')
@@ -61,6 +62,7 @@ const grants: Readonly<Record<'seller' | 'auctioneer' | SaleJob, ReadonlySet<Per
     'paddles.admit',
     'papers.print',
     'pledges.enter',
+    'purchases.hold',
   ]),
   cashier: new Set([
     ...everyJob,
@@ -70,6 +72,7 @@ const grants: Readonly<Record<'seller' | 'auctioneer' | SaleJob, ReadonlySet<Per
     'payments.record',
     'refunds.record',
     'collection.record',
+    'purchases.hold',
     'pledges.enter',
   ]),
   door: new Set([...everyJob, 'paddles.admit']),
@@ -88,6 +91,15 @@ function listPositions(subject: SubjectId, within: Staffed): readonly (keyof typ
   if (!('auctioneers' in terms)) return []
   const jobs = terms.staff?.find(({ id }) => id === subject)?.jobs ?? []
   return terms.auctioneers.includes(subject) ? ['auctioneer', ...jobs] : jobs
+}
+
+/** The standing of the seller of `within`, which decides for all of its staff but operators. Without `within`, the caller's own. */
+export function findStanding(who: Principal, within?: Pick<Staffed, 'sellerId'>): Standing {
+  if (typeof who !== 'object' || who.standings === undefined || hasRole(who, 'operator')) return 'house'
+  // An unknown seller may be an operator, or a stranger who listed before the fee. The caller's own standing then decides.
+  return (
+    (within && who.standings.find(within.sellerId)) ?? who.standings.find(subjectOf(who)) ?? 'independent'
+  )
 }
 
 /** Where the platform holds a seller's money, only its operators say that money has moved, or give any of it away. */
@@ -110,7 +122,9 @@ export function may(who: Principal, permission: Permission, within?: Staffed): b
   if (hasRole(who, 'bookkeeper') && bookkeeperPermissions.includes(permission)) return true
   if (within !== undefined && isKeptByPlatform(permission, within)) return false
   return (
-    within !== undefined && listPositions(subjectOf(who), within).some((one) => grants[one].has(permission))
+    within !== undefined &&
+    hasRole(who, 'seller') &&
+    listPositions(subjectOf(who), within).some((one) => grants[one].has(permission))
   )
 }
 

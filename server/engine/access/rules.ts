@@ -47,6 +47,8 @@ export interface Policy {
   readonly findKeptId?: (id: SubjectId) => SubjectId
   /** For the `personFields` of every operation. */
   readonly findStoredId?: FindStoredId
+  /** Runs before the guard for a seller's token, and brings `Identity.standings` up to date. */
+  readonly prepareCaller?: (call: Call) => Promise<void>
   /** Runs after the read barrier, which may have brought a revocation of the caller's token. */
   readonly recheckCaller?: (call: Call) => Verdict
 }

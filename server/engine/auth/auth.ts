@@ -31,6 +31,7 @@ import { isId, type SubjectId } from '../../../protocol/ids.ts'
 import { tokenLengthMax } from '../../../protocol/limits.ts'
 import { type Role, roles } from '../../../protocol/socket/server-frames.ts'
 import { limits, type PersonView, type RevokedTokens } from '../../../state-cluster/engine.ts'
+import { Standings } from '../access/standings.ts'
 import { type Caller, subjectOf, toTokenSubject } from './caller.ts'
 import { KeySource, type LoadKeys, type Published } from './key-source.ts'
 import type { LinkScope } from './link-scope.ts'
@@ -49,6 +50,8 @@ export interface Identity extends Caller, SessionLimits {
   readonly isOwn: boolean
   /** The newest sign-out that the issuing server knew (sign-outs.ts). */
   readonly seen?: number
+  /** This server's standings of sellers, which the policy asks. Absent in an identity that came from no token. */
+  readonly standings?: Standings
 }
 
 /** The claims that confine a session. A renewal keeps them. */
@@ -160,6 +163,7 @@ interface HouseKey {
 
 export class Tokens {
   readonly merges = new Merges()
+  readonly standings = new Standings()
   readonly signOuts: SignOuts
   /** For the identity of a merged person, the identity that its token states. */
   readonly #stated = new WeakMap<Identity, Identity>()
@@ -419,6 +423,7 @@ export class Tokens {
     const identity = {
       ...read,
       ...this.merges.createCaller(subjectOf(read)),
+      standings: this.standings,
       expiresAtMs: Math.min(read.expiresAtMs, key.untilMs),
     }
     this.#keyOf.set(identity, key)
@@ -501,7 +506,13 @@ export class Tokens {
     const subject = outsideSubject(payload.sub)
     if (subject === undefined || authority === undefined) return undefined
     const granted = outsideRoles(payload, authority.rolesClaim, authority.roles)
-    return { ...this.merges.createCaller(subject), ...datesOf(payload), roles: granted, isOwn: false }
+    return {
+      ...this.merges.createCaller(subject),
+      ...datesOf(payload),
+      roles: granted,
+      isOwn: false,
+      standings: this.standings,
+    }
   }
 
   /**

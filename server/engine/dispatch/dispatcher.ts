@@ -1,7 +1,8 @@
 /**
  * Runs an operation as its entry in `protocol/operations` declares:
  *
- *   read barrier ──► merged owner ──► link scope ──► guard (loads the resource) ──► merged ids ──► rules ──► handler ──► audit event
+ *   read barrier ──► sellers' standings ──► merged owner ──► link scope ──► guard (loads the resource) ──► merged ids
+ *     ──► rules ──► handler ──► audit event
  *
  * An operation without a resource, such as a bid, costs no read here.
  */
@@ -11,6 +12,7 @@ import type { Operation } from '../../../protocol/operations/operation.ts'
 import type { Admitted, Guard, Guards } from '../access/guards.ts'
 import { confineToSale } from '../access/link-confinement.ts'
 import type { AnyRule, Policy } from '../access/rules.ts'
+import { hasRole } from '../auth/auth.ts'
 import { expireAfter } from '../dependencies.ts'
 import { problemAnswer } from '../http/answers.ts'
 import { type Call, type Handlers, type Outcome, type Route, routeOf } from '../http/route.ts'
@@ -60,6 +62,7 @@ function buildRoute(
   const meter = amounts === 'none' ? undefined : policies.map(({ meters }) => meters?.[amounts]).find(Boolean)
   const owedMeter = policies.map((policy) => policy.owedMeter).find(Boolean)
   const people = new NamedPeople(operation, policies)
+  const prepareCaller = policies.map((policy) => policy.prepareCaller).find(Boolean)
   const recheckCaller = policies.map((policy) => policy.recheckCaller).find(Boolean)
 
   function handle(call: Call, body: unknown, admitted: Admitted): Outcome {
@@ -95,5 +98,13 @@ function buildRoute(
       ? dispatch(call, body)
       : confineToSale(operation, call, body, dispatch)
   }
-  return routeOf(id, operation, withReadBarrier(operation, confine, recheckCaller))
+  function prepare(call: Call, body: unknown): Outcome {
+    const { identity } = call
+    if (prepareCaller === undefined || !hasRole(identity, 'seller') || hasRole(identity, 'operator'))
+      return confine(call, body)
+    return prepareCaller(call).then(() => confine(call, body))
+  }
+
+  const needsStanding = operation.permission !== 'bids.place' && !operation.isProbe
+  return routeOf(id, operation, withReadBarrier(operation, needsStanding ? prepare : confine, recheckCaller))
 }

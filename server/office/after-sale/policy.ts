@@ -34,7 +34,7 @@ const permissionsByAction: Readonly<Record<OrderAction, readonly SalePermission[
   returned: handlesLots,
   refunded: ['refunds.record'],
   release: ['invoices.adjust'],
-  hold: ['collection.record'],
+  hold: ['purchases.hold'],
 }
 
 /** Staff with none of these do not learn who has won a lot. */

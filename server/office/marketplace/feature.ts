@@ -1,13 +1,18 @@
 /** The routes and rules of independent sellers, and the job that posts the site's webhooks. */
 
+import type { Policy } from '../../engine/access/rules.ts'
 import type { Engine, Job } from '../../engine/feature.ts'
 import { marketplacePolicy } from './policy.ts'
 import { marketplaceHandlers } from './routes.ts'
 import { type SitePoster, SiteWebhookJob } from './site-webhooks.ts'
+import { StandingsReader } from './standings.ts'
 
 export const marketplace = {
   routes: [marketplaceHandlers],
-  policy: () => marketplacePolicy,
+  policy({ directCluster, tokens }: Engine): Policy {
+    const standings = new StandingsReader(tokens.standings, directCluster)
+    return { ...marketplacePolicy, prepareCaller: ({ cluster }) => standings.catchUp(cluster) }
+  },
   jobs: (context: Engine & { readonly sitePoster?: SitePoster | undefined }): Job[] => [
     new SiteWebhookJob({ ...context, cluster: context.directCluster, fault: context.faults.report }),
   ],

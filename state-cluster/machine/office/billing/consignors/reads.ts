@@ -64,12 +64,17 @@ const consignorPage = readOfGroup({
     after: optional(consignorId),
     limit: integer(0, 1_000),
   }),
-  answer: message('page of consignors', { revision: count, consignors: list(consignorRecord) }),
+  answer: message('page of consignors', {
+    revision: count,
+    consignors: list(consignorRecord),
+    sellersRevision: added(count),
+  }),
   scope: ({ groupId }) => ({ groupId }),
   dependsOn: () => [keys.consignors],
   run: ({ state: { consignors } }, { after, limit }) => ({
     revision: consignors.revision,
     consignors: consignors.after(after, limit),
+    sellersRevision: consignors.sellersRevision,
   }),
 })
 

@@ -20,6 +20,7 @@ import {
   type ValueOf,
 } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { platformId } from '../../../../../protocol/office/billing/marketplace-terms.ts'
 import { applyBands, basisPointsMax, premiumBandsMax } from '../../../../../protocol/sales/charges.ts'
 import { type Changes, Stored } from '../../../core/changes.ts'
 import { keys, type TouchedKeys } from '../../../core/keys.ts'
@@ -102,6 +103,8 @@ export class Register {
   private readonly changes: Changes
   /** The sum of all versions. A copy is up to date if its sum equals that of the original. */
   revision = 0
+  /** The same sum, over only the marketplace's sellers and its fee. */
+  sellersRevision = 0
 
   constructor(changes: Changes) {
     this.changes = changes
@@ -184,6 +187,7 @@ export class Register {
   private tally(consignor: Consignor, sign: 1 | -1): void {
     const { ownerId, version } = consignor
     this.revision += sign * version
+    if (consignor.inMarketplace || consignor.id === platformId) this.sellersRevision += sign * version
     this.counts.set(ownerId, this.countOf(ownerId) + sign)
     for (const key of listKeys(consignor)) {
       const others = this.find(ownerId, key).filter((other) => other !== consignor)
