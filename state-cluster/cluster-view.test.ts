@@ -83,7 +83,7 @@ interface NodeState {
 }
 
 /** The view of three running nodes, of which the first leads. By default the server is connected to each. */
-async function judge(commits: boolean | undefined, states: readonly NodeState[]) {
+async function judge(commits: boolean, states: readonly NodeState[]) {
   const rows = members.map((member) => ({
     ...member,
     role: 'voter' as const,
@@ -112,7 +112,6 @@ test('WATCH14 running processes are not healthy while nothing commits', async ()
     'Bidding has stopped. Node 1 leads. State nodes up: 3 of 3. Nothing commits. Check the disks and the network of the state nodes.',
   )
   expect((await judge(true, [])).view.status).toBe('healthy')
-  expect((await judge(undefined, [])).view.status, 'an older leader cannot tell').toBe('healthy')
 })
 
 test('WATCH14 a stalled node is neither down nor spare', async () => {

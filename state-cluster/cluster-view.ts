@@ -10,7 +10,7 @@
 import { groupBy, maxBy, sumBy, uniq, uniqBy } from 'es-toolkit'
 import { formatAddress } from '../lib/wire/stream.ts'
 import type { ClusterView, Failover } from '../protocol/operating/cluster-view.ts'
-import { type Cluster, ClusterError, type Survey } from './cluster.ts'
+import type { Cluster, Survey } from './cluster.ts'
 import type { NodeReport } from './link/survey-wire.ts'
 import { readOwnersIfAble } from './owners-read.ts'
 
@@ -36,18 +36,12 @@ interface Sighting {
 /** A monitor's lease is held under its name and a random suffix for the run. */
 export const findMonitorName = (monitorId: string): string => monitorId.replace(/\.[0-9a-f]+$/, '')
 
-/** Resolves with `undefined` while a state node runs a version that cannot report. */
 export async function readClusterView(
   cluster: Pick<Cluster, 'probe' | 'read' | 'status' | 'survey'>,
   nowMs: number,
-): Promise<ClusterView | undefined> {
-  try {
-    const survey = await (cluster.survey?.() ?? surveyOneProcess(cluster))
-    return buildClusterView(survey, nowMs, cluster.survey === undefined)
-  } catch (error) {
-    if (error instanceof ClusterError && error.code === 'unsupported') return undefined
-    throw error
-  }
+): Promise<ClusterView> {
+  const survey = await (cluster.survey?.() ?? surveyOneProcess(cluster))
+  return buildClusterView(survey, nowMs, cluster.survey === undefined)
 }
 
 async function surveyOneProcess(cluster: Pick<Cluster, 'probe' | 'read' | 'status'>): Promise<Survey> {

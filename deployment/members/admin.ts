@@ -89,7 +89,7 @@ export function describeMembers(
   )
   const votersByGroup = leaders.map((leader) => leader?.members?.filter(({ role }) => role === 'voter') ?? [])
 
-  // A replica that misses the survey may not have said so in a greeting yet, and release 0.7.0 never does.
+  // A replica that misses the survey may not have said so in a greeting yet.
   const surveyed = known.map((one) => {
     const { problems = [], votes = true } = one.condition ?? {}
     if (reports.has(one.nodeId) || problems.includes('disk_full')) return one
@@ -195,9 +195,6 @@ async function remove(
 
   // A member that removes itself is disconnected soon after the roster has changed.
   const { canLose } = await listMembers(member, settings)
-  const hasOlderMember = member
-    .list()
-    .some((one) => one.name !== name && one.version !== undefined && one.condition === undefined)
-  await part.change((before) => before && dropMember(before, nodeId, hasOlderMember))
+  await part.change((before) => before && dropMember(before, nodeId))
   return { ...(await listMembers(member, settings)), canLose }
 }

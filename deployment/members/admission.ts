@@ -6,6 +6,7 @@
  * Source: docs/internals/spec.md MEMBERS2, MEMBERS7.
  */
 import { z } from 'zod'
+import { oldestPeer } from '../../lib/wire/oldest-peer.ts'
 import { connectWithKey } from '../../lib/wire/psk.ts'
 import { parseAddress } from '../../lib/wire/stream.ts'
 import { scaleTimeout, type Timing } from '../../lib/wire/timing.ts'
@@ -150,7 +151,7 @@ function checkGuest(
   request: JoinRequest,
   features: readonly number[],
 ): void {
-  if (features.some((feature) => !request.features.includes(feature)))
+  if ([oldestPeer.feature, ...features].some((feature) => !request.features.includes(feature)))
     throw new CallError(
       'member_too_old',
       `this machine runs release ${request.version}, which is too old for the cluster: install ${version} here`,

@@ -76,7 +76,7 @@ export function rankSender({ digests }: Compared, name: string): number {
 
 /**
  * The variables that a member lacks, gives another value than most that set them, or still uses after they have ended.
- * A member of release 0.7.0 has none, because it reports nothing.
+ * A member that has not reported yet has none.
  */
 export function listDiffering(compared: Compared, name: string): string[] {
   const own = compared.digests[name]

@@ -138,8 +138,13 @@ it.each(Array.from({ length: 20 }, (_, seed) => seed + 1))(
     const random = new Random(seed)
     const world = new World(random)
     const listMembers = () => world.roster.members.map(({ nodeId }) => world.machines.get(nodeId) as Machine)
-    const remove = ({ disk }: Machine) =>
-      world.commit(dropMember(world.roster, disk.nodeId, random.chance(0.3)))
+    function remove({ disk }: Machine) {
+      const roster = dropMember(world.roster, disk.nodeId)
+      // A record from release 0.7.0 can have an interim key.
+      return world.commit(
+        random.chance(0.3) ? { ...roster, keys: [...roster.keys, createMemberKey()] } : roster,
+      )
+    }
     async function advance(): Promise<void> {
       await world.advance()
       const lockedOut = listMembers().filter(

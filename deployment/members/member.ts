@@ -29,7 +29,7 @@ export interface KnownMember {
   readonly downSince?: number
   /** Something responds at its address, but does not know the members' key. */
   readonly hasOtherKey?: boolean
-  /** What it last reported of itself. Release 0.7.0 reports nothing. */
+  /** What it last reported of itself. */
   readonly condition?: Condition
 }
 

@@ -6,7 +6,7 @@
  */
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
-import { createMemberKey, nameKey } from './keys.ts'
+import { nameKey } from './keys.ts'
 
 export const rosterPart = 'members'
 
@@ -83,11 +83,10 @@ export const isKeyExposed = (roster: Roster): boolean => countRemovals(roster) >
 export const concealId = (invitationId: string): string =>
   `sha256.${createHash('sha256').update(invitationId).digest('base64url')}`
 
-/** A member of release 0.7.0 takes no part in key-change.ts, so with `hasOlderMember` an interim key is appended. */
-export function dropMember(roster: Roster, nodeId: number, hasOlderMember: boolean): Roster {
+export function dropMember(roster: Roster, nodeId: number): Roster {
   const members = roster.members.filter((one) => one.nodeId !== nodeId)
   if (members.length === roster.members.length) return roster
-  return { ...roster, members, keys: hasOlderMember ? [...roster.keys, createMemberKey()] : roster.keys }
+  return { ...roster, members }
 }
 
 export function dropOlderKeys(roster: Roster): Roster {

@@ -10,6 +10,7 @@ import {
   judgeHello,
   settingsHash,
 } from './handshake.ts'
+import { oldestPeer } from './oldest-peer.ts'
 import { helloOf } from './testing/fixtures.ts'
 import { packTuple, unpackTuple } from './tuples.ts'
 
@@ -73,6 +74,22 @@ describe('hello', () => {
     expect(link({ clusterId: '' })).toBeUndefined()
     expect(link({})).toBeUndefined()
     expect(link({ clusterId: 'cluster-2' })?.code).toBe('wrong_cluster')
+  })
+
+  it.each([
+    ['peer', 2, 'state:2'],
+    ['link', 0, 'tool:test'],
+  ] as const)('COMPAT14: a %s from before the last release is refused by name', (role, nodeId, name) => {
+    const own = helloOf('node', 1, { features: [1, oldestPeer.feature, oldestPeer.feature + 1] })
+    const judge = (changes: Partial<Hello>) =>
+      judgeHello(own, helloOf(role, nodeId, changes), { roles: [role] })
+
+    expect(judge({ features: [1, oldestPeer.feature] })).toBeUndefined()
+    for (const older of [{}, { features: [1, oldestPeer.feature - 1] }])
+      expect(judge(older)).toEqual({
+        code: 'wrong_version',
+        reason: expect.stringContaining(`${name} runs a release before ${oldestPeer.release}`),
+      })
   })
 
   it('PEER1: the hash of the settings depends on names and values, not on their order', () => {

@@ -28,6 +28,7 @@ import {
   text,
   word,
 } from './codec.ts'
+import { oldestPeer } from './oldest-peer.ts'
 import { nonceBytes } from './proof.ts'
 import { malformed, packed, packTuple, understood, unpacked, unpackTuple } from './tuples.ts'
 
@@ -77,7 +78,7 @@ export interface Hello {
   readonly memberAsOf?: readonly number[]
   /** The feature numbers that a state node's or link client's version knows. Absent means none. */
   readonly features?: readonly number[]
-  /** Whether a state node's version serves requests that other nodes forward. */
+  /** Always true for a state node. Fallback for release 0.11.0, whose nodes otherwise forward no requests to it. */
   readonly servesCalls?: boolean
 }
 
@@ -199,6 +200,16 @@ export interface Expected {
   readonly nodeId?: number
 }
 
+/** Heartbeats carry no features, but both of their ends also connect to the state nodes, and are judged there. */
+function isTooOld(theirs: Hello, own: Hello): boolean {
+  const knowsFeature = ({ features = [] }: Hello): boolean => features.includes(oldestPeer.feature)
+  return knowsFeature(own) && !knowsFeature(theirs)
+}
+
+const describeTooOld = (theirs: Hello, own: Hello): string =>
+  `${principalOf(theirs)} runs a release before ${oldestPeer.release}, which is too old for ${principalOf(own)}. ` +
+  'Upgrade the cluster one release at a time. To skip releases, stop every process, and start them all with the new one'
+
 /** Why `theirs` is refused, or `undefined`. */
 export function judgeHello(own: Hello, theirs: Hello, expected: Expected): Refusal | undefined {
   if (!expected.roles.includes(theirs.role)) {
@@ -211,6 +222,7 @@ export function judgeHello(own: Hello, theirs: Hello, expected: Expected): Refus
   if (clusterKnown && !isSameCluster(own.clusterId, theirs.clusterId)) {
     return { code: 'wrong_cluster', reason: `cluster ${theirs.clusterId}, here it is ${own.clusterId}` }
   }
+  if (isTooOld(theirs, own)) return { code: 'wrong_version', reason: describeTooOld(theirs, own) }
   if (!isNode(own.role) || !isNode(theirs.role)) return undefined
   if (theirs.nodeId === own.nodeId) {
     return { code: 'duplicate_node_id', reason: `node id ${own.nodeId} is used twice` }

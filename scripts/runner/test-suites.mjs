@@ -121,6 +121,7 @@ const sourceChecks = [
   'scripts/documents/limits.test.ts',
   'scripts/fuzz/attack.test.ts',
   'scripts/lint/',
+  'scripts/release/fallbacks.test.ts',
   'scripts/release/go-back.test.ts',
   'scripts/release/release.test.ts',
   'scripts/release/schemas-check.test.ts',

@@ -100,7 +100,7 @@ export class Delivery {
   }
 
   #newBoards(clusterFor: FanOutContext['clusterFor']): Boards {
-    const { cluster, logger } = this.#options
+    const { logger } = this.#options
     return new Boards({
       cluster: this.#parts.readQueue.clusterOf('/boards'),
       clusterFor,
@@ -109,9 +109,7 @@ export class Delivery {
       sweeps: this.#newSweeps(),
       isCutOff: () => this.#parts.cutOff.isCutOff,
       isBusy: () => !this.#parts.scheduler.mayRunNow(),
-      missed: (name) => {
-        if (!cluster.lacksKeys?.()) reportMiss(this.#parts.metrics, logger, name)
-      },
+      missed: (name) => reportMiss(this.#parts.metrics, logger, name),
       fault: this.#parts.faults.report,
       findSessions: (subject) => this.fanOut.findSessions(subject),
       readFailed: this.#readFailed,

@@ -16,9 +16,6 @@ import { RunQueue } from './live/run-queue.ts'
 import type { EngineOptions } from './server-options.ts'
 import { Topics, type TopicsContext } from './topics/topics.ts'
 
-/** While the feed comes from a state node that reports no keys, everything counts as changed this often. */
-const withoutKeysMs = 2_000
-
 type LiveContext = Omit<LiveReadsContext & TopicsContext & RegistryContext, 'registry' | 'runs' | 'queue'> &
   Pick<EngineOptions, 'cluster' | 'logger'> & { readonly scheduler: Scheduler }
 
@@ -26,10 +23,9 @@ export class LiveUpdates {
   readonly reads: LiveReads
   readonly topics: Topics
   readonly #registry: ReadRegistry
-  #hasMissedKeys = false
 
   constructor(context: LiveContext) {
-    const { clock, cluster, logger, metrics, scheduler } = context
+    const { clock, logger, metrics, scheduler } = context
     const runs = new RunQueue(clock, scheduler)
     const queue = scheduler.openQueue()
     const registry = new ReadRegistry({ ...context, runs, queue })
@@ -37,20 +33,13 @@ export class LiveUpdates {
     this.reads = new LiveReads({ ...context, registry, runs, queue })
     this.topics = new Topics({ ...context, registry })
 
-    const hasKeys = (): boolean => !this.#hasMissedKeys && cluster.lacksKeys?.() !== true
-    registry.repeat(withoutKeysMs, () => {
-      if (!hasKeys()) this.touchEverything()
-      this.#hasMissedKeys = cluster.lacksKeys?.() === true
-    })
-
     const missed = (read: string): void => reportMiss(metrics, logger, read)
-    new ReadAudit({ registry, runs, hasKeys, missed }).start()
+    new ReadAudit({ registry, runs, missed }).start()
   }
 
   deliver({ events, keys: touched }: FeedBatch): void {
-    if (touched === undefined) this.#hasMissedKeys = true
-    else this.#registry.touch(touched)
-    this.topics.count(touched ?? [], events)
+    this.#registry.touch(touched)
+    this.topics.count(touched, events)
   }
 
   /** Call after a gap in the feed, or a change of this server's settings. */

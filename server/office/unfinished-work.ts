@@ -1,7 +1,6 @@
 /** HTTP handlers that list and abandon work across sales that cannot finish. Source: docs/internals/spec.md INTENT3. */
 import type { UnfinishedWorkBody } from '../../protocol/operating/incidents.ts'
 import { ClusterError, compact, reads } from '../../state-cluster/index.ts'
-import { ifUnsupported } from '../engine/access/features.ts'
 import { subjectOf } from '../engine/auth/caller.ts'
 import { expireAfter } from '../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer } from '../engine/http/answers.ts'
@@ -23,8 +22,8 @@ async function readTitle({ cluster }: Call, subject: WorkSubject): Promise<strin
 export function unfinishedWorkHandlers({ intents }: { readonly intents: Intents }) {
   async function listUnfinishedWork(call: Call): Promise<HttpAnswer> {
     // Open work joins the list as it grows older.
-    const open = await call.cluster.read(reads.openIntents, {}).catch(ifUnsupported)
-    if (open?.length) expireAfter(call, 1_000)
+    const open = await call.cluster.read(reads.openIntents, {})
+    if (open.length > 0) expireAfter(call, 1_000)
 
     const work = []
     for (const { id, kind, startedAtMs, subject } of await intents.listUnfinished(listedAfterMs)) {

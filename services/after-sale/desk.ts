@@ -20,24 +20,7 @@ type ArgsOf<Name extends Query> = Parameters<(typeof queries)[Name]>[1]
 /** Resolves with undefined if the deployment does not have the service. */
 type Transport = (service: ConsumerName, query: Query, args: unknown) => Promise<unknown>
 
-/** The service is of an earlier release. */
-class UnknownQueryError extends CallError {}
-
 export type Desk = ReturnType<typeof deskOn>
-
-/** An orders service of release 0.10.0 has one page, and knows neither `buyers` nor `staff`. The server drops others' orders. */
-async function readUnpagedOrders(
-  readOrders: (wanted: ArgsOf<'orders'>) => Promise<SaleOrderBody[]>,
-  wanted: ArgsOf<'orderPage'>,
-): Promise<SaleOrdersBody> {
-  const { after, buyers, staff } = wanted
-  if (after !== undefined) return { orders: [] }
-
-  const sellers = staff && [...new Set([staff.id, ...staff.sales.map(({ sellerId }) => sellerId)])]
-  const filters = buyers?.map((buyer) => ({ buyer })) ?? sellers?.map((seller) => ({ seller })) ?? [{}]
-  const lists = await Promise.all(filters.map((filter) => readOrders({ ...filter, ...wanted })))
-  return { orders: lists.flat() }
-}
 
 function deskOn(transport: Transport, clock: Clock) {
   const ask = <Name extends Query>(service: ConsumerName, query: Name, args: ArgsOf<Name>) =>
@@ -59,15 +42,10 @@ function deskOn(transport: Transport, clock: Clock) {
     order: readOrder,
     orders: readOrders,
     async orderPage(wanted: ArgsOf<'orderPage'>): Promise<SaleOrdersBody> {
-      try {
-        const [page, current] = await Promise.all([ask('orders', 'orderPage', wanted), readCurrent()])
-        return {
-          ...page,
-          orders: await Promise.all(page.orders.map((order) => withProviders(order, current))),
-        }
-      } catch (error) {
-        if (error instanceof UnknownQueryError) return await readUnpagedOrders(readOrders, wanted)
-        throw error
+      const [page, current] = await Promise.all([ask('orders', 'orderPage', wanted), readCurrent()])
+      return {
+        ...page,
+        orders: await Promise.all(page.orders.map((order) => withProviders(order, current))),
       }
     },
     /** The real lots' orders that have a simulated step. Undefined while the operator has all orders simulated. */
@@ -152,7 +130,7 @@ export function remoteDesk(peers: ReadonlyMap<string, Peer>): Desk {
     if (result === undefined) return undefined
     if (result.status !== 200) {
       const message = `${service} answered ${result.status}: ${result.text.slice(0, 200)}`
-      throw result.status === 404 ? new UnknownQueryError(message) : new CallError(message)
+      throw new CallError(message)
     }
     return (JSON.parse(result.text) as { readonly answer?: unknown }).answer
   }, systemClock)

@@ -144,6 +144,7 @@ const batch: FeedBatch = {
   atMs: 1_700_000_000_000,
   firstPosition: 1,
   hasOutboxEntries: true,
+  keys: [],
   events: [
     {
       type: 'bid_placed',
@@ -211,6 +212,7 @@ describe('the link on the wire', () => {
       events: [],
       firstPosition: 1,
       hasOutboxEntries: false,
+      keys: [],
       gained: ['s2' as never],
     }
     expect(decodeFeed(encodeFeed(moved))).toEqual(moved)
@@ -371,7 +373,6 @@ describe('the link on the wire', () => {
       practiceCopies: { personId: 'bob' as SubjectId },
       hiddenSales: { saleIds: ['spring' as SaleId] },
       relistedLots: { bookId: 'spring' },
-      bookChanges: { groupId: group(1), after: 5, limit: 9 },
       billingFeed: { groupId: group(1), fromMs: 5, types: ['purchase_recorded'], limit: 9 },
       incidents: { groupId: group(0) },
       intent: { id: 'a' },

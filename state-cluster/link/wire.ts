@@ -277,7 +277,7 @@ export const standstillAnswer: Codec<Standstill | undefined> = optional(
 const welcome = message('link welcome', {
   groups: list(groupId, groupsMax),
   members: list(member, membersMax),
-  /** The node's feed has the keys that each entry touched. */
+  /** Always true. Fallback for release 0.11.0, whose servers otherwise expect no keys in the feed. */
   reportsKeys: added(flag),
 })
 export type Welcome = ValueOf<typeof welcome>
@@ -310,7 +310,7 @@ const feed: Codec<FeedBatch> = message('link feed', {
   firstPosition: count,
   gained: optional(list(id<ServerId>())),
   deadlines: optional(list(message('deadline', { serverId: id<ServerId>(), atMs: count }))),
-  keys: added(list(text())),
+  keys: list(text()),
 })
 
 export const encodeFeed = (batch: FeedBatch): Uint8Array => packed(feed, batch)

@@ -1,7 +1,7 @@
 /**
  * Hands leadership over when no server is connected to this node, but some are connected to another.
  *
- * Forwarding (LINK18) bridges that time, except for servers of an older version. One connected server is enough to keep
+ * Forwarding (LINK18) bridges that time. One connected server is enough to keep
  * the lead, and the successor has one, so leadership does not move back and forth.
  *
  * Source: docs/internals/spec.md LINK19.

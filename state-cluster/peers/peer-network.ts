@@ -326,7 +326,7 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
     const senders = new SnapshotSenders(connection, timing, this.#options.snapshots ?? snapshotLimits)
     peer.senders = senders
     const calls = new PeerCalls(connection)
-    if (theirs.servesCalls === true) peer.calls = calls
+    peer.calls = calls
     timing.afterTurn(() => {
       if (connection.isOpen) handlers.up(peer.nodeId, theirs.incarnation)
     })

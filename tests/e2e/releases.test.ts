@@ -7,7 +7,7 @@
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, describe, expect, test } from 'vitest'
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { transportVersion } from '../../lib/wire/handshake.ts'
 import { featureNumbers } from '../../state-cluster/machine/core/feature-numbers.ts'
 import { decodeBytes, metaKey } from '../../state-cluster/storage/layout.ts'
@@ -15,6 +15,7 @@ import { writeOfMeta } from '../../state-cluster/storage/meta.ts'
 import { unpack } from '../../state-cluster/storage/pack.ts'
 import { TestCluster } from '../support/cluster.ts'
 import {
+  builtMain,
   call,
   clusterEnv,
   collect,
@@ -96,82 +97,94 @@ async function joinBy(main: string, { nodes, stateNodes }: TestCluster): Promise
   return await collect(child).exit
 }
 
-/**
- * Starts a cluster whose first node runs the older build. As the first leader, 0.3.0 switches no feature on if a founder
- * happens to be disconnected, so such a start is repeated.
- */
-async function openMixedCluster(older: string, newer: string, attempts = 3): Promise<TestCluster> {
-  const mainOf = (name: string): string => (name === 'node-1' ? older : newer)
-  const cluster = await TestCluster.open({ servers: 1, mainOf })
-  const [{ url }] = cluster.servers as [Station]
-  const { body } = await call(url, 'GET', '/house', { token: cluster.operatorToken() })
-  if (Object(body).features.length > 0 || attempts === 1) return cluster
-  await cluster.close()
-  return await openMixedCluster(older, newer, attempts - 1)
-}
-
 const highestWins = { highBidder: 'bidder-3', price: 102_000 }
 
-// Release 0.3.0 lacks a feature that changes the result of the same bids.
-const founders = [
-  { version: '0.3.0', lacks: ['first_run_fixes'], result: { highBidder: 'bidder-1', price: 100_000 } },
-  { version: lastRelease().version, lacks: [], result: highestWins },
-]
-test.each(founders)(
-  'COMPAT8, COMPAT9, COMPAT10: $version and this build begin a cluster without what one does not know; once that is on, the older cannot join',
-  async ({ lacks, result, version }) => {
-    const release =
-      keptReleases().find((kept) => kept.version === version) ?? expect.fail(`${version} is not kept`)
-    const older = unpackRelease(release, join(folder, version, 'older'))
-    const build = withFeature(currentBuild(), 'test_feature', 65_000)
-    const newer = unpackBuild(build, 'newer', join(folder, version, 'newer'))
-    const cluster = await openMixedCluster(older, newer)
-    try {
-      const [{ url }] = cluster.servers as [Station]
-      const token = cluster.operatorToken()
-      expect((await call(url, 'GET', '/house', { token })).body).toMatchObject({
-        features: expect.arrayContaining(['auction_formats', 'exchange', 'sales']),
-        featuresOff: expect.arrayContaining([...lacks, 'test_feature']),
-      })
-      const post = async (path: string, body: object, by = token): Promise<Record<string, unknown>> =>
-        Object((await call(url, 'POST', path, { token: by, body })).body)
-      /** Leaves three absentee bids on a new lot, the highest last, and returns the lot once it is open. */
-      const openWithAbsenteeBids = async (): Promise<object> => {
-        const { id: sale } = await post('/sales', { title: 'A sale' })
-        const terms = { title: 'A chest', openingBid: 50_000, durationMs: 600_000 }
-        const opensAt = Date.now() + 3_600_000
-        const { id: auctionId } = await post(`/sales/${sale}/lots`, { ...terms, lot: '1', opensAt })
-        for (const [subject, amount] of Object.entries({ ann: 100_000, bob: 99_000, cy: 102_000 })) {
-          const bidder = String((await post('/tokens', { subject, roles: ['bidder'] }))['token'])
-          await post(`/sales/${sale}/paddle`, {}, bidder)
-          await post('/bids', { auctionId, amount }, bidder)
-        }
-        return await post(`/auctions/${auctionId}/open`, {})
-      }
-      // Both builds compute the older release's result until the feature is on.
-      expect(await openWithAbsenteeBids()).toMatchObject(result)
-      await cluster.untilEqual()
-      const [first] = cluster.nodes as [Station]
-      await first.stop()
-      first.runsNext(newer)
-      await first.start()
-      await until('the feature is on', async () => {
-        const { status } = await call(url, 'POST', '/house', { token, body: { features: 'all' } })
-        return status === 200
-      })
-      expect(await openWithAbsenteeBids()).toMatchObject(highestWins)
-      const fourth = await cluster.newNode(4)
-      fourth.runsNext(older)
-      await fourth.start()
-      const joining = joinBy(newer, cluster)
-      await until('the older node ends', () => !fourth.isRunning)
-      expect((await fourth.ended()).stderr).toContain('a feature of a newer version: upgrade this node')
-      fourth.runsNext(newer)
-      await fourth.start()
-      if ((await joining).code !== 0) succeeded(await joinBy(newer, cluster))
-      await cluster.untilEqual()
-    } finally {
-      await cluster.close()
-    }
-  },
-)
+/** Leaves three absentee bids on a new lot, the highest last, and returns the lot once it is open. */
+async function openWithAbsenteeBids(cluster: TestCluster): Promise<Record<string, unknown>> {
+  const [{ url }] = cluster.servers as [Station]
+  const post = async (path: string, body: object, token = cluster.operatorToken()) =>
+    Object((await call(url, 'POST', path, { token, body })).body)
+
+  const { id: sale } = await post('/sales', { title: 'A sale' })
+  const terms = { title: 'A chest', openingBid: 50_000, durationMs: 600_000, opensAt: Date.now() + 3_600_000 }
+  const { id: auctionId } = await post(`/sales/${sale}/lots`, { ...terms, lot: '1' })
+  for (const [subject, amount] of Object.entries({ ann: 100_000, bob: 99_000, cy: 102_000 })) {
+    const { token } = await post('/tokens', { subject, roles: ['bidder'] })
+    await post(`/sales/${sale}/paddle`, {}, token)
+    await post('/bids', { auctionId, amount }, token)
+  }
+  return await post(`/auctions/${auctionId}/open`, {})
+}
+
+test('COMPAT8, COMPAT9, COMPAT10: the last release and this build begin a cluster without what one does not know; once that is on, the older cannot join', async () => {
+  const older = unpackRelease(lastRelease(), join(folder, 'older'))
+  const build = withFeature(currentBuild(), 'test_feature', 65_000)
+  const newer = unpackBuild(build, 'newer', join(folder, 'newer'))
+  const cluster = await TestCluster.open({
+    servers: 1,
+    mainOf: (name) => (name === 'node-1' ? older : newer),
+  })
+  onTestFinished(() => cluster.close())
+  const [{ url }] = cluster.servers as [Station]
+  const token = cluster.operatorToken()
+  expect((await call(url, 'GET', '/house', { token })).body).toMatchObject({
+    features: expect.arrayContaining(['auction_formats', 'exchange', 'sales']),
+    featuresOff: expect.arrayContaining(['test_feature']),
+  })
+  expect(await openWithAbsenteeBids(cluster)).toMatchObject(highestWins)
+  await cluster.untilEqual()
+
+  const [first] = cluster.nodes as [Station]
+  await first.stop()
+  first.runsNext(newer)
+  await first.start()
+  await until('the feature is on', async () => {
+    const { status } = await call(url, 'POST', '/house', { token, body: { features: 'all' } })
+    return status === 200
+  })
+  expect(await openWithAbsenteeBids(cluster)).toMatchObject(highestWins)
+
+  const fourth = await cluster.newNode(4)
+  fourth.runsNext(older)
+  await fourth.start()
+  const joining = joinBy(newer, cluster)
+  await until('the older node ends', () => !fourth.isRunning)
+  expect((await fourth.ended()).stderr).toContain('a feature of a newer version: upgrade this node')
+  fourth.runsNext(newer)
+  await fourth.start()
+  if ((await joining).code !== 0) succeeded(await joinBy(newer, cluster))
+  await cluster.untilEqual()
+})
+
+test('COMPAT14: processes from before the last release are refused by name, and their data opens whole after a full stop', async () => {
+  const tooOld = unpackRelease(lastRelease(lastRelease().version), join(folder, 'too-old'))
+  const cluster = await TestCluster.open({ servers: 1, mainOf: () => tooOld })
+  onTestFinished(() => cluster.close())
+  const [first, second] = cluster.nodes as [Station, Station]
+  const [server] = cluster.servers as [Station]
+  const before = await openWithAbsenteeBids(cluster)
+  await cluster.untilEqual()
+
+  await first.stop()
+  first.runsNext(builtMain())
+  await first.start()
+  const refusal = (name: string) => `${name} runs a release before ${lastRelease().version}`
+  for (const station of [first, second]) await expect.poll(() => station.log).toContain(refusal('state:2'))
+  await expect.poll(() => server.log).toContain(refusal('server:server-1'))
+  expect(server.log).toContain('stop every process')
+  const meanwhile = await openWithAbsenteeBids(cluster)
+  expect(meanwhile).toMatchObject(highestWins)
+
+  for (const station of [server, ...cluster.nodes]) {
+    await station.stop()
+    station.runsNext(builtMain())
+  }
+  await Promise.all(cluster.nodes.map((node) => node.start()))
+  await server.start()
+  await cluster.untilEqual()
+  for (const { id } of [before, meanwhile])
+    expect((await call(server.url, 'GET', `/auctions/${id}`)).body).toMatchObject({
+      ...highestWins,
+      status: 'open',
+    })
+})

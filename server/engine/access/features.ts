@@ -1,5 +1,5 @@
-/** The check for routes that need the `people` feature, which is off in an upgraded deployment until the operator switches it on. */
-import { type Cluster, ClusterError, featureNameOf, reads } from '../../../state-cluster/engine.ts'
+/** Checks for routes that need a numbered feature. In an upgraded deployment, new ones are off until the operator switches them on. */
+import { type Cluster, featureNameOf, reads } from '../../../state-cluster/engine.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { firstGroup } from './revoked.ts'
@@ -20,13 +20,3 @@ export const featureOffAnswer = (name: ReturnType<typeof featureNameOf>): HttpAn
   })
 
 export const peopleOffAnswer = (): HttpAnswer => featureOffAnswer('people')
-
-/** A state node of an earlier release does not know the reads of people. Requests must still work then, without names. */
-export async function readUnlessUnsupported<T>(read: Promise<readonly T[]>): Promise<readonly T[]> {
-  return (await read.catch(ifUnsupported)) ?? []
-}
-
-/** For `catch`, after a read that a state node of an earlier release lacks. */
-export function ifUnsupported(error: unknown): undefined {
-  if (!(error instanceof ClusterError && error.code === 'unsupported')) throw error
-}

@@ -14,7 +14,7 @@ import { pageBytesMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type AuctionView, reads, type Standing } from '../../../state-cluster/engine.ts'
-import { ifUnsupported, isFeatureOn } from '../access/features.ts'
+import { isFeatureOn } from '../access/features.ts'
 import { findSale } from '../access/sale-access.ts'
 import { listOwnIds, subjectOf } from '../auth/caller.ts'
 import { wireView } from '../frames/frames.ts'
@@ -85,8 +85,8 @@ export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auction
   ): Promise<{ readonly auctions: readonly AuctionView[]; readonly next?: string }> {
     if (order === 'closing') return await cluster.read(reads.closing, { ...one, ...tagged })
     const wanted = { ...one, ...tagged, ...(status && { status }) }
-    const newest = order && (await cluster.read(reads.newestAuctions, wanted).catch(ifUnsupported))
-    return newest ?? (await cluster.read(reads.auctions, wanted))
+    if (order !== undefined) return await cluster.read(reads.newestAuctions, wanted)
+    return await cluster.read(reads.auctions, wanted)
   }
 
   const page = await pageOf(part, async (one) => {
@@ -126,19 +126,15 @@ async function listOwnResults(call: Call<HttpQueryOf<'ownBids'>>): Promise<HttpA
   const sale = saleId === undefined ? undefined : await findSale(call, saleId)
   if (saleId !== undefined && sale === undefined) return problemAnswer('sale_not_found')
 
-  const page = await call.cluster
-    .read(reads.ownResults, {
-      personIds: listOwnIds(identityOf(call)),
-      // A sale has no result from before its creation, so a regular's earlier history is not read.
-      fromMs: Math.max(from, sale?.madeMs ?? 0),
-      before: before.map(Number),
-      limit: Math.min(limit, listedAtOnce),
-      ...(sale && { saleId: sale.id }),
-      ...(status === 'won' && { onlyWins: true }),
-    })
-    .catch(ifUnsupported)
-  if (page === undefined)
-    return problemAnswer('not_found', { detail: 'ended lots are listed once the state nodes are upgraded' })
+  const page = await call.cluster.read(reads.ownResults, {
+    personIds: listOwnIds(identityOf(call)),
+    // A sale has no result from before its creation, so a regular's earlier history is not read.
+    fromMs: Math.max(from, sale?.madeMs ?? 0),
+    before: before.map(Number),
+    limit: Math.min(limit, listedAtOnce),
+    ...(sale && { saleId: sale.id }),
+    ...(status === 'won' && { onlyWins: true }),
+  })
 
   const auctions = page.results.map(({ atMs, auction, cancelledTotal, you }) => ({
     ...wireView(pictured(auction), you),

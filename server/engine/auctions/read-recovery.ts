@@ -2,7 +2,6 @@ import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { TopicValues } from '../../../protocol/socket/topics.ts'
 import { type Cluster, compact, reads } from '../../../state-cluster/engine.ts'
-import { ifUnsupported } from '../access/features.ts'
 
 /** Whether a sale or an auction is being kept open, for a server's trouble or for the sale's lost room. Null if it is not. */
 export async function readRecovery(cluster: Cluster, id: string): Promise<TopicValues['recovery'] | null> {
@@ -11,7 +10,7 @@ export async function readRecovery(cluster: Cluster, id: string): Promise<TopicV
   const saleId = lotOfId(id)?.saleId ?? (id as SaleId)
   const [{ reconnectingUntilMs = 0, service }, room] = await Promise.all([
     cluster.read(reads.owners, { groupId }),
-    cluster.read(reads.roomRecovery, { saleId }).catch(ifUnsupported),
+    cluster.read(reads.roomRecovery, { saleId }),
   ])
 
   const until = Math.max(reconnectingUntilMs, room?.untilMs ?? 0)

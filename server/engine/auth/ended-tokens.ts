@@ -30,7 +30,6 @@ export class EndedTokens {
 
   /** Applies what is new since the last call, and returns whether there was anything. Rejects with `ClusterError`. */
   async catchUp(features: readonly number[]): Promise<boolean> {
-    // State nodes of an older version do not have the reads.
     const names = features.map(featureNameOf)
     if (!names.includes('people')) return false
 

@@ -1,7 +1,7 @@
 /** Keeps the indexes of the sales that guests are browsing. Source: docs/internals/spec.md ROOM1. */
 import { LRUCache } from 'lru-cache'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { lotIdOf, lotOfId } from '../../../protocol/sales/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import {
   type Cluster,
   type FeedBatch,
@@ -10,22 +10,13 @@ import {
   listPriceKeys,
   reads,
   type SaleView,
-  type StreamEvent,
 } from '../../../state-cluster/engine.ts'
-import { isFeatureOn } from '../access/features.ts'
 import { type Caller, dependOnKeys } from '../dependencies.ts'
 import { SaleIndex } from './sale-index.ts'
 
 const indexedLots = 30_000
 /** An index is rebuilt after this long, because removing old history changes lots without an event for each. */
 const keptMs = 10 * 60_000
-
-/** State nodes up to release 0.8.0 report no keys, so their events must name the lots. */
-function findObject(event: StreamEvent): string | undefined {
-  if ('auctionId' in event) return event.auctionId
-  if (event.type === 'lot_changed') return lotIdOf(event.saleId, event.number)
-  return event.type === 'act_done' ? event.object : undefined
-}
 
 export class Catalogues {
   readonly #cluster: Cluster
@@ -62,9 +53,7 @@ export class Catalogues {
    * its times, which count from now, grow old.
    */
   async readTexts(sale: SaleView): Promise<SaleIndex> {
-    // State nodes of earlier releases lack the read, and none of them runs once this feature is on.
-    if (sale.stage !== 'draft' || !(await isFeatureOn(this.#cluster, 'fair_closes')))
-      return await this.read(sale)
+    if (sale.stage !== 'draft') return await this.read(sale)
 
     const content = `${sale.version} ${await this.#cluster.read(reads.draftsHash, { saleId: sale.id })}`
     const kept = this.#drafts.get(sale.id)
@@ -75,11 +64,11 @@ export class Catalogues {
     return index
   }
 
-  deliver({ events, keys: touched }: FeedBatch): void {
+  deliver({ keys: touched }: FeedBatch): void {
     if (this.#indexes.size === 0) return
-    if (touched?.includes(keys.everything)) this.clear()
+    if (touched.includes(keys.everything)) this.clear()
 
-    for (const id of touched?.map(findLotOfKey) ?? events.map(findObject)) {
+    for (const id of touched.map(findLotOfKey)) {
       const lot = id === undefined ? undefined : lotOfId(id)
       if (lot !== undefined) this.#indexes.peek(lot.saleId)?.markOutdated(id as AuctionId)
     }

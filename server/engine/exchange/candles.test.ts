@@ -31,7 +31,15 @@ function house() {
         return { type: 'trade_made', bookId, seq: ++seq, atMs, orderId: 1, isBuy: true, price, quantity }
       }) as unknown as FeedBatch['events']
       cluster.state.group.eventsMade += events.length
-      cluster.inject({ groupId, index: seq, atMs: 0, events, firstPosition, hasOutboxEntries: false })
+      cluster.inject({
+        groupId,
+        index: seq,
+        atMs: 0,
+        events,
+        firstPosition,
+        hasOutboxEntries: false,
+        keys: [],
+      })
     },
   }
 }

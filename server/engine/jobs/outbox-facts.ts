@@ -10,7 +10,6 @@ import type { AuctionView as WireView } from '../../../protocol/auctions/auction
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { BuyerView, Cluster, OutboxEntry, PersonView } from '../../../state-cluster/engine.ts'
 import { reads } from '../../../state-cluster/engine.ts'
-import { readUnlessUnsupported } from '../access/features.ts'
 import { wireView } from '../frames/frames.ts'
 
 export class OutboxFacts {
@@ -39,8 +38,7 @@ export class OutboxFacts {
   /** The buyer with contact details. Rejects with `ClusterError`. */
   person(id: SubjectId): Promise<PersonView | undefined> {
     return once(this.#people, id, async () => {
-      // State nodes of an earlier release lack this read, which must not stop webhooks during an upgrade.
-      const [person] = await readUnlessUnsupported(this.#cluster.read(reads.people, { ids: [id] }))
+      const [person] = await this.#cluster.read(reads.people, { ids: [id] })
       return person
     })
   }

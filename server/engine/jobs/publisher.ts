@@ -35,7 +35,6 @@ import { isPersonalEndpoint, type MailMessage } from '../../../protocol/office/m
 import { type MailKind, mailKinds } from '../../../protocol/office/mail-kinds.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type BuyerView, ClusterError, type OutboxEntry, reads } from '../../../state-cluster/engine.ts'
-import { ifUnsupported } from '../access/features.ts'
 import { wireView } from '../frames/frames.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { BidPace } from './bid-pace.ts'
@@ -669,10 +668,9 @@ export class Publisher {
     let after: SubjectId | undefined
     for (;;) {
       const query = { tags, ...(after !== undefined && { after }), limit: recipientsPageMax }
-      const withWebhooks = mayHaveOtherReaders(sink)
-        ? undefined
-        : await cluster.read(reads.interestedWebhooks, query).catch(ifUnsupported)
-      const page: readonly BuyerView[] = withWebhooks ?? (await cluster.read(reads.interestedBuyers, query))
+      const page: readonly BuyerView[] = mayHaveOtherReaders(sink)
+        ? await cluster.read(reads.interestedBuyers, query)
+        : await cluster.read(reads.interestedWebhooks, query)
       yield* page
       after = page.at(-1)?.id
       if (page.length < recipientsPageMax) return

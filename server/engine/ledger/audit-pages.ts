@@ -8,13 +8,7 @@ import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
 import type { AuditBody } from '../../../protocol/ledger/answers.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import {
-  type Cluster,
-  featureNumberOf,
-  type PlacedEvent,
-  reads,
-  type StreamEvent,
-} from '../../../state-cluster/engine.ts'
+import { type Cluster, type PlacedEvent, reads, type StreamEvent } from '../../../state-cluster/engine.ts'
 
 type Reader = Pick<Cluster, 'read'>
 type Related = AuditBody['related']
@@ -42,8 +36,6 @@ export async function auditPage(reader: Reader, query: AuditQuery) {
       : (['trail', 'account', 'sale', 'book', 'conditions'] as const)
   const all: PlacedEvent[] = []
   for (const kind of kinds) {
-    // State nodes of release 0.3.0 do not know this stream.
-    if (kind === 'conditions' && !(await keepsVersions(reader, groupId))) continue
     const page = await reader.read(reads.stream, {
       groupId,
       kind,
@@ -72,11 +64,6 @@ export async function auditPage(reader: Reader, query: AuditQuery) {
   }
   const related = kinds[0] === 'trail' ? events.flatMap(({ event }) => relatedBy(id, event)) : []
   return { events, related, next: taken.length === limit ? taken.at(-1)?.position : undefined }
-}
-
-async function keepsVersions(reader: Reader, groupId: GroupId): Promise<boolean> {
-  const { features } = await reader.read(reads.house, { groupId })
-  return features.includes(featureNumberOf('catalogue') ?? 0)
 }
 
 export function bidderOf(event: StreamEvent): SubjectId | undefined {

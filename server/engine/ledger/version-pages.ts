@@ -6,18 +6,11 @@ import type { ConditionsBody, VersionsBody } from '../../../protocol/ledger/answ
 import { readBinding } from '../../../protocol/ledger/promised.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type Cluster, type PlacedEvent, reads } from '../../../state-cluster/engine.ts'
-import { readUnlessUnsupported } from '../access/features.ts'
 
 type Reader = Pick<Cluster, 'read'>
 
 /** A version can have tens of kilobytes. */
 const versionsPerPage = 16
-
-/** State nodes of release 0.3.0 lack this read, which must not stop receipts during an upgrade. */
-const readVersions = (
-  reader: Reader,
-  query: Parameters<typeof reads.versions.scope>[0],
-): Promise<readonly PlacedEvent[]> => readUnlessUnsupported(reader.read(reads.versions, query))
 
 /** The versions that a bid is bound to; none for another event. Those from before the ledger may be missing. */
 export async function findBoundVersions(
@@ -27,7 +20,7 @@ export async function findBoundVersions(
 ): Promise<readonly PlacedEvent[]> {
   const binding = readBinding(bid.event)
   if (binding === undefined) return []
-  const lot = await readVersions(reader, {
+  const lot = await reader.read(reads.versions, {
     id: auctionId,
     isSale: false,
     after: binding.version - 1,
@@ -35,7 +28,7 @@ export async function findBoundVersions(
   })
   const id = lotOfId(auctionId)?.saleId
   if (id === undefined) return lot
-  const conditions = await readVersions(reader, {
+  const conditions = await reader.read(reads.versions, {
     id,
     isSale: true,
     after: binding.conditionsVersion - 1,
@@ -55,7 +48,7 @@ export async function readLotVersions(
   after: number,
   current: number,
 ): Promise<VersionsBody> {
-  const found = await readVersions(reader, { id, isSale: false, after, span: versionsPerPage })
+  const found = await reader.read(reads.versions, { id, isSale: false, after, span: versionsPerPage })
   const versions = found.flatMap(({ event }) => {
     if (event.type !== 'terms_recorded') return []
     const { atMs: at, buyNow, currency, item, openingBid, reason, title, version = 1 } = event
@@ -79,7 +72,7 @@ export async function readConditions(
   sale: { readonly id: SaleId; readonly conditionsVersion?: number },
   after: number,
 ): Promise<ConditionsBody> {
-  const found = await readVersions(reader, { id: sale.id, isSale: true, after, span: versionsPerPage })
+  const found = await reader.read(reads.versions, { id: sale.id, isSale: true, after, span: versionsPerPage })
   const byVersion = new Map<number, ConditionsBody['versions'][number]>()
   for (const { event } of found) {
     if (event.type !== 'conditions_recorded') continue

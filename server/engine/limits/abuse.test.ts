@@ -56,7 +56,7 @@ async function outbidAnn(fromSeq: number, count: number): Promise<void> {
 /** Injects one feed batch, then yields to the event loop. */
 async function feed(index: number, events: FeedBatch['events']): Promise<void> {
   const batch = { groupId: 0 as GroupId, index, atMs: 1, firstPosition: 1, hasOutboxEntries: false, events }
-  house.cluster.inject(batch)
+  house.cluster.inject({ ...batch, keys: [] })
   await new Promise((resolve) => setImmediate(resolve))
 }
 

@@ -16,8 +16,6 @@ const searchedPerStep = 200
 interface AuditContext {
   readonly registry: ReadRegistry
   readonly runs: Pick<RunQueue, 'add'>
-  /** Whether the feed announces changes at all. */
-  readonly hasKeys: () => boolean
   readonly missed: (name: string) => void
 }
 
@@ -48,7 +46,7 @@ export class ReadAudit {
   }
 
   async #checkNext(): Promise<void> {
-    const { hasKeys, missed, registry } = this.#context
+    const { missed, registry } = this.#context
     const read = this.#findNext()
     if (read === undefined) return
 
@@ -57,7 +55,7 @@ export class ReadAudit {
 
     // A write during the run has marked the read, or has had it run once more.
     const isUndisturbed = registry.isCurrent(read) && read.runCount === runCount + 1 && read.readers.size > 0
-    if (isUndisturbed && read.version !== version && hasKeys()) missed(read.definition.name)
+    if (isUndisturbed && read.version !== version) missed(read.definition.name)
   }
 
   #findNext(): LiveRead | undefined {

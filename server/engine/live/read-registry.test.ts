@@ -184,7 +184,7 @@ test("FRESH10 a crowd's backlog makes its lane late, and one client's only that 
 test('FRESH11 the audit pushes and reports only a change that no key announced', async () => {
   const { listBodies, registry, runs, source, write } = await follow()
   const missed = vi.fn()
-  new ReadAudit({ registry, runs, hasKeys: () => true, missed }).start()
+  new ReadAudit({ registry, runs, missed }).start()
   write('b')
   await pass(3_000)
   expect(missed).not.toHaveBeenCalled()

@@ -57,7 +57,7 @@ async function whyErased(
   { subject: buyerId }: Pick<CommandOf<'place_bid'>, 'subject'>,
   cluster: Reader,
 ): Promise<string | undefined> {
-  // State nodes of an earlier release do not have this read.
+  // A failed read only costs the explanation.
   const isErased = await cluster.read(reads.isErased, { groupId: 0 as GroupId, buyerId }).catch(() => false)
   return isErased ? 'you have erased your details: register again before you bid' : undefined
 }

@@ -14,7 +14,6 @@ import { pageLimitMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { firstCursor, type Place, readCursor, type StreamName } from '../../../protocol/socket/streams.ts'
 import { type Cluster, reads, type StreamEvent } from '../../../state-cluster/engine.ts'
-import { ifUnsupported } from '../access/features.ts'
 import { type Missing, missingAuction } from '../access/missing-auction.ts'
 import { may } from '../access/policy.ts'
 import { findSale } from '../access/sale-access.ts'
@@ -127,7 +126,7 @@ export interface Wanted {
 }
 
 const readTail = (cluster: Pick<Cluster, 'read'>, groupId: GroupId, key: string, limit: number) =>
-  cluster.read(reads.accountTail, { groupId, key, limit }).catch(ifUnsupported)
+  cluster.read(reads.accountTail, { groupId, key, limit })
 
 /** Finds the positions just before the last `count` events that each group has of an account. Rejects with `ClusterError`. */
 export function placesBeforeLast(
@@ -138,7 +137,7 @@ export function placesBeforeLast(
   return Promise.all(
     groups.map(async (groupId) => {
       const tail = await readTail(cluster, groupId, key, count + 1)
-      return { timeline: tail?.timeline ?? 0, position: tail?.events.at(-count - 1)?.position ?? 0 }
+      return { timeline: tail.timeline, position: tail.events.at(-count - 1)?.position ?? 0 }
     }),
   )
 }

@@ -242,15 +242,13 @@ export class CatchUp {
     since: Position,
   ): Promise<readonly PublicEvent[] | undefined> {
     const cluster = this.#context.clusterFor(session.holder)
-    const all = { auctionId: topic.auctionId, since, limit: resumedEventsMax }
-    const missed = await cluster
-      .read(reads.eventsSince, { ...all, first: replayPageMax, last: eventsMax + 1 })
-      .catch((error: unknown) => {
-        // Nodes of release 0.2.0 do not support paging, so request all events in one read.
-        if (error instanceof ClusterError && error.code === 'unsupported')
-          return cluster.read(reads.eventsSince, all)
-        throw error
-      })
+    const missed = await cluster.read(reads.eventsSince, {
+      auctionId: topic.auctionId,
+      since,
+      limit: resumedEventsMax,
+      first: replayPageMax,
+      last: eventsMax + 1,
+    })
 
     // Events read from `seq` 0 may belong to an earlier timeline, so their positions must not enter the tail.
     if (missed !== undefined && since.seq > 0) {

@@ -1,26 +1,14 @@
-/**
- * Reads what resuming bidders have missed: their standing and their private events.
- *
- * A client resumes all its lots together, so the requests that a session makes in one task share one
- * read for each group. A lot that the shared read cannot answer is read on its own.
- *
- * Source: docs/internals/spec.md FLOW12, SESSION13.
- */
-import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
 import { resumedAuctionsMax, resumedEventsMax } from '../../../protocol/limits.ts'
-import { type Cluster, ClusterError, type OwnSince, reads } from '../../../state-cluster/engine.ts'
+import { type Cluster, type OwnSince, reads } from '../../../state-cluster/engine.ts'
 import type { Holder } from '../limits/budget.ts'
 
 /** Lots in one shared read. Clients resume this many at a time. */
 const lotsPerRead = resumedAuctionsMax
-/** How long lots are read one by one after nodes of an older release have refused the shared read. */
-const unsupportedMs = 60_000
 
 export interface OwnReadsContext {
   readonly cluster: Pick<Cluster, 'groupOf'>
   readonly clusterFor: (holder: Holder) => Pick<Cluster, 'read'>
-  readonly clock: Clock
 }
 
 interface Lot {
@@ -38,7 +26,6 @@ export class OwnReads {
   /** The batches of this task, by group and bidder. */
   readonly #batches = new Map<string, Batch>()
   #gathered: Promise<void> | undefined
-  #unsupportedUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(context: OwnReadsContext) {
     this.#context = context
@@ -66,19 +53,12 @@ export class OwnReads {
     holder: Holder,
     query: { readonly groupId: GroupId; readonly bidderId: SubjectId; readonly lots: readonly Lot[] },
   ): Promise<readonly (OwnSince | undefined)[]> {
-    const { clock, clusterFor } = this.#context
     this.#gathered ??= Promise.resolve().then(() => {
       this.#gathered = undefined
       this.#batches.clear()
     })
     await this.#gathered
-    if (query.lots.length === 1 || clock.monotonicMs() < this.#unsupportedUntilMs) return []
-    try {
-      return await clusterFor(holder).read(reads.ownSinceEach, query)
-    } catch (error) {
-      if (!(error instanceof ClusterError && error.code === 'unsupported')) throw error
-      this.#unsupportedUntilMs = clock.monotonicMs() + unsupportedMs
-      return []
-    }
+    if (query.lots.length === 1) return []
+    return await this.#context.clusterFor(holder).read(reads.ownSinceEach, query)
   }
 }

@@ -212,7 +212,7 @@ test('FLOW14 where too many events wait for a sweep, followers read them from th
   const [created] = bench.cluster.state.past.eventsOf('auction', auctionId)
   const events = Array.from({ length: unsweptEventsMax }, () => created as StreamEvent)
   const batch = { groupId: group, index: 0, atMs: 0, hasOutboxEntries: false }
-  bench.readers.deliver({ ...batch, events, firstPosition: -unsweptEventsMax })
+  bench.readers.deliver({ ...batch, keys: [], events, firstPosition: -unsweptEventsMax })
   for (let turn = 0; turn < 100; turn++) held.shift()?.()
   await bench.turn()
   expect(reads).toHaveBeenCalledTimes(crowd.length)
@@ -270,7 +270,7 @@ test('ROOM5 a brief crowd gets an event that only moves its cursor only if no la
   const edit = { type: 'lot_edited', saleId, lot: '1', atMs: 0, status: 'open', version: 1, fields: [] }
   const events = upTo(610).map((seq) => ({ ...edit, auctionId, seq }) as StreamEvent)
   const batch = { groupId: group, index: 0, atMs: 0, hasOutboxEntries: false }
-  bench.readers.deliver({ ...batch, events, firstPosition: 100 })
+  bench.readers.deliver({ ...batch, keys: [], events, firstPosition: 100 })
   await bench.turn()
 
   for (const socket of crowd) expect(seqsOf(socket)).toEqual([...upTo(10), 610])

@@ -4,7 +4,6 @@ import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { amountMax } from '../../../protocol/money.ts'
 import type { PreviewBody, PreviewItem } from '../../../protocol/office/billing/previews.ts'
 import { reads, type SaleView } from '../../../state-cluster/index.ts'
-import { readUnlessUnsupported } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -63,7 +62,7 @@ export async function readActPreview(
   const sale = await cluster.read(reads.sale, { saleId: saleId as SaleId })
   if (sale === undefined) return emptyPreview
 
-  const found = await readUnlessUnsupported(cluster.read(reads.actPreview, { bookId: saleId, ...act }))
+  const found = await cluster.read(reads.actPreview, { bookId: saleId, ...act })
   const items = found
     .map(
       (item): PreviewItem => ({

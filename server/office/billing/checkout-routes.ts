@@ -27,7 +27,7 @@ import {
   reads,
   type TakingView,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn, readUnlessUnsupported } from '../../engine/access/features.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 import { dependOnDate } from '../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { invalid } from '../../engine/http/call-parts.ts'
@@ -41,7 +41,7 @@ import { addOtherDebts } from './customers/debtors.ts'
 import { readSaleDeposits } from './due-deposits.ts'
 import { sendToBook } from './find-book.ts'
 import { addHolds, describeInvoices, disclose, readIssuer, readRecipients } from './invoice-reader.ts'
-import { readPayerPosition, sumUninvoiced } from './read-position.ts'
+import { sumUninvoiced } from './read-position.ts'
 
 /** Buyers in the result of one search. */
 const buyersShown = 20
@@ -86,7 +86,7 @@ async function searchCheckout(
     const { bidderId, deposit, lines, paddle, prepaid, purchases, stillBidding, taxExempt } = account
     const invoices = described.filter((invoice) => invoice.bidderId === bidderId)
     const { email, name } = disclose(call, account, people.get(bidderId)) ?? invoices.at(-1) ?? {}
-    const position = readPayerPosition(account)
+    const position = account.position
     const balance = netPosition(position)
     const total = sumUninvoiced(account)
     return {
@@ -238,9 +238,7 @@ async function getTill(
   if (fromMs === undefined || fromMs < 0) return invalid('day must be a date such as 2027-03-06')
   const nextDay = new Date(Date.parse(day) + 86_400_000).toISOString().slice(0, 10)
   const toMs = parseLocalTime(`${nextDay} 00:00`, timeZone)?.atMs ?? fromMs
-  const payouts = await readUnlessUnsupported(
-    cluster.read(reads.cashPayouts, { bookId: book.id, fromMs, toMs }),
-  )
+  const payouts = await cluster.read(reads.cashPayouts, { bookId: book.id, fromMs, toMs })
   const all = payouts.map((payout): Taking => ({ ...payout, kind: 'payout', method: 'cash' }))
   const pages = iteratePages((after: number = 0) =>
     cluster.read(reads.takings, { bookId: book.id, fromMs, toMs, after }),

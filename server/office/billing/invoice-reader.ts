@@ -23,7 +23,7 @@ import {
   type PayerView,
   reads,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn, readUnlessUnsupported } from '../../engine/access/features.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 import { listPermissions, may, type Principal, seesAllPayers, theServer } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { owns, subjectOf } from '../../engine/auth/caller.ts'
@@ -150,7 +150,7 @@ export async function readPaidForOthers(
 ): Promise<InvoiceBody[]> {
   if (book.kind !== 'sale') return []
   const wanted = { bookId: book.id, personIds: person.ids }
-  const views = await readUnlessUnsupported(reader.cluster.read(reads.invoicesPaidBy, wanted))
+  const views = await reader.cluster.read(reads.invoicesPaidBy, wanted)
   return describeInvoices(
     reader,
     book,

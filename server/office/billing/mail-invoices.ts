@@ -1,7 +1,6 @@
 /** Sends new invoices by e-mail. Source: docs/internals/spec.md INVOICE17. */
 import type { ServerId, SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, payersPerIssue, type Rejected, reads } from '../../../state-cluster/index.ts'
-import { readUnlessUnsupported } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { propose } from '../../engine/http/call-parts.ts'
@@ -40,9 +39,7 @@ export async function withBilledPayers(
   personIds: readonly SubjectId[],
 ): Promise<SubjectId[]> {
   const bills = await Promise.all(
-    personIds.map((id) =>
-      readUnlessUnsupported(cluster.read(reads.billedPayers, { bookId, personIds: [id] })),
-    ),
+    personIds.map((id) => cluster.read(reads.billedPayers, { bookId, personIds: [id] })),
   )
   return [...new Set([...personIds, ...bills.flatMap((payerIds) => payerIds.slice(0, 1))])]
 }

@@ -25,7 +25,7 @@ import { isFeatureOn } from '../../engine/access/features.ts'
 import { capSum } from './capped-sums.ts'
 import { readIssuer } from './invoice-reader.ts'
 import { readSavedCards } from './provider-payments.ts'
-import { readInvoicePosition, readPayerPosition, sumUninvoiced } from './read-position.ts'
+import { readInvoicePosition, sumUninvoiced } from './read-position.ts'
 
 export interface BillRequest {
   readonly cluster: Cluster
@@ -66,7 +66,7 @@ export async function readBill({
   ]
   const credited = capSum(account.invoices.reduce((sum, one) => sum + BigInt(measureAllowances(one)), 0n))
   const { depositToRefund } = account
-  const inBooks = readPayerPosition(account)
+  const inBooks = account.position
   const position = toPayerView(inBooks)
   const balance = netPosition(position) - unpaidCover
 

@@ -119,13 +119,8 @@ async function send<Type extends Extract<Reply, { ok: true }>['type']>(
 
 /** Whether every group has the feature. */
 export async function areCardsOn(cluster: BillingCluster): Promise<boolean> {
-  try {
-    const all = await Promise.all(cluster.groups.map((groupId) => cluster.read(reads.cardsOn, { groupId })))
-    return all.every(Boolean)
-  } catch (error) {
-    if (error instanceof ClusterError && error.code === 'unsupported') return false
-    throw error
-  }
+  const all = await Promise.all(cluster.groups.map((groupId) => cluster.read(reads.cardsOn, { groupId })))
+  return all.every(Boolean)
 }
 
 /** Whether a group records the mode of payments and cards. Until it does, they are recorded without one. */

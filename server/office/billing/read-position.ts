@@ -1,4 +1,4 @@
-/** Takes positions from the state's views. State nodes of earlier releases send none, so a balance then stands in. */
+/** Takes positions from the state's views. */
 
 import { pick } from 'es-toolkit'
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
@@ -7,7 +7,6 @@ import type { UnsettledBody } from '../../../protocol/office/billing/position.ts
 import {
   type InvoicePosition,
   noPosition,
-  type Position,
   sumNextInvoice,
   sumPositions,
   toPlainPosition,
@@ -20,7 +19,6 @@ import {
   reads,
 } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
-import { capSum } from './capped-sums.ts'
 
 export const readInvoicePosition = ({
   balance,
@@ -31,14 +29,6 @@ export const readInvoicePosition = ({
 
 export const sumUninvoiced = ({ lines, purchases }: PayerAccountView): number =>
   sumNextInvoice([...purchases, ...lines])
-
-export function readPayerPosition(account: PayerAccountView): Position {
-  const { deposit, invoices, position, prepaid } = account
-  if (position !== undefined) return position
-  const next = sumUninvoiced(account)
-  const owed = capSum(invoices.reduce((sum, { balance }) => sum + BigInt(balance), BigInt(next - prepaid)))
-  return toPlainPosition(owed - Math.max(0, Math.min(deposit, next, owed)))
-}
 
 /** Rejects with `ClusterError`. */
 export const readDueDeposits = async (
@@ -60,7 +50,7 @@ export async function readUnsettled(cluster: Cluster, bookId: string): Promise<U
   )
   for await (const page of pages) {
     const accounts = await cluster.read(reads.payerAccounts, { bookId, payerIds: page.payerIds })
-    sum = sumPositions([sum, ...accounts.map(readPayerPosition)])
+    sum = sumPositions([sum, ...accounts.map(({ position }) => position)])
   }
 
   const depositToRefund = await sumDueDeposits(cluster, bookId)

@@ -1,9 +1,8 @@
 /** The topics of accounts fire for the people whom an event concerns, also if the event does not name them. */
 import { memoize } from 'es-toolkit'
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { openSingleNode } from '../../../state-cluster/index.ts'
 import { removeFolder, temporaryFolder } from '../../../tests/support/processes.ts'
-import { LiveUpdates } from '../../engine/live-updates.ts'
 import { TestHouse } from '../../testing/test-server.ts'
 
 const dataDir = temporaryFolder()
@@ -130,23 +129,6 @@ test('ROOM8 the holder of a joined paddle learns of a swap', async () => {
 
   await post(`/sales/${saleId}/paddles/swap`, { paddle: 1, withPaddle: 3 })
   await expect.poll(paddles, slowly).toBeGreaterThan(0)
-})
-
-test('ROOM8 with state nodes that report no keys, a collected lot still reaches its buyer', async () => {
-  const invoice = await issueInvoice(await sellLot('cy'))
-  const holdings = await listen('holdings', 'cy')
-  const { deliver } = LiveUpdates.prototype
-  const spy = vi.spyOn(LiveUpdates.prototype, 'deliver').mockImplementation(function (
-    this: LiveUpdates,
-    { keys: _, ...batch },
-  ) {
-    deliver.call(this, batch)
-  })
-  onTestFinished(() => spy.mockRestore())
-
-  await post(`/invoices/${invoice.id}/collection`, { collected: true })
-
-  await expect.poll(holdings, slowly).toBeGreaterThan(0)
 })
 
 test('ROOM8 after a merge, the topics of both ids follow the whole person', async () => {

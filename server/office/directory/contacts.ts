@@ -7,7 +7,6 @@
 
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, type PaddleView, type PersonView, reads } from '../../../state-cluster/index.ts'
-import { readUnlessUnsupported } from '../../engine/access/features.ts'
 import { seesAllPayers } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
@@ -38,7 +37,7 @@ export async function readPeople(
   withRetained = false,
 ): Promise<readonly PersonView[]> {
   if (ids.length === 0) return []
-  return await readUnlessUnsupported(cluster.read(reads.people, { ids: [...new Set(ids)], withRetained }))
+  return await cluster.read(reads.people, { ids: [...new Set(ids)], withRetained })
 }
 
 /** Names the other accounts that see a bidder's maxima. Records that were merged into the bidder's own do not count. */
@@ -65,7 +64,7 @@ export async function findErasedHolders(
   const found = unnamed.map(async ({ bidderId: buyerId }) =>
     (await cluster.read(reads.isErased, { groupId: firstGroup(cluster), buyerId })) ? [buyerId] : [],
   )
-  return new Set((await readUnlessUnsupported(Promise.all(found))).flat())
+  return new Set((await Promise.all(found)).flat())
 }
 
 /** What a member of a sale's staff may see of the holders of these paddles. The caller has checked that they lead the sale. */

@@ -7,7 +7,6 @@
 
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
-import { readUnlessUnsupported } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
@@ -27,9 +26,7 @@ export async function filterVisiblePeople(
   for (let from = 0; from < personIds.length; from += idsPerRead) {
     const query = { staffId: subjectOf(caller), bidderIds: personIds.slice(from, from + idsPerRead) }
     const found = await Promise.all(
-      cluster.groups.map((groupId) =>
-        readUnlessUnsupported(cluster.read(reads.joinedBidders, { groupId, ...query })),
-      ),
+      cluster.groups.map((groupId) => cluster.read(reads.joinedBidders, { groupId, ...query })),
     )
     for (const id of found.flat()) visible.add(id)
     const others = query.bidderIds.filter((id) => !visible.has(id))

@@ -6,8 +6,7 @@
 import { readPages } from '../../../lib/runtime/read-pages.ts'
 import type { GroupId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
-import { ifUnsupported } from '../../engine/access/features.ts'
-import { type BookRecord, readBookRecords, readJoinedSales } from './account-use.ts'
+import { type BookRecord, readBookRecords } from './account-use.ts'
 import type { ResolvedPerson } from './resolved-person.ts'
 
 interface Summary {
@@ -30,9 +29,6 @@ interface RecentRows<Row> {
   readonly omittedUntilMs?: number
 }
 
-/** A state node of an earlier release has no summaries, so every book may matter. */
-const unknownBook = { changedAtMs: Number.MAX_SAFE_INTEGER, mayBeSale: true, mayBeOpen: true }
-
 const listPlaces = (cluster: Cluster, person: ResolvedPerson): { groupId: GroupId; personId: SubjectId }[] =>
   person.ids.flatMap((personId) => cluster.groups.map((groupId) => ({ groupId, personId })))
 
@@ -49,11 +45,7 @@ async function readSummaries(cluster: Cluster, person: ResolvedPerson): Promise<
 
 /** In the order of `readBookIdsOf`. Rejects with `ClusterError`. */
 export async function readPersonBooks(cluster: Cluster, person: ResolvedPerson): Promise<PersonBook[]> {
-  const summaries =
-    (await readSummaries(cluster, person).catch(ifUnsupported)) ??
-    (await readBookRecords(cluster, person)).map(
-      ({ bookId, personId }) => [personId, { bookId, ...unknownBook }] as const,
-    )
+  const summaries = await readSummaries(cluster, person)
 
   const books = new Map<string, PersonBook>()
   for (const [personId, { bookId, changedAtMs, mayBeOpen, mayBeSale }] of summaries) {
@@ -99,7 +91,7 @@ export async function readRecentRows<Row>(
 export async function readOfferedBooks(cluster: Cluster, person: ResolvedPerson): Promise<BookRecord[]> {
   const records: BookRecord[] = []
   for (const place of listPlaces(cluster, person)) {
-    const bookIds = await cluster.read(reads.offeredBooks, place).catch(ifUnsupported)
+    const bookIds = await cluster.read(reads.offeredBooks, place)
     if (bookIds === undefined) return await readBookRecords(cluster, person)
     records.push(...bookIds.map((bookId) => ({ bookId, personId: place.personId })))
   }
@@ -115,9 +107,6 @@ export async function readPaddleSales(
     listPlaces(cluster, person).map(({ groupId, personId }) =>
       cluster.read(reads.salesOfBidder, { groupId, bidderId: personId }),
     ),
-  ).catch(ifUnsupported)
-  if (pages !== undefined) return pages.flat()
-
-  const sales = await readJoinedSales(cluster, person)
-  return sales.map(({ id, terms }) => ({ saleId: id, hasDeposit: terms.deposit !== undefined }))
+  )
+  return pages.flat()
 }

@@ -7,7 +7,6 @@
 import { chunk } from 'es-toolkit'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
-import { readUnlessUnsupported } from '../../engine/access/features.ts'
 import { type Caller, listOwnIds } from '../../engine/auth/caller.ts'
 
 const idsPerRead = 1_000
@@ -48,7 +47,7 @@ export async function resolvePeople(
 ): Promise<ReadonlyMap<SubjectId, ResolvedPerson>> {
   const people = new Map(ids.map((id) => [id, new ResolvedPerson([id])]))
   for (const personIds of chunk([...people.keys()].filter(isId), idsPerRead))
-    for (const merged of await readUnlessUnsupported(cluster.read(reads.mergedCustomers, { personIds }))) {
+    for (const merged of await cluster.read(reads.mergedCustomers, { personIds })) {
       const person = new ResolvedPerson(merged)
       for (const id of merged) people.set(id, person)
     }

@@ -19,7 +19,6 @@ import {
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findPracticeSale } from '../../../protocol/sales/practice.ts'
 import { type Cluster, ClusterError, reads } from '../../../state-cluster/index.ts'
-import { readUnlessUnsupported } from '../../engine/access/features.ts'
 
 const checkEveryMs = 5_000
 const lotsPerRead = 200
@@ -133,9 +132,7 @@ async function omitWaitingLots(
 async function listMisinformed({ cluster }: ReminderContext, all: readonly CheckedLot[]): Promise<Watch[]> {
   const watches: Watch[] = []
   for (const lots of chunk(all, lotsPerRead)) {
-    const reminded = await readUnlessUnsupported(
-      cluster.read(reads.remindedWatchers, { lots, limit: watchesPerRead }),
-    )
+    const reminded = await cluster.read(reads.remindedWatchers, { lots, limit: watchesPerRead })
     watches.push(...(await pickMoved(cluster, reminded)))
   }
   return watches
@@ -176,13 +173,11 @@ async function* listBidders(cluster: Cluster, lotIds: readonly AuctionId[]) {
     const bids: Watch[] = []
     const inSale = lotIds.filter((id) => lotOfId(id)?.saleId === saleId)
     for (const auctionIds of chunk(inSale, lotsPerRead))
-      bids.push(
-        ...(await readUnlessUnsupported(cluster.read(reads.closingBidders, { bookId: saleId, auctionIds }))),
-      )
+      bids.push(...(await cluster.read(reads.closingBidders, { bookId: saleId, auctionIds })))
 
     const told = new Map<SubjectId, readonly (ToldClose & Pick<Watch, 'auctionId'>)[]>()
     for (const buyerIds of chunk(uniq(bids.map(({ buyerId }) => buyerId)), peoplePerRead))
-      for (const one of await readUnlessUnsupported(cluster.read(reads.toldCloses, { saleId, buyerIds })))
+      for (const one of await cluster.read(reads.toldCloses, { saleId, buyerIds }))
         told.set(one.buyerId, one.closes)
 
     for (const bid of bids) {

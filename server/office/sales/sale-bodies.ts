@@ -23,12 +23,9 @@ import { hasRole } from '../../engine/auth/auth.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { describeCard, readSavedCards } from '../billing/provider-payments.ts'
 
-/**
- * A paddle as staff see it, with its exposure at public prices. An older state node does not report that, so
- * only won lots count. The door does not see what a guest has spent.
- */
+/** A paddle as staff see it, with its exposure at public prices. The door does not see what a guest has spent. */
 export function staffPaddleBody(who: Principal, sale: SaleView, paddle: PaddleView): PaddleBody {
-  const { publicExposure: exposure = paddle.won, publicLots: openLots = [] } = paddle
+  const { publicExposure: exposure, publicLots: openLots } = paddle
   const body = ownPaddleBody(sale.id, paddle, { exposure, openLots })
   if (may(who, 'money.read', sale) || may(who, 'desk.read', sale)) return body
   const { deposit: _, ...atDoor } = body

@@ -11,7 +11,6 @@ import { matchWords, type SearchText, searchTextOf } from '../../../protocol/auc
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotIdOf, lotNumberShape } from '../../../protocol/sales/lots.ts'
 import { type Cluster, reads, type SaleView } from '../../../state-cluster/index.ts'
-import { ifUnsupported } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import type { Catalogues } from '../../engine/catalogue/catalogues.ts'
@@ -82,7 +81,7 @@ export class LotSearch {
       if (isEnough || lots >= lotsSearchedMax) break
       lots += sale.lots
 
-      const isArchived = await cluster.read(reads.isSaleArchived, { saleId: sale.id }).catch(ifUnsupported)
+      const isArchived = await cluster.read(reads.isSaleArchived, { saleId: sale.id })
       // A sale that is still running may be older than many archived ones, so the search goes on.
       if (isArchived && archivedLots >= archivedLotsMax) continue
       if (isArchived && !isNumberOnly(query)) archivedLots += sale.lots

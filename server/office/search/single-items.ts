@@ -8,7 +8,7 @@ import { setImmediate } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import { matchWords, type SearchText, searchTextOf } from '../../../protocol/auctions/search.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
-import { type Cluster, ClusterError, reads, type SingleItem } from '../../../state-cluster/index.ts'
+import { type Cluster, reads, type SingleItem } from '../../../state-cluster/index.ts'
 import { isStaff, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
@@ -59,22 +59,17 @@ export class SingleItems {
     ttl: keptMs,
   })
 
-  /** Finds nothing while a state node of an earlier release lacks the read. Rejects with `ClusterError`. */
+  /** Rejects with `ClusterError`. */
   async find(query: ItemQuery): Promise<ItemPage> {
     const cursors = query.after?.split('.').map(Number)
-    try {
-      const pages = await Promise.all(
-        query.cluster.groups.map((groupId, at) =>
-          this.#findInGroup(query, groupId, cursors && (cursors[at] ?? 0)),
-        ),
-      )
-      const ids = pages.flatMap((page) => page.ids)
-      const befores = pages.map(({ before }) => before)
-      return befores.some((before) => before > 0) ? { ids, next: befores.join('.') } : { ids }
-    } catch (error) {
-      if (error instanceof ClusterError && error.code === 'unsupported') return { ids: [] }
-      throw error
-    }
+    const pages = await Promise.all(
+      query.cluster.groups.map((groupId, at) =>
+        this.#findInGroup(query, groupId, cursors && (cursors[at] ?? 0)),
+      ),
+    )
+    const ids = pages.flatMap((page) => page.ids)
+    const befores = pages.map(({ before }) => before)
+    return befores.some((before) => before > 0) ? { ids, next: befores.join('.') } : { ids }
   }
 
   async #findInGroup(query: ItemQuery, groupId: GroupId, start: number | undefined): Promise<GroupPage> {

@@ -1,20 +1,15 @@
 /** Tells the services which lots have changed in the books, and what the books can do. Source: docs/internals/spec.md AFTER24. */
 import { readCursor, writeCursor } from '../../../protocol/socket/streams.ts'
-import { type Cluster, ClusterError, featureNameOf, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, featureNameOf, reads } from '../../../state-cluster/index.ts'
 import type { Changes } from '../books/books.ts'
 
 /** Whether every sale has been recorded as a purchase. During a rolling upgrade, a state node may not support this read. */
 export async function readReadiness(cluster: Cluster): Promise<'off' | 'later' | 'ready'> {
-  try {
-    const groups = await Promise.all(
-      cluster.groups.map((groupId) => cluster.read(reads.billingReadiness, { groupId })),
-    )
-    if (!groups.some(({ isOn }) => isOn)) return 'off'
-    return groups.every(({ isReady }) => isReady) ? 'ready' : 'later'
-  } catch (error) {
-    if (error instanceof ClusterError && error.code === 'unsupported') return 'off'
-    throw error
-  }
+  const groups = await Promise.all(
+    cluster.groups.map((groupId) => cluster.read(reads.billingReadiness, { groupId })),
+  )
+  if (!groups.some(({ isOn }) => isOn)) return 'off'
+  return groups.every(({ isReady }) => isReady) ? 'ready' : 'later'
 }
 
 export async function readChanges(

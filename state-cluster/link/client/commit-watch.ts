@@ -52,11 +52,10 @@ export class CommitWatch {
     })
   }
 
-  /** Whether a command from this process would commit in every group. `undefined`: a leader's version cannot tell. */
-  async probe(groups: readonly GroupId[]): Promise<boolean | undefined> {
+  /** Whether a command from this process would commit in every group. */
+  async probe(groups: readonly GroupId[]): Promise<boolean> {
     const results = await Promise.all(groups.map((groupId) => this.#probeGroup(groupId)))
-    if (results.includes(false)) return false
-    return results.includes(undefined) ? undefined : true
+    return !results.includes(false)
   }
 
   /** Sends the probes that waited for a leader. */
@@ -68,7 +67,7 @@ export class CommitWatch {
     this.#requests.close()
   }
 
-  async #probeGroup(groupId: GroupId): Promise<boolean | undefined> {
+  async #probeGroup(groupId: GroupId): Promise<boolean> {
     if (this.#leaders.of(groupId) === undefined) return false
 
     let term = 0
@@ -86,7 +85,7 @@ export class CommitWatch {
       return commits
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      return error.code === 'unsupported' ? undefined : false
+      return false
     }
   }
 }

@@ -38,7 +38,7 @@ class Node {
 }
 
 function batch(index: number): FeedBatch {
-  return { groupId: zero, index, atMs: 1, events: [], firstPosition: 1, hasOutboxEntries: true }
+  return { groupId: zero, index, atMs: 1, events: [], firstPosition: 1, hasOutboxEntries: true, keys: [] }
 }
 
 function scene(shown?: number) {

@@ -7,6 +7,7 @@ import { helloOf, plainHandshake, quickLimits } from '../../../lib/wire/testing/
 import { packTuple } from '../../../lib/wire/tuples.ts'
 import { TcpProxy } from '../../../tests/support/tcp-proxy.ts'
 import { until } from '../../../tests/support/until.ts'
+import { knownFeatures } from '../../machine/core/features.ts'
 import { reads } from '../../machine/index.ts'
 import { createAuction } from '../testing/fake-cluster.ts'
 import {
@@ -91,7 +92,10 @@ describe('faults of nodes, clients and bytes', () => {
       const faults = node.faults.length
       const socket = netConnect({ host: '127.0.0.1', port: node.address.port })
       socket.resume()
-      const hello = plainHandshake('dialler', helloOf('link', 0, { settingsHash: '' }))
+      const hello = plainHandshake(
+        'dialler',
+        helloOf('link', 0, { features: knownFeatures, settingsHash: '' }),
+      )
       socket.write(Buffer.concat([...hello, ...frameParts(kind as 16, [body])]))
       await once(socket, 'close')
       expect(node.faults.slice(faults)).toEqual(['malformed'])

@@ -1,7 +1,6 @@
 /** Asks each connected state node for its report, once. A node that fails meanwhile is left out, not retried. */
 import { TransportError } from '../../../lib/wire/errors.ts'
 import { understood } from '../../../lib/wire/tuples.ts'
-import { ClusterError } from '../../cluster.ts'
 import { type NodeReport, nodeReport } from '../survey-wire.ts'
 import { encodeRequest } from '../wire.ts'
 import type { NodeLink } from './node-link.ts'
@@ -12,7 +11,7 @@ export interface Reporter {
   readonly forwardTo?: number
 }
 
-/** Resolves with the reports by node id. Rejects with ClusterError `unsupported`. */
+/** Resolves with the reports by node id. */
 export async function collectReports(
   reporters: readonly Reporter[],
 ): Promise<ReadonlyMap<number, NodeReport>> {
@@ -27,14 +26,13 @@ export async function collectReports(
 }
 
 function requestReport({ node, ...forwarding }: Reporter): Promise<NodeReport | undefined> {
-  return new Promise((resolve, reject) => {
+  return new Promise((resolve) => {
     const isSent = node.request(
       (id) => encodeRequest({ type: 'report', id, ...forwarding }),
       (outcome) => {
         if (outcome instanceof TransportError) resolve(undefined)
         else if (outcome.type === 'done') resolve(understood(() => nodeReport.decode(outcome.answer)))
-        else if (outcome.failure !== 'unsupported') resolve(undefined)
-        else reject(new ClusterError('unsupported', `node ${node.nodeId} runs an older version`))
+        else resolve(undefined)
       },
     )
     if (!isSent) resolve(undefined)

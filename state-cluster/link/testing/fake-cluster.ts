@@ -172,6 +172,7 @@ export class FakeNode implements LinkBackend {
     const deadlines = deadlinesOf(group.state, events)
     const batch: FeedBatch = {
       ...own,
+      keys: [],
       ...(gained.length > 0 && { gained }),
       ...(deadlines.length > 0 && { deadlines }),
     }

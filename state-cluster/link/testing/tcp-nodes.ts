@@ -15,6 +15,7 @@ import { systemTiming } from '../../../lib/wire/timing.ts'
 import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
 import { freePort } from '../../../tests/support/ports.ts'
 import type { FeedBatch, FeedGap } from '../../cluster.ts'
+import { knownFeatures } from '../../machine/core/features.ts'
 import { isPublic, type Reply } from '../../machine/index.ts'
 import { group } from '../../peers/testing/fixtures.ts'
 import {
@@ -59,7 +60,7 @@ export class TestNode {
       address: { host: '127.0.0.1', port: options.port ?? (await freePort()) },
       timing: systemTiming,
       limits: quickLimits,
-      hello: helloOf('node', node.nodeId),
+      hello: helloOf('node', node.nodeId, { features: knownFeatures }),
       owners: { link: service },
       connectionsMax: 50,
       failed: (cause) => faults.push(cause.code),

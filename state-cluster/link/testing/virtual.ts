@@ -5,6 +5,7 @@
  *
  * Source: docs/internals/sim.md.
  */
+
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { Random } from '../../../lib/runtime/random.ts'
 import { Acceptor } from '../../../lib/wire/acceptor.ts'
@@ -14,6 +15,7 @@ import { MemoryWires } from '../../../lib/wire/memory-stream.ts'
 import type { Address } from '../../../lib/wire/stream.ts'
 import { helloOf } from '../../../lib/wire/testing/fixtures.ts'
 import { systemTiming, type Timing } from '../../../lib/wire/timing.ts'
+import { knownFeatures } from '../../machine/core/features.ts'
 import { connectCluster, type RemoteCluster, type RemoteLimits } from '../client/remote.ts'
 import { LinkService, type LinkServiceOptions } from '../service/service.ts'
 import type { FakeNode } from './fake-cluster.ts'
@@ -71,7 +73,7 @@ export class VirtualWorld {
       address: this.addressOf(node),
       timing: this.timing,
       limits: virtualLimits,
-      hello: helloOf('node', node.nodeId, hello),
+      hello: helloOf('node', node.nodeId, { features: knownFeatures, ...hello }),
       owners: { link: service },
       connectionsMax: 20,
       failed: () => undefined,

@@ -8,7 +8,6 @@ import { bookEvents } from './billing/book-events.ts'
 import { cards } from './billing/cards/index.ts'
 import { cardReads } from './billing/cards/reads.ts'
 import { approveIfReady } from './billing/cards/saved-cards.ts'
-import { bookChanges } from './billing/changes.ts'
 import { consignors } from './billing/consignors/index.ts'
 import { followConsignorEdit } from './billing/consignors/link.ts'
 import { isBarredConsignor } from './billing/consignors/own-lots.ts'
@@ -104,7 +103,6 @@ export const officeReads = {
   ...accessReads,
   ...consignorReads,
   ...billingReads,
-  bookChanges,
   bookEvents,
   ...resaleReads,
   ...invoiceReads,

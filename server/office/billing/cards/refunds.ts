@@ -71,19 +71,12 @@ export const listPaymentIds = ({ funds = [], payments }: InvoiceBody): string[] 
   ...payments.filter(({ kind, method }) => kind === 'payment' && method !== 'credit').map(({ id }) => id),
 ]
 
-/** A state node of an earlier release reports no funds. */
-const listFunds = ({ funds, payments }: InvoiceBody): readonly FundBody[] =>
-  funds ??
-  payments.filter(({ kind }) => kind === 'payment').map((one) => ({ ...one, paymentId: one.id, returned: 0 }))
-
 const isFromStripe = ({ provider }: FundBody): boolean => provider === 'stripe'
 
 /** The Stripe payments that the refund can mean, in this sale and in others, the likeliest first. */
 async function findCards(call: Call, invoice: InvoiceBody, { amount, paymentId }: Wanted) {
   const isNamed = paymentId !== undefined && listPaymentIds(invoice).includes(paymentId)
-  const funds = listFunds(invoice)
-    .filter((fund) => !isNamed || fund.paymentId === paymentId)
-    .reverse()
+  const funds = (invoice.funds ?? []).filter((fund) => !isNamed || fund.paymentId === paymentId).reverse()
   const far: FarCard[] = []
   for (const fund of funds)
     for (const one of (await traceSetOff(call.cluster, invoice.bidderId, fund)).filter(isFromStripe))

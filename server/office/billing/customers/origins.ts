@@ -3,7 +3,6 @@ import { sortBy, uniqBy } from 'es-toolkit'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { FundBody } from '../../../../protocol/office/billing/invoices.ts'
 import { type BillingBookView, type Cluster, reads } from '../../../../state-cluster/index.ts'
-import { readUnlessUnsupported } from '../../../engine/access/features.ts'
 import { resolvePerson } from '../../directory/resolved-person.ts'
 import { readInvoicePosition } from '../read-position.ts'
 import { type Entry, readEntries } from './account.ts'
@@ -30,9 +29,7 @@ export async function traceSetOff(
   const drawn = (await readLegs(cluster, personId, transferId)).filter((leg) => leg.amount > 0)
   const found: FarFund[] = []
   for (const book of new Map(drawn.map(({ book }) => [book.id, book])).values()) {
-    const parts = await readUnlessUnsupported(
-      cluster.read(reads.drawnFunds, { bookId: book.id, id: transferId }),
-    )
+    const parts = await cluster.read(reads.drawnFunds, { bookId: book.id, id: transferId })
     for (const { fund, payerId } of parts) {
       const part = { ...fund, amount: Math.min(amount, fund.amount, fund.returned), book, payerId }
       // Each step leads to an earlier transfer, so this ends.

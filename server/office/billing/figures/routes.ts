@@ -6,7 +6,7 @@ import type {
   SaleProgress,
   SaleProgressBody,
 } from '../../../../protocol/office/billing/figures.ts'
-import { ClusterError, keys, listPriceKeys, reads, type SaleView } from '../../../../state-cluster/index.ts'
+import { keys, listPriceKeys, reads, type SaleView } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { isStaff, may } from '../../../engine/access/policy.ts'
 import { dependOnKeys } from '../../../engine/dependencies.ts'
@@ -25,16 +25,10 @@ export function figuresHandlers({ clusterFor, readAuctionTime }: Engine) {
   const cluster = clusterFor('sale figures')
   const histories = new LRUCache<string, SaleHistory>({ maxSize: keptLots, ttl: keptMs, ttlAutopurge: true })
 
-  /** Resolves with `undefined` if a state node of an earlier release lacks the reads. */
-  async function readFigures({ id, lots }: SaleView): Promise<SaleFigures | undefined> {
+  async function readFigures({ id, lots }: SaleView): Promise<SaleFigures> {
     const history = histories.get(id) ?? new SaleHistory(cluster, id, readAuctionTime)
     histories.set(id, history, { size: Math.min(keptLots, lots + 10), noUpdateTTL: true })
-    try {
-      return await history.read()
-    } catch (error) {
-      if (error instanceof ClusterError && error.code === 'unsupported') return undefined
-      throw error
-    }
+    return await history.read()
   }
 
   return {
@@ -49,9 +43,9 @@ export function figuresHandlers({ clusterFor, readAuctionTime }: Engine) {
         readFigures(sale),
         seesMoney && hasInvoices ? readUnsettled(call.cluster, sale.id) : undefined,
       ])
-      const bidderIds = seesBidders ? figures?.bidderIds : undefined
+      const bidderIds = seesBidders ? figures.bidderIds : undefined
       return jsonAnswer(200, {
-        ...(figures && { trend: figures.trend }),
+        trend: figures.trend,
         ...(bidderIds && { bidders: bidderIds.length, ...(query.with && { bidderIds }) }),
         ...(unsettled && { unsettled }),
       } satisfies SaleFiguresBody)

@@ -35,8 +35,6 @@ export async function readProgress(
   )
   const bids = pages.reduce((sum, page) => addCapped(sum, page.bids), 0)
   const withoutBids = pages.flatMap((page) => page.withoutBids)
-  // State nodes of release 0.6.0 send no counts.
-  const counts = pages.flatMap((page) => page.counts ?? [])
 
   return {
     currency,
@@ -50,6 +48,6 @@ export async function readProgress(
     withoutBids: withoutBids.length,
     appeals,
     lotsWithoutBids: withoutBids.slice(0, lotsWithoutBidsMax),
-    ...(counts.length === pages.length && describeLots(counts)),
+    ...describeLots(pages.map(({ counts }) => counts)),
   }
 }

@@ -19,7 +19,6 @@ import {
   reads,
   type StaffTerms,
 } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { pickDetails, readPeople } from '../../directory/contacts.ts'
 import { findDonorContact } from '../accounts/donor-contact.ts'
 import { findCovered } from '../customers/debtors.ts'
@@ -240,8 +239,6 @@ export async function readMailedDonor(
     mailings.delete(key)
     throw error
   })
-  // State nodes of earlier releases read whole pages.
-  const limit = (await isFeatureOn(cluster, 'own_records')) ? 1 : undefined
   const lots: DonatedLot[] = []
   const purchases: PurchaseView[] = []
   for (const { after, id } of known.get(lotId) ?? []) {
@@ -251,9 +248,7 @@ export async function readMailedDonor(
     const isUnsold = own.every(({ voided }) => voided !== undefined)
     const isReturned =
       isUnsold &&
-      (await readReturnedPage(cluster, bookId as SaleId, after, limit)).lots.includes(
-        lotOfId(id)?.number ?? '',
-      )
+      (await readReturnedPage(cluster, bookId as SaleId, after, 1)).lots.includes(lotOfId(id)?.number ?? '')
     if (lot !== undefined && !isReturned) lots.push(...describeLot(lot, after))
     purchases.push(...own)
   }

@@ -3,7 +3,6 @@
 import type { BuyerProfileBody } from '../../../../protocol/http/page-answers.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type Cluster, reads } from '../../../../state-cluster/index.ts'
-import { readUnlessUnsupported } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { propose } from '../../../engine/http/call-parts.ts'
 
@@ -18,8 +17,6 @@ export async function readMatches(
   cluster: Cluster,
   buyerId: SubjectId,
 ): Promise<Pick<BuyerProfileBody, 'matches'>> {
-  const found = await readUnlessUnsupported(
-    cluster.read(reads.matches, { buyerId, purpose: 'page', limit: matchesShown }),
-  )
+  const found = await cluster.read(reads.matches, { buyerId, purpose: 'page', limit: matchesShown })
   return { matches: found.map(({ id, tags, title }) => ({ auctionId: id, title, tags })) }
 }

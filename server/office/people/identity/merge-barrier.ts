@@ -12,7 +12,7 @@ import type { Engine } from '../../../engine/feature.ts'
 import { derive } from '../../../engine/http/derived-ids.ts'
 
 const checkEveryMs = 100
-/** A server of an earlier release never confirms, and neither does one that has just failed. */
+/** A server that has just failed never confirms. */
 const timeoutMs = 10_000
 
 export type BarrierContext = Pick<

@@ -10,13 +10,7 @@ import { fieldsMax } from '../../../../protocol/http/ignored-fields.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { LotBatchBody } from '../../../../protocol/sales/lot-batch.ts'
 import type { Cluster } from '../../../../state-cluster/index.ts'
-import {
-  ClusterError,
-  type Command,
-  type LotNumbers,
-  reads,
-  type SaleView,
-} from '../../../../state-cluster/index.ts'
+import { type Command, type LotNumbers, reads, type SaleView } from '../../../../state-cluster/index.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { type Explained, jsonAnswer, problemAnswer, withIgnoredFields } from '../../../engine/http/answers.ts'
 import { propose } from '../../../engine/http/call-parts.ts'
@@ -55,7 +49,6 @@ async function batchLots(
     return problemAnswer('state_changed', { detail: 'the sale is being published: try again in a moment' })
   const request = { call, sale, batch, serverId: config.serverId as ServerId }
   const numbers = await readNumbers(request, Math.round(clock.nowMs()))
-  if (numbers === 'unsupported') return featureOff()
   if (numbers === undefined) return problemAnswer('sale_not_found')
   const planner = new BatchPlanner(request, numbers)
   const { delays, steps } = await planner.plan()
@@ -70,21 +63,15 @@ async function batchLots(
   return ignored.length === 0 ? answer : withIgnoredFields(answer, ignored)
 }
 
-/** State nodes of release 0.3.0 do not know this read. */
 async function readNumbers(
   { batch, call, sale }: BatchRequest,
   atMs: number,
-): Promise<LotNumbers | 'unsupported' | undefined> {
-  try {
-    return await call.cluster.read(reads.lotNumbers, {
-      saleId: sale.id,
-      lots: batch.lots.map(({ lot }) => lot),
-      atMs,
-    })
-  } catch (error) {
-    if (error instanceof ClusterError && error.code === 'unsupported') return error.code
-    throw error
-  }
+): Promise<LotNumbers | undefined> {
+  return await call.cluster.read(reads.lotNumbers, {
+    saleId: sale.id,
+    lots: batch.lots.map(({ lot }) => lot),
+    atMs,
+  })
 }
 
 /** Returns the steps with their final outcomes, which differ from the plan only if the sale has changed since. */

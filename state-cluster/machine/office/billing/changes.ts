@@ -1,24 +1,8 @@
-/** Finds whom the events of books concern, and reports their keys. Source: docs/internals/spec.md ROOM8. */
-import {
-  type Codec,
-  count,
-  flag,
-  id,
-  integer,
-  list,
-  mark,
-  message,
-  optional,
-  record,
-} from '../../../../lib/wire/codec.ts'
-import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { BookEvent, DomainState } from '../../core/domain.ts'
-import { allBookKeys, keys, reportLot } from '../../core/keys.ts'
-import { readOfGroup } from '../../core/read.ts'
+import { keys, reportLot } from '../../core/keys.ts'
 import type { Book } from './book.ts'
 import { type BookChange, describeChange } from './concerns.ts'
-import { readFeed } from './feed.ts'
-import { bookId, recordId } from './ids.ts'
 import { invoicesOf } from './invoices/invoice.ts'
 import { listPaidPartners } from './invoices/paid-by.ts'
 import { readResales } from './resale/offers.ts'
@@ -113,28 +97,3 @@ export function reportBooks(state: DomainState): void {
     }
   }
 }
-
-const change = message('change of a book', {
-  bookId,
-  personIds: list(id<SubjectId>()),
-  recordIds: list(recordId),
-  isCheckout: optional(mark),
-  changesPaddles: optional(mark),
-})
-
-/** Only servers up to release 0.8.0 use this read. It opens the books of these events, so use it only at the end of the feed, where they are still in memory. */
-export const bookChanges = readOfGroup({
-  code: 249,
-  args: record('changes of books', {
-    groupId: count as Codec<GroupId>,
-    after: count,
-    limit: integer(1, 1_000),
-  }),
-  answer: message('changes of books', { changes: list(change), next: count, isEnd: flag }),
-  scope: ({ groupId }) => ({ groupId }),
-  dependsOn: () => allBookKeys,
-  run({ state }, { after, limit }) {
-    const { events, isEnd, next } = readFeed(state, after, limit)
-    return { changes: events.map(({ event }) => resolveChange(state, describeChange(event))), next, isEnd }
-  },
-})

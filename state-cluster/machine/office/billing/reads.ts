@@ -27,7 +27,7 @@ import { type FeedPage, findFeedStart, readBooksOf, readFeed } from './feed.ts'
 import { bookId, bookIdOfRecord, ofBook, recordId } from './ids.ts'
 import { openBooksOf, pageByLot } from './purchase-pages.ts'
 import { isWinHeld } from './resale/notices.ts'
-import { listAffectedSharers, listSharedPurchases, resolveParty } from './shared-bills.ts'
+import { listSharedPurchases, resolveParty } from './shared-bills.ts'
 import { bookView, bookViewCodec, type PurchaseView, purchaseView, purchaseViewCodec } from './view.ts'
 
 const groupId = count as Codec<GroupId>
@@ -134,8 +134,6 @@ const billingFeed = readOfGroup({
     shifts: count,
     /** False while earlier sales are being derived, so that events are still missing. */
     isReady: flag,
-    /** The people who share a bill with a payer of these events. Servers need it only while one side is of release 0.6.0. */
-    sharers: added(list(id<SubjectId>())),
   }),
   scope: ({ groupId }) => ({ groupId }),
   dependsOn: () => [...allBookKeys, keys.moment],
@@ -144,10 +142,8 @@ const billingFeed = readOfGroup({
     const timeline = timelineOf(state.house.timelineEpoch)
     const { books, group } = state
     const page = readFeed(state, from, limit, types)
-    const sharers = page.events.flatMap(({ event }) => listAffectedSharers(state, event))
     return {
       ...page,
-      ...(sharers.length > 0 && { sharers }),
       timeline,
       shifts: group.shifts,
       isReady: books.isReady,

@@ -4,8 +4,7 @@
  * Source: docs/internals/spec.md COUPLE4.
  */
 import { id, type VariantOf } from '../../../../lib/wire/codec.ts'
-import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import type { BookEvent, DomainState } from '../../core/domain.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { Book, BookPart, Purchase } from './book.ts'
 import { bookEvent } from './events.ts'
 
@@ -116,10 +115,3 @@ export const describeSharing = ({ partnerIds }: BillingParty): { sharedWith?: Su
 
 export const listSharedPurchases = (book: Book, { memberIds }: BillingParty): Purchase[] =>
   memberIds.flatMap((id) => book.purchasesOf(id))
-
-/** The linked people whose pages must follow this event. It opens no book. */
-export function listAffectedSharers({ sales }: DomainState, event: BookEvent): SubjectId[] {
-  const payerId = 'payerId' in event ? event.payerId : undefined
-  const paddle = payerId && sales.get(event.bookId as SaleId)?.paddleOf(payerId)
-  return paddle?.link === undefined ? [] : paddle.party.map(({ bidderId }) => bidderId)
-}

@@ -42,7 +42,6 @@ export const saleViewCodec = message('sale', {
   terms: saleTerms,
   lots: count,
   paddles: count,
-  /** The versions are absent if the state node runs release 0.3.0. */
   version: added(count),
   conditionsVersion: added(count),
   stage: added(saleStage),
@@ -115,7 +114,6 @@ export function listedSaleView(state: DomainState, sale: Sale): SaleView {
   return { ...saleView(state, sale), terms }
 }
 
-/** Absent if the state node runs release 0.3.0. */
 export const disclosure = added(word<Disclosure>({ id: 1, name: 2, contact: 3 }))
 
 export const paddleViewCodec = message('paddle', {
@@ -131,9 +129,9 @@ export const paddleViewCodec = message('paddle', {
   deposit: added(count),
   /** The unfinished lots on which the bidder has bid, sorted by id. */
   openLots: list(id<AuctionId>()),
-  /** `exposure` and `openLots` as the staff may see them (PADDLE10). Absent if the state node runs release 0.3.0. */
-  publicExposure: added(count),
-  publicLots: added(list(id<AuctionId>())),
+  /** `exposure` and `openLots` as the staff may see them (PADDLE10). */
+  publicExposure: count,
+  publicLots: list(id<AuctionId>()),
   disclosure,
   isTaxExempt: added(mark),
   accepted: added(acceptance),

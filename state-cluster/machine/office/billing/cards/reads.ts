@@ -52,7 +52,6 @@ const cardsOn = readOfGroup({
   run: ({ state }) => state.group.has('cards'),
 })
 
-/** Only the orders service up to release 0.9.0 uses this read. */
 const purchaseStanding = readOfGroup({
   code: 305,
   args: record('standing of a purchase', { bookId, purchaseId: recordId }),

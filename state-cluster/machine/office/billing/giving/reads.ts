@@ -259,7 +259,7 @@ const lotProgress = readOfGroup({
     lots: count,
     withoutBids: list(lotWithoutBids),
     next: optional(id()),
-    counts: added(lotCounts),
+    counts: lotCounts,
   }),
   scope: ofBook,
   dependsOn: ({ bookId }) => [...listPriceKeys(bookId), keys.book(bookId)],

@@ -139,7 +139,7 @@ const changedLots = readOfGroup({
   args: record('changed lots', { groupId: count as Codec<GroupId>, after: count }),
   answer: message('changed lots', {
     lotIds: list(id<AuctionId>()),
-    /** Always empty. Release 0.10.0 still decodes it. */
+    /** Always empty. It keeps the later fields in their positions. */
     payerIds: list(id<SubjectId>()),
     /** A payment problem or a refund may have ended, which can release a lot of any payer. */
     isGeneral: flag,

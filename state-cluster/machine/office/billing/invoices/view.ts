@@ -207,14 +207,13 @@ export const accountView = message('account', {
   /** Present if the payer was told of a credit note. */
   corrected: added(
     message('corrected account', {
-      /** For servers of earlier releases: what goes back to this account and those merged with it. */
+      /** What goes back to this account and those merged with it. */
       refundDue: count,
       /** The invoices with a cancelled line whose corrected charge is on a later invoice, or waits for one. */
       continuedIds: list(text()),
     }),
   ),
-  /** State nodes of earlier releases leave it out. */
-  position: added(payerPosition),
+  position: payerPosition,
   /** The part of `deposit` that the payer can no longer use. */
   depositToRefund: added(count),
   taxExemptLater: added(mark),
