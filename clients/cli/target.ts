@@ -164,9 +164,7 @@ export class Target {
     return new HouseHttp({
       url: this.url,
       ...(token === undefined ? {} : { token: () => token }),
-      // A server must not take an operator's anonymous read for a visitor (FAIR20).
-      fetch: (url, request) =>
-        this.#servers.fetch(url, { ...request, headers: { ...request.headers, 'user-agent': 'martillo' } }),
+      fetch: this.#servers.fetch,
       failover: options.session ? undefined : this.#servers.failover,
       clock: systemClock,
       random: Math.random,

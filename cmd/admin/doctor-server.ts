@@ -137,7 +137,7 @@ function judgeCluster(view: ClusterView | undefined, checks: readonly Finding[])
 }
 
 function judgeUnreachable({ saleId, since }: { readonly saleId: string; readonly since: number }): Finding {
-  const loss = `the sale ${saleId} is held: it lost its bidders at ${new Date(since).toISOString()}, and no visitor has reached a server since`
+  const loss = `the sale ${saleId} is held: it lost its bidders at ${new Date(since).toISOString()}, and no bidder has reached a server since`
   const end = `If nobody comes by ${new Date(since + longInterruptionMs).toISOString()}, its timed lots move to a later day`
   return { name: 'unreachable', state: 'fault', text: `${loss}. Check your proxy and your network. ${end}` }
 }

@@ -17,7 +17,7 @@ const words = {
   en: {
     subject: 'Closing times have moved after an interruption',
     gap: (from: string, until: string) => `Bidding was interrupted from ${from} until ${until}.`,
-    unreachable: 'The server was running, but no visitor reached it. Check your proxy and your network.',
+    unreachable: 'The server was running, but no bidder reached it. Check your proxy and your network.',
     lots: (count: number) =>
       `Lots that now close on a later day: ${count}. Bidding is open. The office shows the new closing times, and lets you choose an earlier close. Bidders get a message after 15 minutes, or as soon as you choose.`,
     singles: (count: number) =>
@@ -30,7 +30,7 @@ const words = {
     subject: 'Los cierres se han aplazado tras una interrupción',
     gap: (from: string, until: string) =>
       `Las pujas estuvieron interrumpidas desde el ${from} hasta el ${until}.`,
-    unreachable: 'El servidor funcionaba, pero no le llegó ningún visitante. Revisa el proxy y la red.',
+    unreachable: 'El servidor funcionaba, pero no le llegó ningún postor. Revisa el proxy y la red.',
     lots: (count: number) =>
       `Lotes que ahora cierran otro día: ${count}. Se puede pujar. En la oficina puedes ver las nuevas horas y adelantar el cierre. Los postores reciben un aviso a los 15 minutos, o en cuanto elijas.`,
     singles: (count: number) =>

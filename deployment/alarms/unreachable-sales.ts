@@ -13,21 +13,17 @@ const words = {
   en: {
     subject: (title: string) => `Bidders cannot reach “${title}”`,
     loss: (title: string, since: string) =>
-      `The bidders of “${title}” lost their connections on ${since}, and no visitor has reached the server since. Check your proxy, your network and the site’s address.`,
+      `The bidders of “${title}” lost their connections on ${since}, and no bidder has reached the server since. Check your proxy, your network and the site’s address.`,
     wait: (until: string) =>
-      `The lots stay open, and close as usual once a visitor arrives. If nobody has come by ${until}, timed lots move to a later day. Dutch and practice lots close then.`,
-    pause:
-      'Loading a page counts as a visit, even yours. If the site opens for you but not for bidders, pause the sale immediately.',
+      `The lots stay open, and close as usual once a bidder arrives. If nobody has come by ${until}, timed lots move to a later day. Dutch and practice lots close then.`,
     open: 'Open the sale',
   },
   es: {
     subject: (title: string) => `Los postores no pueden acceder a «${title}»`,
     loss: (title: string, since: string) =>
-      `Los postores de «${title}» perdieron la conexión el ${since}, y desde entonces ningún visitante ha llegado al servidor. Revisa el proxy, la red y la dirección del sitio.`,
+      `Los postores de «${title}» perdieron la conexión el ${since}, y desde entonces ningún postor ha llegado al servidor. Revisa el proxy, la red y la dirección del sitio.`,
     wait: (until: string) =>
-      `Los lotes siguen abiertos, y cierran como siempre en cuanto llegue un visitante. Si nadie llega antes del ${until}, los lotes con hora de cierre pasan a otro día. Los de subasta holandesa y los de práctica cierran entonces.`,
-    pause:
-      'Cargar una página cuenta como una visita, aunque seas tú. Si el sitio se abre para ti pero no para los postores, pausa el remate de inmediato.',
+      `Los lotes siguen abiertos, y cierran como siempre en cuanto llegue un postor. Si nadie llega antes del ${until}, los lotes con hora de cierre pasan a otro día. Los de subasta holandesa y los de práctica cierran entonces.`,
     open: 'Abrir el remate',
   },
 }
@@ -62,7 +58,6 @@ export async function findUnreachableSales(
         blocks: [
           own.loss(terms.title, format(wait.sinceMs)),
           own.wait(format(wait.sinceMs + longInterruptionMs)),
-          own.pause,
           { button: own.open, url: `${siteUrl}/#/manage/${encodeURIComponent(id)}` },
         ],
       }

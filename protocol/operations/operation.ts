@@ -117,8 +117,6 @@ interface Definition {
   readonly live?: Liveness
   /** Not rate limited: a health probe. */
   readonly isProbe?: true
-  /** An operator's check that needs no token. Its caller is no visitor (FAIR20). */
-  readonly isDiagnosis?: true
   /** The operation is an older name for another one. */
   readonly isDeprecated?: true
 }

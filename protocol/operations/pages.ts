@@ -196,7 +196,6 @@ export const pageOperations = {
     audit: 'none',
     status: 200,
     answer: connectionSeen,
-    isDiagnosis: true,
   },
   listReachedLimits: {
     method: 'GET',

@@ -1,12 +1,10 @@
 /**
- * Remembers when this server last had a visitor. A sale that has lost its room waits for one.
+ * Remembers when a bidder last reached this server. Lots that are held because the deployment is unreachable wait for that.
  *
- * Staff are no visitors, because they may come by another way than bidders, such as a VPN or the server's own address.
+ * Only a bidder without a staff role is a visitor. Staff, monitors and screens may come by another way, such as a VPN.
  * Source: docs/internals/spec.md FAIR20.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
-import type { Operation } from '../../protocol/operations/operation.ts'
-import type { HttpRequest } from './transport/socket.ts'
 
 /** `undefined` is an anonymous client. */
 type Caller = { readonly roles: readonly string[] } | undefined
@@ -14,11 +12,8 @@ type Caller = { readonly roles: readonly string[] } | undefined
 /** A failing proxy may drop its sockets over this long, so a socket must outlast it to show that the way is open. */
 const lastSocketsMs = 5_000
 
-/** Our command line, and load balancers whose probe may ask for a page. */
-const toolAgent = /^(martillo|kube-probe|ELB-HealthChecker|GoogleHC)\b/
-
 const isVisitor = (caller: Caller): boolean =>
-  caller === undefined || (caller.roles.includes('bidder') && !caller.roles.includes('operator'))
+  caller !== undefined && caller.roles.length > 0 && caller.roles.every((role) => role === 'bidder')
 
 export class Visitors {
   readonly #clock: Pick<Clock, 'monotonicMs'>
@@ -38,13 +33,6 @@ export class Visitors {
   /** Call for a new socket, and for a request with a token. */
   noteArrival(caller: Caller): void {
     if (isVisitor(caller)) this.#arrivedMs = this.#clock.monotonicMs()
-  }
-
-  /** Call for a request without a token. A page has no `operation`. Other writes come from providers, such as Stripe. */
-  noteAnonymous(request: Pick<HttpRequest, 'header' | 'method'>, operation?: Operation): void {
-    const { allow, isDiagnosis, isProbe } = operation ?? {}
-    const isPublicRead = request.method === 'GET' && allow === undefined && !isProbe && !isDiagnosis
-    if (isPublicRead && !toolAgent.test(request.header('user-agent'))) this.noteArrival(undefined)
   }
 
   /** Call for each frame, ping and pong, with the monotonic time that the caller has already read. */

@@ -12,7 +12,7 @@ import { martillo, removeFolder, startHouse, succeeded, temporaryFolder } from '
 
 const waiting = { timeout: 60_000, interval: 250 }
 
-test('FAIR20 probes and the operator’s commands leave a sale waiting, and one page ends the wait', async () => {
+test('FAIR20 pages, probes and the operator’s commands leave a sale waiting, and one bidder ends the wait', async () => {
   const folder = temporaryFolder()
   const dataDir = join(folder, 'data')
   const mail = await startMailServer()
@@ -54,7 +54,7 @@ test('FAIR20 probes and the operator’s commands leave a sale waiting, and one 
     const text = await (await fetch(`${house.url}/metrics`, { headers })).text()
     return Number(new RegExp(`^martillo_server_${name} (\\d+)`, 'm').exec(text)?.[1])
   }
-  await Promise.all([fetch(`${house.url}/readyz`), operator.auction(auctionId)])
+  await Promise.all([fetch(house.url), fetch(`${house.url}/readyz`), operator.auction(auctionId)])
   expect((await martillo(['doctor'], env)).stdout).toMatch(
     new RegExp(`^FAIL +unreachable +the sale ${id} is held`, 'm'),
   )
@@ -63,6 +63,6 @@ test('FAIR20 probes and the operator’s commands leave a sale waiting, and one 
   await expect.poll(() => readMetric('conducts_total'), waiting).toBeGreaterThan(heartbeats + 1)
   expect(await readMetric('unreachable_sales_items')).toBe(1)
 
-  await fetch(house.url)
+  await houseHttp(house.url, tokens[0]).auction(auctionId)
   await expect.poll(() => readMetric('unreachable_sales_items'), waiting).toBe(0)
 })

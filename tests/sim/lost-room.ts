@@ -26,6 +26,7 @@ const recoveryMs = 30_000
 const groupId = 0 as GroupId
 const saleId = 'sale' as SaleId
 const guests = range(24).map((at) => `guest-${at}` as SubjectId)
+const bidder = { roles: ['bidder'] }
 const durationsMs = { 'sale:1': 80_000, 'sale:2': 85_000 }
 
 export async function playLostRoom(context: RunParts, seed: number, random: Random): Promise<void> {
@@ -92,7 +93,7 @@ async function playEnding(
   if (ending === 'returns') {
     await pass(2 * minuteMs + random.below(7 * minuteMs))
     const visitedMs = readNowMs()
-    random.pick(servers).service?.visitors.noteArrival(undefined)
+    random.pick(servers).service?.visitors.noteArrival(bidder)
     await pass(3_000)
     return visitedMs + recoveryMs
   }
@@ -119,7 +120,7 @@ class Room {
     const { cluster, process } = server
     if (cluster === undefined || process === undefined) throw new Error('the server has not started')
     const { clock } = process.timing
-    const ping = (): void => server.service?.visitors.noteFrame(undefined, clock.monotonicMs())
+    const ping = (): void => server.service?.visitors.noteFrame(bidder, clock.monotonicMs())
     const watch = new RoomWatch({
       cluster,
       clock,
@@ -137,7 +138,7 @@ class Room {
 
   enter(): void {
     for (const guest of guests) this.present.add(guest)
-    this.#server.service?.visitors.noteArrival(undefined)
+    this.#server.service?.visitors.noteArrival(bidder)
   }
 }
 

@@ -110,8 +110,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'El servidor está demasiado ocupado para algunas pujas, y los postores necesitan tiempo para reenviarlas.',
   'There was an interruption, so everybody gets a little more time to bid.':
     'Hubo una interrupción, así que todos tienen un poco más de tiempo para pujar.',
-  'The bidders have lost their connections, and no visitor has reached the server since. After ten minutes, timed lots move to a later day.':
-    'Los postores han perdido la conexión, y desde entonces ningún visitante ha llegado al servidor. A los diez minutos, los lotes con hora de cierre pasan a otro día.',
+  'The bidders have lost their connections, and no bidder has reached the server since. After ten minutes, timed lots move to a later day.':
+    'Los postores han perdido la conexión, y desde entonces ningún postor ha llegado al servidor. A los diez minutos, los lotes con hora de cierre pasan a otro día.',
   'The sale’s pages warn bidders that bids may be missing.':
     'Las páginas del remate avisan a los postores de que pueden faltar pujas.',
   'Take down the warning': 'Quitar el aviso',

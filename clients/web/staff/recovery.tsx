@@ -15,7 +15,7 @@ const nearMs = 30_000
 const reasons = {
   returning: t`Bidders are reconnecting after an interruption, and some are still waiting for their lots.`,
   busy: t`The server is too busy for some bids, and bidders need time to send them again.`,
-  unreachable: t`The bidders have lost their connections, and no visitor has reached the server since. After ten minutes, timed lots move to a later day.`,
+  unreachable: t`The bidders have lost their connections, and no bidder has reached the server since. After ten minutes, timed lots move to a later day.`,
   recovering: t`There was an interruption, so everybody gets a little more time to bid.`,
 }
 

@@ -225,7 +225,7 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="MartilloHouseTimeOff", alertstate="firing", severity="warning", namespace="prd", pod="a"}'
             value: 1
-  - name: no visitor reaches a sale
+  - name: no bidder reaches a sale
     interval: 1m
     input_series:
       - series: 'martillo_server_unreachable_sales_items{namespace="prd",pod="a"}'

@@ -29,7 +29,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "A sale's bidders have vanished, and no visitor reaches any server. Its lots wait up to ten minutes."
+            summary: "Bidders have vanished, and none reaches any server. Lots wait up to ten minutes, and then move by days."
             runbook: docs/operating/alerts.md#martillosaleunreachable
         - alert: MartilloPodsMissing
           expr: |-

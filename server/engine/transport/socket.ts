@@ -72,7 +72,6 @@ export const keptHeaders = [
   'x-real-ip',
   'forwarded',
   'via',
-  'user-agent',
   'sec-fetch-site',
   'stripe-signature',
   'x-twilio-signature',
