@@ -92,6 +92,17 @@ async function hold(order: Json): Promise<void> {
   await untilOrder(order['auctionId'], 'unpaid', 'hold')
 }
 
+async function holdByStaff(order: Json): Promise<void> {
+  await ask(`/purchases/${order['purchaseId']}/hold`, { reason: 'It may be stolen' })
+  await untilOrder(order['auctionId'], 'staff', 'hold')
+}
+
+async function addFreight(saleId: string, order: Json): Promise<void> {
+  const freight = { kind: 'shipping', description: 'Freight', amount: 4_000 }
+  await ask(`/sales/${saleId}/invoice-lines`, { ...freight, bidderId: order['buyerId'] })
+  await untilOrder(order['auctionId'], 'shipping', 'hold')
+}
+
 async function collect(saleId: string, order: Json): Promise<void> {
   const { invoices } = await ask(`/sales/${saleId}/invoices`, { bidderId: order['buyerId'] })
   const invoice = invoices.find(({ bidderId }: Json) => bidderId === order['buyerId'])
@@ -129,6 +140,8 @@ async function playLot(saleId: string, lot: KeptLot): Promise<void> {
   await untilAsked('taking')
   if (lot === 'charging' || lot === 'packing') return
   if (lot === 'held') return await hold(order)
+  if (lot === 'stopped') return await holdByStaff(order)
+  if (lot === 'freight') return await addFreight(saleId, order)
   if (lot === 'collected') return await collect(saleId, order)
   if (lot === 'cancelled') return await cancel(order)
 

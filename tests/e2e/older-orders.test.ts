@@ -119,6 +119,22 @@ async function finishHeldAndReleased({ ask, kept, pack, readOrders }: Orders): P
   for (const [lot, end] of ends) await expect.poll(() => readOrders(lot)).toMatchObject([end])
 }
 
+async function finishStoppedAndFreight({ ask, kept, pack, readOrders }: Orders): Promise<void> {
+  const [stopped] = await readOrders('stopped')
+  const [freight] = await readOrders('freight')
+  expect([stopped, freight]).toMatchObject([{ hold: 'staff' }, { hold: 'shipping' }])
+
+  await ask(`/purchases/${stopped?.['purchaseId']}/hold`, { held: false })
+  const bidderId = freight?.['buyerId']
+  const { invoices } = await ask(`/sales/${kept.saleId}/invoices`, { bidderId })
+  const { balance } = invoices.findLast((invoice: Json) => invoice['bidderId'] === bidderId)
+  await ask(`/sales/${kept.saleId}/payments`, { bidderId, amount: balance, method: 'cash' })
+
+  for (const order of [stopped, freight]) await pack(order)
+  for (const lot of ['stopped', 'freight'] as const)
+    await expect.poll(() => readOrders(lot)).toMatchObject([{ state: 'delivered' }])
+}
+
 const charge = { want: 'taking', total: 13_000 }
 const refund = { want: 'refunding' }
 const shipment = { want: 'delivering' }
@@ -141,6 +157,7 @@ async function finishOrders(orders: Orders): Promise<void> {
     await expect.poll(() => readOrders(lot)).toMatchObject([{ state: 'delivered', total: 13_000 }])
   await expect.poll(() => readOrders('refused')).toMatchObject([{ state: 'cancelled' }])
   await (isAtLeast(version, '0.10.0') ? finishHeldAndReleased(orders) : finishSecondOrders(orders))
+  if (isAtLeast(version, '0.11.0')) await finishStoppedAndFreight(orders)
   await expect.poll(() => ask('/after-sale/orders?waitsFor=anything')).toMatchObject({ orders: [] })
 
   const listCalls = (lot: KeptLot) => providers.done.filter((call) => call.lot === lot)

@@ -38,11 +38,16 @@ const keptLots = [
   'collected',
   // Paid, voided and refunded.
   'cancelled',
+  // From 0.11.0 on. Paid, and then held by staff, or for 40.00 of unpaid shipping.
+  'stopped',
+  'freight',
 ] as const
 export type KeptLot = (typeof keptLots)[number]
 
-export const listKeptLots = (version: string): readonly KeptLot[] =>
-  isAtLeast(version, '0.10.0') ? keptLots : keptLots.slice(0, keptLots.indexOf('held'))
+export function listKeptLots(version: string): readonly KeptLot[] {
+  if (isAtLeast(version, '0.11.0')) return keptLots
+  return keptLots.slice(0, keptLots.indexOf(isAtLeast(version, '0.10.0') ? 'stopped' : 'held'))
+}
 
 export const toLotNumber = (lot: KeptLot): string => String(keptLots.indexOf(lot) + 1)
 

@@ -47,7 +47,7 @@ export interface Release {
 /** File contents by path within dist/, sorted by path. */
 export type Build = ReadonlyMap<string, string>
 
-/** kept-start.ts, kept-sale-day.ts, kept-members.ts and kept-orders.ts describe the parts that begin with their names. */
+/** The kept-*.ts files beside this one describe the parts that begin with their names. */
 type Part =
   | 'build'
   | 'folder'
@@ -57,6 +57,7 @@ type Part =
   | `sale-day-${'killed' | 'archive' | 'continuous' | 'answers'}`
   | `members-${'killed' | 'answers'}`
   | `orders-${'stopped' | 'answers'}`
+  | `waits-${'killed' | 'answers'}`
 
 const partFile = (version: string, part: Part): string => join(releasesFolder, version, `${part}.br`)
 
