@@ -33,7 +33,6 @@ const peers = [
   'services/after-sale/bus/amqp.test.ts',
   'services/after-sale/bus/pulsar.test.ts',
   'services/after-sale/kit/database.test.ts',
-  'tests/browser/order-page.test.ts',
   'tests/browser/other-browsers.test.ts',
   'tests/chaos/books.test.ts',
   'tests/e2e/cluster-members.test.ts',
@@ -93,22 +92,16 @@ const long = [
   'tests/sim/history.test.ts',
 ]
 
-/** Office pages whose rules the API's tests check in `test:all`. These browser tests are left to `npm run test:peers` too. */
-const repeatedByApi = [
-  'tests/browser/card-pages.test.ts',
-  'tests/browser/checkout-pages.test.ts',
-  'tests/browser/couples.test.ts',
-  'tests/browser/giving-pages.test.ts',
+/**
+ * Browser tests that are left to `npm run test:peers` too. None of them has a warning, a confirmation or a preview that moves money
+ * or goods. Such a test stays in `test:all`, because the server may allow what only the page warns of.
+ */
+const pagesWithoutMoney = [
   'tests/browser/letters-page.test.ts',
   'tests/browser/mail-pages.test.ts',
-  'tests/browser/new-date.test.ts',
-  'tests/browser/next-sale.test.ts',
   'tests/browser/office-search.test.ts',
   'tests/browser/people-pages.test.ts',
-  'tests/browser/person-page.test.ts',
-  'tests/browser/settlement-pages.test.ts',
   'tests/browser/staff-jobs.test.ts',
-  'tests/browser/tax-pages.test.ts',
   'tests/browser/ways-in.test.ts',
 ]
 
@@ -231,7 +224,7 @@ const readSource = (file) => readFileSync(join(root, file), 'utf8')
 
 function chooseStep(file) {
   const isIn = (list) => list.some((entry) => covers(entry, file))
-  if (isIn(peers) || isIn(long) || isIn(repeatedByApi)) return 'peers'
+  if (isIn(peers) || isIn(long) || isIn(pagesWithoutMoney)) return 'peers'
   if (isIn(sourceChecks)) return 'source'
 
   const source = readSource(file)

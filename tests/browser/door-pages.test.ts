@@ -160,7 +160,7 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     },
   )
 
-  test.runIf(isLongRun)('a large gift is approved, and two taps undo a prankster', async () => {
+  test('a large gift is approved, and two taps undo a prankster', async () => {
     await go(office, `manage/${saleId}/guests`)
     await pressInMore(office, 'Numbers and limits for guests')
     await office.getByLabel('First number').fill('500')
@@ -194,56 +194,50 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
       .toMatchObject({ raised: 200_000, withoutBids: 3 })
   })
 
-  test.runIf(isLongRun)(
-    'a guest with a flat battery bids through staff, and then on a borrowed phone',
-    async () => {
-      await go(office, `manage/${saleId}/door`)
-      for (const name of [/Rita Regular/, 'Show a new code']) await press(office, name)
-      const link = await office.getByLabel('Link', { exact: true }).inputValue()
-      await findLink(office, 'Open this guest’s page').click()
-      await pressInMore(office, 'Bid for this guest')
-      await office.getByLabel('Lot number').fill('3')
-      for (const name of ['Place bid', 'Bid $150.00']) await press(office, name)
-      await waitForText(office, 'Paddle 214 has bid $150.00.')
-      const phone = await open(link, 'bids')
-      await waitForText(phone, 'Your bid: $150.00')
-      await phone.close()
-    },
-  )
+  test('a guest with a flat battery bids through staff, and then on a borrowed phone', async () => {
+    await go(office, `manage/${saleId}/door`)
+    for (const name of [/Rita Regular/, 'Show a new code']) await press(office, name)
+    const link = await office.getByLabel('Link', { exact: true }).inputValue()
+    await findLink(office, 'Open this guest’s page').click()
+    await pressInMore(office, 'Bid for this guest')
+    await office.getByLabel('Lot number').fill('3')
+    for (const name of ['Place bid', 'Bid $150.00']) await press(office, name)
+    await waitForText(office, 'Paddle 214 has bid $150.00.')
+    const phone = await open(link, 'bids')
+    await waitForText(phone, 'Your bid: $150.00')
+    await phone.close()
+  })
 
-  test.runIf(isLongRun)(
-    'a guest leaves early and pays one total, and the desk follows a return',
-    async () => {
-      await go(office, `manage/${saleId}/checkout`)
-      await pressInMore(office, 'Guests who pay on their phones')
-      await office.getByLabel('Where to collect').fill('The school office, Monday from 9.')
-      await press(office, 'Save')
-      await waitForText(office, 'Saved.')
-      const tia = await join('Tia Taxi')
-      for (const lot of ['1', '2']) await tia.bid(lot)
-      await http.manage(lotIdOf(saleId, '1'), 'close')
-      const [invoice] = (await issueInvoices(http, saleId, { bidderId: tia.bidderId })).invoices
-      const phone = await open(tia.url, 'bids')
-      await findButton(phone, 'Pay $150.00').waitFor()
-      await donate(tia.own, saleId, { amount: 5_000 })
-      await phone.getByLabel('Donate $6.28 to cover the card fee').check()
-      await waitForText(phone, 'Your bids on open lots still stand.')
-      await look(phone, 'bill')
-      await press(phone, 'Pay $206.28')
-      await enterCard(phone, testCards.works)
-      await waitForText(phone, 'Your card payment has been recorded.')
-      await waitForText(phone, 'The school office')
-      await look(phone, 'paid')
+  test('a guest leaves early and pays one total, and the desk follows a return', async () => {
+    await go(office, `manage/${saleId}/checkout`)
+    await pressInMore(office, 'Guests who pay on their phones')
+    await office.getByLabel('Where to collect').fill('The school office, Monday from 9.')
+    await press(office, 'Save')
+    await waitForText(office, 'Saved.')
+    const tia = await join('Tia Taxi')
+    for (const lot of ['1', '2']) await tia.bid(lot)
+    await http.manage(lotIdOf(saleId, '1'), 'close')
+    const [invoice] = (await issueInvoices(http, saleId, { bidderId: tia.bidderId })).invoices
+    const phone = await open(tia.url, 'bids')
+    await findButton(phone, 'Pay $150.00').waitFor()
+    await donate(tia.own, saleId, { amount: 5_000 })
+    await phone.getByLabel('Donate $6.28 to cover the card fee').check()
+    await waitForText(phone, 'Your bids on open lots still stand.')
+    await look(phone, 'bill')
+    await press(phone, 'Pay $206.28')
+    await enterCard(phone, testCards.works)
+    await waitForText(phone, 'Your card payment has been recorded.')
+    await waitForText(phone, 'The school office')
+    await look(phone, 'paid')
 
-      await office.getByLabel('Paddle number or name').fill('Tia')
-      await press(office, 'Find')
-      const balance = office.locator('.invoice-balance')
-      await waitForText(balance, '$0.00')
-      await http.send('POST', `/purchases/${invoice?.lines[0]?.id}/void`, { reason: 'Returned' })
-      await waitForText(balance, '$150.00')
-      await expect.poll(() => balance.textContent()).toBe('Refund due $150.00')
-    },
-  )
+    await office.getByLabel('Paddle number or name').fill('Tia')
+    await press(office, 'Find')
+    const balance = office.locator('.invoice-balance')
+    await waitForText(balance, '$0.00')
+    await http.send('POST', `/purchases/${invoice?.lines[0]?.id}/void`, { reason: 'Returned' })
+    await waitForText(balance, '$150.00')
+    await expect.poll(() => balance.textContent()).toBe('Refund due $150.00')
+  })
 
   test('a check-in shows and keeps the number that a colleague gave while the form was open', async () => {
     const { bidderId } = await join('Nora Number')
