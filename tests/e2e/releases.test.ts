@@ -127,10 +127,13 @@ test('COMPAT8, COMPAT9, COMPAT10: the last release and this build begin a cluste
   onTestFinished(() => cluster.close())
   const [{ url }] = cluster.servers as [Station]
   const token = cluster.operatorToken()
-  expect((await call(url, 'GET', '/house', { token })).body).toMatchObject({
-    features: expect.arrayContaining(['auction_formats', 'exchange', 'sales']),
-    featuresOff: expect.arrayContaining(['test_feature']),
-  })
+  // A server can respond before the cluster's first entry, which switches the features on.
+  await expect
+    .poll(async () => (await call(url, 'GET', '/house', { token })).body)
+    .toMatchObject({
+      features: expect.arrayContaining(['auction_formats', 'exchange', 'sales']),
+      featuresOff: expect.arrayContaining(['test_feature']),
+    })
   expect(await openWithAbsenteeBids(cluster)).toMatchObject(highestWins)
   await cluster.untilEqual()
 
@@ -162,6 +165,8 @@ test('COMPAT14: processes from before the last release are refused by name, and 
   onTestFinished(() => cluster.close())
   const [first, second] = cluster.nodes as [Station, Station]
   const [server] = cluster.servers as [Station]
+  const readHouse = () => call(server.url, 'GET', '/house', { token: cluster.operatorToken() })
+  await expect.poll(readHouse).toMatchObject({ body: { featuresOff: [] } })
   const before = await openWithAbsenteeBids(cluster)
   await cluster.untilEqual()
 
