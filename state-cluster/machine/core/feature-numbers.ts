@@ -114,4 +114,6 @@ export const featureNumbers = {
   unreachable: 51,
   /** A hold lasts until a release, a lift or the end of its cause, and a release covers only what staff saw. */
   lasting_holds: 52,
+  /** A live sale can show its advance bids, and bidders hear when their live lot comes up. */
+  advance_bids: 53,
 } as const satisfies Readonly<Record<string, number>>
