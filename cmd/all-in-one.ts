@@ -143,6 +143,7 @@ async function startHouse(
         config: { ...config.afterSale, stripeKey: office.cards.stripeKey },
         dataDir,
         isShared: topology.isShared,
+        isDemo: config.process.demo,
         followed,
         cluster,
         clock,

@@ -41,6 +41,7 @@ interface TokenOptions extends TargetOptions {
   readonly role: readonly string[]
   readonly subject: string
   readonly name?: string
+  readonly houseId?: true
   readonly ttl: string
 }
 
@@ -91,6 +92,7 @@ export function registerBuyerVerbs(program: Command, io: Io): void {
       .requiredOption('--role <role>', `${roles.join(', ')}; repeatable`, collect)
       .requiredOption('--subject <name>', 'id of the user that the token identifies')
       .option('--name <name>', 'register the user as a buyer with this name')
+      .option('--house-id', "allow an id of the house's staff, without the role operator")
       .option('--ttl <duration>', 'how long the token is valid', '30d'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo token --role seller --subject gallery-1 --ttl 7d')
@@ -174,14 +176,18 @@ async function issueToken(target: Target, options: TokenOptions, io: Io): Promis
     if (known === undefined) throw usageFailure(`not a role: ${role} (one of ${roles.join(', ')})`)
     return known
   })
-  const { name, subject } = options
+  const { houseId, name, subject } = options
   if (!isUserId(subject)) throw usageFailure(`not a subject: ${subject} (use ${userIdRule})`)
   const ttlSeconds = Math.ceil(readDuration(options.ttl) / 1000)
   if (ttlSeconds > tokenTtlSecondsMax) throw usageFailure(`--ttl is too long: ${options.ttl} (at most 366d)`)
   const token = await target.requireManagingToken()
-  const issued = await target
-    .http(token)
-    .issueToken({ subject, roles: wanted, ttlSeconds, ...(name !== undefined && { name }) })
+  const issued = await target.http(token).issueToken({
+    subject,
+    roles: wanted,
+    ttlSeconds,
+    ...(name !== undefined && { name }),
+    ...(houseId && { houseId }),
+  })
   // The token exists already, so it is printed even if this request fails.
   const methods = await target
     .http(token)

@@ -52,6 +52,8 @@ interface Options extends Pick<RoleParts, 'clock' | 'metrics'> {
   /** Needed where orders runs. */
   readonly cluster: Cluster | undefined
   readonly followed?: FollowedOrders
+  /** The whole deployment is a demo. */
+  readonly isDemo?: boolean
   /** For a process that has no `cluster`: asks the orders service. */
   readonly lookUpDeliveries?: LookUpDeliveries | undefined
   /** The orders service, through which the other services' processes reach the books. */
@@ -179,6 +181,7 @@ export async function startConfigured(
     stripe: layout.names.includes('payments') ? await openStripe(start, options) : undefined,
     unpaid: linked?.unpaid,
     simulatesDemo: config.providers !== 'manual',
+    isDemo: options.isDemo,
     parties: await openParties(start, { ...options, lookUpDeliveries }, layout.names),
     cdcLagBytesMax: config.outboxRelay === 'cdc' ? config.cdcLagMbMax * 2 ** 20 : undefined,
     clock,

@@ -310,6 +310,12 @@ export const httpBodies = {
       .exactOptional()
       .describe('Registers the subject as a buyer with this name, or changes their name'),
     ttlSeconds: integer(1, limits.tokenTtlSecondsMax, 'seconds').exactOptional(),
+    houseId: z
+      .boolean({ error: 'must be true or false' })
+      .exactOptional()
+      .describe(
+        "Allows a token without the role `operator` for an id that starts with `staff:`, or has had an operator's token. Never set it for a site's users",
+      ),
     reason,
   }),
   ...signInBodies,

@@ -188,6 +188,8 @@ export interface SimulatedOrder {
   /** Absent for a sale from before invoices were switched on. */
   readonly purchaseId?: string | undefined
   readonly isDeliverySimulated: boolean
+  /** Its seller has the id that the demo had up to release 0.11.0. */
+  readonly mayBeOldDemo?: boolean
 }
 
 /** POST /after-sale/undo-simulation */

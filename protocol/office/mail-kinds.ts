@@ -57,6 +57,11 @@ const correctingKinds: readonly MailKind[] = [
 export const mayNeedCorrection = (kind: MailKind): boolean =>
   correctingKinds.includes(kind) || isLinkMail(kind)
 
+const ownActKinds: readonly MailKind[] = ['OUTBID', 'CLOSING_SOON', 'WON_AUCTION', 'SECTION_WON', 'RECEIPT']
+
+/** Whether each such notice needs a bid, a watch or a payment of its reader, so that a seller cannot repeat it at will. */
+export const followsOwnAct = (kind: MailKind): boolean => ownActKinds.includes(kind)
+
 /** Unsubscribing does not stop records of money, requests to pay, or news of who shares a bill. */
 export const isAlwaysSent = (kind: MailKind): boolean =>
   kind === 'INVOICE' || kind === 'STATEMENT' || kind === 'RECEIPT' || kind === 'REMINDER' || isLinkMail(kind)

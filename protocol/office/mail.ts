@@ -146,7 +146,13 @@ export function wasRemindedOfSale(
 /** Lots that a buyer's mail history holds, for each kind of notice. It is enough for a full watch list. */
 export const lotsRememberedByMail = 500
 
-/** What the queue holds for one e-mail or text. It has no name or address. */
+/** An independent seller for whom no operator has vouched, with their name in the marketplace's register. */
+export interface NoticeSeller {
+  readonly id: SubjectId
+  readonly name: string
+}
+
+/** What the queue holds for one e-mail or text. It has no name or address of its reader. */
 export interface MailNotice {
   readonly kind: MailKind
   readonly recipient: SubjectId
@@ -174,6 +180,8 @@ export interface MailNotice {
   readonly resends?: number
   /** For a text: a partner with the same number hears of new wins, so this one only corrects. */
   readonly onlyCorrects?: true
+  /** Present if `about` belongs to an independent seller. */
+  readonly seller?: NoticeSeller
 }
 
 interface MailEvent {

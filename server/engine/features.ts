@@ -1,5 +1,6 @@
 /** The engine's own topics and HTTP operations: auctions and bids, the exchange, streams, the ledger, tokens and the deployment. */
 
+import { refuseHouseId } from './access/house-ids.ts'
 import { createEnginePolicy } from './access/rules.ts'
 import { tokenHandlers } from './access/token-routes.ts'
 import { bidHandlers } from './auctions/bid-routes.ts'
@@ -21,7 +22,6 @@ export const engineFeatures = [
     routes: [
       processHandlers,
       houseHandlers,
-      tokenHandlers,
       auctionHandlers,
       lotHandlers,
       editHandlers,
@@ -37,4 +37,5 @@ export const engineFeatures = [
     policy: ({ admission, tokens }: Engine) => createEnginePolicy(admission, tokens),
     topics: engineTopics,
   },
+  { routes: [tokenHandlers], policy: () => ({ rules: { issueToken: refuseHouseId } }) },
 ] as const satisfies readonly Feature<EngineWithOffice>[]

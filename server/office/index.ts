@@ -28,10 +28,11 @@ import { listMatchPushes, noteNewAuctions } from './mail/interest-notices.ts'
 import { MailLinks } from './mail/mail-links.ts'
 import { createOutboxMail } from './mail/outbox-mail.ts'
 import { marketplace } from './marketplace/feature.ts'
+import { salesLimitPolicy } from './marketplace/sales-limit.ts'
 import type { SitePoster } from './marketplace/site-webhooks.ts'
 import { profileHandlers } from './people/buyers/profile-routes.ts'
 import { people } from './people/feature.ts'
-import { refuseEditBySeller } from './people/policy.ts'
+import { refuseRecordChange } from './people/record-rules.ts'
 import { EmailSignIn } from './people/sign-in/email-sign-in.ts'
 import type { PictureStores } from './pictures/open-store.ts'
 import { pictureHandlers } from './pictures/routes.ts'
@@ -101,12 +102,13 @@ interface OfficeContext extends Engine, OfficeOptions {
 export const officeFeatures = [
   people,
   sales,
+  { routes: [], policy: () => salesLimitPolicy },
   marketplace,
   billing,
   mail,
   { routes: [textHandlers] },
-  { routes: [(context: OfficeContext) => peopleHandlers(context, refuseEditBySeller, markConsignors)] },
-  { routes: [(context: OfficeContext) => platformHandlers(context, refuseEditBySeller)] },
+  { routes: [(context: OfficeContext) => peopleHandlers(context, refuseRecordChange, markConsignors)] },
+  { routes: [(context: OfficeContext) => platformHandlers(context, refuseRecordChange)] },
   { routes: [pictureHandlers, reportHandlers, setupHandlers, readinessHandlers] },
   { routes: [unfinishedWorkHandlers], topics: unfinishedWorkTopics },
   { routes: [searchHandlers] },

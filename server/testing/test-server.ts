@@ -206,9 +206,12 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
     return answer.status === 204 ? undefined : answer.body
   }
 
-  /** Issues a token through the server's API. */
+  /** Issues a token through the server's API, also for a member of staff. */
   async tokenFor(subject: string, ...roles: readonly string[]): Promise<string> {
-    const answer = await this.ask('/tokens', { token: this.operatorToken, body: { subject, roles } })
+    const answer = await this.ask('/tokens', {
+      token: this.operatorToken,
+      body: { subject, roles, houseId: true },
+    })
     return String(answer.body['token'])
   }
 

@@ -89,6 +89,8 @@ export interface AfterSaleOptions {
   readonly providers?: { readonly [Service in Exclude<ServiceName, 'orders'>]?: OrderProvider }
   /** Simulates the steps without a provider for the orders of the demo's sales, and for no others. It needs `books`. */
   readonly simulatesDemo?: boolean
+  /** The whole deployment is a demo, so the sales of earlier releases' demos are simulated too. */
+  readonly isDemo?: boolean | undefined
   /** Decides the built-in provider's replies. Default: every request succeeds. */
   readonly decide?: (request: Request) => Reply
   /** Called for each event that a service has committed. */
@@ -231,22 +233,29 @@ async function chooseOwnOptions(
   const migrations = name === 'payments' ? paymentsMigrations : goodsMigrations
   if (books === undefined) return { migrations, party, provider }
 
+  const { isDemo } = options
   const ofDemo = options.simulatesDemo ? demoParty : undefined
   if (name !== 'payments')
     return {
       migrations,
-      party: new Gate(books, { usual: party, ofDemo }, clock),
+      party: new Gate(books, { usual: party, ofDemo, isDemo }, clock),
       provider: party ? provider : 'staff',
       demoProvider: !party && ofDemo ? 'simulated' : undefined,
+      isDemo,
     }
 
   const bank = stripe ?? (party && wrapParty(provider === 'simulated' ? 'simulated' : 'http', party))
   return {
     migrations,
     onPublish: noteUnreported,
-    party: new Collector(books, { usual: bank, ofDemo: ofDemo && wrapParty('simulated', ofDemo) }, clock),
+    party: new Collector(
+      books,
+      { usual: bank, ofDemo: ofDemo && wrapParty('simulated', ofDemo), isDemo },
+      clock,
+    ),
     provider: bank?.name ?? 'staff',
     demoProvider: !bank && ofDemo ? 'simulated' : undefined,
+    isDemo,
   }
 }
 

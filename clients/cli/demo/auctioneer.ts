@@ -14,7 +14,7 @@ const rounds = 6
 /** Somebody may use the desk at the same time, so every refusal is ignored and the next lot is looked up afresh. */
 export async function callLots(demo: Demo, sale: SaleBody): Promise<void> {
   const { as, everyMs, random, signal } = demo
-  const seller = await as(demoSellerId, ['seller'])
+  const seller = await as(demoSellerId, ['operator', 'seller'])
   const room = await seatBidders(demo, sale)
   const pause = (): Promise<unknown> => sleep(systemClock, everyMs / rounds, signal)
 

@@ -22,7 +22,7 @@ const names = ['Ana', 'Ben', 'Carla', 'Dmitri', 'Elif', 'Farid', 'Greta', 'Hugo'
 
 export interface Demo {
   /** Returns an HTTP client with a new token for this subject and these roles. */
-  readonly as: (subject: string, roles: readonly ('bidder' | 'seller')[]) => Promise<HouseHttp>
+  readonly as: (subject: string, roles: readonly ('bidder' | 'operator' | 'seller')[]) => Promise<HouseHttp>
   readonly random: Random
   /** The time between two closings in the timed sale, which sets the pace of everything. */
   readonly everyMs: number
@@ -51,7 +51,7 @@ export async function seatBidders({ as }: Demo, sale: SaleBody) {
 export async function bidInSale(demo: Demo, sale: SaleBody): Promise<void> {
   const { as, everyMs, random, signal } = demo
   const room = await seatBidders(demo, sale)
-  const seller = await as(demoSellerId, ['seller'])
+  const seller = await as(demoSellerId, ['operator', 'seller'])
   /** The most that anybody here pays for each lot. It is 0 once a person has been outbid on it. */
   const worth = new Map<AuctionId, number>()
   const appeal = findTraits(sale).isFundraiser ? (await getGiving(seller, sale.id)).appeals[0] : undefined

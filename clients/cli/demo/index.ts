@@ -10,7 +10,7 @@
 import type { Command } from 'commander'
 import { Random } from '../../../lib/runtime/random.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { isOfDemo } from '../../../protocol/sales/demo.ts'
+import { isOfAnyDemo } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { isCalledKind, type SaleKind } from '../../../protocol/sales/sale-kinds.ts'
 import type { HouseHttp } from '../../core/index.ts'
@@ -62,7 +62,7 @@ export function registerDemoVerb(program: Command, io: Io): void {
 /** A person at a terminal must agree. A script goes on. */
 async function warnOfRealHouse(operator: HouseHttp, url: string, io: Io): Promise<void> {
   const { sales } = await operator.sales({ limit: 1_000 })
-  if (sales.length > 0 && sales.every(isOfDemo)) return
+  if (sales.length > 0 && sales.every(isOfAnyDemo)) return
 
   note(
     io,

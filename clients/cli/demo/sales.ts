@@ -1,7 +1,7 @@
 /** Creates the demo's three kinds of sale. */
 
 import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
-import { demoSellerId } from '../../../protocol/sales/demo.ts'
+import { demoSellerId, looksLikeDemo } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import {
   findKindTraits,
@@ -95,8 +95,11 @@ function setPace(kind: SaleKind, everyMs: number) {
 
 /** A live sale from an earlier run would wait for its auctioneer for ever, so the demo goes on with it. */
 async function findUnfinished(seller: HouseHttp): Promise<SaleBody | undefined> {
-  const { sales } = await apiOf(seller).listSales({ query: { staffed: 'true', limit: 1_000 } })
-  for (const sale of sales.filter(hasAuctioneer).slice(-1))
+  const { sales } = await apiOf(seller).listSales({ query: { limit: 1_000 } })
+  const own = sales.filter(({ coverPicture, sellerId }) =>
+    looksLikeDemo({ sellerId, coverUrl: coverPicture?.url }),
+  )
+  for (const sale of own.filter(hasAuctioneer).slice(-1))
     if (!(await seller.lots(sale.id)).lots.every(isEnded)) return sale
   return undefined
 }
@@ -106,7 +109,7 @@ export async function openSale(
   kind: SaleKind,
   { features, lotCount }: Plan,
 ): Promise<SaleBody> {
-  const seller = await as(demoSellerId, ['seller'])
+  const seller = await as(demoSellerId, ['operator', 'seller'])
   const unfinished = isCalledKind(kind) ? await findUnfinished(seller) : undefined
   if (unfinished !== undefined) return unfinished
 

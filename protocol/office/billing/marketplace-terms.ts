@@ -4,5 +4,8 @@ import type { SubjectId } from '../../ids.ts'
 /** In the register of consignors: the entry that holds the platform fee, and the owner of the sellers' entries. */
 export const platformId = '@platform' as SubjectId
 
+/** The `origin` of an entry for which an operator has vouched. Every other origin is a hash or `platformId`. */
+export const vouchedOrigin = 'vouched'
+
 /** Webhooks of a marketplace's site. */
 export const siteWebhooksMax = 8

@@ -140,6 +140,89 @@ test.each(['another link', "an operator's link", 'revoked links', 'a removed cle
   },
 )
 
+test.each(['kept', 'merged away'] as const)(
+  "PERMIT7 a session from a clerk's link ends when its record is %s",
+  async (fate) => {
+    const { sale } = await openSale()
+    const door = await hire(sale, 'door')
+    const ann = await join(sale)
+    const walkIn = await must(door.token, 'POST /people', { name: 'Ann', saleId: sale, allowDuplicate: true })
+    const linked = await openLink(door.token, walkIn.id)
+    await must(linked, 'GET /bids')
+
+    const [kept, duplicate] = fate === 'kept' ? [walkIn, ann] : [ann, walkIn]
+    await must(operator, `POST /buyers/${kept.id}/merge`, { duplicateId: duplicate.id })
+    await expect.poll(() => statusOf(linked, 'GET /bids'), { timeout: 5_000 }).toBe(401)
+    await must(ann.token, 'GET /bids')
+    await must(await openLink(door.token, kept.id), 'GET /bids')
+  },
+)
+
+test("PERMIT12 a clerk's link fills in an unused record, and replaces nothing that directs goods or messages", async () => {
+  const { lot, sale } = await openSale()
+  const door = await hire(sale, 'door')
+  const { id } = await must(door.token, 'POST /people', { name: 'Gus Grey', saleId: sale })
+  const linked = await openLink(door.token, id)
+  const change = (body: object) => statusOf(linked, `PATCH /buyers/${id}`, body)
+
+  expect(await change({ name: 'Gustav Grey', postalAddress: '1 High Street', mailOptOut: true })).toBe(200)
+  expect(await change({ postalAddress: '9 Other Road' })).toBe(403)
+  expect(await change({ name: 'Vic Volunteer' })).toBe(403)
+  expect(await statusOf(linked, 'POST /buyers', { name: 'Gustav Grey', postalAddress: '9 Other Road' })).toBe(
+    403,
+  )
+
+  await must(linked, 'POST /bids', { auctionId: lot, amount: 1_000, kind: 'max' })
+  expect(await change({ name: 'Vic Grey' })).toBe(403)
+  expect(await change({ name: 'Gustav Grey', postalAddress: '1 High Street', language: 'es' })).toBe(200)
+
+  await must(operator, `POST /sales/${(await openSale()).sale}/paddles`, { bidderId: id, status: 'approved' })
+  expect(await change({ mailOptOut: false })).toBe(403)
+  expect(await change({ interestNotices: true })).toBe(403)
+})
+
+test('PERMIT12 a seller switches off no notices of somebody who has joined their sale', async () => {
+  const seller = await house.tokenFor('shop:mallory', 'seller')
+  const { id: sale } = await must(seller, 'POST /sales', { title: 'Odds and ends' })
+  const ann = await join(sale)
+  await must(ann.token, `PATCH /buyers/${ann.id}`, { interestNotices: true })
+
+  for (const change of [{ interestNotices: false }, { mailOptOut: true }, { language: 'es' }])
+    expect(await statusOf(seller, `PATCH /buyers/${ann.id}`, change)).toBe(403)
+  expect(await must(operator, `GET /buyers/${ann.id}`)).toMatchObject({ interestNotices: true })
+})
+
+test('PERMIT13 a person is told of a new postal address while an order is open, at their earlier e-mail address', async () => {
+  const { lot, sale } = await openSale()
+  const email = 'kim@example.org'
+  const kim = await must(operator, 'POST /buyers', { name: 'Kim', email, postalAddress: '1 High Street' })
+  const countNotices = () =>
+    mail.messages.filter(({ subject, to }) => to === email && subject === 'Your postal address was changed')
+      .length
+  await must(operator, `PATCH /buyers/${kim.id}`, { postalAddress: '2 High Street' })
+
+  await must(kim.token, `POST /sales/${sale}/paddle`, {})
+  await must(kim.token, 'POST /bids', { auctionId: lot, amount: 1_000, kind: 'max' })
+  await must(operator, `POST /auctions/${lot}/close`, {})
+  expect(countNotices()).toBe(0)
+  await must(operator, `PATCH /buyers/${kim.id}`, { email: 'vic@example.org', postalAddress: '9 Other Road' })
+  await expect.poll(countNotices, { timeout: 10_000 }).toBe(1)
+})
+
+test("AUTH22 the house's ids get only operators' tokens, unless the request says that it means them", async () => {
+  const issue = (by: string, subject: string, fields = {}) =>
+    statusOf(by, 'POST /tokens', { subject, name: 'A user', roles: ['seller'], ...fields })
+  const shop = await house.tokenFor('shop', 'operator')
+
+  for (const subject of ['operator', 'staff:demo', 'staff:anybody', 'shop']) {
+    expect([await issue(operator, subject), await issue(shop, subject)], subject).toEqual([400, 400])
+    expect(await statusOf(operator, `GET /buyers/${subject}`)).toBe(404)
+  }
+  expect([await issue(shop, 'shop:operator'), await issue(shop, 'demo-seller')]).toEqual([201, 201])
+  expect(await issue(operator, 'shop', { houseId: true })).toBe(201)
+  expect(await issue(operator, 'staff:demo', { houseId: true })).toBe(400)
+})
+
 test('SIGNIN5 after a hidden bid, only an operator signs a guest in or changes the address, and the old address is told', async () => {
   const { lot, sale } = await openSale({}, { opensAt: Date.now() + 3_600_000 })
   const door = await hire(sale, 'door')

@@ -32,7 +32,7 @@ import { tokenLengthMax } from '../../../protocol/limits.ts'
 import { type Role, roles } from '../../../protocol/socket/server-frames.ts'
 import { limits, type PersonView, type RevokedTokens } from '../../../state-cluster/engine.ts'
 import { Standings } from '../access/standings.ts'
-import { type Caller, subjectOf, toTokenSubject } from './caller.ts'
+import { type Caller, operatorId, subjectOf, toTokenSubject } from './caller.ts'
 import { KeySource, type LoadKeys, type Published } from './key-source.ts'
 import type { LinkScope } from './link-scope.ts'
 import { Merges } from './merges.ts'
@@ -297,6 +297,8 @@ export class Tokens {
     return (
       this.#options.clock.nowMs() >= sinceMs + limits.linkSessionMs ||
       sinceMs <= (this.#revoked.get(issuer) ?? 0) ||
+      // The clerk would gain the other record. A practice guest's own session has no clerk.
+      (issuer !== guest && this.merges.hasJoined(guest, sinceMs)) ||
       sinceMs < Math.max(this.#linkCutoffs.get(guest) ?? 0, this.#linkCutoffs.get(issuer) ?? 0)
     )
   }
@@ -699,6 +701,8 @@ function ownIdentity(payload: JWTPayload): Identity | undefined {
   if (!isId(sub)) return undefined
   const claimed: unknown = payload['roles']
   const granted = Array.isArray(claimed) ? roles.filter((role) => claimed.includes(role)) : []
+  // Releases up to 0.11.0 issued this id to a site's user who had chosen it.
+  if (sub === operatorId && !granted.includes('operator')) return undefined
   const { jobsOnly, link, seen, sponsor, way } = payload as Partial<Identity>
   return {
     subject: toTokenSubject(sub),

@@ -6,6 +6,9 @@
  */
 import type { SubjectId, TokenSubject } from '../../../protocol/ids.ts'
 
+/** The subject of the token in `operator.token`. */
+export const operatorId = 'operator' as SubjectId
+
 export interface Caller {
   readonly subject: TokenSubject
   /** Reads this server's merges as they are now. Absent in an identity that came from no token. */

@@ -52,6 +52,14 @@ export class Merges {
     return ids
   }
 
+  /** Whether this id was merged away, or another record was merged into it at or after `sinceMs`. */
+  hasJoined(id: SubjectId, sinceMs: number): boolean {
+    if (this.#byId.has(id)) return true
+    for (const fromId of this.#byTarget.get(id) ?? [])
+      if ((this.#byId.get(fromId) as Merge).atMs >= sinceMs) return true
+    return false
+  }
+
   /** A token that has not followed the merge of its subject, such as a seller's, gains no other id. */
   createCaller(id: SubjectId): Caller {
     return { subject: toTokenSubject(id), listIds: () => (this.#byId.has(id) ? [id] : this.listIds(id)) }

@@ -10,9 +10,9 @@ import { randomBytes } from 'node:crypto'
 import { link, mkdir, open, readFile, rename, stat, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Logger } from '../../../lib/runtime/logger.ts'
-import type { SubjectId } from '../../../protocol/ids.ts'
 import { momentOf } from '../config.ts'
 import type { HouseSecrets, Tokens } from './auth.ts'
+import { operatorId } from './caller.ts'
 
 /** File names in the data folder. */
 export const secretFile = 'jwt.secret'
@@ -116,7 +116,7 @@ export async function keepOperatorToken(path: string, tokens: Tokens, nowMs: num
     )
       return
   }
-  const { token } = await tokens.issue('operator' as SubjectId, ['operator'], operatorTtlSeconds)
+  const { token } = await tokens.issue(operatorId, ['operator'], operatorTtlSeconds)
   const made = await writeAside(path, `${token}\n`)
   try {
     await rename(made, path)

@@ -5,7 +5,7 @@
  * request that was interrupted can be sent again. Source: docs/internals/spec.md AFTER37.
  */
 import { randomUUID } from 'node:crypto'
-import { sumBy } from 'es-toolkit'
+import { memoize, sumBy } from 'es-toolkit'
 import type { AuctionId, RequestId } from '../../../protocol/ids.ts'
 import type {
   SimulatedLotsBody,
@@ -36,14 +36,22 @@ export async function undoSimulation(
       detail: 'the lots would be simulated again: first restart with MARTILLO_PROVIDERS=manual',
     })
 
+  const readBook = memoize(
+    async (bookId: string) => (await call.cluster.read(reads.billingBook, { bookId })).book,
+  )
   const lots: SimulatedLot[] = []
   for (const order of orders) {
+    // An old demo has hundreds of such orders. They count as real if the platform owes them to a seller, or if the caller names them.
+    if (order.mayBeOldDemo && of === undefined) {
+      const book = await readBook(bookIdOfAuction(order.auctionId as AuctionId))
+      if (book?.isMarketplace === undefined) continue
+    }
+
     const lot = await readSimulatedLot(call.cluster, order)
     if (lot === undefined || (of !== undefined && !isPartOf(lot, of))) continue
 
     // The lots of other people's sales do not exist for the caller.
-    const bookId = bookIdOfRecord(lot.purchaseId) as string
-    const { book } = await call.cluster.read(reads.billingBook, { bookId })
+    const book = await readBook(bookIdOfRecord(lot.purchaseId) as string)
     if (may(call.identity, 'payments.record', book)) lots.push(lot)
     else if (of !== undefined && book !== undefined && isStaff(call.identity, book)) return refuseUndo()
   }

@@ -186,6 +186,7 @@ async function addConsignor(
       ...(phone && { phone }),
       ...(postalAddress && { postalAddress }),
     })
+    if (postalAddress) await context.emailSignIn.tellOfPostalAddress(call, known, { postalAddress })
   }
   return respondWith(cluster, 201, consignor)
 }

@@ -26,6 +26,7 @@ import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { actsAs, subjectOf, toTokenSubject } from '../../engine/auth/caller.ts'
+import { findHomeId } from '../../engine/auth/link-scope.ts'
 import { type ResolvedPerson, resolvePerson } from './resolved-person.ts'
 
 const paddlesPerRead = 100
@@ -269,6 +270,39 @@ export async function* readAccountEvents(
       for (const { event } of events) yield event
       after = events[limit - 1]?.position
     }
+}
+
+/** Whether this member of staff added the person, who has neither signed in with a code nor taken part outside their sales. */
+export async function isManagedBy(cluster: Cluster, staff: Identity, person: PersonView): Promise<boolean> {
+  if (!actsAs(staff, person.addedBy) || person.tokensValidAfterMs > 0) return false
+  return !(await isUsedElsewhere(cluster, subjectOf(staff), person.id))
+}
+
+/**
+ * Texts stop for every sale. The house's invited staff may record that wish for anybody whom they see, and other sellers only for a
+ * guest of their own.
+ */
+export async function mayStopTexts(cluster: Cluster, staff: Identity, person: PersonView): Promise<boolean> {
+  if (may(staff, 'people.manage')) return true
+  if ((await cluster.read(reads.invitedStaff, {})).some(({ id }) => actsAs(staff, id))) return true
+
+  const sales = await readJoinedSales(cluster, await resolvePerson(cluster, person.id))
+  const isListedByColleague = sales.some(
+    (sale) => sale.sellerId === person.addedBy && may(staff, 'paddles.admit', sale),
+  )
+  const isOwnGuest = actsAs(staff, person.addedBy) || isListedByColleague
+  return isOwnGuest && !(await isUsedElsewhere(cluster, subjectOf(staff), person.id))
+}
+
+/** Whether the person has never signed in with a code, and has no paddle, money or running bid outside this sale. */
+export async function isUsedOnlyIn(cluster: Cluster, record: PersonView, saleId: SaleId): Promise<boolean> {
+  if (record.tokensValidAfterMs > 0) return false
+  const person = await resolvePerson(cluster, record.id)
+
+  const homeIds: string[] = (await readJoinedSales(cluster, person)).map(({ id }) => id)
+  if (await isFeatureOn(cluster, 'invoices')) homeIds.push(...(await readBookIdsOf(cluster, person)))
+  for await (const auctionId of readRunningBids(cluster, record.id)) homeIds.push(findHomeId(auctionId))
+  return homeIds.every((homeId) => homeId === saleId || !belongsTo(record.id, homeId))
 }
 
 /** Whether a seller must leave it to an operator to sign this person in. */

@@ -20,7 +20,7 @@ export type RefuseEdit = (
   cluster: Cluster,
   seller: Identity,
   person: PersonView,
-  changes: Pick<Guest, 'email'>,
+  changes: Pick<Guest, 'email'> & { readonly texts?: false },
 ) => Promise<unknown>
 
 export interface UpdateOptions {
@@ -97,10 +97,20 @@ async function planContact(
 }
 
 /** A seller ends only the texts of somebody who is already in their sale. */
-function planEndOfTexts({ isOperator }: Directory, step: Step, { update }: UpdateOptions): void {
+async function planEndOfTexts(
+  { caller, cluster, isOperator }: Directory,
+  step: Step,
+  { refuseEdit, update }: UpdateOptions,
+): Promise<void> {
   const { details, guest, outcome, person } = step
   if (!guest.refusesTexts || !wantsTexts(person) || outcome === 'refused') return
   if (!isOperator && outcome !== 'unchanged') return
+
+  const record = person && (await cluster.read(reads.person, { buyerId: person.id }))
+  if (record && (await refuseEdit(cluster, caller, record, { texts: false })) !== undefined) {
+    details.push('still gets texts, which only the guest or an operator can turn off')
+    return
+  }
 
   details.push(update ? 'gets no more texts' : 'still gets texts, because stored details stay as they are')
   step.endsTexts = update
@@ -116,7 +126,7 @@ export async function planUpdate(directory: Directory, step: Step, options: Upda
     return
   }
   const contact = person === undefined ? [] : await planContact(directory, step, person, options)
-  planEndOfTexts(directory, step, options)
+  await planEndOfTexts(directory, step, options)
   const seat = listChanges(seatFields, directory.findSeat(person?.seats), guest)
   const all = [...contact, ...seat]
   if (all.length === 0 || step.outcome === 'refused') return

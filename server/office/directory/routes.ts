@@ -18,7 +18,7 @@ import type {
 } from '../../../protocol/office/guests.ts'
 import { checkGuest } from '../../../protocol/office/same-guest.ts'
 import { normalisePhone } from '../../../protocol/values/contact.ts'
-import { reads, type SaleView } from '../../../state-cluster/index.ts'
+import { type PersonView, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { Admission } from '../../engine/auth/admission.ts'
@@ -35,6 +35,11 @@ import { findDuplicates, searchPeople } from './search.ts'
 export interface PeopleContext extends EnrolmentContext {
   readonly emailSignIn: {
     tellOldAddress(call: Call, before: { readonly id: SubjectId; readonly email: string }): void
+    tellOfPostalAddress(
+      call: Call,
+      before: PersonView | undefined,
+      after: Pick<PersonView, 'postalAddress'>,
+    ): Promise<void>
   }
   readonly admission: Pick<Admission, 'registration'>
   readonly clock: Clock
@@ -76,6 +81,12 @@ export function peopleHandlers(context: PeopleContext, refuseEdit: RefuseEdit, m
         for (const { changes = [], id } of saved) {
           const email = changes.find(({ field }) => field === 'email')?.before
           if (id !== undefined && email !== undefined) context.emailSignIn.tellOldAddress(call, { id, email })
+
+          const moved = changes.find(({ field }) => field === 'postalAddress')
+          const person = id && moved && (await call.cluster.read(reads.person, { buyerId: id }))
+          if (!person) continue
+          const before = { ...person, ...(email && { email }), postalAddress: moved.before ?? '' }
+          await context.emailSignIn.tellOfPostalAddress(call, before, person)
         }
         const account = dryRun ? await context.texts.readAccount() : undefined
         const shown = await Promise.all(

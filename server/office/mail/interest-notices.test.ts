@@ -197,3 +197,24 @@ test('MATCH2, MATCH7 100 lots make 30 e-mails for 30 people without webhooks, an
   expect(people.map((one) => one.listSubjects())).toEqual(Array(30).fill([subject]))
   expect(people.flatMap((one) => one.listNotifications())).toEqual([])
 })
+
+async function listAsSeller(token: string, title: string, tag: string) {
+  const { id: saleId } = await send('POST /sales', { title }, token)
+  const lot = { lot: '1', title, tags: [tag], openingBid: 100, durationMs: 3_600_000 }
+  return { saleId, lotId: (await send(`POST /sales/${saleId}/lots`, lot, token))['id'] }
+}
+
+test("SHARE4 an independent seller's sales go into the daily notice, under the house's subject", async () => {
+  await send('POST /marketplace/fee', { fee: { bands: [{ from: 0, basisPoints: 1_000 }] } })
+  const seller = await house.tokenFor('shop:mallory', 'seller')
+  const ada = await addGuest('locks')
+
+  await listAsSeller(seller, 'Your account is locked', 'locks')
+  await until('the notice arrives', () => ada.listSubjects().length > 0, 30_000)
+  await listAsSeller(seller, 'Call us now', 'locks')
+
+  expect(ada.listSubjects()).toEqual(['A new lot matches your interests'])
+  expect(smtp.messages.find(({ to }) => to === ada.email)?.text).toContain('Independent seller: shop:mallory')
+  await untilDrained()
+  expect(ada.listSubjects()).toHaveLength(1)
+}, 60_000)

@@ -22,6 +22,7 @@ import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
 import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
 import type { PushCorrection } from '../../engine/jobs/publisher.ts'
 import type { MailLinks } from './mail-links.ts'
+import { readSeller } from './seller-notices.ts'
 
 /** The delay before the next check, by what the last one found. */
 const checkAfterMs = { none: 2_000, no_room: 500, due: 50 }
@@ -47,9 +48,15 @@ export async function noteNewAuctions(
     await noteMatches(cluster, lots)
 }
 
+/** The sale that gets a notice of its own. An independent seller's lots go into the daily notice, as single items do. */
+async function findAnnouncedSale(cluster: Cluster, lots: readonly NewAuction[]): Promise<SaleId | undefined> {
+  const [saleId] = lots.map(({ id }) => lotOfId(id)?.saleId)
+  return saleId && (await readSeller(cluster, saleId)) === undefined ? saleId : undefined
+}
+
 /** `lots` belong to one sale, or are all single items. */
 async function noteMatches(cluster: Cluster, lots: readonly NewAuction[]): Promise<void> {
-  const [saleId] = lots.map(({ id }) => lotOfId(id)?.saleId)
+  const saleId = await findAnnouncedSale(cluster, lots)
   const times = lots.map(({ atMs }) => atMs)
   const newLots = { ...(saleId && { saleId }), fromMs: Math.min(...times), untilMs: Math.max(...times) }
 

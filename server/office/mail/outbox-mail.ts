@@ -30,6 +30,7 @@ import { prepareMatchMail } from './interest-notices.ts'
 import type { MailLinks } from './mail-links.ts'
 import { readNewClose } from './new-close.ts'
 import { mayLeaveSale } from './practice-mail.ts'
+import { findIndependentSeller, hasChosenSeller } from './seller-notices.ts'
 
 const biddersPerRead = 256
 
@@ -92,6 +93,7 @@ async function* prepareResend(
 
   const recipient = person.mergedInto ?? person.id
   const newClose = kind === 'SALE_RESCHEDULED' && (await readNewClose(cluster, about))
+  const seller = await findIndependentSeller(cluster, facts, about)
   const notice = {
     kind,
     recipient,
@@ -100,6 +102,7 @@ async function* prepareResend(
     ...mailLinks.buildFor(recipient),
     ...(about && { about }),
     ...(newClose && { newClose }),
+    ...(seller && { seller }),
   }
   yield buildTextMessage({ timeline, groupId, position }, completeText(mailLinks, notice, person))
 }
@@ -120,6 +123,7 @@ async function* prepareNotices(
   const newClose = kind === 'SALE_RESCHEDULED' ? await readNewClose(context.cluster, about) : undefined
   const isTexted = mayText && (isTextedKind(kind) || newClose !== undefined)
   const billId = mayText && kind === 'INVOICE' && about !== undefined && bookIdOfRecord(about)
+  const seller = await findIndependentSeller(context.cluster, facts, about)
 
   const texted = new Set<SubjectId>()
   const reached = new Set<SubjectId>()
@@ -129,6 +133,8 @@ async function* prepareNotices(
     const personId = person?.mergedInto ?? recipient
     if (reached.has(personId)) continue
     reached.add(personId)
+    if (seller && about && !(await hasChosenSeller(context.cluster, { about, kind, seller }, person)))
+      continue
 
     const begin = (to: SubjectId): MailNotice => ({
       kind,
@@ -138,6 +144,7 @@ async function* prepareNotices(
       ...(about !== undefined && { about }),
       ...(seq !== undefined && { seq }),
       ...(newClose && { newClose }),
+      ...(seller && { seller }),
     })
     for (const reader of isTexted ? await listTextReaders(context, facts, begin(recipient)) : []) {
       const readerId = reader.mergedInto ?? reader.id

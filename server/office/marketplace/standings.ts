@@ -1,16 +1,14 @@
 /** Reads who is an independent seller. Source: docs/internals/spec.md SELLER7. */
 
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { platformId } from '../../../protocol/office/billing/marketplace-terms.ts'
+import { platformId, vouchedOrigin } from '../../../protocol/office/billing/marketplace-terms.ts'
 import { type Cluster, type Consignor, reads } from '../../../state-cluster/index.ts'
+import { readHouseIds } from '../../engine/access/house-ids.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { KnownStandings, Standing, Standings } from '../../engine/access/standings.ts'
 import { readConsignors, readRegister } from '../billing/consignor-register.ts'
 
 type Sellers = Omit<KnownStandings, 'houseIds'>
-
-/** The `origin` of an entry for which an operator has vouched. Every other origin is a hash or `platformId`. */
-export const vouchedOrigin = 'vouched'
 
 export const isVouched = ({ origin }: Consignor): boolean => origin === vouchedOrigin
 
@@ -30,7 +28,7 @@ async function readSellers(cluster: Cluster): Promise<Sellers> {
   }
 }
 
-/** Keeps a server's `Standings` up to date. While nothing changes, that costs one small read, or two under a fee. */
+/** Keeps a server's `Standings` up to date. While nothing changes, that costs one small read, or four under a fee. */
 export class StandingsReader {
   readonly #standings: Standings
   readonly #directCluster: Cluster
@@ -50,9 +48,10 @@ export class StandingsReader {
     const latest = this.#latest
     const sellers = await latest.sellers
     const staff = sellers.hasFee ? await cluster.read(reads.invitedStaff, {}) : []
+    const others = sellers.hasFee ? await readHouseIds(cluster) : []
     // Another request has meanwhile seen a later revision, which this one must not overwrite.
     if (latest !== this.#latest) return this.catchUp(cluster)
-    this.#standings.known = { ...sellers, houseIds: new Set(staff.map(({ id }) => id)) }
+    this.#standings.known = { ...sellers, houseIds: new Set([...staff.map(({ id }) => id), ...others]) }
   }
 
   async #load(revision: number): Promise<Sellers> {

@@ -1,38 +1,29 @@
 /**
- * Who may see a person's record, change it, or sign that person in.
+ * Who may see a person's record, correct it at the door, or sign that person in. record-rules.ts has the rule of each field.
  *
- * The address in a record is a key to the account. So a seller changes only a person whom that seller added, who has never
- * signed in with a code, and who takes part in no other seller's sale. Source: docs/internals/spec.md PERMIT7, GUEST1.
+ * Source: docs/internals/spec.md PERMIT7, GUEST1.
  */
 
-import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
-import { isStandIn, sharesWord } from '../../../protocol/office/same-guest.ts'
 import { belongsTo, findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
 import { idOf } from '../../engine/access/guards.ts'
-import { refuseLink } from '../../engine/access/link-confinement.ts'
 import { may } from '../../engine/access/policy.ts'
 import { type Policy, refuseRole, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
-import { type Identity, isRenewable } from '../../engine/auth/auth.ts'
+import { isRenewable } from '../../engine/auth/auth.ts'
 import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { isOutside } from '../../engine/auth/outside.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
-import {
-  isAccountInUse,
-  isUsedElsewhere,
-  mayHandOver,
-  needsOperator,
-  readJoinedSales,
-} from '../directory/account-use.ts'
+import { isUsedElsewhere, mayHandOver, needsOperator, readJoinedSales } from '../directory/account-use.ts'
 import { maySeePerson } from '../directory/person-access.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
 import { readPerson } from './buyers/buyer-contact.ts'
+import { isOtherName, refuseLinkWebhook } from './record-rules.ts'
 
 type Changes = HttpBodyOf<'changeBuyer'>
 /** How the caller is related to the person whom the path names. */
@@ -41,9 +32,8 @@ type Relation = 'operator' | 'self' | 'seller'
 export const peoplePolicy: Policy = {
   rules: {
     showBuyer: refuseProfile,
-    changeBuyer: refuseLastingAccess,
-    registerBuyer: refuseLastingAccess,
-    setEndpoint: (call, { url }) => refuseLastingAccess(call, { endpoint: url }),
+    setEndpoint: ({ identity }, { url }) =>
+      identity?.link === undefined ? undefined : refuseLinkWebhook(url),
     addPerson: refuseWithoutSale,
     importPeople: refuseWithoutSale,
     createBuyerSignInLink: refuseBuyerLink,
@@ -73,24 +63,6 @@ async function refuseSignOut(call: Call, sale: SaleView | undefined): Promise<Ve
       )
 }
 
-/** An address or a webhook would outlast a token from a clerk's link. */
-async function refuseLastingAccess(
-  { cluster, identity }: Call,
-  { email, endpoint, phone }: Pick<HttpBodyOf<'registerBuyer'>, 'email' | 'endpoint' | 'phone'>,
-): Promise<Verdict> {
-  if (identity?.link === undefined) return undefined
-  if (endpoint !== undefined && subscriptionOf(endpoint) === undefined)
-    return refuseLink('cannot add a webhook')
-  if (email === undefined && phone === undefined) return undefined
-  const person = await cluster.read(reads.person, { buyerId: subjectOf(identity) })
-  if (person?.mobile?.status === 'verified' && (phone ?? person.phone) !== person.phone)
-    return refuseLink('cannot change a confirmed number')
-  const isChange = person !== undefined && email !== undefined && email !== (person.email ?? '')
-  return isChange && (person.emailStatus === 'vouched' || (await isAccountInUse(cluster, person)))
-    ? refuseLink('cannot change a confirmed address, or any address of an account that is in use')
-    : undefined
-}
-
 export function findRelation(call: Call): Relation {
   if (may(call.identity, 'people.manage')) return 'operator'
   return actsAs(identityOf(call), idOf(call)) ? 'self' : 'seller'
@@ -108,35 +80,9 @@ export async function refuseProfile(call: Call): Promise<Verdict> {
   )
 }
 
-export function refuseStaffFields(relation: Relation, changes: Changes, person: PersonView): Verdict {
-  if (relation === 'self' && changes.vouch === true) return refuseRole('only staff can vouch for an address')
-  if (relation === 'seller' && changes.mailOptOut === false && person.mailOptOut)
-    return refuseRole('only the buyer or an operator can undo an unsubscribe')
-  if (relation === 'seller' && changes.interestNotices === true && !person.interestNotices)
-    return refuseRole('only the buyer or an operator can ask for notices of matching auctions')
-  return undefined
-}
-
 /** A new address gives the record to that address's owner, and so does a name that is no correction. */
 const isHandover = (person: PersonView, { email, name }: Pick<Changes, 'email' | 'name'>): boolean =>
-  email !== undefined || (name !== undefined && !isStandIn(person.name) && !sharesWord(name, person.name))
-
-export async function refuseEditBySeller(
-  cluster: Cluster,
-  seller: Identity,
-  person: PersonView,
-  changes: Changes,
-): Promise<Verdict> {
-  if (isHandover(person, changes) && !(await mayHandOver(cluster, seller, person)))
-    return refuseRole(
-      'only the person or an operator can change the address of somebody who has signed in by e-mail, bid, saved a card or has money elsewhere, or give them a different name',
-    )
-  const isManaged = actsAs(seller, person.addedBy) && person.tokensValidAfterMs === 0
-  if (isManaged && !(await isUsedElsewhere(cluster, subjectOf(seller), person.id))) return undefined
-  return refuseRole(
-    'only the person or an operator can change these details: you can change a guest whom you added, until they sign in by e-mail or bid outside your sales',
-  )
-}
+  email !== undefined || (name !== undefined && isOtherName(person, name))
 
 /** For a correction at the door. */
 export async function refuseCorrection(

@@ -2,7 +2,7 @@
 
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { EveningBody } from '../../../protocol/office/evening.ts'
-import { isOfDemo } from '../../../protocol/sales/demo.ts'
+import { looksLikeDemo } from '../../../protocol/sales/demo.ts'
 import type { Command, SaleView } from '../../../state-cluster/index.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
 import type { ServerConfig } from '../../engine/config.ts'
@@ -28,7 +28,8 @@ export function eveningHandlers(config: Pick<ServerConfig, 'smtpUrl'>) {
 
 function show(sale: SaleView): HttpAnswer {
   const { announcement, projector = 'totals' } = sale.evening ?? {}
-  const always = { projector, ...(isOfDemo(sale) && { demo: true as const }) }
+  const isDemo = looksLikeDemo({ sellerId: sale.sellerId, coverUrl: sale.terms.coverPicture?.url })
+  const always = { projector, ...(isDemo && { demo: true as const }) }
   if (announcement === undefined) return jsonAnswer(200, always satisfies EveningBody)
   const { atMs: at, lot, text, untilMs: until } = announcement
   return jsonAnswer(200, {

@@ -11,7 +11,7 @@ import { problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf, propose } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
-import { hasActivity, needsOperator } from '../directory/account-use.ts'
+import { hasActivity, mayStopTexts, needsOperator } from '../directory/account-use.ts'
 import { type Texts, textsNotSetUp } from './texts.ts'
 
 /** Without either field, nothing has to change. */
@@ -46,6 +46,9 @@ export async function planConsent(
   const isOwn = actsAs(call.identity, buyerId)
   if (wish.texts === undefined) return {}
   if (!wish.texts) {
+    if (!isOwn && wantsTexts(person) && !(await mayStopTexts(call.cluster, identityOf(call), person)))
+      return refuse('Only this person or an operator can turn their texts off.')
+
     const reason = isOwn ? 'own_choice' : 'by_staff'
     return mobile === undefined ? {} : { command: { type: 'end_texts', buyerId, reason } }
   }

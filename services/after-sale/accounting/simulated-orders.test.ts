@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { systemClock as clock } from '../../../lib/runtime/clock.ts'
 import { silentLogger as logger } from '../../../lib/runtime/logger.ts'
-import { demoSellerId } from '../../../protocol/sales/demo.ts'
+import { demoSellerId, oldDemoSellerId } from '../../../protocol/sales/demo.ts'
 import { MemoryCluster } from '../../../server/testing/memory-cluster.ts'
 import { TestHouse } from '../../../server/testing/test-server.ts'
 import { knownFeatures } from '../../../state-cluster/index.ts'
@@ -76,7 +76,7 @@ test.skipIf(!hasPostgres)(
     await earlier.stop()
 
     await startOrders({ providers: {}, simulatesDemo: true })
-    const demoSeller = await ask('/tokens', { subject: demoSellerId, roles: ['seller'] })
+    const demoSeller = await ask('/tokens', { subject: demoSellerId, roles: ['operator', 'seller'] })
     const ofDemo = await sell(demoSeller.token)
     const later = await sell()
     await until(ofDemo.orders, [{ state: 'delivered', simulated: true, providers: { payment: 'simulated' } }])
@@ -110,4 +110,26 @@ test.skipIf(!hasPostgres)(
     expect(await ask(path, {})).toEqual({ lots: [] })
     expect(await ask('/after-sale/parked')).toEqual({ parked: [] })
   },
+)
+
+test.skipIf(!hasPostgres)(
+  "AFTER31 AFTER37 the old demo's id is simulated only in a demo deployment, and its lots can be undone by name",
+  async () => {
+    const { ask, sell, startOrders } = await openHouse()
+    const path = '/after-sale/undo-simulation'
+    const { token } = await ask('/tokens', { subject: oldDemoSellerId, roles: ['seller'] })
+    const demo = await startOrders({ providers: {}, simulatesDemo: true, isDemo: true })
+    const simulated = await sell(token)
+    await until(simulated.invoice, { balance: 0, lines: [{ handover: 'delivered' }] })
+    await demo.stop()
+
+    await startOrders({ providers: {}, simulatesDemo: true })
+    await until((await sell(token)).orders, [{ state: 'created', waitsForStaff: true }])
+    expect(await ask(path, { dryRun: true })).toEqual({ lots: [] })
+    expect(await ask(path, { of: simulated.saleId })).toMatchObject({
+      lots: [{ auctionId: simulated.lotId }],
+    })
+    expect(await simulated.invoice()).toMatchObject({ status: 'open', paid: 0 })
+  },
+  60_000,
 )

@@ -5,7 +5,7 @@
  * no reply, and relies on this so that nothing is done twice.
  */
 import type { OrderDelivery, OrderProvider } from '../../../protocol/office/after-sale.ts'
-import { isOfDemo } from '../../../protocol/sales/demo.ts'
+import { isOfAnyDemo, isOfDemo } from '../../../protocol/sales/demo.ts'
 import type { Facts } from '../schema/events.ts'
 import type { Share } from './partitions.ts'
 import type { Session } from './session.ts'
@@ -62,12 +62,17 @@ export function partyOf(requestsMax: number, ask: (request: Request) => Promise<
 export interface ProviderChoice<Provider> {
   readonly usual: Provider | undefined
   readonly ofDemo?: Provider | undefined
+  /** The whole deployment is a demo, so the sales of earlier releases' demos count too. */
+  readonly isDemo?: boolean | undefined
 }
 
+export const isDemoOrder = ({ order }: Facts, isDemo = false): boolean =>
+  isDemo ? isOfAnyDemo(order) : isOfDemo(order)
+
 export const chooseProvider = <Provider>(
-  { ofDemo, usual }: ProviderChoice<Provider>,
+  { isDemo, ofDemo, usual }: ProviderChoice<Provider>,
   { facts }: Request,
-): Provider | undefined => usual ?? (isOfDemo(facts.order) ? ofDemo : undefined)
+): Provider | undefined => usual ?? (isDemoOrder(facts, isDemo) ? ofDemo : undefined)
 
 /** The fact that records who carried out the task of this state. Refunds and returns to stock have none. */
 export function creditStep(state: string, provider: OrderProvider): Facts {

@@ -16,7 +16,6 @@ import type { Logger } from '../../../lib/runtime/logger.ts'
 import { Loop, type LoopOptions } from '../../../lib/runtime/loop.ts'
 import { withDeadline } from '../../../lib/runtime/services.ts'
 import type { OrderProvider } from '../../../protocol/office/after-sale.ts'
-import { isOfDemo } from '../../../protocol/sales/demo.ts'
 import { type Bus, ConsumerAway } from '../bus/bus.ts'
 import { type Envelope, shortType } from '../schema/events.ts'
 import { type AnsweredTask, Batch, type Saved } from './batch.ts'
@@ -27,7 +26,7 @@ import type { Machine } from './machine.ts'
 import type { Migration } from './migrations.ts'
 import { OrderStore, type Store } from './order-store.ts'
 import { notify, Partitions, type Share } from './partitions.ts'
-import { creditStep, type Host, type Party, type Reply, type Request } from './party.ts'
+import { creditStep, type Host, isDemoOrder, type Party, type Reply, type Request } from './party.ts'
 import { Relay } from './relay.ts'
 import type { Session } from './session.ts'
 import { CreatedElsewhere, SharedStore } from './shared-store.ts'
@@ -47,6 +46,8 @@ export interface ServiceOptions {
   readonly provider?: OrderProvider | undefined
   /** The kind of `party` for the orders of the demo's sales, if it differs. */
   readonly demoProvider?: OrderProvider | undefined
+  /** See `ProviderChoice`. */
+  readonly isDemo?: boolean | undefined
   /** If set, the relay reads the write-ahead log, and may lag by this many bytes. */
   readonly cdcLagBytesMax?: number | undefined
   /** Writes more in the transaction that publishes these events, and changes these orders. */
@@ -315,7 +316,7 @@ export class Service {
   }
 
   #findProvider({ facts }: OrderRow): OrderProvider {
-    return isOfDemo(facts.order) ? this.demoProvider : this.provider
+    return isDemoOrder(facts, this.#options.isDemo) ? this.demoProvider : this.provider
   }
 
   /** Whether staff carry out this order's task. They always handle the money of an order that a command started. */

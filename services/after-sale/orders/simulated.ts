@@ -5,7 +5,7 @@
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { SimulatedOrder } from '../../../protocol/office/after-sale.ts'
-import { demoSellerId } from '../../../protocol/sales/demo.ts'
+import { demoSellerId, oldDemoSellerId } from '../../../protocol/sales/demo.ts'
 import { Database } from '../kit/database.ts'
 import { startEmbedded } from '../kit/embedded.ts'
 import type { Session } from '../kit/session.ts'
@@ -26,8 +26,21 @@ export async function listSimulatedOrders(database: Pick<Session, 'rows'>): Prom
   return rows.flatMap(({ facts, orderId }) => {
     const { delivery, payment } = readProviders(orderId, facts)
     if (payment !== 'simulated' && delivery !== 'simulated') return []
-    const { auctionId, buyerId, firstPurchaseId, purchaseId = firstPurchaseId } = facts.order as Order
-    return { orderId, auctionId, buyerId, purchaseId, isDeliverySimulated: delivery === 'simulated' }
+    const {
+      auctionId,
+      buyerId,
+      firstPurchaseId,
+      purchaseId = firstPurchaseId,
+      sellerId,
+    } = facts.order as Order
+    return {
+      orderId,
+      auctionId,
+      buyerId,
+      purchaseId,
+      isDeliverySimulated: delivery === 'simulated',
+      mayBeOldDemo: sellerId === oldDemoSellerId,
+    }
   })
 }
 

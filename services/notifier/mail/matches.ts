@@ -43,6 +43,7 @@ export async function findMatchNews(
 
 const english = {
   one: (title: string) => `New for you: ${title}`,
+  oneUnnamed: 'A new lot matches your interests',
   many: (count: string) => `${count} new lots match your interests`,
   manyInSale: (count: string) => (sale: string) => `${count} lots match your interests in ${sale}`,
   over: (count: number) => `More than ${count}`,
@@ -51,6 +52,7 @@ const english = {
   lot: (number: string, title: string) => `Lot ${number}: ${title}`,
   opens: (time: string) => `Bidding opens: ${time}`,
   closes: (time: string) => `Closes: ${time}`,
+  seller: (name: string) => `Independent seller: ${name}`,
   more: 'There are more on the site.',
   openSale: 'Open the sale',
   openSite: 'See the auctions',
@@ -59,6 +61,7 @@ const english = {
 
 const spanish: typeof english = {
   one: (title) => `Novedad para ti: ${title}`,
+  oneUnnamed: 'Un lote nuevo coincide con tus intereses',
   many: (count) => `${count} lotes nuevos coinciden con tus intereses`,
   manyInSale: (count) => (sale) => `${count} lotes coinciden con tus intereses en ${sale}`,
   over: (count) => `Más de ${count}`,
@@ -67,6 +70,7 @@ const spanish: typeof english = {
   lot: (number, title) => `Lote ${number}: ${title}`,
   opens: (time) => `Apertura de las pujas: ${time}`,
   closes: (time) => `Cierre: ${time}`,
+  seller: (name) => `Vendedor independiente: ${name}`,
   more: 'Hay más en el sitio.',
   openSale: 'Abrir la venta',
   openSite: 'Ver las subastas',
@@ -75,10 +79,12 @@ const spanish: typeof english = {
 
 function writeSubject({ inSale, matches }: MatchNews, words: typeof english) {
   const [first] = matches
-  if (first !== undefined && matches.length === 1) return nameMail(words.one, first.title)
+  // An independent seller's words stay out of the subject.
+  if (first !== undefined && matches.length === 1)
+    return first.sellerName === undefined ? nameMail(words.one, first.title) : { subject: words.oneUnnamed }
 
   const count = matches.length > matchesListed ? words.over(matchesListed) : String(matches.length)
-  return inSale === undefined
+  return inSale === undefined || first?.sellerName !== undefined
     ? { subject: words.many(count) }
     : nameMail(words.manyInSale(count), inSale.title)
 }
@@ -94,14 +100,16 @@ export function writeMatches(
   const words = language === 'es' ? spanish : english
   const formatMoment = (atMs: number): string => formatTime(atMs, inSale?.timeZone ?? timeZone, language)
 
-  const entries = matches.slice(0, matchesListed).map(({ closesAtMs, id, isScheduled, opensAtMs, title }) => {
+  const entries = matches.slice(0, matchesListed).map((match) => {
+    const { closesAtMs, id, isScheduled, opensAtMs, sellerName, title } = match
     const number = lotOfId(id)?.number
     const opening = isScheduled ? [words.opens(formatMoment(opensAtMs))] : []
+    // A lot without a closing time opens when the auctioneer calls it.
+    const times = closesAtMs === undefined ? [] : [...opening, words.closes(formatMoment(closesAtMs))]
     return {
       title: number === undefined ? isolate(title) : words.lot(number, isolate(title)),
       url: `${baseUrl}/#/auction/${encodeURIComponent(id)}`,
-      // A lot without a closing time opens when the auctioneer calls it.
-      details: closesAtMs === undefined ? [] : [...opening, words.closes(formatMoment(closesAtMs))],
+      details: sellerName === undefined ? times : [words.seller(isolate(sellerName)), ...times],
     }
   })
   const tags = [...new Set(matches.flatMap((match) => match.tags))].map(isolate).join(', ')

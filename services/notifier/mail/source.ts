@@ -110,6 +110,8 @@ export interface Match {
   readonly isScheduled: boolean
   readonly opensAtMs: number
   readonly closesAtMs?: number
+  /** Present for a lot of an independent seller. */
+  readonly sellerName?: string
 }
 
 export interface InvitationDetails {

@@ -7,7 +7,7 @@ import { LRUCache } from 'lru-cache'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
-import { measureCarryMs, sendText } from '../../../lib/texts/send.ts'
+import { divideDailyLimit, measureCarryMs, sendText } from '../../../lib/texts/send.ts'
 import { findTextAccount, type TextAccount, type TextConfig } from '../../../lib/texts/settings.ts'
 import { type TextFailure, type TwilioApi, twilioApi } from '../../../lib/texts/twilio.ts'
 import type { MailMessage, MailNotice } from '../../../protocol/office/mail.ts'
@@ -18,6 +18,7 @@ import {
   wantsTexts,
 } from '../../../protocol/office/text-kinds.ts'
 import type { Passage } from '../gate.ts'
+import { SellerShares } from '../seller-shares.ts'
 import type { PostResult } from '../webhook.ts'
 import { findTextNews, type Sources, summariseText, type TextNews } from './news.ts'
 import { ReportPoller } from './report-poller.ts'
@@ -80,6 +81,7 @@ export class TextChannel {
   #account: TextAccount | undefined
   readonly #queue: SenderQueue
   readonly #poller: ReportPoller
+  readonly #shares: SellerShares
   /** A person's queues share one history, so only one of them is served at a time. */
   readonly #busy = new Set<string>()
   readonly #uncertain = new LRUCache<string, Uncertain>({ max: uncertainRemembered })
@@ -88,6 +90,7 @@ export class TextChannel {
     const { clock, drill, sources, twilio = twilioApi } = parts
     this.#parts = parts
     this.#queue = new SenderQueue(clock)
+    this.#shares = new SellerShares(clock)
     this.#poller = new ReportPoller({
       clock,
       source: () => sources()?.texts,
@@ -209,6 +212,13 @@ export class TextChannel {
       return drop('Texts are turned off.')
     }
 
+    const alertsPerDay = divideDailyLimit(account).alerts
+    const overShare = this.#shares.explainRefusal(notice, alertsPerDay)
+    if (overShare !== undefined) {
+      logger.warn('text_not_sent', { reason: overShare })
+      return drop(overShare)
+    }
+
     // A text that a limit refuses takes none of the sender's time.
     const post: TwilioApi['postText'] = (...request) => {
       this.#queue.occupy(measureCarryMs(account, body))
@@ -221,6 +231,7 @@ export class TextChannel {
     this.#queue.noteBacklog(phone?.backlogMs ?? 0)
     if (outcome.failure !== undefined) return this.#judge(id, notice, written, outcome.failure)
 
+    this.#shares.noteSent(notice, alertsPerDay)
     const textId = outcome.sid
     await source.noteHistory(buyerId, history, { ...summary, textId }).catch(() => undefined)
     if (textId !== '') this.#poller.follow({ buyerId, number: to, textId })

@@ -19,6 +19,7 @@ const english = {
   invited: (sale: string | undefined) => (sale ? `You are invited to ${sale}.` : 'You are invited to bid.'),
   ownLink: (name: string) => `This link is only for ${name}:`,
   addressee: (name: string) => `For ${name}:`,
+  seller: (name: string) => `(Seller: ${name})`,
   bill: 'Your bill is ready.',
   failedCharge: 'We could not charge your card.',
   stop: 'Reply STOP to end texts.',
@@ -42,6 +43,7 @@ const spanish: typeof english = {
   invited: (sale) => (sale ? `Te invitamos a ${sale}.` : 'Te invitamos a pujar.'),
   ownLink: (name) => `Este enlace es solo para ${name}:`,
   addressee: (name) => `Para ${name}:`,
+  seller: (name) => `(Vendedor: ${name})`,
   bill: 'Ya puedes pagar tu cuenta.',
   failedCharge: 'No hemos podido cobrar en tu tarjeta.',
   stop: 'Responde STOP para darte de baja.',
@@ -68,7 +70,7 @@ export interface TextSetting {
   readonly name: string
   /** Several guests have this number, so the text names its reader. A link that signs in always does. */
   readonly sharesNumber: boolean
-  readonly notice: Pick<MailNotice, 'baseUrl' | 'invitationKey' | 'payUrl'>
+  readonly notice: Pick<MailNotice, 'baseUrl' | 'invitationKey' | 'payUrl' | 'seller'>
   /** For a text that states a win. */
   readonly next: NextStep | undefined
   /** The first text says how to end them. */
@@ -167,6 +169,7 @@ export function writeText(news: TextNews, setting: TextSetting): string {
   const sender = organisation ? `${shorten(organisation)}:` : ''
   const needsName = sharesNumber && notice.invitationKey === undefined
   const addressee = needsName ? wordsByLanguage[language].addressee(shorten(name)) : ''
-  const text = [sender, addressee, ...writeSentences(news, setting)].filter(Boolean).join(' ')
+  const seller = notice.seller ? wordsByLanguage[language].seller(shorten(notice.seller.name)) : ''
+  const text = [sender, addressee, seller, ...writeSentences(news, setting)].filter(Boolean).join(' ')
   return isFirst || news.kind === 'invitation' ? `${text}\n${wordsByLanguage[language].stop}` : text
 }

@@ -5006,6 +5006,7 @@ IssueTokenRequest = TypedDict("IssueTokenRequest", {
     "roles": "list[Literal['bidder', 'seller', 'operator', 'reader', 'auditor', 'bookkeeper']]",
     "name": "NotRequired[str]",
     "ttlSeconds": "NotRequired[int]",
+    "houseId": "NotRequired[bool]",
     "reason": "NotRequired[str]",
 })
 

@@ -22,7 +22,8 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { listNewPhone } from '../../directory/account-use.ts'
 import { planConsent, saveConsent } from '../../texts/consent.ts'
 import type { Texts } from '../../texts/texts.ts'
-import { findRelation, refuseEditBySeller, refuseProfile, refuseStaffFields } from '../policy.ts'
+import { findRelation, refuseProfile } from '../policy.ts'
+import { refuseRecordChange } from '../record-rules.ts'
 import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
 import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
 import { readMatches, setInterestNotices } from './interests.ts'
@@ -91,9 +92,8 @@ async function changeBuyer(
   const isEditBySeller = access === 'seller' && Object.keys(fields).length > 0
   const consent = await planConsent(texts, call, person, { texts: wanted, phone: fields.phone })
   const refusal =
-    refuseStaffFields(access, changes, person) ??
+    (await refuseRecordChange(call.cluster, identity, person, changes)) ??
     (vouch && !changes.email ? invalid('vouch needs email, the address that you vouch for') : undefined) ??
-    (isEditBySeller ? await refuseEditBySeller(call.cluster, identity, person, fields) : undefined) ??
     (await refuseMissingContact(call.cluster, fields, person)) ??
     consent.refusal
   if (refusal !== undefined) return refusal
@@ -111,11 +111,12 @@ async function changeBuyer(
   const changed = await readPerson(call.cluster, buyerId)
   if (changed?.tokensValidAfterMs !== person.tokensValidAfterMs) await revoked()
   emailSignIn.tellOldAddress(call, person, changed)
+  await emailSignIn.tellOfPostalAddress(call, person, changed)
   if (access === 'self') emailSignIn.confirmNewAddress(call, person, changed)
   return (await saveConsent(call, consent)) ?? (await showBuyer(call))
 }
 
-/** A form sends every field, and only the ones that differ need permission. */
+/** A form sends every field, also those that it did not change. */
 function dropUnchanged(given: Details, person: PersonView): Details {
   return Object.fromEntries(
     Object.entries(given).filter(([field, value]) => value !== (person[field as keyof PersonView] ?? '')),

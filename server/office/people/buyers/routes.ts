@@ -33,6 +33,7 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import type { DebtSources } from '../../directory/debts.ts'
 import type { ResolvedPerson } from '../../directory/resolved-person.ts'
 import { limitRegistration } from '../../directory/routes.ts'
+import { refuseRecordChange } from '../record-rules.ts'
 import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
 import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
 import { erasePerson, noteErased } from './erasure.ts'
@@ -99,6 +100,10 @@ async function registerBuyer(
   if (interestNotices !== undefined && !(await isFeatureOn(cluster, 'interest_notices')))
     ignored.push('interestNotices')
   const known = isOwn ? await readPerson(cluster, subject) : undefined
+  // Registering again replaces the interests and the webhook, also with none.
+  const { sale: _sale, ...changes } = { endpoint: '', ...body, interests }
+  const forbidden = identity && known && (await refuseRecordChange(cluster, identity, known, changes))
+  if (forbidden !== undefined) return forbidden
   const incomplete = isOperator ? undefined : await refuseMissingContact(cluster, contact, known)
   if (incomplete !== undefined) return incomplete
   const before = await readRevoked(cluster)
@@ -151,6 +156,7 @@ async function registerBuyer(
   const ttlSeconds = ttlOf(context, identity, isOwn)
   const { token } = await tokens.issue(buyerId, ['bidder'], ttlSeconds, issuedAtMs, identity)
   context.emailSignIn.tellOldAddress(call, known, person)
+  await context.emailSignIn.tellOfPostalAddress(call, known, person)
   context.emailSignIn.confirmNewAddress(call, known, person)
   const paddle = sale && (await requestFirstPaddle(context, call, token, sale))
   const answer: BuyerRegisteredBody = {

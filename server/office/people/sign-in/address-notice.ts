@@ -68,7 +68,24 @@ const closed = {
   },
 }
 
-const texts = { replaced, restored, merged, closed }
+const postal = {
+  en: {
+    subject: 'Your postal address was changed',
+    blocks: [
+      'The postal address of your account was changed while you have an open order. Anything that has not been sent yet will go to the new address.',
+      'Please check it on your account page. If you did not ask for this, contact the organiser now.',
+    ],
+  },
+  es: {
+    subject: 'Ha cambiado tu dirección postal',
+    blocks: [
+      'La dirección postal de tu cuenta ha cambiado mientras tienes un pedido abierto. Lo que aún no se haya enviado irá a la nueva dirección.',
+      'Compruébala en la página de tu cuenta. Si no lo has pedido tú, ponte en contacto con la organización cuanto antes.',
+    ],
+  },
+}
+
+const texts = { replaced, restored, merged, closed, postal }
 export type AddressChange = keyof typeof texts
 
 export function composeAddressNotice(

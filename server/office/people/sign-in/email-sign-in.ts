@@ -24,6 +24,7 @@ import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { hasOpenOrder } from '../../directory/open-orders.ts'
 import { type AddressChange, composeAddressNotice } from './address-notice.ts'
 import { isClosedTo } from './closed-address.ts'
 import { type CodeLimitContext, CodeLimits, codeDigits, createCode, wrongCodeAnswer } from './code-limits.ts'
@@ -91,6 +92,17 @@ export class EmailSignIn {
     if (before?.email !== after?.email) this.#tellAddress(call, 'replaced', before)
   }
 
+  /** Tells a person with an open order that their postal address has changed, at the e-mail address that they had before. */
+  async tellOfPostalAddress(
+    call: Call,
+    before: PersonView | undefined,
+    after: Pick<PersonView, 'postalAddress'> | undefined,
+  ): Promise<void> {
+    if (before?.email === undefined || before.postalAddress === after?.postalAddress) return
+    if (this.#context.mailer === undefined) return
+    if (await hasOpenOrder(call.cluster, before.id)) this.#tellAddress(call, 'postal', before)
+  }
+
   /** Tells an address that it is the account's again. It returns immediately. */
   tellRestoredAddress(call: Call, person: PersonView): void {
     this.#tellAddress(call, 'restored', person)
@@ -107,7 +119,7 @@ export class EmailSignIn {
     const { email, emailStatus, id = '', language = 'en' } = person ?? {}
     // A practice guest's address is that of a real person, whose account has not changed.
     if (mailer === undefined || email === undefined || findRehearsalOf(id)) return
-    const topic = `${change === 'restored' ? change : 'old'} ${email}`
+    const topic = `${change === 'restored' || change === 'postal' ? change : 'old'} ${email}`
     if (emailStatus !== 'verified' && !this.limits.allowNotice(call, topic)) return
     mailer
       .sendInTurn('billing', async () => {

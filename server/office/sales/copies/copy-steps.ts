@@ -2,7 +2,7 @@
 
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { letterKinds } from '../../../../protocol/office/billing/letter-terms.ts'
-import { isOfDemo } from '../../../../protocol/sales/demo.ts'
+import { isOfAnyDemo } from '../../../../protocol/sales/demo.ts'
 import { belongsTo, formatPracticeGuestId } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, type Command, type Rejected, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
@@ -64,7 +64,7 @@ async function copySettings(cluster: Cluster, work: Copying) {
     sender,
     from,
     // A copy of the demo's sale is a real one.
-    sellerId: isOfDemo(sale) ? sender.subject : sale.sellerId,
+    sellerId: isOfAnyDemo(sale) ? sender.subject : sale.sellerId,
     giving,
     terms: copySaleTerms(sale.terms, wishes, askedAtMs, await findZone(cluster, sale)),
   })

@@ -52,6 +52,7 @@ const row = record('house', {
   timelineEpoch: count,
   signOuts: added(signOuts),
   restoredOutboxPosition: added(count),
+  operatorIds: added(list(id<SubjectId>())),
 })
 
 const defaultSettings: HouseSettings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
@@ -73,6 +74,8 @@ export class House extends Stored {
   timelineEpoch = 0
   /** The last outbox position of the previous timeline. Needs the feature `interest_notices`. */
   declare restoredOutboxPosition?: number
+  /** The subjects that have had an operator's token, the oldest first. Needs the feature `independent_sellers`. */
+  declare operatorIds?: readonly SubjectId[]
 
   get archiveAfterMs(): number {
     return this.settings.archiveAfterMs ?? archiveAfterMsDefault

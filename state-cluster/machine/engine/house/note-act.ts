@@ -1,27 +1,51 @@
 /**
  * note_act: records an audit event for something done outside the log, such as issuing a token.
  *
- * Input: the event's fields. Replies: done. Events: act_done.
+ * Input: the event's fields. Replies: done. Events: act_done. The issue of a token also notes who is an operator.
  *
- * Source: docs/internals/spec.md STREAM3.
+ * Source: docs/internals/spec.md STREAM3, AUTH22.
  */
 
+import { added, mark } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
-import type { CommandOf } from '../../core/domain.ts'
+import type { CommandOf, DomainState } from '../../core/domain.ts'
+import { keys } from '../../core/keys.ts'
 import { actFields, publishAct } from './acts.ts'
 
 type NoteAct = CommandOf<'note_act'>
 
+/** The operators' ids that are remembered. They are stored in one row, and the oldest gives way. */
+const operatorIdsMax = 1_000
+
 /** Records an audit event for something that was done outside the log. */
-export const noteActCommand = declareCommand('note_act', 20, actFields).as({
+export const noteActCommand = declareCommand('note_act', 20, {
+  ...actFields,
+  /** With `issue_token`: the token of `object` has the role `operator`. */
+  isForOperator: added(mark),
+}).as({
   feature: featureOfAct,
-  run(context, { type: _, ...act }) {
+  run(context, { type: _, isForOperator, ...act }) {
     publishAct(context, act)
+    if (act.act === 'issue_token' && context.state.group.has('independent_sellers')) {
+      noteOperator(context.state, act.actor)
+      if (isForOperator) noteOperator(context.state, act.object as SubjectId | undefined)
+    }
     return { ok: true, type: 'done' }
   },
 })
 
-export function featureOfAct({ amounts, fields, home, person, role }: NoteAct): 'staff_jobs' | undefined {
+function noteOperator({ changes, house }: DomainState, subject: SubjectId | undefined): void {
+  const { operatorIds = [] } = house
+  if (subject === undefined || operatorIds.includes(subject)) return
+  house.operatorIds = [...operatorIds, subject].slice(-operatorIdsMax)
+  changes.touchQuietly(house)
+  changes.keys.add(keys.access)
+}
+
+function featureOfAct(act: NoteAct): 'independent_sellers' | 'staff_jobs' | undefined {
+  const { amounts, fields, home, isForOperator, person, role } = act
+  if (isForOperator) return 'independent_sellers'
   const hasDetails = (amounts ?? fields ?? home ?? person) !== undefined
   return hasDetails || role === 'auditor' || role === 'bookkeeper' ? 'staff_jobs' : undefined
 }

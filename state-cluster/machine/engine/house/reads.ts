@@ -4,8 +4,8 @@
  * Source: docs/internals/spec.md HOUSE1, LINK1.
  */
 
-import { type Codec, count, record } from '../../../../lib/wire/codec.ts'
-import type { GroupId } from '../../../../protocol/ids.ts'
+import { type Codec, count, id, list, record } from '../../../../lib/wire/codec.ts'
+import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { readSharedRecord } from './shared-record.ts'
@@ -22,4 +22,14 @@ const house = readOfGroup({
   run: ({ state }) => houseView(state),
 })
 
-export const houseReads = { house, sharedRecord: readSharedRecord }
+/** The subjects that have had an operator's token. Needs the feature `independent_sellers`. */
+const operatorIds = readOfGroup({
+  code: 18,
+  args: record('operator ids', {}),
+  answer: list(id<SubjectId>()),
+  scope: () => 'first',
+  dependsOn: () => [keys.access],
+  run: ({ state }) => state.house.operatorIds ?? [],
+})
+
+export const houseReads = { house, operatorIds, sharedRecord: readSharedRecord }

@@ -13,6 +13,7 @@ import type { SubjectId } from '../../../../protocol/ids.ts'
 import { lotsRememberedByMail } from '../../../../protocol/office/mail.ts'
 import { chooseMobileOwner, wantsTexts } from '../../../../protocol/office/text-kinds.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
+import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
@@ -58,6 +59,12 @@ export const mergeRecordsCommand = declareCommand('merge_records', 514, {
     const contacts = family.flatMap(({ contact }) => (contact?.email === undefined ? [] : contact))
     moveDetails(context, into, [first, second], numberOwner)
     moveHistory(state, from, into)
+    // A merge ends the sessions from clerks' links, and so what they subscribed to.
+    if (state.group.has('independent_sellers'))
+      buyers.endPush(
+        into.id,
+        ({ linkIssuer }) => linkIssuer !== undefined && findRehearsalOf(linkIssuer) === undefined,
+      )
     recheckPushedItems(context, from, into)
     buyers.remove(from)
     // Two milliseconds, because a token's time may be read back one lower.

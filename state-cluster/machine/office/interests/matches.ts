@@ -4,6 +4,7 @@
  * Source: docs/internals/spec.md MATCH5.
  */
 import {
+  added,
   count,
   flag,
   id,
@@ -16,6 +17,7 @@ import {
   word,
 } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import { vouchedOrigin } from '../../../../protocol/office/billing/marketplace-terms.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../../protocol/sales/practice.ts'
 import type { DomainState } from '../../core/domain.ts'
@@ -31,7 +33,7 @@ const lotsPerPage = 100
 
 const queryCodec = record('matches', {
   buyerId: id<SubjectId>(),
-  /** `mail` and `push`: only what the buyer's notice may name now, which is the lots of `saleId`, or else new single items. */
+  /** `mail` and `push`: only what the buyer's notice may name now, which is the lots of `saleId`, or else the daily notice's. */
   purpose: word({ page: 1, mail: 2, push: 3 }),
   saleId: optional(id<SaleId>()),
   limit: readLimit,
@@ -47,11 +49,19 @@ const matchCodec = message('match', {
   opensAtMs: count,
   /** Absent for a lot that an auctioneer closes, and during a pause. */
   closesAtMs: optional(count),
+  /** Present if its seller is independent, and nobody has vouched for them. */
+  sellerName: added(text()),
 })
 type Match = ValueOf<typeof matchCodec>
 
 function isOffered({ sales }: DomainState, auction: Auction): boolean {
   return !auction.hasEnded && !isPractice(auction.id) && sales.ofLot(auction)?.isHidden !== true
+}
+
+/** `first` is the state of the first group, which has the original of the register. */
+function findSellerName(first: DomainState, { terms: { sellerId } }: Auction): string | undefined {
+  const entry = first.consignors.get(sellerId)
+  return entry?.inMarketplace && entry.origin !== vouchedOrigin ? (entry.names[0] ?? sellerId) : undefined
 }
 
 /** In the order of the catalogue. */
@@ -68,8 +78,9 @@ function findInSale(state: DomainState, saleId: SaleId, { interests }: Buyer, li
   return found.slice(0, limit)
 }
 
-/** The latest first. With `period`, only the single items that were created in it. */
+/** The latest first. With `period`, only the single items and independent sellers' lots that were created in it. */
 function findLatest(
+  first: DomainState,
   state: DomainState,
   { interests }: Buyer,
   limit: number,
@@ -91,7 +102,8 @@ function findLatest(
       ordinal = set.lastBefore(ordinal)
 
       const isLater = auction.status !== 'scheduled' && auction.opensAtMs > queuedAtMs
-      const isLeftOut = period !== undefined && (isLater || lotOfId(auction.id) !== undefined)
+      const hasOwnNotice = lotOfId(auction.id) !== undefined && findSellerName(first, auction) === undefined
+      const isLeftOut = period !== undefined && (isLater || hasOwnNotice)
       if (isLeftOut || !isOffered(state, auction)) continue
       found.add(auction)
       taken++
@@ -103,9 +115,9 @@ function findLatest(
 function findAuctions(sources: readonly ReadSource[], buyer: Buyer, query: Query): Auction[] {
   const { limit, purpose, saleId } = query
   const states = sources.map(({ state }) => state)
-  const findEverywhere = (period?: Parameters<typeof findLatest>[3]): Auction[] =>
+  const findEverywhere = (period?: Parameters<typeof findLatest>[4]): Auction[] =>
     states
-      .flatMap((state) => findLatest(state, buyer, limit, period))
+      .flatMap((state) => findLatest(states[0] as DomainState, state, buyer, limit, period))
       .sort((one, other) => other.opensAtMs - one.opensAtMs)
       .slice(0, limit)
 
@@ -120,8 +132,9 @@ function findAuctions(sources: readonly ReadSource[], buyer: Buyer, query: Query
   return purpose === 'mail' && isMailed ? [] : findEverywhere(itemsNotice)
 }
 
-function viewMatch(auction: Auction, { interests }: Buyer): Match {
+function viewMatch(first: DomainState, auction: Auction, { interests }: Buyer): Match {
   const { closesAtMs, opensAtMs, status, terms } = auction
+  const sellerName = findSellerName(first, auction)
   return {
     id: auction.id,
     title: terms.title,
@@ -129,6 +142,7 @@ function viewMatch(auction: Auction, { interests }: Buyer): Match {
     isScheduled: status === 'scheduled',
     opensAtMs,
     ...(!terms.isLive && status !== 'paused' && { closesAtMs }),
+    ...(sellerName !== undefined && { sellerName }),
   }
 }
 
@@ -137,10 +151,12 @@ export const matches: Read<Query, readonly Match[]> = {
   args: queryCodec,
   answer: list(matchCodec),
   scope: () => 'all',
-  dependsOn: ({ buyerId }) => [keys.person(buyerId), keys.listings, keys.sales],
+  dependsOn: ({ buyerId }) => [keys.person(buyerId), keys.listings, keys.sales, keys.consignors],
   fieldKeys: () => ({ closesAtMs: keys.auctions }),
   run(sources, query) {
-    const buyer = sources[0]?.state.buyers.getPresent(query.buyerId)
-    return buyer === undefined ? [] : findAuctions(sources, buyer, query).map((one) => viewMatch(one, buyer))
+    const first = sources[0]?.state
+    const buyer = first?.buyers.getPresent(query.buyerId)
+    if (first === undefined || buyer === undefined) return []
+    return findAuctions(sources, buyer, query).map((one) => viewMatch(first, one, buyer))
   },
 }

@@ -335,6 +335,17 @@ const salesOfBidder = readOfGroup({
     }),
 })
 
+/** How many of the group's sales belong to this seller. Needs the feature `independent_sellers`. */
+const salesOfSeller = readOfGroup({
+  code: 679,
+  args: record('sales of a seller', { groupId: count as Codec<GroupId>, sellerId: id<SubjectId>() }),
+  answer: count,
+  scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [keys.sales],
+  run: ({ state: { sales } }, { sellerId }) =>
+    sales.after(undefined, sales.size).filter((sale) => sale.sellerId === sellerId).length,
+})
+
 /** Which of these sales are hidden. */
 const hiddenSales: Read<{ readonly saleIds: readonly SaleId[] }, readonly SaleId[]> = {
   code: 677,
@@ -362,4 +373,5 @@ export const saleReads = {
   sale,
   sales,
   salesOfBidder,
+  salesOfSeller,
 }

@@ -1,0 +1,73 @@
+/** Decides whom the house writes to about an independent seller's sale. Source: docs/internals/spec.md SHARE1, SHARE2. */
+import { memoize } from 'es-toolkit'
+import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
+import type { NoticeSeller } from '../../../protocol/office/mail.ts'
+import { followsOwnAct, type MailKind, mayNeedCorrection } from '../../../protocol/office/mail-kinds.ts'
+import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
+import { firstGroup } from '../../engine/access/revoked.ts'
+import { findHomeId } from '../../engine/auth/link-scope.ts'
+import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
+import { readConsignors } from '../billing/consignor-register.ts'
+import { isVouched } from '../marketplace/standings.ts'
+
+type FindSeller = (homeId: string) => Promise<NoticeSeller | undefined>
+
+/** The entries of one page of the outbox share their reads. */
+const finders = new WeakMap<OutboxFacts, FindSeller>()
+
+/** A book outlives its sale, and a sale may have no book yet. */
+async function readSellerId(cluster: Cluster, homeId: string): Promise<SubjectId | undefined> {
+  const home =
+    (await cluster.read(reads.sale, { saleId: homeId as SaleId })) ??
+    (await cluster.read(reads.auction, { auctionId: homeId as AuctionId })) ??
+    (await cluster.read(reads.billingBook, { bookId: homeId })).book
+  return home?.sellerId
+}
+
+/** The independent seller of a sale or a single item, unless an operator has vouched for them. Rejects with `ClusterError`. */
+export async function readSeller(cluster: Cluster, homeId: string): Promise<NoticeSeller | undefined> {
+  const id = await readSellerId(cluster, homeId)
+  const [entry] = id === undefined ? [] : await readConsignors(cluster, [id])
+  if (!entry?.inMarketplace || isVouched(entry)) return undefined
+  return { id: entry.id, name: entry.names[0] ?? entry.id }
+}
+
+/** Where the register has no seller, a page costs one read. */
+function createFinder(cluster: Cluster): FindSeller {
+  const register = cluster.read(reads.consignorPage, { groupId: firstGroup(cluster), limit: 0 })
+  return memoize(async (homeId: string) => {
+    const { revision, sellersRevision = revision } = await register
+    return sellersRevision === 0 ? undefined : await readSeller(cluster, homeId)
+  })
+}
+
+/** Like `readSeller`, for whatever a notice is about. */
+export async function findIndependentSeller(
+  cluster: Cluster,
+  facts: OutboxFacts,
+  about: string | undefined,
+): Promise<NoticeSeller | undefined> {
+  if (about === undefined) return undefined
+  const find = finders.get(facts) ?? createFinder(cluster)
+  finders.set(facts, find)
+  return await find(findHomeId(about))
+}
+
+/** Whether a notice about an independent seller's sale may go to this person. Rejects with `ClusterError`. */
+export async function hasChosenSeller(
+  cluster: Cluster,
+  { about, kind, seller }: { readonly about: string; readonly kind: MailKind; readonly seller: NoticeSeller },
+  person: PersonView | undefined,
+): Promise<boolean> {
+  // A donor has no record, only an address that the seller typed.
+  if (person === undefined || kind === 'DONOR_THANKS') return false
+  if (person.addedBy === seller.id && person.tokensValidAfterMs === 0) return false
+  if (followsOwnAct(kind) || mayNeedCorrection(kind)) return true
+
+  // A paddle that the seller gave to a bare id discloses nothing else.
+  const paddle = await cluster.read(reads.paddle, {
+    saleId: findHomeId(about) as SaleId,
+    bidderId: person.id,
+  })
+  return paddle?.disclosure !== 'id'
+}

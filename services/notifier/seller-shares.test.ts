@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest'
+import { ManualClock } from '../../lib/runtime/clock.ts'
+import type { MailNotice } from '../../protocol/office/mail.ts'
+import { SellerShares } from './seller-shares.ts'
+
+const buildNotice = (sellerId: string, fields: object): MailNotice =>
+  ({ kind: 'INVOICE', recipient: 'ann', about: 'invoice', seller: { id: sellerId }, ...fields }) as MailNotice
+
+/** Tries a hundred messages, and returns how many were allowed. */
+function countSent(shares: SellerShares, build: (at: number) => MailNotice, dailyLimit?: number): number {
+  let sent = 0
+  for (let at = 0; at < 100; at++) {
+    if (shares.explainRefusal(build(at), dailyLimit) !== undefined) continue
+    shares.noteSent(build(at), dailyLimit)
+    sent += 1
+  }
+  return sent
+}
+
+test('SHARE3 a seller gets a quarter of the daily limit, and has it again a day later', () => {
+  const clock = new ManualClock()
+  const shares = new SellerShares(clock)
+  const toMany = (sellerId: string) => (at: number) => buildNotice(sellerId, { recipient: `buyer-${at}` })
+
+  expect([countSent(shares, toMany('mal'), 100), countSent(shares, toMany('sue'), 100)]).toEqual([25, 25])
+  expect(countSent(shares, () => buildNotice('', { seller: undefined }), 100)).toBe(100)
+  clock.advance(86_400_001)
+  expect(countSent(shares, toMany('mal'), 100)).toBe(25)
+})
+
+test("SHARE3 a seller's messages to one person are limited, and news of that person's own bids is not", () => {
+  const shares = new SellerShares(new ManualClock())
+  expect(countSent(shares, () => buildNotice('mal', {}))).toBe(3)
+  expect(countSent(shares, (at) => buildNotice('sue', { about: `invoice-${at}` }))).toBe(30)
+  expect(countSent(shares, () => buildNotice('mal', { kind: 'OUTBID' }))).toBe(100)
+})

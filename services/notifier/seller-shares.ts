@@ -1,0 +1,71 @@
+/**
+ * Counts the messages about each independent seller's sales on one channel, and says when a seller has had their share.
+ *
+ * The counts cover the last 24 hours of this process. Source: docs/internals/spec.md SHARE3.
+ */
+import { LRUCache } from 'lru-cache'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { MailNotice } from '../../protocol/office/mail.ts'
+import { followsOwnAct } from '../../protocol/office/mail-kinds.ts'
+
+const dayMs = 86_400_000
+/** One seller's part of the channel's daily limit. */
+const sharePerSeller = 0.25
+/** Messages of one kind, about one sale, lot or invoice, to one person. */
+const repeatsMax = 3
+/** Messages of all kinds to one person. A buyer of many single items gets an invoice for each. */
+const messagesPerPersonMax = 30
+const countsKept = 200_000
+
+interface Limit {
+  readonly key: string
+  readonly most: number
+  readonly reason: string
+}
+
+function listLimits({ about, kind, recipient, seller }: MailNotice, dailyLimit: number | undefined): Limit[] {
+  if (seller === undefined) return []
+
+  const limits: Limit[] = []
+  if (dailyLimit !== undefined)
+    limits.push({
+      key: seller.id,
+      most: Math.ceil(dailyLimit * sharePerSeller),
+      reason: `The seller ${seller.id} has used their share of the daily limit.`,
+    })
+  if (!followsOwnAct(kind)) {
+    const reason = `The seller ${seller.id} has written to this person too often today.`
+    limits.push(
+      { key: `${seller.id} ${recipient}`, most: messagesPerPersonMax, reason },
+      { key: `${seller.id} ${recipient} ${kind} ${about}`, most: repeatsMax, reason },
+    )
+  }
+  return limits
+}
+
+export class SellerShares {
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  /** When each counted message was sent, the oldest first. */
+  readonly #sent = new LRUCache<string, readonly number[]>({ max: countsKept })
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock
+  }
+
+  /** Says why this message must not be sent, if a limit is reached. `dailyLimit` is the channel's, if it has one. */
+  explainRefusal(notice: MailNotice, dailyLimit: number | undefined): string | undefined {
+    return listLimits(notice, dailyLimit).find(({ key, most }) => this.#listRecent(key).length >= most)
+      ?.reason
+  }
+
+  /** Call once the provider has accepted the message. */
+  noteSent(notice: MailNotice, dailyLimit: number | undefined): void {
+    for (const { key } of listLimits(notice, dailyLimit))
+      this.#sent.set(key, [...this.#listRecent(key), this.#clock.monotonicMs()])
+  }
+
+  #listRecent(key: string): readonly number[] {
+    const sinceMs = this.#clock.monotonicMs() - dayMs
+    return this.#sent.get(key)?.filter((atMs) => atMs > sinceMs) ?? []
+  }
+}
