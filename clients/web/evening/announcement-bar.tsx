@@ -1,6 +1,6 @@
 /**
  * Shows a sale's announcement above every page. Pages that belong to no sale, such as My bids, follow the last one visited.
- * It also marks the demo's pages.
+ * It also marks the pages of a practice sale and of the demo.
  */
 
 import { useSignal } from '@preact/signals'
@@ -34,7 +34,7 @@ function chooseSale(route: Route): string | undefined {
 }
 
 /** Call after each navigation. The subscription lasts while the sale and the session stay the same. */
-export function showAnnouncements(app: App, route: Route): void {
+export function showAnnouncements(app: App, route: Route, isPractice: boolean): void {
   const home = document.getElementById('announcement') as HTMLElement
   const saleId = chooseSale(route)
   if (lastSession !== app.session) render(null, home)
@@ -42,9 +42,14 @@ export function showAnnouncements(app: App, route: Route): void {
   render(
     <AppContext.Provider value={app}>
       {saleId ? (
-        <Bar key={saleId} saleId={saleId} isOwnPage={'id' in route && route.id?.split(':')[0] === saleId} />
+        <Bar
+          key={saleId}
+          saleId={saleId}
+          isPractice={isPractice}
+          isOwnPage={'id' in route && route.id?.split(':')[0] === saleId}
+        />
       ) : (
-        <DemoMark />
+        <Mark isPractice={isPractice} />
       )}
     </AppContext.Provider>,
     home,
@@ -62,19 +67,31 @@ export function useAnnouncement(evening: EveningBody | undefined): EveningBody['
   return isOver ? undefined : evening?.announcement
 }
 
-/** Outside a demo deployment, only the pages of the demo's own sales have the mark. */
-function DemoMark({ isOfSale }: { readonly isOfSale?: boolean | undefined }): JSX.Element | null {
-  return isOfSale || isDemo.value ? (
+interface MarkProps {
+  readonly isPractice: boolean
+  /** Outside a demo deployment, only the pages of the demo's own sales have its mark. */
+  readonly isDemoSale?: boolean | undefined
+}
+
+function Mark({ isDemoSale, isPractice }: MarkProps): JSX.Element | null {
+  if (isPractice) return <p class="practice-mark">{t`Practice sale: its lots are not really sold.`}</p>
+  return isDemoSale || isDemo.value ? (
     <p class="practice-mark">{t`Demo: nothing here is really sold.`}</p>
   ) : null
 }
 
-function Bar({ isOwnPage, saleId }: { readonly saleId: string; readonly isOwnPage: boolean }): JSX.Element {
+interface BarProps {
+  readonly saleId: string
+  readonly isOwnPage: boolean
+  readonly isPractice: boolean
+}
+
+function Bar({ isOwnPage, isPractice, saleId }: BarProps): JSX.Element {
   const evening = useLive((http) => callRoute(http, 'GET /sales/:id/evening', { id: saleId }), [saleId], {
     waitsForSocket: true,
   })
   const announcement = useAnnouncement(evening.data)
-  const mark = <DemoMark isOfSale={isOwnPage && evening.data?.demo} />
+  const mark = <Mark isPractice={isPractice} isDemoSale={isOwnPage && evening.data?.demo} />
   const hiddenKey = `martillo.announcementRead:${saleId}`
   const hiddenAt = useSignal(Number(sessionStore.getItem(hiddenKey)))
   if (announcement === undefined || [hiddenAt.value, lastNoteShown.value].includes(announcement.at))

@@ -1,5 +1,5 @@
 /**
- * Keeps notices and toasts clear of the bid buttons of every page, by measuring where those are.
+ * Keeps notices and toasts clear of the main buttons of every page, by measuring where those are.
  * `notice-places.css` has the places. Source: docs/internals/spec.md TAP16.
  */
 import './notice-places.css'
@@ -7,8 +7,8 @@ import './notice-places.css'
 /** In order of preference. The last one is cut to the space above the first button, so it is always free. */
 const places = ['usual', 'top', 'masthead']
 
-/** A page gets its bid buttons from `BidBar` or `BidAgain`. */
-const bidButtons = 'main .bid-bar, main .notice-action'
+/** The bid button, and whatever stands in its place, such as "Get a paddle". */
+const mainButtons = 'main .bid-bar, main .button-primary'
 
 const measureAll = (selector: string): DOMRect[] =>
   Array.from(document.querySelectorAll(selector), (element) => element.getBoundingClientRect())
@@ -16,7 +16,8 @@ const measureAll = (selector: string): DOMRect[] =>
 const overlaps = (a: DOMRect, b: DOMRect): boolean =>
   a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom
 
-function placeLayer(id: string, obstacles: readonly DOMRect[]): void {
+function placeLayer(id: string, buttons: readonly DOMRect[]): void {
+  const obstacles = id === 'toasts' ? [...buttons, ...measureAll('#notices .notice')] : buttons
   const { dataset } = document.getElementById(id) as HTMLElement
   const measureShown = (): DOMRect[] => measureAll(`#${id} > *`).filter(({ height }) => height > 1)
   const isFreeAt = (place: string): boolean => {
@@ -25,19 +26,23 @@ function placeLayer(id: string, obstacles: readonly DOMRect[]): void {
   }
 
   // While a list of buttons scrolls past, a notice stays where it is instead of jumping into each gap.
-  const isSteady = obstacles.length > 1 && measureShown().length > 0
+  const isSteady = buttons.length > 1 && measureShown().length > 0
   if (!isSteady || !isFreeAt(dataset['at'] ?? 'usual')) places.some(isFreeAt)
 }
 
 function placeNotices(): void {
   const mastheadBottom = Math.max(0, measureAll('.masthead')[0]?.bottom ?? 0)
-  const buttons = measureAll(bidButtons).filter(
+  const buttons = measureAll(mainButtons).filter(
     ({ bottom, top }) => bottom > mastheadBottom && top < window.innerHeight,
   )
   const clearHeight = Math.min(window.innerHeight, ...buttons.map(({ top }) => top))
   for (const id of ['notices', 'toasts']) {
-    document.getElementById(id)?.style.setProperty('--clear-height', `${clearHeight}px`)
-    placeLayer(id, id === 'toasts' ? [...buttons, ...measureAll('#notices .notice')] : buttons)
+    const { style } = document.getElementById(id) as HTMLElement
+    const above = id === 'toasts' ? measureAll('#notices[data-at="top"] .notice') : []
+    style.setProperty('--free-top', `${Math.max(mastheadBottom, ...above.map(({ bottom }) => bottom))}px`)
+    style.setProperty('--masthead-bottom', `${mastheadBottom}px`)
+    style.setProperty('--clear-height', `${clearHeight}px`)
+    placeLayer(id, buttons)
   }
 }
 

@@ -49,13 +49,12 @@ export function showPage(app: App, route: Route): void {
         fill(
           'main',
           <AppContext.Provider value={app}>
-            {isPractice && <p class="practice-mark">{t`Practice sale: its lots are not really sold.`}</p>}
             <Guarded>{page}</Guarded>
           </AppContext.Provider>,
         )
       // `CodeSign` reports a failure.
       const bar = await import('../evening/announcement-bar.tsx').catch(() => undefined)
-      if (turn === visit) bar?.showAnnouncements(app, route)
+      if (turn === visit) bar?.showAnnouncements(app, route, isPractice)
     },
     (error: unknown) => {
       if (turn === visit) fill('main', <NotLoaded />)
