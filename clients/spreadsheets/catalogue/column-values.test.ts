@@ -69,6 +69,22 @@ it('asks before it adds a row whose title is a detail of a lot', async () => {
   expect([lots, errors[1]]).toMatchObject([[], { code: 'lot_ambiguous', answers: ['2', 'new'] }])
 })
 
+it.each([
+  ['Lot,Title,Opening', '1,Quilt,20', (at: number) => `${at + 2},,25`],
+  ['Lot,Title,Opening', '1,Quilt,20', () => ',,25'],
+  ['Title,Kind,Opening', 'Quilt,Silent,20', () => ',Silent,25'],
+  ['Lot,Title,Opening,FMV', '1,Quilt,20,50', (at: number) => `${at + 2},,,25`],
+])('refuses each priced row without a title under %s, however many there are', async (head, first, toRow) => {
+  const { errors } = await readText([head, first, ...[0, 1, 2, 3].map(toRow)].join('\n'))
+  expect([...new Set(errors.map(({ row }) => row))]).toEqual([3, 4, 5, 6])
+})
+
+it('skips sums without a label', async () => {
+  const rows = ['1,Quilt,20', '2,Kite,5', ',,25', '3,Rug,30', '4,Jug,10', ',,40', ',,65']
+  const { errors, lots } = await readText(['Lot,Title,Opening', ...rows].join('\n'))
+  expect([errors, lots.length]).toEqual([[], 4])
+})
+
 it("skips a template's unused rows, but not a lot that lacks its title", async () => {
   const unused = ['4,,,Silent,$0.00,5', '5,,,Silent,$0.00,5', '6,,,Silent,,5', ',,,Silent,,5']
   const rows = ['1,Quilt,,Silent,20,5', '2,,,Silent,35,5', '3,,Sewn by hand,Silent,,5', ...unused]

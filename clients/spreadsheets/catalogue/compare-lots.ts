@@ -88,7 +88,8 @@ export async function compareLots<File extends Photo>(
   { charges, chosenLots, currency, existing, photos = [] }: CompareOptions<File>,
 ): Promise<Comparison<File>> {
   const classed = matchClasses(fileLots, charges)
-  const identified = identifyLots(classed.lots, existing)
+  const amounts = new AmountReader(currency)
+  const identified = identifyLots(classed.lots, existing, amounts)
   const grouped = matchGroups(identified.lots, existing)
   const numbered = grouped.lots.filter(({ isWithdrawn }) => !isWithdrawn)
   const storedLots = new Map(existing.map((lot) => [lot.lot, lot]))
@@ -105,7 +106,6 @@ export async function compareLots<File extends Photo>(
   const findName = indexPhotos(names)
   const findSource = (name: string): string | undefined =>
     sourcesByName.get(files.has(name) ? name : (findName(name) ?? ''))
-  const amounts = new AmountReader(currency)
   const errors = [...identified.questions, ...classed.errors, ...grouped.errors]
   const { notices, withdrawals } = planWithdrawals(identified.lots, storedLots)
 

@@ -1,4 +1,4 @@
-/** Recognises the lots of an earlier import in a file that is now read with other titles or numbers, and would double them. */
+/** Recognises the lots of an earlier import in a file that is now read with other titles, and would double them. */
 import { type FileLot, isObject, readItem, type SaleLot, toText } from './lots.ts'
 import { titleKey } from './photos.ts'
 
@@ -32,35 +32,4 @@ export class RetitledLots {
     const texts = listTexts(row)
     return possible.filter(({ title }) => texts.includes(titleKey(title)))
   }
-}
-
-/** One lot may well be offered twice, but hardly a list of different ones. */
-const copiesMin = 3
-
-/** If most rows with new numbers are copies of lots that the file does not mention, returns the lot for each of those rows. */
-export function findRenumbered(
-  rows: readonly FileLot[],
-  existing: readonly SaleLot[],
-): Map<FileLot, SaleLot> {
-  const inFile = new Set(rows.map(({ lot }) => lot))
-  const inSale = new Set(existing.map(({ lot }) => lot))
-  const added = rows.filter(({ isWithdrawn, lot }) => !isWithdrawn && !inSale.has(lot))
-  const absent = existing.filter(({ lot, status }) => status !== 'cancelled' && !inFile.has(lot))
-  if (added.length < copiesMin || absent.length < copiesMin) return new Map()
-
-  const byTitle = new Map<string, SaleLot[]>()
-  for (const lot of absent) {
-    const title = titleKey(lot.title)
-    if (byTitle.get(title)?.push(lot) === undefined) byTitle.set(title, [lot])
-  }
-
-  const copies = new Map<FileLot, SaleLot>()
-  for (const row of added) {
-    const namesakes = byTitle.get(titleKey(row.title ?? '')) ?? []
-    const at = namesakes.findIndex(({ openingBid }) => openingBid === (row.openingBid ?? openingBid))
-    if (at !== -1) copies.set(row, namesakes.splice(at, 1)[0] as SaleLot)
-  }
-
-  const titles = new Set([...copies.values()].map(({ title }) => title))
-  return titles.size >= copiesMin && 2 * copies.size > added.length ? copies : new Map()
 }

@@ -311,3 +311,13 @@ export const secretFields = [...selectFields(({ isSecret }) => isSecret), ...pri
 export const amountFields = selectFields(({ hasAmounts, stored }) => hasAmounts ?? stored?.type === 'amount')
 export const optionalFields = selectFields(({ isOptional }) => isOptional)
 export const repeatableFields = selectFields(({ isRepeatable }) => isRepeatable)
+/** The amounts that say what an item is worth, unlike an increment or a fee. */
+export const priceFields: readonly Field[] = [
+  'opening',
+  'reserve',
+  'buynow',
+  'low',
+  'high',
+  'estimate',
+  'value',
+]

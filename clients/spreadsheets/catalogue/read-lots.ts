@@ -1,9 +1,10 @@
 /** Turns the rows of a catalogue into lots, by a mapping of its columns. Every filled cell is used, skipped by the mapping, or reported. */
 
-import { cellAt, quote, type Row } from '../tables/table.ts'
+import { sumBy, takeRightWhile } from 'es-toolkit'
+import { type Column, cellAt, quote, type Row } from '../tables/table.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
 import { meansWithdrawn } from './cell-values.ts'
-import { amountFields, type Field, privateFields } from './fields.ts'
+import { amountFields, type Field, priceFields, privateFields } from './fields.ts'
 import { type FileLot, isObject, toText } from './lots.ts'
 import type { Mapping } from './mapping.ts'
 import { checkMapping, describeTitleDoubt } from './mapping-checks.ts'
@@ -182,19 +183,38 @@ class RowReader {
     const [number, title] = (['lot', 'title'] as const).map((field) =>
       this.#cursor.byField.has(field) ? this.#cursor.readText(field) : undefined,
     )
-    if (this.#unusedRows.has(this.#cursor.row) || isOtherRow(this.#cursor.row.cells, number, title))
-      return true
-    return !number && !title && this.#cursor.row === this.#cursor.file.rows.at(-1) && this.#isSum()
+    const { row } = this.#cursor
+    if (!number && !title && this.#isSum()) return true
+
+    // A price without a label is a lot that lacks its title.
+    const hasLabel = row.cells.some((cell) => /\p{L}{3}/u.test(cell?.text ?? ''))
+    const hasPrice = this.#listPriceColumns().some((column) => this.#readAmount(row, column) > 0)
+    if (hasPrice && !hasLabel && !title) return false
+    return this.#unusedRows.has(row) || isOtherRow(row.cells, number, title)
   }
 
-  /** Whether the row's opening bid is the sum of those above it. */
+  #listPriceColumns(): Column[] {
+    return priceFields.flatMap((field) => this.#cursor.byField.get(field) ?? [])
+  }
+
+  #readAmount(row: Row, column: Column): number {
+    const read = this.#cursor.amounts.read(cellAt(row, column))
+    return 'amount' in read ? read.amount : 0
+  }
+
+  /** Whether one of the row's prices is the sum of all lots above it, or of those since the last row without a title. */
   #isSum(): boolean {
-    const column = this.#cursor.byField.get('opening')
-    if (column === undefined) return false
-    const amounts = this.#cursor.file.rows
-      .map((row) => this.#cursor.amounts.read(cellAt(row, column)))
-      .map((read) => ('amount' in read ? read.amount : 0))
-    const last = amounts.pop()
-    return amounts.length > 1 && last === amounts.reduce((sum, amount) => sum + amount, 0)
+    const { byField, file, row } = this.#cursor
+    const title = byField.get('title') ?? byField.get('lot')
+    const isLot = (one: Row): boolean => title === undefined || cellAt(one, title).text !== ''
+    const above = file.rows.slice(0, file.rows.indexOf(row))
+
+    return this.#listPriceColumns().some((column) => {
+      const amount = this.#readAmount(row, column)
+      if (amount === 0) return false
+      return [above.filter(isLot), takeRightWhile(above, isLot)].some(
+        (lots) => lots.length > 1 && sumBy(lots, (lot) => this.#readAmount(lot, column)) === amount,
+      )
+    })
   }
 }

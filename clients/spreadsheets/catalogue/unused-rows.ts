@@ -1,6 +1,7 @@
 /** Finds the rows of a template that nobody has filled in. They have no title, and only a number or the template's defaults. */
 import { cellAt, type Row } from '../tables/table.ts'
 import { readLotNumber } from './cell-values.ts'
+import { priceFields } from './fields.ts'
 import { matchHeading } from './headings.ts'
 import type { MappedColumn, Target } from './mapping.ts'
 import { isBlank } from './other-rows.ts'
@@ -10,7 +11,14 @@ import type { RowCursor } from './row-cursor.ts'
 const repeatsMin = 3
 
 /** A template has no default for these, so a row with one is a lot that lacks its title. */
-const ownTargets: readonly Target[] = ['description', 'images', 'donor', 'consignor', 'contact']
+const ownTargets: readonly Target[] = [
+  ...priceFields,
+  'description',
+  'images',
+  'donor',
+  'consignor',
+  'contact',
+]
 
 export function findUnusedRows({ byField, file, mapping }: RowCursor): ReadonlySet<Row> {
   const title = byField.get('title')

@@ -1,0 +1,84 @@
+/** Measures how well a row of a file fits a lot of the sale. */
+import type { AmountReader } from './cell-values.ts'
+import { type FileLot, isObject, type LotTerms, readItem, type SaleLot, toText } from './lots.ts'
+import { mergeLot } from './merge.ts'
+import { mergePictures, titleKey } from './photos.ts'
+import { cellProblem, type Problem } from './problems.ts'
+
+/** A title with more lots than this is compared only for exact repeats, and a question offers no more. */
+export const candidatesMax = 200
+
+/** The folded texts that tell an item from others. */
+interface Item<Lot> {
+  readonly lot: Lot
+  readonly title: string
+  readonly description: string
+  readonly marks: ReadonlySet<string>
+}
+
+export function toItem<Lot extends FileLot | SaleLot>(lot: Lot): Item<Lot> {
+  const { description: texts, ...facts } =
+    'facts' in lot ? { description: lot.descriptions, ...lot.facts } : readItem(lot.item)
+  const descriptions = (isObject(texts) ? Object.values(texts) : [texts ?? '']).map((text) =>
+    titleKey(toText(text)),
+  )
+  const named = Object.entries({
+    ...facts,
+    ...lot.private,
+    opening: lot.openingBid ?? '',
+    tags: lot.tags?.join() ?? '',
+  })
+  const marks = [
+    ...descriptions,
+    ...named.map(([name, value]) => value !== '' && `${name}=${toText(value)}`.toLowerCase()),
+  ]
+  return {
+    lot,
+    title: titleKey(lot.title ?? ''),
+    description: descriptions[0] ?? '',
+    marks: new Set(marks.flatMap((mark) => mark || [])),
+  }
+}
+
+export type Row = Item<FileLot>
+export type Stored = Item<SaleLot>
+
+export const hasSameText = (row: Row, stored: Stored): boolean =>
+  row.description !== '' && stored.marks.has(row.description)
+
+/** The same description outweighs all other details. */
+export const score = (row: Row, stored: Stored): number =>
+  [...row.marks].filter((mark) => stored.marks.has(mark)).length + (hasSameText(row, stored) ? 1_000 : 0)
+
+export const isAlike = (one: Item<unknown>, other: Item<unknown>): boolean =>
+  one.marks.size === other.marks.size && [...one.marks].every((mark) => other.marks.has(mark))
+
+export function groupByTitle<One extends Item<unknown>>(items: readonly One[]): Map<string, One[]> {
+  const groups = new Map<string, One[]>()
+  for (const item of items)
+    if (groups.get(item.title)?.push(item) === undefined) groups.set(item.title, [item])
+  return groups
+}
+
+/** What the row would make of a lot, or of a new one. It leaves out "Closes with", which can be read only once the rows have numbers. */
+export function tryRow(row: FileLot, stored: SaleLot | undefined, amounts: AmountReader): LotTerms {
+  const { closingGroup: _, lot, ...cells } = row
+  const old = readItem(stored?.item)['images']
+  const pictures = { listed: row.pictures ?? [], matched: [], findSource: () => undefined }
+  const { images } = mergePictures(Array.isArray(old) ? old : [], pictures)
+  return mergeLot(stored, { ...cells, lot: stored?.lot ?? lot }, images, amounts)
+}
+
+export interface Identified {
+  /** The rows without a question, with their final numbers. */
+  readonly lots: readonly FileLot[]
+  readonly questions: readonly Problem[]
+}
+
+export function askWhichLot({ row, title }: FileLot, numbers: readonly string[]): Problem {
+  const cause =
+    numbers.length === 0
+      ? 'has a number that another row has taken: say that it is a new lot, or leave it out'
+      : `could be lot ${numbers.slice(0, 10).join(', lot ')} or a new lot: say which`
+  return { ...cellProblem('lot_ambiguous', { row, value: title }, cause), answers: [...numbers, 'new'] }
+}
