@@ -36,6 +36,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'Someone else has unsent lots on this device: {0}. They are sent when that person opens the office here again.':
     'Otra persona tiene lotes sin enviar en este dispositivo: {0}. Se enviarán cuando vuelva a abrir aquí la oficina.',
   'Add to a sale': 'Añadir a un remate',
+  'This lot’s amounts are in {0}. It waits until you have entered them in {1}.':
+    'Los importes de este lote están en {0}. Espera hasta que los escribas en {1}.',
+  'This lot’s amounts may be in another currency. It waits until you have entered them in {0}.':
+    'Puede que los importes de este lote estén en otra moneda. Espera hasta que los escribas en {0}.',
   'Add these lots': 'Añadir estos lotes',
   'Choose a sale.': 'Elige un remate.',
   'There is no sale whose lots you may edit. Create one, or ask a manager to sign in on this device.':

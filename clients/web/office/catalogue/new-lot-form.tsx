@@ -30,6 +30,7 @@ import {
   readNewLot,
 } from './lot-values.ts'
 import { CameraRow, PictureOrder, usePictures } from './picture-list.tsx'
+import { describeOtherCurrency, needsAmounts } from './unsent/move-lot.ts'
 import { keepPicture } from './unsent/pictures.ts'
 import { useSender } from './unsent/sender.ts'
 import { putEntry, type UnsentLot } from './unsent/store.ts'
@@ -110,7 +111,7 @@ export function NewLotForm(props: NewLotProps): JSX.Element {
   const { id, isSaved, onSave, outline, resumed } = props
   const { session } = useApp()
   const { ownerId } = useSender()
-  const saleId = outline.sale.id
+  const { currency, id: saleId } = outline.sale
   const carriedKey = `martillo.next-lot:${ownerId}:${saleId}`
   const edits = useLotEdits(props, JSON.parse(sessionStore.getItem(carriedKey) ?? '{}'))
   const preparing = useSignal(0)
@@ -125,6 +126,7 @@ export function NewLotForm(props: NewLotProps): JSX.Element {
       id,
       ownerId,
       saleId,
+      currency: resumed?.currency ?? currency,
       savedAt: resumed?.savedAt ?? Date.now(),
       lot: values.lot,
       isNumberTyped: 'lot' in edits.changes,
@@ -148,7 +150,7 @@ export function NewLotForm(props: NewLotProps): JSX.Element {
     const read = readRequest(props, edits.values, session.serverNowMs())
     await waitForPictures(preparing)
 
-    const entry: UnsentLot = { ...buildDraft(), ...read, state: 'waiting' }
+    const entry: UnsentLot = { ...buildDraft(), ...read, currency, state: 'waiting' }
     // The correction of an earlier lot does not change what the next one starts with.
     if (resumed === undefined || resumed.state === 'draft')
       sessionStore.setItem(carriedKey, JSON.stringify(pickCarried(edits.values, entry.lot)))
@@ -173,6 +175,9 @@ export function NewLotForm(props: NewLotProps): JSX.Element {
   return (
     <Form submit={t`Save and next`} onSubmit={save} buttons={closeButton}>
       <div class="stack" ref={fields}>
+        {resumed !== undefined && needsAmounts(resumed, outline.sale) && (
+          <p class="office-warning">{describeOtherCurrency(resumed, currency)}</p>
+        )}
         <Fields
           {...props}
           edits={edits}

@@ -18,7 +18,7 @@ import { suggestClosing } from '../../../staff/typed-values.ts'
 import { ClosingField } from '../lot-fields.tsx'
 import { readClosing } from '../lot-values.ts'
 import { loadDefaultZone } from '../with-catalogue.tsx'
-import { type Closing, moveLot, needsClosing } from './move-lot.ts'
+import { type Closing, describeOtherCurrency, moveLot, needsAmounts, needsClosing } from './move-lot.ts'
 import { useSender } from './sender.ts'
 import { releasePictures, replaceEntry, type Unsent, unsentEntries } from './store.ts'
 
@@ -128,11 +128,16 @@ function AddToSaleForm({ defaultZone, entries, onDone, sales }: FormProps): JSX.
     onDone()
   }
 
-  function describe(entry: Unsent): string | false {
+  function describe(entry: Unsent): string {
     if (entry.kind === 'pictures') return t`These pictures go to the lot for which they were taken.`
-    if (entry.state === 'draft') return t`This lot is not finished, and waits until you continue it.`
     const mayHaveArrived = entry.attempt !== undefined && entry.saleId !== saleId.value
-    return mayHaveArrived && t`This lot may have arrived in its first sale already.`
+    const notes = [
+      sale !== undefined && needsAmounts(entry, sale)
+        ? describeOtherCurrency(entry, sale.currency)
+        : entry.state === 'draft' && t`This lot is not finished, and waits until you continue it.`,
+      mayHaveArrived && t`This lot may have arrived in its first sale already.`,
+    ]
+    return notes.filter(Boolean).join(' ')
   }
 
   return (

@@ -170,13 +170,15 @@ async function sendLot(app: App, seen: UnsentLot): Promise<void> {
 
 async function buildRequest(
   { http, session }: App,
-  { closesAt, images, request, saleId, values }: UnsentLot,
+  { closesAt, currency, images, request, saleId, values }: UnsentLot,
   number: string,
 ): Promise<HttpRequestOf<'createLot'>> {
   const group = await planGroup(http, { saleId, number }, values.closingGroup)
   const complete = {
     ...request,
     ...group.terms,
+    // The server refuses the lot if its sale has changed currency meanwhile.
+    ...(currency !== undefined && { currency }),
     ...(images.length > 0 && { item: { ...(request?.item as object), images } as unknown }),
     lot: number,
   } as HttpRequestOf<'createLot'>

@@ -43,6 +43,8 @@ export interface Attempt {
 export interface UnsentLot extends Entry {
   readonly kind: 'lot'
   readonly saleId: SaleId
+  /** The currency in which its amounts were typed. Release 0.11.0 stored none. */
+  readonly currency?: string
   /** The form's text, for editing. */
   readonly values: Omit<NewLotValues, 'images'>
   /** A number that its owner typed is never replaced. */
