@@ -6,7 +6,7 @@
  */
 
 import { id, list, optional } from '../../../../lib/wire/codec.ts'
-import type { SubjectId } from '../../../../protocol/ids.ts'
+import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, BookEvent, CommandOf, DomainState, Reply } from '../../core/domain.ts'
 import { queueMailEntry } from '../../engine/buyers/mail.ts'
@@ -17,7 +17,7 @@ import { bookId, recordId } from './ids.ts'
 import { payersPerIssue } from './invoices/commands.ts'
 import { documentSent } from './invoices/events.ts'
 import { listPredecessors } from './invoices/inherit.ts'
-import { type Invoice, invoicesOf } from './invoices/invoice.ts'
+import { type Invoice, invoicesOf, listPooledInvoices } from './invoices/invoice.ts'
 import { listPaidPartners } from './invoices/paid-by.ts'
 import { resolveParty } from './shared-bills.ts'
 
@@ -79,6 +79,17 @@ export function mailInvoices(
   if (group.has('traced_money')) noteInvoices(context, book, [...invoices.keys()])
 }
 
+const listLotIds = ({ lines }: Invoice): AuctionId[] =>
+  lines.flatMap((line) => (line.type === 'invoice_line_added' ? [] : line.auctionId))
+
+/** A lot that staff give to another buyer and back is a new debt, but the payer was last told that it is cancelled. */
+function listInvoicesOfSameLots(book: Book, invoice: Invoice): Invoice[] {
+  const lotIds = new Set(listLotIds(invoice))
+  return listPooledInvoices(book, invoice.issued.payerId).filter(
+    (one) => one !== invoice && listLotIds(one).some((lotId) => lotIds.has(lotId)),
+  )
+}
+
 /**
  * E-mails a new invoice if it continues the charges or uses the credit of one that its payer holds, because the last message about
  * that one has sent them here. Returns whether it did.
@@ -89,6 +100,7 @@ export function mailSuccessor(context: ApplyContext, book: Book, invoice: Invoic
 
   const usesCredit = invoice.acts.some((act) => act.type === 'payment_recorded' && act.method === 'credit')
   const predecessors = [...listPredecessors(book, invoice.lines).keys()]
+  if (state.group.has('lasting_holds')) predecessors.push(...listInvoicesOfSameLots(book, invoice))
   if (!usesCredit && !predecessors.some((one) => isWithPayer(state, book, one))) return false
 
   mailInvoices(context, book, new Map([[invoice.id, invoice.issued.payerId]]))

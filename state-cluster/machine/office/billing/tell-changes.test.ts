@@ -52,6 +52,21 @@ it('INVOICE17: a new invoice is mailed on issue only if it continues one that it
   room.check()
 })
 
+it('INVOICE17: a lot that is corrected away from a buyer and back has its new invoice mailed', () => {
+  const room = new CardRoom()
+  let purchaseId = room.sell('1', 'ann').id
+  room.enter('bob')
+  sendInvoice(room, 'ann')
+  for (const bidderId of ['bob', 'ann']) {
+    must(room.onBook('correct_purchase', { purchaseId, bidderId, reason: 'Wrong paddle' }))
+    purchaseId = room.book().purchases.at(-1)?.id ?? ''
+  }
+
+  const mail = listMail(() => room.issue(['ann']))
+  expect(mail).toEqual([`INVOICE ann ${room.invoices().at(-1)?.id}`])
+  room.check()
+})
+
 it('INVOICE17: an invoice goes out again when the credit note of another one pays it', () => {
   const room = new CardRoom()
   room.sell('1', 'ann')
