@@ -125,11 +125,19 @@ function* readBillClaims(mail: ReceivedMail, then: View): Generator<Claim> {
   const carried = parseDollars(/^Carried over.*: (\S+)/m.exec(text)?.[1])
   // One receipt can add up several invoices.
   const named = then.invoices.filter(({ number }) => text.includes(`Invoice ${number}: `))
+  // A credit note can follow the receipt within one episode. It shows as a difference from the amount that the receipt lists.
+  function findCreditedSince({ credited, number, total }: Json): number {
+    const listed = text.split(`Invoice ${number}: `)[1]?.split('\n')[0]
+    return parseDollars(listed) - (total - credited)
+  }
   // A later message about one sale leaves the claims about the others standing.
   const refute = (view: View, saleId: string): string | undefined => {
     const findNow = (one: Json): Json => (one.saleId === saleId && view.findInvoice(one.id)) || one
     const parts = named.map((one) => sumOwed(one) + sumTold(findNow(one)) - sumTold(one))
-    if (parts.length > 1 && [told, told - carried].includes(sum(parts))) return undefined
+    // Another sale's credit note is judged by the claim about that sale.
+    const elsewhere = sumBy(named, (one) => (one.saleId === saleId ? 0 : findCreditedSince(one)))
+    const totals = [sum(parts), sum(parts) + elsewhere]
+    if (parts.length > 1 && totals.some((one) => [told, told - carried].includes(one))) return undefined
     const now = findNow(last)
     if (underReview > 0 && now.balance > 0 && now.position.waiting === 0)
       return `they were told that ${underReview} is not due, and ${last.id} now asks for it`
