@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { isAbsolute, resolve, sep } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { layOutMail } from '../../lib/mail/layout.ts'
-import { MailError } from '../../lib/mail/mail-error.ts'
+import { MailError, UnconfirmedMailError } from '../../lib/mail/mail-error.ts'
 import { createMailer } from '../../lib/mail/mailer.ts'
 import type { MailConfig } from '../../lib/mail/settings.ts'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
@@ -58,6 +58,8 @@ export async function tryMail(
   try {
     await mailer.send({ ...layOutMail({ language, organisation: undefined, ...testMail[language] }), to })
   } catch (error) {
+    // The server has accepted the login, the sender and the recipient, and may take minutes for the rest.
+    if (error instanceof UnconfirmedMailError) return
     if (!(error instanceof MailError)) throw error
     throw new SetupRefusal(`${mailAdvice[error.problem ?? 'other']} ${error.message}`)
   } finally {

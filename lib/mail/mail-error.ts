@@ -20,6 +20,13 @@ export class MailError extends Error {
   }
 }
 
+/** The mail server has the whole message, but has not confirmed it. A retry would probably deliver it twice. */
+export class UnconfirmedMailError extends MailError {
+  constructor() {
+    super('The mail server took the message but did not confirm it, so it may have been delivered.', false)
+  }
+}
+
 interface SmtpFailure {
   readonly code?: string
   readonly command?: string

@@ -5,7 +5,7 @@ import { type Clock, systemClock } from '../runtime/clock.ts'
 import { configSection, describeConfig, loadConfig } from '../runtime/config.ts'
 import { createLogger } from '../runtime/logger.ts'
 import { layOutMail } from './layout.ts'
-import { explainFailure, type MailError } from './mail-error.ts'
+import { explainFailure, type MailError, UnconfirmedMailError } from './mail-error.ts'
 import { createMailer, type Mailer } from './mailer.ts'
 import type { MailPriority } from './send-queue.ts'
 import { type MailConfig, mailRule, mailSettings } from './settings.ts'
@@ -91,6 +91,34 @@ it('treats a silent or absent server as a temporary failure', async () => {
   })
   await server.close()
   await expect(connect().send(plain)).rejects.toMatchObject({ retryable: true, message: /not connect/ })
+})
+
+it('does not offer to retry a message that the server has taken but not confirmed', async () => {
+  await server.close()
+  server = await startMailServer(0, { hideSTARTTLS: true, onData: (message) => void message.resume() })
+  const mailer = connect({ timeoutMs: 1_500, mailDailyQuota: 10 })
+  const error = await mailer.send(plain).catch((error) => error)
+  expect(error).toBeInstanceOf(UnconfirmedMailError)
+  expect(error.retryable).toBe(false)
+  expect([mailer.refusals, mailer.queue.quota?.used]).toEqual([undefined, 1])
+})
+
+it('sends other messages past a slow one, and a code past slow messages on every connection', async () => {
+  const mailer = connect({ query: '?maxConnections=2' })
+  server.reply = (to) => (to === 'slow@example.org' ? new Promise(() => {}) : 250)
+  const sendSlowly = () =>
+    mailer.sendInTurn('notice', async () => ({ ...plain, to: 'slow@example.org' })).catch(() => undefined)
+  void sendSlowly()
+  await enqueue(mailer, 'notice', 2)
+
+  void sendSlowly()
+  void enqueue(mailer, 'billing')
+  const code = enqueue(mailer, 'code')
+  pass(4_999)
+  expect(mailer.queue.countWaiting()).toBe(2)
+  pass(1)
+  await code
+  expect([subjects(), mailer.queue.countWaiting()]).toEqual([['notice', 'notice', 'code'], 1])
 })
 
 it('never prints the password', () => {

@@ -9,15 +9,14 @@ import type { Clock } from '../runtime/clock.ts'
 import type { Drill } from '../runtime/drill.ts'
 import type { Logger } from '../runtime/logger.ts'
 import { layOutMail, logoContentId, type MailContent, type MailLook, toOneLine } from './layout.ts'
-import { blameInheritedAccount, explainFailure, MailError } from './mail-error.ts'
+import { blameInheritedAccount, explainFailure, MailError, UnconfirmedMailError } from './mail-error.ts'
+import { MailPace } from './pace.ts'
 import { type MailRefusals, RefusalRecord } from './refusal-record.ts'
 import { type MailPriority, SendQueue } from './send-queue.ts'
 import { SentCount, type SharedCount } from './sent-count.ts'
 import { type MailConfig, parseSender } from './settings.ts'
 import { parseSmtpUrl } from './smtp-url.ts'
-
-/** Time allowed for one message, from its turn in the queue to the server's last reply. */
-const sendTimeoutMs = 25_000
+import { reportHandOver, smtpTimeouts, Transmission } from './transmission.ts'
 
 export interface MailAttachment {
   readonly filename: string
@@ -43,6 +42,8 @@ export interface Mailer {
   readonly queue: Omit<SendQueue, 'take' | 'changeLimits'>
   /** Why no mail leaves: the account is refused, or the last attempt did not reach the server. */
   readonly problem: string | undefined
+  /** How long the mail server takes for a message. Absent unless that is unusually long. */
+  readonly slowSeconds: number | undefined
   /** Absent if none of the latest messages was refused. */
   readonly refusals: MailRefusals | undefined
   /** Sends the waiting and all later messages through another server. Returns false if `config` names none. */
@@ -70,6 +71,7 @@ interface MailerParts {
   /** Holds the count for the daily quota. */
   readonly dataFolder: string
   readonly sharedCount?: SharedCount | undefined
+  /** Limits each message's whole exchange. Default: the deadlines of RFC 5321. */
   readonly timeoutMs?: number
   /** If it rejects, the message is sent without logo and colour. */
   readonly readLook?: () => Promise<MailLook | undefined>
@@ -77,12 +79,6 @@ interface MailerParts {
 }
 
 const interrupted = (): MailError => new MailError('Sending was interrupted.', true)
-
-const timedOut = (ms: number): MailError =>
-  new MailError(
-    `The mail server did not respond within ${ms / 1000} s. Some hosting companies block outgoing SMTP.`,
-    true,
-  )
 
 function checkRecipient(to: string): void {
   if (!/^[^\s@<>,;\p{Cc}]+@[^\s@<>,;\p{Cc}]+$/u.test(to))
@@ -99,6 +95,7 @@ function openAccount(config: MailConfig, clock: Clock) {
     // The default is an address literal on most machines, which some relays refuse.
     name: domainToASCII(sender.address.split('@')[1] ?? '') || 'localhost',
     ...server,
+    ...smtpTimeouts,
     pool: true,
     // Only to replace a connection that the server closed while it was idle.
     maxRequeues: 1,
@@ -106,7 +103,18 @@ function openAccount(config: MailConfig, clock: Clock) {
     disableUrlAccess: true,
   } as const
   // Loaded here, so that a server without mail starts sooner.
-  const transport = import('nodemailer').then(({ createTransport }) => createTransport(settings))
+  const transport = import('nodemailer').then(({ createTransport }) => {
+    const open = (maxMessages: number) =>
+      createTransport({ ...settings, maxMessages }).use('stream', reportHandOver)
+    const usual = open(server.maxMessages)
+    // An extra connection closes after its message, so that the account is back within its limit.
+    const extra = open(1)
+    function close(): void {
+      usual.close()
+      extra.close()
+    }
+    return { usual, extra, close }
+  })
   const isInherited = config.isMailInherited === true
   return {
     sender,
@@ -122,10 +130,11 @@ function openAccount(config: MailConfig, clock: Clock) {
 export function createMailer(config: MailConfig, parts: MailerParts): Mailer | undefined {
   const first = openAccount(config, parts.clock)
   if (first === undefined) return undefined
-  const { dataFolder, timeoutMs = sendTimeoutMs } = parts
+  const { dataFolder, timeoutMs } = parts
   let account = first
   let sent: SentCount | undefined
   let unreachable: string | undefined
+  let pace = new MailPace()
   function readLimits(limit: number | undefined) {
     const limits = { connections: account.server.maxConnections, intervalMs: account.intervalMs }
     if (limit === undefined) return { ...limits, quota: undefined }
@@ -136,27 +145,31 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
   const closing = new AbortController()
   setMaxListeners(0, closing.signal)
 
-  async function transmit(mail: Mail, attempt: AbortController): Promise<void> {
+  async function transmit(mail: Mail, attempt: AbortController, isExtra: boolean): Promise<void> {
     checkRecipient(mail.to)
     const { signal } = attempt
     const { isInherited, record, sender, server, transport } = account
     const look = await parts.readLook?.().catch(() => undefined)
-    const timer = setTimeout(() => attempt.abort(timedOut(timeoutMs)), timeoutMs)
+    const transmission = new Transmission(attempt, timeoutMs)
+    const endTiming = pace.begin()
     try {
-      await (await transport).sendMail({ ...compose(mail, sender, look), signal })
+      const message = { ...compose(mail, sender, look), signal, onHandOver: transmission.onHandOver }
+      await (await transport)[isExtra ? 'extra' : 'usual'].sendMail(message)
       unreachable = undefined
       record.note(mail.to, undefined)
     } catch (error) {
-      const cause: MailError = signal.aborted
-        ? signal.reason
-        : explainFailure(error, mail.to, server.auth?.pass)
-      const failure = isInherited ? blameInheritedAccount(cause) : cause
+      const cause = transmission.judge(
+        signal.aborted ? signal.reason : explainFailure(error, mail.to, server.auth?.pass),
+      )
+      const isUnconfirmed = cause instanceof UnconfirmedMailError
+      const failure = isInherited && !isUnconfirmed ? blameInheritedAccount(cause) : cause
       if (transport === account.transport)
         unreachable = failure.status === undefined ? failure.message : undefined
-      if (!failure.retryable) record.note(mail.to, failure.message)
+      if (!failure.retryable && !isUnconfirmed) record.note(mail.to, failure.message)
       throw failure
     } finally {
-      clearTimeout(timer)
+      transmission.end()
+      endTiming()
     }
   }
 
@@ -167,14 +180,14 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
     const stops = signal === undefined ? [closing.signal] : [closing.signal, signal]
     for (const stop of stops) stop.addEventListener('abort', abort)
     if (stops.some(({ aborted }) => aborted)) abort()
-    const release = await queue.take(priority, AbortSignal.any([attempt.signal, recall ?? attempt.signal]))
+    const turn = await queue.take(priority, AbortSignal.any([attempt.signal, recall ?? attempt.signal]))
     try {
-      if (release === undefined) throw interrupted()
+      if (turn === undefined) throw interrupted()
       const mail = await write()
-      if (mail !== undefined) await transmit(mail, attempt)
-      release(mail === undefined ? 'skipped' : 'sent')
+      if (mail !== undefined) await transmit(mail, attempt, turn.isExtra)
+      turn.release(mail === undefined ? 'skipped' : 'sent')
     } catch (error) {
-      release?.(error instanceof MailError ? error : 'skipped')
+      turn?.release(error instanceof MailError ? error : 'skipped')
       throw error
     } finally {
       for (const stop of stops) stop.removeEventListener('abort', abort)
@@ -188,6 +201,9 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
     get problem() {
       return queue.pause?.reason ?? unreachable
     },
+    get slowSeconds() {
+      return pace.slowSeconds
+    },
     get refusals() {
       return account.record.summarise()
     },
@@ -197,6 +213,7 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
       void account.transport.then((transport) => transport.close())
       account = next
       unreachable = undefined
+      pace = new MailPace()
       queue.changeLimits(readLimits(changed.mailDailyQuota))
       return true
     },

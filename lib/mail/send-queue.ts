@@ -3,10 +3,13 @@
  *
  *   sending ── the account is refused ──► paused ── after a delay ──► one probe ── accepted ──► sending
  *                                           ▲────────── refused: the delay doubles ──┘
+ *
+ * A mail server may take minutes for a message. Somebody waits for a code or a test, so each slow message lets one of those
+ * use an extra connection.
  */
 import type { CancelTimer, Clock } from '../runtime/clock.ts'
 import type { Logger } from '../runtime/logger.ts'
-import type { AccountProblem, MailError } from './mail-error.ts'
+import { type AccountProblem, type MailError, UnconfirmedMailError } from './mail-error.ts'
 import type { SentCount } from './sent-count.ts'
 
 /** In order of sending. A test message ignores a pause and the quota, so that staff can see the server's reply. */
@@ -19,6 +22,9 @@ const firstPauseMs = 5_000
 /** Someone is waiting for a code, so it probes sooner. */
 const longestPauseMs = { test: 0, code: 30_000, billing: 600_000, notice: 600_000, interest: 600_000 }
 const quotaCheckMs = 61_000
+/** With less, an ordinary burst would open more connections than the provider allows. */
+const slowAfterMs = 5_000
+const awaited: readonly MailPriority[] = ['test', 'code']
 
 export interface MailPause {
   readonly problem: AccountProblem
@@ -41,8 +47,18 @@ export interface MailQuota {
   readonly noticesLeft: number
 }
 
-/** Frees the connection. `skipped` means that the message was not given to the mail server. */
-type Release = (outcome: 'sent' | 'skipped' | MailError) => void
+/** `skipped` means that the message was not given to the mail server. */
+type Outcome = 'sent' | 'skipped' | MailError
+
+/** A message's right to use a connection. */
+interface Turn {
+  /** On the monotonic clock. */
+  readonly startedMs: number
+  /** The usual connections are all taken. */
+  readonly isExtra: boolean
+  /** Frees the connection. */
+  release(outcome: Outcome): void
+}
 
 interface SendQueueParts {
   readonly connections: number
@@ -54,14 +70,15 @@ interface SendQueueParts {
 
 export class SendQueue {
   #parts: SendQueueParts
-  readonly #waiting: Record<MailPriority, Set<(mayStart: boolean) => void>> = {
+  readonly #waiting: Record<MailPriority, Set<(connection?: 'usual' | 'extra') => void>> = {
     test: new Set(),
     code: new Set(),
     billing: new Set(),
     notice: new Set(),
     interest: new Set(),
   }
-  #inFlight = 0
+  /** Oldest first. */
+  readonly #inFlight = new Set<Turn>()
   #nextStartMs = 0
   #pause: Pause | undefined
   /** The shares of the quota whose end has been logged. */
@@ -106,7 +123,7 @@ export class SendQueue {
   }
 
   /** Waits until a message may be sent. Returns `undefined` if `signal` aborts or the queue stops first. */
-  take(priority: MailPriority, signal: AbortSignal): Promise<Release | undefined> {
+  take(priority: MailPriority, signal: AbortSignal): Promise<Turn | undefined> {
     if (signal.aborted || this.#isStopped) return Promise.resolve(undefined)
     return new Promise((resolve) => {
       const leave = (): void => {
@@ -114,10 +131,9 @@ export class SendQueue {
         resolve(undefined)
         if (this.countWaiting() === 0) this.#cancelTimer()
       }
-      const start = (mayStart: boolean): void => {
+      const start = (connection?: 'usual' | 'extra'): void => {
         signal.removeEventListener('abort', leave)
-        const pause = this.#pause
-        resolve(mayStart ? (outcome) => this.#release(outcome, pause) : undefined)
+        resolve(connection && this.#beginTurn(connection === 'extra'))
       }
       signal.addEventListener('abort', leave, { once: true })
       this.#waiting[priority].add(start)
@@ -130,7 +146,7 @@ export class SendQueue {
     this.#isStopped = true
     this.#cancelTimer()
     for (const waiting of Object.values(this.#waiting)) {
-      for (const start of waiting) start(false)
+      for (const start of waiting) start()
       waiting.clear()
     }
   }
@@ -145,12 +161,26 @@ export class SendQueue {
     this.#startNext()
   }
 
+  #beginTurn(isExtra: boolean): Turn {
+    const pause = this.#pause
+    const turn: Turn = {
+      startedMs: this.#parts.clock.monotonicMs(),
+      isExtra,
+      release: (outcome) => {
+        this.#inFlight.delete(turn)
+        this.#release(outcome, pause)
+      },
+    }
+    this.#inFlight.add(turn)
+    return turn
+  }
+
   /** `pause` is the one under which the message started. A message that started before a pause says nothing new about it. */
-  #release(outcome: Parameters<Release>[0], pause: Pause | undefined): void {
+  #release(outcome: Outcome, pause: Pause | undefined): void {
     const { clock, intervalMs, logger, quota } = this.#parts
     const isCurrent = pause?.refusedMs === this.#pause?.refusedMs
-    this.#inFlight -= 1
     if (outcome === 'skipped') this.#nextStartMs -= intervalMs
+    else if (outcome instanceof UnconfirmedMailError) quota?.sent.add()
     else if (outcome === 'sent') {
       quota?.sent.add()
       if (isCurrent && pause !== undefined) {
@@ -168,12 +198,18 @@ export class SendQueue {
   }
 
   #startNext(): void {
-    const { clock, connections, intervalMs } = this.#parts
+    const { clock, intervalMs } = this.#parts
     this.#cancelTimer()
-    while (this.#inFlight < (this.#pause === undefined ? connections : 1)) {
+    for (;;) {
       const priority = priorities.find((one) => this.#waiting[one].size > 0)
       if (priority === undefined) return
       const nowMs = clock.monotonicMs()
+      const connection = this.#findConnection(priority, nowMs)
+      if (connection === undefined) {
+        this.#wakeWhenSlow(nowMs)
+        return
+      }
+
       const isAtQuota = this.#countAllowed(priority) <= 0
       this.#reportQuota(priority, isAtQuota)
       const waitMs = isAtQuota
@@ -185,10 +221,28 @@ export class SendQueue {
       }
       const [start = () => undefined] = this.#waiting[priority]
       this.#waiting[priority].delete(start)
-      this.#inFlight += 1
       this.#nextStartMs = nowMs + intervalMs
-      start(true)
+      start(connection)
     }
+  }
+
+  #findConnection(priority: MailPriority, nowMs: number): 'usual' | 'extra' | undefined {
+    const turns = [...this.#inFlight]
+    const isSlow = ({ startedMs }: Turn): boolean => nowMs - startedMs >= slowAfterMs
+    // A pause allows one probe at a time, which does not wait for a slow message.
+    if (this.#pause !== undefined && !turns.every(isSlow)) return undefined
+
+    const usual = turns.filter(({ isExtra }) => !isExtra)
+    if (usual.length < this.#parts.connections) return 'usual'
+    const extraCount = turns.length - usual.length
+    return awaited.includes(priority) && extraCount < usual.filter(isSlow).length ? 'extra' : undefined
+  }
+
+  #wakeWhenSlow(nowMs: number): void {
+    const next = [...this.#inFlight].find(({ startedMs }) => nowMs - startedMs < slowAfterMs)
+    if (next === undefined) return
+    const waitMs = Math.ceil(next.startedMs + slowAfterMs - nowMs)
+    this.#cancelTimer = this.#parts.clock.setTimer(waitMs, () => this.#startNext())
   }
 
   /** Warns once when notices of interests start to wait, and once when any other mail does. */
@@ -211,6 +265,6 @@ export class SendQueue {
   #countAllowed(priority: MailPriority): number {
     const { quota } = this.#parts
     if (quota === undefined) return Number.POSITIVE_INFINITY
-    return Math.ceil(quota.limit * quotaShares[priority]) - quota.sent.total - this.#inFlight
+    return Math.ceil(quota.limit * quotaShares[priority]) - quota.sent.total - this.#inFlight.size
   }
 }

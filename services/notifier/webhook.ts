@@ -30,7 +30,7 @@ export type PostFailure =
   /** The address is malformed, or one that webhooks may not reach. No retry can help. */
   | 'endpoint_invalid'
   | 'address_refused'
-  /** The receiver answered 410: it wants no more notifications. For e-mail: a 5xx reply. */
+  /** The receiver answered 410: it wants no more notifications. For e-mail: a 5xx reply, or no confirmation. */
   | 'gone'
   /** The receiver answered, but not with 2xx. */
   | 'status'

@@ -29,6 +29,7 @@ export interface MailProgress {
   readonly pause: MailPause | undefined
   readonly problem: string | undefined
   readonly refusals: MailRefusals | undefined
+  readonly slowSeconds?: number | undefined
 }
 
 /** The notifier's functions that a server uses. */

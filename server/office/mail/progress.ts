@@ -15,6 +15,7 @@ export function readMailProgress(
       pause: mailer?.queue.pause,
       problem: mailer?.problem,
       refusals: mailer?.refusals,
+      slowSeconds: mailer?.slowSeconds,
     }
   )
 }

@@ -3,7 +3,9 @@
 import { layOutMail } from '../../../lib/mail/layout.ts'
 import { MailError } from '../../../lib/mail/mail-error.ts'
 import type { Mailer } from '../../../lib/mail/mailer.ts'
+import type { Clock } from '../../../lib/runtime/clock.ts'
 import { judgeReach } from '../../../lib/runtime/reach.ts'
+import { DeadlineError, withDeadline } from '../../../lib/runtime/services.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { type AuctionId, type GroupId, isId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
 import { type MailStatus, mailEndpoint, signInCodeKind } from '../../../protocol/office/mail.ts'
@@ -32,7 +34,11 @@ const failuresListed = 100
 export const mailNotSetUp =
   'E-mail is not set up. Open Settings in the office, or set MARTILLO_SMTP_URL and MARTILLO_MAIL_FROM.'
 
+/** Shorter than a client waits. The message goes on afterwards. */
+const testWaitMs = 20_000
+
 interface MailContext {
+  readonly clock: Clock
   readonly config: ServerConfig
   readonly cluster: Cluster
   readonly emailSignIn: { listFailures(): readonly CodeFailure[] }
@@ -198,7 +204,7 @@ async function invite(
 }
 
 async function sendTestMail(
-  { cluster, mailer, mailLinks }: MailContext,
+  { clock, cluster, mailer, mailLinks }: MailContext,
   call: Call,
   to: string,
   language: keyof typeof words,
@@ -209,13 +215,18 @@ async function sendTestMail(
   const { test: subject, works, open } = words[language]
   const blocks = [works, mailLinks.baseUrl, { button: open, url: `${mailLinks.baseUrl}/` }]
   try {
-    await mailer.sendInTurn('test', async () => ({
+    const work = mailer.sendInTurn('test', async () => ({
       ...layOutMail({ language, organisation, subject, blocks }),
       to,
       fromName: organisation,
     }))
+    await withDeadline({ work, deadlineMs: testWaitMs, what: 'the test message', clock })
     return jsonAnswer(200, { sent: true })
   } catch (error) {
+    if (error instanceof DeadlineError) {
+      const reason = `The mail server has not confirmed the message after ${testWaitMs / 1_000} s. It may still arrive. Some hosting companies block outgoing SMTP.`
+      return jsonAnswer(200, { sent: false, reason })
+    }
     if (!(error instanceof MailError)) throw error
     return jsonAnswer(200, { sent: false, reason: error.message })
   }

@@ -5,7 +5,7 @@
 
 import { createHash } from 'node:crypto'
 import { layOutMail, type MailContent } from '../../../lib/mail/layout.ts'
-import { MailError } from '../../../lib/mail/mail-error.ts'
+import { MailError, UnconfirmedMailError } from '../../../lib/mail/mail-error.ts'
 import type { Mail, Mailer } from '../../../lib/mail/mailer.ts'
 import type { MailPriority } from '../../../lib/mail/send-queue.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
@@ -155,6 +155,8 @@ export class MailChannel {
       await mailer.sendInTurn(priority, write, stop, recall)
     } catch (error) {
       if (!(error instanceof MailError)) throw error
+      // Staff decide whether to send it again.
+      if (error instanceof UnconfirmedMailError) return timed(fail('gone', error.message))
       if (stop.aborted || mailer.queue.isStopped) return fail('stopped', 'the notifier is stopping')
       if (!hasTurn && recall?.aborted === true)
         return fail('held', 'The message went back to the queue to wait.')
