@@ -20,12 +20,14 @@ export async function measureService(service: Service | Reporting, isOrders: boo
     return { parked: 0 }
   }
 
+  // A migration locks the tables, so they cannot be read either.
+  if (service.isMigrating) return { problem: 'its database is being migrated' }
   const [row] = await service.reader.rows<{ readonly parked: number }>(
     'select count(*)::int as parked from orders where parked is not null',
   )
   const parked = (row?.parked ?? 0) + (isOrders ? await countLateChanges(service.reader) : 0)
-  if (!service.isWriter) return { parked, problem: 'it cannot write to its database' }
-  const { callProblem } = service
+  const { callProblem, writeProblem: problem } = service
+  if (problem !== undefined) return { parked, problem }
   return callProblem === undefined ? { parked } : { parked, callProblem }
 }
 

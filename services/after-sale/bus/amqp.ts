@@ -27,6 +27,7 @@ export interface AmqpOptions {
 
 /** How many messages are handled concurrently, so that a backlog of small messages shares transactions. */
 const prefetchCount = 32
+/** RabbitMQ's guide to publisher confirms expects a few hundred milliseconds under load. Consumers drop duplicates. */
 const confirmMs = 15_000
 /** Half of RabbitMQ 4's default delivery limit of 20. */
 const renewAfterDeliveries = 10

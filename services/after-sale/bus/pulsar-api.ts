@@ -47,7 +47,10 @@ interface Frame extends Partial<Omit<Received, 'body'>> {
 
 /** By default the broker accepts frames of 1 MiB, and base64 adds a third. */
 export const bodyBytesMax = 512 * 1_024
+/** For opening a connection, and for silence on an open one. A broker answers pings even while it is slow to store. */
 const timeoutMs = 15_000
+/** The default `sendTimeoutMillis` of a producer, in the documentation of Pulsar's WebSocket API. */
+const receiptMs = 30_000
 const pingMs = 3_000
 /** Unacknowledged messages per consumer. */
 const prefetchCount = 200
@@ -162,7 +165,7 @@ export class ProducerSocket extends Socket {
     this.write({ payload: body.toString('base64'), key, properties, context })
     const work = new Promise<void>((resolve, reject) => this.#receipts.set(context, { resolve, reject }))
     try {
-      await withDeadline({ work, deadlineMs: timeoutMs, what: "Pulsar's receipt", clock: this.clock })
+      await withDeadline({ work, deadlineMs: receiptMs, what: "Pulsar's receipt", clock: this.clock })
     } catch (error) {
       this.close(error as Error)
       throw error

@@ -6,6 +6,7 @@
  * process cannot lose the lock and keep writing.
  * Source: PostgreSQL documentation, "Advisory Locks".
  */
+import { randomBytes } from 'node:crypto'
 import pg from 'pg'
 import { DatabaseVersionError, type Migration, migrate } from './migrations.ts'
 import type { Session } from './session.ts'
@@ -30,11 +31,25 @@ export interface DatabaseOptions {
   /** Receives the payloads of the channels that a `listen` statement has named. */
   readonly onNotification?: (payload: string) => void
   readonly migrations?: readonly Migration[]
+  /** The time limit of a statement, except in a migration. Default: a minute. */
+  readonly statementMs?: number
 }
 
 const connectMs = 5_000
-/** The statement timeout. No statement should take this long, so the connection is then dropped as hung. */
-const statementMs = 60_000
+/**
+ * The server enforces this, because it would otherwise go on with a statement whose client has left, and commit it.
+ * Source: PostgreSQL documentation, "Client Connection Defaults", `statement_timeout`.
+ */
+const statementMsDefault = 60_000
+/** A server that has not reported its own timeout this much later has hung, so the connection is dropped. */
+const hungMs = 5_000
+/** A migration's statements have no limit in the server. This one only frees a client whose server has hung. */
+const migrationMs = 24 * 3_600_000
+/** Work waits this long for a migration, and then fails while the migration goes on. So a start never waits for one. */
+const migrationWaitMs = 10_000
+const endingTriesMax = 20
+/** SQLSTATE `query_canceled`. The statement is undone, and the connection is still good. */
+const cancelled = '57014'
 /** The key of the writer's advisory lock. Advisory locks are per database, so all services use one key. */
 export const writerLock = 4_711
 /** The maximum number of statements that may queue up while the server hangs. */
@@ -56,9 +71,17 @@ const types: pg.CustomTypesConfig = {
 export const isUniqueViolation = (error: unknown): boolean =>
   error instanceof pg.DatabaseError && error.code === '23505'
 
+const isCancelled = (error: unknown): boolean => error instanceof pg.DatabaseError && error.code === cancelled
+
 export class Database {
   readonly #options: DatabaseOptions
+  /** Tells this object's sessions from all others in the server. */
+  readonly #name = `martillo ${randomBytes(6).toString('hex')}`
   #client: pg.Client | undefined
+  #connecting: Promise<pg.Client> | undefined
+  #migrating: pg.Client | undefined
+  /** When the oldest work began that has neither ended nor been followed by a success. */
+  #busySinceMs: number | undefined
   #last: Promise<unknown> = Promise.resolve()
   #isClosed = false
   #waiting = 0
@@ -69,6 +92,15 @@ export class Database {
 
   get isConnected(): boolean {
     return this.#client !== undefined
+  }
+
+  /** How long work has been waiting for the server, across statements that timed out. */
+  get stalledMs(): number {
+    return this.#waiting > 0 && this.#busySinceMs !== undefined ? performance.now() - this.#busySinceMs : 0
+  }
+
+  get isMigrating(): boolean {
+    return this.#migrating !== undefined
   }
 
   /**
@@ -107,10 +139,12 @@ export class Database {
     }
   }
 
-  /** Closes the connection after the queued work has finished. */
+  /** Closes the connection after the queued work has finished. A migration is undone, and begins again at the next start. */
   async close(): Promise<void> {
     this.#isClosed = true
+    if (this.#migrating !== undefined) this.#drop(this.#migrating)
     await this.#last
+    await this.#connecting?.catch(() => undefined)
     await this.#client?.end()
     this.#client = undefined
   }
@@ -119,15 +153,48 @@ export class Database {
     if (this.#waiting >= waitingMax)
       return Promise.reject(new DatabaseError('database_away', `${shown(this.#options.url)} is overloaded`))
     this.#waiting++
-    const done = this.#last.then(async () => await work(await this.#session()))
+    const done = this.#last.then(() => this.#run(work))
     this.#last = done.catch(() => undefined).then(() => this.#waiting--)
     return done
   }
 
+  async #run<Value>(work: (session: Session) => Promise<Value>): Promise<Value> {
+    const session = await this.#session()
+    this.#busySinceMs ??= performance.now()
+    try {
+      const value = await work(session)
+      this.#busySinceMs = undefined
+      return value
+    } catch (error) {
+      if (!isCancelled((error as Error | undefined)?.cause)) this.#busySinceMs = undefined
+      throw error
+    }
+  }
+
   async #session(): Promise<Session> {
     if (this.#isClosed) throw new DatabaseError('database_away', 'the connection is closed')
-    const client = this.#client ?? (await this.#connect())
+    const client = this.#client ?? (await this.#awaitConnection())
     return this.#on(client)
+  }
+
+  async #awaitConnection(): Promise<pg.Client> {
+    this.#connecting ??= this.#connect().finally(() => {
+      this.#connecting = undefined
+    })
+
+    let timer: NodeJS.Timeout | undefined
+    const tooLong = new Promise<never>((_, reject) => {
+      const message = `${shown(this.#options.url)} is being migrated, which can take a long time for large tables`
+      const check = (): void => {
+        if (this.isMigrating) reject(new DatabaseError('database_away', message))
+      }
+      timer = setInterval(check, Math.min(migrationWaitMs, this.#statementMs))
+    })
+    return await Promise.race([this.#connecting, tooLong]).finally(() => clearInterval(timer))
+  }
+
+  get #statementMs(): number {
+    return this.#options.statementMs ?? statementMsDefault
   }
 
   #on(client: pg.Client): Session {
@@ -138,13 +205,15 @@ export class Database {
     client: pg.Client,
     text: string,
     values: readonly unknown[] = [],
+    timeoutMs?: number,
   ): Promise<readonly Row[]> {
     try {
-      const { rows } = await client.query(text, [...values])
+      const query = { text, values: [...values], query_timeout: timeoutMs }
+      const { rows } = await client.query(query)
       return rows as Row[]
     } catch (error) {
       if (isOfStatement(error)) throw error
-      this.#drop(client)
+      if (!isCancelled(error)) this.#drop(client)
       throw new DatabaseError(
         'database_away',
         `the database is not responding: ${(error as Error).message}`,
@@ -160,17 +229,20 @@ export class Database {
 
   async #connect(): Promise<pg.Client> {
     const { isShared = false, isSole = false, migrations, onNotification, url } = this.#options
-    const client = createClient(url, statementMs)
+    const client = createClient(url, this.#statementMs + hungMs, this.#name)
     client.on('error', () => this.#drop(client))
     client.on('notification', ({ payload = '' }) => onNotification?.(payload))
     try {
       await client.connect()
       const session = this.#on(client)
+      await limitStatements(session, this.#statementMs)
       if (isSole || isShared) {
         await refuseSharedSession(client, url)
+        await endEarlierSessions(session, url, this.#name)
         await lock(session, url, isShared)
       }
-      if (migrations !== undefined) await migrate(session, migrations)
+      if (migrations !== undefined)
+        await migrate({ ...session, runLong: (statements) => this.#runLong(client, statements) }, migrations)
       if (isSole || isShared) await session.rows(writerSettings)
     } catch (error) {
       this.#drop(client)
@@ -185,15 +257,47 @@ export class Database {
     this.#client = client
     return client
   }
+
+  /** Call it within a transaction. */
+  async #runLong(client: pg.Client, statements: string): Promise<void> {
+    await this.#rows(client, 'set local statement_timeout = 0')
+    if (this.#isClosed) throw new DatabaseError('database_away', 'the connection is closed')
+
+    this.#migrating = client
+    await this.#rows(client, statements, [], migrationMs).finally(() => {
+      this.#migrating = undefined
+    })
+  }
 }
 
-function createClient(url: string, queryTimeoutMs: number): pg.Client {
+/** These are statements and not parameters of the login, because PgBouncer refuses those that it does not know. */
+async function limitStatements(session: Session, statementMs: number): Promise<void> {
+  await session.rows(`set statement_timeout = ${statementMs}`)
+  // With this, the statement of a process that has exited ends too. It needs PostgreSQL 14, on a system other than Windows.
+  await session.rows('set client_connection_check_interval = 1000').catch((error: unknown) => {
+    if (!isOfStatement(error)) throw error
+  })
+}
+
+/** The server may not have noticed that we dropped a connection. Its session would keep the lock, and could still commit. */
+async function endEarlierSessions(session: Session, url: string, name: string): Promise<void> {
+  const end = `select pg_terminate_backend(pid) from pg_stat_activity
+    where application_name = $1 and usename = current_user and pid <> pg_backend_pid()`
+  for (let tries = 0; tries < endingTriesMax; tries++) {
+    if ((await session.rows(end, [name])).length === 0) return
+    await session.rows('select pg_sleep(0.05)')
+  }
+  throw new DatabaseError('database_away', `${shown(url)} has not yet ended this process's previous session`)
+}
+
+function createClient(url: string, queryTimeoutMs: number, name = 'martillo'): pg.Client {
   return new pg.Client({
     connectionString: url,
     connectionTimeoutMillis: connectMs,
     query_timeout: queryTimeoutMs,
     keepAlive: true,
-    application_name: 'martillo',
+    keepAliveInitialDelayMillis: 10_000,
+    application_name: name,
     types,
   })
 }

@@ -46,8 +46,13 @@ const additiveStatements = [
   /^alter table \w+ add column \w+ [\w[\]]+(( not null)? default [^\s,;]+)?$/i,
 ]
 
+export interface MigrationSession extends Pick<Session, 'rows'> {
+  /** Runs statements that may take hours on a large table, such as building an index. */
+  runLong(statements: string): Promise<void>
+}
+
 /** Throws DatabaseVersionError. After any error the caller must close the connection, which ends the transaction. */
-export async function migrate(session: Session, migrations: readonly Migration[]): Promise<void> {
+export async function migrate(session: MigrationSession, migrations: readonly Migration[]): Promise<void> {
   const numbered = migrations.filter((migration) => typeof migration === 'string')
   const additions = migrations.filter((migration) => typeof migration !== 'string')
   for (const addition of additions) checkAdditive(addition)
@@ -68,23 +73,26 @@ function checkAdditive({ name, statements }: Addition): void {
     throw new Error(`the migration ${name} could keep the previous release from working: ${other}`)
 }
 
-async function applyNumbered(session: Session, migrations: readonly NumberedMigration[]): Promise<void> {
+async function applyNumbered(
+  session: MigrationSession,
+  migrations: readonly NumberedMigration[],
+): Promise<void> {
   await session.rows('create table if not exists version (number int not null)')
   const [row] = await session.rows<{ readonly number: number }>('select number from version')
   const found = row?.number ?? 0
   if (found > migrations.length) throw new DatabaseVersionError(found, migrations.length)
   if (found === migrations.length) return
   const steps = migrations.slice(found).join(';\n')
-  await session.rows(`${steps};\ndelete from version;\ninsert into version values (${migrations.length})`)
+  await session.runLong(`${steps};\ndelete from version;\ninsert into version values (${migrations.length})`)
 }
 
-async function applyAdditions(session: Session, additions: readonly Addition[]): Promise<void> {
+async function applyAdditions(session: MigrationSession, additions: readonly Addition[]): Promise<void> {
   if (additions.length === 0) return
   await session.rows('create table if not exists additions (name text primary key)')
 
   for (const { name, statements } of additions) {
     const record = 'insert into additions values ($1) on conflict do nothing returning name'
     const isNew = (await session.rows(record, [name])).length > 0
-    if (isNew) await session.rows(statements.join(';\n'))
+    if (isNew) await session.runLong(statements.join(';\n'))
   }
 }

@@ -8,7 +8,7 @@
 import type { Activity } from '../../../lib/runtime/activity.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { Loop } from '../../../lib/runtime/loop.ts'
-import type { Bus, Channel } from '../bus/bus.ts'
+import { type Bus, type Channel, ConsumerAway } from '../bus/bus.ts'
 import type { ServiceName } from '../schema/events.ts'
 import type { Database } from './database.ts'
 import { clearOutbox, type OutboxRow, readOutbox } from './tables.ts'
@@ -37,6 +37,8 @@ export class Relay {
   readonly #carried = new Map<Channel, number>()
   readonly #loops: readonly Loop[]
   readonly #offered = new Map<number, OutboxRow>()
+  /** Why each channel's last attempt failed. */
+  readonly #failures = new Map<Channel, string>()
   #lastOffered = 0
   #cleared = 0
 
@@ -55,6 +57,12 @@ export class Relay {
           onFault: (error) => onFault(channel.name, error),
         }),
     )
+  }
+
+  /** Why events wait for a broker, if they do. */
+  get problem(): string | undefined {
+    const [first] = this.#failures
+    return first && `${first[0].name}: ${first[1]}`
   }
 
   /** Hands over a committed row. Gaps and duplicates are harmless. */
@@ -79,13 +87,23 @@ export class Relay {
   }
 
   async #carry(channel: Channel): Promise<boolean> {
-    if (!this.#options.isLeader()) return false
+    if (!this.#options.isLeader()) {
+      this.#failures.delete(channel)
+      return false
+    }
     const rows = await this.#after(this.#carried.get(channel) ?? 0)
     const last = rows.at(-1)
     if (last !== undefined) {
-      await channel.carry(rows.length === 1 ? last.events : rows.flatMap(({ events }) => events))
+      await channel
+        .carry(rows.length === 1 ? last.events : rows.flatMap(({ events }) => events))
+        .catch((error: Error) => {
+          // A service that is down has its own report.
+          if (!(error instanceof ConsumerAway)) this.#failures.set(channel, error.message)
+          throw error
+        })
       this.#carried.set(channel, last.position)
     }
+    this.#failures.delete(channel)
     const byAll = Math.min(...this.#carried.values())
     if (byAll > this.#cleared) {
       this.#forget(byAll)

@@ -111,6 +111,9 @@ const countedWaitsMax = 12
 
 const everything: Share = { partitions: null, term: 0, isHeld: () => true }
 
+/** A write that takes this long is reported to the operator. */
+const stalledMsMin = 10_000
+
 export class Service {
   readonly #options: ServiceOptions
   readonly #writer: Database
@@ -292,11 +295,24 @@ export class Service {
     return this.#relay !== undefined && this.#writer.isConnected
   }
 
-  /** Why the latest call to the provider failed, while that call is still being retried. */
+  get isMigrating(): boolean {
+    return this.#writer.isMigrating
+  }
+
+  /** Why the service cannot write, if it cannot. */
+  get writeProblem(): string | undefined {
+    if (!this.isWriter) return 'it cannot write to its database'
+    const { stalledMs } = this.#writer
+    return stalledMs >= stalledMsMin
+      ? `a write has waited ${Math.round(stalledMs / 1_000)} s for its database`
+      : undefined
+  }
+
+  /** Why the latest call to the provider or to the broker failed, while that call is still being retried. */
   get callProblem(): string | undefined {
     const { atMs = 0, reason } = this.#failedCall ?? {}
     // A withdrawn order is not retried, so a failure must not outlast the longest backoff by much.
-    return this.#options.clock.monotonicMs() - atMs < 2 * askAgain.maxMs ? reason : undefined
+    return this.#options.clock.monotonicMs() - atMs < 2 * askAgain.maxMs ? reason : this.#relay?.problem
   }
 
   /** Whether this process does the work that only one process should do. */
