@@ -107,10 +107,11 @@ async function startHouse(
 
   const pictures = config.server.pictures ?? join(dataDir, 'pictures')
   const pictureStores = await topology.startPictures?.(pictures)
-  const places = { config: { ...config.server, pictures }, pictureStores, webDir }
+  const places = { config: { ...config.server, pictures }, pictureStores, webDir, outside: own.outside }
   const { notifier, forServer, sharedAlarms } = await startNotifications(start, options, topology, office, {
     hadBuyers,
     drill,
+    outside: own.outside,
     buyers: () => buyersIn(cluster, places),
     traces: tracesOf('notifier'),
   })
@@ -258,7 +259,7 @@ async function startNotifications(
   { clock, config, logger, metrics }: Options,
   topology: Topology,
   office: OfficeSettings,
-  parts: Pick<NotifierParts, 'buyers' | 'hadBuyers' | 'traces'> & { readonly drill: Drill },
+  parts: Pick<NotifierParts, 'buyers' | 'hadBuyers' | 'outside' | 'traces'> & { readonly drill: Drill },
 ) {
   const dataFolder = config.server.dataDir
   const shared = topology.shareNotifications?.()
@@ -308,7 +309,7 @@ async function startNotifications(
 
 async function startServing(
   start: StartService,
-  { clock, config, logger, logs }: Options,
+  { clock, config, logger, logs, outside }: Options,
   topology: Topology,
   parts: Omit<ServerOptions, 'cluster' | 'clock' | 'random' | 'logger' | 'metrics'> & {
     readonly drill: Drill
@@ -330,7 +331,8 @@ async function startServing(
         logger: logger.child({ role: 'server' }),
         ...ofTopology,
         webDir,
-        searchLogs: houseLogs(logs, () => config.process.healthToken),
+        searchLogs: houseLogs(logs, () => config.process.healthToken, outside),
+        outside,
       })
       return { server, heartbeats: topology.reportToMonitors?.(server) }
     },

@@ -175,7 +175,11 @@ async function startParts(
   const pictures = await start(backupService({ ...backups, folder: { drill }, source: () => undefined }))
   await startUnlessDrill(start, drill, options, async () => await pictures?.start())
   const { backupNodes: urls } = config.backup
-  const openState = () => withNodeState({ urls, token: healthToken() }, async (state) => state)
+  const openState = () =>
+    options.outside.watch(
+      'backup download',
+      withNodeState({ urls, token: healthToken() }, async (state) => state),
+    )
   const { server } = await start({
     name: 'server',
     startDeadlineMs: deadlines.startDeadlineMs,
@@ -184,7 +188,7 @@ async function startParts(
       const server = await startServer({
         ...serverOptions(options, { cluster, drill, sink, traces }),
         readBackupHealth: () => readClusterBackup(nodeOptions),
-        searchLogs: houseLogs(options.logs, healthToken),
+        searchLogs: houseLogs(options.logs, healthToken, options.outside),
         ...(urls.length > 0 && backupDownloads({ ...backups, openState })),
         ...(desk && { orderDesk: () => desk }),
       })
@@ -209,7 +213,7 @@ async function startParts(
 }
 
 function serverOptions(
-  { config, clock, logger, metrics }: Options,
+  { config, clock, logger, metrics, outside }: Options,
   {
     cluster,
     drill,
@@ -233,6 +237,7 @@ function serverOptions(
     random: Math.random,
     logger,
     metrics,
+    outside,
     webDir,
     drill,
     traces: loggedTraces(traces, logger, clock),

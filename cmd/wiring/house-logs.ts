@@ -18,13 +18,18 @@ import {
   searchFolder,
   tracesMax,
 } from '../../lib/runtime/log-search.ts'
+import type { OutsideCalls } from '../../lib/runtime/outside-calls.ts'
 import type { SearchLogs } from '../../server/index.ts'
 
 const peerTimeoutMs = 5_000
 const peerBytesMax = 16 * 1024 * 1024
 
 /** `token` returns the health token, which all processes share. */
-export function houseLogs({ folder, peers }: LogPlaces, token: () => string | undefined): SearchLogs {
+export function houseLogs(
+  { folder, peers }: LogPlaces,
+  token: () => string | undefined,
+  outside?: OutsideCalls,
+): SearchLogs {
   return async ({ request, ...filter }) => {
     const failed = new Map<string, string>()
     const searchOne = (place: string, wanted: LogFilter): Promise<FoundLogs> =>
@@ -45,6 +50,8 @@ export function houseLogs({ folder, peers }: LogPlaces, token: () => string | un
         ? undefined
         : [request, ...tracesIn(await search({ ids: [request], limit: tracesMax }))]
     const found = await search({ ...filter, ids })
+    for (const peer of peers)
+      outside?.note('log peers', failed.has(peer) ? `${peer}: ${failed.get(peer)}` : undefined, peer)
     const lines = found
       .flatMap(({ lines, process }) => lines.map((line) => ({ ...line, process })))
       .sort((a, b) => Date.parse(a.time) - Date.parse(b.time))

@@ -43,10 +43,13 @@ export const lostSpansMetric = {
   help: 'Spans that could not be sent to the trace collector.',
 }
 
+type TraceParts = Pick<RoleOptions<unknown>, 'clock' | 'logger' | 'metrics'> &
+  Partial<Pick<RoleOptions<unknown>, 'outside'>>
+
 export async function openTraces(
   config: ConfigOf<(typeof tracesSection)['settings']>,
   service: string,
-  { clock, logger, metrics }: Pick<RoleOptions<unknown>, 'clock' | 'logger' | 'metrics'>,
+  { clock, logger, metrics, outside }: TraceParts,
 ): Promise<Traces> {
   const { otlpEndpoint: endpoint, traceEvery: every } = config
   if (endpoint === undefined) return passingTraces
@@ -61,7 +64,9 @@ export async function openTraces(
     protocol,
     service,
     random: Math.random,
+    onSent: () => outside?.note('trace collector', undefined),
     onLost(count, error) {
+      outside?.note('trace collector', error ?? 'it gave no reason')
       lost.add(count)
       const omitted = notes.pass('lost')
       if (omitted !== undefined)
@@ -74,7 +79,7 @@ export async function openTraces(
 export function tracesService(
   settings: ConfigOf<(typeof tracesSection)['settings']>,
   service: string,
-  parts: Pick<RoleOptions<unknown>, 'clock' | 'logger' | 'metrics'>,
+  parts: TraceParts,
 ): Service<Traces> {
   return {
     ...deadlines,

@@ -26,6 +26,15 @@ const subjects: Record<CheckName, Record<MailLanguage, string> & { readonly scop
   'after-sale': { scope: 'deployment', en: 'After-sale services', es: 'Servicios de posventa' },
   parked: { scope: 'deployment', en: 'Parked orders', es: 'Pedidos detenidos' },
   certificate: { scope: 'machine', en: 'Certificate', es: 'Certificado' },
+  queue: { scope: 'machine', en: 'Notification queue', es: 'Cola de notificaciones' },
+  pictures: { scope: 'machine', en: 'Picture bucket', es: 'Almacén de imágenes' },
+  'identity provider': { scope: 'machine', en: 'Identity provider', es: 'Proveedor de identidad' },
+  webhooks: { scope: 'machine', en: 'Webhooks', es: 'Webhooks' },
+  'log collector': { scope: 'machine', en: 'Log collector', es: 'Colector de registros' },
+  'trace collector': { scope: 'machine', en: 'Trace collector', es: 'Colector de trazas' },
+  'log peers': { scope: 'machine', en: 'Logs of other processes', es: 'Registros de otros procesos' },
+  'backup download': { scope: 'machine', en: 'Backup download', es: 'Descarga de la copia' },
+  reports: { scope: 'machine', en: 'Report runs', es: 'Ejecuciones de informes' },
   clock: { scope: 'health', en: 'Clock', es: 'Reloj' },
   'disk space': { scope: 'health', en: 'Disk space', es: 'Espacio en disco' },
 }
@@ -47,6 +56,7 @@ const undecided: readonly string[] = [
   'disk_unknown',
   'services_starting',
   'parked_unknown',
+  'outside_unknown',
 ]
 
 /** An alarm about mail either fails too, or gets through and so makes the check pass. */

@@ -13,6 +13,7 @@ import { RetryAfter } from './retry-after.ts'
 acme.axios.interceptors.request.clear()
 acme.axios.interceptors.response.clear()
 
+/** RFC 8555 sets no limit. An authority does its slow work while the client polls, so each response is quick. */
 const timeoutMs = 30_000
 acme.axios.defaults.timeout = timeoutMs
 // That timeout begins again with every byte of a response.

@@ -27,6 +27,10 @@ const fail = (error: unknown): void =>
   send({ type: 'failed', failure: describeFailure(error) }, () => process.exit(1))
 
 const parent = new ParentLink(send)
+// The parent writes the log file. A short message leaves before `send` returns.
+const logger = parent.createLogger({ role: 'state' })
+process.on('uncaughtExceptionMonitor', (error) => logger.error('process_crashed', { error }))
+
 let running: ReturnType<typeof startReplica> | undefined
 
 process.on('message', (message: ToReplica) => {

@@ -4,6 +4,7 @@
  * Invariant: a full disk, a paused terminal or a dead collector loses lines and delays nothing. Files are written only once the role has started,
  * so a refused start leaves its data folder untouched. Source: docs/operating/logs.md; docs/internals/spec.md LOG5, LOG8.
  */
+
 import { join } from 'node:path'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { type ConfigOf, configSection, integer, isHttpUrl, list, text } from '../../lib/runtime/config.ts'
@@ -11,6 +12,7 @@ import { createLogger, type Logger, type LogLevel } from '../../lib/runtime/logg
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import { NoteLimit } from '../../lib/runtime/note-limit.ts'
 import { watchOutputLoss } from '../../lib/runtime/output/server-output.ts'
+import type { OutsideCalls } from '../../lib/runtime/outside-calls.ts'
 import { RollingFile } from '../../lib/runtime/rolling-file.ts'
 import { chooseOtlpProtocol, otlpProtocolSetting } from './otlp-protocol.ts'
 
@@ -62,6 +64,7 @@ interface LogOptions {
   readonly level: LogLevel
   readonly clock: Clock
   readonly metrics: Metrics
+  readonly outside?: OutsideCalls | undefined
 }
 
 interface Logs {
@@ -104,7 +107,11 @@ export async function openLogs(options: LogOptions): Promise<Logs> {
           protocol,
           service: role,
           process,
-          onLost: lost('otlp'),
+          onSent: () => options.outside?.note('log collector', undefined),
+          onLost(error) {
+            options.outside?.note('log collector', error ?? 'it gave no reason')
+            lost('otlp')(error)
+          },
         })
   let early: string[] | undefined = []
   const write = (line: string): void => {
@@ -115,15 +122,21 @@ export async function openLogs(options: LogOptions): Promise<Logs> {
   const logger: Logger = createLogger({ level, role, copy: { write } })
   if (collector !== undefined && warning !== undefined) logger.warn('otlp_protocol_unsupported', warning)
   const unwatchOutput = watchOutputLoss((stream, error) => lost(stream)(error))
+
+  // Standard error gets the cause too, but its reader may be paused.
+  const logCrash = (error: unknown): void => logger.error('process_crashed', { error })
+  const flushFile = (): void => file?.flushNow()
   return {
     logger,
     places: { folder, peers: config.logPeers },
     started() {
       for (const line of early ?? []) file?.write(line)
       early = undefined
+      globalThis.process.on('uncaughtExceptionMonitor', logCrash).on('exit', flushFile)
     },
     async close() {
       unwatchOutput()
+      globalThis.process.off('uncaughtExceptionMonitor', logCrash).off('exit', flushFile)
       await Promise.all([file?.close(), collector?.close()])
     },
   }

@@ -19,6 +19,7 @@ import {
 import type { Logger, LogLevel } from '../../lib/runtime/logger.ts'
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import { isLoopback } from '../../lib/runtime/networks.ts'
+import { OutsideCalls } from '../../lib/runtime/outside-calls.ts'
 import type { StartProgress } from '../../state-cluster/index.ts'
 import { warnOfLowDisk } from './disk-warning.ts'
 import { type LogPlaces, logsSection, openLogs } from './logs.ts'
@@ -36,6 +37,7 @@ export interface RoleOptions<Config> extends RoleParts {
   readonly config: Config
   readonly logger: Logger
   readonly logs: LogPlaces
+  readonly outside: OutsideCalls
 }
 
 /** The fields of the line that a role prints at startup. `url` is where the role listens. */
@@ -88,16 +90,22 @@ export function defineRole<const All extends ConfigSections>(declared: RoleDecla
       const config = loadChecked(sources)
       const settings: CommonSettings = Object.assign({}, ...Object.values(config))
       const { dataDir, logLevel: level = declared.logLevel } = settings
+      const outside = new OutsideCalls(parts.clock)
       const logs = await openLogs({
         ...parts,
+        outside,
         config: settings,
         role: name,
         process: processName(name, settings),
         dataDir,
         level,
       })
+      function onFatal(error: Error): void {
+        logs.logger.error('process_crashed', { error })
+        parts.onFatal(error)
+      }
       const running = await declared.start(
-        { ...parts, config, logger: logs.logger, logs: logs.places },
+        { ...parts, onFatal, outside, config, logger: logs.logger, logs: logs.places },
         sources,
       )
       logs.started()

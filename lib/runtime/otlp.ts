@@ -21,11 +21,16 @@ import { OTLPTraceExporter as ProtobufTraceExporter } from '@opentelemetry/expor
 import { detectResources, envDetector, type Resource, resourceFromAttributes } from '@opentelemetry/resources'
 import { BatchLogRecordProcessor, LoggerProvider, type LogRecordExporter } from '@opentelemetry/sdk-logs'
 import { BatchSpanProcessor, type SpanExporter, TracerProvider } from '@opentelemetry/sdk-trace'
+import { systemClock } from './clock.ts'
 import { limitRequests } from './request-deadline.ts'
+import { withDeadline } from './services.ts'
 import { isFollowed, type Span, type Traces } from './traces.ts'
 
 const waitingMax = 2_048
-const exportTimeoutMs = 5_000
+/** The default of OTEL_EXPORTER_OTLP_TIMEOUT, in OpenTelemetry's "Protocol Exporter" specification. */
+const exportTimeoutMs = 10_000
+/** A longer wait for the last export would hold up a restart. */
+const closeMsMax = 5_000
 const gatherMs = 1_000
 const kinds = { server: SpanKind.SERVER, client: SpanKind.CLIENT, internal: SpanKind.INTERNAL }
 
@@ -45,6 +50,16 @@ function limitExports(url: string): () => void {
   )
 }
 
+function closeSoon(provider: { shutdown(): Promise<void> }): Promise<void> {
+  const step = {
+    work: provider.shutdown(),
+    deadlineMs: closeMsMax,
+    what: 'the last export',
+    clock: systemClock,
+  }
+  return withDeadline(step).catch(() => undefined)
+}
+
 export interface OtlpOptions {
   /** Default: `http/json`. */
   readonly protocol?: OtlpProtocol
@@ -56,6 +71,7 @@ export interface OtlpOptions {
   readonly every: number
   /** Returns a number in [0, 1). */
   readonly random: () => number
+  readonly onSent?: () => void
   /** Called with the number of spans that the collector did not accept. */
   readonly onLost: (count: number, error: Error | undefined) => void
 }
@@ -69,7 +85,8 @@ export function otlpTraces(options: OtlpOptions): Traces {
   const exporter: SpanExporter = {
     export: (spans, done) =>
       inner.export(spans, (result) => {
-        if (result.code !== 0) onLost(spans.length, result.error)
+        if (result.code === 0) options.onSent?.()
+        else onLost(spans.length, result.error)
         done(result)
       }),
     shutdown: () => inner.shutdown().finally(endLimit),
@@ -95,7 +112,7 @@ export function otlpTraces(options: OtlpOptions): Traces {
       const facts = { kind: kinds[kind], attributes, ...(startMs !== undefined && { startTime: startMs }) }
       return spanOf(tracer.startSpan(name, facts, context))
     },
-    close: () => provider.shutdown().catch(() => undefined),
+    close: () => closeSoon(provider),
   }
 }
 
@@ -125,18 +142,20 @@ interface OtlpLogOptions {
   readonly url: string
   readonly service: string
   readonly process: string
+  readonly onSent?: () => void
   readonly onLost: (error: Error | undefined) => void
 }
 
 /** Takes lines as the logger writes them, with secrets already removed. `close` never rejects. */
-export function otlpLogs({ onLost, process, protocol, service, url }: OtlpLogOptions) {
+export function otlpLogs({ onLost, onSent, process, protocol, service, url }: OtlpLogOptions) {
   const Exporter = protocol === 'http/protobuf' ? ProtobufLogExporter : OTLPLogExporter
   const inner = new Exporter({ url, timeoutMillis: exportTimeoutMs })
   const endLimit = limitExports(url)
   const exporter: LogRecordExporter = {
     export: (records, done) =>
       inner.export(records, (result) => {
-        if (result.code !== 0) onLost(result.error)
+        if (result.code === 0) onSent?.()
+        else onLost(result.error)
         done(result)
       }),
     forceFlush: () => inner.forceFlush(),
@@ -163,6 +182,6 @@ export function otlpLogs({ onLost, process, protocol, service, url }: OtlpLogOpt
       const severityNumber = severities[level as keyof typeof severities]
       logger.emit({ timestamp: new Date(time), severityNumber, severityText: level, body: event, attributes })
     },
-    close: (): Promise<void> => provider.shutdown().catch(() => undefined),
+    close: (): Promise<void> => closeSoon(provider),
   }
 }

@@ -11,7 +11,10 @@ import type { ClientRequest, IncomingMessage } from 'node:http'
 export const bytesPerSecondMin = 4_000
 /** The bytes of a trickle earn less time than this, and earn none. */
 const extensionMsMin = 1_000
+/** The read timeout of the AWS CLI and of boto3. The SDK for JavaScript has none. */
 const awsTimeoutMs = 60_000
+/** S3's reference for CompleteMultipartUpload says that it "could take several minutes", and that it sends spaces meanwhile. */
+const assemblyTimeoutMs = 30 * 60_000
 const requestStarts = 'http.client.request.start'
 
 const toTransferMs = (bytes: number): number => (1_000 * bytes) / bytesPerSecondMin
@@ -30,8 +33,14 @@ let isAwsLimited = false
 
 /** Also covers the requests with which the AWS SDK renews its credentials, which no caller's signal reaches. */
 export function limitAwsRequests(): void {
-  if (!isAwsLimited) limitRequests((request) => request.hasHeader('amz-sdk-invocation-id'), awsTimeoutMs)
+  if (isAwsLimited) return
   isAwsLimited = true
+
+  const isAws = (request: ClientRequest): boolean => request.hasHeader('amz-sdk-invocation-id')
+  const isAssembly = ({ method, path }: ClientRequest): boolean =>
+    method === 'POST' && /[?&]uploadId=/.test(path)
+  limitRequests((request) => isAws(request) && !isAssembly(request), awsTimeoutMs)
+  limitRequests((request) => isAws(request) && isAssembly(request), assemblyTimeoutMs)
 }
 
 function limitRequest(request: ClientRequest, timeoutMs: number): void {

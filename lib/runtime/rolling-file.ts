@@ -7,7 +7,7 @@
  *
  * Source: docs/internals/spec.md NOTE27.
  */
-import { createReadStream } from 'node:fs'
+import { appendFileSync, createReadStream, mkdirSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -100,6 +100,19 @@ export class RollingFile {
       })
       stream.end()
     })
+  }
+
+  /** Writes the queued lines before it returns, for a process that is exiting. Never throws. */
+  flushNow(): void {
+    const { folder } = this.#options
+    const text = this.#gathered.splice(0).join('')
+    if (text === '') return
+    try {
+      mkdirSync(folder, { recursive: true })
+      appendFileSync(join(folder, newest), text, { mode: 0o600 })
+    } catch {
+      // Nobody is left to tell.
+    }
   }
 
   #flush(): void {

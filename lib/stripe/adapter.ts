@@ -77,6 +77,7 @@ export class StripeAdapter {
   readonly #agent: HttpAgent
   readonly #endLimit: () => void
 
+  /** The default timeout is that of Stripe's own libraries. */
   constructor({ key, timeoutMs = 80_000, url = 'https://api.stripe.com' }: StripeOptions) {
     const { hostname, port, protocol } = new URL(url)
     const isPlain = protocol === 'http:'

@@ -14,8 +14,11 @@ import {
 import { judgeReach } from '../runtime/reach.ts'
 import type { TextAccount } from './settings.ts'
 
-/** Shorter than a client waits, so that the person who asked for a text sees the reason. */
-const timeoutMs = 6_000
+/**
+ * Twilio's own libraries wait 30 s, and a request that we give up may still send its text. This is a little shorter, because a
+ * client also waits 30 s, and the person who asked for a text must see the reason.
+ */
+const timeoutMs = 25_000
 
 /** A carrier's daily cap. Another attempt on the same day would fail too. */
 const capCodes = [30023, 30027]

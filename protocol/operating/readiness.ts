@@ -2,6 +2,20 @@
 import { z } from 'zod'
 import { instantMs } from '../values/fields.ts'
 
+/** These outside services have a check once the server has called them. */
+const watchedServices = [
+  'queue',
+  'pictures',
+  'identity provider',
+  'webhooks',
+  'log collector',
+  'trace collector',
+  'log peers',
+  'backup download',
+  'reports',
+] as const
+export type WatchedService = (typeof watchedServices)[number]
+
 const readinessCheck = z.strictObject({
   name: z.enum([
     'address',
@@ -14,6 +28,7 @@ const readinessCheck = z.strictObject({
     'texts',
     'after-sale',
     'parked',
+    ...watchedServices,
   ]),
   state: z.enum(['well', 'warning', 'fault']),
   code: z

@@ -4,6 +4,7 @@ import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Drill } from '../../lib/runtime/drill.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import type { Metrics } from '../../lib/runtime/metrics.ts'
+import type { OutsideCalls } from '../../lib/runtime/outside-calls.ts'
 import type { Traces } from '../../lib/runtime/traces.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { EarlierSigners } from '../../protocol/ledger/checkpoint.ts'
@@ -56,6 +57,8 @@ export interface EngineOptions {
   readonly readServerUrls?: () => readonly ServerUrl[]
   /** The folder of the built web client. If it is unset or missing, no pages are served. */
   readonly webDir?: string
+  /** Records how calls to outside services end. Without it, the readiness checks leave those services out. */
+  readonly outside?: OutsideCalls | undefined
 }
 
 /** `size` is absent while they still sign. */

@@ -75,8 +75,8 @@ export const notifierConfig = configSection(
       doc: 'How long to wait for in-flight deliveries at shutdown.',
     },
     webhookTimeoutMs: {
-      is: integer(100, 120_000).default(10_000),
-      doc: 'Timeout for a webhook request.',
+      is: integer(100, 120_000).default(15_000),
+      doc: 'Timeout for a webhook request. Standard Webhooks recommends 15 to 30 seconds.',
     },
     webhookAttemptsMax: {
       is: integer(1, 100).default(8),

@@ -17,6 +17,7 @@ import { type Drill, noDrill } from '../../lib/runtime/drill.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import { NoteLimit } from '../../lib/runtime/note-limit.ts'
+import type { OutsideCalls } from '../../lib/runtime/outside-calls.ts'
 import { passingTraces, type Traces } from '../../lib/runtime/traces.ts'
 import type { TextConfig } from '../../lib/texts/settings.ts'
 import { isPersonalEndpoint, mailEndpoint, textEndpoint } from '../../protocol/office/mail.ts'
@@ -94,6 +95,7 @@ export interface NotifierParts {
   readonly site?: Parameters<typeof pushKeyOf>[2]
   /** Lets members count one daily quota of e-mail. */
   readonly sharedCount?: SharedCount
+  readonly outside?: OutsideCalls | undefined
 }
 
 export interface RunningNotifier {
@@ -333,6 +335,7 @@ function deliveryTo(
     texts,
     clock,
     logger,
+    outside,
     random,
     traces = passingTraces,
   }: DeliveringParts,
@@ -364,6 +367,8 @@ function deliveryTo(
       const secrets = signers.map((signer) => webhookSecretOf(key, signer))
       const followed = span === undefined ? {} : { traceparent: span.context }
       const result = await gate.post({ ...post, ...followed, secrets }, line, passage)
+      if (result.ok || result.failure === 'gone') outside?.note('webhooks', undefined, line)
+      else if (receiverFailures.has(result.failure)) outside?.note('webhooks', result.detail, line)
       span?.end({
         fault: result.ok ? undefined : result.detail,
         attributes: result.status === undefined ? {} : { 'http.response.status_code': result.status },
@@ -390,6 +395,7 @@ function deliveryTo(
   })
 }
 
+const receiverFailures: ReadonlySet<string> = new Set(['network', 'status', 'timeout'])
 const addressFailures: ReadonlySet<string> = new Set(['endpoint_invalid', 'address_refused'])
 
 export interface OpenSink extends NotificationSink {
@@ -401,7 +407,7 @@ export interface OpenSink extends NotificationSink {
  * `QueueError` if a setting is wrong; the code is `queue_url_missing` if `sqsQueueUrl` is not set.
  */
 export async function openSink(
-  parts: Pick<NotifierParts, 'config' | 'clock' | 'logger' | 'metrics' | 'random'>,
+  parts: Pick<NotifierParts, 'config' | 'clock' | 'logger' | 'metrics' | 'outside' | 'random'>,
 ): Promise<OpenSink> {
   const { config, metrics } = parts
   if (!hasQueue(config))

@@ -4,9 +4,11 @@
  * index.ts loads this file only if a queue is configured, so that a single-machine deployment never loads the
  * AWS SDK. Source: docs/internals/design.md, "Notifications".
  */
+
 import { Backoff } from '../../lib/runtime/backoff.ts'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
+import type { OutsideCalls } from '../../lib/runtime/outside-calls.ts'
 import type { NotifierConfig } from './config.ts'
 import { Consumer } from './consumer.ts'
 import type { Counters } from './counters.ts'
@@ -51,6 +53,18 @@ interface Parts {
   readonly clock: Clock
   readonly logger: Logger
   readonly random: () => number
+  readonly outside?: OutsideCalls | undefined
+}
+
+/** Sending and receiving are recorded apart, because the queue may allow only one of them. */
+async function openWatchedQueue(config: QueueConfig, { outside }: Pick<Parts, 'outside'>): Promise<Queue> {
+  if (outside === undefined) return await openConfiguredQueue(config)
+  const queue = await outside.watch('queue', openConfiguredQueue(config), 'open')
+  return {
+    ...queue,
+    send: (batch) => outside.watch('queue', queue.send(batch), 'send'),
+    receive: (wanted, stop) => outside.watch('queue', queue.receive(wanted, stop), 'receive'),
+  }
 }
 
 /** How long a start waits to learn whether the queue's settings are wrong. */
@@ -72,7 +86,7 @@ export interface AwaitedQueue {
  */
 export async function awaitQueue(config: QueueConfig, parts: Parts): Promise<AwaitedQueue> {
   const closing = new AbortController()
-  const first = openConfiguredQueue(config)
+  const first = openWatchedQueue(config, parts)
 
   const responded = new AbortController()
   try {
@@ -111,7 +125,7 @@ export async function awaitQueue(config: QueueConfig, parts: Parts): Promise<Awa
 async function reopenQueue(
   config: QueueConfig,
   firstError: unknown,
-  { clock, logger, random }: Parts,
+  { clock, logger, outside, random }: Parts,
   stop: AbortSignal,
 ): Promise<Queue | undefined> {
   const queueUrl = config.sqsQueueUrl
@@ -130,7 +144,7 @@ async function reopenQueue(
     await sleep(clock, backoff.nextMs(), stop)
     if (stop.aborted) return undefined
     try {
-      const queue = await openConfiguredQueue(config)
+      const queue = await openWatchedQueue(config, { outside })
       logger.info('notification_queue_opened', { queueUrl })
       return queue
     } catch (next) {

@@ -59,12 +59,13 @@ export interface QueueOptions {
 
 /** The longest visibility timeout that SQS allows, in seconds. */
 const hiddenSMax = 43_200
+/** SQS sets no limit, and responds within a fraction of a second. Each of these requests is safe to retry. */
 const requestTimeoutMs = 10_000
 /**
  * Concurrent requests to the queue, including long polls. This is more than the sender and the consumer make together.
  */
 const socketsMax = 32
-/** A long poll waits 20 s at most; a connection that takes longer is dead. */
+/** SQS holds a long poll for 20 s at most (`WaitTimeSeconds`); a connection that takes longer is dead. */
 const pollTimeoutMs = 30_000
 /** Delays before the entries of a batch that failed on the side of SQS are sent again. */
 const entryRetryDelaysMs = [50, 250]

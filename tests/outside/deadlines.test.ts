@@ -54,7 +54,28 @@ function watch(work: Promise<unknown>): { outcome?: unknown } {
   return watched
 }
 
-describe.each(outsideServices)('SERVICE6 $name', ({ deadlineS, open, protocol }) => {
+describe.each(outsideServices)('SERVICE6 $name', ({ deadlineS, open, protocol, slow }) => {
+  test(`is slow, within its specification (${slow.source}): the first attempt succeeds`, async () => {
+    const standIn = await StandIn.start(protocol)
+    onTestFinished(() => standIn.close())
+    const client = await open(standIn.url, folderForTest())
+
+    standIn.slowSteps = slow.steps
+    const call = watch(client.call())
+    for (const [index, { seconds }] of slow.steps.entries()) {
+      await waitUntil(() => standIn.slowSteps.length < slow.steps.length - index)
+      await vi.advanceTimersByTimeAsync(1_000 * seconds - 100)
+      await deliverBytes()
+      expect(call.outcome).toBeUndefined()
+      await vi.advanceTimersByTimeAsync(100)
+    }
+    await waitUntil(() => call.outcome !== undefined)
+
+    expect(call.outcome).toBe('done')
+    expect(standIn.awaitedCount).toBe(slow.steps.length)
+    await client.close?.()
+  })
+
   test.each(faults)('%s: the call ends with a reason, and works again later', async (fault) => {
     const standIn = await StandIn.start(protocol)
     onTestFinished(() => standIn.close())

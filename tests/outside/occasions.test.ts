@@ -110,7 +110,9 @@ test("SERVICE6 a server sells while the keys of access tokens fail, and reads th
   expect(await signIn(['seller'])).toBe(true)
   expect(await sellUnderEachFault(keys, server, signIn)).toEqual([false, false, false, false])
   await expect.poll(() => readLog(server)).toContain('oidc_access_token_ignored')
+  expect(await readCheck(server, 'identity provider')).toContain('unable to sign in')
   expect(await signIn()).toBe(true)
+  expect(await readCheck(server, 'identity provider')).toBe('no call is failing')
 })
 
 test("SERVICE6 a server sells while a state node's backup fails, and downloads it afterwards", async () => {
@@ -135,5 +137,7 @@ test("SERVICE6 a server sells while a state node's backup fails, and downloads i
 
   const results = await sellUnderEachFault(node, server, () => download().catch(() => false))
   expect(results).toEqual([false, false, false, false])
+  expect(await readCheck(server, 'backup download')).toContain('the last download failed')
   expect(await download()).toBe(true)
+  expect(await readCheck(server, 'backup download')).toBe('no call is failing')
 })

@@ -10,11 +10,13 @@ import { deactivateAccount } from '../../deployment/certificates/acme.ts'
 import { createMailer, type Mailer } from '../../lib/mail/mailer.ts'
 import type { MailConfig } from '../../lib/mail/settings.ts'
 import { systemClock as clock } from '../../lib/runtime/clock.ts'
+import { loadConfig } from '../../lib/runtime/config.ts'
 import { silentLogger as logger } from '../../lib/runtime/logger.ts'
 import { otlpLogs, otlpTraces } from '../../lib/runtime/otlp.ts'
 import { StripeAdapter } from '../../lib/stripe/adapter.ts'
 import type { TextAccount } from '../../lib/texts/settings.ts'
 import { postText } from '../../lib/texts/twilio.ts'
+import type { ReadinessCheck } from '../../protocol/operating/readiness.ts'
 import { createAccessTokenVerifier } from '../../server/engine/auth/auth.ts'
 import { fromUrl, KeySource } from '../../server/engine/auth/key-source.ts'
 import { discover } from '../../server/engine/auth/oidc.ts'
@@ -26,12 +28,13 @@ import { declareSubscription } from '../../services/after-sale/bus/pulsar-api.ts
 import { Database } from '../../services/after-sale/kit/database.ts'
 import { HttpClient } from '../../services/after-sale/kit/http-client.ts'
 import { HostAddresses } from '../../services/notifier/addresses.ts'
+import { notifierConfig } from '../../services/notifier/config.ts'
 import { openQueue } from '../../services/notifier/sqs.ts'
 import { webhookPoster } from '../../services/notifier/webhook.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { smallPng } from '../support/pictures.ts'
 import { amqp, http, postgres, smtp, webSocket } from './protocols.ts'
-import type { Protocol } from './stand-in.ts'
+import type { Protocol, Slowness } from './stand-in.ts'
 
 export interface ServiceClient {
   /** Does one piece of work. Rejects with the reason that the operator is given. */
@@ -55,6 +58,10 @@ export interface OutsideService {
   readonly protocol: Protocol
   /** A call ends within this long, with all its retries. */
   readonly deadlineS: number
+  /** The slowest responses that must still count, and the document that allows them. */
+  readonly slow: Slowness & { readonly source: string }
+  /** The readiness check that reports its failures. */
+  readonly check: ReadinessCheck['name']
   open(url: string, folder: string): ServiceClient | Promise<ServiceClient>
   readonly inServer?: ServerSetup
   /** Where a real server meets its faults, if that takes more setting up than `inServer` can describe. */
@@ -69,11 +76,13 @@ export const awsEnv = {
   AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED: 'true',
 }
 
+const { webhookTimeoutMs } = loadConfig({ notifier: notifierConfig }, { env: {} }).notifier
 const never = new AbortController().signal
 /** For the services whose 2xx counts as soon as it arrives, because the work is then done. */
 const failing = 500
 /** Five attempts of a minute each. */
 const bucketDeadlineS = 305
+const ownLimit = 'our own limit: the service names none, and the call is safe to retry'
 const twilioSid = `AC${'0'.repeat(32)}`
 
 function failIf(trouble: unknown): void {
@@ -98,6 +107,8 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['services/notifier/sqs.ts'],
     protocol: http(),
     deadlineS: 30,
+    slow: { steps: [{ seconds: 20 }], source: 'SQS holds a long poll for 20 s' },
+    check: 'queue',
     async open(url) {
       const queue = await openQueue({ queueUrl: `${url}/0/events.fifo`, endpoint: url })
       return { call: () => queue.receive({ waitS: 20, holdS: 30 }, never), close: queue.close }
@@ -111,10 +122,12 @@ export const outsideServices: readonly OutsideService[] = [
     name: 'a webhook or a push service',
     files: ['services/notifier/webhook.ts', 'services/notifier/addresses.ts', 'services/notifier/push.ts'],
     protocol: http(undefined, failing),
-    deadlineS: 10,
+    deadlineS: 15,
+    slow: { steps: [{ seconds: 14 }], source: 'Standard Webhooks recommends at least 15 s' },
+    check: 'webhooks',
     open(endpoint) {
       const addresses = new HostAddresses(clock)
-      const limits = { timeoutMs: 10_000, socketsMax: 1 }
+      const limits = { timeoutMs: webhookTimeoutMs, socketsMax: 1 }
       const poster = webhookPoster({ ...limits, privateAllowed: true, now: Date.now, addresses })
       return {
         async call() {
@@ -142,7 +155,12 @@ export const outsideServices: readonly OutsideService[] = [
     name: 'the mail server',
     files: ['lib/mail/mailer.ts'],
     protocol: smtp,
-    deadlineS: 25,
+    deadlineS: 1200,
+    slow: {
+      steps: [{ seconds: 299 }, { after: 'RCPT TO', seconds: 299 }, { after: '\r\n.\r\n', seconds: 599 }],
+      source: 'RFC 5321, 4.5.3.2',
+    },
+    check: 'mail',
     open(smtpUrl, dataFolder) {
       const config = { smtpUrl, mailFrom: 'bids@auction.example' } as MailConfig
       const mailer = createMailer(config, { clock, logger, dataFolder }) as Mailer
@@ -167,7 +185,12 @@ export const outsideServices: readonly OutsideService[] = [
     name: 'Twilio',
     files: ['lib/texts/twilio.ts'],
     protocol: http(() => ({ sid: 'SM1' }), failing),
-    deadlineS: 6,
+    deadlineS: 25,
+    slow: {
+      steps: [{ seconds: 24 }],
+      source: "Twilio's libraries wait 30 s, and we must respond to our client before that",
+    },
+    check: 'texts',
     open(url) {
       const account = { url, accountSid: twilioSid, authToken: 'test', from: '+12025550143' } as TextAccount
       const message = { to: '+12025550144', body: 'Hello', validSeconds: 60 }
@@ -193,6 +216,8 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['lib/stripe/adapter.ts'],
     protocol: http(() => ({ id: 'cus_1' })),
     deadlineS: 80,
+    slow: { steps: [{ seconds: 79 }], source: "Stripe's libraries wait 80 s" },
+    check: 'Stripe',
     open(url) {
       const stripe = new StripeAdapter({ key: 'sk_test_1', url })
       return { call: () => stripe.createCustomer({ key: 'once', metadata: {} }), close: () => stripe.close() }
@@ -210,6 +235,8 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['lib/runtime/s3.ts', 'deployment/backup/s3-store.ts'],
     protocol: http(() => '<ListBucketResult></ListBucketResult>'),
     deadlineS: bucketDeadlineS,
+    slow: { steps: [{ seconds: 59 }], source: 'the AWS CLI waits 60 s' },
+    check: 'backup',
     open(url) {
       const store = openBackupBucket('s3://backup', url)
       return { call: () => store.list('log', never) }
@@ -221,6 +248,8 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['server/office/pictures/s3-store.ts'],
     protocol: http(),
     deadlineS: 20,
+    slow: { steps: [{ seconds: 19 }], source: ownLimit },
+    check: 'pictures',
     open(url) {
       const store = openPictureBucket('s3://pictures', url)
       return { call: () => store.get({ name: 'clock.png' } as PictureFile) }
@@ -235,13 +264,29 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['clients/reports/destinations/s3.ts'],
     protocol: http(),
     deadlineS: bucketDeadlineS,
+    slow: { steps: [{ seconds: 59 }], source: 'the AWS CLI waits 60 s' },
+    check: 'reports',
     open: (url) => ({ call: s3Destination('s3://reports/sales.csv', url).readManifest }),
+  },
+  {
+    name: 'a bucket that assembles an upload',
+    files: ['clients/reports/destinations/s3.ts'],
+    protocol: http(() => '<CompleteMultipartUploadResult></CompleteMultipartUploadResult>'),
+    deadlineS: 5 * 1_805,
+    slow: { steps: [{ seconds: 900 }], source: 'CompleteMultipartUpload may take several minutes' },
+    check: 'reports',
+    open(url) {
+      const { complete } = s3Destination('s3://reports/sales.csv', url)
+      return { call: () => complete('upload', []) }
+    },
   },
   {
     name: 'a source of a report',
     files: ['clients/reports/source-cache.ts'],
     protocol: http(),
     deadlineS: 30,
+    slow: { steps: [{ seconds: 29 }], source: ownLimit },
+    check: 'reports',
     open(address, folder) {
       const cache = new SourceCache(folder, clock)
       const feed = { address, source: { name: 'rates', refreshMs: 0, parse: () => [] } } as unknown as Feed
@@ -253,6 +298,8 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['server/engine/auth/key-source.ts'],
     protocol: http(),
     deadlineS: 10,
+    slow: { steps: [{ seconds: 4 }], source: 'jose waits 5 s' },
+    check: 'identity provider',
     open(url) {
       let warning: unknown
       const source = new KeySource({
@@ -272,6 +319,8 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['server/engine/auth/oidc.ts'],
     protocol: http((issuer) => ({ issuer })),
     deadlineS: 10,
+    slow: { steps: [{ seconds: 9 }], source: 'our own limit, because a person waits' },
+    check: 'identity provider',
     open: (tokenIssuer) => ({
       call: () => discover({ tokenIssuer, oidcClientId: 'martillo' } as ServerConfig, logger),
     }),
@@ -290,6 +339,8 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['server/engine/auth/auth.ts'],
     protocol: http(() => ({ keys: [] })),
     deadlineS: 5,
+    slow: { steps: [{ seconds: 4 }], source: 'jose waits 5 s' },
+    check: 'identity provider',
     open(url) {
       const verify = createAccessTokenVerifier(url, url, 0)
       const token = `${Buffer.from('{"alg":"RS256"}').toString('base64url')}.e30.AA`
@@ -305,6 +356,8 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['deployment/certificates/acme.ts', 'deployment/certificates/retry-after.ts'],
     protocol: http((url) => ({ newNonce: url })),
     deadlineS: 30,
+    slow: { steps: [{ seconds: 29 }], source: ownLimit },
+    check: 'certificate',
     open(url) {
       const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
       const accountKey = String(privateKey.export({ type: 'pkcs8', format: 'pem' }))
@@ -315,13 +368,23 @@ export const outsideServices: readonly OutsideService[] = [
     name: 'the collector of logs',
     files: ['lib/runtime/otlp.ts'],
     protocol: http(undefined, failing),
-    deadlineS: 12,
+    deadlineS: 22,
+    slow: { steps: [{ seconds: 9 }], source: 'OTLP exporters wait 10 s' },
+    check: 'log collector',
     open: (url) => ({
       call: () =>
         new Promise((resolve, onLost) => {
-          const logs = otlpLogs({ url, protocol: 'http/json', service: 'test', process: 'test', onLost })
+          const onSent = () => resolve(undefined)
+          const logs = otlpLogs({
+            url,
+            protocol: 'http/json',
+            service: 'test',
+            process: 'test',
+            onLost,
+            onSent,
+          })
           logs.write(JSON.stringify({ level: 'info', time: 0, event: 'tried' }))
-          void logs.close().then(resolve)
+          void logs.close()
         }),
     }),
     inServer: { env: (url) => ({ OTEL_EXPORTER_OTLP_LOGS_ENDPOINT: url }) },
@@ -330,17 +393,17 @@ export const outsideServices: readonly OutsideService[] = [
     name: 'the collector of traces',
     files: ['lib/runtime/otlp.ts'],
     protocol: http(undefined, failing),
-    deadlineS: 12,
+    deadlineS: 22,
+    slow: { steps: [{ seconds: 9 }], source: 'OTLP exporters wait 10 s' },
+    check: 'trace collector',
     open: (endpoint) => ({
       call: () =>
         new Promise((resolve, reject) => {
           const onLost = (_: number, error: unknown) => reject(error)
-          const traces = otlpTraces({ endpoint, service: 'test', every: 1, random: () => 0, onLost })
+          const onSent = () => resolve(undefined)
+          const traces = otlpTraces({ endpoint, service: 'test', every: 1, random: () => 0, onLost, onSent })
           traces.begin('tried', { kind: 'server' })?.end()
-
-          // Closing gives up after 5 s, a moment before the loss is reported.
-          const givesUpMs = clock.monotonicMs() + 4_900
-          void traces.close().then(() => clock.monotonicMs() < givesUpMs && resolve(undefined))
+          void traces.close()
         }),
     }),
     inServer: {
@@ -353,6 +416,8 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['cmd/wiring/house-logs.ts'],
     protocol: http(() => []),
     deadlineS: 5,
+    slow: { steps: [{ seconds: 4 }], source: ownLimit },
+    check: 'log peers',
     open(url, folder) {
       const search = houseLogs({ folder, peers: [url] }, () => 'token')
       return { call: async () => failIf((await search({ limit: 1 })).unreachable[0]?.reason) }
@@ -365,6 +430,8 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['deployment/backup/state-nodes.ts'],
     protocol: http(),
     deadlineS: 120,
+    slow: { steps: [{ seconds: 14 }], source: ownLimit },
+    check: 'backup download',
     open: (url) => ({ call: () => withNodeState({ urls: [url], token: undefined }, text) }),
   },
   {
@@ -373,6 +440,11 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['services/after-sale/kit/http-client.ts'],
     protocol: http(),
     deadlineS: 4,
+    slow: {
+      steps: [{ seconds: 3 }],
+      source: 'our own protocol for providers, which repeats a call with its key',
+    },
+    check: 'after-sale',
     open(url) {
       const client = new HttpClient({ url })
       return { call: () => client.call({ method: 'GET' }), close: () => client.close() }
@@ -383,7 +455,9 @@ export const outsideServices: readonly OutsideService[] = [
     testedIn: 'orders.test.ts',
     files: ['services/after-sale/kit/database.ts', 'services/after-sale/kit/cdc.ts'],
     protocol: postgres,
-    deadlineS: 60,
+    deadlineS: 65,
+    slow: { steps: [{ after: 'select', seconds: 60 }], source: 'the statement_timeout that we set' },
+    check: 'after-sale',
     open(url) {
       const database = new Database({ url: `${url}/orders?user=test&password=test` })
       return { call: () => database.rows('select'), close: () => database.close() }
@@ -395,6 +469,8 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['services/after-sale/bus/amqp.ts'],
     protocol: amqp,
     deadlineS: 15,
+    slow: { steps: [{ seconds: 4 }], source: 'RabbitMQ expects a few hundred milliseconds under load' },
+    check: 'after-sale',
     open(url) {
       const bus = new AmqpBus({ url, subscriptions: {}, clock, random: Math.random, logger })
       return { call: () => bus.countDeadLetters(), close: () => bus.close() }
@@ -406,6 +482,8 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['services/after-sale/bus/pulsar-api.ts'],
     protocol: webSocket,
     deadlineS: 15,
+    slow: { steps: [{ seconds: 14 }], source: ownLimit },
+    check: 'after-sale',
     open: (url) => ({
       call: () => declareSubscription({ url, clock }, { topic: 'events', name: 'orders', type: 'Shared' }),
     }),

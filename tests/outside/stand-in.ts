@@ -1,6 +1,7 @@
-/** Stands in for an outside service on loopback: it works until it is given a fault. */
+/** Stands in for an outside service on loopback: it works until it is given a fault, or is made slow. */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
+import { Transform } from 'node:stream'
 
 export const faults = ['refuses', 'hangs before its headers', 'hangs after its headers', 'trickles'] as const
 export type Fault = (typeof faults)[number]
@@ -15,7 +16,17 @@ export interface Protocol {
   createServer(url: string): Server
 }
 
+/** The fifth behaviour, which is no fault: the service works, as slowly as its specification allows. */
+export interface Slowness {
+  /** In order. Each delays one response: the first after a request that contains `after`, or else the next. */
+  readonly steps: readonly { readonly after?: string; readonly seconds: number }[]
+}
+
 export class StandIn {
+  /** The responses that are still to be delayed. */
+  slowSteps: Slowness['steps'] = []
+  /** How many delayed responses found their client still waiting. */
+  awaitedCount = 0
   /** Applies to open connections too, from their next request on. A connection that has stalled stays so. */
   fault: Fault | undefined
   /** How many connections have met a fault. */
@@ -61,7 +72,11 @@ export class StandIn {
 
   #join(client: Socket): void {
     const service = connect({ host: '127.0.0.1', port: readPort(this.#service as Server), noDelay: true })
-    service.on('error', () => client.destroy()).pipe(client)
+    const responses = this.#delayResponses(client)
+    service
+      .on('error', () => client.destroy())
+      .pipe(responses)
+      .pipe(client)
     this.#clients.add(client)
     client.on('error', () => undefined)
     client.on('close', () => {
@@ -78,9 +93,28 @@ export class StandIn {
     if (this.fault !== undefined && this.#protocol.greets) this.#fail(client, service)
   }
 
+  #delayResponses(client: Socket): Transform {
+    let request = ''
+    client.on('data', (chunk: Buffer) => {
+      if (this.slowSteps.length > 0) request += chunk.toString('latin1')
+    })
+
+    return new Transform({
+      transform: (chunk, _, pass) => {
+        const [step, ...later] = this.slowSteps
+        if (step === undefined || !request.includes(step.after ?? '')) return pass(null, chunk)
+        this.slowSteps = later
+        setTimeout(() => {
+          if (!client.destroyed) this.awaitedCount += 1
+          pass(null, chunk)
+        }, 1_000 * step.seconds)
+      },
+    })
+  }
+
   #fail(client: Socket, service: Socket): void {
     this.faultCount += 1
-    service.unpipe(client).destroy()
+    service.unpipe().destroy()
     if (this.fault === 'refuses') return void client.resetAndDestroy()
 
     this.stalled.add(client)

@@ -105,6 +105,23 @@ export const spanish: Readonly<Record<string, string>> = {
     'Algunos mensajes se han retrasado y se volverán a intentar: {0}',
   '{0} is on the same disk as the data, so one failure would lose both. Connect the backup drive, or choose another place.':
     '{0} está en el mismo disco que los datos, así que una sola avería acabaría con ambos. Conecta la unidad de la copia o elige otro lugar.',
+  'Notification queue': 'Cola de notificaciones',
+  'Picture bucket': 'Almacén de imágenes',
+  'Identity provider': 'Proveedor de identidad',
+  'Log collector': 'Colector de registros',
+  'Trace collector': 'Colector de trazas',
+  'Logs of other processes': 'Registros de otros procesos',
+  'Backup download': 'Descarga de la copia',
+  'Report runs': 'Ejecuciones de informes',
+  'The mail server has taken {0} seconds for a message, so mail is late.':
+    'El servidor de correo ha tardado {0} segundos con un mensaje, así que el correo llega tarde.',
+  'No call is failing.': 'No falla ninguna llamada.',
+  'The last call failed, over an hour ago: {0}': 'La última llamada falló, hace más de una hora: {0}',
+  'Notifications wait for the queue: {0}': 'Las notificaciones esperan a la cola: {0}',
+  'Pictures cannot be uploaded or shown: {0}': 'No se pueden subir ni mostrar imágenes: {0}',
+  'The identity provider is failing, so its users may be unable to sign in: {0}':
+    'El proveedor de identidad falla, así que sus usuarios quizá no puedan iniciar sesión: {0}',
+  'The last call failed: {0}': 'La última llamada falló: {0}',
   'Card payments cannot be read: {0}': 'No se pueden consultar los pagos con tarjeta: {0}',
   'Nothing is backed up in drill mode.': 'En el modo de simulacro no se hace copia de seguridad.',
   'Auction time agrees with the server and with this device.':

@@ -39,7 +39,7 @@ export interface KeySourceOptions<Keys> {
 
 /** Bytes of the identity provider's key set. A larger one is not read. */
 const keyBytesMax = 1024 * 1024
-/** Timeout for fetching the identity provider's keys. Its tokens get 503 until it responds. */
+/** Timeout for fetching the identity provider's keys, as in the library jose. Its tokens get 503 until it responds. */
 const loadMsMax = 5000
 /** Keys older than this are refreshed in the background. */
 const refreshMs = 600_000

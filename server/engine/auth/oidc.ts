@@ -5,8 +5,10 @@
  * from an ID token whose signature, issuer, audience, expiry and nonce were checked. Only the roles claim may come from
  * the access token instead. Source: OpenID Connect Core §3.1; RFC 7636; docs/internals/spec.md SIGNIN2.
  */
+
 import * as client from 'openid-client'
 import type { Logger } from '../../../lib/runtime/logger.ts'
+import type { OutsideCalls } from '../../../lib/runtime/outside-calls.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { OidcStartedBody } from '../../../protocol/http/page-answers.ts'
 import type { ServerConfig } from '../config.ts'
@@ -15,6 +17,7 @@ import { claimOf } from './outside.ts'
 
 type Claims = Readonly<Record<string, unknown>>
 
+/** OpenID Connect sets no limit. A person waits for up to three such requests, and their client for 30 s. */
 const timeoutSeconds = 10
 
 export interface Provider {
@@ -24,7 +27,11 @@ export interface Provider {
 }
 
 /** Reads the provider's discovery document. Rejects if it cannot be reached or names another issuer. */
-export async function discover(config: ServerConfig, logger: Logger): Promise<Provider> {
+export async function discover(
+  config: ServerConfig,
+  logger: Logger,
+  outside?: OutsideCalls,
+): Promise<Provider> {
   const {
     oidcClientId = '',
     oidcClientSecret,
@@ -38,10 +45,11 @@ export async function discover(config: ServerConfig, logger: Logger): Promise<Pr
   // The settings allow http on loopback only.
   const plainText = issuer.protocol === 'http:' ? [client.allowInsecureRequests] : []
   const execute = [client.enableNonRepudiationChecks, ...plainText]
-  const provider = await client.discovery(issuer, oidcClientId, undefined, undefined, {
+  const discovering = client.discovery(issuer, oidcClientId, undefined, undefined, {
     timeout: timeoutSeconds,
     execute,
   })
+  const provider = await (outside?.watch('identity provider', discovering, 'discovery') ?? discovering)
   const metadata = provider.serverMetadata()
   const clients = chooseAuthMethods(metadata, oidcClientSecret).map((method) => {
     const configured = new client.Configuration(metadata, oidcClientId, undefined, method)
@@ -56,7 +64,11 @@ export async function discover(config: ServerConfig, logger: Logger): Promise<Pr
     let refusal: unknown
     for (const configured of [...clients]) {
       try {
-        const granted = await client.authorizationCodeGrant(configured, url, checks)
+        const granted = await watchForOutage(
+          outside,
+          'tokens',
+          client.authorizationCodeGrant(configured, url, checks),
+        )
         if (clients[0] !== configured) clients.reverse()
         return granted
       } catch (error) {
@@ -83,7 +95,7 @@ export async function discover(config: ServerConfig, logger: Logger): Promise<Pr
         metadata.issuer,
         config.tokenToleranceSeconds,
       )
-      await verifyAccessToken(token)
+      await watchForOutage(outside, 'access keys', verifyAccessToken(token))
       return roles
     } catch (error) {
       logger.warn('oidc_access_token_ignored', { reason: (error as Error).message })
@@ -137,6 +149,24 @@ function chooseAuthMethods(metadata: client.ServerMetadata, secret: string | und
 function basicAuth(secret: string): client.ClientAuth {
   return (_server, { client_id: id }, _body, headers) => {
     headers.set('authorization', `Basic ${btoa(`${encodeURIComponent(id)}:${encodeURIComponent(secret)}`)}`)
+  }
+}
+
+/** Anybody can have a request refused, by sending a wrong code. So only a missing response counts against the provider. */
+async function watchForOutage<Value>(
+  outside: OutsideCalls | undefined,
+  part: string,
+  call: Promise<Value>,
+): Promise<Value> {
+  try {
+    const value = await call
+    outside?.note('identity provider', undefined, part)
+    return value
+  } catch (error) {
+    const { code = '', message } = error as NodeJS.ErrnoException
+    if (message === 'fetch failed' || /TIMEOUT$/.test(code))
+      outside?.note('identity provider', error as Error, part)
+    throw error
   }
 }
 

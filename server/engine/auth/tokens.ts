@@ -5,10 +5,12 @@
  * changes. The operator's token in that folder is kept valid for this server. Rejects with `SecretFileError`.
  * Source: docs/internals/spec.md AUTH.
  */
+
 import { join } from 'node:path'
 import { followChanges } from '../../../lib/runtime/changes.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
+import type { OutsideCalls } from '../../../lib/runtime/outside-calls.ts'
 import { momentOf, type ServerConfig } from '../config.ts'
 import { type Authority, type HouseSecrets, Tokens } from './auth.ts'
 import { fromFile, fromUrl } from './key-source.ts'
@@ -19,6 +21,7 @@ export interface TokenOptions {
   readonly config: ServerConfig
   readonly clock: Clock
   readonly logger: Logger
+  readonly outside?: OutsideCalls | undefined
 }
 
 export interface OpenedTokens {
@@ -39,7 +42,7 @@ export async function openTokens(options: TokenOptions): Promise<OpenedTokens> {
     const event = other.untilMs > clock.nowMs() ? 'token_secret_other_counts' : 'token_secret_other_over'
     logger.info(event, { until })
   }
-  const authority = authorityOf(config)
+  const authority = authorityOf(config, options.outside)
   if (config.jwksUrl !== undefined && isExposed(config.jwksUrl))
     logger.warn('authority_keys_unprotected', { url: config.jwksUrl })
   if (authority?.isAudienceRequired === false)
@@ -102,11 +105,12 @@ function isExposed(url: string): boolean {
 }
 
 /** Returns the identity provider from the settings, or undefined if none is configured. */
-function authorityOf(config: ServerConfig): Authority | undefined {
+function authorityOf(config: ServerConfig, outside: OutsideCalls | undefined): Authority | undefined {
   const { jwksUrl, jwksFile, tokenIssuer } = config
   if (tokenIssuer === undefined || (jwksUrl === undefined && jwksFile === undefined)) return undefined
+  const load = jwksUrl === undefined ? fromFile(jwksFile as string) : fromUrl(jwksUrl)
   return {
-    load: jwksUrl === undefined ? fromFile(jwksFile as string) : fromUrl(jwksUrl),
+    load: (signal) => outside?.watch('identity provider', load(signal), 'keys') ?? load(signal),
     isAtHand: jwksUrl === undefined,
     issuer: tokenIssuer,
     audience: config.authorityAudience ?? config.tokenAudience,

@@ -1,7 +1,9 @@
 /** Opens the folder or bucket that holds uploaded pictures. */
+
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { ReadFreeBytes } from '../../../lib/runtime/free-space.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
+import type { OutsideCalls } from '../../../lib/runtime/outside-calls.ts'
 import { TokenBucket } from '../../../lib/runtime/token-bucket.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { folderStore } from './folder-store.ts'
@@ -20,16 +22,17 @@ interface ScalingParts {
   readonly clock: Clock
   readonly logger: Logger
   readonly readFreeBytes?: ReadFreeBytes | undefined
+  readonly outside?: OutsideCalls | undefined
 }
 
 /** The copies are kept below `location`, which is that of the originals. */
 export async function openScaledCopies(
   location: string,
   originals: PictureStore,
-  { clock, config, logger, readFreeBytes }: ScalingParts,
+  { clock, config, logger, outside, readFreeBytes }: ScalingParts,
 ): Promise<ScaledCopies> {
   const warnings = new TokenBucket({ perSecond: 0.1, burst: 1 }, 0)
-  const scaled = await openStore(`${location}/scaled`, config, readFreeBytes)
+  const scaled = await openStore(`${location}/scaled`, config, readFreeBytes, outside)
   return new ScaledCopies(originals, scaled, (error) => {
     if (warnings.take(clock.monotonicMs()) === 0) logger.warn('picture_not_scaled', { error })
   })
@@ -39,9 +42,10 @@ export async function openStore(
   location: string,
   config: StoreConfig,
   readFreeBytes?: ReadFreeBytes,
+  outside?: OutsideCalls,
 ): Promise<PictureStore> {
   if (!location.startsWith('s3://'))
     return folderStore(location, config.picturesFolderBytesMax, readFreeBytes)
   const { s3Store } = await import('./s3-store.ts')
-  return s3Store(location, config.picturesS3Endpoint)
+  return s3Store(location, config.picturesS3Endpoint, outside)
 }

@@ -3,11 +3,13 @@
  *
  * Only this deployment's own pictures are read: the server never fetches an address that a seller has typed.
  */
+
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { LRUCache } from 'lru-cache'
 import pLimit from 'p-limit'
 import type { Picture } from '../../../lib/pdf/index.ts'
+import type { OutsideCalls } from '../../../lib/runtime/outside-calls.ts'
 import { picturePixelsMax } from '../../../protocol/limits.ts'
 import { openStore, type PictureStores, type StoreConfig } from './open-store.ts'
 import { fileNamed, type PictureStore } from './picture.ts'
@@ -18,6 +20,7 @@ export interface PicturePlaces {
   readonly pictureStores?: PictureStores | undefined
   /** The built pages, which have the sample pictures. */
   readonly webDir?: string | undefined
+  readonly outside?: OutsideCalls | undefined
 }
 
 type Use = 'logo' | 'photo'
@@ -29,7 +32,7 @@ const stores = new LRUCache<string, Promise<PictureStore>>({ max: 4 })
 const copies = new LRUCache<string, Promise<Picture | undefined>>({ max: 300, ttl: 60_000 })
 
 async function readOriginal(
-  { config, pictureStores, webDir }: PicturePlaces,
+  { config, outside, pictureStores, webDir }: PicturePlaces,
   address: string,
 ): Promise<Uint8Array | undefined> {
   if (!address.startsWith(uploads)) return webDir === undefined ? undefined : readFile(join(webDir, address))
@@ -37,7 +40,7 @@ async function readOriginal(
   if (file === undefined || config?.pictures === undefined) return undefined
   if (pictureStores !== undefined) return pictureStores.originals.get(file)
 
-  const store = stores.get(config.pictures) ?? openStore(config.pictures, config)
+  const store = stores.get(config.pictures) ?? openStore(config.pictures, config, undefined, outside)
   stores.set(config.pictures, store)
   return (await store).get(file)
 }

@@ -9,6 +9,7 @@ import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { ReadFreeBytes } from '../../../lib/runtime/free-space.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
+import type { OutsideCalls } from '../../../lib/runtime/outside-calls.ts'
 import { KeyedBuckets, TokenBucket } from '../../../lib/runtime/token-bucket.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { PictureStoredBody } from '../../../protocol/http/page-answers.ts'
@@ -36,6 +37,7 @@ interface PictureContext {
   readonly drill?: Drill | undefined
   readonly readFreeBytes?: ReadFreeBytes | undefined
   readonly pictureStores?: PictureStores | undefined
+  readonly outside?: OutsideCalls | undefined
 }
 
 export function pictureHandlers(context: PictureContext) {
@@ -47,7 +49,7 @@ export function pictureHandlers(context: PictureContext) {
 
   async function openStores(location: string): Promise<PictureStores> {
     if (context.pictureStores !== undefined) return context.pictureStores
-    const originals = await openStore(location, config, readFreeBytes)
+    const originals = await openStore(location, config, readFreeBytes, context.outside)
     return { originals, copies: await openScaledCopies(location, originals, context) }
   }
 

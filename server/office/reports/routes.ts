@@ -7,6 +7,7 @@
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { OutsideCalls } from '../../../lib/runtime/outside-calls.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import {
@@ -41,6 +42,7 @@ export interface ReportContext {
   readonly orderDesk?: () => OrderRecordSource | undefined
   /** Absent if this server has no access to logs. */
   readonly searchLogs?: SearchLogs | undefined
+  readonly outside?: OutsideCalls | undefined
 }
 
 export function reportHandlers(context: ReportContext): Pick<Handlers, keyof typeof reportOperations> {
@@ -69,6 +71,9 @@ export function reportHandlers(context: ReportContext): Pick<Handlers, keyof typ
     listReportRuns: () => jsonAnswer(200, { runs: [...runs.values()].reverse() } satisfies ReportRunsBody),
     noteReportRun(_, run) {
       runs.set(run.file, { ...run, updatedAt: Math.floor(clock.nowMs()) })
+      if (run.state === 'done') context.outside?.note('reports', undefined)
+      if (run.state === 'failed')
+        context.outside?.note('reports', `${run.file}: ${run.detail ?? 'no reason was given'}`)
       if (runs.size > reportRunsMax) runs.delete(runs.keys().next().value as string)
       return { status: 204, headers: {}, body: '' }
     },

@@ -1,6 +1,7 @@
 import { tmpdir } from 'node:os'
 import { expect, it } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
+import { OutsideCalls } from '../../../lib/runtime/outside-calls.ts'
 import { readiness } from '../../../protocol/operating/readiness.ts'
 import { ClusterError } from '../../../state-cluster/index.ts'
 import { type ReadinessContext, readinessHandlers } from './readiness.ts'
@@ -78,4 +79,22 @@ it.each([
   const checks = await readChecks({ orderDesk })
   expect(checks.slice(-2).map(({ detail, state }) => `${state} ${detail}`)).toEqual(expected)
   expect(await readChecks({ orderDesk, drill: { isOn: true } })).toHaveLength(checks.length - 2)
+})
+
+it('SERVICE7 reports a silent queue as a fault, and a webhook or a slow mail server as a warning', async () => {
+  const outside = new OutsideCalls(systemClock)
+  outside.note('queue', new DOMException('aborted', 'AbortError'))
+  outside.note('webhooks', 'status 500')
+  outside.note('pictures', undefined)
+  const emailSignIn = { listFailures: () => [] }
+  const checks = await readChecks({ outside, emailSignIn, mailer: { queue, slowSeconds: 60 } })
+
+  expect(checks).toContainEqual(
+    expect.objectContaining({ code: 'mail_slow', state: 'warning', detail: '60' }),
+  )
+  expect(checks.slice(-3)).toMatchObject([
+    { name: 'queue', state: 'fault', text: 'notifications wait for the queue: no response in time' },
+    { name: 'webhooks', state: 'warning', code: 'webhooks_failing' },
+    { name: 'pictures', state: 'well' },
+  ])
 })

@@ -4,6 +4,7 @@ import { X509Certificate } from 'node:crypto'
 import type { Mailer } from '../../../lib/mail/mailer.ts'
 import { readSmallFile } from '../../../lib/runtime/bounded-file.ts'
 import { measureFreeSpace, type ReadFreeBytes } from '../../../lib/runtime/free-space.ts'
+import type { OutsideCalls } from '../../../lib/runtime/outside-calls.ts'
 import { judgeReach } from '../../../lib/runtime/reach.ts'
 import { isLiveKey } from '../../../lib/stripe/settings.ts'
 import { findShownCause } from '../../../lib/texts/twilio.ts'
@@ -21,6 +22,7 @@ import type { EmailSignIn } from '../people/sign-in/email-sign-in.ts'
 import { forecastTexts } from '../texts/forecast.ts'
 import { findTextProblem } from '../texts/problem.ts'
 import type { Texts } from '../texts/texts.ts'
+import { checkOutsideService } from './outside-checks.ts'
 import { createSameDiskCheck } from './same-disk.ts'
 import type { OfficeSetup } from './setup-routes.ts'
 
@@ -44,6 +46,7 @@ export interface ReadinessContext extends Pick<BackupContext, 'clock' | 'drill' 
   readonly readFreeBytes?: ReadFreeBytes | undefined
   /** Says why the last attempt to renew the certificate failed, if it did. */
   readonly readRenewalProblem?: (() => string | undefined) | undefined
+  readonly outside?: OutsideCalls | undefined
 }
 
 const gibibyte = 2 ** 30
@@ -82,6 +85,7 @@ const results = {
     'not set up, so guests get no invitations or notices: open Settings in the office',
   ],
   mail_delayed: ['mail', 'warning', 'some messages are delayed and will be tried again: {}'],
+  mail_slow: ['mail', 'warning', 'the mail server has taken {} s for a message, so mail is late'],
   mail_refusals: ['mail', 'warning', 'some recent messages were refused: {}'],
   mail_refused: [
     'mail',
@@ -166,6 +170,7 @@ export function createReadinessCheck(context: ReadinessContext): () => Promise<R
       checkClock(auctionTime - context.clock.nowMs()),
       checkDiskSpace(context.config.dataDir, context.readFreeBytes),
       ...orders,
+      ...(context.outside?.list() ?? []).map(checkOutsideService),
     ]
     return { checks, auctionTime }
   }
@@ -191,11 +196,12 @@ function checkCertificate({ clock, config, readRenewalProblem }: ReadinessContex
 
 function checkMail({ emailSignIn, mailer, notifications }: ReadinessContext): ReadinessCheck {
   if (mailer === undefined) return report('mail_off')
-  const { problem, refusals, retried } = readMailProgress(mailer, notifications)
+  const { problem, refusals, retried, slowSeconds } = readMailProgress(mailer, notifications)
   if (problem !== undefined) return report('mail_failing', problem)
   if (refusals?.isEveryone) return report('mail_refused', refusals.reason)
   const delayed = retried.at(-1) ?? emailSignIn.listFailures().find(({ retrying }) => retrying)
   if (delayed !== undefined) return report('mail_delayed', delayed.reason)
+  if (slowSeconds !== undefined) return report('mail_slow', String(slowSeconds))
   return refusals === undefined
     ? report('mail_on', mailer.from)
     : report('mail_refusals', `${refusals.refused}/${refusals.total}. ${refusals.reason}`)

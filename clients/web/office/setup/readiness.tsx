@@ -27,8 +27,19 @@ const names: Readonly<Record<ReadinessCheck['name'], string>> = {
   'disk space': t`Disk space`,
   'after-sale': t`After-sale services`,
   parked: t`Parked orders`,
+  queue: t`Notification queue`,
+  pictures: t`Picture bucket`,
+  'identity provider': t`Identity provider`,
+  webhooks: t`Webhooks`,
+  'log collector': t`Log collector`,
+  'trace collector': t`Trace collector`,
+  'log peers': t`Logs of other processes`,
+  'backup download': t`Backup download`,
+  reports: t`Report runs`,
 }
 const states = { well: t`In order`, warning: t`Take note`, fault: t`Failing` }
+
+const describeLastCall = (why: string): string => t`The last call failed: ${why}`
 
 const sentences: Readonly<Record<string, (detail: string) => string>> = {
   address_internet: (url) => tGuests`Guests open ${url}.`,
@@ -83,6 +94,19 @@ const sentences: Readonly<Record<string, (detail: string) => string>> = {
   services_starting: () => t`The after-sale services are not ready yet.`,
   services_down: (why) => t`An after-sale service is not working: ${why}`,
   services_waiting: (why) => t`Orders wait for a provider: ${why}`,
+  mail_slow: (seconds) => t`The mail server has taken ${seconds} seconds for a message, so mail is late.`,
+  outside_working: () => t`No call is failing.`,
+  outside_unknown: (why) => t`The last call failed, over an hour ago: ${why}`,
+  queue_failing: (why) => t`Notifications wait for the queue: ${why}`,
+  pictures_failing: (why) => t`Pictures cannot be uploaded or shown: ${why}`,
+  identity_provider_failing: (why) =>
+    t`The identity provider is failing, so its users may be unable to sign in: ${why}`,
+  webhooks_failing: describeLastCall,
+  log_collector_failing: describeLastCall,
+  trace_collector_failing: describeLastCall,
+  log_peers_failing: describeLastCall,
+  backup_download_failing: describeLastCall,
+  reports_failing: describeLastCall,
   parked_none: () => t`No order is parked.`,
   parked_unknown: () => t`Parked orders cannot be counted while a service is down.`,
   parked_orders: (count) => t`Parked orders, which wait for a person: ${count}.`,

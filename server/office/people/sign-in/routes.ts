@@ -11,6 +11,7 @@ import { randomBytes } from 'node:crypto'
 import type { Clock } from '../../../../lib/runtime/clock.ts'
 import type { Drill } from '../../../../lib/runtime/drill.ts'
 import type { Logger } from '../../../../lib/runtime/logger.ts'
+import type { OutsideCalls } from '../../../../lib/runtime/outside-calls.ts'
 import { pageFeatures, type SignInMethodsBody } from '../../../../protocol/http/page-answers.ts'
 import { nameLengthMax } from '../../../../protocol/limits.ts'
 import { type Cluster, featureNameOf, knownFeatures, reads } from '../../../../state-cluster/index.ts'
@@ -43,6 +44,7 @@ interface SignInContext {
   readonly logger: Logger
   readonly texts: Texts
   readonly tokens: Tokens
+  readonly outside?: OutsideCalls | undefined
 }
 
 const listTextLinks = ({ textsPrivacyUrl, textsTermsUrl }: ServerConfig) => ({
@@ -130,7 +132,7 @@ function codeHandlers(context: SignInContext) {
   } satisfies Partial<Handlers>
 }
 
-function oidcHandlers({ admission, clock, cluster, config, logger, tokens }: SignInContext) {
+function oidcHandlers({ admission, clock, cluster, config, logger, outside, tokens }: SignInContext) {
   let discovered: Promise<Provider> | undefined
 
   /** Only code and message are logged: the cause of such an error can hold tokens. */
@@ -147,7 +149,9 @@ function oidcHandlers({ admission, clock, cluster, config, logger, tokens }: Sig
     // Each call can cost the provider a request.
     const waitMs = admission.registration(undefined, call.address, clock.monotonicMs())
     if (waitMs > 0) return rateAnswer(waitMs)
-    discovered ??= import('../../../engine/auth/oidc.ts').then(({ discover }) => discover(config, logger))
+    discovered ??= import('../../../engine/auth/oidc.ts').then(({ discover }) =>
+      discover(config, logger, outside),
+    )
     const provider = await discovered.catch(failed)
     if (provider !== undefined) return await use(provider)
     discovered = undefined
