@@ -5,6 +5,7 @@ import { longInterruptionMs } from '../../protocol/auctions/recovery.ts'
 import type { ServersBody } from '../../protocol/http/page-answers.ts'
 import type { SimulatedLotsBody } from '../../protocol/office/after-sale.ts'
 import { type ClearingBody, describeClearing } from '../../protocol/office/billing/clearing.ts'
+import type { SellerEntry, SellersBody } from '../../protocol/office/billing/marketplace.ts'
 import type { UnsentRefundsBody } from '../../protocol/office/billing/payment-problems.ts'
 import type { BackupStatusBody } from '../../protocol/operating/backup.ts'
 import { describeCluster } from '../../protocol/operating/cluster-picture.ts'
@@ -24,7 +25,7 @@ import type { Finding } from './doctor-stripe.ts'
 const responseWaitMs = 5_000
 /** The server first waits for a leader and for a commit, both of which may time out. */
 const clusterWaitMs = 20_000
-/** The searches for unsent refunds and simulated lots read every book or order. */
+/** The searches for unsent refunds, simulated lots and sellers' entries read every book or order. */
 const searchWaitMs = 60_000
 
 const notSignedIn: Finding = {
@@ -82,6 +83,9 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
   const simulated =
     open &&
     (await read<SimulatedLotsBody>(simulationPath, searchWaitMs, { dryRun: true }).catch(() => undefined))
+  const marketplace =
+    open &&
+    (await read<SellersBody>('/marketplace/sellers?entries=true', searchWaitMs).catch(() => undefined))
   return [
     ...(isRefused ? [notSignedIn] : []),
     ...checks,
@@ -93,6 +97,7 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     ...(unfinished?.work ?? []).map(judgeWork),
     ...(unsent?.refunds ?? []).map(judgeUnsentRefund),
     ...(simulated?.lots ?? []).map(judgeSimulatedLot),
+    ...(marketplace?.entries ?? []).map(judgeSellerEntry),
     ...(failed.has(simulationPath) ? [simulationUnknown] : []),
   ]
 }
@@ -176,6 +181,14 @@ function judgeSimulatedLot(lot: SimulatedLotsBody['lots'][number]): Finding {
   const problem = `${title} (${auctionId}) is a real lot with a simulated ${steps.filter(Boolean).join(' and ')}`
   const text = `${problem}. Undo that with martillo after-sale undo-simulation ${auctionId}`
   return { name: 'simulation', state: 'warning', text: text.replace(/\p{C}/gu, '') }
+}
+
+function judgeSellerEntry(entry: SellerEntry): Finding {
+  const { amount, at, bookId, currency, id, kind, payerId, sellerId, title } = entry
+  const record = `${kind} ${id} of ${formatMoney(amount, currency, 'en')} for ${payerId}`
+  const origin = `entered on ${new Date(at).toISOString().slice(0, 10)} in ${title} (${bookId}), a sale of the independent seller ${sellerId}`
+  const text = `${record} was ${origin}. Undo it if it is not real, or vouch for the seller`
+  return { name: 'seller', state: 'warning', text: text.replace(/\p{C}/gu, '') }
 }
 
 function judgeUnsentRefund({

@@ -131,6 +131,12 @@ export const httpBodies = {
   saveSeller: z.object({
     subject: namedSubject.describe("The subject of the seller's tokens"),
     name: line(limits.nameLengthMax),
+    vouched: z
+      .boolean({ error: 'must be true or false' })
+      .exactOptional()
+      .describe(
+        'Lets the seller add guests, bid for them and enter results. `false` ends that. Default: unchanged',
+      ),
   }),
   /** POST /marketplace/webhooks */
   addSiteWebhook: z.object({ url: endpoint, kinds: siteEventKinds.exactOptional() }),

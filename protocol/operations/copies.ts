@@ -19,6 +19,7 @@ export const copyOperations = {
     path: '/sales/:id/copy',
     summary: 'Creates a draft with the settings of a sale, and optionally its lots and guests',
     permission: 'sale.edit',
+    fieldPermissions: { guests: 'paddles.admit' },
     body: 'copySale',
     status: 201,
     answer: saleBody.extend(lotsChangedBody.omit({ changed: true }).shape),

@@ -46,12 +46,14 @@ export const marketplaceOperations = {
     ...readingOwn,
     path: '/marketplace/sellers',
     summary: 'Lists the independent sellers; a seller sees only their own entry',
+    query: 'sellers',
     answer: sellersBody,
   },
   saveSeller: {
     ...changing,
     path: '/marketplace/sellers',
-    summary: 'Enters an independent seller, which is final, or changes the name on their statements',
+    summary:
+      'Enters an independent seller, which is final, changes the name on their statements, or vouches for them',
     body: 'saveSeller',
     answer: sellerBody,
     audit: byDispatcher(outsideSales, { ...plain, concerns: ['response.id'] }),

@@ -80,6 +80,8 @@ interface Definition {
   readonly resource: ResourceKind
   /** The caller must hold it for the resource. */
   readonly permission: Permission
+  /** Fields of the body that need a further permission in the same sale, unless they are absent or `false`. */
+  readonly fieldPermissions?: Readonly<Record<string, Permission>>
   /**
    * Callers without the permission may use what is their own. The dispatcher checks the owner of a statement, an invoice or a
    * person. With any other resource, a rule of the policy, the handler or its command must confine such a caller.

@@ -244,7 +244,7 @@ export const saleOperations = {
     summary: 'Approves or declines a bidder for a sale, and sets their limit and paddle number',
     allow: sellers,
     resource: 'admission',
-    permission: 'paddles.admit',
+    permission: 'paddles.approve',
     audit: byCommand(
       { admit_bidder: 'Gave or changed a paddle', set_tax_exempt: 'Changed a tax exemption' },
       { ...plain, concerns: ['body.bidderId'], amounts: 'paddle', voids: 'exempted-purchases' },

@@ -62,5 +62,6 @@ export const wholeSaleOperations = {
     summary: 'Reopens the unpaid timed lots that closed recently, with their bids',
     body: 'reopenSale',
     audit: byCommand({ reopen_sale: 'Reopened the sale' }, { ...plain, voids: 'purchases-of-sale' }),
+    permission: 'bids.enter',
   },
 } as const satisfies Readonly<Record<string, Operation>>

@@ -358,6 +358,7 @@ describe('the link on the wire', () => {
       consignorPage: { groupId: group(1), after: 'cleo' as SubjectId, limit: 9 },
       consignors: { ids: ['cleo' as SubjectId] },
       statementEvents: { bookId: 'spring', consignorId: 'cleo' as SubjectId, after: 7 },
+      enteredBySeller: { bookId: 'spring', payerId: 'bob' as SubjectId },
       unlinkedPurchases: { bookId: 'spring', after: 0 },
       unsoldLots: { bookId: 'spring', after: '12A' },
       billingBook: { bookId: 'spring' },

@@ -229,7 +229,7 @@ export const invoiceBody = z.strictObject({
     .array(text)
     .readonly()
     .exactOptional()
-    .describe('What the caller may do. Only for staff whose money a marketplace collects, and not in lists'),
+    .describe('What the caller may do. Only for an independent seller and their staff, and not in lists'),
   bidderId: subjectId.describe('The payer. In a reverse auction, that is the owner of the auction'),
   payeeId: subjectId.exactOptional().describe('In a reverse auction, the supplier who gets the money'),
   payee: recipientBody.exactOptional().describe("The supplier's details at the time of issue"),

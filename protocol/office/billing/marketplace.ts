@@ -12,8 +12,44 @@ const fee = consignorBody.shape.commission
 export const platformFeeBody = z.object({ fee })
 export type PlatformFeeBody = z.output<typeof platformFeeBody>
 
-export const sellerBody = z.object({ id: subjectId, name: z.string() })
-export const sellersBody = z.object({ sellers: z.array(sellerBody) })
+export const sellerBody = z.object({
+  id: subjectId,
+  name: z.string(),
+  vouched: z.literal(true).exactOptional().describe('An operator has vouched for this seller'),
+})
+
+/** The sellers' entries that `martillo doctor` lists. Later ones appear once earlier ones are undone, or their seller is vouched for. */
+export const sellerEntriesMax = 1_000
+
+const sellerEntry = z.object({
+  kind: z
+    .enum(['purchase', 'charge', 'discount', 'payment', 'refund'])
+    .describe('A purchase is listed if its payer did not agree to it, or to its total'),
+  id: z.string(),
+  at: instantMs,
+  bookId: z.string().describe('The id of the sale, or of the standalone auction'),
+  title: z.string().describe('The title of the sale, or of the standalone auction'),
+  sellerId: subjectId,
+  payerId: subjectId,
+  invoiceId: z.string().exactOptional(),
+  currency,
+  amount: count,
+})
+export type SellerEntry = z.output<typeof sellerEntry>
+
+export const sellersBody = z.object({
+  sellers: z.array(sellerBody),
+  isIndependent: z
+    .literal(true)
+    .exactOptional()
+    .describe('The caller is an independent seller for whom nobody has vouched, listed or not'),
+  entries: z
+    .array(sellerEntry)
+    .exactOptional()
+    .describe(
+      `With \`entries=true\`: the first ${sellerEntriesMax} entries of sellers for whom nobody has vouched`,
+    ),
+})
 export type SellersBody = z.output<typeof sellersBody>
 
 export const sellerStatementsBody = z.object({

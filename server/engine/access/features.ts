@@ -5,7 +5,7 @@ import type { HttpAnswer } from '../transport/socket.ts'
 import { firstGroup } from './revoked.ts'
 
 export async function isFeatureOn(
-  cluster: Cluster,
+  cluster: Pick<Cluster, 'groups' | 'read'>,
   name: ReturnType<typeof featureNameOf>,
 ): Promise<boolean> {
   const { features } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })

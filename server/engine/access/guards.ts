@@ -5,6 +5,7 @@
  */
 
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import type { Permission } from '../../../protocol/http/permissions.ts'
 import { type AuctionId, isId, type SaleId } from '../../../protocol/ids.ts'
 import type { Operation, ResourceKind } from '../../../protocol/operations/operation.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
@@ -13,8 +14,9 @@ import { owns } from '../auth/caller.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { Call, Resources } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
+import type { Fields } from './fields.ts'
 import { missingAnswer, missingAuction } from './missing-auction.ts'
-import { isKeptByPlatform, isStaff, may, type Staffed } from './policy.ts'
+import { isStaff, isTrustedWith, may, type Staffed } from './policy.ts'
 import { findSale } from './sale-access.ts'
 
 export interface Admitted<Resource = unknown> {
@@ -23,6 +25,8 @@ export interface Admitted<Resource = unknown> {
   readonly isGranted: boolean
   /** The id of the sale or auction that the resource belongs to. */
   readonly homeId?: string
+  /** The sale, book or auction whose staff were asked. */
+  readonly within?: Staffed
   /** The payer, consignor or person whose record the resource is. */
   readonly ownerId?: string | undefined
 }
@@ -39,15 +43,40 @@ export type Guards = { readonly [Kind in ResourceKind & keyof Resources]: Guard<
 
 export const idOf = (call: Call): string => call.params['id'] ?? ''
 
-function refuseInSale({ identity }: Call, { permission }: Operation, within: Staffed): HttpAnswer {
-  const whom = isKeptByPlatform(permission, within)
-    ? 'an operator of the marketplace'
-    : 'the seller of the sale or an operator'
+/** `what` names the request, or the part of it that needs the permission. */
+export function refuseInSale(
+  { identity }: Pick<Call, 'identity'>,
+  permission: Permission,
+  within: Staffed,
+  what = 'this',
+): HttpAnswer {
+  const whom = isTrustedWith(identity, permission, within)
+    ? 'the seller of the sale or an operator'
+    : 'an operator of the marketplace'
   return problemAnswer('not_the_seller', {
     detail: isStaff(identity, within)
-      ? `this needs the permission ${permission}: ask ${whom}`
+      ? `${what} needs the permission ${permission}: ask ${whom}`
       : 'only the seller of the sale, its auctioneers and operators may do this',
   })
+}
+
+/** Checks an operation's `fieldPermissions`, once its guard has admitted the caller. */
+export function refuseFields(
+  call: Call,
+  { fieldPermissions = {} }: Operation,
+  body: Fields,
+  { within }: Admitted,
+): HttpAnswer | undefined {
+  for (const [field, permission] of Object.entries(fieldPermissions)) {
+    if (body[field] === undefined || body[field] === false || may(call.identity, permission, within)) continue
+    return within === undefined ? refuseRole(call, permission) : refuseInSale(call, permission, within, field)
+  }
+  return undefined
+}
+
+function refuseRole({ identity }: Call, permission: Permission): HttpAnswer {
+  const advice = isTrustedWith(identity, permission) ? '' : ': ask an operator of the marketplace'
+  return problemAnswer('role_missing', { detail: `this needs the permission ${permission}${advice}` })
 }
 
 interface Ownership extends Pick<Admitted, 'ownerId'> {
@@ -69,9 +98,9 @@ export function decide<Resource>(
   const isUnconfined =
     operation.method !== 'GET' && operation.resource !== 'invoice' && isStaff(call.identity, within)
   if (isGranted || (operation.allowsOwn && isOwner && !isUnconfined))
-    return { resource, isGranted, homeId: within.id, ownerId }
+    return { resource, isGranted, homeId: within.id, within, ownerId }
   return hidden === undefined || isStaff(call.identity, within)
-    ? refuseInSale(call, operation, within)
+    ? refuseInSale(call, operation.permission, within)
     : hidden
 }
 
@@ -115,12 +144,10 @@ export const notTheOwner = (): HttpAnswer =>
 export const noSale = (): HttpAnswer => problemAnswer('sale_not_found')
 
 export const engineGuards = {
-  none({ identity }, { allowsOwn, permission }) {
-    const isGranted = may(identity, permission)
+  none(call, { allowsOwn, permission }) {
+    const isGranted = may(call.identity, permission)
     if (isGranted || allowsOwn) return { resource: undefined, isGranted }
-    return identity === undefined
-      ? problemAnswer('token_missing')
-      : problemAnswer('role_missing', { detail: `this needs the permission ${permission}` })
+    return call.identity === undefined ? problemAnswer('token_missing') : refuseRole(call, permission)
   },
 
   sale: async (call, operation) => (await guardSale(call, operation, idOf(call))) ?? noSale(),
@@ -143,8 +170,10 @@ export const engineGuards = {
 
   async 'chosen-sale'(call, operation, body) {
     const saleId: string | undefined = Object(body).saleId ?? Object(call.query).saleId
-    if (saleId === undefined) return { resource: undefined, isGranted: true }
-    return (await guardSale(call, operation, saleId)) ?? noSale()
+    if (saleId !== undefined) return (await guardSale(call, operation, saleId)) ?? noSale()
+    return isTrustedWith(call.identity, operation.permission)
+      ? { resource: undefined, isGranted: true }
+      : refuseRole(call, operation.permission)
   },
 
   async lot(call, operation) {

@@ -17,7 +17,7 @@ import { invitedPrefix } from './revoked.ts'
 import type { Verdict } from './rules.ts'
 
 /** The house's ids, apart from those of invited staff. Rejects with `ClusterError`. */
-export async function readHouseIds(cluster: Cluster): Promise<SubjectId[]> {
+export async function readHouseIds(cluster: Pick<Cluster, 'groups' | 'read'>): Promise<SubjectId[]> {
   const stored = (await isFeatureOn(cluster, 'independent_sellers'))
     ? await cluster.read(reads.operatorIds, {})
     : []

@@ -8,6 +8,7 @@
 
 import {
   bookkeeperPermissions,
+  independentPermissions,
   type Permission,
   rolePermissions,
   type SaleJob,
@@ -20,7 +21,7 @@ import type { StreamName } from '../../../protocol/socket/streams.ts'
 import type { Cluster, SaleView } from '../../../state-cluster/engine.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import { owns, subjectOf } from '../auth/caller.ts'
-import type { Standing } from './standings.ts'
+import type { Standing } from '../auth/standings.ts'
 
 /** The identity of the server itself, when it reads for a mail, a pay link or a job. It holds every permission. */
 export const theServer = Symbol('the server')
@@ -36,6 +37,8 @@ interface StaffedBook extends Pick<SaleView['terms'], 'auctioneers' | 'staff'> {
   readonly sellerId: SubjectId
   /** The platform collects the money, and owes it to the seller. */
   readonly isMarketplace?: true
+  /** The book has sold without a fee, so its seller collects the money. */
+  readonly hasSoldWithoutFee?: true
 }
 
 /** Finds the staff of a sale or a standalone auction, even of one that was removed. The office supplies it. */
@@ -48,18 +51,20 @@ const allBut = (...withheld: readonly SalePermission[]): Set<Permission> =>
 
 const everyJob = ['sale.read', 'paddles.read'] as const
 
-/** What each position within a sale grants. A new permission reaches the first three by itself. */
+/** What each position within a sale grants. A new permission reaches the first three by itself, in the house's sales. */
 const grants: Readonly<Record<'seller' | 'auctioneer' | SaleJob, ReadonlySet<Permission>>> = {
   seller: allBut(),
   manager: allBut('sale.remove'),
   auctioneer: allBut('sale.remove', 'sale.staff', 'reserves.read', 'results.import'),
   clerk: new Set([
     ...everyJob,
+    'bids.enter',
     'catalogue.read',
     'desk.read',
     'lots.call',
     'lots.manage',
     'paddles.admit',
+    'paddles.approve',
     'papers.print',
     'pledges.enter',
     'purchases.hold',
@@ -70,12 +75,13 @@ const grants: Readonly<Record<'seller' | 'auctioneer' | SaleJob, ReadonlySet<Per
     'invoices.issue',
     'invoices.adjust',
     'payments.record',
+    'cards.charge',
     'refunds.record',
     'collection.record',
     'purchases.hold',
     'pledges.enter',
   ]),
-  door: new Set([...everyJob, 'paddles.admit']),
+  door: new Set([...everyJob, 'paddles.admit', 'paddles.approve']),
 }
 
 /** The roles that hold a permission everywhere. Operators alone hold a sale's permissions, unless they are listed here. */
@@ -111,21 +117,39 @@ const keptByPlatform: readonly Permission[] = [
   'payouts.record',
 ]
 
-export const isKeptByPlatform = (permission: Permission, within: Staffed): boolean =>
-  'isMarketplace' in within && keptByPlatform.includes(permission)
+/** An independent seller collects the money of a book that sold before the fee, and records that. */
+const ownTill: readonly Permission[] = ['payments.record', 'refunds.record']
+
+/** Whether a seller's standing lets them or their staff hold the permission. Their position must still grant it. */
+export function isTrustedWith(who: Principal, permission: Permission, within?: Staffed): boolean {
+  const standing = findStanding(who, within)
+  const isMarketplace = within !== undefined && 'isMarketplace' in within
+  if (standing === 'house' && !isMarketplace) return true
+
+  const collectsItself = within !== undefined && 'hasSoldWithoutFee' in within
+  if (standing === 'independent')
+    return independentPermissions.includes(permission) || (collectsItself && ownTill.includes(permission))
+  // Saved cards belong to the platform's Stripe account, whoever collects.
+  return permission !== 'cards.charge' && (collectsItself || !keptByPlatform.includes(permission))
+}
+
+function holdsByRole(who: Identity, permission: Permission): boolean {
+  if (hasRole(who, 'bookkeeper') && bookkeeperPermissions.includes(permission)) return true
+  return (holders[permission] ?? []).some(
+    (role) => hasRole(who, role) && (role !== 'seller' || isTrustedWith(who, permission)),
+  )
+}
 
 /** Whether `who` holds the permission: by a role, or as staff of `within`. */
 export function may(who: Principal, permission: Permission, within?: Staffed): boolean {
   if (permission === 'public' || who === theServer) return true
   if (who === undefined || (who.jobsOnly && permission === 'sales.create')) return false
-  if (permission === 'token' || holders[permission]?.some((role) => hasRole(who, role))) return true
-  if (hasRole(who, 'bookkeeper') && bookkeeperPermissions.includes(permission)) return true
-  if (within !== undefined && isKeptByPlatform(permission, within)) return false
-  return (
-    within !== undefined &&
-    hasRole(who, 'seller') &&
-    listPositions(subjectOf(who), within).some((one) => grants[one].has(permission))
-  )
+  if (permission === 'token' || holdsByRole(who, permission)) return true
+
+  // An id grants nothing by itself, so a position counts only with the role.
+  if (within === undefined || !hasRole(who, 'seller')) return false
+  const isGranted = listPositions(subjectOf(who), within).some((one) => grants[one].has(permission))
+  return isGranted && isTrustedWith(who, permission, within)
 }
 
 /** Whether the caller is an operator or a bookkeeper, or has any position in the sale. Every position grants `sale.read`. */

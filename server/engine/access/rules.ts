@@ -15,6 +15,7 @@ import { problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
+import { findEditFault } from './bound-terms.ts'
 import type { Fields } from './fields.ts'
 import { engineGuards, type Guards, idOf } from './guards.ts'
 import { findReserveEditFault, PriceTrials } from './hidden-reserve.ts'
@@ -94,7 +95,10 @@ export function createEnginePolicy(
 ): Policy {
   const trials = new PriceTrials()
   const rules: Rules = {
-    editAuction: refuseReserveEdit,
+    async editAuction(call, changes) {
+      const fault = await findEditFault(call, idOf(call) as AuctionId, changes)
+      return fault === undefined ? undefined : refuseStaff(fault)
+    },
     relistAuction: refuseReserveEdit,
     async enterPaperResult(call, body) {
       const fault = await trials.findFault(call, idOf(call) as AuctionId, body)

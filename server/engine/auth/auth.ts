@@ -31,13 +31,13 @@ import { isId, type SubjectId } from '../../../protocol/ids.ts'
 import { tokenLengthMax } from '../../../protocol/limits.ts'
 import { type Role, roles } from '../../../protocol/socket/server-frames.ts'
 import { limits, type PersonView, type RevokedTokens } from '../../../state-cluster/engine.ts'
-import { Standings } from '../access/standings.ts'
 import { type Caller, operatorId, subjectOf, toTokenSubject } from './caller.ts'
 import { KeySource, type LoadKeys, type Published } from './key-source.ts'
 import type { LinkScope } from './link-scope.ts'
 import { Merges } from './merges.ts'
 import { isOutside, outsideRoles, outsideSubject, type RoleMapping } from './outside.ts'
 import { SignOuts, type Sponsor } from './sign-outs.ts'
+import { Standings } from './standings.ts'
 
 /** The subject and the roles of a verified token. */
 export interface Identity extends Caller, SessionLimits {

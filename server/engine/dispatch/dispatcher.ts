@@ -9,7 +9,8 @@
 import { assert } from '../../../lib/runtime/assert.ts'
 import { type OperationId, operations } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
-import type { Admitted, Guard, Guards } from '../access/guards.ts'
+import type { Fields } from '../access/fields.ts'
+import { type Admitted, type Guard, type Guards, refuseFields } from '../access/guards.ts'
 import { confineToSale } from '../access/link-confinement.ts'
 import type { AnyRule, Policy } from '../access/rules.ts'
 import { hasRole } from '../auth/auth.ts'
@@ -80,6 +81,9 @@ function buildRoute(
   }
   function proceed(call: Call, body: unknown, decision: Admitted | HttpAnswer): Outcome {
     if ('status' in decision) return decision
+    const refusal = operation.fieldPermissions && refuseFields(call, operation, body as Fields, decision)
+    if (refusal) return refusal
+
     if (people.hasFields && decision.isGranted)
       return people
         .resolveFields(call, body, decision.homeId)

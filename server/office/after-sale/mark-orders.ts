@@ -24,7 +24,7 @@ const marksInFlightMax = 20
 async function refuseMarks(call: Call, orders: readonly SaleOrderBody[], mark: OrderMark): Promise<Verdict> {
   const readRights = createRightsReader(call)
   for (const order of orders) {
-    const refusal = await refuseMark(call, order, await readRights(order), mark)
+    const refusal = refuseMark(call, order, await readRights(order), mark)
     if (refusal !== undefined) return refusal
   }
   return undefined

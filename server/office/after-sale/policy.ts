@@ -1,18 +1,18 @@
 /**
  * Decides what staff may see of an order, and do to it.
  *
- * Operators and the order's seller may do everything, and a sale's other staff what their permissions in that sale cover. An order
- * does not exist for anybody else but its buyer. Source: docs/internals/spec.md AFTER11.
+ * Operators may do everything, and a sale's staff what their permissions in that sale cover. The winner of a reverse auction packs and
+ * delivers their own order. An order does not exist for anybody else but its buyer. Source: docs/internals/spec.md AFTER11.
  */
 import { memoize } from 'es-toolkit'
 import type { SalePermission } from '../../../protocol/http/permissions.ts'
-import type { SaleId } from '../../../protocol/ids.ts'
+import { type AuctionId, isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { type OrderAction, orderActions } from '../../../protocol/office/order-actions.ts'
 import type { OrderMark } from '../../../protocol/office/order-marks.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import { type BillingBookView, reads, type SaleView } from '../../../state-cluster/index.ts'
-import { may, type Staffed } from '../../engine/access/policy.ts'
+import { bookIdOfAuction, reads, type SaleView } from '../../../state-cluster/index.ts'
+import { isTrustedWith, may, type Staffed } from '../../engine/access/policy.ts'
 import { refuseStaff, type Verdict } from '../../engine/access/rules.ts'
 import { hasRole, type Identity } from '../../engine/auth/auth.ts'
 import { actsAs, owns } from '../../engine/auth/caller.ts'
@@ -21,7 +21,6 @@ import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readAllSales } from '../directory/all-sales.ts'
-import { refuseMoneyMark } from '../marketplace/policy.ts'
 
 const handlesLots = ['collection.record', 'lots.manage'] as const
 
@@ -37,11 +36,16 @@ const permissionsByAction: Readonly<Record<OrderAction, readonly SalePermission[
   hold: ['purchases.hold'],
 }
 
+/** These marks void the purchase or refund its buyer, which the platform keeps for itself. */
+const takesMoneyBack: readonly OrderAction[] = ['failed', 'returned']
+
 /** Staff with none of these do not learn who has won a lot. */
 const seesOrders: readonly SalePermission[] = ['money.read', ...handlesLots]
 
 export interface StaffRights {
   readonly seesAmounts: boolean
+  /** The winner of a reverse auction is not staff, and reads nothing that staff wrote. */
+  readonly isSupplier?: true
   readonly allowed: readonly OrderAction[]
   /** Absent for a single item. */
   readonly sale?: { readonly id: SaleId; readonly title: string } | undefined
@@ -58,49 +62,68 @@ export async function listWorkedSales(call: Call): Promise<SaleView[]> {
 }
 
 /** The book keeps the staff of a removed sale, but exists only once invoices are on. */
-async function readSale({ cluster }: Call, saleId: SaleId): Promise<BillingBookView | SaleView | undefined> {
-  const { book } = await cluster.read(reads.billingBook, { bookId: saleId })
-  return book ?? (await cluster.read(reads.sale, { saleId }))
+async function readHome({ cluster }: Call, homeId: string) {
+  const { book } = await cluster.read(reads.billingBook, { bookId: homeId })
+  return (
+    book ??
+    (await cluster.read(reads.sale, { saleId: homeId as SaleId })) ??
+    (await cluster.read(reads.auction, { auctionId: homeId as AuctionId }))
+  )
 }
 
-/** The returned function resolves with `undefined` if the caller is not staff for that order. It reads each sale once. */
+function listAllowed(caller: Identity, within: Staffed): OrderAction[] {
+  const mayTakeBack = isTrustedWith(caller, 'refunds.record', within)
+  return orderActions.filter(
+    (action) =>
+      holdsAny(caller, permissionsByAction[action], within) &&
+      (mayTakeBack || !takesMoneyBack.includes(action)),
+  )
+}
+
+/** The returned function resolves with `undefined` if the caller is neither staff nor supplier for that order. It reads each sale once. */
 export function createRightsReader(call: Call): (order: SaleOrderBody) => Promise<StaffRights | undefined> {
   const caller = identityOf(call)
-  const readOnce = memoize((saleId: SaleId) => readSale(call, saleId))
+  const readOnce = memoize((homeId: string) => readHome(call, homeId))
 
-  return async ({ auctionId, commandId, sellerId }) => {
-    const hasEveryRight = may(caller, 'orders.manage') || actsAs(caller, sellerId)
-    if (!hasEveryRight && !hasRole(caller, 'seller')) return undefined
+  return async (order) => {
+    const auctionId = order.auctionId as AuctionId
+    const sellerId = order.sellerId as SubjectId
+    const isOperator = may(caller, 'orders.manage')
+    if (!isOperator && !hasRole(caller, 'seller') && !actsAs(caller, sellerId)) return undefined
 
-    const saleId = commandId === undefined ? lotOfId(auctionId)?.saleId : undefined
-    const found = saleId && (await readOnce(saleId))
-    const sale = found && { id: saleId, title: 'terms' in found ? found.terms.title : found.title }
-    if (hasEveryRight) return { seesAmounts: true, allowed: orderActions, sale }
+    const isOfAuction = order.commandId === undefined && isId(auctionId)
+    const saleId = isOfAuction ? lotOfId(auctionId)?.saleId : undefined
+    const needsHome = isOfAuction && (saleId !== undefined || !isOperator)
+    const home = needsHome ? await readOnce(bookIdOfAuction(auctionId)) : undefined
+    const sale = saleId && home && { id: saleId, title: 'terms' in home ? home.terms.title : home.title }
+    if (isOperator) return { seesAmounts: true, allowed: orderActions, sale }
 
-    // In a reverse auction, the sale's seller is the order's buyer.
-    if (!found || found.sellerId !== sellerId || !holdsAny(caller, seesOrders, found)) return undefined
-    return {
-      seesAmounts: may(caller, 'money.read', found),
-      allowed: orderActions.filter((action) => holdsAny(caller, permissionsByAction[action], found)),
-      sale,
-    }
+    // In a reverse auction, the owner is the order's buyer, and the winner is its seller.
+    const within = home ?? { sellerId }
+    if (within.sellerId !== sellerId)
+      return actsAs(caller, sellerId)
+        ? { seesAmounts: true, isSupplier: true, allowed: ['packed', 'delivered'], sale }
+        : undefined
+    if (!holdsAny(caller, seesOrders, within)) return undefined
+    return { seesAmounts: may(caller, 'money.read', within), allowed: listAllowed(caller, within), sale }
   }
 }
 
 export const noOrderAnswer = (detail = 'there is no such order') => problemAnswer('not_found', { detail })
 
-export async function refuseMark(
+export function refuseMark(
   call: Call,
   order: SaleOrderBody,
   rights: StaffRights | undefined,
   mark: OrderMark,
-): Promise<Verdict> {
+): Verdict {
   if (rights === undefined) return owns(identityOf(call), order.buyerId) ? refuseStaff() : noOrderAnswer()
+  if (rights.allowed.includes(mark)) return undefined
+  if (rights.isSupplier) return refuseStaff('a supplier marks an order only as packed or delivered')
 
-  const refusal = await refuseMoneyMark(call, order.auctionId, mark)
-  if (refusal !== undefined || rights.allowed.includes(mark)) return refusal
   const needed = permissionsByAction[mark].join(' or ')
-  return refuseStaff(`marking an order as ${mark} needs the permission ${needed} in its sale`)
+  const further = takesMoneyBack.includes(mark) ? ', and in a marketplace an operator' : ''
+  return refuseStaff(`marking an order as ${mark} needs the permission ${needed} in its sale${further}`)
 }
 
 export const refuseUndo = (): HttpAnswer =>

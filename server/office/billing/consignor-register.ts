@@ -32,8 +32,10 @@ export async function readRegister(
   }
 }
 
-export const readConsignors = (cluster: Cluster, ids: readonly SubjectId[]): Promise<readonly Consignor[]> =>
-  cluster.read(reads.consignors, { ids })
+export const readConsignors = (
+  cluster: Pick<Cluster, 'read'>,
+  ids: readonly SubjectId[],
+): Promise<readonly Consignor[]> => cluster.read(reads.consignors, { ids })
 
 /** Brings a group's copy up to date. It costs two small reads if nothing is missing. */
 export async function copyRegister(cluster: Cluster, groupId: GroupId): Promise<void> {

@@ -24,7 +24,14 @@ import {
   reads,
 } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
-import { listPermissions, may, type Principal, seesAllPayers, theServer } from '../../engine/access/policy.ts'
+import {
+  isTrustedWith,
+  listPermissions,
+  may,
+  type Principal,
+  seesAllPayers,
+  theServer,
+} from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { owns, subjectOf } from '../../engine/auth/caller.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -101,7 +108,7 @@ export async function findInvoice(
   if (!isStaff && !isPartyTo(view, subject) && !(await hasPaidAsPartner(reader, view))) return undefined
 
   const [invoice] = await describeInvoices(reader, book, [view])
-  const isLimited = isStaff && book.isMarketplace && !may(reader.identity, 'payments.record', book)
+  const isLimited = isStaff && !isTrustedWith(reader.identity, 'cards.charge', book)
   const limits = isLimited && { permissions: listPermissions(reader.identity, book) }
   return invoice && { book, invoice: { ...invoice, ...limits } }
 }

@@ -36,6 +36,7 @@ import {
   type SavedCardView,
 } from '../../../state-cluster/index.ts'
 import type { ResolvedPerson } from '../directory/resolved-person.ts'
+import { hasUnagreedDebt } from './unagreed-debts.ts'
 
 export type BillingCluster = Pick<Cluster, 'groupOf' | 'groups' | 'propose' | 'read'>
 type Metadata = Readonly<Record<string, string>>
@@ -198,6 +199,9 @@ export async function beginCharge(cluster: BillingCluster, charge: NewCharge): P
   } = charge
   const bookId = bookIdOfRecord(purchaseId ?? invoiceId ?? '')
   if (bookId === undefined) return { outcome: 'not_found' }
+  if (kind === 'charge' && (await hasUnagreedDebt(cluster, bookId, purchaseId ?? invoiceId ?? '')))
+    return { outcome: 'no_consent' }
+
   const fields = compact({ bookId, invoiceId, purchaseId, provider, kind, hasLooked, by, isWholeBill, part })
   const { attempt, outcome } = await send(cluster, { type: 'begin_charge', ...fields }, 'charge_decided')
   return { outcome, ...(attempt && { attempt: keyAttempt(attempt) }) } as ChargeDecision

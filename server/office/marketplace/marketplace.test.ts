@@ -4,7 +4,6 @@ import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import type { MoneyEvent } from '../../../protocol/office/billing/marketplace.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { ann, bob, house, openOneHouse } from '../../testing/one-house.ts'
-import { refuseMoneyMark } from './policy.ts'
 import { readSiteWebhooks } from './site-events.ts'
 import { SiteWebhookJob } from './site-webhooks.ts'
 
@@ -44,8 +43,8 @@ async function readEvents(token?: string): Promise<MoneyEvent[]> {
 test('SELLER1 a seller is owed the price less the fee of the time, whatever consignor they name', async () => {
   const sue = await house.tokenFor('sue', 'seller')
   await sell(sue, ann)
-  await setFee(1_000)
   await post('/consignors', { name: 'A friend', commission: { bands: [{ from: 0, basisPoints: 0 }] } }, sue)
+  await setFee(1_000)
   const id = await sell(sue, ann, { private: { consignor: 'A friend' } })
   await sell(sue, ann, { format: 'reverse' })
   await sell(house.operatorToken, ann)
@@ -84,8 +83,8 @@ test('SELLER2 a seller can neither change the fee nor move the money, nor read a
     await house.ask('/marketplace/sellers/tom/statements', { token: una }),
     await house.ask(`/sales/${id}/statements/tom`, { token: una }),
   ]
-  expect(refused.map(({ status }) => status)).toEqual([403, 403, 403, 404, 404, 404])
-  expect(await get('/marketplace/sellers', una)).toEqual({ sellers: [] })
+  expect(refused.map(({ status }) => status)).toEqual([403, 403, 403, 403, 404, 404])
+  expect(await get('/marketplace/sellers', una)).toEqual({ sellers: [], isIndependent: true })
   expect((await post(`/sales/${id}/statements/tom/payouts`, money)).body).toMatchObject({ balance: 0 })
 })
 
@@ -185,6 +184,7 @@ test('SELLER5 a price that is given back is no longer owed to the seller', async
 test('SELLER6 after any payment, only an operator can void or reprice a purchase', async () => {
   await setFee(1_000)
   const token = await house.tokenFor('yan', 'seller')
+  await post('/marketplace/sellers', { subject: 'yan', name: 'Yan', vouched: true })
   const sale = `/sales/${(await post('/sales', { title: 'Rugs', charges: { taxBasisPoints: 500 } }, token)).body['id']}`
   const lots: string[] = []
   for (const [at, buyer] of [ann, bob].entries()) {
@@ -219,11 +219,11 @@ test('SELLER6 after any payment, only an operator can void or reprice a purchase
     [`${lots[0]}/paper-result`]: { paddle: 2, amount: 20_000 },
     [`${invoice}/reissue`]: { name: 'Another', reason },
     [`${sale}/reopen`]: { forMs: 600_000, reason },
-    [`${sale}/paddles`]: { bidderId: 'ann', taxExempt: true },
     [`${sale}/paddles/merge`]: { from: 1, into: 2, reason },
     [`${sale}/results/import`]: { results: [{ lot: '1', hammerPrice: 1, buyer: { name: 'Cy' } }] },
   }))
     expect.soft((await post(path, body, token)).body, path).toMatchObject(refusal)
+  expect((await post(`${sale}/paddles`, { bidderId: 'ann', taxExempt: true }, token)).status).toBe(403)
   const cancelled = await house.ask(`${sale}/donations/${gift.body['id']}`, { method: 'DELETE', token })
   expect(cancelled.body).toMatchObject(refusal)
   const edit = (body: object) => house.ask(sale, { method: 'PATCH', token, body: { ...body, reason } })
@@ -231,14 +231,4 @@ test('SELLER6 after any payment, only an operator can void or reprice a purchase
   expect((await edit({ title: 'Carpets', charges: (await get(sale))['charges'] })).status).toBe(200)
   expect((await post(`/purchases/${unpaid?.lines[0]?.id}/void`, { reason }, token)).status).toBe(200)
   expect((await post(`/purchases/${replaces}/void`, { reason })).status).toBe(200)
-})
-
-test('SELLER2 the marks of an order that move money need an operator only where the fee applies', async () => {
-  await setFee(1_000)
-  const id = await sell(await house.tokenFor('xia', 'seller'), ann)
-  const call = { cluster: house.cluster, identity: undefined }
-  for (const mark of ['paid', 'failed', 'refunded'])
-    expect(await refuseMoneyMark(call, id, mark)).toMatchObject({ status: 403 })
-  expect(await refuseMoneyMark(call, id, 'packed')).toBeUndefined()
-  expect(await refuseMoneyMark(call, await sell(house.operatorToken, ann), 'paid')).toBeUndefined()
 })

@@ -1,24 +1,16 @@
 /** Keeps a marketplace's sellers away from the platform's money. Source: docs/internals/spec.md SELLER6. */
 
 import { isEqual } from 'es-toolkit'
-import { type AuctionId, isId } from '../../../protocol/ids.ts'
 import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import type { PurchaseReach } from '../../../protocol/operations/effects.ts'
-import {
-  type BillingBookView,
-  bookIdOfAuction,
-  type PurchaseView,
-  reads,
-  type SaleView,
-} from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
-import { theServer } from '../../engine/access/policy.ts'
+import type { BillingBookView, PurchaseView } from '../../../state-cluster/index.ts'
+import { findStanding, theServer } from '../../engine/access/policy.ts'
 import { type Policy, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
 import type { Call } from '../../engine/http/route.ts'
-import { readConsignors } from '../billing/consignor-register.ts'
 import { findBook, readPurchases } from '../billing/find-book.ts'
 import { readInvoices } from '../billing/invoice-reader.ts'
+import { consentRules } from './consent-rules.ts'
 import { enrolSeller } from './sellers.ts'
 
 /** The path's `id`, and the fields of the validated bodies that say what a request changes. */
@@ -54,7 +46,7 @@ export const marketplacePolicy: Policy = {
     createSale: enrolSeller,
     copySale: enrolSeller,
     relistAuction: enrolSeller,
-    recordDeposit: refuseSellerDeposit,
+    ...consentRules,
   },
 }
 
@@ -72,7 +64,9 @@ async function refusePaidChange(voids: PurchaseReach, call: Call, body: unknown)
   const change: Change = { ...Object(body), id: params['id'] }
   if (voids === 'exempted-purchases' && change.taxExempt === undefined) return undefined
   const book = await findBook(call)
-  if ('headers' in book || !book.isMarketplace) return undefined
+  if ('headers' in book) return undefined
+  // Without a fee, a seller could record cash, void its purchase, and have the credit pay a marketplace's invoice.
+  if (!book.isMarketplace && findStanding(identity, book) !== 'independent') return undefined
   const purchases = await readPurchases(cluster, { bookId: book.id })
   const reached = purchases.filter(
     (one) => one.voided === undefined && !isPledge && reaches[voids](one, change, book),
@@ -84,28 +78,4 @@ async function refusePaidChange(voids: PurchaseReach, call: Call, body: unknown)
     ? invoices.some(({ lines, paid }) => paid > 0 && lines.some(({ id }) => id === params['pledgeId']))
     : reached.some((one) => hasMoney(one, invoices))
   return isPaid ? refuseStaff(detail) : undefined
-}
-
-/** These marks on an after-sale order record money in the books, or void its purchase. */
-export async function refuseMoneyMark(
-  { cluster, identity }: Pick<Call, 'cluster' | 'identity'>,
-  auctionId: string,
-  mark: string,
-): Promise<Verdict> {
-  if (!['paid', 'failed', 'refunded'].includes(mark) || hasRole(identity, 'operator')) return undefined
-  if (!isId(auctionId) || !(await isFeatureOn(cluster, 'customer_accounts'))) return undefined
-  const { book } = await cluster.read(reads.billingBook, { bookId: bookIdOfAuction(auctionId as AuctionId) })
-  const detail = `only an operator of the marketplace marks an order as ${mark}`
-  return book?.isMarketplace && refuseStaff(detail)
-}
-
-/** A deposit pays invoices, so a seller could use one to be paid out money that the platform never received. */
-async function refuseSellerDeposit(
-  { cluster, identity }: Call,
-  _: unknown,
-  { sellerId }: SaleView,
-): Promise<Verdict> {
-  if (hasRole(identity, 'operator') || !(await isFeatureOn(cluster, 'customer_accounts'))) return undefined
-  const [seller] = await readConsignors(cluster, [sellerId])
-  return seller?.inMarketplace && refuseStaff('only an operator of the marketplace records deposits')
 }

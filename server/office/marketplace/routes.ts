@@ -8,15 +8,16 @@ import type { StatementBody } from '../../../protocol/office/billing/consignors.
 import type {
   MoneyEvent,
   MoneyEventsBody,
+  SellersBody,
   SiteEvent,
   SiteWebhookBody,
 } from '../../../protocol/office/billing/marketplace.ts'
 import { platformId, siteWebhooksMax } from '../../../protocol/office/billing/marketplace-terms.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type Place, writeCursor } from '../../../protocol/socket/streams.ts'
-import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, type Consignor, type Reply, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
-import { may } from '../../engine/access/policy.ts'
+import { findStanding, may } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
@@ -31,10 +32,12 @@ import type { Issuer } from '../billing/issue-invoices.ts'
 import { readStatement } from '../billing/statements.ts'
 import { readPersonBooks, readRecentRows } from '../directory/person-books.ts'
 import type { ResolvedPerson } from '../directory/resolved-person.ts'
+import { readSellerEntries } from './entries.ts'
 import { readMoneyPage } from './money-events.ts'
 import { readFee, saveFee, saveSeller } from './sellers.ts'
 import { alignLotFeeds, readSiteWebhooks, type SiteWebhook } from './site-events.ts'
 import type { SitePoster } from './site-webhooks.ts'
+import { isVouched } from './standings.ts'
 
 const booksPerPage = 25
 const recheckMs = 500
@@ -74,20 +77,15 @@ export function marketplaceHandlers(context: Context) {
   return {
     showPlatformFee: async ({ cluster }) => jsonAnswer(200, { fee: await readFee(cluster) }),
     setPlatformFee: (call, { fee }) => change(call, () => saveFee(call.cluster, fee), { fee }),
-    async listSellers(call) {
-      const { cluster, identity } = call
-      const entries = await (may(identity, 'statements.read')
-        ? readRegister(cluster)
-        : readConsignors(cluster, [subjectOf(identityOf(call))]))
-      const sellers = entries.filter(({ id, inMarketplace }) => inMarketplace && id !== platformId)
-      return jsonAnswer(200, {
-        sellers: sellers.map(({ id, names: [name = id] }) => ({ id, name })).sort(compareNames),
-      })
+    listSellers,
+    async saveSeller({ cluster }, { subject: id, ...changes }) {
+      if (id === platformId) return invalid('this subject is reserved')
+      if (!(await isFeatureOn(cluster, 'customer_accounts'))) return featureOff()
+      const reply = await saveSeller(cluster, id, changes)
+      if (!reply.ok) return rejectionAnswer(reply)
+      const [saved] = (await readConsignors(cluster, [id])).map(describeSeller)
+      return jsonAnswer(200, saved ?? { id, name: changes.name })
     },
-    saveSeller: (call, { name, subject: id }) =>
-      id === platformId
-        ? invalid('this subject is reserved')
-        : change(call, () => saveSeller(call.cluster, id, name), { id, name }),
     listSellerStatements,
     readMoneyEvents: (call) => readMoneyEvents(context, call),
     listSiteWebhooks,
@@ -101,6 +99,33 @@ export function marketplaceHandlers(context: Context) {
       return listSiteWebhooks(call)
     },
   } satisfies Partial<Handlers>
+}
+
+function describeSeller(entry: Consignor): SellersBody['sellers'][number] {
+  const {
+    id,
+    names: [name = id],
+  } = entry
+  return { id, name, ...(isVouched(entry) && { vouched: true }) }
+}
+
+async function listSellers(call: Call<HttpQueryOf<'sellers'>>): Promise<HttpAnswer> {
+  const { cluster, identity, query } = call
+  const register = await (may(identity, 'statements.read')
+    ? readRegister(cluster)
+    : readConsignors(cluster, [subjectOf(identityOf(call))]))
+  const sellers = register
+    .filter(({ id, inMarketplace }) => inMarketplace && id !== platformId)
+    .map(describeSeller)
+    .sort(compareNames)
+
+  const wantsEntries = query.entries !== undefined && may(identity, 'deployment.read')
+  const isMarketplace = register.some(({ inMarketplace }) => inMarketplace)
+  return jsonAnswer(200, {
+    sellers,
+    ...(findStanding(identity) === 'independent' && { isIndependent: true }),
+    ...(wantsEntries && { entries: isMarketplace ? await readSellerEntries(cluster) : [] }),
+  } satisfies SellersBody)
 }
 
 async function listSellerStatements(

@@ -2,7 +2,7 @@
 
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { Commission } from '../../../protocol/office/billing/consignors.ts'
-import { platformId } from '../../../protocol/office/billing/marketplace-terms.ts'
+import { platformId, vouchedOrigin } from '../../../protocol/office/billing/marketplace-terms.ts'
 import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
@@ -12,6 +12,7 @@ import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { copyRegisterToAll, readConsignors, saveConsignor } from '../billing/consignor-register.ts'
+import { isVouched } from './standings.ts'
 
 const blank = { ownerId: platformId, origin: platformId, names: [], terms: { bands: [] } }
 
@@ -33,10 +34,16 @@ export async function saveFee(cluster: Cluster, terms: Commission | null): Promi
 }
 
 /** A seller who already consigns to the auction house keeps that entry, and its terms for those lots. */
-export async function saveSeller(cluster: Cluster, id: SubjectId, name: string): Promise<Reply> {
+export async function saveSeller(
+  cluster: Cluster,
+  id: SubjectId,
+  { name, vouched }: { readonly name: string; readonly vouched?: boolean },
+): Promise<Reply> {
   const [known] = await readConsignors(cluster, [id])
   const version = (known?.version ?? 0) + 1
-  return saveConsignor(cluster, { ...(known ?? blank), id, version, names: [name], inMarketplace: true })
+  const entry = { ...(known ?? blank), id, version, names: [name], inMarketplace: true as const }
+  if (vouched === undefined || vouched === isVouched(entry)) return saveConsignor(cluster, entry)
+  return saveConsignor(cluster, { ...entry, origin: vouched ? vouchedOrigin : platformId })
 }
 
 /** Call before a listing is created. Resolves with a refusal if its seller could not be paid. */
@@ -52,7 +59,7 @@ export async function enrolSeller(call: Call): Promise<HttpAnswer | undefined> {
     return undefined
   }
   const name = known?.names[0] ?? (await cluster.read(reads.person, { buyerId: subject }))?.name ?? subject
-  const reply = await saveSeller(cluster, subject, name)
+  const reply = await saveSeller(cluster, subject, { name })
   // A concurrent listing has entered the seller.
   if (reply.ok || reply.code === 'state_changed') return undefined
   return rejectionAnswer(reply, {

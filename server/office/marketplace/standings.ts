@@ -1,23 +1,36 @@
-/** Reads who is an independent seller. Source: docs/internals/spec.md SELLER7. */
+/** Reads who is an independent seller. Source: docs/internals/spec.md SELLER8. */
 
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { platformId, vouchedOrigin } from '../../../protocol/office/billing/marketplace-terms.ts'
 import { type Cluster, type Consignor, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 import { readHouseIds } from '../../engine/access/house-ids.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
-import type { KnownStandings, Standing, Standings } from '../../engine/access/standings.ts'
+import type { KnownStandings, Standing, Standings } from '../../engine/auth/standings.ts'
 import { readConsignors, readRegister } from '../billing/consignor-register.ts'
 
+type Reader = Pick<Cluster, 'groups' | 'read'>
 type Sellers = Omit<KnownStandings, 'houseIds'>
 
 export const isVouched = ({ origin }: Consignor): boolean => origin === vouchedOrigin
 
 const toStanding = (entry: Consignor): Standing => (isVouched(entry) ? 'vouched' : 'independent')
 
-/** For jobs and mail, which have no caller. A seller who is not in the register counts as the house's. */
-export async function readStanding(cluster: Cluster, sellerId: SubjectId): Promise<Standing> {
-  const [entry] = await readConsignors(cluster, [sellerId])
-  return entry?.inMarketplace ? toStanding(entry) : 'house'
+async function readOwnIds(cluster: Reader): Promise<Set<SubjectId>> {
+  const staff = await cluster.read(reads.invitedStaff, {})
+  return new Set([...staff.map(({ id }) => id), ...(await readHouseIds(cluster))])
+}
+
+/** For work that has no caller, such as a card charge. Rejects with `ClusterError`. */
+export async function readStanding(cluster: Reader, sellerId: SubjectId): Promise<Standing> {
+  const entries = (await readConsignors(cluster, [sellerId, platformId])).filter((one) => one.inMarketplace)
+  const own = entries.find(({ id }) => id === sellerId)
+  if (own !== undefined) return toStanding(own)
+
+  // Without the feature, nothing tells an operator's id from that of a stranger who listed before the fee.
+  const hasFee = entries.length > 0
+  if (!hasFee || !(await isFeatureOn(cluster, 'independent_sellers'))) return 'house'
+  return (await readOwnIds(cluster)).has(sellerId) ? 'house' : 'independent'
 }
 
 async function readSellers(cluster: Cluster): Promise<Sellers> {
@@ -47,11 +60,10 @@ export class StandingsReader {
 
     const latest = this.#latest
     const sellers = await latest.sellers
-    const staff = sellers.hasFee ? await cluster.read(reads.invitedStaff, {}) : []
-    const others = sellers.hasFee ? await readHouseIds(cluster) : []
+    const houseIds = sellers.hasFee ? await readOwnIds(cluster) : new Set<SubjectId>()
     // Another request has meanwhile seen a later revision, which this one must not overwrite.
     if (latest !== this.#latest) return this.catchUp(cluster)
-    this.#standings.known = { ...sellers, houseIds: new Set([...staff.map(({ id }) => id), ...others]) }
+    this.#standings.known = { ...sellers, houseIds }
   }
 
   async #load(revision: number): Promise<Sellers> {

@@ -17,9 +17,8 @@ import {
   type SaleView,
 } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
-import { isStaff, listPermissions, may, type Principal } from '../../engine/access/policy.ts'
+import { findStanding, isStaff, listPermissions, may, type Principal } from '../../engine/access/policy.ts'
 import { buildSoftClose } from '../../engine/auctions/auction-terms.ts'
-import { hasRole } from '../../engine/auth/auth.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { describeCard, readSavedCards } from '../billing/provider-payments.ts'
 
@@ -194,10 +193,9 @@ export async function findTaxRateFault(
   return 'a tax rate with more than two decimals needs the feature "invoices": the operator switches it on with `martillo house configure --upgrade`'
 }
 
-/** Leaves out the permissions that the platform keeps, which only the sale's book tells. */
+/** An independent seller's permissions depend on who collects the money, which only the sale's book tells. */
 export async function narrowPermissions({ cluster, identity }: Call, sale: SaleBody): Promise<SaleBody> {
-  if (sale.permissions === undefined || hasRole(identity, 'operator')) return sale
-  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return sale
+  if (sale.permissions === undefined || findStanding(identity, sale) === 'house') return sale
   const { book } = await cluster.read(reads.billingBook, { bookId: sale.id })
-  return book?.isMarketplace ? { ...sale, permissions: listPermissions(identity, book) } : sale
+  return book ? { ...sale, permissions: listPermissions(identity, book) } : sale
 }

@@ -1729,16 +1729,33 @@ SetPlatformFeeRequest = TypedDict("SetPlatformFeeRequest", {
 SaveSellerResponse = TypedDict("SaveSellerResponse", {
     "id": "str",
     "name": "str",
+    "vouched": "NotRequired[Literal[True]]",
     "ignoredFields": "NotRequired[list[str]]",
+})
+
+_ListSellersResponse_entries = TypedDict("_ListSellersResponse_entries", {
+    "kind": "Literal['purchase', 'charge', 'discount', 'payment', 'refund']",
+    "id": "str",
+    "at": "int",
+    "bookId": "str",
+    "title": "str",
+    "sellerId": "str",
+    "payerId": "str",
+    "invoiceId": "NotRequired[str]",
+    "currency": "str",
+    "amount": "int",
 })
 
 ListSellersResponse = TypedDict("ListSellersResponse", {
     "sellers": "list[SaveSellerResponse]",
+    "isIndependent": "NotRequired[Literal[True]]",
+    "entries": "NotRequired[list[_ListSellersResponse_entries]]",
 })
 
 SaveSellerRequest = TypedDict("SaveSellerRequest", {
     "subject": "str",
     "name": "str",
+    "vouched": "NotRequired[bool]",
 })
 
 _StatementBody_revision_changes = TypedDict("_StatementBody_revision_changes", {

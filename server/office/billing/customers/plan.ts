@@ -5,7 +5,7 @@ import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { TransferSuggestion } from '../../../../protocol/office/billing/customers.ts'
 import { measureFreeCredit } from '../../../../protocol/office/billing/position-terms.ts'
 import { formatMoney } from '../../../../protocol/values/local-formats.ts'
-import type { Principal } from '../../../engine/access/policy.ts'
+import { may, type Principal } from '../../../engine/access/policy.ts'
 import { problemAnswer } from '../../../engine/http/answers.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { mayChange, refuseTransfer } from '../policy.ts'
@@ -23,7 +23,12 @@ import type { Leg, Tender } from './transfer.ts'
 /** Keeps the state of a transfer within the size of an intent. */
 const legsMax = 400
 
-export type Wanted = HttpBodyOf<'setOff'> & Pick<Tender, 'method'> & { readonly keepCredit?: boolean }
+export type Wanted = HttpBodyOf<'setOff'> &
+  Pick<Tender, 'method'> & {
+    readonly keepCredit?: boolean
+    /** The books whose debts it does not pay. */
+    readonly leftOut?: ReadonlySet<string>
+  }
 
 export interface Plan {
   readonly amount: number
@@ -98,10 +103,14 @@ export function planTransfer(
   const isWaiting = allowed.some((item) => isChosen(item) && item.waiting !== undefined)
   const debts = allowed
     .map(omitWaiting)
-    .filter(isChosen)
+    .filter((item) => isChosen(item) && !wanted.leftOut?.has(item.book.id))
     .sort((one, other) => Number(one.kind === 'uninvoiced') - Number(other.kind === 'uninvoiced'))
   if (debts.length === 0 && isWaiting)
     return refuse('what this customer owes waits for a decision: resolve their payment problem first')
+  if (debts.length === 0 && allowed.some((item) => isChosen(item) && wanted.leftOut?.has(item.book.id)))
+    return refuse(
+      'this customer never agreed to what they owe: check it, and name its sale in saleIds to set it off',
+    )
   if (debts.length === 0) return refuseTransfer()
   const isSetOff = wanted.method === 'set_off'
   const credits = isSetOff ? allowed.filter((item) => !isDebt(item)).map(omitWaiting) : []
@@ -113,7 +122,8 @@ export function planTransfer(
     return refuse(
       `this customer has no credit or proceeds in ${currency}, and currencies are never converted`,
     )
-  const canKeep = !isSetOff && debts.some(({ side }) => side === 'invoices')
+  const lastInvoice = debts.findLast(({ side }) => side === 'invoices')
+  const canKeep = !isSetOff && lastInvoice !== undefined && may(who, 'invoices.adjust', lastInvoice.book)
   if (amount > most && !(canKeep && wanted.keepCredit))
     return refuse(`record at most ${formatAmount(most)}${canKeep ? ', or keep the rest as credit' : ''}`)
 
@@ -154,7 +164,11 @@ function previewSetOff(
 }
 
 /** The amounts for the buttons of an account. Like a transfer, they leave out the items that the caller may only read. */
-export function suggestTransfers(who: Principal, visible: readonly Item[]): TransferSuggestion[] {
+export function suggestTransfers(
+  who: Principal,
+  visible: readonly Item[],
+  unagreed: ReadonlySet<string>,
+): TransferSuggestion[] {
   const allowed = visible.filter((item) => mayChange(who, item))
 
   return splitByCurrency(allowed).flatMap(([currency, items]) => {
@@ -165,7 +179,11 @@ export function suggestTransfers(who: Principal, visible: readonly Item[]): Tran
       const inSale = items.filter(({ book }) => book.id === id)
       return { bookId: id, title, payment: sumBalance([currency, inSale]).unmet }
     })
-    const setOff = previewSetOff(who, currency, items)
+    const setOff = previewSetOff(
+      who,
+      currency,
+      items.filter((item) => !isDebt(item) || !unagreed.has(item.book.id)),
+    )
     return { currency, payment, sales: sales.filter((sale) => sale.payment > 0), ...(setOff && { setOff }) }
   })
 }

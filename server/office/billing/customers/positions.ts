@@ -21,6 +21,7 @@ import {
 } from '../../../../state-cluster/index.ts'
 import { may, type Principal } from '../../../engine/access/policy.ts'
 import { capSum, markCapped } from '../capped-sums.ts'
+import { readEnteredBySeller } from '../unagreed-debts.ts'
 
 export type Side = 'invoices' | 'statement'
 
@@ -116,6 +117,16 @@ export const sumAmounts = (items: readonly { readonly amount: number }[]): numbe
   capSum(items.reduce((sum, { amount }) => sum + BigInt(amount), 0n))
 
 export const isDebt = ({ amount }: Pick<Item, 'amount'>): boolean => amount > 0
+
+/** The books in which an open item has a debt without consent. A payment there cannot choose its invoice, so the whole book counts. */
+export async function listUnagreedBooks(cluster: Cluster, items: readonly Item[]): Promise<Set<string>> {
+  const bookIds = new Set<string>()
+  for (const { book, invoiceId, personId } of items.filter((one) => isDebt(one) && one.side === 'invoices')) {
+    const entries = await readEnteredBySeller(cluster, book, personId)
+    if (entries.some((entry) => entry.invoiceId === invoiceId)) bookIds.add(book.id)
+  }
+  return bookIds
+}
 
 const sumParts = (items: readonly Item[], part: 'carried' | 'waiting' | 'withheld'): number =>
   items.reduce((sum, item) => addCapped(sum, item[part] ?? 0), 0)

@@ -24,7 +24,7 @@ import { readIssuer } from '../invoice-reader.ts'
 import { addItemCashier } from '../item-cashiers.ts'
 import { issueForPayment } from '../mail-invoices.ts'
 import { badDay, type PaymentContext, readTender } from '../payment-routes.ts'
-import { refuseUndo } from '../policy.ts'
+import { mayChange, refuseUndo } from '../policy.ts'
 import {
   type Customer,
   readEntries,
@@ -40,6 +40,8 @@ import {
   createAgeCounter,
   hasDueDate,
   type Item,
+  isDebt,
+  listUnagreedBooks,
   readAccounts,
   readItems,
   splitByCurrency,
@@ -85,9 +87,7 @@ export function customerHandlers(context: PaymentContext) {
         return jsonAnswer(200, { entries: await readHistory(cluster, customer) })
       }),
     payCustomerAccount: transfer(201, preparePayment),
-    setOff: transfer(201, (visit, body: HttpBodyOf<'setOff'>) =>
-      prepareLegs(visit, { ...body, method: 'set_off' }, { method: 'set_off' }),
-    ),
+    setOff: transfer(201, prepareSetOff),
     undoCustomerTransfer: transfer(200, prepareUndo),
   } satisfies Partial<Handlers>
 }
@@ -121,7 +121,7 @@ async function describeAccount(visit: Visit, items: readonly Item[]): Promise<Cu
     }),
     items: items.map(describe),
     ...(customer.deposits.length > 0 && { deposits: await describeDeposits(call, customer.deposits) }),
-    suggestions: suggestTransfers(identityOf(call), items),
+    suggestions: suggestTransfers(identityOf(call), items, await listUnagreedBooks(call.cluster, items)),
     ...((await listPending(visit)).length > 0 && { pending: true as const }),
   }
 }
@@ -159,7 +159,8 @@ async function runTransfer(
     const { amount, refusal, transferId } = done
     if (done.digest !== digest) return problemAnswer('duplicate_request_differs')
     if (refusal !== undefined) return problemAnswer(refusal, { detail: refusalDetails[refusal] })
-    const repeated = known !== undefined || prepared.waiting.length + prepared.posted.length === 0
+    const repeated =
+      known !== undefined || (amount > 0 && prepared.waiting.length + prepared.posted.length === 0)
     const after = await readAccounts(call.cluster, { personIds: customer.person.ids })
     const writeOffs = await customer.filterShown(after.writeOffs)
     const account = await describeAccount(
@@ -183,6 +184,22 @@ async function runTransfer(
 }
 
 /** Like the checkout desk, it invoices the purchases that the money reaches. */
+/** Unless staff name the sales, a set-off leaves out the debts that the customer never agreed to. */
+async function prepareSetOff(visit: Visit, body: HttpBodyOf<'setOff'>): Promise<Prepared> {
+  const { call, customer } = visit
+  const tender = { method: 'set_off' } as const
+  const leftOut = body.saleIds ? new Set<string>() : await listUnagreedBooks(call.cluster, customer.items)
+
+  // A program that sets off before each payout must not fail, and so never pay, because of such a debt.
+  const debts = customer.items.filter(
+    (item) => isDebt(item) && item.book.currency === (body.currency ?? item.book.currency),
+  )
+  const isNothingLeft = debts.length > 0 && debts.every(({ book }) => leftOut.has(book.id))
+  if (isNothingLeft && body.amount === undefined && debts.some((item) => mayChange(call.identity, item)))
+    return { transferId: newRequestId(), amount: 0, tender, waiting: [], posted: [] }
+  return prepareLegs(visit, { ...body, ...tender, leftOut }, tender)
+}
+
 async function prepareLegs(visit: Visit, wanted: Wanted, tender: Tender): Promise<Prepared> {
   const { call, context, customer } = visit
   const identity = identityOf(call)

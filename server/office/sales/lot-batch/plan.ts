@@ -22,7 +22,7 @@ import {
   termsFault,
   termsOfSection,
 } from '../../../../state-cluster/index.ts'
-import { findReserveEditFault } from '../../../engine/access/hidden-reserve.ts'
+import { findEditFault } from '../../../engine/access/bound-terms.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { pickStaffRole } from '../../../engine/access/sale-access.ts'
 import { buildPatch, buildPrivate, buildTerms } from '../../../engine/auctions/auction-terms.ts'
@@ -199,7 +199,7 @@ export class BatchPlanner {
     for (const [at, step] of steps.entries()) {
       const isEdit = step.command?.type === 'edit_auction'
       const { lot, ...changes } = this.#request.batch.lots[at] as Batch['lots'][number]
-      const fault = isEdit && (await findReserveEditFault(call, lotIdOf(sale.id, lot), changes))
+      const fault = isEdit && (await findEditFault(call, lotIdOf(sale.id, lot), changes))
       if (fault) {
         next++
         checked.push(refusedStep(lot, 'not_the_seller', fault))

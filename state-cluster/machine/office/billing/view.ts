@@ -36,6 +36,8 @@ export const bookViewCodec = message('book', {
   staff: saleStaff,
   /** The platform collects the money, and owes it to the seller. */
   isMarketplace: added(mark),
+  /** The book has sold without a platform fee, and keeps having none. */
+  hasSoldWithoutFee: added(mark),
 })
 export type BillingBookView = ValueOf<typeof bookViewCodec>
 
@@ -43,6 +45,7 @@ export function bookView(state: DomainState, book: Book): BillingBookView {
   const { header, id, sale } = book
   const { auctioneers, charges, currency, kind, sellerId, staff, title } = header
   const stage = { isDraft: sale?.stage === 'draft', isRemoved: kind === 'sale' && sale === undefined }
+  const isMarketplace = isMarketplaceBook(state, book)
   return {
     id,
     kind,
@@ -52,7 +55,8 @@ export function bookView(state: DomainState, book: Book): BillingBookView {
     title,
     ...(charges && { charges }),
     ...stage,
-    ...(isMarketplaceBook(state, book) && { isMarketplace: true as const }),
+    ...(isMarketplace && { isMarketplace: true as const }),
+    ...(!isMarketplace && book.purchases.length > 0 && { hasSoldWithoutFee: true as const }),
     ...(staff && { staff }),
   }
 }

@@ -51,6 +51,7 @@ import { findLateConsignor, isConsignable } from './link.ts'
 import { readConsignorText } from './own-lots.ts'
 import { commissionTerms, consignorRecord } from './register.ts'
 import { findRevision, revisionView } from './revisions.ts'
+import { enteredBySeller } from './sellers-entries.ts'
 
 /** A read returns after about this many lots or events, so that it does not delay bids. */
 const itemsPerRead = 500
@@ -308,6 +309,7 @@ export const consignorReads = {
   consignorAccounts,
   consignorPage,
   consignors,
+  enteredBySeller,
   statementEvents,
   unlinkedPurchases,
   unsoldLots,

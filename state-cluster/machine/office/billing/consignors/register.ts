@@ -44,7 +44,10 @@ export const consignorRecord = record('consignor', {
   ownerId: optional(id<SubjectId>()),
   /** Rises by one with each change. */
   version: count,
-  /** Identifies the request that entered this consignor, so that a retry finds the entry. */
+  /**
+   * Identifies the request that entered this consignor, so that a retry finds the entry. Once an operator has vouched for a
+   * marketplace's seller, it is `vouched`.
+   */
   origin: id(),
   /** The current name comes first. Empty once the person is erased. */
   names: list(text(512), namesKept),

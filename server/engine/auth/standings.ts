@@ -2,7 +2,7 @@
  * This server's copy of the sellers' standings, so that the policy needs no read.
  *
  * The office brings it up to date before each request of a seller (`Policy.prepareCaller`). Without an office, every seller
- * belongs to the house. Source: docs/internals/spec.md SELLER7.
+ * belongs to the house. Source: docs/internals/spec.md SELLER8.
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
 

@@ -1,0 +1,48 @@
+/**
+ * Keeps staff without `purchases.assign` from making a bid cost more than its bidder agreed to.
+ *
+ * Invariant: the decision never depends on a hidden bid. Source: docs/internals/spec.md SELLER9.
+ */
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { reads, type StaffTerms } from '../../../state-cluster/engine.ts'
+import type { Call } from '../http/route.ts'
+import type { Fields } from './fields.ts'
+import { findReserveEditFault } from './hidden-reserve.ts'
+import { isTrustedWith, may } from './policy.ts'
+
+/** Only an open English lot shows all its bids. Any other may hold sealed or absentee ones. */
+export const mayHoldBids = ({ hasBids, status, terms }: StaffTerms): boolean =>
+  hasBids || status !== 'open' || terms.format !== 'english'
+
+async function findRaiseFault(
+  { cluster, identity }: Call,
+  auctionId: AuctionId,
+  { chargeClass, reserve }: Fields,
+): Promise<string | undefined> {
+  if ((chargeClass === undefined && reserve === undefined) || may(identity, 'purchases.assign'))
+    return undefined
+  const lot = await cluster.read(reads.staffTerms, { auctionId })
+  if (lot === undefined || isTrustedWith(identity, 'purchases.assign', lot)) return undefined
+
+  // The price follows a lowered reserve as far as the leader's maximum, so steps would find that maximum.
+  if (lot.hasBids && typeof reserve === 'number' && reserve !== lot.terms.reserve)
+    return 'after a bid, you can remove the reserve but not change it: ask an operator of the marketplace'
+
+  const saleId = lotOfId(auctionId)?.saleId
+  if (saleId === undefined || chargeClass === undefined || chargeClass === (lot.terms.chargeClass ?? null))
+    return undefined
+  const sale = await cluster.read(reads.sale, { saleId })
+  return sale?.paddles === 0 || !mayHoldBids(lot)
+    ? undefined
+    : 'this lot may have bids, so only an operator of the marketplace can change its charge class'
+}
+
+/** Says why the caller may not edit a lot or an auction in this way, or returns `undefined`. */
+export async function findEditFault(
+  call: Call,
+  auctionId: AuctionId,
+  changes: Fields,
+): Promise<string | undefined> {
+  return (await findReserveEditFault(call, auctionId, changes)) ?? findRaiseFault(call, auctionId, changes)
+}

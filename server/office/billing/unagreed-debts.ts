@@ -1,0 +1,42 @@
+/**
+ * Finds the debts in an independent seller's book that their payer never agreed to, so that nothing collects them unasked.
+ *
+ * Source: docs/internals/spec.md SELLER10.
+ */
+import type { SubjectId } from '../../../protocol/ids.ts'
+import {
+  type BillingBookView,
+  type Cluster,
+  ClusterError,
+  type EnteredView,
+  reads,
+} from '../../../state-cluster/index.ts'
+import { readStanding } from '../marketplace/standings.ts'
+
+type Reader = Pick<Cluster, 'groups' | 'read'>
+
+/** Empty unless the book's seller is independent. With `payerId`, only that payer's debts. Rejects with `ClusterError`. */
+export async function readEnteredBySeller(
+  cluster: Reader,
+  { id: bookId, sellerId }: Pick<BillingBookView, 'id' | 'sellerId'>,
+  payerId?: SubjectId,
+): Promise<readonly EnteredView[]> {
+  if ((await readStanding(cluster, sellerId)) !== 'independent') return []
+  try {
+    return await cluster.read(reads.enteredBySeller, { bookId, ...(payerId && { payerId }) })
+  } catch (error) {
+    // Fallback for release 0.11.0, whose state nodes lack the read.
+    if (error instanceof ClusterError && error.code === 'unsupported') return []
+    throw error
+  }
+}
+
+/** Whether a charge of this purchase, or of this invoice, would collect such a debt. */
+export async function hasUnagreedDebt(cluster: Reader, bookId: string, recordId: string): Promise<boolean> {
+  const { book } = await cluster.read(reads.billingBook, { bookId })
+  const entries = book === undefined ? [] : await readEnteredBySeller(cluster, book)
+  return entries.some(
+    ({ id, invoiceId, kind }) =>
+      (kind === 'purchase' || kind === 'charge') && [id, invoiceId].includes(recordId),
+  )
+}
