@@ -31,6 +31,7 @@ import {
   sourceWords,
   warnIfFinal,
 } from '../staff/desk-words.ts'
+import { Permitted } from '../staff/permissions.tsx'
 import { RemoveBidsButton } from '../staff/remove-bids.tsx'
 import { viaWords } from '../staff/results.ts'
 import { useRostrumWatch } from '../staff/rostrum.ts'
@@ -137,7 +138,9 @@ function CurrentLot({
             <SecondOneButton key={`second ${lot.id}`} sale={sale} lot={numberOf(lot)} isOnStage />
           )}
           {isRunning(lot) && lot.price !== null && (
-            <ActionButton class="button button-small" label={t`Start the lot again`} onPress={restart} />
+            <Permitted to="bids.enter">
+              <ActionButton class="button button-small" label={t`Start the lot again`} onPress={restart} />
+            </Permitted>
           )}
         </div>
         <Shortcuts clerk={clerk} isLive={lot.live === true} />
@@ -179,7 +182,9 @@ function LotFacts({
                   {bid.kind === 'telephone' && <small>{`${t`Telephone bid`} ${bid.phone ?? ''}`}</small>}
                 </span>
                 {bid.amount !== undefined && <strong>{short(bid.amount)}</strong>}
-                <BookButtons rostrum={rostrum} lot={lot} desk={desk} bid={bid} />
+                <Permitted to="bids.enter">
+                  <BookButtons rostrum={rostrum} lot={lot} desk={desk} bid={bid} />
+                </Permitted>
               </li>
             ))}
           </ul>

@@ -22,6 +22,7 @@ import type { Stake } from '../base/ui/use-tap-guard.ts'
 import { sentences } from '../base/words.ts'
 import { type DeskAct, findLowerAsk, keyOfAct, listActs, lotToOpen } from '../staff/desk-model.ts'
 import { describeHammer, explainRefusal, explainUnavailable, warnIfFinal } from '../staff/desk-words.ts'
+import { useMay } from '../staff/permissions.tsx'
 import { useRecovery } from '../staff/recovery.tsx'
 import type { Rostrum } from '../staff/rostrum.ts'
 import type { Clerk, Prompt } from './clerk.ts'
@@ -40,6 +41,8 @@ interface ControlsProps {
 
 const liveActs = ['room', 'telephone', 'ask', 'less', 'warn', 'undo', 'hammer', 'pass', 'open'] as const
 const timedActs = ['room', 'ask', 'warn', 'undo', 'extend', 'pause', 'hammer', 'open'] as const
+/** These need the permission `bids.enter`. */
+const bidActs: readonly DeskAct[] = ['room', 'telephone', 'ask', 'less', 'undo']
 
 function KeyButton(props: {
   readonly clerk: Clerk
@@ -90,9 +93,10 @@ export function Controls(props: ControlsProps): JSX.Element {
     pause: t`Pause`,
     resume: t`Resume`,
   }
-  const acts = (lot.live ? liveActs : timedActs).map((act) =>
-    keyOfAct[act] === keyOfAct.resume && available.includes('resume') ? 'resume' : act,
-  )
+  const entersBids = useMay()('bids.enter')
+  const acts = (lot.live ? liveActs : timedActs)
+    .filter((act) => entersBids || !bidActs.includes(act))
+    .map((act) => (keyOfAct[act] === keyOfAct.resume && available.includes('resume') ? 'resume' : act))
   const app = useApp()
   const isSilent =
     findTraits(findSection(rostrum.sale, lot.section) ?? rostrum.sale ?? {}).closing === 'together'

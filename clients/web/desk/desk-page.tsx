@@ -15,6 +15,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { sentenceOf } from '../base/words.ts'
+import { useMay } from '../staff/permissions.tsx'
 import { type DeskProps, useRostrum } from '../staff/rostrum.ts'
 import { Clerk } from './clerk.ts'
 import { Console } from './console.tsx'
@@ -23,7 +24,7 @@ import { type ResultsProps, useResults } from './use-results.ts'
 import { WrittenBids } from './written-bids.tsx'
 import './desk.css'
 import { useLive } from '../base/ui/use-live.ts'
-import { DialogHost } from '../staff/dialog-host.tsx'
+import { SaleScope } from '../staff/sale-scope.tsx'
 
 const hourMs = 3_600_000
 
@@ -44,9 +45,9 @@ export function DeskPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
       ) : sale == null || access.data === undefined ? (
         <p class="hint" aria-busy="true">{t`Loading…`}</p>
       ) : (
-        <DialogHost>
+        <SaleScope permissions={sale.permissions}>
           <Desk sale={sale} rostrum={rostrum} />
-        </DialogHost>
+        </SaleScope>
       )}
     </section>
   )
@@ -62,8 +63,11 @@ function Desk({ sale, rostrum }: DeskProps): JSX.Element {
       ? []
       : [['paper', t`Paper results`] as const]),
   ] as const
+  const entersBids = useMay()('bids.enter')
   const wasJustRestored =
-    sale.missingBids && session.serverNowMs() < (sale.postponed?.closesAt ?? sale.missingBids.until + hourMs)
+    entersBids &&
+    sale.missingBids &&
+    session.serverNowMs() < (sale.postponed?.closesAt ?? sale.missingBids.until + hourMs)
   const tab = useSignal<(typeof tabs)[number][0]>(wasJustRestored ? 'paper' : 'console')
   const results = useResults(sale, rostrum)
   return (
@@ -74,7 +78,7 @@ function Desk({ sale, rostrum }: DeskProps): JSX.Element {
           <Progress sale={sale} rostrum={rostrum} results={results} />
         </div>
         <nav class="desk-tabs" aria-label={t`Desk`}>
-          {tabs.map(([name, label]) => (
+          {(entersBids ? tabs : []).map(([name, label]) => (
             <button
               key={name}
               type="button"

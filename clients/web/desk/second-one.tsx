@@ -16,6 +16,7 @@ import { Loaded } from '../base/ui/load.tsx'
 import { useSnapshot } from '../base/ui/use-snapshot.ts'
 import { useOpenDialog } from '../staff/dialog-host.tsx'
 import { useCreateOnce } from '../staff/edits.ts'
+import { useMay } from '../staff/permissions.tsx'
 import { PersonLink } from '../staff/person-link.tsx'
 import { SalePriceField } from '../staff/sale-price-field.tsx'
 import { HolderField, LotName, RowButton, requireAmount, requirePaddle } from '../staff/settlement-parts.tsx'
@@ -115,7 +116,8 @@ function SecondForm({
   const { currency } = sale
   const paddle = useSignal(String(underbid?.paddle ?? ''))
   const price = useSignal(formatAmountField(underbid?.price, currency))
-  const hasAgreed = useSignal(isOnStage)
+  const mayAccept = useMay()('bids.enter')
+  const hasAgreed = useSignal(isOnStage && mayAccept)
   async function send(): Promise<void> {
     const request = {
       paddle: requirePaddle('paddle', paddle),
@@ -151,7 +153,7 @@ function SecondForm({
         name="price"
         value={price}
       />
-      <Checkbox label={t`The buyer has already agreed`} checked={hasAgreed} />
+      {mayAccept && <Checkbox label={t`The buyer has already agreed`} checked={hasAgreed} />}
     </Form>
   )
 }

@@ -13,6 +13,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Button } from '../base/ui/button.tsx'
 import { explainReopening, warnIfFinal } from '../staff/desk-words.ts'
+import { useMay } from '../staff/permissions.tsx'
 import { RemoveBidsButton } from '../staff/remove-bids.tsx'
 
 const extendByMs = 300_000
@@ -25,12 +26,12 @@ interface Control {
   readonly question?: string
 }
 
-function listControls(http: HouseHttp, auction: AuctionView): readonly Control[] {
+function listControls(http: HouseHttp, auction: AuctionView, mayReopen: boolean): readonly Control[] {
   const { id, status } = auction
   const isLot = lotOfId(id) !== undefined
   // The auctioneer runs a live lot from the desk.
   const isTimed = status === 'open' && auction.live !== true
-  const canReopen = isLot && auction.format === 'english'
+  const canReopen = mayReopen && isLot && auction.format === 'english'
   const warn = (question: string): string =>
     canReopen ? question : `${question} ${t`You cannot take that back.`}`
   return [
@@ -85,6 +86,7 @@ function listControls(http: HouseHttp, auction: AuctionView): readonly Control[]
 export function SellerControls({ auction }: { readonly auction: AuctionView }): JSX.Element | null {
   const app = useApp()
   const isBusy = useSignal(false)
+  const mayReopen = useMay()('bids.enter')
   async function run({ done, label, question, work }: Control): Promise<void> {
     if (question !== undefined && !(await app.ask(question, label))) return
     isBusy.value = true
@@ -97,7 +99,7 @@ export function SellerControls({ auction }: { readonly auction: AuctionView }): 
       isBusy.value = false
     }
   }
-  const controls = listControls(app.http, auction)
+  const controls = listControls(app.http, auction, mayReopen)
   const saleId = lotOfId(auction.id)?.saleId
   const mayMove = saleId !== undefined && auction.status === 'cancelled' && !isPractice(saleId)
   if (controls.length === 0 && !mayMove) return null

@@ -1,6 +1,17 @@
 /** Spanish for the marketplace page. */
 export const spanish: Readonly<Record<string, string>> = {
   'Failing, and will be retried: {0}': 'Falla, y se reintentará: {0}',
+  'Bidders appear here when they ask for a paddle.': 'Los postores aparecen aquí cuando piden una paleta.',
+  'Lower the price': 'Bajar el precio',
+  'Stop vouching': 'Retirar el aval',
+  'This seller lists lots and sells them to online bidders. To let a saleroom take floor bids and enter results, vouch for it.':
+    'Este vendedor publica lotes y los vende a postores en línea. Para que una sala acepte pujas presenciales e introduzca resultados, aválala.',
+  Vouch: 'Avalar',
+  'Vouch for this seller': 'Avalar a este vendedor',
+  'Vouch for {0}? They and their staff can then add people, bid for them and enter results, and so could find a hidden maximum.':
+    '¿Avalar a {0}? Este vendedor y su personal podrán añadir personas, pujar por ellas e introducir resultados, y así podrían averiguar un máximo oculto.',
+  'You have vouched for this seller, so they can run a saleroom. Only operators record its money.':
+    'Has avalado a este vendedor, así que puede llevar una sala de subastas. Solo los operadores registran su dinero.',
   Marketplace: 'Plataforma',
   'No failures': 'Sin fallos',
   'Once there is a fee, sellers appear here with their next listing.':

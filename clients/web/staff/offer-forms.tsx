@@ -20,6 +20,7 @@ import type { Catalogue, Lot } from './catalogue.ts'
 import { useCreateOnce } from './edits.ts'
 import { explainOfferFailure } from './offer-refusals.ts'
 import { Contact, Name } from './parts.tsx'
+import { Permitted } from './permissions.tsx'
 import { isLive, type RecordedPurchase } from './results.ts'
 import { SalePriceField } from './sale-price-field.tsx'
 import { Figures, HolderField, requireAmount, requirePaddle } from './settlement-parts.tsx'
@@ -108,7 +109,9 @@ function OfferForm({ auctionId, readOffer, onDone, children }: OfferFormProps): 
   return (
     <Form submit={hasAgreed.value ? t`Record the sale` : t`Send offer`} onSubmit={send}>
       {children}
-      <Checkbox label={t`The buyer has already agreed`} checked={hasAgreed} />
+      <Permitted to="purchases.assign">
+        <Checkbox label={t`The buyer has already agreed`} checked={hasAgreed} />
+      </Permitted>
       {!hasAgreed.value && (
         <TextField label={t`Hours to accept`} name="hours" value={hours} inputMode="decimal" />
       )}

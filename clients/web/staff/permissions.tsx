@@ -1,19 +1,46 @@
 /** The reader's permissions in the sale on screen. Pages hide what they do not cover; the server decides what is allowed. */
 import { type ComponentChildren, createContext } from 'preact'
 import { useContext } from 'preact/hooks'
-import { bookkeeperPermissions, type Permission } from '../../../protocol/http/permissions.ts'
+import {
+  bookkeeperPermissions,
+  independentPermissions,
+  type Permission,
+} from '../../../protocol/http/permissions.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { mayCreateSales, maySell } from '../base/identity.ts'
 import { useApp } from '../base/ui/app-context.ts'
+import { useLive } from '../base/ui/use-live.ts'
 
-/** `undefined` outside a sale, and for operators. The role then decides. */
+/** `undefined` outside a sale, and for operators. The role and the seller's own standing then decide. */
 export const SalePermissions = createContext<readonly string[] | undefined>(undefined)
+
+/** Fallback for release 0.11.0, whose servers list only the permission from which each of these was split. */
+const splitFrom: Readonly<Partial<Record<Permission, Permission>>> = {
+  'bids.enter': 'lots.call',
+  'cards.charge': 'payments.record',
+  'paddles.approve': 'paddles.admit',
+  'purchases.assign': 'purchases.correct',
+}
+
+export function holds(held: readonly string[], permission: Permission): boolean {
+  const isOlderList = held.includes('paddles.admit') && !held.includes('paddles.approve')
+  return held.includes((isOlderList && splitFrom[permission]) || permission)
+}
 
 export function useMay(): (permission: Permission) => boolean {
   const { identity } = useApp()
   const held = useContext(SalePermissions)
+  const isUnknown = held === undefined && mayCreateSales(identity) && !identity?.roles.includes('operator')
+  const isIndependent = useLive(
+    async (http) => isUnknown && (await callRoute(http, 'GET /marketplace/sellers', {})).isIndependent,
+    [isUnknown],
+  ).data
+
   return (permission) => {
     if (permission === 'sales.create') return mayCreateSales(identity)
-    return held?.includes(permission) ?? (maySell(identity) || bookkeeperPermissions.includes(permission))
+    if (held !== undefined) return holds(held, permission)
+    if (isIndependent) return independentPermissions.includes(permission)
+    return maySell(identity) || bookkeeperPermissions.includes(permission)
   }
 }
 
@@ -28,7 +55,7 @@ export function Permitted({
 }
 
 const sectionPermissions: Readonly<Record<string, Permission>> = {
-  guests: 'paddles.admit',
+  guests: 'paddles.approve',
   print: 'papers.print',
   door: 'paddles.admit',
   evening: 'lots.call',

@@ -15,6 +15,7 @@ import { isRunning } from './desk-model.ts'
 import { nameBidder } from './desk-words.ts'
 import { isRefusal } from './lot-entry.tsx'
 import { SelectField } from './parts.tsx'
+import { useMay } from './permissions.tsx'
 import { findLeader, readLotPaddles } from './use-lot-details.ts'
 
 interface LotProps {
@@ -25,9 +26,10 @@ interface LotProps {
 export function RemoveBidsButton(props: LotProps & { readonly class: string }): JSX.Element {
   const isOpen = useSignal(false)
   const { lot } = props
+  const mayRemove = useMay()('bids.enter')
   return (
     <>
-      {isRunning(lot) && lot.price !== null && (
+      {mayRemove && isRunning(lot) && lot.price !== null && (
         <button
           type="button"
           class={props.class}

@@ -15,6 +15,7 @@ import { nameSection } from '../../evening/section-list.tsx'
 import { type Catalogue, narrowCatalogue } from '../../staff/catalogue.ts'
 import { tGuests } from '../../staff/house-words.ts'
 import { Menu } from '../../staff/menu.tsx'
+import { Permitted } from '../../staff/permissions.tsx'
 import { CloseLotsButton } from './close-lots.tsx'
 import { ReasonField, readReason } from './form-parts.tsx'
 import { changeSale, listSkipped } from './whole-sale.ts'
@@ -56,7 +57,9 @@ export function TimeControls(props: TimeProps): JSX.Element | false {
         <CloseLotsButton saleId={sale.id} section={section} label={closeLabel} />
       )}
       {!isPaused && timed.some(({ status }) => status === 'sold' || status === 'passed') && (
-        <ActionButton label={t`Undo the close`} onPress={openReopen} />
+        <Permitted to="bids.enter">
+          <ActionButton label={t`Undo the close`} onPress={openReopen} />
+        </Permitted>
       )}
     </>
   )

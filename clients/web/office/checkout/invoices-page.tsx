@@ -99,7 +99,11 @@ export function InvoicesPage({ saleId, show }: InvoicesPageProps): JSX.Element {
             {hasMail && <Unreached saleId={saleId} kind="INVOICE" />}
           </Panel>
         </div>
-        {hasCards && <ChargeAllPanel saleId={saleId} />}
+        {hasCards && (
+          <Permitted to="cards.charge">
+            <ChargeAllPanel saleId={saleId} />
+          </Permitted>
+        )}
       </Permitted>
     </SaleFrame>
   )

@@ -113,7 +113,9 @@ function useRowActions({ invoice }: InvoiceProps, open: (form: Opened) => () => 
           />
         )}
         {purchaseId !== undefined && awaitsCollection(line) && (
-          <HoldButton {...small} purchaseId={purchaseId} hold={line.hold} openDialog={openDialog} />
+          <Permitted to="purchases.hold">
+            <HoldButton {...small} purchaseId={purchaseId} hold={line.hold} openDialog={openDialog} />
+          </Permitted>
         )}
         {line.kind !== 'discount' && (
           <Permitted to="invoices.adjust">
@@ -198,7 +200,9 @@ function Corrections({ invoice, open }: ActionsProps): JSX.Element {
     <Permitted to="payments.record">
       {invoice.credited < invoice.total && (
         <>
-          <ActionButton label={t`Credit an amount`} onPress={open({ form: 'credit' })} />
+          <Permitted to="invoices.adjust">
+            <ActionButton label={t`Credit an amount`} onPress={open({ form: 'credit' })} />
+          </Permitted>
           <ActionButton label={t`Reissue to another name`} onPress={open({ form: 'reissue' })} />
         </>
       )}
@@ -238,7 +242,11 @@ function MoneyActions({ invoice, open }: ActionsProps): JSX.Element {
         {invoice.payUrl !== undefined && (
           <>
             <ActionButton label={t`Show a code to pay by card`} onPress={open({ form: 'code' })} />
-            {saleId !== undefined && position.toAsk > 0 && <ChargeButton invoice={invoice} />}
+            {saleId !== undefined && position.toAsk > 0 && (
+              <Permitted to="cards.charge">
+                <ChargeButton invoice={invoice} />
+              </Permitted>
+            )}
           </>
         )}
         {invoice.paid > invoice.refunded && (

@@ -26,7 +26,7 @@ export function StandingExemption({ buyer, onChange, saleId }: StandingExemption
       <span role="status">
         {taxExemptLater ? t`They are exempt in later sales.` : t`The exemption is for this sale only.`}
       </span>
-      <Permitted to="sale.edit">
+      <Permitted to="purchases.assign">
         <ActionButton
           class="button button-small"
           label={taxExemptLater ? t`Stop exempting later sales` : t`Keep for later sales`}

@@ -92,7 +92,8 @@ function CopyForm({
   const title = useSignal(practice ? t`Practice: ${sale.title}`.slice(0, titleLengthMax) : '')
   const lots = useSignal<'none' | 'unsold' | 'all'>(practice ? 'all' : 'none')
   const time = useSignal('')
-  const guests = useSignal(practice)
+  const mayAdmit = useMay()('paddles.admit')
+  const guests = useSignal(practice && mayAdmit)
   const changes = useLotChanges()
   const texts = useDatedTexts(sale)
   const asksForTexts = !practice && isFeatureOn('public_pickup')
@@ -157,7 +158,7 @@ function CopyForm({
           {changes.fields}
         </>
       )}
-      <Checkbox label={t`Keep approved bidders and their paddle numbers`} checked={guests} />
+      {mayAdmit && <Checkbox label={t`Keep approved bidders and their paddle numbers`} checked={guests} />}
       {asksForTexts && texts.keptFields}
     </Form>
   )

@@ -10,6 +10,7 @@ import { ActionButton } from '../../base/ui/form.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
 import { Link, Panel } from '../../staff/parts.tsx'
+import { holds } from '../../staff/permissions.tsx'
 
 const soonMs = 600_000
 
@@ -59,7 +60,7 @@ function Notice({ namesSale, sale }: NoticeProps): JSX.Element | null {
         )}
       </div>
       <div class="actions">
-        {missingBids && permissions.includes('lots.call') && (
+        {missingBids && holds(permissions, 'bids.enter') && (
           <Link to={{ page: 'desk', id }} label={t`Enter known results`} />
         )}
         {missingBids && isFeatureOn('unseen_closes') && permissions.includes('sale.edit') && (

@@ -10,12 +10,12 @@ import { t } from '../../base/text.ts'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { tGuests } from '../../staff/house-words.ts'
-import { Permitted } from '../../staff/permissions.tsx'
+import { Permitted, permissionOfSection, useMay } from '../../staff/permissions.tsx'
 import { hasEnded } from '../catalogue/lot-fields.tsx'
 import { AddLotButton, PublishButton } from '../catalogue/sale-buttons.tsx'
 import { TimeControls } from '../catalogue/time-controls.tsx'
 import type { CatalogueProps } from '../catalogue/with-catalogue.tsx'
-import { routeToSalePage, type Stage } from '../frame/sale-frame.tsx'
+import { routeToSalePage, type SalePageName, type Stage } from '../frame/sale-frame.tsx'
 import { isSettled } from '../settlement/statement-dialog.tsx'
 import { InvitationStep, InvoiceDetailsStep, SetupStep, TableCardStep } from './easily-missed.tsx'
 import { Go, Step } from './step.tsx'
@@ -51,7 +51,11 @@ function PublicitySteps({ catalogue: { lots, sale } }: CatalogueProps): JSX.Elem
   if (hasResults || sale.practice) return null
   return (
     <>
-      {sale.paddles > 0 && <InvitationStep sale={sale} />}
+      {sale.paddles > 0 && (
+        <Permitted to="paddles.admit">
+          <InvitationStep sale={sale} />
+        </Permitted>
+      )}
       {lots.length > 0 && <TableCardStep sale={sale} />}
     </>
   )
@@ -68,7 +72,8 @@ function PrepareSteps(props: NextStepsProps): JSX.Element {
   const { id, draft, paddles } = sale
   const hasLots = lots.length > 0
   const waiting = describeWaiting(props.door)
-  const takesWrittenBids = !draft && hasLots && hasAuctioneer(sale)
+  const may = useMay()
+  const takesWrittenBids = may('bids.enter') && !draft && hasLots && hasAuctioneer(sale)
   const isUnpublished = draft || sale.unpublishedLots !== undefined
   return (
     <>
@@ -80,21 +85,23 @@ function PrepareSteps(props: NextStepsProps): JSX.Element {
         {(draft || !hasLots) && <AddLotButton {...props} isPrimary={!hasLots} />}
         {draft && <Go to={routeToSalePage(id, 'catalogue')} label={t`Import`} />}
       </Step>
-      <Step
-        title={tGuests`Add and invite guests`}
-        text={
-          paddles > 0
-            ? `${tGuests`Guests so far: ${paddles}.`} ${waiting}`
-            : tGuests`Import a list, or let guests register on their own phones.`
-        }
-        isDone={paddles > 0 && waiting === ''}
-      >
-        <Go
-          to={routeToSalePage(id, 'guests')}
-          label={waiting === '' ? tGuests`Add guests` : tGuests`Approve guests`}
-          isPrimary={!isUnpublished && hasLots}
-        />
-      </Step>
+      {may('paddles.admit') && (
+        <Step
+          title={tGuests`Add and invite guests`}
+          text={
+            paddles > 0
+              ? `${tGuests`Guests so far: ${paddles}.`} ${waiting}`
+              : tGuests`Import a list, or let guests register on their own phones.`
+          }
+          isDone={paddles > 0 && waiting === ''}
+        >
+          <Go
+            to={routeToSalePage(id, 'guests')}
+            label={waiting === '' ? tGuests`Add guests` : tGuests`Approve guests`}
+            isPrimary={!isUnpublished && hasLots}
+          />
+        </Step>
+      )}
       {takesWrittenBids && (
         <Step title={t`Enter written bids`} text={t`The desk also runs the sale on the day.`}>
           <Go to={{ page: 'desk', id }} label={t`Desk`} />
@@ -128,8 +135,9 @@ function RunSteps(props: NextStepsProps): JSX.Element {
     waiting,
     sale.pausedAt !== undefined && t`Bidding is paused. Each lot keeps the time that it had left.`,
   ]
+  const mayAdmit = useMay()('paddles.admit')
   // A sale is often published long before its guests are added.
-  if (sale.paddles === 0)
+  if (sale.paddles === 0 && mayAdmit)
     return (
       <Step
         title={tGuests`Add and invite guests`}
@@ -155,20 +163,22 @@ function RunSteps(props: NextStepsProps): JSX.Element {
   )
 }
 
+const step = (title: string, text: string, page: SalePageName, label: string) => ({
+  title,
+  text,
+  page,
+  label,
+})
+
 function SettleSteps({ catalogue: { sale } }: CatalogueProps): JSX.Element {
   const { currency, id } = sale
   const hasInvoices = isFeatureOn('invoices')
+  const may = useMay()
   const load = useLive(
     async (http) =>
       hasInvoices ? Promise.all([fetchSaleTotals(http, id), apiOf(http).listStatements({ id })]) : null,
     [id, hasInvoices],
   )
-  const step = (title: string, text: string, page: Parameters<typeof routeToSalePage>[1], label: string) => ({
-    title,
-    text,
-    to: routeToSalePage(id, page),
-    label,
-  })
   return (
     <Loaded from={load}>
       {(data) => {
@@ -225,7 +235,9 @@ function SettleSteps({ catalogue: { sale } }: CatalogueProps): JSX.Element {
               'invoices',
               t`Issue invoices`,
             ),
-          owed > 0 && step(t`Pay the consignors`, t`Open statements: ${owed}.`, 'settlement', t`Statements`),
+          owed > 0 &&
+            may('payouts.record') &&
+            step(t`Pay the consignors`, t`Open statements: ${owed}.`, 'settlement', t`Statements`),
           unsold > 0 && step(t`Offer the unsold lots`, t`Unsold lots: ${unsold}.`, 'results', t`Results`),
           toAsk + toRefund + depositToRefund + withheld + waiting + testPayments + uninvoiced <= 0 &&
             step(
@@ -234,10 +246,12 @@ function SettleSteps({ catalogue: { sale } }: CatalogueProps): JSX.Element {
               'settlement',
               t`Totals`,
             ),
-        ].filter((one) => one !== false)
-        return steps.slice(0, settleStepsMax).map(({ title, text, to, label }, at) => (
+        ]
+          .filter((one) => one !== false)
+          .filter(({ page }) => may(permissionOfSection(page)))
+        return steps.slice(0, settleStepsMax).map(({ title, text, page, label }, at) => (
           <Step key={title} title={title} text={text}>
-            <Go to={to} label={label} isPrimary={at === 0} />
+            <Go to={routeToSalePage(id, page)} label={label} isPrimary={at === 0} />
           </Step>
         ))
       }}

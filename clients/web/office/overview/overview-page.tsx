@@ -125,7 +125,7 @@ function OtherActions(props: CatalogueProps): JSX.Element {
       <SaleCopyActions {...props} />
       <Permitted to="sale.staff">{link('jobs')}</Permitted>
       {link('history')}
-      {isSaleroom() && link('giving')}
+      <Permitted to="giving.edit">{isSaleroom() && link('giving')}</Permitted>
       <Permitted to="lots.manage">
         <CallOffButton catalogue={props.catalogue} />
       </Permitted>

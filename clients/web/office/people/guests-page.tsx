@@ -113,6 +113,7 @@ interface GuestsProps extends Pick<GuestsPageProps, 'show'> {
 function Guests({ sale, show = '' }: GuestsProps): JSX.Element {
   const may = useMay()
   const hasPeople = isFeatureOn('people')
+  const mayAdmit = may('paddles.admit')
   const hasGuestTerms = isFeatureOn('one_account')
   const list = useLive((http) => loadGuests(http, sale.id, hasPeople), [hasPeople])
   const dialogs = useDialogs({ sales: [sale], sale })
@@ -129,8 +130,8 @@ function Guests({ sale, show = '' }: GuestsProps): JSX.Element {
 
   const more = (
     <>
-      <LinkButton saleId={sale.id} />
-      <SwapPaddlesButton sale={sale} />
+      {mayAdmit && <LinkButton saleId={sale.id} />}
+      {mayAdmit && <SwapPaddlesButton sale={sale} />}
       {hasGuestTerms && <DuplicatesButton dialogs={dialogs} />}
       {hasGuestTerms && may('sale.edit') && <GuestSettingsButton sale={sale} />}
     </>
@@ -140,8 +141,8 @@ function Guests({ sale, show = '' }: GuestsProps): JSX.Element {
       saleId={sale.id}
       sale={sale}
       current="guests"
-      actions={hasPeople && <AddButton dialogs={dialogs} />}
-      beside={hasPeople && <ListButtons dialogs={dialogs} />}
+      actions={hasPeople && mayAdmit && <AddButton dialogs={dialogs} />}
+      beside={hasPeople && mayAdmit && <ListButtons dialogs={dialogs} />}
       more={more}
     >
       <ListPanel title={tGuests`Guests`}>
@@ -152,7 +153,7 @@ function Guests({ sale, show = '' }: GuestsProps): JSX.Element {
           {(guests) => <Rows sale={sale} guests={guests} filter={filter} search={search.value} />}
         </Loaded>
       </ListPanel>
-      <MailHint {...dialogs} />
+      {mayAdmit && <MailHint {...dialogs} />}
       {dialogs.shown}
     </SaleFrame>
   )
@@ -186,6 +187,9 @@ function GuestRows(props: RowsProps & { readonly bidderIds?: readonly string[] }
   const { sale, guests, filter, search } = props
   const app = useApp()
   const bidderIds = new Set(props.bidderIds)
+  const emptyText = useMay()('paddles.admit')
+    ? tGuests`Nobody is here yet. Add a person, or import a guest list.`
+    : t`Bidders appear here when they ask for a paddle.`
   const found = findGuests(guests, search).filter((guest) => filter.keeps(guest, bidderIds))
 
   const showName = (guest: Guest): JSX.Element => (
@@ -218,11 +222,7 @@ function GuestRows(props: RowsProps & { readonly bidderIds?: readonly string[] }
       <Table
         rows={found}
         keyOf={({ bidderId }) => bidderId}
-        empty={
-          guests.length > 0
-            ? t`Nobody matches this search.`
-            : tGuests`Nobody is here yet. Add a person, or import a guest list.`
-        }
+        empty={guests.length > 0 ? t`Nobody matches this search.` : emptyText}
         columns={[
           [t`Paddle`, ({ paddle }) => paddle, 'lead'],
           [t`Name`, showName, 'title'],

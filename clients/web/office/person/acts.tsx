@@ -53,7 +53,7 @@ const act = (label: string, use: Act['use'], run: Act['run']): Act => ({ label, 
 function listAdmissionActs({ app, dialogs, isOperator, may, profile }: Scene): Acts {
   const { attendance, id, name, record } = profile
   const { paddle, sale } = attendance ?? {}
-  const mayAdmit = may('paddles.admit')
+  const mayAdmit = may('paddles.approve')
 
   async function lift(): Promise<void> {
     if (!(await confirmDespiteDebts(app, name, paddle?.otherDebts, t`Approve anyway`))) return
@@ -92,7 +92,7 @@ function listEveningActs({ dialogs, may, profile: { attendance, name, record } }
     mayCheckIn && !isAwaited && act(t`Change the check-in`, 'rare', openDoor),
     isApproved &&
       !sale.draft &&
-      may('lots.call') &&
+      may('bids.enter') &&
       act(tGuests`Bid for this guest`, 'rare', () =>
         open(
           <Dialog title={name} onClose={onClose}>
@@ -106,7 +106,9 @@ function listEveningActs({ dialogs, may, profile: { attendance, name, record } }
 function listRecordActs({ app, dialogs, isOperator, may, profile: { id, name, record } }: Scene): Acts {
   if (record === undefined) return []
   const { hasMail, onClose, onDone, open, sale, sales } = dialogs
-  const mayAdmit = sale === undefined || may('paddles.admit')
+  const mayAdmit = may('paddles.admit')
+  // An independent seller approves paddles, but changes nobody's record.
+  if (!mayAdmit && may('paddles.approve')) return []
 
   async function showCode(): Promise<void> {
     const link = await apiOf(app.http).createBuyerSignInLink({ id, body: { saleId: sale?.id } })
@@ -143,7 +145,7 @@ function listRecordActs({ app, dialogs, isOperator, may, profile: { id, name, re
 
 function listPaddleActs({ dialogs, may, profile: { attendance, name } }: Scene): Acts {
   const { paddle, sale } = attendance ?? {}
-  if (sale === undefined || paddle === undefined || !may('paddles.admit')) return []
+  if (sale === undefined || paddle === undefined || !may('paddles.approve')) return []
   const { onClose, open } = dialogs
   const isBlocked = paddle.status === 'blocked'
   const removal = (
@@ -156,16 +158,17 @@ function listPaddleActs({ dialogs, may, profile: { attendance, name } }: Scene):
     !isBlocked &&
       act(t`Set limit`, 'rare', () => open(<LimitDialog sale={sale} paddle={paddle} onClose={onClose} />)),
     paddle.linkedTo &&
+      may('paddles.admit') &&
       act(t`Unlink…`, 'rare', () =>
         open(<UnlinkDialog saleId={sale.id} person={paddle} onClose={onClose} />),
       ),
-    isBlocked && act(t`Remove bids…`, 'frequent', () => open(removal)),
+    isBlocked && may('bids.enter') && act(t`Remove bids…`, 'frequent', () => open(removal)),
   ]
 }
 
 function listBlockActs({ dialogs, isOperator, may, profile }: Scene): Acts {
   const isBlocked = profile.record?.blocked || profile.attendance?.paddle?.status === 'blocked'
-  const mayBlock = dialogs.sale ? may('paddles.admit') : isOperator || dialogs.sales.length > 0
+  const mayBlock = dialogs.sale ? may('paddles.approve') : isOperator || dialogs.sales.length > 0
   const open = () => dialogs.open(<BlockDialog {...dialogs} person={profile} />)
   return [mayBlock && !isBlocked && act(t`Block`, 'rare', open)]
 }

@@ -10,6 +10,7 @@ import { ActionButton } from '../../base/ui/form.tsx'
 import { download } from '../../proofs/parts.ts'
 import { useOpenDialog } from '../../staff/dialog-host.tsx'
 import { Panel } from '../../staff/parts.tsx'
+import { Permitted } from '../../staff/permissions.tsx'
 import { Findings } from '../findings.tsx'
 
 function describeWarnings({ estimate, images, number, title }: PlatformCatalogue['warnings']): string[] {
@@ -47,5 +48,9 @@ export function PlatformImport({ sale }: { readonly sale: SaleBody }): JSX.Eleme
     const { ResultsImportDialog } = await import('./results-import.tsx')
     await openDialog((close) => <ResultsImportDialog sale={sale} onClose={close} />)
   }
-  return <ActionButton label={t`Import a platform’s results`} onPress={open} />
+  return (
+    <Permitted to="results.import">
+      <ActionButton label={t`Import a platform’s results`} onPress={open} />
+    </Permitted>
+  )
 }

@@ -21,6 +21,7 @@ import { isEmpty, useCreateOnce } from '../../staff/edits.ts'
 import { tGuests } from '../../staff/house-words.ts'
 import { RelistForm, SecondChanceForm } from '../../staff/offer-forms.tsx'
 import { SelectField } from '../../staff/parts.tsx'
+import { useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import type { RecordedPurchase } from '../../staff/results.ts'
 import { SalePriceField } from '../../staff/sale-price-field.tsx'
@@ -47,6 +48,7 @@ export function PurchaseDialog(props: PurchaseProps): JSX.Element {
   const { currency } = catalogue.sale
   const { invoice } = purchase
   const action = useSignal('correct')
+  const mayAssign = useMay()('purchases.assign')
   const lot = catalogue.lots.find(({ view }) => view.id === purchase.auctionId)
   return (
     <Dialog title={t`Lot ${purchase.lot}`} onClose={onClose}>
@@ -66,7 +68,7 @@ export function PurchaseDialog(props: PurchaseProps): JSX.Element {
         name="action"
         value={action}
         options={[
-          ['correct', t`Correct the buyer or price`],
+          ['correct', mayAssign ? t`Correct the buyer or price` : t`Lower the price`],
           ['value', t`Correct the fair market value`],
           ['underbidder', t`Offer it to the underbidder`],
           ...(lot ? [['relist', t`Relist the lot`] as const] : []),
@@ -96,6 +98,7 @@ export function PurchaseDialog(props: PurchaseProps): JSX.Element {
 function CorrectionForm({ catalogue: { lots, sale }, purchase, onClose }: PurchaseProps): JSX.Element {
   const app = useApp()
   const sendOnce = useCreateOnce()
+  const mayAssign = useMay()('purchases.assign')
   const paddle = useSignal(String(purchase.paddle))
   const oldClass = purchase.chargeClass?.name ?? ''
   const chargeClass = useSignal(oldClass)
@@ -146,8 +149,10 @@ function CorrectionForm({ catalogue: { lots, sale }, purchase, onClose }: Purcha
       {purchase.invoice && (
         <p class="hint">{t`The corrected lot goes on a new invoice at once, with anything else of its buyer that is not invoiced yet.`}</p>
       )}
-      <HolderField saleId={sale.id} label={t`Paddle number`} name="paddle" value={paddle} />
-      {hasUnits && <TextField label={t`Quantity`} name="quantity" value={repricing} inputMode="numeric" />}
+      {mayAssign && <HolderField saleId={sale.id} label={t`Paddle number`} name="paddle" value={paddle} />}
+      {mayAssign && hasUnits && (
+        <TextField label={t`Quantity`} name="quantity" value={repricing} inputMode="numeric" />
+      )}
       <SalePriceField
         label={t`Hammer price`}
         name="price"
@@ -157,7 +162,7 @@ function CorrectionForm({ catalogue: { lots, sale }, purchase, onClose }: Purcha
         currency={sale.currency}
         quantity={/^[1-9]\d*$/.test(quantity.value) ? Number(quantity.value) : oldUnits}
       />
-      <ClassChoice charges={sale.charges} value={chargeClass} />
+      {mayAssign && <ClassChoice charges={sale.charges} value={chargeClass} />}
       {purchase.hasUnknownCharges && (
         <>
           <p class="hint">{t`An earlier release did not record this purchase’s charges. Enter them, so that it can be invoiced.`}</p>

@@ -22,6 +22,7 @@ import type { Catalogue } from '../../staff/catalogue.ts'
 import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
 import { Menu } from '../../staff/menu.tsx'
 import { Contact, Panel } from '../../staff/parts.tsx'
+import { Permitted } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import {
   isLive,
@@ -66,7 +67,11 @@ export function SaleResults({ catalogue, zone, show }: ResultsProps): JSX.Elemen
   const buttons = (
     <>
       {results.data?.some(isLive) && <SecondOneButton sale={sale} />}
-      {hasInvoices && <ActionButton label={t`Join two paddles`} onPress={openJoin} />}
+      {hasInvoices && (
+        <Permitted to="purchases.assign">
+          <ActionButton label={t`Join two paddles`} onPress={openJoin} />
+        </Permitted>
+      )}
     </>
   )
 
