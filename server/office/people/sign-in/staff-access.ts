@@ -13,13 +13,13 @@ import { endSessions, tooManyRevoked } from '../../../engine/access/end-sessions
 import { featureOffAnswer, isFeatureOn, isPeopleOn } from '../../../engine/access/features.ts'
 import { isStaff } from '../../../engine/access/policy.ts'
 import { firstGroup, invitedPrefix } from '../../../engine/access/revoked.ts'
-import { toTokenSubject } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { senderOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import { placesFrom } from '../../../engine/streams/stream-pages.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { readSales } from '../../billing/consignor-scope.ts'
+import { describeSeller } from '../../directory/account-use.ts'
 
 export interface StaffAccessContext {
   /** Applies the latest revocations to this server. */
@@ -100,13 +100,7 @@ async function describeSetUp(call: Call, member: Member): Promise<StaffSetUpBody
       acts.flatMap(({ act, object = member.id }) => (act === name && object !== member.id ? [object] : [])),
     )
   const linked = listObjects('add_sign_in_link')
-  const asMember = {
-    subject: toTokenSubject(member.id),
-    roles: [],
-    expiresAtMs: 0,
-    issuedAtMs: 0,
-    isOwn: true,
-  }
+  const asMember = describeSeller(member.id)
   const guests = await findReadableGuests(cluster, member, async () => acts)
   return {
     sales: (await readSales(cluster))
