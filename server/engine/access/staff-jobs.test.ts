@@ -2,9 +2,11 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
 import type { HistoryEntry } from '../../../protocol/office/sale-staff.ts'
 import { startMailServer } from '../../../tests/support/mail-server.ts'
 import { TestHouse } from '../../testing/test-server.ts'
+import { firstGroup } from './revoked.ts'
 
 let house: TestHouse
 let mail: Awaited<ReturnType<typeof startMailServer>>
@@ -185,9 +187,16 @@ test('PERMIT12 a seller switches off no notices of somebody who has joined their
   const seller = await house.tokenFor('shop:mallory', 'seller')
   const { id: sale } = await must(seller, 'POST /sales', { title: 'Odds and ends' })
   const ann = await join(sale)
-  await must(ann.token, `PATCH /buyers/${ann.id}`, { interestNotices: true })
+  await must(ann.token, `PATCH /buyers/${ann.id}`, { interestNotices: true, phone: '+12025550143' })
+  const consent = { buyerId: ann.id as SubjectId, number: '+12025550143', status: 'vouched' } as const
+  await house.cluster.propose(firstGroup(house.cluster), { type: 'allow_texts', ...consent })
 
-  for (const change of [{ interestNotices: false }, { mailOptOut: true }, { language: 'es' }])
+  for (const change of [
+    { interestNotices: false },
+    { texts: false },
+    { mailOptOut: true },
+    { language: 'es' },
+  ])
     expect(await statusOf(seller, `PATCH /buyers/${ann.id}`, change)).toBe(403)
   expect(await must(operator, `GET /buyers/${ann.id}`)).toMatchObject({ interestNotices: true })
 })

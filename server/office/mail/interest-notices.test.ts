@@ -218,3 +218,29 @@ test("SHARE4 an independent seller's sales go into the daily notice, under the h
   await untilDrained()
   expect(ada.listSubjects()).toHaveLength(1)
 }, 60_000)
+
+test("SHARE1 SHARE2 SHARE3 an independent seller's announcements reach those who joined, three times at most", async () => {
+  await send('POST /marketplace/fee', { fee: null })
+  const seller = await house.tokenFor('shop:trudy', 'seller')
+  const { saleId } = await listAsSeller(seller, 'Security alert', 'alarms')
+  const stranger = 'stranger@example.org'
+  await send('POST /people', { name: 'Invented Guest', email: stranger, saleId }, seller)
+  const unasked = await addGuest('nothing')
+  await send(`POST /sales/${saleId}/paddles`, { bidderId: unasked.id, status: 'approved' }, seller)
+  const ada = await addGuest('nothing')
+  await send(`POST /sales/${saleId}/paddle`, {}, ada.token)
+  await untilDrained()
+
+  await send('POST /marketplace/fee', { fee: { bands: [{ from: 0, basisPoints: 1_000 }] } })
+  await send('POST /marketplace/sellers', { subject: 'shop:trudy', name: 'Trudy’s Things' })
+  const sentBefore = smtp.messages.length
+  for (const text of ['One', 'Two', 'Three', 'Four', 'Five']) {
+    await send(`POST /sales/${saleId}/announce`, { text, email: true }, seller)
+    await untilDrained()
+  }
+
+  const sent = smtp.messages.slice(sentBefore)
+  const expected = { to: ada.email, subject: 'News about a sale that you joined' }
+  expect(sent).toMatchObject([expected, expected, expected])
+  expect(sent[0]?.text).toContain('“Trudy’s Things”, an independent seller')
+}, 60_000)

@@ -16,8 +16,10 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { BoundedSet } from '../bounded-set.ts'
 import type { Passage } from '../gate.ts'
+import { SellerShares } from '../seller-shares.ts'
 import type { PostFailure, PostResult } from '../webhook.ts'
 import { findNews, type News } from './news.ts'
+import { attributeToSeller } from './seller-mail.ts'
 import type { MailHistory, MailSource, Organisation, Reader } from './source.ts'
 import { writeMail } from './templates.ts'
 
@@ -74,9 +76,11 @@ export class MailChannel {
   readonly #parts: ChannelParts
   readonly #putBack = new BoundedSet(putBackCounted)
   readonly #retried = new Map<string, RetriedMail>()
+  readonly #shares: SellerShares
 
   constructor(parts: ChannelParts) {
     this.#parts = parts
+    this.#shares = new SellerShares(parts.clock)
   }
 
   listRetried(): readonly RetriedMail[] {
@@ -117,7 +121,7 @@ export class MailChannel {
         return { ok: false, failure: 'held', detail, retryAfterMs: putBackMs }
       }
       this.#putBack.delete(id)
-      const result = await this.#attempt(mailer, priority, source, { id, data }, signals)
+      const result = await this.#attempt(mailer, priority, source, { id, data }, signals, !mayWait)
       if (!result.ok && (result.failure === 'status' || result.failure === 'network'))
         this.#noteRetry({ id, kind: data.kind, recipient: data.recipient, reason: result.detail })
       return result
@@ -129,12 +133,14 @@ export class MailChannel {
     }
   }
 
+  /** An operator's retry, `isByHand`, is not limited to the seller's share. */
   async #attempt(
     mailer: Mailer,
     priority: MailPriority,
     source: MailSource,
     { id, data: notice }: Pick<MailMessage['event'], 'id' | 'data'>,
     { isOwned, recall, stop }: Signals,
+    isByHand: boolean,
   ): Promise<PostResult> {
     const { clock } = this.#parts
     let written = obsolete as Written | PostResult
@@ -144,6 +150,8 @@ export class MailChannel {
       hasTurn = true
       startedMs = clock.monotonicMs()
       written = await this.#write(source, id, notice)
+      const overShare = this.#shares.explainRefusal(notice, mailer.queue.quota?.limit)
+      if ('mail' in written && overShare !== undefined && !isByHand) written = fail('gone', overShare)
       if (isOwned?.() === false) written = fail('deferred', 'Another member may be sending this message.')
       return 'mail' in written ? written.mail : undefined
     }
@@ -167,6 +175,7 @@ export class MailChannel {
       return timed({ ok: false, failure: retryable ? 'status' : 'gone', detail, status })
     }
     if (!('mail' in written)) return timed(written)
+    this.#shares.noteSent(notice, mailer.queue.quota?.limit)
     if (written.hasBounced) await source.noteBounce?.(notice.recipient, false).catch(() => undefined)
     // If this fails, the reader may be told again. Retrying the message would make that certain.
     if (written.remember !== undefined)
@@ -188,7 +197,7 @@ export class MailChannel {
     const reader = notice.kind === 'DONOR_THANKS' ? donor : await source.readPerson(notice.recipient)
     if (reader?.email === undefined || !mayReceiveMail(reader, notice.kind))
       return isAlwaysSent(notice.kind) && reader?.emailStatus === 'unverified' ? unconfirmed : obsolete
-    const content =
+    const drafted =
       found === undefined
         ? await this.#writeBillingMail(source, notice, reader, organisation)
         : writeMail(
@@ -198,7 +207,8 @@ export class MailChannel {
             notice,
             await this.#readTimeZones(source, found.news, notice),
           )
-    if (content === undefined) return obsolete
+    if (drafted === undefined) return obsolete
+    const content = attributeToSeller(drafted, found?.news.kind ?? notice.kind, notice.seller)
     const mail = {
       to: reader.email,
       toName: reader.name,
