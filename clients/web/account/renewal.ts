@@ -1,6 +1,7 @@
 /** Renews the session's token once half of its life has passed, so that nobody is signed out in the middle of a sale, and after a merge. */
 import { ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'
+import { ifMissing } from '../base/buyer-panels.ts'
 import type { IdentityStore } from '../base/identity.ts'
 
 /** A short interval, not one long timer, because a laptop or phone may sleep through a timer. */
@@ -22,11 +23,12 @@ export function keepSignedIn(app: App, identities: IdentityStore): () => void {
     isRenewing = true
     try {
       const { subject, token } = await http.renewToken()
-      const merged = subject === stored.id ? undefined : await http.buyer(subject)
+      // A person who has been erased has no record, but the page must still start again as theirs.
+      const merged = subject === stored.id ? undefined : await http.buyer(subject).catch(ifMissing)
       // The reader may have signed out meanwhile.
       if (identities.read()?.token !== stored.token) return
-      if (merged === undefined) identities.write(token, stored.name)
-      else app.signIn(token, merged.name, location.hash || '#/')
+      if (subject === stored.id) identities.write(token, stored.name)
+      else app.signIn(token, merged?.name, location.hash || '#/')
     } catch (error) {
       // Only an identity provider can renew its own sessions. Other failures are retried at the next check.
       if (error instanceof ProblemError && error.problem.status === 403) stop()
