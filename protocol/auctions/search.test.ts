@@ -1,11 +1,10 @@
 import { expect, it } from 'vitest'
 import type { AuctionView } from './auction-view.ts'
-import { hasWords, matchPerson, searchTextOf } from './search.ts'
+import { matchPerson, matchWords, searchTextOf } from './search.ts'
 
 const finds = (lot: object, search: string) =>
-  hasWords(
+  matchWords(search)(
     searchTextOf({ id: 'sale:7', title: 'x', tags: [], currency: 'USD', ...lot } as unknown as AuctionView),
-    search,
   )
 
 it.each([
@@ -82,4 +81,52 @@ it('covers every public field, but no field names, private fields or picture add
   expect(finds({ item: { estimate: 'On request' } }, 'request')).toBe(true)
   expect(finds({ item: 'Only text' }, 'only')).toBe(true)
   expect(finds({ item: null }, 'null')).toBe(false)
+})
+
+it.each([
+  ['clock', 'clocks'],
+  ['glass', 'glasses'],
+  ['watch', 'watches'],
+  ['vase', 'vases'],
+  ['toy', 'toys'],
+  ['trophy', 'trophies'],
+  ['knife', 'knives'],
+  ['shelf', 'shelves'],
+  ['scarf', 'scarves'],
+  ['woman', 'women'],
+  ['child', 'children'],
+  ['reloj', 'relojes'],
+  ['jarrón', 'jarrones'],
+  ['lápiz', 'lápices'],
+  ['luz', 'luces'],
+  ['collar', 'collares'],
+  ['rubí', 'rubíes'],
+  ['silla antigua', 'sillas antiguas'],
+])('CLIENT44 %s and %s find each other', (singular, plural) => {
+  expect(finds({ title: `Old ${singular}, boxed` }, plural)).toBe(true)
+  expect(finds({ title: `Old ${plural}, boxed` }, singular)).toBe(true)
+})
+
+it.each([
+  ['Armchair', 'chairs', true],
+  ['Carved panel', 'cars', false],
+  ['Oscar Wilde', 'cars', false],
+  ['Glasgow', 'glass', false],
+  ['Windsor chair', 'wines', false],
+  ['Bracket clock', 'cloc', true],
+])('CLIENT44 whether %s is found by %s is %s', (title, search, isFound) => {
+  expect(finds({ title }, search)).toBe(isFound)
+})
+
+it.each(['Lot 12', 'lot12', '#12', 'Lote 12', 'Lot #012', 'No. 12'])(
+  'CLIENT44 %s finds only that lot',
+  (search) => {
+    expect(['12', '112', '12A'].filter((lot) => finds({ id: `sale:${lot}` }, search))).toEqual(['12'])
+  },
+)
+
+it('CLIENT44 a lot number is also searched for as words, and a paddle is no lot', () => {
+  expect(finds({ title: 'Job lot of 12 plates' }, 'lot 12')).toBe(true)
+  expect(finds({ id: 'sale:L-2B' }, 'lot l-2b')).toBe(true)
+  expect(finds({}, 'paddle 7')).toBe(false)
 })

@@ -1,32 +1,20 @@
 /**
  * Matches search words against an auction or a person, the same way in server and browser.
  *
- * Every word must be present, in any order. Case, accents, apostrophes, quotation marks and the kind of dash do not count.
+ * Every word must be present, in any order, by the rules of `search-words.ts`. A lot is also found by its number, as in `Lot 12`.
  */
-import { deburr } from 'es-toolkit/string'
+import { partition } from 'es-toolkit/array'
 import { digitsOf } from '../money.ts'
 import { lotOfId } from '../sales/lots.ts'
 import { normaliseEmail } from '../values/contact.ts'
 import type { AuctionView } from './auction-view.ts'
 import { detailsOf } from './lot-details.ts'
-
-/** Includes primes, and the accents and modifier letters that people type as apostrophes. */
-const quotes = /[\p{Quotation_Mark}`´\u02B9-\u02BF\u2032-\u2037\u05F3\u05F4]/gu
-/** U+0640 only stretches an Arabic word. */
-const marks = /[\p{M}\p{Default_Ignorable_Code_Point}\u0640]/gu
-
-/** Other scripts are not transliterated, so a Chinese word does not match every word that sounds like it. */
-function fold(text: string): string {
-  if (!/[^ -~\n]/.test(text)) return text.replace(/['"`]/g, '').toLowerCase()
-  const bare = text.replace(quotes, '').normalize('NFKD').replace(marks, '').toLowerCase()
-  return bare
-    .replace(/[\u00DF-\u017F]/g, (letter) => deburr(letter))
-    .replace(/\p{Dash}/gu, '-')
-    .replaceAll('⁄', '/')
-    .replaceAll('ς', 'σ')
-}
+import { readWantedLot } from './search-query.ts'
+import { fold, listOtherForms, splitWords } from './search-words.ts'
 
 export interface SearchText {
+  /** Absent for an auction outside a sale. */
+  readonly lot: string | undefined
   readonly text: string
   /** The estimates in major units. They must match exactly, or a search for lot 10 would find every estimate of 100. */
   readonly estimates: readonly number[]
@@ -53,8 +41,10 @@ export function searchTextOf({
     typeof item === 'object'
       ? { ...item, images: images.map(({ alt }) => alt), ...(isRange && { estimate: '' }) }
       : item
+  const lot = lotOfId(id)?.number
   return {
-    text: fold([lotOfId(id)?.number ?? '', title, ...tags, ...listValues(shown)].join(' ')),
+    lot,
+    text: fold([lot ?? '', title, ...tags, ...listValues(shown)].join(' ')),
     estimates: isRange
       ? [estimate.low, estimate.high].map((amount) => amount / 10 ** digitsOf(currency))
       : [],
@@ -69,18 +59,34 @@ const namesEstimate = (word: string, estimates: readonly number[]): boolean =>
     return /^[\d.]+$/.test(number) && estimates.includes(Number(number))
   })
 
-/** Splits at spaces and drops punctuation around each word, as in `vase, blue` or `(Ming)`. */
-const splitWords = (search: string): string[] =>
-  fold(search)
-    .split(/\s+/)
-    .map((word) => /[^.,;:!?¡¿()[\]](?:.*[^.,;:!?¡¿()[\]])?/.exec(word)?.[0] ?? word)
+/** A form of this many letters may end a longer word, as in "armchair". A shorter one would find "Oscar" for "cars". */
+const compoundLettersMin = 4
 
-export function matchWords(search: string): (text: SearchText) => boolean {
-  const words = [...new Set(splitWords(search))]
-  return ({ estimates, text }) => words.every((word) => text.includes(word) || namesEstimate(word, estimates))
+/** The word may stand anywhere, so that it is found while it is being typed. Its singular or plural must end a word. */
+function matchWord(word: string): (text: SearchText) => boolean {
+  const forms = listOtherForms(word)
+    .filter((form) => /^[a-z-]+$/.test(form) && !form.includes(word))
+    .map((form) => (form.length < compoundLettersMin ? `\\b${form}` : form))
+  const pattern = forms.length === 0 ? undefined : new RegExp(`(${forms.join('|')})\\b`)
+  return ({ estimates, text }) =>
+    text.includes(word) || pattern?.test(text) === true || namesEstimate(word, estimates)
 }
 
-export const hasWords = (text: SearchText, search: string): boolean => matchWords(search)(text)
+export function matchWords(search: string): (text: SearchText) => boolean {
+  const lot = readWantedLot(search)
+  const words = [...new Set(splitWords(search))].map(matchWord)
+  return (text) => (lot !== undefined && text.lot === lot) || words.every((isIn) => isIn(text))
+}
+
+/** Moves the lot whose number was searched for to the front. */
+export function putWantedFirst<Found>(
+  found: readonly Found[],
+  search: string,
+  readNumber: (one: Found) => string | undefined,
+): Found[] {
+  const lot = readWantedLot(search)
+  return partition(found, (one) => lot !== undefined && readNumber(one) === lot).flat()
+}
 
 interface Searchable {
   readonly name: string

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { detailsFault } from '../auctions/lot-details.ts'
-import { hasWords, searchTextOf } from '../auctions/search.ts'
+import { matchWords, searchTextOf } from '../auctions/search.ts'
 import { readHttpBody } from '../http/http-bodies.ts'
 import { isVisibleText, withHiddenReplaced } from './visible-text.ts'
 
@@ -91,6 +91,6 @@ it('WIRE40 a soft hyphen or direction mark changes no tag and no search, and is 
     body: { interests: ['wanduhr'] },
   })
   const view = { id: 'a', title: 'Wand\u00ADuhr', tags: [], item: null }
-  expect(hasWords(searchTextOf(view as never), 'wanduhr')).toBe(true)
+  expect(matchWords('wanduhr')(searchTextOf(view as never))).toBe(true)
   expect(readHttpBody('setEndpoint', '{"url":"https://a.example/b\u00ADc"}').ok).toBe(false)
 })

@@ -7,7 +7,7 @@
  */
 
 import { detailsOf, thumbnailOf } from '../../../protocol/auctions/lot-details.ts'
-import { hasWords, searchTextOf } from '../../../protocol/auctions/search.ts'
+import { matchWords, searchTextOf } from '../../../protocol/auctions/search.ts'
 import type { AuctionsBody } from '../../../protocol/http/http-answers.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { pageBytesMax } from '../../../protocol/limits.ts'
@@ -75,11 +75,12 @@ export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auction
   if (order === 'closing' && (status ?? 'open') !== 'open')
     return invalid('order=closing lists only open auctions: leave status out')
   const tagged = tag === undefined ? {} : { tag }
+  const hasWords = matchWords(q ?? '')
   // The index has the status at the close, and staff may have sold the lot or cancelled its sale since.
   const fits = (view: AuctionView): boolean =>
     (status === undefined || view.status === status) &&
     (currency === undefined || view.currency === currency) &&
-    (q === undefined || hasWords(searchTextOf(wireView(view)), q))
+    (q === undefined || hasWords(searchTextOf(wireView(view))))
   async function readPart(
     one: Part,
   ): Promise<{ readonly auctions: readonly AuctionView[]; readonly next?: string }> {

@@ -67,6 +67,8 @@ test('ROOM1 CLIENT44 search and filters cover every lot, and follow bids and new
   const id = await createSale(110)
   expect(await search(id)).toMatchObject({ lots: '1..110', summary: { count: 110, open: 110 } })
   expect((await search(id, 'q=PERU+vase')).lots).toBe('110')
+  expect((await search(id, 'q=Lot+12')).lots).toMatch(/^12(,|$)/)
+  expect((await search(id, 'q=10&sort=highest')).lots).toMatch(/^10,110,/)
   await send('/bids', { auctionId: `${id}:2`, amount: 900, kind: 'exact' }, ann)
   expect((await search(id, 'max=300&sort=highest')).lots).toBe('2..3,1')
   await addLots(id, 111)

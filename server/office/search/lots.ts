@@ -8,13 +8,13 @@ import { LRUCache } from 'lru-cache'
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import { readLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
 import { matchWords, type SearchText, searchTextOf } from '../../../protocol/auctions/search.ts'
+import { isNumberOnly, type Wanted } from '../../../protocol/auctions/search-query.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotIdOf, lotNumberShape } from '../../../protocol/sales/lots.ts'
 import { type Cluster, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import type { Catalogues } from '../../engine/catalogue/catalogues.ts'
-import { isNumberOnly, type Wanted } from './query.ts'
 
 /** A search opens no further sale after this many lots, so that it leaves the guests' catalogues in the cache. */
 const lotsSearchedMax = 20_000

@@ -4,6 +4,7 @@
  */
 
 import { omit, pick, uniq, uniqBy } from 'es-toolkit'
+import { isNumberOnly, parseWanted, type Wanted } from '../../../protocol/auctions/search-query.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import type {
@@ -34,7 +35,6 @@ import { parseQuery, readQuery, searchPeople } from '../directory/search.ts'
 import { readCursor, type SearchCursor, writeCursor } from './cursor.ts'
 import { InvoiceNumbers } from './invoice-numbers.ts'
 import { type LotMatch, LotSearch } from './lots.ts'
-import { isNumberOnly, parseWanted, type Wanted } from './query.ts'
 import { type ItemQuery, SingleItems } from './single-items.ts'
 
 /** Results of each kind. */

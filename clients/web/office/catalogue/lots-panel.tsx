@@ -3,7 +3,12 @@ import { useSignal, useSignalEffect } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import { detailsOf, thumbnailOf } from '../../../../protocol/auctions/lot-details.ts'
-import { hasWords, type SearchText, searchTextOf } from '../../../../protocol/auctions/search.ts'
+import {
+  matchWords,
+  putWantedFirst,
+  type SearchText,
+  searchTextOf,
+} from '../../../../protocol/auctions/search.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { isEnded } from '../../../core/index.ts'
 import { headline, statusInWords } from '../../auction/auction-card.ts'
@@ -63,10 +68,11 @@ export function LotsPanel(props: LotsPanelProps): JSX.Element {
 
   const texts = useMemo(() => (isSearching ? lots.map(searchTextFor) : []), [lots, isSearching])
   const filter = filters.find(({ name }) => name === filterName.value)
-  const found = lots.filter(
-    (lot, at) =>
-      filter?.matches(lot) !== false && (!isSearching || hasWords(texts[at] as SearchText, search.value)),
+  const hasWords = matchWords(search.value)
+  const matches = lots.filter(
+    (lot, at) => filter?.matches(lot) !== false && (!isSearching || hasWords(texts[at] as SearchText)),
   )
+  const found = putWantedFirst(matches, search.value, ({ terms }) => terms.lot)
 
   async function closeGrid(): Promise<void> {
     isGrid.value = false

@@ -1,4 +1,4 @@
-/** Works out what the text in the office's search box asks for. */
+/** Works out which numbered record the text in a search box asks for. */
 
 export type Kind = 'invoice' | 'lot' | 'paddle'
 
@@ -33,6 +33,12 @@ export function parseWanted(given: string): Wanted {
   const [, word = '', label] = labelPattern.exec(text.normalize('NFKC').toLowerCase()) ?? []
   const number = label !== undefined && /^\d+$/.test(label) ? Number(label) : undefined
   return { text, kind: kinds[word], label: label?.toUpperCase(), number }
+}
+
+/** The lot number that a text such as `12`, `#12` or `Lot 12A` names. */
+export function readWantedLot(text: string): string | undefined {
+  const { kind = 'lot', label, number } = parseWanted(text)
+  return kind === 'lot' ? (number?.toString() ?? label) : undefined
 }
 
 /** Digits alone are not looked for in descriptions, unless they could be a year. */
