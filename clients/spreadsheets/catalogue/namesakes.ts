@@ -2,6 +2,7 @@
 import { groupBy } from 'es-toolkit'
 import { isSimilar } from '../../../protocol/office/same-title.ts'
 import type { AmountReader } from './cell-values.ts'
+import { RetitledLots } from './earlier-imports.ts'
 import { candidatesMax, groupByTitle, isAlike, type Row, type Stored, score, tryRow } from './likeness.ts'
 import { listDifferences } from './merge.ts'
 
@@ -56,6 +57,7 @@ export class Rivals {
   readonly #holders: ReadonlyMap<Stored, Row>
   /** Identical rows have the same text here. */
   readonly #cells = new Map<Row, string>()
+  #retitled: RetitledLots | undefined
 
   constructor(matches: ReadonlyMap<Row, Stored>, existing: readonly Stored[], amounts: AmountReader) {
     this.#amounts = amounts
@@ -71,7 +73,7 @@ export class Rivals {
 
   /** Whether the row would change its lot, although it may be about another. */
   isDoubtful(row: Row, lot: Stored): boolean {
-    const namesakes = this.#byTitle.get(lot.title) ?? []
+    const namesakes = this.#listNamesakes(row, lot)
     if (namesakes.length < 2 || !namesakes.includes(lot)) return false
     const changes = countChanges(row, lot, this.#amounts)
     if (changes === 0) return false
@@ -98,6 +100,16 @@ export class Rivals {
     return Object.values(groupBy(pairs, ({ holder }) => this.#readCells(holder)))
       .filter((same) => same.length > 1 && same.some(({ holder }) => holder.lot.row > row.lot.row))
       .flatMap((same) => same.map(({ lot }) => lot))
+  }
+
+  /** If the titles came from another column before, the row's own title tells the lots apart. */
+  #listNamesakes(row: Row, lot: Stored): readonly Stored[] {
+    const namesakes = this.#byTitle.get(lot.title) ?? []
+    if (row.title === lot.title) return namesakes
+
+    this.#retitled ??= new RetitledLots([...this.#byTitle.values()].flat().map((one) => one.lot))
+    const former = new Set(this.#retitled.listCertain(row.lot))
+    return former.has(lot.lot) ? namesakes.filter((one) => former.has(one.lot)) : namesakes
   }
 
   #isSameRow(one: Row, other: Row): boolean {
