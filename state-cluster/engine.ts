@@ -71,10 +71,12 @@ export { replayAuction } from './machine/engine/ledger/replay.ts'
 export {
   type Conducted,
   hashBidder,
+  type Loss,
+  lostBiddersMin,
   movingBiddersMax,
   type SentAway,
 } from './machine/engine/owners/commands.ts'
-export { type ClosingRoom, lostBiddersMin } from './machine/engine/owners/lost-room.ts'
+export type { ClosingRoom } from './machine/engine/owners/lost-room.ts'
 export type { RefusedBid } from './machine/engine/owners/viable-bids.ts'
 export { reads } from './machine/engine-reads.ts'
 export type { OutboxEntry } from './machine/outbox.ts'

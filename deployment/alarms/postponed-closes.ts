@@ -17,7 +17,8 @@ const words = {
   en: {
     subject: 'Closing times have moved after an interruption',
     gap: (from: string, until: string) => `Bidding was interrupted from ${from} until ${until}.`,
-    unreachable: 'The server was running, but no bidder reached it. Check your proxy and your network.',
+    unreachable:
+      'The server was running, but no bidder reached it. Check your proxy and your network. Until a bidder arrives, other lots also move when they fall due.',
     lots: (count: number) =>
       `Lots that now close on a later day: ${count}. Bidding is open. The office shows the new closing times, and lets you choose an earlier close. Bidders get a message after 15 minutes, or as soon as you choose.`,
     singles: (count: number) =>
@@ -30,7 +31,8 @@ const words = {
     subject: 'Los cierres se han aplazado tras una interrupción',
     gap: (from: string, until: string) =>
       `Las pujas estuvieron interrumpidas desde el ${from} hasta el ${until}.`,
-    unreachable: 'El servidor funcionaba, pero no le llegó ningún postor. Revisa el proxy y la red.',
+    unreachable:
+      'El servidor funcionaba, pero no le llegó ningún postor. Revisa el proxy y la red. Hasta que llegue un postor, los demás lotes también se aplazan cuando les toque cerrar.',
     lots: (count: number) =>
       `Lotes que ahora cierran otro día: ${count}. Se puede pujar. En la oficina puedes ver las nuevas horas y adelantar el cierre. Los postores reciben un aviso a los 15 minutos, o en cuanto elijas.`,
     singles: (count: number) =>
@@ -69,6 +71,7 @@ export class PostponedCloses {
     const lots = sumBy(recent, (one) => one.lots)
     const singles = sumBy(recent, (one) => one.singles)
     const wasUnreachable = recent.some((one) => one.wasUnreachable)
+    const isStillMoving = recent.some((one) => one.wasUnreachable && one.gap.untilMs === untilMs)
 
     if (this.#pickups?.untilMs !== untilMs) this.#pickups = { untilMs, list: await this.#readPickups(fromMs) }
     const pickups = this.#pickups.list
@@ -76,7 +79,8 @@ export class PostponedCloses {
     const url = `${await this.#readSiteUrl()}/#/office`
 
     return {
-      present: [`interruption ${untilMs}`],
+      // While no bidder comes, each single item moves when it falls due. Only another sale is worth another mail.
+      present: [isStillMoving ? `unreachable moves ${fromMs} ${lots}` : `interruption ${untilMs}`],
       writeAlarm(_, language) {
         const own = words[language]
         const format = (atMs: number): string => formatTime(atMs, settings.timeZone ?? 'UTC', language)

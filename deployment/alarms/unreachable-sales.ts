@@ -1,66 +1,149 @@
 /**
- * Tells the operators that a sale is waiting because nobody reaches a server, while they can still fix the way or pause the sale.
+ * Tells the operators that lots are waiting because no bidder reaches a server, while they can still fix the way. It also tells
+ * them of lots that have closed without most of their bidders, while they can still undo that.
  *
- * Source: docs/internals/spec.md FAIR21.
+ * Source: docs/internals/spec.md FAIR24, FAIR25.
  */
+import { uniq } from 'es-toolkit'
+import type { MailLanguage } from '../../lib/mail/layout.ts'
 import { longInterruptionMs } from '../../protocol/auctions/recovery.ts'
-import type { GroupId } from '../../protocol/ids.ts'
+import type { AuctionId, GroupId, SaleId } from '../../protocol/ids.ts'
+import { lotOfId } from '../../protocol/sales/lots.ts'
 import { formatTime } from '../../protocol/values/local-formats.ts'
-import { type Cluster, type OwnersView, reads, type SaleView } from '../../state-cluster/index.ts'
-import type { Findings } from './alarm-mail.ts'
+import { type Cluster, type OwnersView, reads } from '../../state-cluster/index.ts'
+import type { AlarmText, Findings } from './alarm-mail.ts'
+
+/** The most sales and single items that one mail names. */
+const namedMax = 20
 
 const words = {
   en: {
-    subject: (title: string) => `Bidders cannot reach “${title}”`,
-    loss: (title: string, since: string) =>
-      `The bidders of “${title}” lost their connections on ${since}, and no bidder has reached the server since. Check your proxy, your network and the site’s address.`,
+    quote: (title: string) => `“${title}”`,
+    subject: (first: string, hasMore: boolean) =>
+      `Bidders cannot reach ${first}${hasMore ? ' and other auctions' : ''}`,
+    loss: (since: string) =>
+      `Bidders lost their connections on ${since}, and none has reached the server since. Check your proxy, your network and the site’s address.`,
+    held: (titles: string, hasMore: boolean) => `Held open: ${titles}${hasMore ? ', and others' : ''}.`,
     wait: (until: string) =>
-      `The lots stay open, and close as usual once a bidder arrives. If nobody has come by ${until}, timed lots move to a later day. Dutch and practice lots close then.`,
-    open: 'Open the sale',
+      `Lots close as usual once a bidder arrives. From ${until}, timed lots that are due move to a later day. Dutch lots, practice lots and single items that were planned for less than a day close instead.`,
+    closedSubject: (title: string) => `Bidding on ${title} has closed while bidders were missing`,
+    closed: (title: string, since: string) =>
+      `Bidders lost their connections on ${since}. Most of them had not returned when bidding on ${title} began to close.`,
+    undo: 'Check that bidders can open the site. If they cannot, pause the sales that are still running, and reopen the lots that have closed.',
+    open: 'Open the office',
   },
   es: {
-    subject: (title: string) => `Los postores no pueden acceder a «${title}»`,
-    loss: (title: string, since: string) =>
-      `Los postores de «${title}» perdieron la conexión el ${since}, y desde entonces ningún postor ha llegado al servidor. Revisa el proxy, la red y la dirección del sitio.`,
+    quote: (title: string) => `«${title}»`,
+    subject: (first: string, hasMore: boolean) =>
+      `Los postores no pueden acceder a ${first}${hasMore ? ' ni a otras subastas' : ''}`,
+    loss: (since: string) =>
+      `Los postores perdieron la conexión el ${since}, y desde entonces ninguno ha llegado al servidor. Revisa el proxy, la red y la dirección del sitio.`,
+    held: (titles: string, hasMore: boolean) => `En espera: ${titles}${hasMore ? ', entre otros' : ''}.`,
     wait: (until: string) =>
-      `Los lotes siguen abiertos, y cierran como siempre en cuanto llegue un postor. Si nadie llega antes del ${until}, los lotes con hora de cierre pasan a otro día. Los de subasta holandesa y los de práctica cierran entonces.`,
-    open: 'Abrir el remate',
+      `Los lotes cierran como siempre en cuanto llegue un postor. A partir del ${until}, los lotes cuya hora de cierre llegue pasan a otro día. Los de subasta holandesa, los de práctica y los artículos sueltos previstos para menos de un día cierran.`,
+    closedSubject: (title: string) => `Las pujas de ${title} han cerrado mientras faltaban postores`,
+    closed: (title: string, since: string) =>
+      `Los postores perdieron la conexión el ${since}. La mayoría no había vuelto cuando las pujas de ${title} empezaron a cerrar.`,
+    undo: 'Comprueba que los postores pueden abrir el sitio. Si no pueden, pausa los remates en curso y reabre los lotes que hayan cerrado.',
+    open: 'Abrir la oficina',
   },
 }
 
-/** Has one problem for each sale that waits. `views` are those of all groups. Rejects with `ClusterError`. */
+/** A sale or a single item. */
+interface Subject {
+  readonly title: string
+  readonly timeZone?: string | undefined
+  /** Its page, after the site's address. */
+  readonly path: string
+}
+
+interface Site {
+  readonly url: string | undefined
+  readonly timeZone: string
+}
+
+type Reader = Pick<Cluster, 'read'>
+type Write = (language: MailLanguage) => AlarmText
+
+/** Has one problem for all that waits, and one for each loss that ended in a close. `views` are those of all groups. Rejects with `ClusterError`. */
 export async function findUnreachableSales(
-  cluster: Pick<Cluster, 'read'>,
+  cluster: Reader,
   views: readonly OwnersView[],
   readSiteUrl: () => Promise<string | undefined>,
 ): Promise<Findings | undefined> {
-  const waits = new Map<string, { readonly sale: SaleView; readonly sinceMs: number }>()
-  for (const { saleId, sinceMs } of views.flatMap(({ unreachableSales = [] }) => unreachableSales)) {
-    const sale = await cluster.read(reads.sale, { saleId })
-    if (sale !== undefined) waits.set(`unreachable ${saleId} ${sinceMs}`, { sale, sinceMs })
-  }
-  if (waits.size === 0) return undefined
+  const sales = views.flatMap(({ unreachableSales = [] }) => unreachableSales)
+  const items = views.flatMap(({ unreachableItems = [] }) => unreachableItems)
+  const closes = views.flatMap(({ unseenCloses = [] }) => unseenCloses)
+  if (sales.length + items.length + closes.length === 0) return undefined
 
   const { settings } = await cluster.read(reads.house, { groupId: 0 as GroupId })
-  const siteUrl = await readSiteUrl()
-  return {
-    present: [...waits.keys()],
-    writeAlarm(name, language) {
-      const wait = waits.get(name)
-      if (wait === undefined) return undefined
+  const site = { url: await readSiteUrl(), timeZone: settings.timeZone ?? 'UTC' }
+  const alarms = new Map<string, Write>()
 
-      const { id, terms } = wait.sale
-      const own = words[language]
-      const format = (atMs: number): string =>
-        formatTime(atMs, terms.timeZone ?? settings.timeZone ?? 'UTC', language)
-      return {
-        subject: own.subject(terms.title),
-        blocks: [
-          own.loss(terms.title, format(wait.sinceMs)),
-          own.wait(format(wait.sinceMs + longInterruptionMs)),
-          { button: own.open, url: `${siteUrl}/#/manage/${encodeURIComponent(id)}` },
-        ],
-      }
-    },
+  const found = await Promise.all([
+    ...sales.slice(0, namedMax).map(({ saleId }) => readSale(cluster, saleId)),
+    ...items.slice(0, namedMax).map(({ auctionId }) => readSaleOrItem(cluster, auctionId)),
+  ])
+  const [first, ...others] = found.filter((subject) => subject !== undefined)
+  if (first !== undefined) {
+    const sinceMs = Math.min(...[...sales, ...items].map((held) => held.sinceMs))
+    alarms.set(`unreachable ${sinceMs}`, (language) => writeHeld(language, site, [first, ...others], sinceMs))
+  }
+
+  for (const { auctionId, lostAtMs } of closes) {
+    const subject = await readSaleOrItem(cluster, auctionId)
+    if (subject !== undefined)
+      alarms.set(`unseen close ${auctionId}`, (language) => writeClosed(language, site, subject, lostAtMs))
+  }
+
+  return { present: [...alarms.keys()], writeAlarm: (name, language) => alarms.get(name)?.(language) }
+}
+
+async function readSale(cluster: Reader, saleId: SaleId): Promise<Subject | undefined> {
+  const sale = await cluster.read(reads.sale, { saleId })
+  const path = `/#/manage/${encodeURIComponent(saleId)}`
+  return sale && { title: sale.terms.title, timeZone: sale.terms.timeZone, path }
+}
+
+async function readSaleOrItem(cluster: Reader, auctionId: AuctionId): Promise<Subject | undefined> {
+  const saleId = lotOfId(auctionId)?.saleId
+  const sale = saleId === undefined ? undefined : await readSale(cluster, saleId)
+  if (sale !== undefined) return sale
+
+  const item = await cluster.read(reads.auction, { auctionId })
+  return item && { title: item.title, path: '/#/office' }
+}
+
+function writeHeld(
+  language: MailLanguage,
+  site: Site,
+  held: readonly [Subject, ...Subject[]],
+  sinceMs: number,
+): AlarmText {
+  const own = words[language]
+  const [first] = held
+  const format = (atMs: number): string => formatTime(atMs, first.timeZone ?? site.timeZone, language)
+  const titles = uniq(held.slice(0, namedMax).map(({ title }) => own.quote(title)))
+  return {
+    subject: own.subject(own.quote(first.title), held.length > 1),
+    blocks: [
+      own.loss(format(sinceMs)),
+      own.held(titles.join(', '), held.length >= namedMax),
+      own.wait(format(sinceMs + longInterruptionMs)),
+      { button: own.open, url: `${site.url}${held.length > 1 ? '/#/office' : first.path}` },
+    ],
+  }
+}
+
+function writeClosed(language: MailLanguage, site: Site, subject: Subject, lostAtMs: number): AlarmText {
+  const own = words[language]
+  const title = own.quote(subject.title)
+  return {
+    subject: own.closedSubject(title),
+    blocks: [
+      own.closed(title, formatTime(lostAtMs, subject.timeZone ?? site.timeZone, language)),
+      own.undo,
+      { button: own.open, url: `${site.url}${subject.path}` },
+    ],
   }
 }

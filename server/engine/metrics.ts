@@ -41,7 +41,7 @@ export function serverMetrics(
   })
   metrics.gauge({
     name: 'martillo_server_unreachable_sales_items',
-    help: 'Sales that stay open because no server has had a visitor since their bidders vanished',
+    help: 'Sales and single items that stay open because no bidder has reached a server since bidders were lost',
     read: () => read.unreachableSales?.() ?? 0,
   })
   return {

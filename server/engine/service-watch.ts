@@ -8,7 +8,7 @@
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { WaitReason } from '../../protocol/auctions/recovery.ts'
 import { hashBidder, movingBiddersMax, type SentAway } from '../../state-cluster/engine.ts'
-import { Visitors } from './visitors.ts'
+import { type Caller, sampleVisitors, Visitors } from './visitors.ts'
 
 /** The claims of a token that say whether lots wait for its owner. */
 export interface BidderClaims {
@@ -69,6 +69,7 @@ export class ServiceWatch {
   /** `sinceMs` is epoch ms, like the date of a token. */
   #overload: { readonly sinceMs: number; lastMs: number; readonly refusals: Map<string, number> } | undefined
   #sentAway: SentAway | undefined
+  #visitorsAtDrain: readonly number[] | undefined
   #requestedMs = Number.NEGATIVE_INFINITY
 
   constructor(clock: Pick<Clock, 'monotonicMs' | 'nowMs'>) {
@@ -90,6 +91,16 @@ export class ServiceWatch {
   /** Set once this server has begun to stop, if it had bidders. */
   get sentAway(): SentAway | undefined {
     return this.#sentAway
+  }
+
+  /** The hashes of some visitors who would be lost with this server. `connected` are the owners of the open sockets. */
+  sampleConnected(connected: Iterable<Caller>): readonly number[] {
+    return this.#visitorsAtDrain ?? sampleVisitors(this.#addPolling(connected))
+  }
+
+  *#addPolling<Person>(connected: Iterable<Person>): Generator<Person | BidderClaims> {
+    yield* connected
+    for (const { person } of this.#polls.values()) yield person
   }
 
   /** Call when a socket is admitted. `waitedMs` is the time that its token took to be verified. */
@@ -140,8 +151,8 @@ export class ServiceWatch {
 
   /** Call before a drain is announced, with the owners of the open sockets. */
   noteDrain(connected: readonly (BidderClaims | undefined)[], graceMs: number): void {
-    const polling = [...this.#polls.values()].map(({ person }) => person)
-    const bidders = hashBidders([...connected, ...polling].filter(isBidder))
+    this.#visitorsAtDrain = this.sampleConnected(connected)
+    const bidders = hashBidders([...this.#addPolling(connected)].filter(isBidder))
     if (bidders.length > 0) this.#sentAway = { bidders, withinMs: graceMs + moveMs }
   }
 

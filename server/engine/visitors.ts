@@ -2,24 +2,47 @@
  * Remembers when a bidder last reached this server. Lots that are held because the deployment is unreachable wait for that.
  *
  * Only a bidder without a staff role is a visitor. Staff, monitors and screens may come by another way, such as a VPN.
- * Source: docs/internals/spec.md FAIR20.
+ * Source: docs/internals/spec.md FAIR21, FAIR25.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
+import type { GroupId } from '../../protocol/ids.ts'
+import { hashBidder, type Loss, lostBiddersMin } from '../../state-cluster/engine.ts'
+
+interface Person {
+  readonly subject: string
+  readonly roles: readonly string[]
+}
 
 /** `undefined` is an anonymous client. */
-type Caller = { readonly roles: readonly string[] } | undefined
+export type Caller = Person | undefined
 
 /** A failing proxy may drop its sockets over this long, so a socket must outlast it to show that the way is open. */
 const lastSocketsMs = 5_000
+/** Each visitor is remembered for this long after a group last asked who has returned. */
+const rememberedMs = 10_000
 
-const isVisitor = (caller: Caller): boolean =>
+const isVisitor = (caller: Caller): caller is Person =>
   caller !== undefined && caller.roles.length > 0 && caller.roles.every((role) => role === 'bidder')
 
+/** Returns the hashes of the first visitors among `callers`: enough of them to show that their loss would count. */
+export function sampleVisitors(callers: Iterable<Caller>): number[] {
+  const subjects = new Set<string>()
+  for (const caller of callers) {
+    if (isVisitor(caller)) subjects.add(caller.subject)
+    if (subjects.size === lostBiddersMin) break
+  }
+  return [...subjects].map(hashBidder)
+}
+
+/** All times are on the monotonic clock. */
 export class Visitors {
+  /** The groups whose last reply said that the deployment is unreachable. */
+  readonly losses = new Map<GroupId, Loss>()
   readonly #clock: Pick<Clock, 'monotonicMs'>
-  /** Both are on the monotonic clock. */
-  #arrivedMs = Number.NEGATIVE_INFINITY
-  #heardMs = Number.NEGATIVE_INFINITY
+  #visitedMs = Number.NEGATIVE_INFINITY
+  /** By subject. It is empty unless bidders are missing, so that a frame usually costs no look-up. */
+  readonly #visits = new Map<string, { readonly hash: number; visitedMs: number }>()
+  #remembersUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock
@@ -27,16 +50,44 @@ export class Visitors {
 
   /** The time since the latest visitor, or `Infinity` if there has been none. */
   get quietMs(): number {
-    return this.#clock.monotonicMs() - Math.max(this.#arrivedMs, this.#heardMs - lastSocketsMs)
+    return this.#clock.monotonicMs() - this.#visitedMs
   }
 
   /** Call for a new socket, and for a request with a token. */
   noteArrival(caller: Caller): void {
-    if (isVisitor(caller)) this.#arrivedMs = this.#clock.monotonicMs()
+    const nowMs = this.#clock.monotonicMs()
+    if (isVisitor(caller)) this.#noteVisit(caller, nowMs, nowMs)
   }
 
   /** Call for each frame, ping and pong, with the monotonic time that the caller has already read. */
   noteFrame(caller: Caller, nowMs: number): void {
-    if (isVisitor(caller)) this.#heardMs = nowMs
+    if (isVisitor(caller)) this.#noteVisit(caller, nowMs - lastSocketsMs, nowMs)
+  }
+
+  /** Call whenever a group says that bidders are missing, so that `listReturned` can tell. */
+  rememberVisits(): void {
+    this.#remembersUntilMs = this.#clock.monotonicMs() + rememberedMs
+  }
+
+  /** Returns the hashes among `missing` whose bidders have visited in the last `agoMs`. */
+  listReturned(missing: readonly number[], agoMs: number): number[] {
+    const sinceMs = this.#clock.monotonicMs() - agoMs
+    const wanted = new Set(missing)
+    const returned = [...this.#visits.values()].filter(
+      ({ hash, visitedMs }) => visitedMs > sinceMs && wanted.has(hash),
+    )
+    return returned.map(({ hash }) => hash)
+  }
+
+  #noteVisit({ subject }: Person, visitedMs: number, nowMs: number): void {
+    this.#visitedMs = Math.max(this.#visitedMs, visitedMs)
+    if (nowMs > this.#remembersUntilMs) {
+      if (this.#visits.size > 0) this.#visits.clear()
+      return
+    }
+
+    const visit = this.#visits.get(subject)
+    if (visit === undefined) this.#visits.set(subject, { hash: hashBidder(subject), visitedMs })
+    else visit.visitedMs = Math.max(visit.visitedMs, visitedMs)
   }
 }

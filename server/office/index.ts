@@ -30,6 +30,7 @@ import { createOutboxMail } from './mail/outbox-mail.ts'
 import { marketplace } from './marketplace/feature.ts'
 import { salesLimitPolicy } from './marketplace/sales-limit.ts'
 import type { SitePoster } from './marketplace/site-webhooks.ts'
+import { readStanding } from './marketplace/standings.ts'
 import { profileHandlers } from './people/buyers/profile-routes.ts'
 import { people } from './people/feature.ts'
 import { refuseRecordChange } from './people/record-rules.ts'
@@ -187,6 +188,7 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
       readEndedLinks: (afterMs) => directCluster.read(reads.endedLinks, { afterMs }),
     },
     findStaffed: async (cluster, bookId) => (await cluster.read(reads.billingBook, { bookId })).book,
+    isIndependentSeller: async (sellerId) => (await readStanding(directCluster, sellerId)) !== 'house',
     get buildPayUrl() {
       return context.cards && mailLinks.buildPayUrl
     },

@@ -36,6 +36,7 @@ export class Auditor extends Model {
     endSilence: (owner) => endSilence(this, owner),
     extend: (lot, closesAt) => extendLot(this, lot, closesAt, 'outage'),
     holdPrice: (lot, holdMs) => holdPrice(this, lot, this.atMs - this.readClock(lot), holdMs),
+    loseBidders: (bidders) => this.lostRooms.lose(bidders, this.atMs),
   })
   readonly longInterruptions = new LongInterruptions()
   readonly lostRooms = new LostRooms()

@@ -14,7 +14,7 @@ test.each([
   [1, 'stays away'],
   [2, 'goes home'],
 ])(
-  'FAIR19 no lot sells unseen and every lot closes in the end, with seed %i and a room that %s',
+  'FAIR20 no lot sells unseen and every lot closes in the end, with seed %i and a room that %s',
   async (seed, ending) => {
     const { counts, violation } = await play({ seed, minutes: 1, hasLostRoom: true })
     expect(violation, `npm run --silent sim -- --lost-room --seed ${seed}`).toBeNull()

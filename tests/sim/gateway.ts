@@ -37,7 +37,8 @@ export interface SimSocket {
   close(code: number): void
 }
 
-const identify = ({ subject }: SimSocket) => ({ subject, roles: ['bidder'], issuedAtMs: 0 }) as const
+export const identify = ({ subject }: Pick<SimSocket, 'subject'>) =>
+  ({ subject, roles: ['bidder'], issuedAtMs: 0 }) as const
 
 export class SimGateway {
   /** The time that each snapshot takes, one after another, as on a slow core. */

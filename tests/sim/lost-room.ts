@@ -1,7 +1,8 @@
 /**
- * A run in which a sale's bidders vanish shortly before its close, while every server keeps running or one restarts.
+ * A run in which a sale's bidders vanish shortly before its close, alone or with servers, and processes restart during the hold.
+ * Other groups have two more sales and a single item.
  *
- * The production room watch follows stand-ins for their sockets. Source: docs/internals/sim.md, "Lost rooms".
+ * The production room watch follows stand-ins for the sockets. Source: docs/internals/sim.md, "Blackouts and lost rooms".
  */
 import { range } from 'es-toolkit'
 import type { Random } from '../../lib/runtime/random.ts'
@@ -11,6 +12,7 @@ import { RoomWatch } from '../../server/engine/jobs/room-watch.ts'
 import type { Command } from '../../state-cluster/machine/index.ts'
 import { approachClose, closeAll } from './blackout.ts'
 import { beginningMs } from './clock.ts'
+import { identify } from './gateway.ts'
 import type { ModelLot } from './model-lot.ts'
 import type { RunParts } from './run-parts.ts'
 import type { SimServer } from './server.ts'
@@ -20,132 +22,240 @@ import { silent } from './silent.ts'
 const endings = ['returns', 'stays away', 'goes home', 'flaps'] as const
 type Ending = (typeof endings)[number]
 
+/** What fails together with the room. */
+const failures = ['only the proxy', 'one server', 'every server', 'every process', 'a stall'] as const
+
 const minuteMs = 60_000
 const dayMs = 24 * 60 * minuteMs
 const recoveryMs = 30_000
-const groupId = 0 as GroupId
 const saleId = 'sale' as SaleId
 const guests = range(24).map((at) => `guest-${at}` as SubjectId)
-const bidder = { roles: ['bidder'] }
-const durationsMs = { 'sale:1': 80_000, 'sale:2': 85_000 }
+/** `brief` never moves by days, and `later` falls due after the ten minutes. The ids spread them over three groups. */
+const durationsMs = {
+  'sale:1': 80_000,
+  'sale:2': 85_000,
+  'second:1': 90_000,
+  brief: 95_000,
+  'later:1': 12 * minuteMs,
+}
 
 export async function playLostRoom(context: RunParts, seed: number, random: Random): Promise<void> {
-  const { checks, counts, groups, world } = context
-  const servers = context.servers.filter(({ host }) => !host.endsWith('-double'))
-  const owner = servers[0] as SimServer
+  const { checks, counts, world } = context
+  const owner = context.servers[0] as SimServer
   await world.runUntil(6_000)
   // The operator would otherwise try to reconnect throughout the night that follows a move by days.
   context.processes.get(context.operator.host)?.pause()
   for (const command of listOpeningCommands(owner)) {
-    owner.receive(groupId, command, () => undefined)
+    const id = 'auctionId' in command ? command.auctionId : 'saleId' in command ? command.saleId : undefined
+    owner.receive(context.groupOf(id).groupId, command, () => undefined)
     await world.runUntil(world.elapsedMs + 200)
   }
-  const lots = [...(groups[groupId]?.auditor.lots.values() ?? [])]
-  const first = lots[0]
-  if (first === undefined) return checks.violate('progress', 'the lots were not created')
+  const lots = Object.keys(durationsMs).flatMap((id) => context.groupOf(id).auditor.lots.get(id) ?? [])
+  if (lots.length < Object.keys(durationsMs).length)
+    return checks.violate('progress', 'a lot was not created')
 
   const ending = endings[seed % endings.length] as Ending
-  const announcedMs = first.closesAt
-  const room = new Room(context, owner, first)
-  const earliestMs = await playEnding(context, servers, room, ending, random)
+  const announced = new Map(lots.map((lot) => [lot, lot.closesAt]))
+  const measureMove = (lot: ModelLot): number => lot.closesAt - (announced.get(lot) ?? 0)
+  const describe = (lot: ModelLot) => () =>
+    `${ending}: ${lot.id} is ${lot.status}, ${measureMove(lot)} ms later`
 
-  const movedMs = first.closesAt - announcedMs
-  const facts = (): string => JSON.stringify({ ending, movedMs, status: first.status })
-  const isMovedByDays = movedMs >= dayMs && movedMs < dayMs + 11 * minuteMs
-  checks.hold(first.closesAt >= earliestMs, 'a failure costs no bidder the lot', facts)
-  checks.hold(isMovedByDays === (ending === 'stays away' || ending === 'flaps'), 'progress', facts)
-  counts.add(`lostRoom.${ending}`)
+  const evening = new Evening(context, lots[0] as ModelLot, random)
+  const earliestMs = await evening.play(ending)
+  const isAbandoned = ending === 'stays away' || ending === 'flaps'
+  const findDays = (lot: ModelLot): number => (isAbandoned && lot.id !== 'brief' ? 1 : 0)
 
-  // Nobody is there on the next day either, but no room is lost, so the lots close on time.
-  const dueMs = first.closesAt
-  if (isMovedByDays) await approachClose(context, lots, random)
+  const moving = lots.filter((lot) => findDays(lot) > 0)
+  await evening.passUntil(() => moving.every((lot) => lot.status !== 'open' || measureMove(lot) >= dayMs))
+  if (isAbandoned)
+    await approachClose(
+      context,
+      moving.toSorted((x, y) => x.closesAt - y.closesAt),
+      random,
+    )
+  await evening.passUntil(() => lots.every(({ status }) => status !== 'open'))
   await closeAll(context, lots)
-  checks.hold(first.closesAt === (ending === 'goes home' ? announcedMs : dueMs), 'progress', facts)
+
+  // Nobody is there on the next day either, but a lot moves only once.
+  for (const lot of lots) {
+    checks.hold(lot.closesAt >= earliestMs, 'a failure costs no bidder the lot', describe(lot))
+    checks.hold(Math.floor(measureMove(lot) / dayMs) === findDays(lot), 'progress', describe(lot))
+    // A restart gives the lots near their close one recovery time.
+    const limitMs = lot.id === 'later:1' ? 0 : minuteMs
+    if (ending === 'goes home') checks.hold(measureMove(lot) <= limitMs, 'progress', describe(lot))
+  }
+  counts.add(`lostRoom.${ending}`)
 }
 
-/** Returns the time before which no lot may close (epoch ms). */
-async function playEnding(
-  { world }: RunParts,
-  servers: readonly SimServer[],
-  room: Room,
-  ending: Ending,
-  random: Random,
-): Promise<number> {
-  const pass = (ms: number) => world.runUntil(world.elapsedMs + ms)
-  const readNowMs = (): number => beginningMs + world.elapsedMs
-  if (ending === 'goes home') {
-    for (const guest of guests) {
-      await pass(2_500)
-      room.present.delete(guest)
+/** The guests, who are spread over the servers, and what goes wrong around them. */
+class Evening {
+  readonly #context: RunParts
+  readonly #servers: readonly SimServer[]
+  readonly #first: ModelLot
+  readonly #random: Random
+
+  constructor(context: RunParts, first: ModelLot, random: Random) {
+    this.#context = context
+    this.#servers = context.servers.filter(({ host }) => !host.endsWith('-double'))
+    this.#first = first
+    this.#random = random
+  }
+
+  /** Returns the time before which no lot may close (epoch ms). */
+  async play(ending: Ending): Promise<number> {
+    const random = this.#random
+    this.#enter()
+    if (ending === 'goes home') {
+      for (const guest of guests) {
+        await this.#pass(2_300)
+        this.#leave([guest])
+      }
+      await this.#pass(2_000)
+      await this.#reboot(this.#servers, 1_000)
+      return 0
     }
-    return 0
+
+    await this.#pass(10_000 + random.below(50_000))
+    const lostMs = this.#nowMs
+    await this.#loseRoom()
+
+    if (ending === 'returns') {
+      await this.#passWithRestart(1.5 * minuteMs + random.below(7 * minuteMs))
+      const visitedMs = this.#nowMs
+      random.pick(this.#servers).service?.visitors.noteArrival(identify({ subject: random.pick(guests) }))
+      await this.#pass(3_000)
+      return visitedMs + recoveryMs
+    }
+
+    for (const _ of range(ending === 'flaps' ? 3 : 0)) {
+      await this.#passWithRestart(2 * minuteMs)
+      this.#enter()
+      await this.#pass(5_000 + random.below(10_000))
+      this.#leave(guests)
+      await this.#pass(2_000)
+    }
+    // The last restart may come just before the ten minutes end, or span their end.
+    await this.#passWithRestart(lostMs + 9 * minuteMs - this.#nowMs)
+    await this.#passWithRestart(2.5 * minuteMs)
+    return lostMs + 10 * minuteMs
   }
 
-  await pass(10_000 + random.below(55_000))
-  room.present.clear()
-  const lostMs = readNowMs()
-  const other = servers[1]
-  if (other !== undefined && random.chance(0.5)) {
-    world.schedule(random.below(50_000), () => other.crash())
-    world.schedule(55_000, () => other.start())
+  /** Gives up after a quarter of an hour. */
+  async passUntil(isDone: () => boolean): Promise<void> {
+    const endMs = this.#nowMs + 15 * minuteMs
+    while (!isDone() && this.#nowMs < endMs && this.#context.checks.violation === undefined)
+      await this.#pass(5_000)
   }
 
-  if (ending === 'returns') {
-    await pass(2 * minuteMs + random.below(7 * minuteMs))
-    const visitedMs = readNowMs()
-    random.pick(servers).service?.visitors.noteArrival(bidder)
-    await pass(3_000)
-    return visitedMs + recoveryMs
+  get #nowMs(): number {
+    return beginningMs + this.#context.world.elapsedMs
   }
 
-  for (const _ of range(ending === 'flaps' ? 3 : 0)) {
-    await pass(2.5 * minuteMs)
-    room.enter()
-    await pass(5_000 + random.below(10_000))
-    room.present.clear()
+  #pass(ms: number): Promise<void> {
+    const { world } = this.#context
+    return world.runUntil(world.elapsedMs + ms)
   }
-  await pass(lostMs + 11 * minuteMs - readNowMs())
-  return readNowMs()
-}
 
-/** The guests' sockets on one server, and that server's room watch. */
-class Room {
-  readonly present = new Set<string>()
-  readonly #server: SimServer
+  async #loseRoom(): Promise<void> {
+    const random = this.#random
+    const failure = random.pick(failures)
+    this.#context.counts.add(`lostRoom.with ${failure}`)
+    this.#leave(guests)
 
-  constructor(context: RunParts, server: SimServer, first: ModelLot) {
-    this.#server = server
-    this.enter()
+    if (failure === 'only the proxy') await this.#pass(2_000)
+    else if (failure === 'a stall') {
+      for (const { process } of this.#servers) process?.pause()
+      await this.#pass(2_100 + random.below(4_000))
+      for (const { process } of this.#servers) process?.resume()
+      await this.#pass(2_000)
+    } else await this.#reboot(this.#listVictims(failure), random.below(45_000))
+  }
 
+  #listVictims(failure: 'one server' | 'every server' | 'every process'): readonly Restartable[] {
+    const { monitors, nodes } = this.#context
+    if (failure === 'one server') return [this.#random.pick(this.#servers)]
+    return failure === 'every server' ? this.#servers : [...nodes, ...monitors, ...this.#servers]
+  }
+
+  /** Passes `ms`, which must be over a minute. Some processes restart at any moment of it. */
+  async #passWithRestart(ms: number): Promise<void> {
+    const random = this.#random
+    const endMs = this.#nowMs + ms
+    const downMs = random.below(45_000)
+    await this.#pass(random.below(ms - downMs - 15_000))
+    await this.#reboot(
+      this.#listVictims(random.pick(['one server', 'every server', 'every process'])),
+      downMs,
+    )
+    await this.#pass(endMs - this.#nowMs)
+  }
+
+  /** Returns when the processes are serving again. */
+  async #reboot(victims: readonly Restartable[], downMs: number): Promise<void> {
+    for (const victim of victims) {
+      victim.crash()
+      this.#context.world.schedule(downMs + this.#random.below(2_000), () => victim.start())
+    }
+    await this.#pass(downMs + 10_000)
+  }
+
+  #enter(): void {
+    for (const [place, server] of this.#servers.entries()) {
+      const own = guests.filter((_, at) => at % this.#servers.length === place)
+      server.standIns = own.map((subject) => ({ subject }))
+      for (const guest of server.standIns) server.service?.visitors.noteArrival(identify(guest))
+      if (server.roomWatches.size === 0)
+        for (const { groupId } of this.#context.groups) this.#watch(server, groupId)
+    }
+  }
+
+  #leave(leaving: readonly SubjectId[]): void {
+    for (const server of this.#servers)
+      server.standIns = server.standIns.filter(({ subject }) => !leaving.includes(subject))
+  }
+
+  #watch(server: SimServer, groupId: GroupId): void {
     const { cluster, process } = server
     if (cluster === undefined || process === undefined) throw new Error('the server has not started')
     const { clock } = process.timing
-    const ping = (): void => server.service?.visitors.noteFrame(bidder, clock.monotonicMs())
+    const findSockets = (id: string) =>
+      server.standIns
+        .filter(({ subject }) => subject === id)
+        .map((guest) => ({
+          isOpen: true,
+          isPinged: false,
+          ping: () => server.service?.visitors.noteFrame(identify(guest), clock.monotonicMs()),
+        }))
+
     const watch = new RoomWatch({
       cluster,
       clock,
       logger: silent,
       serverId: server.id,
       groupId,
-      findSockets: (id) => (this.present.has(id) ? [{ isOpen: true, isPinged: false, ping }] : []),
-      countSockets: () => this.present.size,
-      readNextDueMs: () => first.closesAt,
+      findSockets,
+      countSockets: () => server.standIns.length,
+      readNextDueMs: () => this.#first.closesAt,
       isSendingAway: () => false,
-      fault: (error) => context.fail(error),
+      fault: (error) => this.#context.fail(error),
     })
+    server.roomWatches.set(groupId, watch)
     process.enter(() => watch.start())
   }
+}
 
-  enter(): void {
-    for (const guest of guests) this.present.add(guest)
-    this.#server.service?.visitors.noteArrival(bidder)
-  }
+interface Restartable {
+  crash(): void
+  start(): void
 }
 
 function listOpeningCommands(owner: SimServer): Command[] {
   const by = (subject: string, id: string) => ({ subject: subject as SubjectId, requestId: id as RequestId })
   const sale = { title: 'Clocks', currency: 'USD', charges: noCharges, needsApproval: false, auctioneers: [] }
   const terms = { title: 'A clock', tags: [], format: 'english', currency: 'USD', openingBid: 1_000 }
+  const sales = [saleId, 'second', 'later'].map(
+    (id): Command => ({ type: 'create_sale', ...by('seller', id), saleId: id as SaleId, terms: sale }),
+  )
   const lots = Object.entries(durationsMs).map(
     ([id, durationMs]): Command => ({
       type: 'create_auction',
@@ -165,5 +275,5 @@ function listOpeningCommands(owner: SimServer): Command[] {
       kind: 'exact',
     },
   ])
-  return [{ type: 'create_sale', ...by('seller', 'sale'), saleId, terms: sale }, ...lots, ...bids]
+  return [...sales, ...lots, ...bids]
 }

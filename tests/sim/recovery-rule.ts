@@ -19,6 +19,7 @@ interface Auditing {
   extend(lot: ModelLot, closesAt: number): void
   /** Stops a falling price for at least `holdMs`. */
   holdPrice(lot: ModelLot, holdMs: number): void
+  loseBidders(bidders: readonly number[]): void
 }
 
 type Heartbeat = Extract<Command, { type: 'conduct' }>
@@ -34,6 +35,7 @@ interface Hold {
 interface Awaited {
   readonly heardMs: number
   readonly hasClients: boolean
+  readonly bidders: readonly number[]
   readonly timeoutMs: number
   excusedMs: number
   isLate: boolean
@@ -60,6 +62,8 @@ export class RecoveryRule {
   #hasWork = false
   #isWait = false
   #troubleAtMs: number | undefined
+  /** The bidders that the heartbeats of stopping servers have named. */
+  readonly #named = new Set<number>()
   #departure: { readonly sinceMs: number; untilMs: number; readonly missing: Set<number> } | undefined
 
   constructor(auditing: Auditing) {
@@ -106,10 +110,12 @@ export class RecoveryRule {
     )
   }
 
-  #followMoves({ arrived = [], sentAway }: Heartbeat): void {
+  #followMoves({ arrived = [], bidders = [], sentAway }: Heartbeat): void {
     const nowMs = this.#auditing.nowMs()
     for (const bidder of arrived) this.#departure?.missing.delete(bidder)
     if (sentAway !== undefined) {
+      if (this.#departure === undefined) this.#named.clear()
+      for (const bidder of bidders) this.#named.add(bidder)
       this.#departure ??= { sinceMs: nowMs, untilMs: 0, missing: new Set() }
       this.#departure.untilMs = Math.max(this.#departure.untilMs, nowMs + sentAway.withinMs)
       for (const bidder of sentAway.bidders) this.#departure.missing.add(bidder)
@@ -117,11 +123,16 @@ export class RecoveryRule {
     if (this.#departure?.missing.size === 0) this.#departure = undefined
   }
 
+  #listDeparted(): number[] {
+    return [...this.#named].filter((bidder) => this.#departure?.missing.has(bidder))
+  }
+
   #judgeDeparture(): void {
     if (this.#departure === undefined) return
     const servers = [...this.#auditing.servers.values()]
     if (Math.min(this.#departure.untilMs, this.#earliestDue(servers)) > this.#auditing.nowMs()) return
     if (!servers.some(({ standing }) => standing === 'live')) return
+    this.#auditing.loseBidders(this.#listDeparted())
     this.#begin(true)
     this.#countOutages()
     this.extendLots()
@@ -169,7 +180,7 @@ export class RecoveryRule {
     )
   }
 
-  #await(server: ModelServer, { hasClients, service }: Heartbeat, gapMs: number): void {
+  #await(server: ModelServer, { bidders = [], hasClients, service }: Heartbeat, gapMs: number): void {
     const heardMs = this.#auditing.nowMs()
     this.forget(server)
     this.returned(server)
@@ -179,6 +190,7 @@ export class RecoveryRule {
     this.#awaited.set(server, {
       heardMs,
       hasClients: hasClients === true,
+      bidders,
       service,
       earlierMs: heardMs - gapMs,
       timeoutMs,
@@ -263,8 +275,9 @@ export class RecoveryRule {
   lose(server: ModelServer): void {
     const awaited = this.#awaited.get(server)
     this.forget(server)
-    if (awaited !== undefined && this.#recoveryMs > 0)
-      this.#begin(awaited.hasClients || awaited.heardMs < this.#reconnectingUntilMs)
+    if (awaited === undefined || this.#recoveryMs === 0) return
+    this.#auditing.loseBidders([...awaited.bidders, ...this.#listDeparted()])
+    this.#begin(awaited.hasClients || awaited.heardMs < this.#reconnectingUntilMs)
   }
 
   #begin(hasClients: boolean): void {
@@ -300,7 +313,7 @@ export class RecoveryRule {
     }
   }
 
-  /** Keeps the open lots of one sale open until `untilMs`. None of them has a falling price. */
+  /** Keeps these lots open until `untilMs`. None of them has a falling price. */
   extendRoom(open: readonly ModelLot[], untilMs: number, cause: 'lost room' | 'unreachable'): void {
     for (const lot of open.toSorted((a, b) => a.closesAt - b.closesAt || a.ordinal - b.ordinal)) {
       const fromMs = Math.max(lot.closesAt, this.#auditing.nowMs())
@@ -319,10 +332,12 @@ export class RecoveryRule {
   ): void {
     const { sales } = this.#auditing
     const sale = sales.ofLot(first)
+    const isMoved = (lot: ModelLot): boolean =>
+      spends === 'nothing' || this.#addedMs.has(lot) || this.#waitedMs.has(lot)
     const later = open
       .filter((lot) => sale !== undefined && lot !== first && sales.ofLot(lot) === sale)
       .filter((lot) => lot.falling === undefined && lot.closesAt >= first.closesAt)
-      .filter((lot) => !((this.#addedMs.has(lot) || this.#waitedMs.has(lot)) && lot.closesAt === untilMs))
+      .filter((lot) => !(isMoved(lot) && lot.closesAt === untilMs))
       .sort((a, b) => a.closesAt - b.closesAt || a.ordinal - b.ordinal)
 
     let lastOldMs = first.closesAt

@@ -69,7 +69,7 @@ export interface RunRequest {
   readonly lastSecond?: LastSecondPlan | undefined
   /** Replaces them with a few lots, and gaps of minutes, hours and days. */
   readonly hasBlackouts?: boolean | undefined
-  /** Replaces them with one sale, whose bidders vanish before its close. */
+  /** Replaces them with a few sales in three groups, whose bidders vanish before a close. */
   readonly hasLostRoom?: boolean | undefined
   readonly settlePromises: SettlePromises
   /** Receives each line of the history. */
@@ -104,7 +104,8 @@ export async function run(request: RunRequest): Promise<RunResult> {
     // A lost room's seeds go through its four endings first.
     const shape = request.hasLostRoom ? Math.floor(seed / 4) : seed
     const role = lastSecond?.role ?? (shape % 2 === 0 ? 'only server' : 'owner')
-    const options = fitOptions(drawOptions(new Random(seed, 1), { seed, minutes, faults: [] }), { role })
+    const fitted = fitOptions(drawOptions(new Random(seed, 1), { seed, minutes, faults: [] }), { role })
+    const options = request.hasLostRoom ? { ...fitted, groups: 3 } : fitted
     request.onOptions?.(options)
     return await new Simulation(request, options).runScript((context, random) => {
       if (lastSecond) return playLastSecond(context, lastSecond, random)

@@ -8,12 +8,13 @@
 import type { Random } from '../../lib/runtime/random.ts'
 import { startHeartbeats } from '../../monitor/index.ts'
 import type { NotificationMessage } from '../../protocol/auctions/notifications.ts'
-import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
+import type { AuctionId, GroupId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import type { Place } from '../../protocol/socket/streams.ts'
 import { HeldLots } from '../../server/engine/board/held-lots.ts'
 import { CutOffWatch } from '../../server/engine/cut-off.ts'
 import { publicEventFrame } from '../../server/engine/frames/frames.ts'
 import { GroupDuties } from '../../server/engine/jobs/group-duties.ts'
+import type { RoomWatch } from '../../server/engine/jobs/room-watch.ts'
 import { unlimitedMemory } from '../../server/engine/limits/socket-memory.ts'
 import { ServiceWatch } from '../../server/engine/service-watch.ts'
 import { readPage, type Stream, type StreamPage } from '../../server/engine/streams/stream-pages.ts'
@@ -35,7 +36,7 @@ import {
 } from '../../state-cluster/machine/index.ts'
 import { isSame } from './checks.ts'
 import type { HostClock } from './clock.ts'
-import { SimGateway } from './gateway.ts'
+import { identify, SimGateway } from './gateway.ts'
 import { LinkedProcess } from './linked-process.ts'
 import type { Process } from './process.ts'
 import type { RunContext } from './run-context.ts'
@@ -71,6 +72,9 @@ export class SimServer extends LinkedProcess {
   positions = new Map<string, FeedPosition>()
   readonly gateway: SimGateway = new SimGateway(this)
   service: ServiceWatch | undefined
+  /** Bidders who count as connected without a socket. lost-room.ts plays them, and watches their rooms. */
+  standIns: { readonly subject: SubjectId }[] = []
+  readonly roomWatches = new Map<GroupId, RoomWatch>()
   /** False for a server that behaves like release 0.8.0, from its next start. */
   reportsService = true
   /** Every lot that was read stays held, as if it were on a board. */
@@ -87,6 +91,8 @@ export class SimServer extends LinkedProcess {
   override crash(): void {
     super.crash()
     this.gateway.reset()
+    this.standIns = []
+    this.roomWatches.clear()
     this.cluster = undefined
     this.#ending = undefined
     this.positions = new Map()
@@ -250,6 +256,8 @@ export class SimServer extends LinkedProcess {
       // The workload's requests count as clients, except on one server, whose loss then gives the shorter extension.
       hasClients: () => this.gateway.sockets.size > 0 || !this.id.endsWith('3'),
       service: this.service,
+      listConnected: () => [...this.gateway.sockets, ...this.standIns].map(identify),
+      hasStalledSince: (sinceMs) => this.roomWatches.get(groupId)?.hasStalledSince(sinceMs) === true,
       fault: (error) => context.fail(error),
     })
     const unsubscribe = cluster.subscribe(

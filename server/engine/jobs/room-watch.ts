@@ -2,17 +2,18 @@
  * Watches the bidders of a group's sales near a close, and reports a room that has been cut off from this server.
  *
  * It works from a timer and a read, so it adds nothing to a bid or a connection. room-sample.ts decides what a loss is, and the
- * state machine's lost-room.ts what follows. Source: docs/internals/spec.md FAIR17.
+ * state machine's lost-room.ts what follows. Source: docs/internals/spec.md FAIR17, FAIR19.
  */
 import { clamp, sumBy } from 'es-toolkit'
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
-import type { GroupId, SaleId, ServerId } from '../../../protocol/ids.ts'
+import type { GroupId, SaleId, ServerId, SubjectId } from '../../../protocol/ids.ts'
 import {
   type ClosingRoom,
   type Cluster,
   ClusterError,
-  compact,
+  type Command,
+  hashBidder,
   lostBiddersMin,
   reads,
 } from '../../../state-cluster/engine.ts'
@@ -26,7 +27,7 @@ const awaitedMs = 90_000
 const reportedMin = 4
 /** The bidders are read again after a millisecond for each bidder and lot, within this range. */
 const refreshMs = { least: 1_000, most: 10_000 }
-/** After a stall of this length, bidders may have left because of this server, which the group counts by itself. */
+/** After a stall of this length, bidders may have left because of this server. The heartbeat reports the stall instead. */
 const stalledMs = 2_000
 
 export interface RoomWatchContext {
@@ -42,8 +43,12 @@ export interface RoomWatchContext {
   readonly readNextDueMs: () => number
   /** Whether this server is stopping or cut off, so that its bidders are meant to leave. */
   readonly isSendingAway: () => boolean
+  /** Rejects with `ClusterError`. Default: no seller is independent. */
+  readonly isIndependentSeller?: ((sellerId: SubjectId) => Promise<boolean>) | undefined
   readonly fault: (error: unknown, where: string) => void
 }
+
+type Report = Omit<Extract<Command, { type: 'report_lost_bidders' }>, 'serverId' | 'type'>
 
 interface Loss {
   readonly noticedMs: number
@@ -56,6 +61,8 @@ interface Loss {
 interface WatchedRoom {
   readonly sale: ClosingRoom
   readonly sample: RoomSample
+  /** A loss of this room holds only its own sale. */
+  isIndependent?: boolean
   loss?: Loss
 }
 
@@ -65,6 +72,9 @@ export class RoomWatch {
   #checkCount = 0
   #refreshAtCheck = 0
   #cancel: CancelTimer | undefined
+  /** When this server was last seen to run, and when its latest stall began. Both are on the monotonic clock. */
+  #runningMs = Number.POSITIVE_INFINITY
+  #stalledFromMs = Number.NEGATIVE_INFINITY
 
   constructor(context: RoomWatchContext) {
     this.#context = context
@@ -73,15 +83,28 @@ export class RoomWatch {
   start(): void {
     const { clock, isSendingAway } = this.#context
     const sinceMs = clock.monotonicMs()
+    this.#noteRunning()
     this.#cancel = clock.setTimer(checkMs, () => {
       this.start()
-      if (isSendingAway() || clock.monotonicMs() - sinceMs > stalledMs) this.#forgetRooms()
+      if (isSendingAway() || this.hasStalledSince(sinceMs)) this.#forgetRooms()
       else this.#check()
     })
   }
 
   stop(): void {
     this.#cancel?.()
+  }
+
+  /** Whether a stall has begun since `sinceMs` (monotonic). The answer does not depend on which timer runs first after it. */
+  hasStalledSince(sinceMs: number): boolean {
+    this.#noteRunning()
+    return this.#stalledFromMs >= sinceMs
+  }
+
+  #noteRunning(): void {
+    const nowMs = this.#context.clock.monotonicMs()
+    if (nowMs - this.#runningMs > stalledMs) this.#stalledFromMs = this.#runningMs
+    this.#runningMs = nowMs
   }
 
   #forgetRooms(): void {
@@ -114,12 +137,20 @@ export class RoomWatch {
         const room = known.get(sale.saleId) ?? { sample: new RoomSample(findSockets) }
         this.#rooms.set(sale.saleId, { ...room, sale })
       }
+      await Promise.all([...this.#rooms.values()].map((room) => this.#readSeller(room)))
     } catch (error) {
       if (!(error instanceof ClusterError)) fault(error, 'room watch')
     }
 
     const size = sumBy([...this.#rooms.values()], ({ sale }) => sale.bidders.length + sale.lotCount)
     this.#refreshAtCheck = this.#checkCount + clamp(size, refreshMs.least, refreshMs.most) / checkMs
+  }
+
+  async #readSeller(room: WatchedRoom): Promise<void> {
+    const { sellerId } = room.sale
+    const { isIndependentSeller } = this.#context
+    if (sellerId !== undefined && isIndependentSeller)
+      room.isIndependent = await isIndependentSeller(sellerId)
   }
 
   #noticeLoss(room: WatchedRoom): void {
@@ -133,7 +164,12 @@ export class RoomWatch {
 
     // Sockets fail over a second or two, so the count may still grow to the minimum.
     if (loss.bidders.length < lostBiddersMin)
-      void this.#report(sale, lost.length, loss.noticedMs, sale.awaitsVisitor)
+      void this.#report({
+        saleId: sale.saleId,
+        bidders: lost.length,
+        noticedMs: loss.noticedMs,
+        ...askForHold(room, lost),
+      })
     loss.bidders = lost
   }
 
@@ -156,24 +192,14 @@ export class RoomWatch {
     loss.renewAtMs = undefined
 
     const missing = loss.bidders.filter((id) => !sample.isPresent(id))
-    if (missing.length > loss.bidders.length / 2) void this.#report(sale, missing.length, nowMs)
+    if (missing.length > loss.bidders.length / 2)
+      void this.#report({ saleId: sale.saleId, bidders: missing.length, noticedMs: nowMs })
   }
 
-  async #report(
-    { saleId }: ClosingRoom,
-    bidders: number,
-    noticedMs: number,
-    awaitsVisitor?: true,
-  ): Promise<void> {
+  async #report(fields: Report): Promise<void> {
     const { cluster, fault, groupId, logger, serverId } = this.#context
-    const report = compact({
-      type: 'report_lost_bidders',
-      saleId,
-      serverId,
-      bidders,
-      noticedMs,
-      awaitsVisitor,
-    } as const)
+    const { bidders, saleId } = fields
+    const report = { type: 'report_lost_bidders', serverId, ...fields } as const
     logger.warn('bidders_lost', { saleId, bidders })
     try {
       for (let hasMore = true; hasMore; ) {
@@ -185,4 +211,10 @@ export class RoomWatch {
       if (!(error instanceof ClusterError)) fault(error, 'room watch')
     }
   }
+}
+
+/** The fields that make lots wait for a bidder after a new loss. The read says which of them the group's features allow. */
+function askForHold({ isIndependent, sale }: WatchedRoom, lost: readonly string[]): Partial<Report> {
+  if (sale.sellerId === undefined) return sale.awaitsVisitor ? { awaitsVisitor: true } : {}
+  return { hashes: lost.map(hashBidder), ...(!isIndependent && { holdsAll: true }) }
 }

@@ -1,7 +1,12 @@
 /** A sale that loses its room, for tests of the state machine. Times are in seconds from its creation. */
+import { range } from 'es-toolkit'
 import { dayMs } from '../../../protocol/auctions/recovery.ts'
 import type { ServerId } from '../../../protocol/ids.ts'
+import type { Applied } from '../apply.ts'
 import type { EntryTuple } from '../commands.ts'
+import type { CommandOf, Reply } from '../core/domain.ts'
+import { featureNumbers } from '../core/feature-numbers.ts'
+import { knownFeatures } from '../core/features.ts'
 import { limits } from '../core/limits.ts'
 import { bySchedule } from '../engine/auctions/commands.ts'
 import type { SaleTerms } from '../engine/auctions/sales/commands.ts'
@@ -11,10 +16,11 @@ import { startMs } from './sale.ts'
 const numbers = ['1', '2', '3']
 const serverId = 's1' as ServerId
 
-/** Its first lot closes after 10 seconds. */
+/** Its first lot closes after 10 seconds. The feature `unreachable` is off. */
 export class UnreachableRoom extends Room {
   constructor(within = limits, terms: Partial<SaleTerms> = { closesEveryMs: 5_000 }) {
     super({ closesAtMs: startMs + 10_000, ...terms }, within)
+    this.state.group.features = knownFeatures.filter((one) => one !== featureNumbers.unreachable)
     for (const number of numbers) this.lot(number, { durationMs: bySchedule })
     this.conduct()
   }
@@ -48,6 +54,62 @@ export class UnreachableRoom extends Room {
   listStatuses(): string[] {
     return numbers.map((number) => this.view(lot(number)).status)
   }
+}
+
+/** The same sale with the feature `unreachable`. Its bidders are the hashes from 0 up. */
+export class UnreachableHouse extends UnreachableRoom {
+  constructor(...args: ConstructorParameters<typeof UnreachableRoom>) {
+    super(...args)
+    this.state.group.features = knownFeatures
+  }
+
+  override lose(bidders = 20, scope: { readonly holdsAll?: true } = { holdsAll: true }): this {
+    const loss = { saleId, serverId, bidders, noticedMs: this.atMs, hashes: range(bidders) }
+    this.ask({ type: 'report_lost_bidders', ...loss, ...scope })
+    return this
+  }
+
+  override conduct(server = 's1'): Applied {
+    return super.conduct(server, this.state.servers.get(server as ServerId)?.epoch)
+  }
+
+  override visit(): this {
+    this.report({ visitedAtMs: this.atMs })
+    return this
+  }
+
+  /** Sends a heartbeat with these fields. */
+  report(fields: Partial<CommandOf<'conduct'>>): Reply {
+    const epoch = this.state.servers.get(fields.serverId ?? serverId)?.epoch ?? 0
+    return this.ask({ type: 'conduct', serverId, epoch, ...fields })
+  }
+
+  /** The server dies now, and starts again at `backAtSeconds`. */
+  reboot(backAtSeconds: number): this {
+    this.atMs = startMs + backAtSeconds * 1_000
+    this.restart().enlist()
+    this.conduct()
+    return this
+  }
+
+  /** Passes a long time in few entries. Each gap is a short outage, which moves only the lots near their close. */
+  skip(untilSeconds: number): this {
+    while (this.atMs + 500_000 < startMs + untilSeconds * 1_000) this.pass(500_000).conduct()
+    return this.wait(untilSeconds)
+  }
+}
+
+/** A restart with bidders, a return, a lost room, a move by days, and the return of most of the room. */
+export function playUnreachable(): EntryTuple[] {
+  const house = new UnreachableHouse()
+  const { settings } = house.state.house
+  house.ask({ type: 'configure_house', settings, features: [featureNumbers.unreachable] })
+  house.auction('item', { durationMs: 700_000 })
+  house.report({ hasClients: true, bidders: range(20) })
+  house.reboot(5).wait(30).visit().wait(32).lose()
+  while (house.atMs < startMs + 800_000) house.pass(60_000).conduct()
+  house.pass(1_000).report({ visitedAtMs: house.atMs, returned: range(11) })
+  return house.entries
 }
 
 /** A hold that a visitor interrupts and that ends in a move by days, then a clock that skips that day, and a restore. */

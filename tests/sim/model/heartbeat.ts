@@ -14,8 +14,9 @@ export function applyHeartbeat(model: Model, heartbeat: Extract<Command, { type:
   if (server?.epoch !== epoch) return stale
   const { outageThresholdMs } = model.settings
   const gapMs = model.atMs - (model.recovery.awaitedOf(server)?.heardMs ?? server.lastConductedMs)
+  if (heartbeat.hasStalled) model.lostRooms.lose(model.recovery.awaitedOf(server)?.bidders ?? [], model.atMs)
   model.recovery.heard(server, heartbeat, gapMs)
-  const ofLostRooms = model.lostRooms.heard(model, heartbeat.visitedAtMs)
+  model.lostRooms.heard(model, heartbeat)
   const lots = [...server.lots]
   // Order matters: it decides which lot of a sale opened last, and who is notified first.
   const byOpening = [...lots].sort((a, b) => a.opensAt - b.opensAt || a.ordinal - b.ordinal)
@@ -35,14 +36,17 @@ export function applyHeartbeat(model: Model, heartbeat: Extract<Command, { type:
   for (const lot of byDue) {
     if (lot.status !== 'open') continue
     isUnconfirmed ||= lot.closesAt <= model.atMs && !model.recovery.isConfirmed(lot.closesAt)
+    isUnconfirmed ||= lot.closesAt <= model.atMs && model.lostRooms.blocksCloses
     if (isUnconfirmed) break
     model.checks.hold(
       dueOf(lot) <= lot.closesAt,
       'the auditor agrees',
       () => `the price of ${lot.id} falls after its close`,
     )
-    if (lot.closesAt <= model.atMs) closeLot(model, lot)
-    else lot.falling?.noteDue(model.atMs)
+    if (lot.closesAt <= model.atMs) {
+      closeLot(model, lot)
+      model.lostRooms.noteClose()
+    } else lot.falling?.noteDue(model.atMs)
   }
   setPulseTimeout(model, server, gapMs)
   const more = countPasses(model) > model.passesBeforeEntry
@@ -54,7 +58,7 @@ export function applyHeartbeat(model: Model, heartbeat: Extract<Command, { type:
     atMs: model.atMs,
     ...(isAwaited && { isAwaited }),
     ...model.recovery.ask(server),
-    ...ofLostRooms,
+    ...model.lostRooms.ask(model),
   } as const
   let nextDueMs = model.recovery.nextDueMs()
   for (const lot of lots) {

@@ -18,6 +18,7 @@ export function configure(model: Model, command: Extract<Command, { type: 'confi
   model.restoresLastMinutes ||= command.features.includes(featureNumbers.lost_time)
   model.recovery.isOn ||= command.features.includes(featureNumbers.fair_closes)
   model.recovery.takesReports ||= command.features.includes(featureNumbers.served_closes)
+  model.lostRooms.isOn ||= command.features.includes(featureNumbers.unreachable)
   model.followsStandings ||= command.features.includes(featureNumbers.own_records)
   model.correctsBids ||= command.features.includes(featureNumbers.corrections)
   model.hasBooks ||= command.features.includes(featureNumbers.invoices)

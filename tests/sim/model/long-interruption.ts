@@ -14,6 +14,7 @@ const dayMs = 24 * hourMs
 export class LongInterruptions {
   readonly #versions = new Map<string, number>()
   readonly #untold = new Set<string>()
+  readonly #movedAtMs = new Map<ModelLot, number>()
   #tellAtMs = 0
 
   beginEntry(model: Model, commands: readonly Command[]): void {
@@ -31,26 +32,41 @@ export class LongInterruptions {
     this.#untold.clear()
   }
 
-  #postpone(model: Model, untilMs: number): void {
-    const open = [...model.lots.values()].filter(({ status }) => status === 'open')
+  /** Whether a lot can move by days, and has not since `sinceMs`. */
+  mayMove(model: Model, lot: ModelLot, sinceMs: number): boolean {
+    const isPlanned = model.sales.ofLot(lot) !== undefined || lot.terms.durationMs >= dayMs
+    return isPlanned && (this.#movedAtMs.get(lot) ?? 0) < sinceMs
+  }
+
+  /** Moves the closes up to `untilMs`, because no bidder has come since `sinceMs`. */
+  postponeUnseen(model: Model, sinceMs: number, untilMs: number): void {
+    const tellAtMs = this.#untold.size > 0 ? this.#tellAtMs : undefined
+    this.#postpone(model, untilMs, sinceMs)
+    this.#tellAtMs = tellAtMs ?? this.#tellAtMs
+  }
+
+  #postpone(model: Model, untilMs: number, sinceMs = Number.POSITIVE_INFINITY): void {
+    const open = [...model.lots.values()].filter(
+      (lot) => lot.status === 'open' && this.mayMove(model, lot, sinceMs),
+    )
     for (const lot of open) {
       if (lot.closesAt > untilMs) continue
       const sale = model.sales.ofLot(lot)
       if (sale !== undefined)
-        this.postponeSale(
+        this.#postponeSale(
           model,
           sale.id,
           open.filter((one) => model.sales.ofLot(one) === sale),
           untilMs,
         )
-      else if (lot.terms.durationMs >= dayMs) {
+      else {
         this.#move(model, [lot])
         notify(model, lot.owner, lot)
       }
     }
   }
 
-  postponeSale(model: Model, saleId: string, lots: readonly ModelLot[], untilMs: number): void {
+  #postponeSale(model: Model, saleId: string, lots: readonly ModelLot[], untilMs: number): void {
     const lastMs = Math.max(...lots.map(({ closesAt }) => closesAt).filter((ms) => ms <= untilMs))
     this.#move(
       model,
@@ -75,6 +91,7 @@ export class LongInterruptions {
     while (lots.some(({ closesAt }) => closesAt + byMs < model.atMs + 12 * hourMs)) byMs += dayMs
     for (const lot of lots) {
       model.recovery.renewAllowances(lot)
+      this.#movedAtMs.set(lot, model.atMs)
       extendLot(model, lot, lot.closesAt + byMs, 'outage')
     }
     this.#tellAtMs = model.atMs + 15 * minuteMs

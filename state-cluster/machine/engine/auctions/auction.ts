@@ -193,6 +193,8 @@ export class Auction extends Stored implements DueItem {
   waitedMs: number | undefined = undefined
   /** How long after its turn a lot closes (sales/turns.ts). Needs the feature `timed_sales`. */
   overtimeMs: number | undefined = undefined
+  /** When the close last moved by whole days. Only set beside `recoveredMs`. Needs the feature `unreachable`. */
+  postponedAtMs: number | undefined = undefined
   bidCount = 0
   /** The high bid; absent before the first. */
   price: Amount | undefined = undefined
@@ -283,7 +285,7 @@ export class Auction extends Stored implements DueItem {
   }
 
   rowValue(): readonly Plain[] {
-    const { allocations, clock, isRevealing, lot, overtimeMs, recoveredMs, waitedMs } = this
+    const { allocations, clock, isRevealing, lot, overtimeMs, postponedAtMs, recoveredMs, waitedMs } = this
     const value: Plain[] = [
       this.owner.id,
       this.epoch,
@@ -309,6 +311,7 @@ export class Auction extends Stored implements DueItem {
       value.push(clock === undefined ? null : schedule.encode(clock.schedule), clock?.nextMs ?? null)
       value.push(allocations?.map((one) => allocation.encode(one)) ?? null)
       value.push(lot === undefined ? null : lotState.encode(lot), isRevealing || null, recoveredMs ?? null)
+      if (postponedAtMs !== undefined) return [...value, waitedMs ?? null, overtimeMs ?? null, postponedAtMs]
       if (overtimeMs !== undefined) return [...value, waitedMs ?? null, overtimeMs]
       return waitedMs === undefined ? value : [...value, waitedMs]
     }

@@ -59,6 +59,7 @@ export const auctionRow = record('auction', {
   recoveredMs: added(count),
   waitedMs: added(count),
   overtimeMs: added(count),
+  postponedAtMs: added(count),
 })
 
 /** key: auction id/alias */
@@ -101,6 +102,7 @@ export function auctionOf(terms: Terms, owner: Owner, row: ValueOf<typeof auctio
   auction.softExtensions = row.softExtensions
   auction.recoveredMs = row.recoveredMs
   auction.waitedMs = row.waitedMs
+  auction.postponedAtMs = row.postponedAtMs
   auction.overtimeMs = row.overtimeMs
   auction.bidCount = row.bidCount
   auction.price = row.price

@@ -13,6 +13,7 @@ import {
   type Codec,
   count,
   flag,
+  list,
   type Plain,
   record,
   type ValueOf,
@@ -60,6 +61,8 @@ const contact = record('contact', {
   isLate: flag,
   /** Absent if its heartbeat did not say whether it is serving. Needs the feature `served_closes`. */
   report: added(report),
+  /** The hashes of some of its connected bidders. Needs the feature `unreachable`. */
+  bidders: added(list(count)),
 })
 export type Contact = ValueOf<typeof contact>
 

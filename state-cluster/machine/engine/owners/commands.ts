@@ -19,11 +19,14 @@ import {
   type ValueOf,
   type VariantOf,
 } from '../../../../lib/wire/codec.ts'
-import type { SaleId, ServerId } from '../../../../protocol/ids.ts'
-import { accepted } from '../../core/domain.ts'
+import type { AuctionId, SaleId, ServerId } from '../../../../protocol/ids.ts'
+import { accepted, type Command } from '../../core/domain.ts'
 import { hashPlain } from '../../core/plain.ts'
 
 export const enlisted = { serverId: id<ServerId>(), epoch: count }
+
+export const isFromServer = (command: Command): boolean =>
+  command.type === 'conduct' || command.type === 'enlist_server' || 'auctionId' in command
 
 /** The most bidders whose move to another server is followed. A larger room is judged by this many. */
 export const movingBiddersMax = 10_000
@@ -36,6 +39,20 @@ export const movingBidders = list(count, movingBiddersMax)
 /** The bidders of a server that is stopping, and the time that they have to arrive at another. */
 export const sentAway = record('sent away', { bidders: movingBidders, withinMs: integer(0, 3_600_000) })
 export type SentAway = ValueOf<typeof sentAway>
+
+/** The fewest bidders, on all servers together, whose loss counts as a failure. */
+export const lostBiddersMin = 20
+/** Reports that are at most this far apart describe one loss. */
+export const sameLossMs = 5_000
+
+/** A loss of bidders that makes the deployment unreachable. */
+export const loss = record('loss', {
+  /** The first loss, from which the ten minutes count. */
+  sinceMs: count,
+  /** The latest loss. Only a bidder who comes later ends the hold. */
+  lostAtMs: count,
+})
+export type Loss = ValueOf<typeof loss>
 
 export const serverEnlisted = accepted('server', 48, { epoch: count })
 
@@ -54,10 +71,18 @@ export const conducted = accepted('conducted', 49, {
   troubleAtMs: added(count),
   /** When a server sent away bidders who have not all arrived elsewhere. */
   departureAtMs: added(count),
-  /** A sale has lost its room, so heartbeats should say when the server last had a visitor. */
+  /** Lots wait for a bidder, so heartbeats should say when one last reached the server. */
   awaitsVisitor: added(mark),
-  /** The sales that have waited for a visitor for a whole recovery time. Absent if there are none. */
+  /** The sales that have waited for a bidder for a whole recovery time. Absent if there are none. */
   unreachableSales: added(list(id<SaleId>())),
+  /** Heartbeats may have the fields of the feature `unreachable`. */
+  takesBidders: added(mark),
+  /** The first few auctions outside sales that have waited as long. */
+  unreachableItems: added(list(id<AuctionId>())),
+  /** The deployment is unreachable, which heartbeats should tell the other groups. */
+  loss: added(loss),
+  /** Heartbeats should say which of these bidders have reached the server after `lostAtMs`. */
+  missing: added(record('missing bidders', { lostAtMs: count, bidders: list(count) })),
 })
 
 /** The lease's holder until `untilMs` (cluster time), which may not be the monitor that asked. */

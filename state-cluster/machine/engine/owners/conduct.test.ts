@@ -76,6 +76,7 @@ describe('closes', () => {
       atMs: startMs + 60_000,
       isAwaited: true,
       takesReports: true,
+      takesBidders: true,
     })
 
     const passed = sale()
@@ -118,6 +119,7 @@ describe('closes', () => {
       atMs: startMs + 1_000,
       isAwaited: true,
       takesReports: true,
+      takesBidders: true,
     })
     expect(one.state.auctions.countOf('passed')).toBe(5)
   })

@@ -8,7 +8,7 @@
  *
  * Invariant: after an outage, nothing is opened or closed until every affected auction has been extended,
  * even if that takes several heartbeats.
- * Source: docs/internals/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3, FAIR2, FAIR10, FAIR19.
+ * Source: docs/internals/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3, FAIR2, FAIR10, FAIR19 to FAIR25.
  */
 
 import { added, count, mark } from '../../../../lib/wire/codec.ts'
@@ -24,10 +24,12 @@ import { closeAfterRestart, makeRoom } from '../auctions/sales/schedule.ts'
 import { continueTasks } from '../auctions/sales/whole-sale/run-task.ts'
 import { type Server, service } from '../auctions/servers.ts'
 import { pauseForSale } from '../incidents/holds.ts'
-import { type Conducted, enlisted, movingBidders, sentAway } from './commands.ts'
+import { type Conducted, enlisted, loss, movingBidders, sentAway } from './commands.ts'
+import { addLostBidders, findMissing, followLostBidders, noteClose } from './lost-bidders.ts'
 import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage.ts'
+import { followRoomHolds } from './room-holds.ts'
 import { findConfirmedTime, findNextConfirmation, noteHeartbeat } from './silence.ts'
-import { followRoomHolds, listUnreachable } from './unreachable.ts'
+import { awaitsBidder, followHolds, listHeldLots, listWaitingHolds } from './unreachable.ts'
 import { findWaitReason, followReport } from './waits.ts'
 
 type Conduct = CommandOf<'conduct'>
@@ -45,10 +47,20 @@ export const conductCommand = declareCommand('conduct', 49, {
   sentAway: added(sentAway),
   /** The bidders who have come to this server since `departureAtMs` of the last reply. */
   arrived: added(movingBidders),
-  /** When this server last had a visitor (cluster time), if the last reply had `awaitsVisitor`. */
+  /** When a bidder last reached this server (cluster time), if the last reply had `awaitsVisitor`. */
   visitedAtMs: added(count),
+  /** Up to `lostBiddersMin` of the bidders without a staff role who are connected to this server, or were when it began to stop. */
+  bidders: added(movingBidders),
+  /** The server has stalled since its last heartbeat, so it may have missed the loss of a room. */
+  hasStalled: added(mark),
+  /** The `loss` of another group's reply. */
+  lossElsewhere: added(loss),
+  /** The `missing` bidders of the last reply who have reached this server. */
+  returned: added(movingBidders),
 }).as({
   feature(command) {
+    if (command.bidders ?? command.hasStalled ?? command.lossElsewhere ?? command.returned)
+      return 'unreachable'
     if (command.visitedAtMs !== undefined) return 'unseen_closes'
     if (command.service ?? command.sentAway ?? command.arrived) return 'served_closes'
     return command.hasClients && 'fair_closes'
@@ -65,6 +77,7 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
   const gapMs = context.atMs - (server.contact?.heardMs ?? server.lastConductedMs)
   measureOutage(context, server)
   server.lastConductedMs = context.atMs
+  if (command.hasStalled) addLostBidders(context.state, server.contact?.bidders ?? [], context.atMs)
   const reasonBefore = findWaitReason(context.state)
   noteHeartbeat(context, server, command, gapMs)
   changes.touch(server)
@@ -76,6 +89,9 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
   const batch = new Batch(context)
   extendForOutage(context, server, batch)
   followRoomHolds(context, command.visitedAtMs, batch)
+  const isExtendingHeld = !followHolds(context, command, batch)
+  followLostBidders(context, command.returned)
+
   let isUnconfirmed = false
   if (server.outageGapMs === 0 && !recovery.isExtending && !isMovingLots) {
     openScheduled(context, server, batch)
@@ -92,6 +108,7 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
     office.isCatchingUp(context.state) ||
     server.outageGapMs > 0 ||
     recovery.isExtending ||
+    isExtendingHeld ||
     recovery.roomHolds?.some(({ isExtending }) => isExtending) === true ||
     nextDueMs <= context.atMs
   setPulseTimeout(context, server, gapMs)
@@ -101,7 +118,7 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
     more,
     atMs: context.atMs,
     ...askForReport(context, server),
-    ...askForVisitors(context),
+    ...askForBidders(context),
   } as const
   return nextDueMs === Number.POSITIVE_INFINITY ? reply : { ...reply, nextDueMs }
 }
@@ -123,10 +140,24 @@ function askForReport(
   })
 }
 
-function askForVisitors({ state }: ApplyContext): Pick<Conducted, 'awaitsVisitor' | 'unreachableSales'> {
-  if (!state.recovery.roomHolds?.some(({ stage }) => stage !== 'visited')) return {}
-  const saleIds = listUnreachable(state).map(({ saleId }) => saleId)
-  return { awaitsVisitor: true, ...(saleIds.length > 0 && { unreachableSales: saleIds }) }
+/** The fields of a reply that say what waits for a bidder, and what the next heartbeat should report of bidders. */
+function askForBidders({ state }: ApplyContext): Omit<Conducted, 'atMs' | 'more' | 'ok' | 'type'> {
+  const takesBidders = state.group.has('unreachable') || undefined
+  const missing = findMissing(state)
+  const holds = listWaitingHolds(state)
+  const isWaiting = holds.length > 0 || state.recovery.roomHolds?.some(({ stage }) => stage !== 'visited')
+  if (!isWaiting) return compact({ takesBidders, missing })
+
+  const { items, sales } = listHeldLots(state)
+  const ofAll = holds.find(({ saleId }) => saleId === undefined)
+  return compact({
+    takesBidders,
+    missing,
+    awaitsVisitor: true,
+    unreachableSales: sales.length > 0 ? sales.map(({ saleId }) => saleId) : undefined,
+    unreachableItems: items.length > 0 ? items.map(({ auctionId }) => auctionId) : undefined,
+    loss: ofAll && { sinceMs: ofAll.sinceMs, lostAtMs: ofAll.lostAtMs },
+  })
 }
 
 /** An auction that opens late by more than the outage threshold, or too late to run, gets its whole duration (OPEN3). */
@@ -149,7 +180,7 @@ function openScheduled(context: ApplyContext, server: Server, batch: Batch): voi
   }
 }
 
-/** Stops as `unconfirmed` at a lot whose deadline another server has not confirmed: that server may have failed. */
+/** Stops as `unconfirmed` at a lot whose deadline another server has not confirmed, or that waits for a bidder. */
 function closeDue(context: ApplyContext, server: Server, batch: Batch): 'done' | 'unconfirmed' {
   const confirmedMs = findConfirmedTime(context)
   for (;;) {
@@ -157,10 +188,13 @@ function closeDue(context: ApplyContext, server: Server, batch: Batch): 'done' |
     if (auction === undefined || server.running.peekDueMs() > context.atMs) return 'done'
     const isOver = auction.closesAtMs <= context.atMs
     if (isOver && auction.closesAtMs > confirmedMs) return 'unconfirmed'
+    if (isOver && awaitsBidder(context.state, auction)) return 'unconfirmed'
 
     if (!batch.take(auction)) return 'done'
     if (pauseForSale(context, auction)) continue
-    if (isOver) close(context, auction)
-    else moveClockOn(context, auction)
+    if (isOver) {
+      close(context, auction)
+      noteClose(context, auction)
+    } else moveClockOn(context, auction)
   }
 }

@@ -5,12 +5,12 @@
  *     no server for ten minutes, or a restore of any length ──► closes that have passed
  *     no server for two hours ────────────────────────────────► also those of the next hour
  *     a clock that is set ahead by as much ───────────────────► the same
- *     no visitor for ten minutes after a lost room ───────────► that sale's closes
+ *     no bidder for ten minutes after a loss of bidders ──────► the closes that were held, and each later one
  *
  * This runs before the rules for short failures, which then find these lots far from their close. All lots move in one entry,
  * as after a clock shift: no bid has been possible, and none may find its lot overdue.
  *
- * Source: docs/internals/spec.md LONG1 to LONG7, FAIR21.
+ * Source: docs/internals/spec.md LONG1 to LONG7, FAIR23.
  */
 import { dayMs, longInterruptionMs } from '../../../../protocol/auctions/recovery.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
@@ -31,8 +31,8 @@ import {
   postponeSale,
 } from '../auctions/sales/whole-sale/postponed-lots.ts'
 import type { Gap } from '../auctions/sales/whole-sale/task.ts'
+import { isFromServer } from './commands.ts'
 import { findRecoveryMs } from './recovery-time.ts'
-import { isFromServer } from './silence.ts'
 
 const veryLongMs = 2 * 3_600_000
 const lastHourMs = 3_600_000
@@ -120,7 +120,7 @@ export function noticeSkippedTime(context: ApplyContext, fromMs: number): Auctio
   return [...postponed, ...announced].map(({ id }) => id)
 }
 
-/** Moves the closes that a sale has held since `fromMs`, because no server has had a visitor. */
+/** Moves the closes that room-holds.ts has held since `fromMs`. */
 export function postponeUnreachable(context: ApplyContext, sale: Sale, fromMs: number): void {
   const { atMs, state } = context
   const heldUntilMs = atMs + findRecoveryMs(state)
@@ -138,28 +138,69 @@ export function postponeUnreachable(context: ApplyContext, sale: Sale, fromMs: n
   })
 }
 
+/** The lots that close by `untilMs`, and may move by days because they have not since the loss at `sinceMs`. */
+export function listUnseenMoves(state: DomainState, sinceMs: number, untilMs: number): Auction[] {
+  if (!movesByDays(state)) return []
+  const atMs = state.group.lastAtMs
+  return listDue(state, untilMs).filter((lot) => !hasMovedSince(lot, sinceMs) && mayMove(state, lot, atMs))
+}
+
+const hasMovedSince = ({ postponedAtMs }: Auction, sinceMs: number): boolean =>
+  postponedAtMs !== undefined && postponedAtMs >= sinceMs
+
+/** Moves lots of `listUnseenMoves`. The operator's counts add up for as long as no bidder comes. */
+export function postponeUnseen(context: ApplyContext, due: readonly Auction[], sinceMs: number): void {
+  const { recovery } = context.state
+  context.runJob(job, () => {
+    const gap = { fromMs: sinceMs, untilMs: context.atMs }
+    const { lots, singles } = postponeEach(context, due, gap, (lot) => hasMovedSince(lot, sinceMs))
+
+    const earlier = recovery.longInterruption
+    if (earlier?.wasUnreachable && earlier.gap.fromMs === sinceMs)
+      recovery.noteFurtherPostponement({
+        ...earlier,
+        gap,
+        lots: earlier.lots + lots,
+        singles: earlier.singles + singles,
+      })
+    else recovery.notePostponement({ gap, lots, singles, wasUnreachable: true })
+  })
+}
+
 function postponeLots(context: ApplyContext, gap: Gap): void {
   const { atMs, state } = context
   if (!movesByDays(state)) return
   const untilMs = atMs - gap.fromMs >= veryLongMs ? atMs + lastHourMs : atMs
 
   context.runJob(job, () => {
-    const bySale = new Map<Sale, Auction[]>()
-    let singles = 0
-    for (const lot of listDue(state, untilMs).filter((one) => mayMove(state, one, atMs))) {
-      const sale = state.sales.ofLot(lot)
-      if (sale === undefined) {
-        postponeAuction(context, lot, measurePostponement(lot.closesAtMs, atMs))
-        notify(context, 'SALE_RESCHEDULED', lot)
-        singles++
-      } else if (bySale.has(sale)) bySale.get(sale)?.push(lot)
-      else bySale.set(sale, [lot])
-    }
-
-    let lots = 0
-    for (const [sale, affected] of bySale) lots += postponeSale(context, sale, affected, gap)
+    const due = listDue(state, untilMs).filter((lot) => mayMove(state, lot, atMs))
+    const { lots, singles } = postponeEach(context, due, gap)
     if (lots + singles > 0) state.recovery.notePostponement({ gap, lots, singles })
   })
+}
+
+/** Returns how many lots of sales, and how many other auctions, have moved. */
+function postponeEach(
+  context: ApplyContext,
+  due: readonly Auction[],
+  gap: Gap,
+  isStaying?: (lot: Auction) => boolean,
+): { readonly lots: number; readonly singles: number } {
+  const bySale = new Map<Sale, Auction[]>()
+  let singles = 0
+  for (const lot of due) {
+    const sale = context.state.sales.ofLot(lot)
+    if (sale === undefined) {
+      postponeAuction(context, lot, measurePostponement(lot.closesAtMs, context.atMs))
+      notify(context, 'SALE_RESCHEDULED', lot)
+      singles++
+    } else if (bySale.has(sale)) bySale.get(sale)?.push(lot)
+    else bySale.set(sale, [lot])
+  }
+
+  let lots = 0
+  for (const [sale, affected] of bySale) lots += postponeSale(context, sale, affected, gap, isStaying)
+  return { lots, singles }
 }
 
 /** The open and scheduled auctions that close by `untilMs`, oldest first. */

@@ -3,10 +3,10 @@
  *
  * Input: sale, server, the number of bidders, and when the server noticed. Replies: conducted · sale_not_found.
  * Events: auction_extended (outage). One command extends a batch of lots, and the same command again continues.
- * unreachable.ts goes on from here while no server has a visitor.
+ * lost-bidders.ts goes on from here, and holds the lots until a bidder reaches a server.
  *
- * Invariant: only that sale's lots move, because its bidders can stage such a loss. So the group's `Recovery` stays as it is.
- * Source: docs/internals/spec.md FAIR16.
+ * Invariant: the command extends only that sale's lots, and within their allowance, because bidders can stage such a loss.
+ * Source: docs/internals/spec.md FAIR16, FAIR19.
  */
 import {
   added,
@@ -21,23 +21,21 @@ import {
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, GroupId, SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, CommandOf, DomainState, Reply } from '../../core/domain.ts'
 import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { refuse } from '../../core/refuse.ts'
 import type { RoomLoss, Sale } from '../auctions/sales/sales.ts'
+import { lostBiddersMin, movingBidders, sameLossMs } from './commands.ts'
+import { addLostBidders } from './lost-bidders.ts'
 import { Batch } from './outage.ts'
 import { extendLots } from './recovery.ts'
 import { findRecoveryMs } from './recovery-time.ts'
-import { beginRoomHold, listOpenLots } from './unreachable.ts'
+import { beginRoomHold, listOpenLots } from './room-holds.ts'
 
 type Report = CommandOf<'report_lost_bidders'>
-
-/** The fewest bidders, on all servers together, whose loss counts as a failure. */
-export const lostBiddersMin = 20
-/** Reports that are at most this far apart describe one loss. */
-const sameLossMs = 5_000
 
 export const reportLostBiddersCommand = declareCommand('report_lost_bidders', 62, {
   saleId: id<SaleId>(),
@@ -47,8 +45,15 @@ export const reportLostBiddersCommand = declareCommand('report_lost_bidders', 62
   noticedMs: count,
   /** The sale then waits for a visitor. A server sets it only for a new loss, because a visitor may have come since an old one. */
   awaitsVisitor: added(mark),
+  /** The lost bidders. They take the place of `awaitsVisitor` once the feature `unreachable` is on. */
+  hashes: added(movingBidders),
+  /** The seller is not independent, so the loss holds the lots of every sale. */
+  holdsAll: added(mark),
 }).as({
-  feature: ({ awaitsVisitor }) => (awaitsVisitor ? 'unseen_closes' : 'interruptions'),
+  feature({ awaitsVisitor, hashes, holdsAll }) {
+    if (hashes ?? holdsAll) return 'unreachable'
+    return awaitsVisitor ? 'unseen_closes' : 'interruptions'
+  },
   mayRepeat: true,
   run: reportLostBidders,
 })
@@ -58,7 +63,12 @@ function reportLostBidders(context: ApplyContext, report: Report): Reply {
   const sale = state.sales.get(report.saleId)
   if (sale === undefined) return refuse('sale_not_found')
 
-  const loss = addReport(sale.roomLoss, { ...report, noticedMs: Math.min(report.noticedMs, atMs) })
+  const noticedMs = Math.min(report.noticedMs, atMs)
+  // A rehearsal must leave no trace in a real sale.
+  const holdsAll = report.holdsAll && !isPractice(sale.id)
+  addLostBidders(state, report.hashes ?? [], noticedMs, holdsAll ? undefined : sale.id)
+
+  const loss = addReport(sale.roomLoss, { ...report, noticedMs })
   sale.roomLoss = loss
   state.changes.touchQuietly(sale)
 
@@ -96,6 +106,8 @@ const closingRoom = message('closing room', {
   bidders: list(id<SubjectId>()),
   /** A report of its loss may have this field too. */
   awaitsVisitor: added(mark),
+  /** Present if a report may have `hashes` and `holdsAll` instead. */
+  sellerId: added(id<SubjectId>()),
 })
 export type ClosingRoom = ValueOf<typeof closingRoom>
 
@@ -124,7 +136,8 @@ function listClosingRooms(state: DomainState, beforeMs: number): ClosingRoom[] {
   return [...dueTimes].flatMap(([sale, dueMs]) => {
     const bidders = listBidders(state, sale)
     if (bidders.length < lostBiddersMin) return []
-    return { saleId: sale.id, dueMs, recoveryMs, lotCount: sale.lots.size, bidders, ...feature }
+    const room = { saleId: sale.id, dueMs, recoveryMs, lotCount: sale.lots.size, bidders }
+    return group.has('unreachable') ? { ...room, sellerId: sale.sellerId } : { ...room, ...feature }
   })
 }
 
@@ -138,25 +151,28 @@ function listBidders({ auctions }: DomainState, sale: Sale): SubjectId[] {
   return [...new Set(paddles.map(({ person }) => person.bidderId))].sort()
 }
 
-/** Until when a sale waits for the room that it has lost. The result is empty if it does not. */
+/** Until when a sale or a single item waits for bidders who were lost. The result is empty if it does not. */
 export const roomRecovery = readOfGroup({
   code: 61,
   args: record('room recovery', { saleId: id<SaleId>() }),
   answer: message('recovery of a room', {
     untilMs: optional(count),
     leftMs: optional(count),
-    /** `untilMs` keeps moving until a server has a visitor. */
+    /** `untilMs` keeps moving until a bidder reaches a server. */
     awaitsVisitor: added(mark),
   }),
   scope: ({ saleId }) => ({ auctionId: saleId as string as AuctionId }),
   dependsOn: ({ saleId }) => [keys.sale(saleId), keys.recovery],
   validForMs: (_, recovery) => recovery.leftMs,
   run({ state }, { saleId }) {
-    const hold = state.recovery.findRoomHold(saleId)
-    const untilMs = Math.max(state.sales.get(saleId)?.roomLoss?.heldUntilMs ?? 0, hold?.untilMs ?? 0)
+    const { recovery, sales } = state
+    const holds = [recovery.findHold(undefined), recovery.findHold(saleId), recovery.findRoomHold(saleId)]
+    const endsMs = holds.map((hold) => hold?.untilMs ?? 0)
+    const untilMs = Math.max(sales.get(saleId)?.roomLoss?.heldUntilMs ?? 0, ...endsMs)
     const leftMs = untilMs - state.group.lastAtMs
     // More than a recovery time is left only if the clock has been set back since.
     if (leftMs <= 0 || leftMs > findRecoveryMs(state)) return {}
-    return { untilMs, leftMs, ...(hold?.stage === 'unseen' && { awaitsVisitor: true }) }
+    const isUnseen = holds.some((hold) => hold?.stage === 'unseen')
+    return { untilMs, leftMs, ...(isUnseen && { awaitsVisitor: true }) }
   },
 })

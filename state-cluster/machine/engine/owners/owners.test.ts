@@ -473,6 +473,7 @@ describe('outages of owners', () => {
       atMs: startMs + 100,
       isAwaited: true,
       takesReports: true,
+      takesBidders: true,
     }
     expect(reply).toEqual(expected)
   })

@@ -12,7 +12,7 @@
  *     any state ── notePostponement ──► guests are untold ── noteAnnounced ──► guests are told
  *
  * Nothing closes while it is extending. silence.ts and waits.ts detect short interruptions, and recovery.ts moves the closes.
- * long-interruption.ts does both for long ones. The row also has the holds of single sales, which unreachable.ts runs.
+ * long-interruption.ts does both for long ones. The row also has the holds that wait for a bidder, which unreachable.ts runs.
  *
  * Invariant: the row changes only through these transitions, and only a clock shift makes `untilMs` earlier.
  * Source: docs/internals/spec.md FAIR1, FAIR9 to FAIR12.
@@ -32,7 +32,7 @@ import {
   word,
 } from '../../../../lib/wire/codec.ts'
 import { postponedChoiceMs } from '../../../../protocol/auctions/recovery.ts'
-import type { SaleId } from '../../../../protocol/ids.ts'
+import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
 import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { gap } from '../auctions/sales/whole-sale/task.ts'
@@ -41,14 +41,20 @@ import type { SentAway } from './commands.ts'
 export const recoveryKind = 51
 
 /** The hashes of bidders whom a stopping server has sent away, and who must arrive elsewhere by `untilMs`. */
-const departure = record('departure', { sinceMs: count, untilMs: count, bidders: list(count) })
+const departure = record('departure', {
+  sinceMs: count,
+  untilMs: count,
+  bidders: list(count),
+  /** Those that its last heartbeat named as able to end a hold. Needs the feature `unreachable`. */
+  visitors: added(list(count)),
+})
 
 /** How many lots of sales, and how many other auctions, an interruption has moved by whole days. */
 export const longInterruption = record('long interruption', {
   gap,
   lots: count,
   singles: count,
-  /** Servers were running, but had no visitor. */
+  /** Servers were running, but no bidder reached them. */
   wasUnreachable: added(mark),
 })
 type LongInterruption = ValueOf<typeof longInterruption>
@@ -67,6 +73,38 @@ const roomHold = record('hold of a room', {
 })
 export type RoomHold = ValueOf<typeof roomHold>
 
+/** Lots that wait until a bidder reaches a server. unreachable.ts explains the stages. */
+const unreachableHold = record('unreachable hold', {
+  /** Absent if the hold is for every lot. */
+  saleId: optional(id<SaleId>()),
+  stage: word({ lost: 1, unseen: 2, overdue: 3, reached: 4 }),
+  /** The first loss, from which the ten minutes count. */
+  sinceMs: count,
+  /** The latest loss. Only a bidder who comes later ends the hold. */
+  lostAtMs: count,
+  untilMs: count,
+  /** No bidder came in the first recovery time, so further time counts against no allowance. */
+  wasUnseen: optional(mark),
+  /** The latest auction when the hold was `reached`. Later ones keep the times that their sellers give them. */
+  lastOrdinal: optional(count),
+})
+export type UnreachableHold = ValueOf<typeof unreachableHold>
+
+/** The hashes of bidders who lost their connections together (lost-bidders.ts). */
+const lostBidders = record('lost bidders', {
+  /** Present if the loss holds only this sale. */
+  saleId: optional(id<SaleId>()),
+  lostAtMs: count,
+  bidders: list(count),
+  /** The `bidders` who have not returned. */
+  missing: list(count),
+  /** When the loss is forgotten. Absent while lots wait for a bidder. */
+  untilMs: optional(count),
+  /** The first lot that closed while most of the bidders were missing. */
+  closedId: optional(id<AuctionId>()),
+})
+export type LostBidders = ValueOf<typeof lostBidders>
+
 /** key: recovery */
 const row = record('recovery', {
   untilMs: count,
@@ -82,12 +120,23 @@ const row = record('recovery', {
   announceAtMs: added(count),
   // This needs the feature `unseen_closes`.
   roomHolds: added(list(roomHold)),
+  // These need the feature `unreachable`.
+  holds: added(list(unreachableHold)),
+  latestLossMs: added(count),
+  lostBidders: added(list(lostBidders)),
 })
 
 /** Auctions up to `lastOrdinal` stay open until `untilMs`. */
 interface Hold {
   readonly untilMs: number
   readonly lastOrdinal: number
+}
+
+/** The fields of a heartbeat that say which bidders have left a stopping server, or have come from one. */
+interface Moves {
+  readonly sentAway?: SentAway
+  readonly arrived?: readonly number[]
+  readonly bidders?: readonly number[]
 }
 
 export class Recovery extends Stored {
@@ -109,6 +158,10 @@ export class Recovery extends Stored {
   readonly announceAtMs: number | undefined = undefined
   /** Absent if there are none. */
   readonly roomHolds: readonly RoomHold[] | undefined = undefined
+  readonly holds: readonly UnreachableHold[] | undefined = undefined
+  /** The latest loss that held every lot. It outlasts its hold, so that a late report from another group begins none. */
+  readonly latestLossMs: number | undefined = undefined
+  readonly lostBidders: readonly LostBidders[] | undefined = undefined
   private readonly changes: Changes
 
   constructor(changes: Changes) {
@@ -150,23 +203,36 @@ export class Recovery extends Stored {
   }
 
   /** Adds the bidders that a stopping server has sent away, and removes those who have arrived at another. */
-  noteMoves(atMs: number, sentAway: SentAway | undefined, arrived: readonly number[] | undefined): void {
+  noteMoves(atMs: number, { arrived, bidders: connected = [], sentAway }: Moves): void {
     if (arrived === undefined && sentAway === undefined) return
-    const { sinceMs = atMs, untilMs = 0, bidders = [] } = this.departure ?? {}
+    const { sinceMs = atMs, untilMs = 0, bidders = [], visitors: before = [] } = this.departure ?? {}
 
     const missing = new Set(bidders)
     for (const bidder of arrived ?? []) missing.delete(bidder)
     for (const bidder of sentAway?.bidders ?? []) missing.add(bidder)
 
     const dueMs = sentAway === undefined ? untilMs : Math.max(untilMs, atMs + sentAway.withinMs)
-    this.change({
-      departure: missing.size === 0 ? undefined : { sinceMs, untilMs: dueMs, bidders: [...missing] },
-    })
+    const visitors = [...new Set([...before, ...(sentAway ? connected : [])])].filter((one) =>
+      missing.has(one),
+    )
+    const departure = {
+      sinceMs,
+      untilMs: dueMs,
+      bidders: [...missing],
+      ...(visitors.length > 0 && { visitors }),
+    }
+    this.change({ departure: missing.size === 0 ? undefined : departure })
   }
 
   /** Closes have moved by whole days, and the staff's time to choose another close begins. */
   notePostponement(latest: LongInterruption): void {
     this.change({ longInterruption: latest, announceAtMs: latest.gap.untilMs + postponedChoiceMs })
+  }
+
+  /** More closes have moved while no bidder came. They must not keep putting off the message about the earlier ones. */
+  noteFurtherPostponement(latest: LongInterruption): void {
+    const announceAtMs = this.announceAtMs ?? latest.gap.untilMs + postponedChoiceMs
+    this.change({ longInterruption: latest, announceAtMs })
   }
 
   isAnnouncementDue(atMs: number): boolean {
@@ -192,6 +258,27 @@ export class Recovery extends Stored {
     this.change({ roomHolds: others.length === 0 ? undefined : others })
   }
 
+  /** Finds the hold of one sale, or the hold of every lot if `saleId` is undefined. */
+  findHold(saleId: SaleId | undefined): UnreachableHold | undefined {
+    return this.holds?.find((hold) => hold.saleId === saleId)
+  }
+
+  /** Begins or replaces a hold. */
+  noteHold(hold: UnreachableHold): void {
+    const others = this.holds?.filter(({ saleId }) => saleId !== hold.saleId) ?? []
+    this.change({ holds: [...others, hold] })
+    if (hold.saleId === undefined) this.change({ latestLossMs: hold.lostAtMs })
+  }
+
+  endHold(saleId: SaleId | undefined): void {
+    const others = this.holds?.filter((hold) => hold.saleId !== saleId) ?? []
+    this.change({ holds: others.length === 0 ? undefined : others })
+  }
+
+  noteLostBidders(losses: readonly LostBidders[]): void {
+    this.change({ lostBidders: losses.length === 0 ? undefined : losses })
+  }
+
   /** Keeps the remaining times when cluster time jumps. */
   shiftClock(fromMs: number, toMs: number): void {
     if (this.flags === 0) return
@@ -207,6 +294,19 @@ export class Recovery extends Stored {
         sinceMs: keepAge(hold.sinceMs),
         lostAtMs: keepAge(hold.lostAtMs),
         untilMs: shift(hold.untilMs),
+      })),
+      holds: this.holds?.map((hold) => ({
+        ...hold,
+        // The lots that have moved since `sinceMs` must not move again.
+        sinceMs: hold.stage === 'overdue' ? Math.min(hold.sinceMs, toMs) : keepAge(hold.sinceMs),
+        lostAtMs: keepAge(hold.lostAtMs),
+        untilMs: shift(hold.untilMs),
+      })),
+      latestLossMs: this.latestLossMs && keepAge(this.latestLossMs),
+      lostBidders: this.lostBidders?.map((loss) => ({
+        ...loss,
+        lostAtMs: keepAge(loss.lostAtMs),
+        ...(loss.untilMs !== undefined && { untilMs: shift(loss.untilMs) }),
       })),
       departure: this.departure && {
         ...this.departure,

@@ -18,8 +18,8 @@ export const findRenewalLeadMs = (state: DomainState): number => Math.min(10_000
 
 /**
  * Failures have their own allowance, so that a slow server cannot use up what a lot needs after a crash. Bidders can stage a lost
- * room, so it spends the allowance of waits, and no more of that than failures get. They cannot stage a server that has no
- * visitor, so `unreachable` spends nothing.
+ * room, so it spends the allowance of waits, and no more of that than failures get. They cannot stage the absence of every
+ * bidder, so `unreachable` spends nothing.
  */
 export type DelayCause = 'failure' | 'wait' | 'lost_room' | 'unreachable'
 

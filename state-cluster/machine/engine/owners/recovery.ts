@@ -2,7 +2,7 @@
  * Keeps every lot open for a while after a server has failed, whoever owns the lot, so that bidders can reconnect.
  *
  * silence.ts decides when a server has failed. Call `beginRecovery` then, and `continueRecovery` until it has finished.
- * waits.ts lengthens a recovery for servers that are slow or busy, and lost-room.ts and unreachable.ts hold the lots of one sale.
+ * waits.ts lengthens a recovery for servers that are slow or busy, and lost-room.ts and unreachable.ts hold lots for bidders who are lost.
  * Events: auction_extended (outage).
  *
  * Invariant: a recovery keeps the order of a sale's closes, and never reopens an auction.

@@ -18,6 +18,8 @@
 import type { ApplyContext, Command, CommandOf, DomainState } from '../../core/domain.ts'
 import { isPastClose } from '../auctions/lifecycle.ts'
 import type { Contact, Server } from '../auctions/servers.ts'
+import { isFromServer } from './commands.ts'
+import { addLostBidders } from './lost-bidders.ts'
 import { measureOutage, noticedOutageMs } from './outage.ts'
 import { beginRecovery, continueRecovery } from './recovery.ts'
 import { findRecoveryMs } from './recovery-time.ts'
@@ -35,7 +37,7 @@ const waitMs = 25
 export function noteHeartbeat(
   context: ApplyContext,
   server: Server,
-  { hasClients, service }: CommandOf<'conduct'>,
+  { bidders, hasClients, service }: CommandOf<'conduct'>,
   gapMs: number,
 ): void {
   const { atMs, state } = context
@@ -49,6 +51,7 @@ export function noteHeartbeat(
     timeoutMs: lostMs,
     excusedMs: 0,
     isLate: false,
+    ...(bidders && { bidders }),
   }
   server.contact = heard
   // A server reads its sockets between the reply to one heartbeat and the next, and its bids and heartbeats keep their order.
@@ -72,9 +75,6 @@ export function noticeSilence(context: ApplyContext, silentMs: number, commands:
   }
   continueRecovery(context, commands)
 }
-
-export const isFromServer = (command: Command): boolean =>
-  command.type === 'conduct' || command.type === 'enlist_server' || 'auctionId' in command
 
 /**
  * Whether a command is for an overdue lot whose silent owner no monitor has replaced. The lot would be extended when it gets an
@@ -152,6 +152,10 @@ export function loseServer(context: ApplyContext, server: Server): void {
   if (contact === undefined) return
   changeContact(state, server, undefined)
   if (findRecoveryMs(state) === 0) return
+
+  // A recovery ends the wait for bidders whom another server has sent away, so they count now.
+  const sentAway = state.recovery.departure?.visitors ?? []
+  addLostBidders(state, [...(contact.bidders ?? []), ...sentAway], context.atMs)
 
   // A server that fails again while clients are reconnecting may not have counted them yet.
   beginRecovery(context, contact.hasClients || contact.heardMs < state.recovery.reconnectingUntilMs)

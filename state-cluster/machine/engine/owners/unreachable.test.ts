@@ -1,129 +1,272 @@
 import { range } from 'es-toolkit'
 import { expect, it } from 'vitest'
 import { dayMs } from '../../../../protocol/auctions/recovery.ts'
-import type { GroupId, ServerId } from '../../../../protocol/ids.ts'
-import { featureNumbers } from '../../core/feature-numbers.ts'
+import type { SaleId, ServerId } from '../../../../protocol/ids.ts'
+import { knownFeatures } from '../../core/features.ts'
 import { limits } from '../../core/limits.ts'
 import { lot, saleId } from '../../testing/room.ts'
 import { startMs } from '../../testing/sale.ts'
-import { UnreachableRoom } from '../../testing/unreachable-room.ts'
-import { closingRooms, roomRecovery } from './lost-room.ts'
+import { UnreachableHouse, UnreachableRoom } from '../../testing/unreachable-room.ts'
+import { roomRecovery } from './lost-room.ts'
 import { ownersView } from './view.ts'
 
-// Times are in seconds from the loss. The lots are to close after 10, 15 and 20 seconds.
+// Times are in seconds from the start. The sale's lots are to close after 10, 15 and 20 seconds.
 const day = dayMs / 1_000
+const allOpen = ['open', 'open', 'open']
+const allClosed = ['passed', 'passed', 'passed']
 
-it('FAIR19 lots stay open while nobody visits, and close one recovery time after a visitor', () => {
-  const room = new UnreachableRoom().lose()
-  room.auction('other', { durationMs: 10_000 })
-  room.wait(400)
-  expect(room.listStatuses()).toEqual(['open', 'open', 'open'])
-  expect(room.view('other')).toMatchObject({ status: 'passed', extensions: 0 })
-  expect(roomRecovery.run([room.group.source], { saleId })).toMatchObject({ awaitsVisitor: true })
+const readClose = (house: UnreachableRoom, id: string): number => (house.view(id).closesAt - startMs) / 1_000
 
-  room.visit()
-  expect(room.listCloses()).toEqual([430, 435, 440])
-  expect(roomRecovery.run([room.group.source], { saleId })).not.toHaveProperty('awaitsVisitor')
-  room.wait(441).check()
-  expect(room.listStatuses()).toEqual(['passed', 'passed', 'passed'])
-  expect(room.state.recovery.roomHolds).toBeUndefined()
+/** Adds a second sale, whose lot `other:1` is due after `seconds`. */
+function addSale(house: UnreachableRoom, seconds: number, id = 'other'): void {
+  house.make({}, id as SaleId)
+  house.auction(`${id}:1`, { durationMs: seconds * 1_000 })
+}
+
+function connect(house: UnreachableHouse, bidders: readonly number[], server = 's1'): UnreachableHouse {
+  house.report({ serverId: server as ServerId, hasClients: true, service: 'serving', bidders })
+  return house
+}
+
+it('FAIR20 a lost room holds every sale and item, and all get one recovery time after a bidder', () => {
+  const house = new UnreachableHouse()
+  addSale(house, 50)
+  house.lose().wait(100).auction('new', { durationMs: 1_000 })
+  house.wait(400).check()
+  expect(house.listStatuses()).toEqual(allOpen)
+  expect(roomRecovery.run([house.group.source], { saleId: 'other' as SaleId })).toHaveProperty(
+    'awaitsVisitor',
+  )
+
+  house.visit().auction('after', { durationMs: 1_000 })
+  expect(house.listCloses()).toEqual([430, 435, 440])
+  house.wait(441)
+  expect(['other:1', 'new', 'after'].map((id) => readClose(house, id))).toEqual([430, 430, 401])
+  expect(house.listStatuses()).toEqual(allClosed)
+  expect(house.state.recovery.holds).toBeUndefined()
+})
+
+it('FAIR19 the room of an independent seller, or of a rehearsal, holds only its own sale', () => {
+  const independent = new UnreachableHouse()
+  addSale(independent, 50)
+  independent.lose(20, {}).wait(100)
+  expect(independent.listStatuses()).toEqual(allOpen)
+  expect(independent.view('other:1')).toMatchObject({ status: 'passed', extensions: 0 })
+  expect(independent.report({})).not.toHaveProperty('loss')
+
+  const rehearsed = new UnreachableHouse()
+  const practiceId = 'practice-sale' as SaleId
+  addSale(rehearsed, 50, practiceId)
+  rehearsed.ask({
+    type: 'report_lost_bidders',
+    saleId: practiceId,
+    serverId: 's1' as ServerId,
+    bidders: 20,
+    noticedMs: startMs,
+    hashes: range(20),
+    holdsAll: true,
+  })
+  expect(rehearsed.wait(60).listCloses()).toEqual([10, 15, 20])
+  expect(rehearsed.view('practice-sale:1').status).toBe('open')
 })
 
 it.each([
-  ['after the loss leaves one recovery time', 5, 'passed'],
-  ['before the loss does not count', -1, 'open'],
-])('FAIR19 a visitor %s', (_, seconds, status) => {
-  const room = new UnreachableRoom().lose().wait(6).visit(seconds).wait(30)
-  expect(room.listStatuses()[0]).toBe(status)
-})
-
-it('FAIR19 without a lost room, or with hard deadlines, a sale that nobody visits closes on time', () => {
-  const hard = new UnreachableRoom()
-  hard.ask({
-    type: 'configure_house',
-    settings: { ...hard.state.house.settings, recoveryMs: 0 },
-    features: [],
-  })
-
-  for (const room of [new UnreachableRoom(), new UnreachableRoom().lose(19), hard.lose()]) {
-    expect(room.wait(20).listCloses()).toEqual([10, 15, 20])
-    expect(room.listStatuses()).toEqual(['passed', 'passed', 'passed'])
+  ['restarts', (house: UnreachableHouse) => house.reboot(3)],
+  ['stalls', (house: UnreachableHouse) => house.pass(2_500).report({ hasStalled: true })],
+  [
+    'stops by plan',
+    (house: UnreachableHouse) => {
+      const bidders = house.state.servers.sorted()[0]?.contact?.bidders ?? []
+      house.report({ service: 'serving', bidders, sentAway: { bidders: range(30), withinMs: 5_000 } })
+      house.ask({ type: 'release_server', serverId: 's1' as ServerId, epoch: 1 })
+      house.reboot(3)
+    },
+  ],
+])('FAIR19 a server that %s holds the lots if it had twenty bidders', (_, fail) => {
+  for (const count of [19, 20]) {
+    const house = connect(new UnreachableHouse(), range(count))
+    fail(house)
+    expect(house.wait(100).listStatuses()).toEqual(count === 20 ? allOpen : allClosed)
   }
 })
 
-it('FAIR19 a room that keeps vanishing and returning still adds only five recovery times', () => {
-  const room = new UnreachableRoom()
-  for (const round of range(1, 40))
-    room
+it.each([
+  [range(10, 20), allOpen],
+  [range(9, 19), allClosed],
+])('FAIR19 the bidders of all lost servers add up, and each counts once', (others, statuses) => {
+  const house = new UnreachableHouse()
+  house.enlist('s2')
+  connect(connect(house, range(10)), others, 's2')
+  expect(house.reboot(8).wait(100).listStatuses()).toEqual(statuses)
+})
+
+it.each([
+  [[], allOpen],
+  [[0], allClosed],
+])('FAIR19 a planned stop holds the lots if its bidders reach no other server', (arrived, statuses) => {
+  const house = new UnreachableHouse()
+  const serverId = 's2' as ServerId
+  house.enlist(serverId)
+  house.report({ serverId, bidders: range(20), sentAway: { bidders: range(20), withinMs: 5_000 } })
+  house.ask({ type: 'release_server', serverId, epoch: 1 })
+  house.report({ arrived })
+  expect(house.wait(100).listStatuses()).toEqual(statuses)
+})
+
+it('FAIR19 a quiet sale closes on time, also after a restart, and so does one with hard deadlines', () => {
+  const quiet = connect(new UnreachableHouse(), range(20))
+  quiet.pass(500).conduct()
+  quiet.reboot(2)
+
+  const hard = new UnreachableHouse()
+  const settings = { ...hard.state.house.settings, recoveryMs: 0 }
+  hard.ask({ type: 'configure_house', settings, features: [] })
+
+  for (const house of [quiet, new UnreachableHouse().lose(19), hard.lose()]) {
+    expect(house.wait(20).listCloses()).toEqual([10, 15, 20])
+    expect(house.listStatuses()).toEqual(allClosed)
+  }
+})
+
+it('FAIR20 another group takes over a loss with its ten minutes, and a late copy begins nothing', () => {
+  const loss = { sinceMs: startMs - 500_000, lostAtMs: startMs }
+  const overdue = new UnreachableHouse()
+  expect(overdue.report({ lossElsewhere: loss })).toMatchObject({ loss })
+  expect(overdue.wait(100).listCloses()[0]).toBe(day + 100)
+
+  const reached = new UnreachableHouse()
+  reached.report({ lossElsewhere: loss })
+  reached.wait(1).visit().wait(32)
+  expect(reached.report({ lossElsewhere: loss })).not.toHaveProperty('loss')
+})
+
+it('FAIR20 a large sale is held in batches, and no lot closes or drifts meanwhile', () => {
+  const house = new UnreachableHouse({ ...limits, conductBatchMax: 1, movedLotsMax: 1 }, {})
+  expect(house.lose().wait(100).visit().wait(105).listCloses()).toEqual([130, 130, 130])
+})
+
+it('FAIR20 staff can close a held sale', () => {
+  const house = new UnreachableHouse().lose().wait(5)
+  expect(house.manage('close_auction', 'sam', lot('1'))).toMatchObject({ ok: true })
+  const close = { ...house.by('sam'), operator: false, saleId, action: 'close' } as const
+  expect(house.ask({ type: 'control_sale', ...close })).toMatchObject({ ok: true })
+  expect(house.wait(6).listStatuses()).toEqual(allClosed)
+})
+
+it('FAIR21 a bidder who came before the loss ends nothing', () => {
+  const house = new UnreachableHouse().wait(1).lose().wait(6)
+  house.report({ visitedAtMs: startMs + 1_000 })
+  expect(house.wait(100).listStatuses()).toEqual(allOpen)
+})
+
+it('FAIR22 a room that keeps vanishing and returning adds five recovery times, and moves nothing by days', () => {
+  const house = new UnreachableHouse()
+  addSale(house, 700)
+  for (const round of range(1, 150))
+    house
       .lose()
       .wait(round * 6)
       .visit()
-  expect(room.listCloses()).toEqual([160, 165, 170])
+  expect(house.listCloses()).toEqual([160, 165, 170])
+  expect(house.view('other:1')).toMatchObject({ status: 'passed', closesAt: startMs + 850_000 })
 })
 
-it('FAIR19 a long wait leaves the lots their allowance for the next loss', () => {
-  const room = new UnreachableRoom().lose().wait(300).visit().wait(325).lose()
-  expect(room.listCloses()).toEqual([355, 360, 365])
+it('FAIR22 a lot without allowance still does not close unseen', () => {
+  const house = new UnreachableHouse()
+  for (const round of range(1, 27))
+    house
+      .lose()
+      .wait(round * 6)
+      .visit()
+  expect(house.lose().wait(300).visit().listCloses()[0]).toBe(330)
 })
 
-it('FAIR19 a large sale is held in batches, and no lot closes or drifts meanwhile', () => {
-  const room = new UnreachableRoom({ ...limits, conductBatchMax: 1, movedLotsMax: 1 }, {})
-  room.lose().lose().lose().wait(100).visit().wait(105)
-  expect(room.listCloses()).toEqual([130, 130, 130])
+it('FAIR23 after ten minutes each lot moves by a day, once, and the others close', () => {
+  const house = new UnreachableHouse()
+  house.addDutchLot('4')
+  addSale(house, 900)
+  house.auction('brief', { durationMs: 60_000 })
+  house.lose().wait(599)
+  expect([lot('4'), 'brief'].map((id) => house.view(id).status)).toEqual(['open', 'open'])
+
+  house.wait(899).check()
+  expect(house.listCloses()).toEqual([day + 600, day + 605, day + 610])
+  expect([lot('4'), 'brief'].map((id) => house.view(id).status)).toEqual(['passed', 'passed'])
+  expect(readClose(house, 'other:1')).toBe(900)
+
+  expect(readClose(house.wait(900), 'other:1')).toBe(day + 900)
+  expect(ownersView(house.state).longInterruption).toMatchObject({ lots: 4, wasUnreachable: true })
+  expect(house.state.recovery.announceAtMs).toBe(startMs + 1_500_000)
+
+  house.skip(day).check()
+  expect(house.wait(day + 900).listStatuses()).toEqual(allClosed)
+  expect(house.view('other:1').status).toBe('passed')
 })
 
-it('FAIR19 the hold keeps its age when the clock is shifted', () => {
-  const room = new UnreachableRoom().lose().wait(100)
-  room.ask({ type: 'shift_clock', toMs: startMs + 400_000 })
-  expect(room.state.recovery.roomHolds).toMatchObject([{ sinceMs: startMs + 300_000 }])
+it('FAIR23 the second day of a sale moves without the lots that have moved to that day', () => {
+  const house = new UnreachableHouse()
+  house.lot('4', { durationMs: dayMs })
+  house
+    .lose()
+    .wait(601)
+    .skip(day - 400)
+  expect(readClose(house.wait(day), lot('4'))).toBe(2 * day)
+  expect(house.listCloses()).toEqual([day + 600, day + 605, day + 610])
+  expect(house.state.sales.get(saleId)?.terms.closesAtMs).toBe(startMs + dayMs + 600_000)
 })
 
-it('FAIR19 servers ask for a hold only once its feature is on', () => {
-  const room = new UnreachableRoom()
-  const bidders = range(20).map((at) => `guest-${at}`)
-  room.enter(...bidders)
-  for (const [at, bidder] of bidders.entries()) room.accept(bidder, 1_000 * (at + 1), 'exact', lot('1'))
-  const read = () => closingRooms.run([room.group.source], { groupId: 0 as GroupId, withinMs: 60_000 })[0]
-  expect(read()).toHaveProperty('awaitsVisitor', true)
+it.each([5, 25, 300, 572, 599, 620, 700])(
+  'FAIR23 a restart that ends after %i s changes nothing',
+  (seconds) => {
+    const house = new UnreachableHouse().lose().wait(2).reboot(seconds)
+    house.wait(Math.max(601, seconds + 1))
+    expect(house.listCloses().map((close) => Math.floor(close / day))).toEqual([1, 1, 1])
+    house.skip(day - 400).wait(day + 1_000)
+    expect(house.listStatuses()).toEqual(allClosed)
+  },
+)
 
-  const { group } = room.state
-  group.features = group.features.filter((one) => one !== featureNumbers.unseen_closes)
-  expect(read()).not.toHaveProperty('awaitsVisitor')
-})
-
-it('FAIR21 the sale is reported after one recovery time, unless staff have dealt with it', () => {
-  const room = new UnreachableRoom().lose()
-  expect(ownersView(room.wait(29).state)).not.toHaveProperty('unreachableSales')
-  expect(ownersView(room.wait(30).state).unreachableSales).toEqual([{ saleId, sinceMs: startMs }])
-  expect(room.ask({ type: 'conduct', serverId: 's1' as ServerId, epoch: 1 })).toMatchObject({
-    awaitsVisitor: true,
-    unreachableSales: [saleId],
-  })
-
-  for (const number of ['1', '2', '3']) room.manage('pause_auction', 'sam', lot(number))
-  expect(ownersView(room.wait(60).state)).not.toHaveProperty('unreachableSales')
-})
-
-it('FAIR21 after ten minutes the sale moves by a day, once, and a Dutch lot goes on', () => {
-  const room = new UnreachableRoom()
-  room.addDutchLot('4')
-  room.lose().wait(599)
-  expect(room.view(lot('4')).status).toBe('open')
-
-  room.wait(700).check()
-  expect(room.listCloses()).toEqual([day + 600, day + 605, day + 610])
-  expect(room.view(lot('4')).status).toBe('passed')
-  expect(ownersView(room.state).longInterruption).toMatchObject({ lots: 3, wasUnreachable: true })
-  expect(room.state.recovery.roomHolds).toBeUndefined()
-})
-
-it('FAIR21 a proxy that keeps failing does not start the ten minutes again', () => {
-  const room = new UnreachableRoom()
+it('FAIR23 a proxy that keeps failing does not start the ten minutes again', () => {
+  const house = new UnreachableHouse()
   for (const round of range(1, 4))
-    room
+    house
       .lose()
       .wait(round * 150)
       .visit()
       .wait(round * 150 + 10)
-  expect(room.lose().wait(601).listCloses()).toEqual([day + 600, day + 605, day + 610])
+  expect(house.lose().wait(601).listCloses()).toEqual([day + 600, day + 605, day + 610])
+})
+
+it('FAIR24 what is due within ten minutes is reported after one recovery time', () => {
+  const house = new UnreachableHouse()
+  addSale(house, 3_600)
+  house.auction('item', { durationMs: 100_000 })
+  expect(ownersView(house.lose().wait(29).state)).not.toHaveProperty('unreachableSales')
+  expect(ownersView(house.wait(30).state)).toMatchObject({
+    unreachableSales: [{ saleId, sinceMs: startMs }],
+    unreachableItems: [{ auctionId: 'item', sinceMs: startMs }],
+  })
+  expect(ownersView(house.visit().state)).not.toHaveProperty('unreachableSales')
+})
+
+it.each([
+  [9, [{ auctionId: lot('1'), lostAtMs: startMs }]],
+  [10, undefined],
+])('FAIR25 a close is reported unless half of the lost bidders are back: %i of 20', (count, closes) => {
+  const house = new UnreachableHouse().lose().wait(5).visit()
+  house.report({ returned: range(count) })
+  house.wait(60).check()
+  expect(ownersView(house.state).unseenCloses).toEqual(closes)
+  expect(house.wait(700).state.recovery.lostBidders).toBeUndefined()
+})
+
+it('FAIR26 a sale that waits when the feature is switched on keeps its ten minutes, and holds the others', () => {
+  const room = new UnreachableRoom()
+  addSale(room, 200)
+  room.lose().wait(100).check()
+  room.ask({ type: 'configure_house', settings: room.state.house.settings, features: knownFeatures })
+
+  room.wait(601).check()
+  expect(room.state.recovery.roomHolds).toBeUndefined()
+  expect([room.listCloses()[0], readClose(room, 'other:1')]).toEqual([day + 600, day + 600])
 })

@@ -5,11 +5,11 @@
  */
 
 import { added, count, id, list, message, optional, type ValueOf } from '../../../../lib/wire/codec.ts'
-import type { SaleId, ServerId } from '../../../../protocol/ids.ts'
+import type { AuctionId, SaleId, ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { serverStanding, service } from '../auctions/servers.ts'
 import { longInterruption } from './recovery-row.ts'
-import { listUnreachable } from './unreachable.ts'
+import { listHeldLots } from './unreachable.ts'
 import { findWaitReason } from './waits.ts'
 
 /** A server as an owner of auctions of one group. */
@@ -40,8 +40,12 @@ export const ownersViewCodec = message('owners', {
   service: added(service),
   /** The latest one that has moved a close. */
   longInterruption: added(longInterruption),
-  /** The sales that have waited for a visitor for a whole recovery time, and when their waits began. */
+  /** The sales that have waited for a bidder for a whole recovery time, and when their waits began. */
   unreachableSales: added(list(message('unreachable sale', { saleId: id<SaleId>(), sinceMs: count }))),
+  /** The same for the first few auctions outside sales. */
+  unreachableItems: added(list(message('unreachable item', { auctionId: id<AuctionId>(), sinceMs: count }))),
+  /** Recent losses of bidders, most of whom were still missing when the lot `auctionId` closed. */
+  unseenCloses: added(list(message('unseen close', { auctionId: id<AuctionId>(), lostAtMs: count }))),
 })
 export type OwnersView = ValueOf<typeof ownersViewCodec>
 
@@ -51,7 +55,10 @@ export function ownersView(state: DomainState): OwnersView {
   const reason = findWaitReason(state)
   const { monitorId, token, untilMs } = lease
   const { reconnectingUntilMs } = recovery
-  const unreachableSales = listUnreachable(state).map(({ saleId, sinceMs }) => ({ saleId, sinceMs }))
+  const { items: unreachableItems, sales: unreachableSales } = listHeldLots(state)
+  const unseenCloses = (recovery.lostBidders ?? []).flatMap(({ closedId, lostAtMs }) =>
+    closedId === undefined ? [] : { auctionId: closedId, lostAtMs },
+  )
   return {
     atMs: group.lastAtMs,
     servers: servers.sorted().map((server) => ({
@@ -67,5 +74,7 @@ export function ownersView(state: DomainState): OwnersView {
     ...(reason && { service: reason }),
     ...(recovery.longInterruption && { longInterruption: recovery.longInterruption }),
     ...(unreachableSales.length > 0 && { unreachableSales }),
+    ...(unreachableItems.length > 0 && { unreachableItems }),
+    ...(unseenCloses.length > 0 && { unseenCloses }),
   }
 }

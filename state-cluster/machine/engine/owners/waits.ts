@@ -12,9 +12,11 @@ import type { WaitReason } from '../../../../protocol/auctions/recovery.ts'
 import type { ApplyContext, Command, CommandOf, DomainState } from '../../core/domain.ts'
 import { bidTypes } from '../auctions/archive-pace.ts'
 import { isPastClose } from '../auctions/lifecycle.ts'
+import { isFromServer } from './commands.ts'
+import { addLostBidders } from './lost-bidders.ts'
 import { beginRecovery, continueRecovery } from './recovery.ts'
 import { findAllowanceMs, findRecoveryMs, findRenewalLeadMs } from './recovery-time.ts'
-import { countOwnersOutages, findDeliveredTime, isFromServer } from './silence.ts'
+import { countOwnersOutages, findDeliveredTime } from './silence.ts'
 
 /** Why some server is not serving its bidders, or `undefined` if all are. */
 export function findWaitReason({ servers }: DomainState): WaitReason | undefined {
@@ -55,7 +57,7 @@ export function followReport(
   if (reason !== reasonBefore) state.changes.touch(recovery)
   if (findRecoveryMs(state) === 0) return
 
-  recovery.noteMoves(atMs, heartbeat.sentAway, heartbeat.arrived)
+  recovery.noteMoves(atMs, heartbeat)
   judgeDeparture(context)
   renewWait(context)
   if (reasonBefore === undefined || reason !== undefined) return
@@ -103,6 +105,7 @@ function judgeDeparture(context: ApplyContext, commands?: readonly Command[]): v
 
   // Without a live server nobody can arrive, and the recovery begins when one registers.
   if (state.servers.liveCount === 0) return
+  addLostBidders(state, departure.visitors ?? [], atMs)
   beginRecovery(context, true)
   countOwnersOutages(context)
   continueRecovery(context, commands)

@@ -32,6 +32,7 @@ export function relist(context: ApplyContext, withdrawn: Auction, fresh: Auction
   auction.softExtensions = 0
   auction.recoveredMs = undefined
   auction.waitedMs = undefined
+  auction.postponedAtMs = undefined
   auction.overtimeMs = undefined
   auction.clock = undefined
   auctions.reopen(auction)

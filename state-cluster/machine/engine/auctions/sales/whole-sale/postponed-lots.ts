@@ -52,27 +52,36 @@ export function hasPlannedClose(lot: Auction, atMs: number): boolean {
 export function postponeAuction(context: ApplyContext, auction: Auction, byMs: number): void {
   auction.recoveredMs = 0
   auction.waitedMs = undefined
+  if (context.state.group.has('unreachable')) auction.postponedAtMs = context.atMs
   extend(context, auction, auction.closesAtMs + byMs, 'outage')
 }
 
-/** Moves the `affected` lots, the sale's other closes of that day, and the rest of their schedules. Returns how many moved. */
+/**
+ * Moves the `affected` lots, the sale's other closes of that day, and the rest of their schedules, except lots for which
+ * `isStaying` is true. Returns how many moved.
+ */
 export function postponeSale(
   context: ApplyContext,
   sale: Sale,
   affected: readonly Auction[],
   gap: Gap,
+  isStaying: (lot: Auction) => boolean = () => false,
 ): number {
   const { atMs, state } = context
   const before = sale.terms
   const byMs = measurePostponement(findFirstClose(affected), atMs)
   const dayEndMs = Math.max(...affected.map(({ closesAtMs }) => closesAtMs)) + sameDayMs
 
-  const planned = listUnfinishedLots(state, sale).filter((lot) => hasPlannedClose(lot, atMs))
+  const unfinished = listUnfinishedLots(state, sale)
+  const planned = unfinished.filter((lot) => hasPlannedClose(lot, atMs) && !isStaying(lot))
   const ofDay = planned.filter(({ closesAtMs, status }) => closesAtMs < dayEndMs && status !== 'paused')
   const sections = new Set(ofDay.filter(followsSchedule).map(getSection))
   // The sale's own close may only be a default for its sections.
   const { closesAtMs: saleCloseMs = 0 } = before
-  if (saleCloseMs >= gap.fromMs && saleCloseMs < dayEndMs) sections.add(noSection)
+  const keepsClose = unfinished.some(
+    (lot) => isStaying(lot) && followsSchedule(lot) && getSection(lot) === noSection,
+  )
+  if (saleCloseMs >= gap.fromMs && saleCloseMs < dayEndMs && !keepsClose) sections.add(noSection)
 
   const lots = planned.filter((lot) =>
     followsSchedule(lot) ? sections.has(getSection(lot)) : lot.closesAtMs < dayEndMs,
