@@ -35,6 +35,16 @@ const retryImports: Plugin = {
   },
 }
 
+/** Bidders upload nothing, so that code stays out of their first load. The client's other builds are one file each. */
+const deferUploads: Plugin = {
+  name: 'defer-uploads',
+  enforce: 'pre',
+  resolveId(source, importer) {
+    if (source !== './upload.ts' || !importer?.endsWith('http-requester.ts')) return undefined
+    return this.resolve('../../web/base/lazy-upload.ts', importer)
+  },
+}
+
 /** A page in Spanish has loaded its texts before it starts. */
 const notForBidders = /clients\/web\/((office|desk|staff)\/|base\/all-spanish)/
 
@@ -104,7 +114,7 @@ function chooseOfficeChunk(id: string, graph: ModuleGraph): string | undefined {
 export default defineConfig({
   root: 'clients/web',
   base: './',
-  plugins: [nameBidderPages, retryImports, listBidderFiles],
+  plugins: [nameBidderPages, retryImports, deferUploads, listBidderFiles],
   build: {
     outDir: '../../dist/web',
     emptyOutDir: true,

@@ -15,7 +15,7 @@ import { HouseHttp } from './http/http.ts'
 import type { HouseHttpOptions } from './http/http-requester.ts'
 import { LiveStore } from './live/live-store.ts'
 import { httpFallback } from './polling/polling.ts'
-import type { Clock, Fetch, HttpRequest, NewId, RandomBytes, Transport } from './ports.ts'
+import type { Clock, Fetch, NewId, RandomBytes, Transport } from './ports.ts'
 import { Session } from './session.ts'
 import type { SessionOptions } from './session-types.ts'
 
@@ -23,8 +23,6 @@ import type { SessionOptions } from './session-types.ts'
 interface Globals {
   readonly WebSocket?: WebSocketClass
   readonly document?: unknown
-  readonly process?: { readonly versions?: { readonly undici?: string } }
-  readonly Blob: new (parts: readonly Uint8Array[]) => object
   readonly crypto?: { getRandomValues?(bytes: Uint8Array): Uint8Array }
   readonly console: { warn(message: string): void }
   readonly performance: { now(): number }
@@ -67,26 +65,12 @@ export const newId: NewId = () => {
 
 const platformFetch: Fetch = (url, request) => globals.fetch(url, { ...request, credentials: 'omit' })
 
-const pieceBytes = 128 * 1024
-
-/**
- * Node's `fetch` gives up when no response has begun five minutes after it wrote the last piece of a body. A photo in one
- * piece can take longer than that on a slow line. Returns the fields to replace in the request.
- */
-export function splitUpload({ body }: HttpRequest): object {
-  if (typeof body !== 'object' || globals.process?.versions?.undici === undefined) return {}
-
-  const pieces: Uint8Array[] = []
-  for (let at = 0; at < body.length; at += pieceBytes) pieces.push(body.subarray(at, at + pieceBytes))
-  return { body: new globals.Blob(pieces) }
-}
-
 /**
  * A framework such as Next.js keeps responses whatever their headers say. A browser obeys the headers, so it keeps its
  * cache for the responses that never change.
  */
 const uncachedFetch: Fetch = (url, request) => {
-  const uncached = { ...request, ...splitUpload(request), cache: 'no-store' }
+  const uncached = { ...request, cache: 'no-store' }
   return platformFetch(url, globals.document === undefined ? uncached : request)
 }
 

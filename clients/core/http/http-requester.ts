@@ -5,6 +5,7 @@
  * whose response is lost is sent again a few times, and so is any request after status 429 or 503, honouring Retry-After.
  * A read whose connection was closed under it is sent once more.
  * A bid without a response after two seconds is sent once more, beside the first attempt.
+ * The upload of a picture has further rules, in upload.ts.
  * With a `Failover`, retries go to another server if this one has failed.
  * An error response throws `ProblemError`, and a missing or unreadable response throws `ClientError`.
  * Source: docs/internals/spec.md CLIENT14.
@@ -27,12 +28,14 @@ import { Opaque } from '../opaque.ts'
 import type { Clock, Fetch, HttpRequest, HttpResponse, NewId, Random } from '../ports.ts'
 import type { Session } from '../session.ts'
 import type { Failover } from './failover.ts'
+import { wasClosed, wasNeverSent } from './fetch-errors.ts'
+import { sendUpload } from './upload.ts'
 
 export interface HouseHttpOptions {
   /** The server's base URL, such as `http://127.0.0.1:8080`. */
   readonly url: string
   /** Requests go to the server that this session is connected to, and move with it. */
-  readonly session?: Pick<Session, 'on' | 'otherUrls' | 'url'>
+  readonly session?: Pick<Session, 'on' | 'otherUrls' | 'url'> & Partial<Pick<Session, 'state'>>
   /** Chooses among a deployment's servers. Use it where there is no `session`, as `connectHttp` does. */
   readonly failover?: Failover | undefined
   /** The token of an asynchronous function is kept until the server refuses it. */
@@ -322,7 +325,10 @@ export class HttpRequester extends Opaque {
     } = this.#options
     const aborter = new AbortController()
     const receive = async (base: string, sent: HttpRequest): Promise<Received> => {
-      const response = await fetch(base + path, { ...sent, signal: aborter.signal } as HttpRequest)
+      const abortable = { ...sent, signal: aborter.signal } as HttpRequest
+      const response = await (path === '/pictures'
+        ? sendUpload(this.#options, base, abortable)
+        : fetch(base + path, abortable))
       const announced = failover && response.headers.get(otherUrlsHeader)
       if (announced) failover.learn(parseOtherUrls(announced), base)
       return wantsFile && response.status === 200
@@ -378,17 +384,6 @@ export class HttpRequester extends Opaque {
     })
   }
 }
-
-/** Node gives the reason for a failed `fetch`, and browsers do not. They resend on a closed connection by themselves. */
-const readErrorCode = (error: unknown): string =>
-  String((error as { cause?: { code?: unknown } })?.cause?.code)
-
-/** Whether a request has certainly not reached a server. */
-const wasNeverSent = (error: unknown): boolean =>
-  ['ECONNREFUSED', 'ENOTFOUND', 'UND_ERR_CONNECT_TIMEOUT'].includes(readErrorCode(error))
-
-const wasClosed = (error: unknown): boolean =>
-  ['ECONNRESET', 'ECONNABORTED', 'EPIPE', 'UND_ERR_SOCKET'].includes(readErrorCode(error))
 
 function answerOf<Answer>({ response, text }: Received): Answer {
   // Callers of routes that return 204 read no fields, so an empty object is enough.
