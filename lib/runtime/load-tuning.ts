@@ -19,13 +19,28 @@ export interface LoadProfile {
    * With too many, the crowd delays the bidders who were already there.
    */
   readonly promptTokens: { readonly perSecond: number; readonly burst: number }
+  /**
+   * The part of a burst that may wait however slow the responses are. Too low, a slow disk refuses bursts. Too high, many
+   * servers together make commands time out.
+   */
+  readonly burstCommandsMin: number
 }
 
 export const loadProfiles: Readonly<Record<'single' | 'cluster', LoadProfile>> = {
   /** The replica is in this process, so a task runs through its reads. After a restart, every bidder is in the crowd. */
-  single: { groupTasksMax: 32, pauseAfterMs: 32, promptTokens: { perSecond: 500, burst: 10_000 } },
+  single: {
+    groupTasksMax: 32,
+    pauseAfterMs: 32,
+    promptTokens: { perSecond: 500, burst: 10_000 },
+    burstCommandsMin: 4_000,
+  },
   /** Bids wait for other processes. A task ends at its first read, so a group would only keep bids waiting. Members count too. */
-  cluster: { groupTasksMax: 1, pauseAfterMs: 0, promptTokens: { perSecond: 500, burst: 200 } },
+  cluster: {
+    groupTasksMax: 1,
+    pauseAfterMs: 0,
+    promptTokens: { perSecond: 500, burst: 200 },
+    burstCommandsMin: 1_500,
+  },
 }
 
 /** How scheduler.ts shares time among work other than bids. */
@@ -84,9 +99,15 @@ export const commandAdmission = {
   headroomDivisor: 3,
   /**
    * Added to every measurement, because a short queue says little about speed. Their ratio sets a quiet server's limit:
-   * too low refuses bursts, and too high lets the first burst time out. Larger values outweigh real measurements.
+   * too low refuses a room's first bids, and too high lets them time out. Larger values outweigh real measurements.
    */
   assumed: { count: 500, ms: 50 },
+  /**
+   * A quiet server lets a burst of this many commands wait, if they are likely to take no longer than `waitMs`. Too low, a
+   * trader's or a room's burst is refused. Too high, the beginning of a flood delays everybody. `shared` replaces
+   * `sharedMin` for `overdueMs` after a burst has filled the queue.
+   */
+  burst: { commands: 4_000, waitMs: 500, shared: 1_024 },
   /** The lowest limit. Too low, a slow moment refuses ordinary bidders. Too high, many servers together swamp their leader. */
   limitMin: 128,
   /**
@@ -105,8 +126,8 @@ export const commandAdmission = {
    */
   memoryMs: 5_000,
   /**
-   * A bidder with this many commands waiting counts as flooding. Too low, a busy bidder's refusal holds no lot open. Too
-   * high, a flood delays closes.
+   * A bidder with this many commands waiting gets no share beyond the limit. Too low, floods get a busy bidder refused. Too
+   * high, many floods together lengthen the queue.
    */
   floodCommands: 16,
 } as const
@@ -115,10 +136,17 @@ export const commandAdmission = {
 export const refusalLimits = {
   /** The milliseconds that refusals may take. With too few, floods are closed that could be refused. With too many, admitted commands starve. */
   time: { perSecond: 250, burst: 50 },
+  /**
+   * A process that gets less than this share of a core has a smaller budget, in proportion. Too low, a small machine
+   * does nothing but refuse. Too high, a server that shares its cores closes floods that it could refuse.
+   */
+  fullBudgetCoreShare: 0.5,
+  /** The share of a core is measured over at least this long. Too low, coarse CPU clocks distort it. Too high, floods are closed late. */
+  coreSampleMs: 200,
   /** A longer gap between two refusals is not charged. Too low, a slow machine's refusals are free. Too high, other work is charged. */
   otherWorkMs: 0.1,
   /** This many refused frames in one read show a flood. Too low, ordinary clients are closed. Too high, floods on many sockets never are. */
   floodFrames: 8,
   /** The most time that one read is charged. Too high, one socket uses up the budget alone. Too low, long reads are nearly free. */
-  runMsMax: 5,
+  runMsMax: 25,
 } as const

@@ -13,21 +13,64 @@ test.each([
   ['finds them hopeless', async () => [false, false], false],
   ['fails', () => Promise.reject(new ClusterError('unsupported', 'an older node')), true],
   ['hangs', () => new Promise(() => undefined), true],
-])('FAIR18 two refusals of a flood are decoded, and the check %s', async (_, read, isCounted) => {
+])(
+  'FAIR18 two refusals of a lasting flood are decoded per second, and the check %s',
+  async (_, read, isCounted) => {
+    const clock = new ManualClock()
+    const service = { hasFreshRefusal: false, noteRefusal: vi.fn() }
+    const refused = new RefusedBids({
+      clock,
+      cluster: { groupOf: () => 0, read } as never,
+      service,
+      fault: vi.fn(),
+    })
+    const decode = vi.fn(() => bid)
+    for (let second = 0; second < 2; second++) {
+      refused.add(ann, () => undefined)
+      clock.advance(1_000)
+    }
+    for (let at = 0; at < 1_000; at++) refused.add(ann, decode)
+
+    clock.advance(20)
+    await Promise.resolve()
+    clock.advance(600)
+    expect(decode).toHaveBeenCalledTimes(2)
+    expect(service.noteRefusal).toHaveBeenCalledTimes(isCounted ? 2 : 0)
+  },
+)
+
+/** Refuses a bid of a busy bidder on each of these lots. Returns how many refusals counted. */
+async function countHolds(lots: readonly string[], isViable: (lot: string) => boolean): Promise<number> {
   const clock = new ManualClock()
-  const service = { hasFreshRefusal: false, noteRefusal: vi.fn() }
+  let count = 0
+  const service = {
+    hasFreshRefusal: false,
+    noteRefusal(): void {
+      service.hasFreshRefusal = true
+      count += 1
+    },
+  }
+  const read = async (_: unknown, { bids }: { bids: (typeof bid)[] }) =>
+    bids.map(({ auctionId }) => isViable(auctionId))
   const refused = new RefusedBids({
     clock,
     cluster: { groupOf: () => 0, read } as never,
     service,
     fault: vi.fn(),
   })
-  const decode = vi.fn(() => bid)
-  for (let at = 0; at < 1_000; at++) refused.add(ann, decode)
 
+  for (const lot of lots) refused.add(ann, { ...bid, auctionId: lot as AuctionId }, true)
   clock.advance(20)
-  await Promise.resolve()
-  clock.advance(600)
-  expect(decode).toHaveBeenCalledTimes(2)
-  expect(service.noteRefusal).toHaveBeenCalledTimes(isCounted ? 2 : 0)
+  await new Promise(setImmediate)
+  return count
+}
+
+test('FAIR15 one bid on each of many lots counts once, even if only the last is valid', async () => {
+  const lots = Array.from({ length: 100 }, (_, at) => `lot-${at}`)
+  expect(await countHolds(lots, () => true)).toBe(1)
+  expect(await countHolds(lots, (lot) => lot === 'lot-99')).toBe(1)
+})
+
+test('FAIR15 a flood of bids on one lot holds nothing', async () => {
+  expect(await countHolds(Array(100).fill('lot'), () => true)).toBe(0)
 })

@@ -1,10 +1,12 @@
 /**
- * Checks the bids that were refused as `overloaded`. A refusal delays closes only if the bid was otherwise valid.
+ * Checks the bids that were refused as `overloaded`. A refusal delays closes only if the bid was otherwise valid, and its
+ * lot could close before the retry.
  *
  * Registering is free, and so is a bid that must fail. A refusal has to stay cheaper than a bid, so only a few of each bidder's
  * are decoded, and one read checks many. Source: docs/internals/spec.md FAIR18.
  */
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
+import { KeyedCounts } from '../../lib/runtime/keyed-counts.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import { type Cluster, ClusterError, type RefusedBid, reads } from '../../state-cluster/engine.ts'
 import { subjectOf } from './auth/caller.ts'
@@ -15,6 +17,10 @@ import type { ServiceWatch } from './service-watch.ts'
 const windowMs = 1_000
 /** One bidder's refused bids that are checked per second. Further ones hold no lot until the client retries them. */
 const refusalChecksMax = 2
+/** A bidder who has only just met refusals may have bid on many lots, of which any may need the hold. They share this many more checks per second. */
+const sharedChecksMax = 1_000
+/** A bidder who has been refused in more consecutive windows than this gets none of those. */
+const newWindowsMax = 2
 /** Refusals are collected for this long. */
 const batchMs = 20
 /** The largest number of refused bids that one read of the state checks. */
@@ -26,6 +32,15 @@ const timeoutStepMs = 50
 interface Refusal {
   readonly bidder: RefusedBidder
   readonly bid: RefusedBid
+  /** Whether the bidder had many commands waiting. */
+  readonly isBusy: boolean
+}
+
+/** A bidder's refusals in one window. */
+interface Checks {
+  count: number
+  /** The consecutive windows with a refusal, including this one. */
+  readonly windows: number
 }
 
 interface ScreenContext {
@@ -38,15 +53,17 @@ interface ScreenContext {
 export class RefusedBids {
   readonly #context: ScreenContext
   readonly #batches = new Map<GroupId, Refusal[]>()
-  readonly #checkCounts = new Map<string, number>()
+  #checks = new Map<string, Checks>()
+  #previousChecks = new Map<string, Checks>()
+  #sharedCheckCount = 0
   #windowFromMs = Number.NEGATIVE_INFINITY
 
   constructor(context: ScreenContext) {
     this.#context = context
   }
 
-  /** Call when a bid was refused because of other people's bids. */
-  add(bidder: RefusedBidder, given: UnjudgedBid): void {
+  /** Call when a bid was refused because the queue was full. */
+  add(bidder: RefusedBidder, given: UnjudgedBid, isBusy = false): void {
     const { clock, cluster, service } = this.#context
     if (service.hasFreshRefusal || !this.#takeCheck(bidder)) return
 
@@ -56,7 +73,7 @@ export class RefusedBids {
     const groupId = cluster.groupOf(bid.auctionId)
     const batch = this.#batches.get(groupId) ?? []
     this.#batches.set(groupId, batch)
-    batch.push({ bidder, bid: { ...bid, subject: subjectOf(bidder) } })
+    batch.push({ bidder, bid: { ...bid, subject: subjectOf(bidder) }, isBusy })
 
     if (batch.length === 1) clock.setTimer(batchMs, () => void this.#check(groupId))
     else if (batch.length === refusalsPerReadMax) void this.#check(groupId)
@@ -64,25 +81,36 @@ export class RefusedBids {
 
   #takeCheck({ subject }: RefusedBidder): boolean {
     const nowMs = this.#context.clock.monotonicMs()
-    if (nowMs - this.#windowFromMs >= windowMs) {
+    const passedMs = nowMs - this.#windowFromMs
+    if (passedMs >= windowMs) {
       this.#windowFromMs = nowMs
-      this.#checkCounts.clear()
+      this.#previousChecks = passedMs < 2 * windowMs ? this.#checks : new Map()
+      this.#checks = new Map()
+      this.#sharedCheckCount = 0
     }
 
-    const count = this.#checkCounts.get(subject) ?? 0
-    if (count === refusalChecksMax) return false
-    this.#checkCounts.set(subject, count + 1)
+    let checks = this.#checks.get(subject)
+    if (checks === undefined) {
+      checks = { count: 0, windows: 1 + (this.#previousChecks.get(subject)?.windows ?? 0) }
+      this.#checks.set(subject, checks)
+    }
+
+    checks.count += 1
+    if (checks.count <= refusalChecksMax) return true
+    if (checks.windows > newWindowsMax || this.#sharedCheckCount === sharedChecksMax) return false
+    this.#sharedCheckCount += 1
     return true
   }
 
   async #check(groupId: GroupId): Promise<void> {
     const { clock, cluster, fault, service } = this.#context
-    const batch = this.#batches.get(groupId)
-    if (batch === undefined) return
+    const batch = dropFloods(this.#batches.get(groupId) ?? [])
     this.#batches.delete(groupId)
+    if (batch.length === 0) return
 
     const report = (refusals: readonly Refusal[]): void => {
-      for (const { bidder } of refusals) service.noteRefusal(bidder)
+      // A bidder's refusals count only so often, and one bid on each of many lots must not use that up.
+      for (const { bidder } of refusals) if (!service.hasFreshRefusal) service.noteRefusal(bidder)
     }
     const cancelTimeout = startTimeout(clock, () => report(batch))
     try {
@@ -95,6 +123,14 @@ export class RefusedBids {
       cancelTimeout()
     }
   }
+}
+
+/** A flood is a busy bidder's repeated bids on one lot. One bid on each of many lots is none. */
+function dropFloods(refusals: readonly Refusal[]): readonly Refusal[] {
+  const keyOf = ({ bid }: Refusal): string => `${bid.auctionId} ${bid.subject}`
+  const counts = new KeyedCounts()
+  for (const refusal of refusals) counts.add(keyOf(refusal), 1)
+  return refusals.filter((refusal) => !refusal.isBusy || counts.get(keyOf(refusal)) === 1)
 }
 
 /** Runs in steps, because in a flood one event-loop iteration can outlast the timeout, and the read needs a few. So does a close. */

@@ -111,13 +111,6 @@ describe('an overload', () => {
     expect(bench.countHeld(200, () => backlog.noteRefusal(ann, () => undefined))).toBe(65)
   })
 
-  test('FAIR15 a flood that meets its own limit holds nothing', () => {
-    const bench = new Bench()
-    const backlog = fill(bench, () => 'ann')
-    expect(backlog.isFullFor('ann')).toBe(true)
-    expect(bench.countHeld(10, () => backlog.noteRefusal(ann, () => undefined))).toBe(0)
-  })
-
   test('FAIR15 accounts that are newer than the overload hold nothing', () => {
     const bench = new Bench()
     const { clock, watch } = bench

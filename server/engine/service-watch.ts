@@ -1,8 +1,9 @@
 /**
  * Tells whether this server is serving its bidders. Its heartbeats report that, and lots stay open while it is not.
  *
- * Registering is free, so only bidders count whose token is older than the trouble, and each of them only for a moment. A
- * crowd therefore holds lots for as long as it really waits, and one person cannot.
+ * Registering is free, so only bidders count whose token is older than the trouble, and each of them only for a while. That
+ * stops accounts that are made during a flood. It does not stop someone who registered many beforehand: while their valid bids
+ * keep a server full, they look like a crowd, and delay every close by up to ten minutes (docs/operating/failures.md, "Floods").
  * Source: docs/internals/spec.md FAIR10, FAIR12, FAIR15.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'

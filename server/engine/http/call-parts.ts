@@ -59,7 +59,7 @@ export function refusalNow(
   identity: Identity,
   count = 1,
 ): HttpAnswer | undefined {
-  if (backlog.isFullFor(subjectOf(identity))) return problemAnswer('overloaded')
+  if (backlog.isFullFor(subjectOf(identity), count)) return problemAnswer('overloaded')
   const waitMs = admission.bid(identity, clock.monotonicMs(), count)
   if (waitMs === 0) return undefined
   metrics.rateLimited.add(1, { what: 'bid' })

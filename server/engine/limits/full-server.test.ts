@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type TestClient, TestHouse } from '../../testing/test-server.ts'
 import { commandKinds } from '../ws/command-heads.ts'
 
-const floodSize = 1_500
+const floodSize = 4_100
 let house: TestHouse
 let token: string
 let auctionId: string
@@ -13,7 +13,7 @@ let guest: TestClient
 let answerBids = (): void => undefined
 
 beforeAll(async () => {
-  house = await TestHouse.open()
+  house = await TestHouse.open({ settings: { bidsBurst: 2 * floodSize, commandsPerSocketMax: floodSize } })
   token = await house.tokenFor('ann', 'bidder')
   auctionId = await house.createAuction()
   flooder = await house.client({ token })

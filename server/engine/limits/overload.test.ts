@@ -71,7 +71,7 @@ class Deployment {
     this.#frames.set(name, number + 1)
     const bidder = `${name}-${number % bidders}`
     const backlog = this.#backlogs[(number % bidders) % this.#backlogs.length] as Backlog
-    if (backlog.isFullFor(bidder, size > 1)) return false
+    if (backlog.isFullFor(bidder, size)) return false
 
     for (let at = 0; at < size; at++) {
       backlog.add(bidder)

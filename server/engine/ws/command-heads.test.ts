@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { writeMsgpack } from '../../../protocol/socket/msgpack.ts'
-import { commandKinds, readCommandHead } from './command-heads.ts'
+import { commandKinds, countBatched, readCommandHead } from './command-heads.ts'
 
 describe.each([
   { encoding: 'JSON', isBinary: false, encode: (frame: unknown) => Buffer.from(JSON.stringify(frame)) },
@@ -25,6 +25,12 @@ describe.each([
     expect(read({ type: 'withdraw_bid', id: 1 })?.kind).toEqual({ isOrder: false, isBatch: false })
     expect(read({ type: 'open_session', id: 1 })?.kind).toEqual({ isOrder: true, isBatch: false })
     expect(read({ type: 'batch_orders', id: 1 })?.kind).toEqual({ isOrder: true, isBatch: true })
+  })
+
+  test.each([1, 17, 100])('a batch of %i requests counts as so many commands', (length) => {
+    const requests = Array.from({ length }, (_, at) => ({ type: 'cancel_order', number: at + 1 }))
+    const frame = { type: 'batch_orders', id: 1, bookId: 'numbers:number', requests }
+    expect(countBatched(encode(frame), isBinary)).toBe(length)
   })
 
   test.each([

@@ -4,7 +4,7 @@
  * A frame is a command if `frameAnswers` lets it be rejected as a bid or as an order. So a new one needs no entry here.
  * Source: docs/internals/spec.md LOAD1.
  */
-import { frameIdLengthMax } from '../../../protocol/limits.ts'
+import { frameIdLengthMax, ordersPerBatchMax } from '../../../protocol/limits.ts'
 import { type FrameId, frameAnswers } from '../../../protocol/socket/client-frames.ts'
 import { readJson } from '../../../protocol/socket/json.ts'
 import { readMsgpack, writeMsgpack } from '../../../protocol/socket/msgpack.ts'
@@ -53,6 +53,19 @@ export function readCommandHead(bytes: Uint8Array, isBinary: boolean): CommandHe
   const kind = commandKinds.get(type)
   const isId = typeof id === 'string' ? id.length <= frameIdLengthMax : Number.isSafeInteger(id)
   return kind !== undefined && isId ? { id: id as FrameId, kind } : undefined
+}
+
+/** Each request of a batch has this field once. */
+const numberKeys = { json: Buffer.from('"number"'), msgpack: Buffer.from(writeMsgpack('number')) }
+
+/** Counts the commands of a batch without decoding it. Admission asks again after decoding, so a count may be too low. */
+export function countBatched(bytes: Uint8Array, isBinary: boolean): number {
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const key = isBinary ? numberKeys.msgpack : numberKeys.json
+  let count = 0
+  for (let at = buffer.indexOf(key); at !== -1 && count < ordersPerBatchMax; at = buffer.indexOf(key, at + 1))
+    count += 1
+  return Math.max(1, count)
 }
 
 const zero = 0x30

@@ -11,7 +11,7 @@ function openRoom(): Room {
   room.admit('cy', 'approved', 3_000)
   room.lot('1', { buyNow: 5_000 })
   room.lot('2', { multiplier: 4 })
-  room.lot('3', { opensAtMs: room.atMs + 60_000 })
+  room.lot('3', { opensAtMs: room.atMs + 30_000, durationMs: 30_000 })
   room.auction('tender', { format: 'reverse', openingBid: 4_000 })
   return room
 }
@@ -39,4 +39,14 @@ it('FAIR18 a bid is viable exactly if it would be accepted', () => {
   })
   fc.assert(agrees, { numRuns: 40 })
   expect(acceptedOn.size).toBe(4)
+})
+
+it('FAIR18 a bid counts only if its lot is due within a minute', () => {
+  const room = new Room()
+  room.enter('ann')
+  room.lot('1', { durationMs: 59_000 })
+  room.lot('2', { durationMs: 3_600_000 })
+  const bid = { type: 'place_bid', amount: 2_000, ...room.by('ann') } as const
+  const bids = [lot('1'), lot('2')].map((auctionId) => ({ ...bid, auctionId }))
+  expect(viableBids.run([room.group.source], { groupId: 0 as GroupId, bids })).toEqual([true, false])
 })

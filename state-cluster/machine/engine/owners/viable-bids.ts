@@ -1,5 +1,5 @@
 /**
- * Tells whether bids that a busy server has refused could have been accepted. Lots wait only for those.
+ * Tells whether bids that a busy server has refused could have been accepted, and could miss their close. Lots wait only for those.
  *
  * It applies the checks of place-bid.ts, and changes nothing. Source: docs/internals/spec.md FAIR18.
  */
@@ -29,6 +29,7 @@ import { refuseBeyondLimit, refuseStranger } from '../auctions/sales/admission.t
 import { sendAsParty } from '../auctions/sales/party.ts'
 import { isRoomOnly } from '../auctions/sales/sections/terms.ts'
 import { offeredBuyNow } from '../auctions/visibility.ts'
+import { findRecoveryMs } from './recovery-time.ts'
 
 const refusedBid = message('refused bid', {
   type: word({ place_bid: 1, buy_now: 2, commit_bid: 3, reveal_bid: 4, withdraw_bid: 5, lower_maximum: 6 }),
@@ -43,6 +44,9 @@ const refusedBid = message('refused bid', {
 })
 export type RefusedBid = ValueOf<typeof refusedBid>
 
+/** A refused bid is sent again well within this time. If the server is still full then, the new refusal is checked. */
+const retryWithinMs = 60_000
+
 /** One flag for each bid, in order. */
 export const viableBids = readOfGroup({
   code: 60,
@@ -50,8 +54,17 @@ export const viableBids = readOfGroup({
   answer: list(flag),
   scope: ({ groupId }) => ({ groupId }),
   dependsOn: () => [keys.auctions, keys.allBids, keys.allPaddles],
-  run: ({ state }, { bids }) => bids.map((bid) => isViable(state, sendAsParty(state, bid))),
+  run: ({ state }, { bids }) =>
+    bids.map((bid) => isUrgent(state, bid) && isViable(state, sendAsParty(state, bid))),
 })
+
+/** A hold moves the closes of all sales, so a bid that has time for its retry causes none. A live lot can end at any moment. */
+function isUrgent(state: DomainState, { auctionId }: RefusedBid): boolean {
+  const auction = state.auctions.inMemory(auctionId)
+  if (auction === undefined) return false
+  if (auction.terms.isLive) return true
+  return auction.dueMs - state.group.lastAtMs <= Math.max(retryWithinMs, findRecoveryMs(state))
+}
 
 /** The deadline is not checked, because the refusal may be what made the bid late. */
 function isViable(state: DomainState, bid: RefusedBid): boolean {
