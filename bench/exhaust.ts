@@ -3,8 +3,8 @@
  *
  * It measures the peak rate with 256 bids in flight, then offers 0.9, 2, 5, 10 and 20 times that rate, and
  * 0.9 again. Bids are sent on schedule, regardless of responses. It passes only if bids are committed at every
- * rate, every refusal is `overloaded`, twenty ordinary bidders are never refused, no socket is closed below the peak, and
- * no rare event occurs.
+ * rate, every refusal is `overloaded`, twenty ordinary bidders are never refused, no socket is closed below the peak, no
+ * rare event occurs, and the cluster's monitor never declares its server dead.
  */
 import { omit } from 'es-toolkit'
 import { type HouseKind, LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
@@ -34,6 +34,8 @@ interface Offered {
   readonly lateMsMax: number
   /** Older results lack it. */
   readonly ordinary?: OrdinaryCounts
+  /** How often the monitor declared the server dead. Older results lack it. */
+  readonly declaredDead?: number
 }
 
 interface HouseFigures {
@@ -60,7 +62,7 @@ export async function exhaust({ seconds = 10 }: BenchOptions): Promise<ExhaustFi
 }
 
 async function ofHouse(kind: HouseKind, ms: number): Promise<HouseFigures> {
-  const house = await LoadedHouse.open(kind, bidderCount)
+  const house = await LoadedHouse.open(kind, bidderCount, { monitors: 1 })
   try {
     const [ordinaryLot, ...auctionIds] = await house.createAuctions(1 + auctionCount)
     const ordinary = await OrdinaryBidders.connect(house, ordinaryLot as string)
@@ -71,9 +73,12 @@ async function ofHouse(kind: HouseKind, ms: number): Promise<HouseFigures> {
     say(kind, `${peakPerSecond} a second with ${inFlight} in flight, p99 ${peak.waits.p99Ms} ms`)
     const offered: Offered[] = []
     for (const factor of factors) {
+      const deadBefore = await house.countDeclaredDead()
       const load = house.load.bid({ auctionIds, ms, pace: { perSecond: factor * peakPerSecond } })
       const counts = await ordinary.bidDuring(load)
-      const step = { ...offeredOf(await load, factor, peakPerSecond), ordinary: counts }
+      const figures = offeredOf(await load, factor, peakPerSecond)
+      const declaredDead = (await house.countDeclaredDead()) - deadBefore
+      const step = { ...figures, ordinary: counts, declaredDead }
       say(kind, describeStep(step))
       offered.push(step)
       await new Promise((resolve) => setTimeout(resolve, restMs))
@@ -99,6 +104,7 @@ function describeStep(step: Required<Offered>): string {
     `${ordinary.failed} of ${ordinary.sent} ordinary bids failed`,
     `${closed} sockets closed`,
     `${unanswered} unanswered`,
+    `declared dead ${step.declaredDead} times`,
     `generator up to ${step.lateMsMax} ms late`,
   ].join(', ')
 }
@@ -121,8 +127,12 @@ function offeredOf(report: BidReport, factor: number, peakPerSecond: number): Of
 
 function listFailures(offered: readonly Offered[], rare: Rare): readonly string[] {
   const missed = [...missedZeros(rare)]
-  for (const { closed, factor, goodput, ordinary, refused } of offered) {
-    const zeros = { ...omit(refused, ['overloaded']), 'ordinary bids that failed': ordinary?.failed ?? 0 }
+  for (const { closed, declaredDead = 0, factor, goodput, ordinary, refused } of offered) {
+    const zeros = {
+      ...omit(refused, ['overloaded']),
+      'ordinary bids that failed': ordinary?.failed ?? 0,
+      'live servers declared dead': declaredDead,
+    }
     missed.push(...missedZeros(zeros).map((line) => `${factor} times: ${line}`))
     if (goodput === 0) missed.push(`${factor} times: no bid was committed`)
     if (factor === calmFactor && closed > 0) missed.push(`${factor} times: ${closed} sockets were closed`)

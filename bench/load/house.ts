@@ -46,6 +46,8 @@ export interface HouseOptions {
   readonly args?: readonly string[]
   /** The number of servers in a cluster. Default: 1. */
   readonly servers?: number
+  /** The number of monitors in a cluster. Default: 0. */
+  readonly monitors?: number
   /** Whether a cluster has a queue and a notifier. A single process always delivers notifications. */
   readonly hasNotifier?: boolean
   /** The `main.js` that a cluster process runs. Default: the current build. */
@@ -118,6 +120,12 @@ export class LoadedHouse {
       if ((neverInHealth as readonly string[]).includes(name))
         counts[name] = (counts[name] ?? 0) + Number(value)
     return counts
+  }
+
+  /** How often a monitor has declared a server dead since startup. */
+  async countDeclaredDead(): Promise<number> {
+    const lines = (await this.#metrics()).matchAll(/^martillo_monitor_reassignments_total\S* (\d+)$/gm)
+    return [...lines].reduce((sum, [, count]) => sum + Number(count), 0)
   }
 
   async countDroppedLinks(): Promise<number> {
@@ -205,8 +213,10 @@ async function ofCluster(options: HouseOptions): Promise<Processes> {
     urls: cluster.serverUrls,
     operatorToken: cluster.operatorToken(),
     all: cluster.all.map(({ name, pid }) => ({ name, pid: pid as number })),
-    metrics: async () =>
-      (await Promise.all(cluster.nodes.map((node: Station) => cluster.metricsOf(node)))).join('\n'),
+    async metrics() {
+      const stations: readonly Station[] = [...cluster.nodes, ...cluster.monitors]
+      return (await Promise.all(stations.map((station) => cluster.metricsOf(station)))).join('\n')
+    },
     countDroppedLinks: () => countDroppedLinks(cluster),
     close: async () => await cluster.close(),
   }
