@@ -37,7 +37,7 @@ export const rejections = {
   not_a_bidder: { status: 403, title: 'A token with the role of a bidder is required' },
   duplicate_request_differs: {
     status: 422,
-    title: 'This request id was used before and cannot be used for this request',
+    title: 'This request id or order number was used before and cannot be used for this request',
   },
   limit_exceeded: { status: 422, title: 'A capacity limit has been reached' },
   not_the_seller: {

@@ -5,7 +5,7 @@
  * Amounts of other assets are integers in their smallest unit. Source: docs/guides/exchange.md.
  */
 import type { BookEvent } from '../../protocol/exchange/exchange.ts'
-import type { OrderOutcome } from '../../protocol/exchange/exchange-answers.ts'
+import type { BatchAnswers, OrderOutcome } from '../../protocol/exchange/exchange-answers.ts'
 import type { Amount } from '../../protocol/money.ts'
 import { rejections } from '../../protocol/rejection-codes.ts'
 import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
@@ -64,6 +64,11 @@ interface Placed {
   readonly left: number
   readonly repeated?: true
   readonly outcome?: OrderOutcome
+}
+
+/** Whether the response says only that the order's number is used. */
+export function isUnconfirmed(answer: BatchAnswers[number]): boolean {
+  return 'repeated' in answer && answer.orderId === 0 && (answer.outcome?.status ?? 'unknown') === 'unknown'
 }
 
 /** Like `describeExecution`, but a retry says what became of the first request. */

@@ -9,7 +9,7 @@ import { type bookDepths, type Side, sides } from '../../protocol/exchange/excha
 import { apiOf } from '../core/api/index.ts'
 import { readExecutions } from '../core/exchange/executions.ts'
 import { type BookWatchEvent, placeOrder } from '../core/index.ts'
-import { describePlaced, quantityText, readQuantityOf } from './exchange-text.ts'
+import { describePlaced, isUnconfirmed, quantityText, readQuantityOf } from './exchange-text.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { sendBatch } from './order-batch.ts'
@@ -131,6 +131,10 @@ async function place(side: Side, bookId: string, lots: string, options: PlaceOpt
 
   // A retry exits as its first attempt did.
   const outcome = 'outcome' in answer ? answer.outcome : undefined
+  if (isUnconfirmed(answer))
+    throw new CliFailure(exitCodes.unreachable, `order ${number} may not have been placed`, {
+      code: 'outcome_unknown',
+    })
   if (outcome?.status === 'refused')
     throw new CliFailure(exitCodes.refused, `refused: order ${number}, when it was first sent`, {
       ...(outcome.code !== undefined && { code: outcome.code }),

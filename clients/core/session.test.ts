@@ -205,7 +205,7 @@ describe('connecting', () => {
       acts['a bid'](session).catch(() => undefined)
       expect(transport.sockets).toHaveLength(2)
       transport.last.drop(1013)
-      expect(session.state.retryInMs).toBeGreaterThanOrEqual(7_500)
+      expect(session.state.retryInMs).toBeGreaterThanOrEqual(2_000)
       session.close()
     })
   })
@@ -538,8 +538,18 @@ describe('bids', () => {
     track(session.placeBid({ auctionId, amount: 500 }))
     closed.drop(1013)
     track(session.placeBid({ auctionId, amount: 600 }))
-    clock.advance(7_000)
+    clock.advance(1_999)
     expect(transport.last).toBe(closed)
+  })
+
+  it('CLIENT3 a session with a pending bid returns to an overloaded server within four seconds', () => {
+    const { clock, session, transport } = open()
+    track(session.placeBid({ auctionId, amount: 500 }))
+    for (let count = 2; count < 10; count++) {
+      transport.last.drop(1013)
+      clock.advance(session.state.retryInMs as number)
+      expect([transport.sockets.length, (session.state.retryInMs as number) <= 4_000]).toEqual([count, true])
+    }
   })
 
   it('CLIENT9 a bid waits as long as lots do', () => {

@@ -1,17 +1,17 @@
 /**
  * Sends a session's orders to the exchange, in order.
  *
- *   waiting ──up to 100 consecutive requests for one book──► one batch ──outcome──► the next batch
+ *   waiting ──up to 100 consecutive requests for one book──► the client's session ──outcomes──► the next requests
  *
- * Only one batch is in flight, because the exchange would treat a delayed order as a repeat once a higher number had arrived.
+ * The client's session keeps them in order through refusals and reconnections.
  * Reports come from the account stream; this file answers only requests that leave no event there. A ClOrdID is written to the
- * session file before its order is sent. Source: docs/guides/fix.md, "Orders"; spec ORDER1, ORDER7, FIX2, FIX5.
+ * session file before its order is sent. Source: docs/guides/fix.md, "Orders"; spec ORDER1, CLIENT27, FIX2, FIX5.
  */
 
 import type { BatchedRequest } from '../../protocol/exchange/exchange.ts'
-import type { BatchAnswers, BookBody } from '../../protocol/exchange/exchange-answers.ts'
+import type { BookBody } from '../../protocol/exchange/exchange-answers.ts'
 import { ordersPerBatchMax } from '../../protocol/limits.ts'
-import { ClientError, type OrderOutcome } from '../core/index.ts'
+import { ClientError } from '../core/index.ts'
 import type { Account } from './account.ts'
 import type { House, MarketBookCache } from './house.ts'
 import { type Field, type FixMessage, readWholeNumber } from './message.ts'
@@ -61,7 +61,17 @@ const idOf = (message: FixMessage): string => message.get(tag.clOrdId) ?? 'NONE'
 const isResent = (message: FixMessage): boolean =>
   message.isSet(tag.possDupFlag) || message.isSet(tag.possResend)
 /** Refusals that leave no event in the account. */
-const unrecorded = new Set(['book_not_found', 'account_not_found', 'stale_epoch', 'not_a_bidder'])
+const unrecorded = new Set([
+  'book_not_found',
+  'account_not_found',
+  'stale_epoch',
+  'not_a_bidder',
+  'duplicate_request_differs',
+])
+const rejectReasons: Readonly<Record<string, number>> = {
+  order_not_found: ordRejReason.unknownOrder,
+  duplicate_request_differs: ordRejReason.duplicate,
+}
 
 export class OrderQueue {
   readonly #parts: OrderQueueParts
@@ -232,28 +242,23 @@ export class OrderQueue {
       request.type !== 'cancel_order' && idOf(message) !== String(request.number)
     if (prepared.some(isMapped)) store.sync()
     else store.flush()
-    const requests = prepared.map(({ request }) => request)
-    let outcome: OrderOutcome
-    try {
-      outcome = await house.session.trade({ type: 'batch_orders', bookId, session, requests })
-    } catch (error) {
-      if (!(error instanceof ClientError) || error.code !== 'frame_refused') throw error
-      // One request is malformed. Find and reject it, because otherwise the client would resend it forever.
-      if (prepared.length > 1) {
-        for (const one of prepared) if (!this.#isOver) await this.#send(bookId, [one])
-      } else
-        for (const { message } of prepared)
-          this.#refuse(message, { reason: ordRejReason.other, text: error.message })
-      return
-    }
-    for (const [at, one] of prepared.entries()) {
-      const answer: BatchAnswers[number] | undefined =
-        outcome.type === 'orders_batched' ? outcome.answers[at] : undefined
-      const code =
-        outcome.type === 'order_rejected' ? outcome.code : answer && 'code' in answer && answer.code
-      if (typeof code === 'string') this.#refused(one, code)
+
+    // All are handed over together, so that the session can put them into as few frames as the server takes.
+    const sent = prepared.map(({ request }) => house.session.trade({ ...request, bookId, session }))
+    for (const [at, result] of (await Promise.allSettled(sent)).entries()) {
+      const one = prepared[at] as Prepared
+      if (result.status === 'rejected') this.#failed(one, result.reason)
+      else if (result.value.type === 'order_rejected') this.#refused(one, result.value.code)
       else if (one.request.type === 'replace_order') this.#noteAccepted(one.request.number)
     }
+  }
+
+  /** Throws the error again, unless the server has responded. */
+  #failed({ message }: Prepared, error: unknown): void {
+    if (!(error instanceof ClientError) || error.frameCode === undefined) throw error
+    // A malformed request is rejected, because the client would otherwise resend it forever. An old one is reported from the stream.
+    if (error.code === 'frame_refused')
+      this.#refuse(message, { reason: ordRejReason.other, text: error.message })
   }
 
   /** Records the order's current ClOrdID, which the account cannot supply after a sequence reset. */
@@ -271,7 +276,7 @@ export class OrderQueue {
         request.number,
         store.log.cancelsOf(request.number).filter((id) => id !== idOf(message)),
       )
-    const reason = code === 'order_not_found' ? ordRejReason.unknownOrder : ordRejReason.other
+    const reason = rejectReasons[code] ?? ordRejReason.other
     this.#refuse(message, { reason, text: titleOf(code) })
   }
 

@@ -77,31 +77,48 @@ const placed = {
 }
 const replaced = { order: positive, price: positive, quantity: positive }
 
+const placeRequest = z.object({ type: z.literal('place_order'), number: positive, ...placed })
+const replaceRequest = z.object({ type: z.literal('replace_order'), number: positive, ...replaced })
+const cancelRequest = z.object({ type: z.literal('cancel_order'), number: positive })
+const requestError =
+  'must be an object whose type is place_order (unless given), replace_order or cancel_order'
+
 /** One request in a batch. It has the fields of its frame, except those that the whole batch shares. */
-const batched = z.preprocess(
-  (value) => {
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
-    const given = Object.entries(value).filter(([, one]) => one !== null)
-    return { type: 'place_order', ...Object.fromEntries(given) }
-  },
-  z.discriminatedUnion(
-    'type',
-    [
-      z.object({ type: z.literal('place_order'), number: positive, ...placed }),
-      z.object({ type: z.literal('replace_order'), number: positive, ...replaced }),
-      z.object({ type: z.literal('cancel_order'), number: positive }),
-    ],
-    { error: 'must be an object whose type is place_order (unless given), replace_order or cancel_order' },
-  ),
-)
+const batched = z.discriminatedUnion('type', [placeRequest, replaceRequest, cancelRequest], {
+  error: requestError,
+})
 export type BatchedRequest = z.infer<typeof batched>
 
+function fillRequest(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
+  const given = Object.entries(value).filter(([, one]) => one !== null)
+  return { type: 'place_order', ...Object.fromEntries(given) }
+}
+
 const requestsError = `must be an array of 1 to ${ordersPerBatchMax} requests`
-const requests = z
-  .array(batched, { error: requestsError })
-  .min(1, { error: requestsError })
-  .max(ordersPerBatchMax, { error: requestsError })
-  .refine(isNumberedUpward, { error: 'must number its orders and replacements in ascending order' })
+const listRequests = <Request extends BatchedRequest>(request: z.ZodType<Request>) =>
+  z
+    .array(z.preprocess(fillRequest, request), { error: requestsError })
+    .min(1, { error: requestsError })
+    .max(ordersPerBatchMax, { error: requestsError })
+    .refine(isNumberedUpward, { error: 'must number its orders and replacements in ascending order' })
+
+const requests = listRequests(batched)
+
+const ownBook = {
+  bookId: bookId
+    .exactOptional()
+    .describe("Another book of the batch's market. Send it only if `hello` has `canMixBooks`"),
+}
+
+/** The requests of a batch on a socket, where each may name its own book. */
+export const mixedRequests = listRequests(
+  z.discriminatedUnion(
+    'type',
+    [placeRequest.extend(ownBook), replaceRequest.extend(ownBook), cancelRequest.extend(ownBook)],
+    { error: requestError },
+  ),
+)
 
 /**
  * Order numbers must increase, because a number that is not higher than an earlier one is treated as a

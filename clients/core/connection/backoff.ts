@@ -21,6 +21,15 @@ export const urgentStepMsMax = 4_000
 
 const soonMsMax = 50
 
+const retryBaseMs = 200
+const retryTopMs = 5_000
+
+/** The delay in ms before a refused frame is sent again, after so many earlier retries. */
+export function chooseRetryDelay(retries: number, retryAfterMs: number | undefined, random: Random): number {
+  const step = retryAfterMs ?? Math.min(retryTopMs, retryBaseMs * 2 ** Math.min(retries, 20))
+  return Math.round(step * (1 + random() / 2))
+}
+
 export class Backoff {
   readonly #options: BackoffOptions
   readonly #random: Random

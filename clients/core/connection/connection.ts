@@ -436,6 +436,10 @@ export class Connection {
   }
 
   #chooseDelay(reason: SessionReason, isLate: boolean): number {
+    // A refused bid keeps its lot open only for the recovery time.
+    if (reason === 'overloaded' && this.#owner.bids.hasBids)
+      return Math.min(this.#backoff.next(true), (urgentStepMsMax * (1 + this.#options.random())) / 2)
+
     const wasSteady =
       this.state.name === 'open' && this.#options.clock.monotonicMs() - this.#openedMs >= steadyMs
     if (isLate || !wasSteady)

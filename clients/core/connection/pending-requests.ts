@@ -1,28 +1,25 @@
 /**
  * Tracks the bids and orders that are waiting for a response.
  *
- * Each request is sent again on every new socket until it gets a response or times out. A bid keeps its
- * request id and an order keeps its number, so each takes effect at most once. A resent bid also carries its
- * age (`ageMs`). The session calls `resend` when a socket opens.
+ * Each bid is sent again on every new socket until it gets a response or times out. It keeps its request id, so it takes
+ * effect at most once, and carries its age (`ageMs`). Orders must also keep their sequence, so they are passed on to
+ * `order-queues.ts`. The session calls `resend` when a socket opens.
  */
 import type { ClientFrameOf } from '../../../protocol/socket/client-frames.ts'
 import { isRetried } from '../../../protocol/socket/retried-errors.ts'
 import type { ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import { ClientError, type ClientErrorCode } from '../errors.ts'
-import type { Clock, Random } from '../ports.ts'
 import type { BidOutcome, OrderOutcome } from '../session-types.ts'
+import { chooseRetryDelay } from './backoff.ts'
+import { type OrderFrame, OrderQueues, type OrderQueuesOptions } from './order-queues.ts'
 
 export type BidFrame = ClientFrameOf<'place_bid' | 'buy_now' | 'withdraw_bid' | 'commit_bid' | 'reveal_bid'>
 
-export type OrderFrame = ClientFrameOf<
-  'place_order' | 'replace_order' | 'cancel_order' | 'cancel_orders' | 'batch_orders' | 'open_session'
->
-type RequestFrame = BidFrame | OrderFrame
 type Outcome = BidOutcome | OrderOutcome
 
 interface Pending {
-  readonly frame: RequestFrame
-  readonly settle: (outcome: Outcome | ClientError) => void
+  readonly frame: BidFrame
+  readonly settle: (outcome: BidOutcome | ClientError) => void
   /** How many times the server has asked for a retry. */
   retries: number
   /** When it was sent for the first time, by the monotonic clock. */
@@ -36,21 +33,14 @@ interface Pending {
 
 /** Lots wait this long for a slow server, and the server remembers a request id for as long. */
 const bidPatienceMs = 600_000
-const orderPatienceMs = 60_000
 const pendingMax = 10_000
-const retryBaseMs = 200
-const retryTopMs = 5_000
 /** A bid without a decision after this long is sent once more, over a new connection. */
 export const overdueMs = 2_000
 /** The most bids that go to the spare connection together, so that a program cannot double a flood of its own. */
 const copiesMax = 16
 
-export interface PendingRequestsOptions {
-  readonly clock: Clock
-  readonly random: Random
-  readonly patienceMs: number | undefined
-  /** Sends a frame. Returns false if no socket is open. */
-  readonly send: (frame: RequestFrame) => boolean
+export interface PendingRequestsOptions extends OrderQueuesOptions {
+  readonly send: (frame: BidFrame | OrderFrame) => boolean
   /** Called before the bid's promise resolves, whichever connection has brought the response. */
   readonly onAccepted: (frame: ServerFrameOf<'bid_accepted'>) => void
 }
@@ -58,30 +48,34 @@ export interface PendingRequestsOptions {
 export class PendingRequests {
   readonly #options: PendingRequestsOptions
   readonly #pending = new Map<number, Pending>()
+  readonly #orders: OrderQueues
 
   constructor(options: PendingRequestsOptions) {
     this.#options = options
+    this.#orders = new OrderQueues(options)
   }
 
   get size(): number {
-    return this.#pending.size
+    return this.#pending.size + this.#orders.size
   }
 
   /** Sends a request now, or when the next socket opens. `id` is its frame id. Rejects with `ClientError`. */
   place(id: number, frame: BidFrame): Promise<BidOutcome>
   place(id: number, frame: OrderFrame): Promise<OrderOutcome>
-  place(id: number, frame: RequestFrame): Promise<Outcome> {
-    if (this.#pending.size >= pendingMax)
+  place(id: number, frame: BidFrame | OrderFrame): Promise<Outcome> {
+    if (this.size >= pendingMax)
       return Promise.reject(
         new ClientError(
           'too_many_pending',
           `too many pending requests: ${pendingMax} are already waiting for a response`,
         ),
       )
+    if (!('requestId' in frame)) return this.#orders.add(frame)
+
     return new Promise((resolve, reject) => {
-      const settle = (outcome: Outcome | ClientError): void => {
+      const settle = (outcome: BidOutcome | ClientError): void => {
         if (!(outcome instanceof ClientError)) resolve(outcome)
-        else reject(Object.assign(outcome, 'requestId' in frame && { requestId: frame.requestId }))
+        else reject(Object.assign(outcome, { requestId: frame.requestId }))
       }
       const bid: Pending = {
         frame,
@@ -92,7 +86,7 @@ export class PendingRequests {
         isCopied: false,
         isHeldBack: false,
       }
-      const { clock, patienceMs = 'requestId' in frame ? bidPatienceMs : orderPatienceMs } = this.#options
+      const { clock, patienceMs = bidPatienceMs } = this.#options
       bid.cancelTimers.push(clock.setTimer(patienceMs, () => this.#giveUp(id, 'the request timed out')))
       this.#pending.set(id, bid)
       this.#send(bid)
@@ -104,8 +98,8 @@ export class PendingRequests {
     if (send(this.#withAge(bid))) bid.sentMs ??= clock.monotonicMs()
   }
 
-  #withAge({ frame, sentMs }: Pending): RequestFrame {
-    if (sentMs === undefined || !('requestId' in frame)) return frame
+  #withAge({ frame, sentMs }: Pending): BidFrame {
+    if (sentMs === undefined) return frame
     // A retry's age is at least 1 ms, because 0 means a first attempt.
     return {
       ...frame,
@@ -115,8 +109,7 @@ export class PendingRequests {
 
   /** Whether a bid is pending, as opposed to only orders. */
   get hasBids(): boolean {
-    for (const { frame } of this.#pending.values()) if ('requestId' in frame) return true
-    return false
+    return this.#pending.size > 0
   }
 
   /** Whether a bid is due to be sent over a second connection. None is while an earlier copy is unanswered. */
@@ -130,7 +123,7 @@ export class PendingRequests {
   }
 
   /** Sends the overdue bids over a second connection. Orders are never copied, because they belong to their socket. */
-  copyOverdue(send: (frame: RequestFrame) => void): void {
+  copyOverdue(send: (frame: BidFrame) => void): void {
     for (const bid of this.#listOverdue().slice(0, copiesMax)) {
       bid.isCopied = true
       send(this.#withAge(bid))
@@ -140,17 +133,18 @@ export class PendingRequests {
   #listOverdue(): Pending[] {
     const dueMs = this.#options.clock.monotonicMs() - overdueMs
     return [...this.#pending.values()].filter(
-      ({ frame, isCopied, isHeldBack, sentMs = Number.POSITIVE_INFINITY }) =>
-        'requestId' in frame && !isCopied && !isHeldBack && sentMs <= dueMs,
+      ({ isCopied, isHeldBack, sentMs = Number.POSITIVE_INFINITY }) =>
+        !isCopied && !isHeldBack && sentMs <= dueMs,
     )
   }
 
   /** Sends all pending requests on a new socket, in their original order. */
   resend(): void {
     for (const bid of this.#pending.values()) {
-      bid.isCopied = bid.sentMs !== undefined && 'requestId' in bid.frame
+      bid.isCopied = bid.sentMs !== undefined
       this.#send(bid)
     }
+    this.#orders.resend()
   }
 
   #take(id: unknown): Pending | undefined {
@@ -164,18 +158,18 @@ export class PendingRequests {
   #giveUp(id: number, why: string, codeIfUnsent: ClientErrorCode = 'unreachable'): void {
     const bid = this.#take(id)
     if (bid === undefined) return
-    const { frame } = bid
-    const how =
-      'requestId' in frame ? `retry with requestId ${frame.requestId}` : 'send the same request again'
     bid.settle(
       bid.sentMs !== undefined
-        ? new ClientError('outcome_unknown', `${why}; ${how}`)
+        ? new ClientError('outcome_unknown', `${why}; retry with requestId ${bid.frame.requestId}`)
         : new ClientError(codeIfUnsent, why),
     )
   }
 
   /** Returns false if the request has been answered before. */
   answered(outcome: Outcome): boolean {
+    if (outcome.type !== 'bid_accepted' && outcome.type !== 'bid_rejected')
+      return this.#orders.answered(outcome)
+
     const bid = this.#take(outcome.replyTo)
     if (bid !== undefined && outcome.type === 'bid_accepted') this.#options.onAccepted(outcome)
     bid?.settle(outcome)
@@ -187,7 +181,7 @@ export class PendingRequests {
    */
   failed(error: ServerFrameOf<'error'>): boolean {
     const bid = this.#pending.get(error.replyTo as number)
-    if (bid === undefined) return false
+    if (bid === undefined) return this.#orders.failed(error)
     if (error.final === true && error.code === 'outcome_unknown') {
       this.#take(error.replyTo)?.settle(
         new ClientError('outcome_unknown', error.message, { frameCode: error.code }),
@@ -206,9 +200,7 @@ export class PendingRequests {
 
   #retryLater(bid: Pending, retryAfterMs: number | undefined): void {
     const { clock, random } = this.#options
-    const step = retryAfterMs ?? Math.min(retryTopMs, retryBaseMs * 2 ** Math.min(bid.retries, 20))
-    bid.retries += 1
-    const delayMs = Math.round(step * (1 + random() / 2))
+    const delayMs = chooseRetryDelay(bid.retries++, retryAfterMs, random)
 
     // A forgotten timer would send the request after its caller has been told that it failed.
     const [patience, cancelRetry] = bid.cancelTimers as [() => void, (() => void)?]
@@ -219,5 +211,6 @@ export class PendingRequests {
   /** Rejects all pending requests, because the session has closed permanently. */
   close(why: string, codeIfUnsent: ClientErrorCode): void {
     for (const id of [...this.#pending.keys()]) this.#giveUp(id, why, codeIfUnsent)
+    this.#orders.close(why, codeIfUnsent)
   }
 }

@@ -78,7 +78,8 @@ import type {
 } from '../../../protocol/sales/sale-answers.ts'
 import type { ServerFrameOf, StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { callRoute, fillPath } from '../api/call.ts'
-import { HttpRequester } from './http-requester.ts'
+import { type TradingFields, TradingTurns } from '../exchange/trading-turns.ts'
+import { HttpRequester, type SendOptions } from './http-requester.ts'
 
 /** The actions that an auction's manager can take. Each is the last segment of a route. */
 export type AuctionAction = 'close' | 'cancel' | 'pause' | 'resume'
@@ -115,7 +116,18 @@ export interface StreamQuery {
   readonly type?: StreamEventBody['type']
 }
 
+const orderPaths = /^\/orders(\/(replace|cancel|cancel-all|batch))?$/
+
 export class HouseHttp extends HttpRequester {
+  readonly #turns = new TradingTurns()
+
+  /** The requests of one trading session are sent one at a time, in the order of the calls. */
+  override send<Answer>(...request: Parameters<HttpRequester['send']>): Promise<Answer> {
+    const [, path, body] = request
+    const send = (): Promise<Answer> => super.send(...request)
+    return orderPaths.test(path) ? this.#turns.run({ ...(body as TradingFields) }, send) : send()
+  }
+
   registerBuyer(buyer: HttpRequestOf<'registerBuyer'>, key?: RequestId): Promise<BuyerRegisteredBody> {
     return callRoute(this, 'POST /buyers', { body: buyer, idempotencyKey: key })
   }
@@ -552,8 +564,9 @@ export class HouseHttp extends HttpRequester {
   order(
     path: '/orders' | '/orders/replace' | '/orders/cancel' | '/orders/cancel-all',
     body: object,
+    options?: SendOptions,
   ): Promise<OrderAnswer> {
-    return this.send('POST', path, body)
+    return this.send('POST', path, body, undefined, options)
   }
 
   /** Sends a batch of orders, replacements and cancellations. Either all are accepted or none is. */

@@ -66,7 +66,7 @@ test('ORDER2 a retry over HTTP says what became of its order, however many event
   expect(await send(ann, '/orders/batch', { bookId, requests })).toMatchObject({ answers: retries })
 
   await send(ann, '/orders/cancel', { bookId, number: 5 })
-  const { outcome } = await send(ann, '/orders', { bookId, ...buy, number: 5 })
+  const { outcome } = await send(ann, '/orders', { bookId, ...buy, number: 5, price: 900 })
   expect(outcome, 'its end is too far from its start').toEqual({ status: 'accepted' })
 })
 
@@ -76,7 +76,12 @@ test('ORDER2 a retry over a socket says the same', async () => {
 
   for (const [at, request] of requests.entries()) {
     const response = await socket.ask({ type: 'place_order', bookId, ...request })
-    expect(response).toMatchObject({ type: 'order_placed', ...retries[at] })
+    const { outcome } = retries[at] as (typeof retries)[number]
+    expect(response).toMatchObject(
+      'code' in outcome
+        ? { type: 'order_rejected', code: outcome.code }
+        : { type: 'order_placed', ...retries[at] },
+    )
   }
   const withNew = [...requests, { ...buy, number: 8, price: 800 }]
   const { answers } = await socket.ask({ type: 'batch_orders', bookId, requests: withNew })
@@ -84,14 +89,77 @@ test('ORDER2 a retry over a socket says the same', async () => {
   expect((answers as object[]).at(-1)).not.toHaveProperty('outcome')
 })
 
-test('ORDER2 the outcome is unknown for a skipped number, in another book, and if it cannot be read', async () => {
+test('ORDER2 a request is rejected if its number was skipped, or went to another order', async () => {
   const bookId = await playHistory()
   const silver = bookId.replace('gold', 'silver')
   await send(house.operatorToken, '/books', { id: silver, base: 'SILVER', quote: 'USD' })
-  const unknown = { orderId: 0, left: 0, repeated: true, outcome: { status: 'unknown' } }
+  const socket = await client({ token: ann })
+  const code = 'duplicate_request_differs'
 
-  expect(await send(ann, '/orders', { bookId, ...buy, number: 3 })).toEqual(unknown)
-  expect(await send(ann, '/orders', { bookId: silver, ...buy, number: 1 })).toEqual(unknown)
+  for (const other of [
+    { number: 3 },
+    { number: 1, bookId: silver },
+    { number: 1, side: 'sell' },
+    { number: 1, price: 999 },
+    { number: 1, quantity: 4 },
+    { number: 6, price: 910 },
+  ]) {
+    const order = { bookId, ...buy, ...other }
+    expect(await send(ann, '/orders', order)).toMatchObject({ status: 422, code })
+    expect(await socket.ask({ type: 'place_order', ...order })).toMatchObject({
+      type: 'order_rejected',
+      code,
+    })
+    expect(await socket.ask({ type: 'batch_orders', bookId, requests: [order] })).toMatchObject({
+      answers: [{ code }],
+    })
+  }
+})
+
+test('ORDER2 a request that its client has resent gets the refusal of the first attempt', async () => {
+  const body = { bookId: await playHistory(), ...requests[1] }
+  const resent = await house.ask('/orders', { token: ann, body, headers: { 'idempotency-age': '5' } })
+  expect(resent.body).toMatchObject({ status: 409, code: 'funds_insufficient' })
+})
+
+test('ORDER7 a batch on a socket may name other books of its market only', async () => {
+  const bookId = await openMarket(house)
+  const socket = await client({ token: ann })
+  const mixed = [{ ...buy, number: 1, bookId: await openMarket(house) }]
+  expect(await socket.ask({ type: 'batch_orders', bookId, requests: mixed })).toMatchObject({
+    code: 'field_invalid',
+  })
+})
+
+test.each([
+  { type: 'cancel_order', number: 1 },
+  { type: 'cancel_orders', upTo: 1 },
+])('ORDER8 a refused order does not rest after its $type', async (cancellation) => {
+  const bookId = await openMarket(house)
+  const marketId = bookId.replace(':gold', '')
+  const socket = await client({ token: ann })
+  const order = { type: 'place_order', id: 1_001, bookId, ...buy, number: 1 }
+  const sendFrame = async (frame: Record<string, unknown>) => {
+    const count = socket.frames.length
+    socket.send(frame)
+    await socket.until(() => socket.frames.length > count, 'the response')
+    return socket.frames.at(-1)
+  }
+
+  house.cluster.failure = 'overloaded'
+  expect(await sendFrame(order)).toMatchObject({ code: 'overloaded' })
+  house.cluster.failure = undefined
+  await sendFrame({ ...cancellation, id: 1_002, bookId, marketId })
+
+  expect(await sendFrame(order)).toMatchObject({ code: 'outcome_unknown', final: true })
+  expect((await house.ask(`/accounts/${marketId}`, { token: ann })).body['orders']).toEqual([])
+  expect(await sendFrame({ ...order, id: 1_003 })).toMatchObject({ type: 'order_placed' })
+})
+
+test('ORDER2 the outcome is unknown if it cannot be read', async () => {
+  const bookId = await playHistory()
+  const socket = await client({ token: ann })
+  const unknown = { orderId: 0, left: 0, repeated: true, outcome: { status: 'unknown' } }
 
   const read = house.cluster.read.bind(house.cluster)
   vi.spyOn(house.cluster, 'read').mockImplementation((wanted, args) =>
@@ -100,6 +168,10 @@ test('ORDER2 the outcome is unknown for a skipped number, in another book, and i
       : read(wanted, args),
   )
   expect(await send(ann, '/orders', { bookId, ...buy, number: 1 })).toEqual(unknown)
+  expect(await socket.ask({ type: 'place_order', bookId, ...buy, number: 1 })).toMatchObject({
+    code: 'outcome_unknown',
+    final: true,
+  })
 })
 
 test('TRADER6 trades are listed with their sides, however many other events lie between them', async () => {

@@ -58,7 +58,7 @@ import type { Backlog } from '../limits/backlog.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { Candles } from './candles.ts'
-import { readOutcomes } from './outcomes.ts'
+import { findRetryRefusal, isNumberTaken, noRecord, readOutcomes } from './outcomes.ts'
 import { OwnTrades } from './own-trades.ts'
 
 export interface ExchangeContext {
@@ -245,6 +245,13 @@ async function order(
 
   const alone = { bookId: asked.bookId, session: asked.session, requests: [asked] }
   const [outcome] = await readOutcomes(call.cluster, subjectOf(identity), alone, [reply])
+
+  // A client that has resent the request by itself hides that from its caller, who would take status 200 for success.
+  if (reply.type === 'order_known' && (call.ageMs !== undefined || isNumberTaken(outcome))) {
+    const code = findRetryRefusal(reply.orderId, outcome)
+    if (code === 'outcome_unknown') return problemAnswer(code, { status: 409, detail: noRecord })
+    if (code !== undefined) return problemAnswer(code)
+  }
   return jsonAnswer(200, orderAnswer(reply, outcome))
 }
 

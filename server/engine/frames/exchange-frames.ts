@@ -33,6 +33,7 @@ import {
   type StreamEvent,
   streamKindOf,
 } from '../../../state-cluster/engine.ts'
+import { isNumberTaken } from '../exchange/outcomes.ts'
 
 type EventOf<Type extends StreamEvent['type']> = Extract<StreamEvent, { readonly type: Type }>
 
@@ -179,7 +180,7 @@ export function searchCost(type: OrderRequest['type'] | 'open_session', reply: R
   return isSearch ? bidsPerSearch : 0
 }
 
-/** A batch of order requests for one book. */
+/** A batch of order requests for one market. */
 export type OrderBatch = Omit<ClientFrameOf<'batch_orders'>, 'id' | 'type'>
 
 /** Builds the commands of a batch, in order. `epoch` is as for `orderCommand`. */
@@ -192,7 +193,12 @@ export function batchAnswers(
   replies: readonly Reply[],
   outcomes: readonly (OrderOutcome | undefined)[] = [],
 ): BatchAnswers {
-  return replies.map((reply, at) => (reply.ok ? orderAnswer(reply, outcomes[at]) : { code: reply.code }))
+  return replies.map((reply, at) => {
+    if (!reply.ok) return { code: reply.code }
+    return isNumberTaken(outcomes[at])
+      ? { code: 'duplicate_request_differs' }
+      : orderAnswer(reply, outcomes[at])
+  })
 }
 
 /** Builds the response to an accepted request, for HTTP and for batches. Only a retry shows its `outcome`. */

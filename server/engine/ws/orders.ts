@@ -22,7 +22,7 @@ import {
 } from '../../../state-cluster/engine.ts'
 import type { Admission } from '../auth/admission.ts'
 import { subjectOf } from '../auth/caller.ts'
-import { isRetry, readOutcomes } from '../exchange/outcomes.ts'
+import { findRetryRefusal, isRetry, noRecord, readOutcomes } from '../exchange/outcomes.ts'
 import {
   batchAnswers,
   batchCommands,
@@ -33,6 +33,7 @@ import {
 } from '../frames/exchange-frames.ts'
 import { faultMessage, faultOf } from '../http/answers.ts'
 import type { Answer, Asked, CommandContext, Commands } from './commands.ts'
+import { OvertakenOrders } from './overtaken-orders.ts'
 import { refuse, refuseByFault } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
 
@@ -57,6 +58,7 @@ const retryMsMax = 5_000
 export class Orders {
   readonly #context: OrderContext
   readonly #commands: Commands
+  readonly #overtaken = new OvertakenOrders()
 
   constructor(context: OrderContext, commands: Commands) {
     this.#context = context
@@ -65,6 +67,12 @@ export class Orders {
 
   ask(session: SocketSession, subject: SubjectId, frame: OrderRequest): void {
     const marketId = 'marketId' in frame ? frame.marketId : marketOf(frame.bookId)
+    if (this.#overtaken.review(session, marketId, frame)) {
+      const message = 'a later cancellation has overtaken this order, so this attempt was not applied'
+      refuse(session, frame.id, { code: 'outcome_unknown', message, final: true })
+      return
+    }
+
     const epoch = session.tradingEpochs.get(keyOf(marketId, frame.session))
     const added = this.#context.cluster.add(this.#groupOf(marketId), orderCommand(subject, frame, epoch))
     this.#commands.wait(session, frame, added, this.#answer)
@@ -75,6 +83,14 @@ export class Orders {
     const { cluster } = this.#context
     const { bookId, requests, session: ofSession } = frame
     const marketId = marketOf(bookId)
+    if (requests.some((request) => marketOf(request.bookId ?? bookId) !== marketId)) {
+      refuse(session, frame.id, {
+        code: 'field_invalid',
+        message: 'requests must be for books of one market',
+      })
+      return
+    }
+
     const groupId = this.#groupOf(marketId)
     const commands = batchCommands(subject, frame, session.tradingEpochs.get(keyOf(marketId, ofSession)))
     const outcomes = new Map<number, Reply | ClusterErrorCode>()
@@ -172,9 +188,13 @@ export class Orders {
       } as const
       if (outcome.type === 'order') session.send(encodeServerFrame(placed))
       else
-        this.#sendWithOutcomes(session, frame, [outcome], ([first = { status: 'unknown' }]) =>
-          encodeServerFrame({ ...placed, repeated: true, outcome: first }),
-        )
+        this.#sendWithOutcomes(session, frame, [outcome], ([first = { status: 'unknown' }]) => {
+          const code = findRetryRefusal(orderId, first)
+          if (code === undefined) return encodeServerFrame({ ...placed, repeated: true, outcome: first })
+          return code === 'outcome_unknown'
+            ? encodeServerFrame({ type: 'error', replyTo, code, message: noRecord, final: true })
+            : encodeServerFrame({ type: 'order_rejected', replyTo, code })
+        })
     } else throw new InvariantError(`${outcome.type} is no reply to an order`)
   }
 

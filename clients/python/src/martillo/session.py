@@ -382,6 +382,10 @@ class Session:
         return error
 
     def _choose_delay(self, reason: str, is_late: bool) -> float:
+        # A refused bid keeps its lot open only for the recovery time.
+        if reason == "overloaded" and len(self._bids) > 0:
+            return min(self._backoff.next(True), URGENT_STEP_S_MAX * (1 + random.random()) / 2)
+
         was_steady = self.state.name == "open" and monotonic_ms() - self._opened_ms >= STEADY_MS
         if is_late or not was_steady:
             return self._backoff.next(is_late, URGENT_STEP_S_MAX if self._is_urgent() else TOP_S)

@@ -5,6 +5,7 @@
  * Source: docs/internals/spec.md ORDER2, TRADER6.
  */
 import {
+  added,
   count,
   flag,
   id,
@@ -81,8 +82,20 @@ const outcome = message('outcome of an order', {
   code: optional(text(64)),
   reason: optional(endReason),
   cancelledLots: optional(count),
+  /** The terms of the request, if it was accepted. Only a replacement has `order`, and only an order has a side and a quantity. */
+  terms: added(
+    message('terms of a request', {
+      price: count,
+      order: optional(count),
+      isBuy: optional(flag),
+      quantity: optional(count),
+    }),
+  ),
 })
 type Outcome = ValueOf<typeof outcome>
+
+/** The outcome of a number that was skipped, or used in another book. No request for this book can have had it. */
+const numberTaken: Outcome = { status: 'refused', code: 'duplicate_request_differs' }
 
 /** Numbers belong to a session of an account, which covers all books of its market. */
 function isOfSession(event: StreamEvent, { bookId, session }: OutcomeArgs): event is OrderEvent {
@@ -96,9 +109,16 @@ function findUsedNumber(event: OrderEvent): number {
   return event.type === 'order_accepted' || event.type === 'order_refused' ? event.number : 0
 }
 
+interface SearchStart {
+  readonly after: number
+  /** False if retention may have removed the number's event. */
+  readonly isComplete: boolean
+}
+
 /** Finds a position shortly before a number was used. A session's numbers rise, so this is a binary search. */
-function findPositionBefore(source: ReadSource, args: OutcomeArgs, number: number): number {
+function findPositionBefore(source: ReadSource, args: OutcomeArgs, number: number): SearchStart {
   let low = source.state.retention.removed.position
+  let isComplete = low === 0
   let high = source.state.group.eventsMade
   let walked = 0
 
@@ -106,16 +126,23 @@ function findPositionBefore(source: ReadSource, args: OutcomeArgs, number: numbe
   for (let upTo = high; low < high; upTo = Math.ceil((low + high) / 2)) {
     let latest = { used: 0, position: 0 }
     for (const { event, position } of walkBack(source, args.subject, low, upTo)) {
-      if (++walked > walkedEventsMax) return low
+      if (++walked > walkedEventsMax) return { after: low, isComplete }
       latest = { used: isOfSession(event, args) ? findUsedNumber(event) : 0, position }
       if (latest.used !== 0) break
     }
 
-    if (latest.used === number) return latest.position - 1
+    if (latest.used === number) return { after: latest.position - 1, isComplete: true }
+    isComplete ||= latest.used !== 0 && latest.used < number
     if (latest.used < number) low = upTo
     else high = latest.position - 1
   }
-  return low
+  return { after: low, isComplete }
+}
+
+function findTerms(event: OrderEvent): Outcome['terms'] {
+  if (event.type === 'order_changed') return { price: event.price, order: event.number }
+  if (event.type !== 'order_accepted') return undefined
+  return { price: event.price, isBuy: event.isBuy, quantity: event.quantity }
 }
 
 function isResting({ state }: ReadSource, subject: SubjectId, event: OrderEvent): boolean {
@@ -136,16 +163,18 @@ function listOutcomes(source: ReadSource, args: OutcomeArgs): Outcome[] {
   const outcomes = new Map<number, Outcome>()
   /** For each request whose order has ended, that order's number. The two differ for a replacement. */
   const awaitedOrders = new Map<number, number>()
+  const termsOf = new Map<number, Outcome['terms']>()
   const lastNumber = Math.max(0, ...numbers)
   let used = 0
 
-  const after = findPositionBefore(source, args, Math.min(lastNumber, ...numbers))
+  const { after, isComplete } = findPositionBefore(source, args, Math.min(lastNumber, ...numbers))
   for (const event of walkForward(source, subject, after)) {
     if (!isOfSession(event, args)) continue
 
     const number = findUsedNumber(event)
     used = Math.max(used, number)
     if (event.bookId === bookId && numbers.includes(number)) {
+      termsOf.set(number, findTerms(event))
       if (event.type === 'order_refused') outcomes.set(number, { status: 'refused', code: event.code })
       else if (isResting(source, subject, event)) outcomes.set(number, { status: 'resting' })
       else {
@@ -162,10 +191,16 @@ function listOutcomes(source: ReadSource, args: OutcomeArgs): Outcome[] {
     }
     if (used >= lastNumber && awaitedOrders.size === 0) break
   }
-  return numbers.map((number) => outcomes.get(number) ?? { status: 'unknown' })
+
+  return numbers.map((number) => {
+    const found = outcomes.get(number)
+    if (found === undefined) return isComplete && number <= used ? numberTaken : { status: 'unknown' }
+    const terms = termsOf.get(number)
+    return terms === undefined ? found : { ...found, terms }
+  })
 }
 
-/** What became of each request with one of these numbers. A number of another book is unknown. */
+/** What became of each request with one of these numbers. */
 const orderOutcomes = readOfGroup({
   code: 100,
   args: outcomeArgs,
