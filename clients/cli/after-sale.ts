@@ -37,6 +37,8 @@ interface MarkOptions extends TargetOptions {
   readonly method?: PaymentMethod
   readonly tracking?: string
   readonly reason?: string
+  readonly sendAgain?: true
+  readonly newAddress?: true
 }
 
 interface UndoOptions extends TargetOptions {
@@ -79,7 +81,12 @@ export function registerAfterSaleVerbs(program: Command, io: Io): void {
       )
       .option('--amount <amount>', 'with paid or refunded: refuse the mark unless it records this amount')
       .option('--tracking <number>', 'the tracking number of a delivery')
-      .option('--reason <text>', 'why the step failed; the buyer sees this'),
+      .option('--reason <text>', 'why the step failed; the buyer sees this')
+      .option(
+        '--send-again',
+        'with returned or failed: keep the purchase, and send the lot under a new order',
+      )
+      .option('--new-address', "with packed: confirm that the parcel now has the buyer's changed address"),
   )
     .addHelpText(
       'after',
@@ -123,7 +130,7 @@ function measureMark(order: SaleOrderBody, status: OrderMark): number | undefine
 }
 
 async function mark(id: string, status: OrderMark, options: MarkOptions, io: Io): Promise<void> {
-  const { amount, method, reason, tracking: trackingNumber } = options
+  const { amount, method, newAddress, reason, sendAgain, tracking: trackingNumber } = options
   const movesMoney = status === 'paid' || status === 'refunded'
   if (amount !== undefined && !movesMoney) throw usageFailure('--amount goes only with paid or refunded')
 
@@ -136,6 +143,10 @@ async function mark(id: string, status: OrderMark, options: MarkOptions, io: Io)
   if (before && open !== undefined && given !== undefined && given !== open && !before.amountsHidden)
     throw usageFailure(`nothing was recorded: the mark would record ${formatAmount(open, before.currency)}`)
 
+  const { addressVersion } = newAddress ? await http.saleOrder(id) : {}
+  if (newAddress && addressVersion === undefined)
+    throw usageFailure('the address has not changed since the lot was packed')
+
   const expectedAmount = given ?? open
   const request: OrderMarkRequest = {
     status,
@@ -143,6 +154,8 @@ async function mark(id: string, status: OrderMark, options: MarkOptions, io: Io)
     ...(method !== undefined && { method }),
     ...(reason !== undefined && { reason }),
     ...(trackingNumber !== undefined && { trackingNumber }),
+    ...(addressVersion !== undefined && { addressVersion }),
+    ...(sendAgain && { sendAgain }),
   }
   const order = await markOrder(http, id, request)
 

@@ -36,6 +36,7 @@ export const pageFeatures = [
   'interest_notices',
   'unseen_closes',
   'held_lots',
+  'lasting_holds',
 ] as const
 export type PageFeature = (typeof pageFeatures)[number]
 

@@ -24,7 +24,10 @@ const simulated = z
 const orderDelivery = z.strictObject({
   method: z.enum(['shipping', 'pick-up']).describe("`pick-up` if the buyer's record has no postal address"),
   name: z.string().exactOptional(),
-  address: z.string().exactOptional().describe('For the buyer, and for staff who may see the buyer'),
+  address: z
+    .string()
+    .exactOptional()
+    .describe('For the buyer, and for staff who may see the buyer. Absent once the order has ended'),
 })
 export type OrderDelivery = z.infer<typeof orderDelivery>
 
@@ -55,7 +58,20 @@ export const saleOrderBody = z.strictObject({
     .exactOptional()
     .describe('Why the books do not let the lot leave. The order goes on when the reason has gone'),
   holdReason: z.string().exactOptional().describe('For staff: the reason that was given for a hold by staff'),
-  parkedReason: z.string().exactOptional().describe('For operators: why the order needs a person'),
+  parkedReason: z
+    .string()
+    .exactOptional()
+    .describe('For staff who see amounts: why the order needs a person'),
+  addressVersion: z
+    .string()
+    .exactOptional()
+    .describe(
+      'Present if the address has changed since the lot was packed. Send it with `packed` to confirm the new one',
+    ),
+  sentAgainAs: z
+    .string()
+    .exactOptional()
+    .describe('The order that sends the lot again. It begins when this one has ended'),
   collected: z.literal(true).exactOptional().describe('The buyer collected the lot at the desk'),
   released: z.literal(true).exactOptional().describe('Staff have allowed the lot to leave unpaid'),
   withCarrier: z
@@ -95,7 +111,10 @@ export const saleOrderBody = z.strictObject({
     .describe('The reader lacks `money.read` in the sale, so every amount is 0 or absent'),
   buyerId: z.string(),
   buyerName: z.string().exactOptional().describe('For the buyer, and for staff who may see the buyer'),
-  buyerAddress: z.string().exactOptional().describe('The postal address, for the same readers'),
+  buyerAddress: z
+    .string()
+    .exactOptional()
+    .describe('The postal address, for the same readers, until the order ends'),
   currency: z.string(),
   hammerPrice: count,
   premium: count,
@@ -133,6 +152,12 @@ export const saleOrderBody = z.strictObject({
 })
 export type SaleOrderBody = z.infer<typeof saleOrderBody>
 
+const addressVersion = line(160)
+  .exactOptional()
+  .describe(
+    "For `packed`, on an order that has this `addressVersion`: confirms that the parcel now has the buyer's new address",
+  )
+
 /** POST /after-sale/orders/:id/mark */
 export const orderMarkRequest = z.object({
   status: z.enum(orderMarks, { error: `must be one of ${orderMarks.join(', ')}` }),
@@ -151,6 +176,13 @@ export const orderMarkRequest = z.object({
     .enum(orderSteps, { error: `must be one of ${orderSteps.join(', ')}` })
     .exactOptional()
     .describe('For `failed`: the request is refused if the order has moved on. Default: the current step'),
+  addressVersion,
+  sendAgain: z
+    .boolean()
+    .exactOptional()
+    .describe(
+      'For `returned`, or a `failed` delivery: the purchase and its payment stay, and a new order sends the lot',
+    ),
 })
 export type OrderMarkRequest = z.infer<typeof orderMarkRequest>
 /** A mark with the id of its order and of the member of staff. */
@@ -167,6 +199,7 @@ export const ordersMarkRequest = z.object({
     .describe('Orders of one buyer, from any sales'),
   status: z.enum(['packed', 'delivered'], { error: 'must be packed or delivered' }),
   trackingNumber: line(200).exactOptional().describe('For `delivered`'),
+  addressVersion,
 })
 export type OrdersMarkRequest = z.infer<typeof ordersMarkRequest>
 

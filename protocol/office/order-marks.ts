@@ -12,8 +12,19 @@ const paymentHolds = ['unpaid', 'written_off', 'credited', 'lost', 'unmatched'] 
 export type PaymentHold = (typeof paymentHolds)[number]
 
 /** Why the books keep a sold lot back. The last three need the feature `held_lots`, and can hold a lot that is paid. */
-export const lotHolds = [...paymentHolds, 'disputed', 'shipping', 'staff'] as const
+export const bookHolds = [...paymentHolds, 'disputed', 'shipping', 'staff'] as const
+export type BookHold = (typeof bookHolds)[number]
+
+/** Why an order waits. `address` stops only a parcel, so the desk never sees it. */
+export const lotHolds = [...bookHolds, 'address'] as const
 export type LotHold = (typeof lotHolds)[number]
+
+/** The holds that a release can lift. */
+export const moneyHolds = ['unpaid', 'written_off', 'credited', 'unmatched', 'disputed', 'shipping'] as const
+export type MoneyHold = (typeof moneyHolds)[number]
+
+export const isMoneyHold = (hold: LotHold | undefined): hold is MoneyHold =>
+  moneyHolds.some((one) => one === hold)
 
 export const isPaymentHold = (hold: LotHold): hold is PaymentHold => paymentHolds.some((one) => one === hold)
 
@@ -21,7 +32,7 @@ export const isPaymentHold = (hold: LotHold): hold is PaymentHold => paymentHold
 export const awaitsMoney = (hold: LotHold | undefined): boolean => hold === 'unpaid' || hold === 'shipping'
 
 /** Picks a hold out of the books' answer to "may this lot leave?". A lot that is void or has left is not held. */
-export const toLotHold = (refusal: LotHold | 'void' | 'handed_over' | undefined): LotHold | undefined =>
+export const toLotHold = (refusal: BookHold | 'void' | 'handed_over' | undefined): BookHold | undefined =>
   refusal === 'void' || refusal === 'handed_over' ? undefined : refusal
 
 export const holdReasons: Readonly<Record<LotHold, string>> = {
@@ -30,9 +41,10 @@ export const holdReasons: Readonly<Record<LotHold, string>> = {
   credited: 'the lot was credited in full, so nobody has paid for it',
   lost: 'the lot is lost or broken',
   unmatched: 'an unmatched payment may be for this lot',
-  disputed: 'a payment for the lot is disputed',
+  disputed: "a payment of the lot's buyer is disputed",
   shipping: 'the shipping is not paid',
   staff: 'staff have put the lot on hold',
+  address: "the buyer's address has changed since the lot was packed",
 }
 
 /** What an order that has not ended waits for. `person`: staff must decide something. */

@@ -4,14 +4,13 @@
  * Source: docs/reference/billing.md; docs/internals/spec.md HTTP30.
  */
 
-import { purchaseHoldBody } from '../office/billing/holds.ts'
+import { purchaseHoldBody, purchaseReleaseBody } from '../office/billing/holds.ts'
 import {
   belowReserveBody,
   mergeBody,
   purchaseChangeBody,
   purchaseOfferBody,
   purchaseOffersBody,
-  purchaseReleaseBody,
   relistedBody,
   secondChanceBody,
   standingExemptionBody,
@@ -76,7 +75,8 @@ export const resaleOperations = {
   releasePurchase: {
     method: 'POST',
     path: '/purchases/:id/release',
-    summary: 'Lets a lot leave despite a debt or an open dispute, or takes that back. The debt stays',
+    summary:
+      'Lets a buyer’s lots leave despite their present debts and disputes, or takes that back. The debt stays',
     allow: staff,
     resource: 'book',
     permission: 'invoices.adjust',

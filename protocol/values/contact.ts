@@ -101,3 +101,6 @@ export function normaliseLines(input: string, lengthMax: number): Normalised {
   const fault = lines.map(visibleTextFault).find((one) => one !== undefined)
   return fault === undefined ? accept(value) : refuse(`must be text that can be read, but it ${fault}`)
 }
+
+/** Tells one postal address of a person from the next, without its text. */
+export const nameAddressVersion = (ownerId: string, changes = 0): string => `${ownerId}/${changes}`

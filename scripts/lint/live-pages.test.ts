@@ -109,6 +109,7 @@ const rules: readonly Rule[] = [
         'office/people/merge-dialog.tsx',
         'office/people/swap-paddles.tsx',
         'office/settlement/purchase-dialog.tsx',
+        'orders/release-dialog.tsx',
       ],
       'A file that is being imported, or the code that reads it': [
         'office/import/index.tsx',

@@ -26,6 +26,7 @@ import type { Machine } from './kit/machine.ts'
 import type { Party, Reply, Request } from './kit/party.ts'
 import { Service, type ServiceOptions } from './kit/service.ts'
 import { batchedOutbox, serviceTables, stagedTable } from './kit/tables.ts'
+import { watchAddresses } from './orders/address-watch.ts'
 import { bridgeTables, type SalesSource, sellerColumn, startBridge } from './orders/bridge.ts'
 import { checkerTables, checkSome, noteUnchecked } from './orders/checker.ts'
 import { commandsTable, handleCommand } from './orders/commands.ts'
@@ -187,6 +188,8 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
     const parts = { orders, books, clock }
     const loop = { clock, random, idleMs: 250, turn: () => checkSome(parts), onFault: faultOf('books') }
     await run(start, 'checker', () => new Loop({ ...loop, activity }))
+    const watch = { ...loop, idleMs: 2_000, turn: watchAddresses(orders, books) }
+    await run(start, 'addresses', () => new Loop({ ...watch, activity }))
   }
   // Without the books, payments would charge the order of a command like any other.
   if (orders !== undefined && options.books !== undefined)

@@ -15,7 +15,7 @@ import {
   holdReasons,
 } from '../../protocol/office/order-marks.ts'
 import { measureAsked, type OrderAccounting, type Standing } from './books/books.ts'
-import { findObstacle, readStandingOf } from './books/gate.ts'
+import { findObstacle, notePacking, readStandingOf } from './books/gate.ts'
 import { hasHeard } from './books/replies.ts'
 import { creditStep } from './kit/party.ts'
 import type { Service } from './kit/service.ts'
@@ -50,6 +50,7 @@ export const taskAnswer = z.object({
   trackingNumber: text.exactOptional(),
   method: z.enum(paymentMethods).exactOptional(),
   expectedAmount: z.number().exactOptional(),
+  sendAgain: z.boolean().exactOptional(),
 })
 type TaskAnswer = z.infer<typeof taskAnswer>
 type TaskOutcome = 'committed' | 'has_provider' | 'on_invoice' | 'not_waiting' | { readonly conflict: string }
@@ -123,6 +124,19 @@ function listBookFacts(state: string, standing: Standing): Facts {
   }
 }
 
+/** The books learn it first, so that payments finds it there before it could void the purchase. Resolves with any objection. */
+async function sendAgain(
+  books: OrderAccounting | undefined,
+  { by, id: orderId, state }: TaskAnswer,
+  standing: Standing,
+): Promise<string | undefined> {
+  if (state !== 'delivering' && state !== 'unpreparing')
+    return 'only a lot whose delivery has failed can be sent again'
+  if (!('purchaseId' in standing)) return 'the order has no purchase, so it cannot be sent again'
+  const isRecorded = await books?.repeatShipment({ purchaseId: standing.purchaseId, orderId, by })
+  return isRecorded ? undefined : 'the purchase was voided, or the lot is lost or collected'
+}
+
 /** Runs in the service that has the task. */
 export async function answerTask(
   service: Service,
@@ -138,12 +152,16 @@ export async function answerTask(
   const conflict = findConflict(row, standing)
   if (isDone && conflict !== undefined) return { conflict }
   // A provider that is still being asked might carry out the step a second time.
-  const isHeldBack = conflict !== undefined && row.facts.waitsFor === 'clearance'
+  const isHeldBack = conflict !== undefined && ['clearance', 'address'].includes(row.facts.waitsFor ?? '')
   if (!service.isForStaff(row) && row.parked === null && !isHeldBack) return 'has_provider'
 
   const objection =
     isDone && (checkAmount(answer, standing) ?? (await checkEarlierBuyers(service, row, books)))
   if (objection) return { conflict: objection }
+
+  const hindrance = answer.sendAgain && (await sendAgain(books, answer, standing))
+  if (hindrance) return { conflict: hindrance }
+  if (isDone && state === 'preparing' && !row.facts.isAsked) await notePacking(books, standing)
 
   const facts = { ...listFacts(answer), ...(isDone && listBookFacts(state, standing)) }
   await service.answer({ orderId, state, answer: isDone ? 'done' : 'refused', facts })
@@ -172,6 +190,22 @@ function isMarked(order: SaleOrderBody, { status, step }: StaffMark): boolean {
   return hasEvent(order, task.event) && (task.step === undefined || order.providers?.[task.step] === 'staff')
 }
 
+/** A repeated mark changes nothing, so it must not seem to have recorded other details. */
+function findDroppedDetail(
+  order: SaleOrderBody,
+  { sendAgain, status, trackingNumber }: StaffMark,
+): string | undefined {
+  if (sendAgain && order.sentAgainAs === undefined)
+    return 'the order was already marked without sending it again'
+  if (status !== 'delivered' || trackingNumber === undefined || trackingNumber === order.trackingNumber)
+    return undefined
+  const known =
+    order.trackingNumber === undefined
+      ? 'without a tracking number'
+      : `with the tracking number ${order.trackingNumber}`
+  return `the order is already delivered ${known}, so ${trackingNumber} was not recorded`
+}
+
 function fits(awaited: AwaitedMark, { status, step = awaited.step }: StaffMark): boolean {
   return status === 'failed' ? awaited.canFail && step === awaited.step : status === awaited.mark
 }
@@ -194,7 +228,7 @@ export async function markOrder(
   clock: Clock,
   mark: StaffMark,
 ): Promise<MarkOutcome | undefined> {
-  const { status, step: _, ...details } = mark
+  const { status, step: _, addressVersion: _version, ...details } = mark
   const untilMs = clock.monotonicMs() + travelMs
   let wanted = mark
   let isCommitted = false
@@ -204,7 +238,13 @@ export async function markOrder(
     // After a bounce or a higher price, another mark would look like a repeat and record nothing.
     if (!isCommitted && status === 'paid' && order.state !== 'created' && order.due)
       return { conflict: 'the order is past its payment step, so record the payment on the invoice' }
-    if (isMarked(order, wanted)) return { order }
+    if (isMarked(order, wanted)) {
+      const conflict = findDroppedDetail(order, {
+        ...mark,
+        sendAgain: mark.sendAgain === true && !isCommitted,
+      })
+      return conflict === undefined ? { order } : { conflict }
+    }
     const awaited = findAwaitedMark(order)
     if (awaited === undefined)
       return { conflict: `the order is already ${order.collected ? 'collected' : order.state}` }

@@ -410,6 +410,8 @@ describe('the link on the wire', () => {
       cardsNotLive: { groupId: group(0), after: '' },
       cardsOfPerson: { groupId: group(0), personId: 'bob' as SubjectId },
       soldLot: { bookId: 'spring', purchaseId: 'spring:p1', withPosition: true },
+      releasePlan: { bookId: 'spring', purchaseId: 'spring:p1', isForAllLots: true },
+      fundDisputes: { bookId: 'spring', payerId: 'ann' as SubjectId, paymentId: 'spring:m1' },
       changedLots: { groupId: group(0), after: 0 },
       purchaseStanding: { bookId: 'spring', purchaseId: 'spring:p1' },
       undecidedPayments: { groupId: group(0), after: '' },

@@ -23,7 +23,14 @@ import { buildStandIn } from './stand-in.ts'
 import { stateHash } from './state.ts'
 import { commandCodes, replyCodec } from './tables.ts'
 import { playStaffJobs } from './testing/access.ts'
-import { playCards, playHandovers, playHolds, playSimulationUndo, playTracedMoney } from './testing/cards.ts'
+import {
+  playCards,
+  playHandovers,
+  playHolds,
+  playLastingHolds,
+  playSimulationUndo,
+  playTracedMoney,
+} from './testing/cards.ts'
 import { CatalogueStream } from './testing/catalogue-stream.ts'
 import { recordChargeClasses } from './testing/charge-classes.ts'
 import { playClosingNight } from './testing/closing-night.ts'
@@ -800,6 +807,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-bid-corrections': () => recordLiveSale(true),
   'v1-multipliers': recordMultipliers,
   'v1-held-lots': playHolds,
+  'v1-lasting-holds': playLastingHolds,
   'v1-simulation-undo': playSimulationUndo,
   'v1-handovers': () => withFeatures(42, playHandovers),
   'v1-lot-totals': () => playLotTotals().entries,

@@ -242,6 +242,53 @@ test.runIf(here)(
 )
 
 test.runIf(here)(
+  "AFTER40 AFTER42 AFTER43 staff release a buyer's lots, confirm a new address, and send a lot again",
+  async () => {
+    const operator = houseHttp(manual.url, manual.operatorToken())
+    const ask = async (method: string, path: string, body: object, token = manual.operatorToken()) =>
+      (await call(manual.url, method, path, { token, body })).body
+    const { id: saleId } = await ask('POST', '/sales', { title: 'Clocks', closesAt: Date.now() + 3_600_000 })
+    const manager = await operator.issueToken({ subject: 'max' as SubjectId, roles: ['seller'] })
+    await ask('PUT', `/sales/${saleId}/staff/max`, { jobs: ['manager'] })
+    const eve = await operator.registerBuyer({ name: 'Eve', interests: [], postalAddress: '1 Main St' })
+    await ask('POST', `/sales/${saleId}/paddle`, {}, eve.token)
+    for (const lot of ['1', '2']) {
+      await ask('POST', `/sales/${saleId}/lots`, { lot, title: `Clock ${lot}`, openingBid: 10_000 })
+      await ask('POST', '/bids', { auctionId: `${saleId}:${lot}`, amount: 10_000 }, eve.token)
+    }
+    await ask('POST', `/sales/${saleId}/close`, { reason: 'Time is up' })
+
+    const page = await pageOf(manager.token, manual.url)
+    const dialog = page.getByRole('dialog')
+    async function confirm(name: string, shot: string): Promise<void> {
+      await dialog.getByRole('button', { name }).waitFor()
+      expect(await findingsOn(page)).toEqual([])
+      await keepScreenshot(page, shot)
+      await dialog.getByRole('button', { name }).click()
+      await dialog.waitFor({ state: 'hidden' })
+    }
+
+    await page.goto(`${manual.url}/#/office/orders`)
+    await page.getByRole('button', { name: 'Release 2 lots' }).click()
+    await dialog.getByText(/Unpaid or disputed: .*200\.00/).waitFor()
+    await confirm('Release 2 lots', 'orders-release')
+
+    await page.getByRole('button', { name: 'Mark 2 lots as packed' }).click()
+    await confirm('Mark 2 lots as packed', 'orders-pack')
+    await ask('PATCH', `/buyers/${eve.id}`, { postalAddress: '2 Side St' }, eve.token)
+    await page.getByRole('button', { name: 'Check the address of 2 lots' }).click()
+    await dialog.getByText('2 Side St').waitFor()
+    await confirm('Confirm the new address', 'orders-address')
+
+    const [failed] = (await operator.saleOrders({ buyer: eve.id })).orders
+    await markOrder(operator, failed?.id ?? '', { status: 'failed', reason: 'Nobody was at home' })
+    await page.getByRole('button', { name: 'Resolve' }).click()
+    await confirm('Send again', 'orders-send-again')
+    await page.getByRole('button', { name: 'To pack 1' }).waitFor()
+  },
+)
+
+test.runIf(here)(
   "AFTER30 a clerk packs a buyer's lots together, and finds them among all orders",
   async () => {
     const operator = houseHttp(manual.url, manual.operatorToken())

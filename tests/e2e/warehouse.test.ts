@@ -200,6 +200,99 @@ describe.runIf(hasPostgres)('the warehouse', () => {
     expect((await send(manager, 'GET', '/after-sale/orders?after=next')).status).toBe(400)
   })
 
+  test('AFTER42 a parcel waits for a changed address, and a finished order shows none', async () => {
+    const jo = await register('Jo')
+    const { saleId, orders } = await sell('Harp', [jo])
+    const [order] = orders
+    const packer = await hire('clerk', saleId)
+    await mark(house.operatorToken(), order, 'paid')
+    await mark(packer, order, 'packed')
+    await ask('PATCH', `/buyers/${jo.id}`, { postalAddress: '2 山田 Road' }, jo.token)
+
+    expect((await mark(packer, order, 'delivered')).status).toBe(409)
+    const listWaiting = async () => (await list(packer, 'view=office&waitsFor=person')).orders
+    await expect.poll(listWaiting, patience).toMatchObject([{ id: order.id, hold: 'address' }])
+    expect((await printSlip(packer, saleId, orders)).text).toContain('could not be printed')
+
+    // Neither a repeated mark nor the confirmation of an earlier address lets it go.
+    const path = `/after-sale/orders/${order.id}`
+    const { addressVersion } = (await mark(packer, order, 'packed')).body
+    await ask('PATCH', `/buyers/${jo.id}`, { postalAddress: '3 Last Road' }, jo.token)
+    expect((await send(packer, 'POST', `${path}/mark`, { status: 'packed', addressVersion })).status).toBe(
+      409,
+    )
+    const target = ['--url', house.url, '--data', house.dataDir]
+    succeeded(await martillo(['after-sale', 'mark', order.id, 'packed', '--new-address', ...target]))
+
+    const deliver = (trackingNumber: string) =>
+      send(packer, 'POST', `${path}/mark`, { status: 'delivered', trackingNumber })
+    expect((await deliver('A1')).status).toBe(200)
+    expect((await deliver('A1')).status).toBe(200)
+    expect(await deliver('B2')).toMatchObject({
+      status: 409,
+      body: { detail: expect.stringContaining('A1') },
+    })
+    expect(JSON.stringify(await ask('GET', path))).not.toMatch(/Road|Street/)
+  })
+
+  test('AFTER43 a failed delivery is sent again under a new order, with the same purchase and payment', async () => {
+    const { saleId, orders } = await sell('Drum', [await register('Kit')])
+    const [order] = orders
+    const manager = await hire('manager', saleId)
+    for (const status of ['paid', 'packed', 'failed'])
+      expect((await mark(manager, order, status)).status).toBe(200)
+
+    const sendAgain = () =>
+      ask('POST', `/after-sale/orders/${order.id}/mark`, { status: 'returned', sendAgain: true }, manager)
+    const { sentAgainAs } = await sendAgain()
+    expect(await sendAgain()).toMatchObject({ sentAgainAs })
+    await expect
+      .poll(async () => (await list(manager, 'view=office')).orders, patience)
+      .toMatchObject([
+        { id: sentAgainAs, state: 'paid', purchaseId: order.purchaseId, due: 0 },
+        { id: order.id, state: 'cancelled', sentAgainAs },
+      ])
+
+    for (const status of ['packed', 'delivered'])
+      expect((await mark(manager, { ...order, id: sentAgainAs }, status)).status).toBe(200)
+    expect((await ask('POST', `/sales/${saleId}/invoices`, {}))['invoices']).toMatchObject([
+      { paid: 10_000, refunded: 0, balance: 0 },
+    ])
+  })
+
+  test('AFTER36 AFTER40 a release is for what staff saw, and the manager hears of a debt beyond it', async () => {
+    const lu = await register('Lu')
+    const { saleId, orders } = await sell('Flute', [lu, lu])
+    const [order, other] = orders as [SaleOrderBody, SaleOrderBody]
+    const manager = await hire('manager', saleId)
+    const release = (body: object) =>
+      send(manager, 'POST', `/purchases/${order.purchaseId}/release`, { allLots: true, ...body })
+
+    expect((await release({ dryRun: true })).body).toMatchObject({ holds: ['unpaid'], amount: 20_000 })
+    expect((await release({ holds: ['unpaid'], expectedAmount: 10_000 })).status).toBe(409)
+    expect((await release({ holds: ['unpaid'], expectedAmount: 20_000 })).body['lots']).toHaveLength(2)
+    await ask('POST', `/purchases/${other.purchaseId}/hold`, { reason: 'Cracked' }, manager)
+    const printed = await fetch(`${house.url}/sales/${saleId}/pick-up-list`, {
+      headers: { authorization: `Bearer ${manager}` },
+    })
+    const { text } = await extractText(new Uint8Array(await printed.arrayBuffer()), { mergePages: true })
+    expect(text.match(/Keep back|On hold by staff|Cracked/g)?.sort()).toEqual([
+      'Keep back',
+      'On hold by staff',
+    ])
+
+    const readOrder = () => ask('GET', `/after-sale/orders/${order.id}`, undefined, manager)
+    await expect.poll(readOrder, patience).toMatchObject({ state: 'released' })
+    for (const status of ['packed', 'delivered']) await mark(manager, order, status)
+    await ask('POST', `/purchases/${order.purchaseId}/correction`, { price: 90_000, reason: 'Misheard' })
+    await expect
+      .poll(readOrder, patience)
+      .toMatchObject({ waitsFor: 'person', parkedReason: expect.stringContaining('no longer paid') })
+    expect(await ask('GET', `/after-sale/orders/${order.id}`, undefined, lu.token)).not.toHaveProperty(
+      'parkedReason',
+    )
+  })
+
   test('AFTER30 the command records only the amount that it was given, and prints it', async () => {
     const { orders } = await sell('Globe', [await register('Ida')])
     const target = ['--url', house.url, '--data', house.dataDir]

@@ -10,9 +10,10 @@ import { hashOf, type Route } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
+import { AddressForm } from './address-form.tsx'
 import { HoldButton } from './hold-button.tsx'
 import { holdTexts } from './hold-texts.ts'
-import { FailButton, MarkForm, markLabels, type OrderActionProps } from './order-marks.tsx'
+import { FailButton, MarkForm, markLabels, maySendAgain, type OrderActionProps } from './order-marks.tsx'
 import { describeDestination, orderInWords } from './order-steps.ts'
 import { ReleaseButton } from './release-button.tsx'
 import './orders.css'
@@ -43,7 +44,8 @@ export function explainWait(order: SaleOrderBody, withDestination = true): strin
     ]
       .filter(Boolean)
       .join(' ')
-  if (waitsFor === 'person') return t`Reason: ${reason ?? ''}.`
+  if (waitsFor === 'person')
+    return reason === undefined ? t`A manager or an operator must look at this order.` : t`Reason: ${reason}.`
   return [
     !waitsForStaff && orderInWords(order),
     state === 'released' && t`Released unpaid`,
@@ -72,8 +74,10 @@ export function findOpenMark(order: SaleOrderBody): AwaitedMark | undefined {
 export function nameNextAction(order: SaleOrderBody): string | undefined {
   if (order.parkedReason !== undefined) return t`Resolve`
   const awaited = findOpenMark(order)
+  if (awaited?.mark === 'returned' && maySendAgain(order)) return t`Resolve`
   if (awaited !== undefined) return markLabels[awaited.mark]
   if (order.hold === 'staff' && isAllowed(order, 'hold')) return t`Resolve`
+  if (order.hold === 'address') return isAllowed(order, 'packed') ? t`Check the address` : undefined
   if (order.hold === undefined || order.amountsHidden) return undefined
   const isOwed = order.hold === 'shipping' || (order.hold === 'unpaid' && order.due !== 0)
   return isOwed ? t`Collect payment` : t`Resolve`
@@ -100,18 +104,25 @@ export function NextAction(props: OrderActionProps): JSX.Element {
   const isStuck =
     parkedReason !== undefined || (hold !== undefined && order.state !== 'created') || hold === 'lost'
   const [billLabel, bill] = findBill(order)
+  const mayRetry = useApp().identity?.roles.includes('operator') === true
 
   return (
     <div class="order">
       <p>{explainWait(order)}</p>
+      {parkedReason !== undefined && !mayRetry && (
+        <p class="hint">{t`Only an operator can retry an order.`}</p>
+      )}
       {mark && <MarkForm key={mark.mark} {...props} mark={mark.mark} />}
+      {hold === 'address' && isAllowed(order, 'packed') && (
+        <AddressForm key={order.addressVersion} orders={[order]} onDone={props.onDone} />
+      )}
       <div class="order-actions">
         {commandId === undefined && !order.amountsHidden && (
           <a class="button" href={hashOf(bill)} onClick={props.onDone}>
             {billLabel}
           </a>
         )}
-        {parkedReason !== undefined && <RetryButton {...props} />}
+        {parkedReason !== undefined && mayRetry && <RetryButton {...props} />}
         {isAllowed(order, 'release') && <ReleaseButton {...props} />}
         {purchaseId !== undefined && isAllowed(order, 'hold') && isInWarehouse(order) && (
           <HoldButton purchaseId={purchaseId} hold={hold} onDone={props.onDone} />

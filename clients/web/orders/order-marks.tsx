@@ -3,13 +3,14 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { type PaymentMethod, paymentMethods } from '../../../protocol/office/billing/invoice-terms.ts'
-import type { AwaitedMark } from '../../../protocol/office/order-marks.ts'
+import { type AwaitedMark, hasEvent } from '../../../protocol/office/order-marks.ts'
 import { markOrder } from '../../core/billing/orders.ts'
+import { isFeatureOn } from '../base/features.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Dialog } from '../base/ui/dialog.tsx'
-import { Form, TextField } from '../base/ui/form.tsx'
+import { ActionButton, Checkbox, Form, TextField } from '../base/ui/form.tsx'
 import { SelectField } from '../base/ui/select-field.tsx'
 import { methodWords } from '../invoices/words.ts'
 
@@ -24,13 +25,31 @@ export const markLabels: Readonly<Record<AwaitedMark['mark'], string>> = {
 export interface OrderActionProps {
   readonly order: SaleOrderBody
   /** Closes the dialog, if the action is in one. */
-  readonly onDone?: () => void
+  readonly onDone?: (() => void) | undefined
+}
+
+export const maySendAgain = (order: SaleOrderBody): boolean =>
+  isFeatureOn('lasting_holds') &&
+  order.purchaseId !== undefined &&
+  order.sentAgainAs === undefined &&
+  !hasEvent(order, 'SaleUndone')
+
+function SendAgainButton({ order, onDone }: OrderActionProps): JSX.Element {
+  const app = useApp()
+  async function sendAgain(): Promise<void> {
+    // A dialog is a second step already.
+    if (onDone === undefined && !(await app.ask(t`Is the order back in stock?`, t`Send again`))) return
+    await markOrder(app.http, order.id, { status: 'returned', sendAgain: true })
+    onDone?.()
+  }
+  return <ActionButton label={t`Send again`} onPress={sendAgain} />
 }
 
 export function MarkForm({ order, mark, onDone }: OrderActionProps & Pick<AwaitedMark, 'mark'>): JSX.Element {
   const app = useApp()
   const method = useSignal<PaymentMethod>('transfer')
   const tracking = useSignal('')
+  const offersRepeat = mark === 'returned' && maySendAgain(order)
 
   async function markDone(): Promise<void> {
     const { buyerId, buyerName, currency, due, refundDue, total } = order
@@ -61,7 +80,14 @@ export function MarkForm({ order, mark, onDone }: OrderActionProps & Pick<Awaite
   }
 
   return (
-    <Form submit={markLabels[mark]} onSubmit={markDone}>
+    <Form
+      submit={markLabels[mark]}
+      onSubmit={markDone}
+      buttons={offersRepeat && <SendAgainButton order={order} onDone={onDone} />}
+    >
+      {offersRepeat && (
+        <p>{t`“Mark as back in stock” cancels the purchase for good. “Send again” keeps the purchase and its payment, and starts a new order.`}</p>
+      )}
       {mark === 'paid' && (
         <SelectField
           label={t`Paid by`}
@@ -85,6 +111,9 @@ export function FailButton({
 }: OrderActionProps & Pick<AwaitedMark, 'step'>): JSX.Element {
   const app = useApp()
   const reason = useSignal('')
+  const sendAgain = useSignal(false)
+  // A warehouse takes the lot back by itself, so staff would get no later chance to choose.
+  const offersRepeat = step === 'delivery' && order.providers?.packing !== 'staff' && maySendAgain(order)
   /** The dialog closes if the order moves on. */
   const failing = useSignal<AwaitedMark['step'] | undefined>(undefined)
   function open(): void {
@@ -94,7 +123,12 @@ export function FailButton({
     failing.value = undefined
   }
   async function fail(): Promise<void> {
-    await markOrder(app.http, order.id, { status: 'failed', step, reason: reason.value.trim() })
+    await markOrder(app.http, order.id, {
+      status: 'failed',
+      step,
+      reason: reason.value.trim(),
+      ...(offersRepeat && sendAgain.value && { sendAgain: true }),
+    })
     onDone?.()
   }
 
@@ -112,6 +146,9 @@ export function FailButton({
               maxLength={200}
               required
             />
+            {offersRepeat && (
+              <Checkbox label={t`Keep the purchase, and send the lot again`} checked={sendAgain} />
+            )}
           </Form>
         </Dialog>
       )}

@@ -77,6 +77,12 @@ function Order({ order }: { readonly order: SaleOrderBody }): JSX.Element {
       <section class="panel" aria-label={t`Order`}>
         {order.amountsHidden ? <p class="order">{orderInWords(order)}</p> : <OrderView order={order} />}
         <div class="order-actions">
+          {order.sentAgainAs !== undefined && order.state === 'cancelled' && (
+            <a
+              class="button"
+              href={hashOf({ page: 'order', id: order.sentAgainAs })}
+            >{t`View the new order`}</a>
+          )}
           {invoiceId !== undefined && (
             <>
               <a

@@ -8,6 +8,7 @@
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import {
   awaitsMoney,
+  findAwaitedMark,
   hasEvent,
   type OrderStepName,
   orderSteps,
@@ -81,6 +82,7 @@ export function stepsOf(order: SaleOrderBody): readonly OrderStep[] {
     // A failed order voids its purchase. That is a result of the failure, not a step of its own.
     .filter((step) => step.event !== 'SaleUndone' || step === firstFault)
     .map(({ at: atMs, event }): OrderStep => {
+      if (event === 'PaymentRefunded' && order.sentAgainAs) return { text: t`Sent again`, tone: 'done', atMs }
       if (event === 'PaymentRefunded' && order.settledOn)
         return { text: t`Settled on the invoice`, tone: 'done', atMs }
       const fault = failed[event]
@@ -94,6 +96,9 @@ export function stepsOf(order: SaleOrderBody): readonly OrderStep[] {
     })
   const isTakenBack = state !== 'returning' && path.some(({ event }) => event === 'SaleUndone')
   const paysAgain = awaitsMoney(order.hold) && state !== 'created' ? [t`Payment`] : []
+  // Staff have yet to decide between a refund and a second delivery, or have chosen the second.
+  if (state === 'returning' && (order.sentAgainAs || findAwaitedMark(order)?.mark === 'returned'))
+    return [...past, { text: t`Return`, tone: 'now' }]
   const next =
     isTakenBack && toCome[state] !== undefined ? [t`Return`] : [...paysAgain, ...(toCome[state] ?? [])]
   return [...past, ...next.map((text, at): OrderStep => ({ text, tone: at === 0 ? 'now' : 'next' }))]
@@ -102,14 +107,11 @@ export function stepsOf(order: SaleOrderBody): readonly OrderStep[] {
 export const isEnded = ({ state }: SaleOrderBody): boolean => state === 'delivered' || state === 'cancelled'
 
 /** How an order stands, in a few words for a list. */
-export function orderInWords({
-  collected,
-  delivery,
-  hold,
-  simulated,
-  state,
-  waitsForStaff,
-}: SaleOrderBody): string {
+export function orderInWords(order: SaleOrderBody): string {
+  const { collected, delivery, hold, sentAgainAs, simulated, state, waitsForStaff } = order
+  if (sentAgainAs !== undefined) return flagIf(simulated === true, t`Sent again`)
+  if (waitsForStaff && findAwaitedMark(order)?.mark === 'returned')
+    return flagIf(simulated === true, t`Delivery failed`)
   if (hold !== undefined)
     return flagIf(simulated === true, awaitsMoney(hold) ? t`Awaiting payment` : t`On hold`)
   const words: Readonly<Record<string, string>> = {
@@ -140,6 +142,8 @@ function describeDue(order: SaleOrderBody): string {
   const { currency, hold, position, state, unpaidReason, waitsForStaff } = order
   if (hold === 'unmatched' || unpaidReason === 'parked')
     return t`This lot may already be paid for. Please do not pay until the organiser has checked.`
+  if (hold === 'address')
+    return t`The address has changed since the lot was packed. The organiser checks it before the lot is sent.`
   if (hold === 'lost') return t`The lot is lost or broken, and has been credited.`
   if (hold === 'credited')
     return t`The lot has been credited in full. The organiser decides whether it is sent.`
@@ -187,6 +191,12 @@ function describeState(order: SaleOrderBody): StandingLine {
   const title = orderInWords(order)
   const why = reason === undefined ? '' : t`Reason: ${reason}.`
   if (hold !== undefined || state === 'created') return { tone: 'plain', title, text: describeDue(order) }
+  if (order.sentAgainAs !== undefined)
+    return {
+      tone: 'plain',
+      title,
+      text: `${why} ${t`The purchase stays, and the lot goes out under a new order.`}`.trim(),
+    }
 
   switch (state) {
     case 'paid':
@@ -236,7 +246,7 @@ function findAsked({ position, purchaseId, state, total }: SaleOrderBody): numbe
 export function orderTerms(order: SaleOrderBody): readonly TermRow[] {
   const { currency, fee, hammerPrice, position, premium, quantity, tax, total, trackingNumber } = order
   const asked = findAsked(order)
-  const destination = order.collected ? undefined : describeDestination(order)
+  const destination = isEnded(order) ? undefined : describeDestination(order)
   const parts = [
     [t`Premium`, premium],
     [t`Tax`, tax],

@@ -16,4 +16,36 @@ export const spanish: Readonly<Record<string, string>> = {
   'The payment is disputed: {0}.': 'El pago está en disputa: {0}.',
   'The shipping is not paid: {0}.': 'El envío no está pagado: {0}.',
   'On hold: {0}.': 'Retenido: {0}.',
+  'A payment of this buyer is disputed. Wait for the bank, collect the money, or release the lot.':
+    'Un pago de este comprador está en disputa. Espera al banco, cobra el importe o autoriza la salida del lote.',
+  'The address has changed since the lot was packed. Check it with the buyer, and label the parcel again.':
+    'La dirección ha cambiado desde que se embaló el lote. Compruébala con el comprador y vuelve a etiquetar el paquete.',
+  'The address has changed since the lot was packed. The organiser checks it before the lot is sent.':
+    'La dirección ha cambiado desde que se embaló el lote. La organización la comprueba antes de enviarlo.',
+  'not paid': 'sin pagar',
+  'written off': 'incobrable',
+  'credited in full': 'abonado por completo',
+  'unmatched payment': 'pago sin asignar',
+  'disputed payment': 'pago en disputa',
+  'unpaid shipping': 'envío sin pagar',
+  'Unpaid or disputed: {0}': 'Sin pagar o en disputa: {0}',
+  'Any debt stays on the invoice. A later debt or a lost dispute holds the lots again, unless they have left.':
+    'La deuda sigue en la factura. Una deuda posterior o una disputa perdida vuelve a retener los lotes, salvo que ya hayan salido.',
+  'Confirm the new address': 'Confirmar la nueva dirección',
+  'The carrier was asked with the old address, and may have the parcel. Check with them first.':
+    'El transportista recibió la dirección anterior y puede tener ya el paquete. Consúltale primero.',
+  'Release {0}': 'Autorizar la salida de {0}',
+  'Check the address of {0}': 'Comprobar la dirección de {0}',
+  'Check the address': 'Comprobar la dirección',
+  'A manager or an operator must look at this order.':
+    'Un responsable o un operador debe revisar este pedido.',
+  'Only an operator can retry an order.': 'Solo un operador puede reintentar un pedido.',
+  'Send again': 'Enviar de nuevo',
+  'Sent again': 'Enviado de nuevo',
+  '“Mark as back in stock” cancels the purchase for good. “Send again” keeps the purchase and its payment, and starts a new order.':
+    '«Marcar como devuelto al almacén» anula la compra de forma definitiva. «Enviar de nuevo» mantiene la compra y su pago, y abre un pedido nuevo.',
+  'Keep the purchase, and send the lot again': 'Mantener la compra y enviar el lote de nuevo',
+  'The purchase stays, and the lot goes out under a new order.':
+    'La compra se mantiene y el lote sale con un pedido nuevo.',
+  'View the new order': 'Ver el pedido nuevo',
 }

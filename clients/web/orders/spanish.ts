@@ -74,8 +74,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Open the invoice': 'Abrir la factura',
   Retry: 'Reintentar',
   'Hold until paid': 'Retener hasta el pago',
-  'A payment for this lot is disputed. Wait for the bank, or release the lot.':
-    'Un pago de este lote está en disputa. Espera al banco o autoriza la salida.',
   'The shipping is not paid. Collect it, or release the lot.':
     'El envío no está pagado. Cóbralo o autoriza la salida.',
   'Release anyway': 'Autorizar la salida de todos modos',

@@ -22,7 +22,7 @@ import {
   saleId,
   subjectId,
 } from '../../values/fields.ts'
-import { lotHolds } from '../order-marks.ts'
+import { bookHolds } from '../order-marks.ts'
 import { unreachedPerson } from '../reach.ts'
 import { cardStatuses, disputeStatuses, paymentProviders, refundStatuses } from './card-terms.ts'
 import { cardBodies, chargeOutcomes } from './cards.ts'
@@ -71,7 +71,7 @@ export const invoiceLineBody = z.strictObject({
     .exactOptional()
     .describe('From its after-sale order. `released`: staff have allowed the lot to leave unpaid'),
   hold: z
-    .enum(lotHolds)
+    .enum(bookHolds)
     .exactOptional()
     .describe(
       'For staff: why the lot may not leave. They can still hand it over. The response to a write may lack it',

@@ -72,11 +72,6 @@ export const resaleBodies = {
   }),
   /** POST /purchases/:id/void */
   voidPurchase: z.object({ reason }),
-  /** POST /purchases/:id/release */
-  releasePurchase: z.object({
-    released: z.boolean().exactOptional().describe('`false` takes a release back. Default: true'),
-    reason: reason.exactOptional(),
-  }),
   /** POST /auctions/:id/offers */
   makeOffer: z.object({
     bidderId: namedSubject.exactOptional().describe('Who gets the offer. Give this or `paddle`'),
@@ -232,11 +227,4 @@ export const standingExemptionBody = z.strictObject({
     .describe(
       "The seller to whose sales it applies. Absent for an operator's decision, which applies to all",
     ),
-})
-
-/** 200 of POST /purchases/:id/release. */
-export const purchaseReleaseBody = z.strictObject({
-  purchaseId: z.string(),
-  bidderId: z.string(),
-  released: z.boolean(),
 })

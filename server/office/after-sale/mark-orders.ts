@@ -2,18 +2,21 @@
 import { chunk, uniq } from 'es-toolkit'
 import type {
   MarkedOrdersBody,
+  MarkOutcome,
   OrderMarkRequest,
   OrdersMarkRequest,
   SaleOrderBody,
 } from '../../../protocol/office/after-sale.ts'
 import type { OrderMark } from '../../../protocol/office/order-marks.ts'
+import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import type { Verdict } from '../../engine/access/rules.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
-import { identityOf } from '../../engine/http/call-parts.ts'
+import { identityOf, invalid } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { type OrderDesk, readNamedOrders } from './order-desk.ts'
+import { recordPacking } from './packed-address.ts'
 import { refuseSeveralBuyers } from './parcels.ts'
 import { createRightsReader, noOrderAnswer, refuseMark } from './policy.ts'
 import { presentOrders } from './present-orders.ts'
@@ -30,14 +33,46 @@ async function refuseMarks(call: Call, orders: readonly SaleOrderBody[], mark: O
   return undefined
 }
 
+async function refuseFields(
+  { cluster }: Call,
+  { addressVersion, sendAgain, status }: OrderMarkRequest,
+): Promise<Verdict> {
+  if (addressVersion !== undefined && status !== 'packed')
+    return invalid('addressVersion goes only with packed')
+  if (sendAgain && status !== 'returned' && status !== 'failed')
+    return invalid('sendAgain goes only with returned or failed')
+  return sendAgain && !(await isFeatureOn(cluster, 'lasting_holds'))
+    ? featureOffAnswer('lasting_holds')
+    : undefined
+}
+
+/** Confirming an address is no step of the order, so it goes straight to the books. */
+async function applyMark(
+  desk: OrderDesk,
+  call: Call,
+  order: SaleOrderBody,
+  mark: OrderMarkRequest,
+): Promise<MarkOutcome | undefined> {
+  const { addressVersion, id, purchaseId } = order
+  const by = subjectOf(identityOf(call))
+  if (mark.addressVersion === undefined || addressVersion === undefined || purchaseId === undefined)
+    return await desk.mark({ ...mark, id, by })
+  if (mark.addressVersion !== addressVersion)
+    return { conflict: 'the address has changed again, so open the order again' }
+
+  await recordPacking(call.cluster, { purchaseId, addressVersion, by })
+  const confirmed = await desk.order(id)
+  return confirmed && { order: confirmed }
+}
+
 export async function markOrder(desk: OrderDesk, call: Call, mark: OrderMarkRequest): Promise<HttpAnswer> {
   const { id = '' } = call.params
   const orders = await readNamedOrders(desk, [id])
   if (orders === undefined) return noOrderAnswer()
-  const refusal = await refuseMarks(call, orders, mark.status)
+  const refusal = (await refuseMarks(call, orders, mark.status)) ?? (await refuseFields(call, mark))
   if (refusal !== undefined) return refusal
 
-  const outcome = await desk.mark({ ...mark, id, by: subjectOf(identityOf(call)) })
+  const outcome = await applyMark(desk, call, orders[0] as SaleOrderBody, mark)
   if (outcome === undefined) return noOrderAnswer()
   if ('conflict' in outcome) return problemAnswer('state_changed', { detail: outcome.conflict })
   const [order] = await presentOrders(call, [outcome.order])
@@ -56,15 +91,17 @@ export async function markOrders(
   const ids = uniq(orderIds)
   const orders = await readNamedOrders(desk, ids)
   if (orders === undefined) return noOrderAnswer()
-  const refusal = (await refuseMarks(call, orders, mark.status)) ?? refuseSeveralBuyers(orders)
+  const refusal =
+    (await refuseMarks(call, orders, mark.status)) ??
+    refuseSeveralBuyers(orders) ??
+    (await refuseFields(call, mark))
   if (refusal !== undefined) return refusal
 
-  const by = subjectOf(identityOf(call))
   const marked: SaleOrderBody[] = []
   const refused: MarkedOrdersBody['refused'][number][] = []
-  for (const batch of chunk(ids, marksInFlightMax)) {
-    const outcomes = await Promise.all(batch.map((id) => desk.mark({ ...mark, id, by })))
-    for (const [at, id] of batch.entries()) {
+  for (const batch of chunk(orders, marksInFlightMax)) {
+    const outcomes = await Promise.all(batch.map((order) => applyMark(desk, call, order, mark)))
+    for (const [at, { id }] of batch.entries()) {
       const outcome = outcomes[at] ?? { conflict: 'there is no such order' }
       if ('order' in outcome) marked.push(outcome.order)
       else refused.push({ id, detail: outcome.conflict })

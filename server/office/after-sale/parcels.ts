@@ -17,10 +17,11 @@ export function refuseSeveralBuyers(orders: readonly SaleOrderBody[]): Verdict {
   return problemAnswer('terms_invalid', { detail: 'the orders must all belong to one buyer' })
 }
 
-/** A slip must not tell a packer to put a lot into the box that may not leave. It can be printed again after the delivery. */
+/** A slip must not tell a packer to put a lot into the box that may not leave. It can be printed again for a new address, and after the delivery. */
 function refuseUnready(orders: readonly SaleOrderBody[]): Verdict {
   for (const order of orders) {
     const { auctionId, hold, state, title = auctionId } = order
+    if (hold === 'address') continue
     if (hold === undefined && (awaitsDelivery(order) || state === 'delivered')) continue
     const why =
       hold === undefined ? `its order is ${state === 'created' ? 'not paid' : state}` : holdReasons[hold]

@@ -94,6 +94,9 @@ async function nameBuyers(call: Call, orders: readonly SaleOrderBody[]): Promise
     if (person === undefined || !(owns(reader, person.id) || visible.has(person.id)))
       return { ...order, delivery: { method: delivery.method } }
     const { name: buyerName, postalAddress: buyerAddress } = person
+    // The buyer may have moved since, and nobody keeps the address to which the lot went.
+    if (order.state === 'delivered' || order.state === 'cancelled')
+      return { ...order, buyerName, delivery: omit(delivery, ['address']) }
     return { ...order, buyerName, ...(buyerAddress !== undefined && { buyerAddress }), delivery }
   })
 }

@@ -14,19 +14,24 @@ import { presentOrders } from './present-orders.ts'
 
 type ListCall = Call<HttpQueryOf<'saleOrders'>>
 
-/** Only operators see why orders are parked. */
+/** A buyer's view does not show parking, so it costs no survey. */
 const surveyFor = async (desk: OrderDesk, call: Call): Promise<Survey | undefined> =>
-  may(identityOf(call), 'orders.manage') ? await desk.survey() : undefined
+  may(identityOf(call), 'orders.manage') || hasRole(identityOf(call), 'seller')
+    ? await desk.survey()
+    : undefined
 
+/** Takes an order as it was presented. All of its staff see that it is parked, but the reason can be about money. */
 function addParking(order: SaleOrderBody, survey: Survey | undefined): SaleOrderBody {
-  const parkedReason = survey?.reasons.get(order.id)
-  return parkedReason === undefined ? order : { ...order, waitsFor: 'person', parkedReason }
+  const parkedReason = order.allowed && survey?.reasons.get(order.id)
+  if (parkedReason === undefined) return order
+  return { ...order, waitsFor: 'person', ...(!order.amountsHidden && { parkedReason }) }
 }
 
 /** `undefined` if the order does not exist for the caller. */
 export async function readOrder(desk: OrderDesk, call: Call, id: string): Promise<SaleOrderBody | undefined> {
-  const order = await desk.order(id)
-  return order && (await presentOrders(call, [addParking(order, await surveyFor(desk, call))]))[0]
+  const found = await desk.order(id)
+  const [order] = await presentOrders(call, found ? [found] : [])
+  return order && addParking(order, await surveyFor(desk, call))
 }
 
 /** Confines the query to the orders that the caller works, or else to their own purchases. */
@@ -51,8 +56,8 @@ async function confineQuery(call: ListCall): Promise<WantedOrders> {
 
 export async function listOrders(desk: OrderDesk, call: ListCall): Promise<HttpAnswer> {
   const { limit, waitsFor } = call.query
-  const survey = await surveyFor(desk, call)
   const wanted = await confineQuery(call)
+  const survey = wanted.buyers ? undefined : await surveyFor(desk, call)
   const showsWaits = survey !== undefined && (waitsFor !== undefined || wanted.withCounts === true)
   const request: WantedOrders = {
     ...wanted,
@@ -70,13 +75,13 @@ export async function listOrders(desk: OrderDesk, call: ListCall): Promise<HttpA
   do {
     const rest = page?.next && { after: page.next, limit: limit - orders.length }
     page = await desk.orderPage({ ...request, ...rest })
-    const found = page.orders.map((order) => addParking(order, survey))
-    orders.push(...(await presentOrders(call, found)).filter(isWanted))
+    const shown = await presentOrders(call, page.orders)
+    orders.push(...shown.map((order) => addParking(order, survey)).filter(isWanted))
   } while (page.next !== undefined && orders.length < limit)
 
   return jsonAnswer(200, {
     ...page,
     orders: orders.slice(0, limit),
-    ...(showsWaits && { servicesDown: survey.servicesDown }),
+    ...(showsWaits && may(identityOf(call), 'orders.manage') && { servicesDown: survey.servicesDown }),
   } satisfies SaleOrdersBody)
 }

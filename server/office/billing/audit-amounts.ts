@@ -25,7 +25,7 @@ import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
 import { readConsignors } from './consignor-register.ts'
-import { type Entry, readEntries } from './customers/account.ts'
+import { type Entry, readEntries } from './customers/entries.ts'
 import { sumDueDeposits } from './read-position.ts'
 import { readAccount } from './statements.ts'
 

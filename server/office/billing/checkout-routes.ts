@@ -39,6 +39,7 @@ import { readStaffNames } from '../directory/staff-names.ts'
 import { capSum, markCapped } from './capped-sums.ts'
 import { addOtherDebts } from './customers/debtors.ts'
 import { readSaleDeposits } from './due-deposits.ts'
+import { readHeldLots } from './far-disputes.ts'
 import { sendToBook } from './find-book.ts'
 import { addHolds, describeInvoices, disclose, readIssuer, readRecipients } from './invoice-reader.ts'
 import { sumUninvoiced } from './read-position.ts'
@@ -82,7 +83,8 @@ async function searchCheckout(
     book,
     accounts.flatMap(({ invoices }) => invoices),
   )
-  const buyers = accounts.map((account): CheckoutBuyerBody => {
+  const held = await Promise.all(accounts.map((account) => readHeldLots(cluster, account, account.purchases)))
+  const buyers = accounts.map((account, at): CheckoutBuyerBody => {
     const { bidderId, deposit, lines, paddle, prepaid, purchases, stillBidding, taxExempt } = account
     const invoices = described.filter((invoice) => invoice.bidderId === bidderId)
     const { email, name } = disclose(call, account, people.get(bidderId)) ?? invoices.at(-1) ?? {}
@@ -100,7 +102,7 @@ async function searchCheckout(
       position,
       taxExempt,
       ...(account.taxExemptLater && { taxExemptLater: true }),
-      uninvoiced: { purchases: addHolds(purchases, account.heldLots), lines, total },
+      uninvoiced: { purchases: addHolds(purchases, held[at]), lines, total },
       invoices,
       deposit,
       balance,

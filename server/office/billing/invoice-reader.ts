@@ -38,6 +38,7 @@ import type { Call } from '../../engine/http/route.ts'
 import { pickDetails, readPeople } from '../directory/contacts.ts'
 import { type ResolvedPerson, resolvePerson } from '../directory/resolved-person.ts'
 import { readStaffNames } from '../directory/staff-names.ts'
+import { readHeldLots } from './far-disputes.ts'
 import { staffBookFor } from './item-cashiers.ts'
 import { limitToReceipt, namePayers } from './paid-by.ts'
 import { readInvoicePosition } from './read-position.ts'
@@ -207,22 +208,31 @@ async function describeViews(
     ...item,
     ...(isStaff && reason !== undefined && { reason }),
   })
+  // The server itself reads invoices to show them to their payers.
+  const seesHolds = isStaff && reader.identity !== theServer
+  const held = seesHolds
+    ? await Promise.all(views.map((view) => readHeldLots(cluster, view, view.lines)))
+    : []
   return views.map(
-    ({
-      card,
-      contributors: _,
-      disputes,
-      creditNotes,
-      disclosure,
-      heldLots,
-      issuedBy,
-      payments,
-      recipient,
-      supplier,
-      undonePayments,
-      writeOff,
-      ...view
-    }) => {
+    (
+      {
+        card,
+        contributors: _,
+        disputes,
+        creditNotes,
+        disclosure,
+        heldLots: _held,
+        setOffs: _setOffs,
+        issuedBy,
+        payments,
+        recipient,
+        supplier,
+        undonePayments,
+        writeOff,
+        ...view
+      },
+      at,
+    ) => {
       const payer = { bidderId: view.bidderId, disclosure }
       const shown = disclose(reader, payer, recipient)
       const { email, name } = shown ?? disclose(reader, payer, current.get(view.bidderId)) ?? {}
@@ -232,8 +242,7 @@ async function describeViews(
       const payee = supplier && disclose(reader, supplier, supplier.details)
       return {
         ...view,
-        // The server itself reads invoices to show them to their payers.
-        lines: isStaff && reader.identity !== theServer ? addHolds(view.lines, heldLots) : view.lines,
+        lines: addHolds(view.lines, held[at]),
         position,
         ...(isStaff && { suggestedPayment: toPayerView(position).toAsk }),
         ...(payUrl && { payUrl }),
@@ -268,7 +277,12 @@ export function addHolds(
   heldLots: InvoiceView['heldLots'] = [],
 ): InvoiceLineBody[] {
   const byPurchase = new Map(heldLots.map((lot) => [lot.purchaseId, lot]))
-  return lines.map((line) => ({ ...line, ...byPurchase.get(line.id) }))
+  return lines.map((line) => {
+    const held = byPurchase.get(line.id)
+    // A dispute in another sale can overtake a release without the book knowing.
+    const isOvertaken = held?.hold === 'disputed' && line.handover === 'released'
+    return { ...(isOvertaken ? omit(line, ['handover']) : line), ...held }
+  })
 }
 
 /** A seller can place a floor bid for any id, so a purchase alone does not entitle them to the buyer's details. */

@@ -239,6 +239,30 @@ test('INVOICE22: a lost dispute is owed on the latest invoice, and is not called
   expect(statement).not.toContain('Refund')
 })
 
+test('AFTER39: a dispute holds a lot in another sale that its money has paid for, until it is won', async () => {
+  const sale = await openSale()
+  await sale.sell(30_000)
+  const invoice = await sale.issue()
+  const card = await payByCard(invoice)
+  await send(`${invoice}/credit-notes`, { amount: 10_000, reason })
+  const other = await office.holdSale([[sale.personId, 10_000]])
+  await send(`/people/${sale.personId}/account/set-offs`, {})
+  const readLine = async () => (await send(`${other.path}/invoices`))['invoices'][0].lines[0]
+
+  const dispute = fake.dispute(card)
+  await deliverLatest()
+  expect(await readLine()).toMatchObject({ hold: 'disputed' })
+  expect(await readPdf(`${other.path}/pick-up-list`)).toContain('On hold: a payment is disputed')
+  const release = `/purchases/${(await readLine()).purchaseId}/release`
+  expect(await send(release, {})).toMatchObject({ holds: ['disputed'], amount: 30_000 })
+  expect(await readLine()).not.toHaveProperty('hold')
+
+  await send(release, { released: false })
+  fake.closeDispute(dispute['id'], 'won')
+  await deliverLatest()
+  expect(await readLine()).not.toHaveProperty('hold')
+})
+
 test('CUSTOMER10: the receipt of a lost dispute waits until its set-off is undone, which is called no mistake', async () => {
   const sale = await openSale()
   await sale.sell(30_000)

@@ -8,9 +8,12 @@ import {
   areCardsOn,
   beginCharge,
   beginRefund,
+  readAddressVersions,
+  readClearedLot,
   readPurpose,
   recordAttempt,
   recordDispute,
+  recordPacking,
   recordProviderPayment,
   recordProviderRefund,
   voidAsSeller,
@@ -18,7 +21,7 @@ import {
 import { bookIdOfAuction, type Cluster } from '../../../state-cluster/index.ts'
 import type { KeptPayment, OrderAccounting } from '../books/books.ts'
 import { readChanges, readCommonFeatures, readReadiness } from './changes.ts'
-import { recordShipment } from './shipments.ts'
+import { recordShipment, repeatShipment } from './shipments.ts'
 import { findBook, findFirstPurchaseId, readSoldLot } from './sold-lots.ts'
 import { describeStanding } from './standing.ts'
 
@@ -83,7 +86,7 @@ export function connectBooks(cluster: Cluster): OrderAccounting {
       const readiness = isReady ? 'ready' : await checkReadiness()
       if (readiness !== 'ready') return { status: readiness }
       const firstId = await findFirstPurchaseId(cluster, named)
-      const lot = firstId && (await readSoldLot(cluster, firstId, named.withPosition))
+      const lot = firstId && (await readClearedLot(cluster, firstId, named.withPosition))
       return firstId && lot ? await describeStanding(cluster, named, firstId, lot) : { status: 'missing' }
     },
 
@@ -115,5 +118,12 @@ export function connectBooks(cluster: Cluster): OrderAccounting {
 
     voidPurchase: ({ purchaseId, reason }) => voidAsSeller(cluster, purchaseId, reason),
     recordShipment: (report) => recordShipment(cluster, report),
+    repeatShipment: (repeat) => repeatShipment(cluster, repeat),
+    readAddressVersions: ({ buyerIds }) => readAddressVersions(cluster, buyerIds),
+
+    async recordPacking({ payerId, purchaseId }) {
+      const [addressVersion = ''] = await readAddressVersions(cluster, [payerId])
+      await recordPacking(cluster, { purchaseId, addressVersion })
+    },
   }
 }

@@ -1,5 +1,6 @@
 /** Tells the services which lots have changed in the books, and what the books can do. Source: docs/internals/spec.md AFTER24. */
 import { readCursor, writeCursor } from '../../../protocol/socket/streams.ts'
+import { listLotsOfDisputer } from '../../../server/index.ts'
 import { type Cluster, featureNameOf, reads } from '../../../state-cluster/index.ts'
 import type { Changes } from '../books/books.ts'
 
@@ -33,13 +34,17 @@ export async function readChanges(
   const timelines = places.map(({ timeline }) => timeline)
   const timeline = timelines.some((one) => one !== 0) ? timelines.join(' ') : ''
   const features = await readCommonFeatures(cluster)
+  const lotIds = pages.flatMap((page) => page.lotIds)
+  for (const disputerId of new Set(pages.flatMap(({ disputerIds = [] }) => disputerIds)))
+    lotIds.push(...(await listLotsOfDisputer(cluster, disputerId)))
   return {
     cursor: writeCursor(places),
     timeline,
     isOn,
     takesShipments: features.includes('lot_handovers'),
     holdsLots: features.includes('held_lots') || undefined,
-    lotIds: pages.flatMap(({ lotIds }) => lotIds),
+    hasLastingHolds: features.includes('lasting_holds') || undefined,
+    lotIds,
     isGeneral: pages.some(({ isGeneral }) => isGeneral),
   }
 }

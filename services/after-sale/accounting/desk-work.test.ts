@@ -135,10 +135,10 @@ async function sell(warehouse: Warehouse, { stopAt = '', sale = '', number = '1'
       for (const name of ['payments', 'distribution', 'delivery'] as const) await running[name]?.wake([id])
     },
     /** Resolves once a service has asked the books, and keeps the order back. */
-    isHeldBy: (service: 'payments' | 'delivery') =>
+    isHeldBy: (service: 'payments' | 'delivery', waitsFor = 'clearance') =>
       until(
         async () => running[service]?.reader.rows('select facts from orders where order_id = $1', [id]),
-        [{ facts: { waitsFor: 'clearance' } }],
+        [{ facts: { waitsFor } }],
       ),
   }
 }
@@ -276,6 +276,40 @@ describe.skipIf(!hasPostgres)('orders follow the desk', () => {
       await sold.onPurchase('hold', { held: false })
       await sold.reaches(delivered)
       expect(sold.acts()).toEqual(once)
+    })
+
+    test('AFTER42 a request to the carrier is retried with a new address only after staff confirm it', async () => {
+      const sold = await sell(automatic, { stopAt: 'delivering' })
+      const { id, token } = sold.buyer
+      await automatic.house.ask(`/buyers/${id}`, {
+        method: 'PATCH',
+        token,
+        body: { postalAddress: '2 Side St' },
+      })
+      await sold.isHeldBy('delivery', 'address')
+      await sold.resume()
+      await sold.reaches({ state: 'prepared', hold: 'address', waitsFor: 'person' })
+      expect(sold.acts()).toEqual(['taking 13000', 'preparing 13000'])
+
+      const [{ addressVersion }] = await sold.orders()
+      await automatic.ask(`/after-sale/orders/${sold.id}/mark`, { status: 'packed', addressVersion })
+      await sold.reaches(delivered)
+    })
+
+    test('AFTER43 a lot that is sent again is neither refunded nor charged again', async () => {
+      const sold = await sell(automatic, { stopAt: 'preparing' })
+      await sold.onPurchase('hold')
+      await sold.resume()
+      await sold.isHeldBy('delivery')
+      await automatic.ask(`/after-sale/orders/${sold.id}/mark`, { status: 'failed', sendAgain: true })
+      await until(sold.orders, [
+        { state: 'paid', hold: 'staff' },
+        { id: sold.id, state: 'cancelled' },
+      ])
+
+      await sold.onPurchase('hold', { held: false })
+      await until(sold.orders, [delivered, { state: 'cancelled' }])
+      expect(sold.acts()).toEqual(['taking 13000', 'preparing 13000', 'unpreparing 13000', ...once.slice(1)])
     })
 
     test('AFTER35 a collection completes the order, and undoing it resumes the order', async () => {

@@ -6,6 +6,7 @@ import {
   answerAsBidder,
   areCardsOn,
   offerSecondChance,
+  readClearedLot,
   readOffer,
   relistUnpaid,
   sellToBidder,
@@ -14,7 +15,7 @@ import {
 import type { Cluster, OfferView } from '../../../state-cluster/index.ts'
 import type { BookOffer, Resale } from '../orders/resale.ts'
 import { readReadiness } from './changes.ts'
-import { findFirstPurchaseId, readSoldLot } from './sold-lots.ts'
+import { findFirstPurchaseId } from './sold-lots.ts'
 
 export interface ResaleOptions {
   readonly clock: Clock
@@ -47,7 +48,7 @@ export function connectResale(cluster: Cluster, options: ResaleOptions): Resale 
       const readiness = await readReadiness(cluster)
       if (readiness !== 'ready') return readiness
       const firstId = await findFirstPurchaseId(cluster, named)
-      const lot = firstId === undefined ? undefined : await readSoldLot(cluster, firstId)
+      const lot = firstId === undefined ? undefined : await readClearedLot(cluster, firstId)
       const latest = lot?.purchases.at(-1)
       if (lot === undefined || latest === undefined) return undefined
       const { id, payerId } = latest

@@ -1,8 +1,9 @@
-/** Finds how lots reach their buyers, and tells the books of the parcels. Source: docs/internals/spec.md AFTER32, AFTER35. */
+/** Finds how lots reach their buyers, and tells the books of the parcels. Source: docs/internals/spec.md AFTER32, AFTER35, AFTER43. */
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { describeDelivery, type OrderDelivery } from '../../../protocol/office/after-sale.ts'
 import { type Cluster, ClusterError, reads } from '../../../state-cluster/index.ts'
 import type { OrderAccounting } from '../books/books.ts'
+import { readCommonFeatures } from './changes.ts'
 import { findBook } from './sold-lots.ts'
 
 export async function readDeliveries(
@@ -16,12 +17,11 @@ export async function readDeliveries(
 /** A lot that its buyer will pick up stays at the desk, so it is never recorded as being with the carrier. */
 export async function recordShipment(
   cluster: Cluster,
-  { payerId, purchaseId, status }: Parameters<OrderAccounting['recordShipment']>[0],
+  { payerId, purchaseId, status: reported }: Parameters<OrderAccounting['recordShipment']>[0],
 ): Promise<void> {
-  if (status === 'with_carrier') {
-    const [delivery] = await readDeliveries(cluster, [payerId])
-    if (delivery?.method === 'pick-up') return
-  }
+  const [delivery] = reported === 'with_carrier' ? await readDeliveries(cluster, [payerId]) : []
+  const status = delivery?.method === 'pick-up' ? 'pick_up_asked' : reported
+  if (status === 'pick_up_asked' && !(await readCommonFeatures(cluster)).includes('lasting_holds')) return
 
   const bookId = findBook(purchaseId)
   const reply = await cluster.propose(cluster.groupOf(bookId as AuctionId), {
@@ -31,4 +31,15 @@ export async function recordShipment(
     status,
   })
   if (!reply.ok) throw new ClusterError('unavailable', `record_shipment got the reply ${reply.code}`)
+}
+
+export async function repeatShipment(
+  cluster: Cluster,
+  { by, orderId, purchaseId }: Parameters<OrderAccounting['repeatShipment']>[0],
+): Promise<boolean> {
+  const bookId = findBook(purchaseId)
+  const command = { type: 'repeat_shipment', bookId, purchaseId, orderId, by: by as SubjectId } as const
+  const reply = await cluster.propose(cluster.groupOf(bookId as AuctionId), command)
+  if (reply.ok || reply.code === 'state_changed') return reply.ok
+  throw new ClusterError('unavailable', `repeat_shipment got the reply ${reply.code}`)
 }

@@ -35,12 +35,9 @@ export async function findFirstPurchaseId(
   return undefined
 }
 
-export function readSoldLot(
-  cluster: Cluster,
-  purchaseId: string,
-  withPosition = false,
-): Promise<SoldLotView | undefined> {
-  return cluster.read(reads.soldLot, { bookId: findBook(purchaseId), purchaseId, withPosition })
+/** For the lot's purchases and payments. Its clearance needs `readClearedLot`. */
+export function readSoldLot(cluster: Cluster, purchaseId: string): Promise<SoldLotView | undefined> {
+  return cluster.read(reads.soldLot, { bookId: findBook(purchaseId), purchaseId, withPosition: false })
 }
 
 export function toAmendment(purchase: LotPurchase, firstPurchaseId: string): Amendment {

@@ -1,6 +1,6 @@
 /** Puts a sold lot's clearance and money into the terms of one order. Source: docs/internals/spec.md AFTER24, AFTER34. */
 import { toLotHold } from '../../../protocol/office/order-marks.ts'
-import { readSavedCards } from '../../../server/index.ts'
+import { findChangedAddress, readSavedCards } from '../../../server/index.ts'
 import type { Cluster, SoldLotView } from '../../../state-cluster/index.ts'
 import type { NamedOrder, Standing } from '../books/books.ts'
 import { findBook, type LotPurchase, toAmendment } from './sold-lots.ts'
@@ -13,7 +13,7 @@ function nameStatus({ hold, refusal }: SoldLotView) {
 
 export async function describeStanding(
   cluster: Cluster,
-  { order, orderId }: NamedOrder,
+  { isPacked, order, orderId }: NamedOrder & { readonly isPacked?: boolean },
   firstId: string,
   lot: SoldLotView,
 ): Promise<Standing> {
@@ -34,6 +34,10 @@ export async function describeStanding(
       : undefined
   const shipment = handover === undefined || handover === 'released' ? 'none' : handover
 
+  const { hasLastingHolds, isPickUpAsked, lateDebt, packedFor, repeatedOrderIds } = lot
+  const isParcel = isPacked && hasLastingHolds && status !== 'void' && !isHandedOver
+  const changedAddress = isParcel ? await findChangedAddress(cluster, payerId, packedFor) : undefined
+
   return {
     status,
     purchaseId,
@@ -48,8 +52,14 @@ export async function describeStanding(
     position,
     spare: lot.payments.reduce((sum, { spare }) => sum + spare, 0),
     title: latest.title,
-    mayLeave: lot.refusal === undefined,
-    keptFor: toLotHold(lot.refusal),
+    mayLeave: lot.refusal === undefined && changedAddress === undefined,
+    keptFor: toLotHold(lot.refusal) ?? (changedAddress === undefined ? undefined : 'address'),
+    hasLastingHolds,
+    changedAddress,
+    isPickUpAsked,
+    lateDebt,
+    isSentAgain: repeatedOrderIds?.includes(orderId),
+    ...(repeatedOrderIds && { wasPaidEarlier: true }),
     shipment: lot.takesShipments ? shipment : 'off',
     amendment: amend(latest),
     earlierIds: ids.slice(0, firstAt),

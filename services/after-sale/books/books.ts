@@ -64,6 +64,16 @@ export interface PurchaseState {
   readonly wasPaidEarlier?: boolean
   /** Staff have undone this order's simulated delivery, so the lot belongs to a later order. */
   readonly isDeliveryUndone?: boolean
+  /** Staff send the lot again under a new order, because this order's delivery has failed. */
+  readonly isSentAgain?: boolean | undefined
+  /** The books record the address of each packing, and can send a lot again. */
+  readonly hasLastingHolds?: boolean | undefined
+  /** Only for a packed lot whose address has changed since: the present version. */
+  readonly changedAddress?: string | undefined
+  /** The delivery provider has been asked for a lot that stays at the desk. */
+  readonly isPickUpAsked?: boolean | undefined
+  /** A debt beyond the lot's release, or a lost dispute. */
+  readonly lateDebt?: 'unpaid' | 'disputed' | undefined
   readonly mayLeave: boolean
   /** Why the books keep the lot back. An orders process of release 0.10.0 gives only `hold`. */
   readonly keptFor?: LotHold | undefined
@@ -84,6 +94,9 @@ export interface PurchaseState {
 /** What the payer is asked for this lot. It is less than `due` if a deposit or credit waits for the lot's invoice. */
 export const measureAsked = ({ due, position }: PurchaseState): number =>
   position === undefined ? due : Math.min(due, position.toAsk + position.waiting)
+
+export const isProviderAsked = ({ isPickUpAsked, shipment }: PurchaseState): boolean =>
+  shipment === 'with_carrier' || isPickUpAsked === true
 
 /** `off`: the feature is not on yet. `later`: earlier sales are still being turned into purchases. */
 export type Standing =
@@ -119,11 +132,12 @@ export interface Changes {
   readonly isGeneral: boolean
   /** Present once disputes, shipping and staff can hold a lot. */
   readonly holdsLots?: true | undefined
+  readonly hasLastingHolds?: true | undefined
 }
 
 /** Changes with a restore or an upgrade of the books, after which any order's standing may differ. */
-export const nameEra = ({ holdsLots, isOn, takesShipments, timeline }: Changes): string =>
-  JSON.stringify({ timeline, isOn, takesShipments, holdsLots })
+export const nameEra = ({ hasLastingHolds, holdsLots, isOn, takesShipments, timeline }: Changes): string =>
+  JSON.stringify({ timeline, isOn, takesShipments, holdsLots, hasLastingHolds })
 
 /** A payment that Stripe lists, with the metadata of the attempt that made it. */
 interface ListedPayment {
@@ -152,7 +166,9 @@ export interface RefundOutcome {
 export interface OrderAccounting {
   /** Without a cursor, it starts at the present. */
   readChanges(wanted: { readonly cursor: string | undefined }): Promise<Changes>
-  readStanding(named: NamedOrder & { readonly withPosition?: boolean }): Promise<Standing>
+  readStanding(
+    named: NamedOrder & { readonly withPosition?: boolean; readonly isPacked?: boolean },
+  ): Promise<Standing>
   beginCharge(charge: {
     readonly purchaseId: string
     readonly provider: Exclude<OrderProvider, 'staff'>
@@ -202,6 +218,16 @@ export interface OrderAccounting {
     readonly payerId: string
     readonly status: 'with_carrier' | 'delivered' | 'failed'
   }): Promise<void>
+  /** Records the version of the payer's present address. */
+  recordPacking(packing: { readonly purchaseId: string; readonly payerId: string }): Promise<void>
+  /** One version for each buyer, in order. */
+  readAddressVersions(wanted: { readonly buyerIds: readonly string[] }): Promise<readonly string[]>
+  /** Resolves with false if the purchase is void, or the lot is lost or handed over. */
+  repeatShipment(repeat: {
+    readonly purchaseId: string
+    readonly orderId: string
+    readonly by: string
+  }): Promise<boolean>
 }
 
 export const bookCalls = [
@@ -215,6 +241,9 @@ export const bookCalls = [
   'recordRefund',
   'voidPurchase',
   'recordShipment',
+  'recordPacking',
+  'readAddressVersions',
+  'repeatShipment',
 ] as const satisfies readonly (keyof OrderAccounting)[]
 
 /** `client` calls the port of the orders service. */

@@ -2,7 +2,8 @@
  * Asks the books before a lot is packed or sent. Every task of distribution and delivery passes here, with or without a provider.
  *
  * Asking is not a lock. Once a provider may have the request, it is retried to its end, and orders/checker.ts tells staff of a
- * change that came too late. Source: docs/internals/spec.md AFTER34.
+ * change that came too late. Only a changed address pauses the retries, since each would carry the new one.
+ * Source: docs/internals/spec.md AFTER34, AFTER42.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { holdReasons } from '../../../protocol/office/order-marks.ts'
@@ -17,7 +18,7 @@ import {
   type Request,
 } from '../kit/party.ts'
 import type { Facts, Order } from '../schema/events.ts'
-import type { OrderAccounting, Standing } from './books.ts'
+import { isProviderAsked, type OrderAccounting, type Standing } from './books.ts'
 import { hasHeard, parkOnce, unknown, waitFor } from './replies.ts'
 import { Waker } from './waker.ts'
 
@@ -31,11 +32,18 @@ const forgotten = 'the sale is not in the restored state'
 /** Reads an order's purchase from the books. An order from the `CreateOrder` command has no purchase. */
 export async function readStandingOf(
   books: OrderAccounting | undefined,
-  { facts: { order }, orderId }: Pick<Request, 'facts' | 'orderId'>,
+  { facts: { order }, orderId, state }: Pick<Request, 'facts' | 'orderId' | 'state'>,
   withPosition = false,
 ): Promise<Standing> {
   if (books === undefined || order === undefined || order.commandId !== undefined) return { status: 'off' }
-  return await books.readStanding({ orderId, order, withPosition })
+  const isPacked = state === 'prepared' || state === 'delivering'
+  return await books.readStanding({ orderId, order, withPosition, isPacked })
+}
+
+/** Call it before a warehouse is first asked, and before staff's mark is committed. */
+export async function notePacking(books: OrderAccounting | undefined, standing: Standing): Promise<void> {
+  if (!('purchaseId' in standing) || !standing.hasLastingHolds) return
+  await books?.recordPacking({ purchaseId: standing.purchaseId, payerId: standing.payerId })
 }
 
 /** Why the lot must stay, or undefined if it may leave. Providers' tasks and staff's marks both ask this. */
@@ -117,15 +125,20 @@ export class Gate implements Party {
     if (!isLeaving) return hasProvider ? { request } : waitFor('mark')
 
     const standing = await this.#consultBooks(request, hasProvider)
+    // An address can change outside the books, so this wait does not sleep until they wake it.
+    const waitsForAddress = hasProvider && 'purchaseId' in standing && standing.changedAddress !== undefined
+    if (facts.isAsked && waitsForAddress) return waitFor('address')
     if (facts.isAsked) return hasProvider ? { request } : waitFor('mark')
 
     const timeline = this.#waker.seen?.timeline ?? ''
     const parked = parkAfterRestore(request, standing, timeline)
     if (parked !== undefined) return parked
     const collectedIn = 'isHandedOver' in standing && standing.isHandedOver ? timeline : null
-    if (findObstacle(facts, standing) !== undefined) return waitFor('clearance', { collectedIn })
+    if (findObstacle(facts, standing) !== undefined)
+      return waitFor(waitsForAddress ? 'address' : 'clearance', { collectedIn })
     if (!hasProvider) return waitFor('mark', { collectedIn })
 
+    if (state === 'preparing') await notePacking(this.#books, standing)
     const amendment = 'amendment' in standing ? standing.amendment : undefined
     return { request, news: { isAsked: true, ...(amendment && { amendment }) } }
   }
@@ -148,12 +161,13 @@ export class Gate implements Party {
     const { payerId, purchaseId } = first
     const record = (status: 'with_carrier' | 'failed') =>
       this.#books.recordShipment({ purchaseId, payerId, status })
-    const isNews = first.shipment === 'none' && (facts.isAsked || first.mayLeave)
+    const isNews =
+      first.shipment === 'none' && (facts.isAsked ? first.changedAddress === undefined : first.mayLeave)
     if (isNews) await record('with_carrier')
     if (facts.isAsked) return first
 
     const last = isNews ? await readStandingOf(this.#books, request) : first
-    if ('shipment' in last && last.shipment === 'with_carrier' && !last.mayLeave) await record('failed')
+    if ('shipment' in last && isProviderAsked(last) && !last.mayLeave) await record('failed')
     return last
   }
 }

@@ -70,7 +70,7 @@ async function wake(
     `select order_id as id from orders
      where (attempts > 0 or parked is not null) and (parked is null or facts->>'waitsFor' = 'staff')
        and ($1 or facts->'order'->>'auctionId' = any($2) or ($4 and facts->>'waitsFor' = any($3)))
-       and ($1 or facts->>'isAsked' is null) and ${inPartitions('$5')}`,
+       and ($1 or facts->>'isAsked' is null or facts->>'waitsFor' = 'address') and ${inPartitions('$5')}`,
     [wakesAll, lotIds, waits, waits.length > 0, host.partitions],
   )
   for (let at = 0; at < rows.length; at += wakesPerTransaction)

@@ -8,7 +8,7 @@
  * restore or an upgrade, every order is checked again. Source: docs/internals/spec.md AFTER35, AFTER36.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import { nameEra, type OrderAccounting, type PurchaseState } from '../books/books.ts'
+import { isProviderAsked, nameEra, type OrderAccounting, type PurchaseState } from '../books/books.ts'
 import { readStandingOf } from '../books/gate.ts'
 import { hasHeard } from '../books/replies.ts'
 import { texts } from '../kit/columns.ts'
@@ -18,7 +18,7 @@ import type { Session } from '../kit/session.ts'
 import { type OrderRow, readOrders } from '../kit/tables.ts'
 import type { Envelope } from '../schema/events.ts'
 import { findHold, findLateChange, findWait, isCollected } from './progress.ts'
-import { replaceOrder } from './replace-order.ts'
+import { replaceOrder, startNextOrder } from './replace-order.ts'
 import { type KnownWait, readWaits, writeWaits } from './waits.ts'
 
 /** `checked` has the place in the books' feed. An order can be in `unchecked` several times, so a change during its check is not lost. */
@@ -36,7 +36,10 @@ interface Parts {
 }
 
 /** Runs in the transaction that changes the orders. */
-export async function noteUnchecked(session: Session, orderIds: readonly string[]): Promise<void> {
+export async function noteUnchecked(
+  session: Pick<Session, 'rows'>,
+  orderIds: readonly string[],
+): Promise<void> {
   if (orderIds.length > 0)
     await session.rows('insert into unchecked (order_id) select unnest($1::text[])', [
       texts(orderIds, String),
@@ -97,6 +100,12 @@ async function check(
     return wait
   }
 
+  // From here on, the books' news of the lot is about its next order.
+  if (row.facts.settledOn === 'next_order') {
+    await startNextOrder(orders, row, standing, clock.nowMs())
+    return wait
+  }
+
   const { payerId, purchaseId } = standing
   const status = findUnreported(row, standing)
   if (status !== undefined) await books.recordShipment({ purchaseId, payerId, status })
@@ -107,15 +116,13 @@ async function check(
   return { ...wait, lateChange: findLateChange(row, standing, known?.lateChange) }
 }
 
-function findUnreported(
-  row: OrderRow,
-  { isSuperseded, shipment }: PurchaseState,
-): 'delivered' | 'failed' | undefined {
+function findUnreported(row: OrderRow, standing: PurchaseState): 'delivered' | 'failed' | undefined {
+  const { isSuperseded, shipment } = standing
   if (shipment === 'off' || shipment === 'delivered') return undefined
   if (hasHeard(row, 'OrderDelivered')) return 'delivered'
   // The parcel may be that of the order which has taken over.
   const isOver = isSuperseded && row.state === 'cancelled'
-  return shipment === 'with_carrier' && hasHeard(row, 'DeliveryFailed') && !isOver ? 'failed' : undefined
+  return isProviderAsked(standing) && hasHeard(row, 'DeliveryFailed') && !isOver ? 'failed' : undefined
 }
 
 function toCollectionEvent(row: OrderRow, atMs: number): Envelope {

@@ -26,8 +26,9 @@ const nextSteps: Readonly<Record<string, OrderWait>> = {
 /** Why the books keep back a lot that has not left. */
 export function findHold(order: Progress, standing: Standing): LotHold | undefined {
   if (!('purchaseId' in standing) || nextSteps[nameState(order)] === undefined) return undefined
-  const { isHandedOver, keptFor, shipment } = standing
-  return isHandedOver || shipment === 'with_carrier' ? undefined : keptFor
+  const { changedAddress, isHandedOver, keptFor, shipment } = standing
+  if (shipment === 'with_carrier') return changedAddress === undefined ? undefined : 'address'
+  return isHandedOver ? undefined : keptFor
 }
 
 /** Undefined if the order has ended. */
@@ -41,6 +42,8 @@ export function findWait(order: Progress, hold: LotHold | undefined): OrderWait 
 /** The changes in the books that staff must hear of, because they came after the lot had left. */
 export const lateChanges = {
   unpaid: 'the lot has left, and is no longer paid in full. Collect the invoice, or retry to dismiss this',
+  disputed:
+    'the lot has left, and the bank has taken back a payment of its buyer. Collect the debt, or retry to dismiss this',
   void: 'the sale was undone, but the lot is with the carrier. Ask the carrier to bring it back, or retry to dismiss this',
   collected:
     'the lot was collected at the desk after the carrier had been asked for it. Check with the carrier, then retry to dismiss this',
@@ -52,7 +55,7 @@ export function findLateChange(
   standing: PurchaseState,
   known: LateChange | undefined,
 ): LateChange | undefined {
-  const { hold, isHandedOver, isReleased, isSuperseded, shipment, status } = standing
+  const { hold, isHandedOver, isReleased, isSuperseded, lateDebt, shipment, status } = standing
   if (order.state === 'cancelled' || isSuperseded) return undefined
   const isDelivered = order.state === 'delivered'
   const isWithCarrier = shipment === 'with_carrier'
@@ -61,5 +64,6 @@ export function findLateChange(
   if (status === 'void') return isWithCarrier && !isDelivered ? 'void' : undefined
   const hasLeft = isDelivered || isWithCarrier || isHandedOver
   if (hasLeft && hold === 'unpaid' && !isReleased && hasHeard(order, 'PaymentTaken')) return 'unpaid'
+  if (hasLeft && lateDebt !== undefined) return lateDebt
   return (isWithCarrier && isHandedOver) || (isDelivered && known === 'collected') ? 'collected' : undefined
 }

@@ -8,6 +8,7 @@ import { readProviders } from '../providers.ts'
 import type { Order } from '../schema/events.ts'
 import { countOrders, type FoundOrder, findOrders, type OrderFilter } from './find-orders.ts'
 import { findHold, findWait, isCollected, nameState } from './progress.ts'
+import { deriveNextId } from './replace-order.ts'
 
 /** Each order that is shown with its books costs a read of the cluster. This many are in flight for one list. */
 const bookReadsMax = 100
@@ -72,6 +73,7 @@ function describeOrder(row: FoundOrder, standing: Standing | undefined): SaleOrd
   const lastKnownHold = findWait(row, undefined) && (row.hold ?? undefined)
   const hold = standing === undefined ? lastKnownHold : findHold(row, standing)
   const waitsFor = findWait(row, hold)
+  const isSentAgain = settledOn === 'next_order' || (booked?.isSentAgain && booked.status !== 'void')
 
   return {
     id: orderId,
@@ -85,7 +87,8 @@ function describeOrder(row: FoundOrder, standing: Standing | undefined): SaleOrd
     ...(trackingNumber && { trackingNumber }),
     providers: readProviders(orderId, facts),
     ...(facts.paymentMode === 'test' && { testPayment: true, simulated: true }),
-    ...(settledOn && { settledOn }),
+    ...(settledOn && { settledOn: 'invoice' }),
+    ...(isSentAgain && { sentAgainAs: deriveNextId(orderId) }),
     ...(reason !== undefined && { reason }),
     path: path.map(([from, , event, at]) => ({ event, from, at })),
   }
@@ -93,9 +96,9 @@ function describeOrder(row: FoundOrder, standing: Standing | undefined): SaleOrd
 
 function describeBooks(state: string, standing: PurchaseState): Partial<SaleOrderBody> {
   const due = measureAsked(standing)
-  const { invoiceId, isReleased, position, shipment, title } = standing
+  const { changedAddress, invoiceId, isReleased, position, shipment, title } = standing
   // The bill of a later order may be another person's.
-  if (standing.isDeliveryUndone) return { title }
+  if (standing.isDeliveryUndone || (standing.isSentAgain && state === 'cancelled')) return { title }
   if (standing.isSuperseded !== undefined) return { due, title }
   const unpaidReason = state === 'created' && explainUnpaid(standing)
   return {
@@ -106,6 +109,7 @@ function describeBooks(state: string, standing: PurchaseState): Partial<SaleOrde
     ...(invoiceId && { invoiceId }),
     ...(unpaidReason && { unpaidReason }),
     ...(isReleased && { released: true }),
+    ...(changedAddress !== undefined && { addressVersion: changedAddress }),
     ...(state === 'prepared' && shipment === 'with_carrier' && { withCarrier: true }),
   }
 }

@@ -18,6 +18,11 @@ const settled: Reply = {
   facts: { isRefundInBooks: true, isMoneyKept: true, settledOn: 'invoice' },
 }
 
+const keptForNextOrder: Reply = {
+  answer: 'done',
+  facts: { isRefundInBooks: true, isMoneyKept: true, settledOn: 'next_order' },
+}
+
 export async function refundPayment(task: Task): Promise<Reply> {
   const { books, order, orderId, provider, request } = task
   const { facts } = request
@@ -51,6 +56,7 @@ function findHindrance(
   const hasBegun = payment?.returns.some(({ status }) => status === 'requested' || status === 'pending')
   if (standing.isSuperseded && !hasBegun) return settled
   if (standing.status === 'void') return parkIfHandedOver(task, standing)
+  if (standing.isSentAgain) return keptForNextOrder
   // A warehouse or a carrier fails an order whose lot has gone from the desk. The sale stands.
   return standing.isHandedOver ? waitFor('clearance') : undefined
 }

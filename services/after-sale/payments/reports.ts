@@ -108,7 +108,7 @@ async function report(reporter: Reporter, row: OrderRow): Promise<void> {
   if (standing.status === 'off' || standing.status === 'later')
     throw new Error('the books take no reports yet')
   const payment = await reportPayment(reporter, row, standing)
-  if (state !== 'refunded' || payment === undefined) return
+  if (state !== 'refunded' || payment === undefined || facts.settledOn === 'next_order') return
   await voidUndelivered(books, facts.order as Order, standing)
   if (facts.isMoneyKept === true) return
   // A cashier may have recorded the refund that staff have marked.

@@ -59,6 +59,7 @@ export type Amendment = Required<
 export type Wait =
   | 'books'
   | 'clearance'
+  | 'address'
   | 'mark'
   | 'payment'
   | 'refund'
@@ -101,7 +102,8 @@ export interface Facts extends Notes {
   readonly commandId?: string
   readonly paymentId?: string
   readonly refundId?: string
-  readonly settledOn?: 'invoice'
+  /** `next_order`: the lot is sent again, so its money stays. */
+  readonly settledOn?: 'invoice' | 'next_order'
   readonly stockPlace?: string
   readonly trackingNumber?: string
   readonly reason?: string

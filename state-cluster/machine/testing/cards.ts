@@ -156,6 +156,32 @@ export function playHolds(): EntryTuple[] {
   return [...upgrade.entries, ...room.entries]
 }
 
+/** Uses every command, event and field of the feature `lasting_holds`. */
+export function playLastingHolds(): EntryTuple[] {
+  const upgrade = new Sale()
+  const features = Array.from({ length: featureNumbers.interest_notices }, (_, at) => at + 1)
+  const settings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
+  upgrade.ask({ type: 'configure_house', settings, features: [...features, featureNumbers.lasting_holds] })
+
+  const room = new CardRoom()
+  for (const [at, buyer] of ['ann', 'bob'].entries()) {
+    const purchase = room.sell(String(at + 1), buyer)
+    const { id: purchaseId, total } = purchase
+    room.onBook('release_purchase', { purchaseId, isReleased: true, holds: ['unpaid'], amount: total })
+    room.paid(room.charge(purchase), `pi_${at}`)
+    room.returned(`pi_${at}`, `dp_${at}`, 'open', total)
+    const farDisputes = [{ key: 'other:r1 open', amount: 500, isLost: false }]
+    room.onBook('release_purchase', { purchaseId, isReleased: true, isForAllLots: true, farDisputes })
+    room.onBook('hold_purchase', { purchaseId, isHeld: true, reason: 'Chipped' })
+    room.onBook('hold_purchase', { purchaseId, isHeld: false })
+    room.tell('record_packing', { purchaseId, addressVersion: `${buyer}/0` })
+    room.tell('record_shipment', { purchaseId, status: 'pick_up_asked' })
+    room.tell('repeat_shipment', { purchaseId, orderId: `order-${at}`, by: 'sam' })
+    room.onBook('cancel_purchase', { purchaseId, reason: 'Not delivered', isAutomatic: true })
+  }
+  return [...upgrade.entries, ...room.entries]
+}
+
 /** Uses every command and event of the feature `traced_money`. */
 export function playTracedMoney(): EntryTuple[] {
   const premium = [{ from: 0, basisPoints: 2_000 }]

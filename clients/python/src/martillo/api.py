@@ -395,9 +395,9 @@ class Api:
         """Voids a purchase, which leaves its lot unsold."""
         return cast(models.PurchaseChangeBody, await self._house.request("POST", path_of("purchases", id, "void"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def release_purchase(self, id: str, body: models.ReleasePurchaseRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PurchaseReleaseBody:
-        """Lets a lot leave despite a debt or an open dispute, or takes that back. The debt stays."""
-        return cast(models.PurchaseReleaseBody, await self._house.request("POST", path_of("purchases", id, "release"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+    async def release_purchase(self, id: str, body: models.ReleasePurchaseRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.ReleasePurchaseResponse:
+        """Lets a buyer’s lots leave despite their present debts and disputes, or takes that back. The debt stays."""
+        return cast(models.ReleasePurchaseResponse, await self._house.request("POST", path_of("purchases", id, "release"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def hold_purchase(self, id: str, body: models.HoldPurchaseRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.HoldPurchaseResponse:
         """Keeps a sold lot from being packed or sent, or lifts that hold."""

@@ -1502,12 +1502,27 @@ VoidPurchaseRequest = TypedDict("VoidPurchaseRequest", {
 ReleasePurchaseRequest = TypedDict("ReleasePurchaseRequest", {
     "released": "NotRequired[bool]",
     "reason": "NotRequired[str]",
+    "holds": "NotRequired[list[Literal['unpaid', 'written_off', 'credited', 'unmatched', 'disputed', 'shipping']]]",
+    "expectedAmount": "NotRequired[int]",
+    "otherPurchaseIds": "NotRequired[list[str]]",
+    "allLots": "NotRequired[bool]",
+    "dryRun": "NotRequired[bool]",
 })
 
-PurchaseReleaseBody = TypedDict("PurchaseReleaseBody", {
+_ReleasePurchaseResponse_lots = TypedDict("_ReleasePurchaseResponse_lots", {
+    "purchaseId": "str",
+    "title": "str",
+    "holds": "list[Literal['unpaid', 'written_off', 'credited', 'unmatched', 'disputed', 'shipping']]",
+})
+
+ReleasePurchaseResponse = TypedDict("ReleasePurchaseResponse", {
     "purchaseId": "str",
     "bidderId": "str",
     "released": "bool",
+    "lots": "NotRequired[list[_ReleasePurchaseResponse_lots]]",
+    "holds": "NotRequired[list[Literal['unpaid', 'written_off', 'credited', 'unmatched', 'disputed', 'shipping']]]",
+    "amount": "NotRequired[int]",
+    "currency": "NotRequired[str]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -3399,7 +3414,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "replaced": "NotRequired[Literal[True]]",
     "upgradeWaits": "NotRequired[Literal[True]]",
     "featuresOn": "NotRequired[list[str]]",
-    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers', 'public_pickup', 'interest_notices', 'unseen_closes', 'held_lots']]]",
+    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers', 'public_pickup', 'interest_notices', 'unseen_closes', 'held_lots', 'lasting_holds']]]",
 })
 
 _SearchLotsResponse_summary_sections = TypedDict("_SearchLotsResponse_summary_sections", {
@@ -4137,9 +4152,11 @@ SaleOrderBody = TypedDict("SaleOrderBody", {
     "state": "str",
     "purchaseId": "NotRequired[str]",
     "waitsFor": "NotRequired[Literal['payment', 'packing', 'delivery', 'person']]",
-    "hold": "NotRequired[Literal['unpaid', 'written_off', 'credited', 'lost', 'unmatched', 'disputed', 'shipping', 'staff']]",
+    "hold": "NotRequired[Literal['unpaid', 'written_off', 'credited', 'lost', 'unmatched', 'disputed', 'shipping', 'staff', 'address']]",
     "holdReason": "NotRequired[str]",
     "parkedReason": "NotRequired[str]",
+    "addressVersion": "NotRequired[str]",
+    "sentAgainAs": "NotRequired[str]",
     "collected": "NotRequired[Literal[True]]",
     "released": "NotRequired[Literal[True]]",
     "withCarrier": "NotRequired[Literal[True]]",
@@ -4447,12 +4464,15 @@ MarkOrderRequest = TypedDict("MarkOrderRequest", {
     "trackingNumber": "NotRequired[str]",
     "reason": "NotRequired[str]",
     "step": "NotRequired[Literal['payment', 'packing', 'delivery']]",
+    "addressVersion": "NotRequired[str]",
+    "sendAgain": "NotRequired[bool]",
 })
 
 MarkOrdersRequest = TypedDict("MarkOrdersRequest", {
     "orderIds": "list[str]",
     "status": "Literal['packed', 'delivered']",
     "trackingNumber": "NotRequired[str]",
+    "addressVersion": "NotRequired[str]",
 })
 
 _MarkedOrdersBody_refused = TypedDict("_MarkedOrdersBody_refused", {

@@ -1,11 +1,11 @@
 /** Puts the books' answer to "may this lot leave?" into words for the desk. The lines carry that answer, so no page works it out. */
 import type { JSX } from 'preact'
 import type { InvoiceLineBody } from '../../../../protocol/office/billing/invoices.ts'
-import { isPaymentHold, type LotHold, lotHolds } from '../../../../protocol/office/order-marks.ts'
+import { type BookHold, bookHolds, isPaymentHold } from '../../../../protocol/office/order-marks.ts'
 import { t } from '../../base/text.ts'
 import { describeLine } from '../../invoices/words.ts'
 
-const warnings: Readonly<Record<LotHold, (lots: string) => string>> = {
+const warnings: Readonly<Record<BookHold, (lots: string) => string>> = {
   unpaid: (lots) => t`Not paid in full: ${lots}.`,
   written_off: (lots) => t`Written off, not paid: ${lots}.`,
   credited: (lots) => t`Credited in full, not paid: ${lots}.`,
@@ -21,7 +21,7 @@ const nameLot = (line: InvoiceLineBody): string =>
 
 /** One sentence for each hold among the lines. Empty if all of them may leave. */
 export const warnOfHolds = (lines: readonly InvoiceLineBody[]): string =>
-  lotHolds
+  bookHolds
     .flatMap((hold) => {
       const held = lines.filter((line) => line.hold === hold)
       return held.length === 0 ? [] : warnings[hold](held.map(nameLot).join(', '))

@@ -1,22 +1,21 @@
 /** One buyer's lots that wait for the same thing, with one action and one packing slip for them all. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { SaleOrderBody } from '../../../../protocol/office/after-sale.ts'
 import { groupedOrdersMax } from '../../../../protocol/office/order-actions.ts'
-import type { OrderWait } from '../../../../protocol/office/order-marks.ts'
-import { lotOfId } from '../../../../protocol/sales/lots.ts'
-import { buildPath } from '../../../core/api/call.ts'
+import { isMoneyHold, type OrderWait } from '../../../../protocol/office/order-marks.ts'
 import { markOrders } from '../../../core/billing/orders.ts'
 import { InputError } from '../../base/errors.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Form, TextField } from '../../base/ui/form.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
-import { DownloadButton } from '../../documents/download-button.tsx'
-import { findOpenMark } from '../../orders/next-action.tsx'
+import { AddressForm, SlipButton } from '../../orders/address-form.tsx'
+import { findOpenMark, isAllowed } from '../../orders/next-action.tsx'
 import { describeDestination } from '../../orders/order-steps.ts'
+import { ReleaseDialog } from '../../orders/release-dialog.tsx'
 import { useOpenDialog } from '../../staff/dialog-host.tsx'
 import { nameLot, OrderTable } from './order-table.tsx'
 
@@ -75,6 +74,7 @@ export function BuyerGroup({
             <GroupButton orders={orders} buyer={buyer} mark={mark} />
           </div>
         )}
+        <HeldLotsButtons orders={orders} buyer={buyer} />
       </div>
       <OrderTable orders={orders} isGroup />
     </section>
@@ -86,19 +86,35 @@ interface GroupProps {
   readonly buyer: string
 }
 
-function SlipButton({ orders, buyer }: GroupProps): JSX.Element | null {
-  const { auctionId } = orders.find(({ purchaseId }) => purchaseId !== undefined) ?? {}
-  if (auctionId === undefined) return null
+/** One action for all of the buyer's lots that money holds, or whose address has changed. */
+function HeldLotsButtons({ orders, buyer }: GroupProps): JSX.Element | null {
+  const open = useOpenDialog()
+  const held = orders.filter((order) => isMoneyHold(order.hold) && isAllowed(order, 'release'))
+  const moved = orders.filter((order) => order.hold === 'address' && isAllowed(order, 'packed'))
+  if (Math.max(held.length, moved.length) < 2 || !isFeatureOn('lasting_holds')) return null
 
-  const id = lotOfId(auctionId as AuctionId)?.saleId ?? auctionId
+  const releaseLabel = t`Release ${countLots(held.length)}`
+  const showRelease = (close: () => void): JSX.Element => (
+    <ReleaseDialog orders={held as Group['orders']} label={releaseLabel} onClose={close} />
+  )
+  const showAddress = (close: () => void): JSX.Element => (
+    <Dialog title={buyer} onClose={close}>
+      <AddressForm orders={moved} onDone={close} />
+    </Dialog>
+  )
   return (
-    <DownloadButton
-      label={t`Packing slip`}
-      about={buyer}
-      path={buildPath('/sales/:id/pick-up-list', { id })}
-      // The slip is for the buyer, so it is in their language and not in the page's.
-      query={{ orders: orders.map((order) => order.id).join(','), language: undefined }}
-    />
+    <div class="order-actions">
+      {held.length > 1 && (
+        <ActionButton label={releaseLabel} about={buyer} onPress={() => open(showRelease)} />
+      )}
+      {moved.length > 1 && (
+        <ActionButton
+          label={t`Check the address of ${countLots(moved.length)}`}
+          about={buyer}
+          onPress={() => open(showAddress)}
+        />
+      )}
+    </div>
   )
 }
 

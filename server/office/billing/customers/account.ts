@@ -4,7 +4,7 @@ import { omit } from 'es-toolkit'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
 import type { CustomerEntry, CustomerHistoryBody } from '../../../../protocol/office/billing/customers.ts'
 import type { RecipientBody } from '../../../../protocol/office/billing/invoices.ts'
-import { type AccountEntryView, type Cluster, reads } from '../../../../state-cluster/index.ts'
+import type { Cluster } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { seesAllPayers } from '../../../engine/access/policy.ts'
 import { owns } from '../../../engine/auth/caller.ts'
@@ -12,17 +12,14 @@ import { problemAnswer } from '../../../engine/http/answers.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
-import { type BookRecord, readBookRecords } from '../../directory/account-use.ts'
 import { maySeePerson } from '../../directory/person-access.ts'
 import { type PersonBook, readPersonBooks, readRecentRows } from '../../directory/person-books.ts'
 import { type ResolvedPerson, resolvePerson } from '../../directory/resolved-person.ts'
 import { capSum } from '../capped-sums.ts'
 import { disclose, readRecipients } from '../invoice-reader.ts'
 import { addItemCashier } from '../item-cashiers.ts'
+import { type Entry, type Placed, readEntries, readEntriesIn, sortEntries } from './entries.ts'
 import { type Item, mayRead, readAccounts, type SideAmount } from './positions.ts'
-
-type Placed = Pick<Item, 'book' | 'side' | 'personId' | 'disclosure'>
-export type Entry = AccountEntryView & Placed
 
 export interface Customer {
   readonly personId: SubjectId
@@ -109,28 +106,6 @@ export const withCustomer = (
       ? problemAnswer('not_found', { detail: 'you have no such customer' })
       : use(customer)
   })
-
-async function readEntriesIn(cluster: Cluster, records: readonly BookRecord[]): Promise<Entry[]> {
-  const found: Entry[][] = []
-  for (const { bookId, personId } of records) {
-    const history = await cluster.read(reads.accountHistory, { bookId, personId })
-    if (history === undefined) continue
-    const { book, disclosure, entries } = history
-    found.push(entries.map((entry) => ({ ...entry, book, disclosure, personId })))
-  }
-  return found.flat()
-}
-
-function sortEntries(entries: Entry[]): Entry[] {
-  // What is not invoiced yet can still change, so no other entry's running balance may include it.
-  const rank = ({ kind }: Entry): number => Number(kind === 'uninvoiced')
-  return entries.sort((one, other) => rank(one) - rank(other) || one.atMs - other.atMs)
-}
-
-/** The entries in all books, whoever may see them, oldest first. Rejects with `ClusterError`. */
-export async function readEntries(cluster: Cluster, person: ResolvedPerson): Promise<Entry[]> {
-  return sortEntries(await readEntriesIn(cluster, await readBookRecords(cluster, person)))
-}
 
 export async function readHistory(
   cluster: Cluster,

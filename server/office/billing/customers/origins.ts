@@ -5,7 +5,7 @@ import type { FundBody } from '../../../../protocol/office/billing/invoices.ts'
 import { type BillingBookView, type Cluster, reads } from '../../../../state-cluster/index.ts'
 import { resolvePerson } from '../../directory/resolved-person.ts'
 import { readInvoicePosition } from '../read-position.ts'
-import { type Entry, readEntries } from './account.ts'
+import { type Entry, readEntries } from './entries.ts'
 
 /** A payment in another sale. `amount` is how much of it the traced money can be. */
 export interface FarFund extends FundBody {

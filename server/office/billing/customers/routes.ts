@@ -25,15 +25,9 @@ import { addItemCashier } from '../item-cashiers.ts'
 import { issueForPayment } from '../mail-invoices.ts'
 import { badDay, type PaymentContext, readTender } from '../payment-routes.ts'
 import { mayChange, refuseUndo } from '../policy.ts'
-import {
-  type Customer,
-  readEntries,
-  readHistory,
-  readRecentHistory,
-  withAccounts,
-  withCustomer,
-} from './account.ts'
+import { type Customer, readHistory, readRecentHistory, withAccounts, withCustomer } from './account.ts'
 import { readDebtors } from './debtors.ts'
+import { readEntries } from './entries.ts'
 import { listLegs } from './origins.ts'
 import { planTransfer, suggestTransfers, type Wanted } from './plan.ts'
 import {

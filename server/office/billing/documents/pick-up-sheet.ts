@@ -4,7 +4,7 @@ import { groupBy } from 'es-toolkit'
 import type { Row, Sheet } from '../../../../lib/pdf/index.ts'
 import type { SaleOrderBody } from '../../../../protocol/office/after-sale.ts'
 import { judgePayment } from '../../../../protocol/office/billing/invoice-terms.ts'
-import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
+import type { InvoiceBody, InvoiceLineBody } from '../../../../protocol/office/billing/invoices.ts'
 import type { PurchaseRecord } from '../../../../protocol/office/billing/purchases.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { isSimulated } from './invoice-sheets.ts'
@@ -36,17 +36,34 @@ const listColumns = ({ words }: Stationery, ...further: readonly string[]) =>
     ...further.map((heading) => ({ heading, kind: 'label' }) as const),
   ] as const
 
-/** `purchases` are the live ones, of which lost lots are left out. Buyers are listed by paddle number. */
+/** Why the lot must not be handed over. The payment column already says that a lot is unpaid. */
+function describeObstacle(
+  { words }: Stationery,
+  line: InvoiceLineBody | undefined,
+  isPaid: boolean,
+): string | undefined {
+  if (line?.handover === 'with_carrier') return words.withCarrier
+  if (line?.hold === undefined || (line.hold === 'unpaid' && !isPaid)) return undefined
+  return words.holds[line.hold]
+}
+
+/**
+ * `purchases` are the live ones, of which lost lots are left out. Buyers are listed by paddle number. The lines of `invoices` and
+ * `uninvoiced` carry the holds. The list may lie on a table, so it leaves out what staff wrote.
+ */
 export function composePickUpList(
   paper: Stationery,
   title: string,
   purchases: readonly Collectable[],
   invoices: readonly InvoiceBody[],
+  uninvoiced: readonly InvoiceLineBody[],
 ): Sheet {
   const { words } = paper
   const invoicesById = new Map(invoices.map((invoice) => [invoice.id, invoice]))
   const simulated = new Set(invoices.filter(isSimulated).map(({ id }) => id))
-  const lines = new Map(invoices.flatMap((invoice) => invoice.lines).map((line) => [line.id, line]))
+  const lines = new Map(
+    [...invoices.flatMap((invoice) => invoice.lines), ...uninvoiced].map((line) => [line.id, line]),
+  )
   const describePayment = ({ id, invoiceId = '', prepaid }: Collectable): string => {
     if (prepaid) return words.paid
     const invoice = invoicesById.get(invoiceId)
@@ -71,14 +88,18 @@ export function composePickUpList(
     )
   const rows = sorted.flatMap((purchase, at): Row[] => {
     const { bidderId, collectedAt, lot = '', name, paddle, phone = '', quantity } = purchase
+    const payment = describePayment(purchase)
+    const obstacle = describeObstacle(paper, lines.get(purchase.id), payment === words.paid)
+    const box = obstacle === undefined ? '☐' : words.keepBack
     const row = {
       cells: [
         lot,
         purchase.title,
-        describePayment(purchase),
-        collectedAt === undefined ? '☐' : `☑ ${paper.formatDate(collectedAt)}`,
+        payment,
+        collectedAt === undefined ? box : `☑ ${paper.formatDate(collectedAt)}`,
       ],
       detail: [
+        collectedAt === undefined && obstacle,
         quantity > 1 && words.units(quantity),
         (purchase.testPayment || simulated.has(purchase.invoiceId ?? '')) && words.simulated,
       ]
@@ -110,6 +131,7 @@ export function composePickUpList(
 export function composePackingSlip(
   paper: Stationery,
   orders: readonly [SaleOrderBody, ...SaleOrderBody[]],
+  missingGlyphs: readonly string[],
 ): Sheet {
   const { words } = paper
   const [{ buyerId, buyerName = words.account(buyerId), delivery }] = orders
@@ -128,6 +150,10 @@ export function composePackingSlip(
     ]
   })
 
+  const label = `${buyerName} ${delivery?.address}`.normalize()
+  const isUnprintable = missingGlyphs.some((glyph) => label.includes(glyph))
+  const warnings = isUnprintable ? [{ heading: words.checkAddress, text: words.addressUnprintable }] : []
+
   return {
     title: words.packingSlip,
     reference: `${words.packingSlip} · ${buyerName}`,
@@ -141,6 +167,6 @@ export function composePackingSlip(
       [words.printed, paper.formatMoment(paper.nowMs)],
       [words.lots, String(orders.length)],
     ],
-    blocks: [{ columns: listColumns(paper, words.packed), rows }],
+    blocks: [...warnings, { columns: listColumns(paper, words.packed), rows }],
   }
 }

@@ -1,15 +1,21 @@
 /** Handlers that return documents as PDF, and that queue them for e-mail. Whoever may read a record may print it. */
 
+import { chunk, uniq } from 'es-toolkit'
 import { countWaitingPdfs } from '../../../../lib/pdf/index.ts'
 import type { Clock } from '../../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../../lib/runtime/logger.ts'
 import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'
 import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import type { SaleOrderBody } from '../../../../protocol/office/after-sale.ts'
-import { missingGlyphsHeader, writeMissingGlyphs } from '../../../../protocol/office/billing/documents.ts'
+import {
+  missingGlyphsHeader,
+  readMissingGlyphs,
+  writeMissingGlyphs,
+} from '../../../../protocol/office/billing/documents.ts'
+import type { InvoiceLineBody } from '../../../../protocol/office/billing/invoices.ts'
 import { type PayerInvoice, toPayerView } from '../../../../protocol/office/billing/payer-view.ts'
 import { findMailObstacle } from '../../../../protocol/office/mail-kinds.ts'
-import { type BillingBookView, bookIdOfRecord, reads } from '../../../../state-cluster/index.ts'
+import { type BillingBookView, bookIdOfRecord, type Cluster, reads } from '../../../../state-cluster/index.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
@@ -22,10 +28,11 @@ import type { MailLinks } from '../../mail/mail-links.ts'
 import { mailNotSetUp } from '../../mail/routes.ts'
 import type { PictureStores } from '../../pictures/open-store.ts'
 import { readHistory, withCustomer } from '../customers/account.ts'
+import { readHeldLots } from '../far-disputes.ts'
 import { readPurchases } from '../find-book.ts'
 import { composePaper, locateSale } from '../giving/papers.ts'
 import { describePledges, readPledges } from '../giving/pledges.ts'
-import { readCollection, readInvoices, readIssuer } from '../invoice-reader.ts'
+import { addHolds, readCollection, readInvoices, readIssuer } from '../invoice-reader.ts'
 import { composeLetters } from '../letters/routes.ts'
 import { noteSent } from '../note-sent.ts'
 import { describeAll } from '../purchase-routes.ts'
@@ -63,6 +70,8 @@ type PrintCall = Call<HttpQueryOf<'document'>>
 const waitingPdfsMax = 32
 /** Requests for a PDF that one caller may have in progress on one server. Further ones get 503. */
 const pdfsPerCallerMax = 4
+
+const payersPerRead = 50
 
 const refuse = (detail: string): HttpAnswer => problemAnswer('terms_invalid', { detail })
 
@@ -163,9 +172,27 @@ async function printPickUpList(
     ({ description: title, quantity = 1, ...order }) => ({ ...order, title, quantity, lot: '' }),
   )
   const { invoices } = await readInvoices(call, book)
-  return respond(context, call, book, (paper) =>
-    composePickUpList(paper, book.title, [...purchases, ...orders], invoices),
+  const waiting = purchases.filter(({ invoiceId }) => invoiceId === undefined)
+  const uninvoiced = await readUninvoicedLots(
+    cluster,
+    book.id,
+    uniq(waiting.map(({ payerId }) => payerId as SubjectId)),
   )
+  return respond(context, call, book, (paper) =>
+    composePickUpList(paper, book.title, [...purchases, ...orders], invoices, uninvoiced),
+  )
+}
+
+async function readUninvoicedLots(
+  cluster: Cluster,
+  bookId: string,
+  allIds: readonly SubjectId[],
+): Promise<InvoiceLineBody[]> {
+  const lines: InvoiceLineBody[] = []
+  for (const payerIds of chunk(allIds, payersPerRead))
+    for (const account of await cluster.read(reads.payerAccounts, { bookId, payerIds }))
+      lines.push(...addHolds(account.purchases, await readHeldLots(cluster, account, account.purchases)))
+  return lines
 }
 
 function printPackingSlip(
@@ -174,9 +201,15 @@ function printPackingSlip(
   book: BillingBookView,
   orderIds: readonly string[],
 ): Promise<HttpAnswer> {
-  return context.withParcel(call, { bookId: book.id, orderIds }, (orders) => {
+  return context.withParcel(call, { bookId: book.id, orderIds }, async (orders) => {
     const about = { currency: book.currency, bidderId: orders[0].buyerId as SubjectId }
-    return respond(context, call, about, (paper) => composePackingSlip(paper, orders))
+    const print = (missingGlyphs: readonly string[]) =>
+      respond(context, call, about, (paper) => composePackingSlip(paper, orders, missingGlyphs))
+
+    // Only printing shows which characters the fonts lack. The packer may never see the screen, so the slip itself must warn.
+    const first = await print([])
+    const missing = first.headers[missingGlyphsHeader]
+    return missing === undefined ? first : await print(readMissingGlyphs(missing))
   })
 }
 

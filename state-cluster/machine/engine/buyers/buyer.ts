@@ -70,6 +70,8 @@ const row = record('buyer', {
   sentTexts: added(list(sentTextCodec)),
   spared: added(sparedSessionsCodec),
   interestNotices: added(interestNoticesCodec),
+  addressChanges: added(count),
+  addressAliases: added(list(text())),
 })
 
 export class Buyer extends Stored {
@@ -128,6 +130,10 @@ export class Buyer extends Stored {
   /** The latest alerts, the oldest first. */
   sentTexts: readonly SentText[] | undefined = undefined
   interestNotices: InterestNotices | undefined = undefined
+  /** How often a postal address was replaced or removed since `lasting_holds`. It outlasts an erasure, like a parcel. */
+  addressChanges: number | undefined = undefined
+  /** The versions that the present postal address had in records that were merged into this one. */
+  addressAliases: readonly string[] | undefined = undefined
 
   constructor(id: SubjectId, name: string, interests: readonly string[], endpoint: string | undefined) {
     super()

@@ -9,8 +9,10 @@
 
 import { subscriptionOf } from '../../../../protocol/auctions/web-push.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+import { nameAddressVersion } from '../../../../protocol/values/contact.ts'
 import { fail } from '../../core/assert.ts'
 import type { Changes } from '../../core/changes.ts'
+import type { DomainState } from '../../core/domain.ts'
 import { OrderedSet } from '../../core/ordered-set.ts'
 import { Buyer } from './buyer.ts'
 import { type Contact, type ContactChange, dropEmpty, type RetainedDetails } from './contact.ts'
@@ -27,6 +29,8 @@ import type { Tags } from './tags.ts'
 
 /** A record remembers its invitations to this many sales. */
 const invitationsMax = 20
+/** A parcel that was packed under an older alias waits until staff confirm its address. */
+const addressAliasesMax = 20
 
 type Facts = Pick<Buyer, 'name' | 'interests' | 'endpoint'>
 
@@ -57,8 +61,10 @@ export class Buyers {
   private readonly changes: Changes
   private readonly tags: Tags
   private readonly mailboxes: Mailboxes
+  private readonly group: DomainState['group']
 
-  constructor(changes: Changes, tags: Tags, mailboxes: Mailboxes) {
+  constructor({ changes, group }: Pick<DomainState, 'changes' | 'group'>, tags: Tags, mailboxes: Mailboxes) {
+    this.group = group
     this.mailboxes = mailboxes
     this.changes = changes
     this.tags = tags
@@ -109,7 +115,14 @@ export class Buyers {
   add(id: SubjectId, { name, interests, endpoint }: Facts, atMs: number): Buyer {
     const buyer = this.gone.get(id) ?? new Buyer(id, name, interests, endpoint)
     this.gone.delete(id)
-    const fresh = { seenMs: atMs, hasBid: false, madeMs: 0, endpoints: undefined }
+    const fresh = {
+      seenMs: atMs,
+      hasBid: false,
+      madeMs: 0,
+      endpoints: undefined,
+      addressChanges: undefined,
+      addressAliases: undefined,
+    }
     Object.assign(buyer, { name, interests, endpoint, ...fresh })
     this.index(buyer)
     this.changes.touch(buyer)
@@ -170,6 +183,7 @@ export class Buyers {
   changeContact(buyer: Buyer, { email, language, phone, postalAddress }: ContactChange): void {
     const before = buyer.contact ?? {}
     if (phone !== undefined && !hasSameDigits(phone, before.phone ?? '')) this.releaseNumber(buyer, phone)
+    if (postalAddress !== undefined) this.countAddressChange(buyer, postalAddress)
     this.updateContact(buyer, {
       phone: phone ?? before.phone,
       postalAddress: postalAddress ?? before.postalAddress,
@@ -184,6 +198,19 @@ export class Buyers {
       claim: this.addresses.lastClaim(email) + 1,
     })
     this.addresses.add(buyer)
+  }
+
+  /** Call it once `into` has the merged details. If the duplicate's address has stayed, its parcels need no new label. */
+  inheritAddress(into: Buyer, duplicate: Buyer): void {
+    const address = duplicate.contact?.postalAddress
+    if (address === undefined || address !== into.contact?.postalAddress || !this.group.has('lasting_holds'))
+      return
+    const inherited = [
+      nameAddressVersion(duplicate.id, duplicate.addressChanges),
+      ...(duplicate.addressAliases ?? []),
+    ]
+    into.addressAliases = [...(into.addressAliases ?? []), ...inherited].slice(-addressAliasesMax)
+    this.changes.touch(into)
   }
 
   setMobile(buyer: Buyer, mobile: { [Name in keyof Mobile]: Mobile[Name] | undefined } | undefined): void {
@@ -274,6 +301,13 @@ export class Buyers {
     buyer.contact = Object.keys(contact).length === 0 ? undefined : contact
     this.numbers.add(buyer)
     this.changes.touch(buyer)
+  }
+
+  private countAddressChange(buyer: Buyer, postalAddress: string): void {
+    const before = buyer.contact?.postalAddress ?? buyer.retained?.postalAddress
+    if (before === undefined || before === postalAddress || !this.group.has('lasting_holds')) return
+    buyer.addressChanges = (buyer.addressChanges ?? 0) + 1
+    buyer.addressAliases = undefined
   }
 
   /** Consent was given for one number, so texts end unless `newPhone` is that number. */

@@ -54,10 +54,10 @@ export const buyers: Domain = {
     MATCHING_AUCTIONS: { code: 32, isReplaceable: true, isDroppable: false },
     ...mailOutboxKinds,
   },
-  parts({ changes }) {
+  parts({ changes, group }) {
     const tags = new Tags()
     const mailboxes = new Mailboxes(changes)
-    return { tags, mailboxes, buyers: new Buyers(changes, tags, mailboxes) }
+    return { tags, mailboxes, buyers: new Buyers({ changes, group }, tags, mailboxes) }
   },
   rowKinds: [buyerKind, mailboxKind],
   rows: ({ buyers, mailboxes }) => [...buyers.sorted(), ...mailboxes.sorted()],

@@ -77,13 +77,23 @@ const personCodec = message('person', {
   spared: added(sparedSessionsCodec),
   /** The person has asked for notices of matching auctions. */
   interestNotices: added(mark),
+  /** As in buyer.ts. */
+  addressChanges: added(count),
+  addressAliases: added(list(text())),
 })
 export type PersonView = ValueOf<typeof personCodec>
 
 function viewPerson(state: DomainState, buyer: Buyer): PersonView {
   const { addedBy, contact, hasBid, id, isKept = false, name, tokensValidAfterMs = 0 } = buyer
   const { claim: _, isDoubted: _isDoubted, mailOptOut = false, ...details } = contact ?? {}
-  const account = { hasBid, isKept, tokensValidAfterMs }
+  const { addressAliases, addressChanges } = buyer
+  const account = {
+    hasBid,
+    isKept,
+    tokensValidAfterMs,
+    ...(addressChanges && { addressChanges }),
+    ...(addressAliases && { addressAliases }),
+  }
   if (buyer.isRemoved) return { id, ...account, name, ...buyer.retained, mailOptOut: true, isRetained: true }
   const { bouncedAtMs, copyOf, invitations, isSellersEntry, seats } = buyer
   // Node 20 is many times slower to add fields to a literal that begins with a spread.

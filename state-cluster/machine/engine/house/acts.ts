@@ -115,10 +115,24 @@ interface StaffCommand {
 export const findActor = ({ isAutomatic, subject }: StaffCommand): { readonly by?: SubjectId } =>
   isAutomatic ? {} : { by: subject }
 
-export function publishStaffAct(context: ApplyContext, command: StaffCommand, object: string): void {
+/** A server adds the amounts to what staff do. An automatic step passes no dispatcher, so it gives its own `amounts`. */
+export function publishStaffAct(
+  context: ApplyContext,
+  command: StaffCommand,
+  object: string,
+  amounts?: ActFacts['amounts'],
+): void {
   const { isAutomatic, operator, reason, requestId: request, subject: actor, type: act } = command
   const sent: Pick<ActFacts, 'actor' | 'role'> = isAutomatic
     ? { role: 'house' }
     : { actor, role: operator ? 'operator' : 'seller' }
-  publishAct(context, { act, object, ...sent, request, ...(reason !== undefined && { reason }) })
+  const hasAmounts = isAutomatic && amounts !== undefined && context.state.group.has('lasting_holds')
+  publishAct(context, {
+    act,
+    object,
+    ...sent,
+    request,
+    ...(reason !== undefined && { reason }),
+    ...(hasAmounts && { amounts }),
+  })
 }

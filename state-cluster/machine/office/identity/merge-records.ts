@@ -106,6 +106,7 @@ function moveDetails(
   const mobile = group.has('right_phone') ? joinMobiles(numberOwner, [first, second]) : numberOwner.mobile
   into.textHistory = joinTextHistories([first, second], mobile?.number)
   buyers.changeContact(into, dropEmpty({ language, phone: mobile ? contact?.phone : phone, postalAddress }))
+  buyers.inheritAddress(into, into === first ? second : first)
   buyers.setMobile(into, mobile)
   buyers.setMailOptOut(into, mailOptOut === true)
   buyers.setInterestNotices(into, joinNotices(first.interestNotices, second.interestNotices))

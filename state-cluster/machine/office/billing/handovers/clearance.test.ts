@@ -1,94 +1,38 @@
 import { describe, expect, it } from 'vitest'
-import type { SubjectId } from '../../../../../protocol/ids.ts'
-import { featureNumbers } from '../../../core/feature-numbers.ts'
-import { CardRoom } from '../../../testing/cards.ts'
 import { saleId } from '../../../testing/room.ts'
-import { invoiceReads } from '../invoices/reads.ts'
+import { type Lot, reason, Warehouse } from '../../../testing/warehouse.ts'
+import type { Book } from '../book.ts'
 import { handoverReads } from './reads.ts'
 
-interface Lot {
-  readonly id: string
-  readonly total: number
+function bounce(room: Warehouse): void {
+  const [invoice] = room.invoices()
+  const paymentId = invoice?.payments.at(-1)?.id
+  const undo = { invoiceId: invoice?.id, paymentId, cause: 'bounced', reason, uncollects: false }
+  expect(room.onBook('undo_payment', undo)).toMatchObject({ ok: true })
 }
 
-const reason = 'Chipped'
-
-class Warehouse extends CardRoom {
-  readLot({ id: purchaseId }: Lot) {
-    return handoverReads.soldLot.run([this.group.source], { bookId: saleId, purchaseId, withPosition: false })
-  }
-
-  listRefusals(...lots: readonly Lot[]): string[] {
-    return lots.map((lot) => this.readLot(lot)?.refusal ?? 'free')
-  }
-
-  /** Sells a lot to Ann, who pays for it alone with the payment `pi_NUMBER`. */
-  sellPaid(number: string): Lot {
-    const lot = this.sell(number, 'ann')
-    this.paid(this.charge(lot), `pi_${number}`)
-    return lot
-  }
-
-  dispute(number: string, { total }: Lot, status = 'open'): void {
-    expect(this.returned(`pi_${number}`, `dp_${number}`, status, total)).toMatchObject({ ok: true })
-  }
-
-  release({ id: purchaseId }: Lot): void {
-    expect(this.onBook('release_purchase', { purchaseId, isReleased: true })).toMatchObject({ ok: true })
-  }
-
-  hold({ id: purchaseId }: Lot, isHeld = true) {
-    return this.onBook('hold_purchase', { purchaseId, isHeld, reason })
-  }
-
-  correct({ id: purchaseId }: Lot, price: number): void {
-    expect(this.onBook('correct_purchase', { purchaseId, price, reason })).toMatchObject({ ok: true })
-  }
+function payByCheque(room: Warehouse): void {
+  const invoice = room.invoice('ann')
+  room.pay(invoice, invoice.balance, { method: 'cheque' })
 }
 
-describe('AFTER39 a dispute', () => {
-  it('holds only the lot that its payment paid for, before and after the invoice, until it is won', () => {
+const findLastSold = (room: Warehouse): Lot => (room.state.books.get(saleId) as Book).purchases.at(-1) as Lot
+
+describe("AFTER39 a buyer's trouble", () => {
+  it("an open dispute holds all of the buyer's lots, and nobody else's, until it is won", () => {
     const room = new Warehouse()
-    const lots = [room.sellPaid('1'), room.sellPaid('2'), room.sell('3', 'ann')] as const
+    const lots = [room.sellPaid('1'), room.sellPaid('2')] as const
+    const other = room.sell('3', 'bob')
+    room.paid(room.charge(other), 'pi_3')
     room.dispute('1', lots[0])
-    expect(room.listRefusals(...lots)).toEqual(['disputed', 'free', 'unpaid'])
-    expect(room.readLot(lots[0])).not.toHaveProperty('hold')
+    expect(room.listRefusals(...lots, other)).toEqual(['disputed', 'disputed', 'free'])
 
-    const invoice = room.invoice('ann')
-    room.pay(invoice, invoice.balance)
-    expect(room.listRefusals(...lots)).toEqual(['disputed', 'free', 'free'])
-
+    room.invoice('ann')
     room.dispute('1', lots[0], 'won')
-    expect(room.listRefusals(...lots)).toEqual(['free', 'free', 'free'])
+    expect(room.listRefusals(...lots)).toEqual(['free', 'free'])
   })
 
-  it("of an invoice's payment spares the lots that were paid alone or on another invoice", () => {
-    const room = new Warehouse()
-    const earlier = room.sell('1', 'ann')
-    room.pay(room.invoice('ann'), earlier.total)
-    const alone = room.sellPaid('2')
-    const rest = room.sell('3', 'ann')
-    room.paid(room.charge(room.invoice('ann'), { kind: 'checkout' }), 'pi_3')
-
-    room.dispute('3', rest)
-    expect(room.listRefusals(earlier, alone, rest)).toEqual(['free', 'free', 'disputed'])
-  })
-
-  it('follows its lot through a correction, and spares a new lot on the next invoice', () => {
-    const room = new Warehouse()
-    const lot = room.sell('1', 'ann', 2_000)
-    room.paid(room.charge(room.invoice('ann'), { kind: 'checkout' }), 'pi_1')
-    room.dispute('1', lot)
-    room.correct(lot, 2_100)
-    expect(room.listRefusals(lot)).toEqual(['disputed'])
-
-    const later = room.sell('2', 'ann')
-    const invoice = room.invoice('ann')
-    room.pay(invoice, invoice.balance)
-    expect(room.listRefusals(lot, later)).toEqual(['disputed', 'free'])
-  })
-
-  it('holds nothing once the buyer has paid again', () => {
+  it('a dispute holds nothing once the buyer has paid again', () => {
     const room = new Warehouse()
     const lot = room.sellPaid('1')
     const invoice = room.invoice('ann')
@@ -97,122 +41,169 @@ describe('AFTER39 a dispute', () => {
     expect(room.listRefusals(lot)).toEqual(['free'])
   })
 
-  it('overtakes an earlier release, also when it is lost, and yields to a later one', () => {
+  it('a lost dispute holds them until its debt is paid, and a later win does not revive it', () => {
     const room = new Warehouse()
-    const lot = room.sell('1', 'ann')
-    room.release(lot)
-    room.paid(room.charge(room.invoice('ann'), { kind: 'checkout' }), 'pi_1')
-    room.dispute('1', lot)
-    expect(room.readLot(lot)).toMatchObject({ refusal: 'disputed', isReleased: false })
-    expect(room.invoices()[0]?.lines[0]).not.toHaveProperty('handover')
-
-    room.dispute('1', lot, 'lost')
-    expect(room.listRefusals(lot)).toEqual(['unpaid'])
-    room.release(lot)
-    expect(room.listRefusals(lot)).toEqual(['free'])
-  })
-})
-
-describe('AFTER39 unpaid shipping', () => {
-  it('holds a paid lot from when it is added until the invoice is paid', () => {
-    const room = new Warehouse()
-    const lot = room.sellPaid('1')
-    room.addLine('ann', 'donation', 100)
-    expect(room.listRefusals(lot)).toEqual(['free'])
-    room.addLine('ann', 'shipping', 400)
-    expect(room.listRefusals(lot)).toEqual(['shipping'])
-
+    const first = room.sellPaid('1')
     const invoice = room.invoice('ann')
-    expect(invoice.heldLots).toEqual([{ purchaseId: lot.id, hold: 'shipping' }])
-    room.pay(invoice, 500)
-    expect(room.listRefusals(lot)).toEqual(['free'])
+    const second = room.sellPaid('2')
+    room.dispute('1', first, 'lost')
+    expect(room.listRefusals(first, second)).toEqual(['unpaid', 'disputed'])
+
+    room.pay(invoice, first.total)
+    expect(room.listRefusals(first, second, room.sell('3', 'ann'))).toEqual(['free', 'free', 'unpaid'])
   })
 
-  it('on an invoice of its own holds the earlier lots, until they are released or it is credited', () => {
-    const room = new Warehouse()
-    const lots = [room.sellPaid('1'), room.sellPaid('2')] as const
-    room.invoice('ann')
-    room.addLine('ann', 'shipping', 400)
-    const freight = room.invoice('ann')
-    room.release(lots[0])
-    room.pass(1_000)
-    expect(room.listRefusals(...lots, room.sellPaid('3'))).toEqual(['free', 'shipping', 'free'])
-
-    room.credit(freight, { lineIds: freight.lines.map(({ id }) => id) })
-    expect(room.listRefusals(...lots)).toEqual(['free', 'free'])
-  })
-
-  it('is all that its release covers, so a bounced cheque holds the lot again', () => {
-    const room = new Warehouse()
-    const lot = room.sell('1', 'ann')
-    const invoice = room.invoice('ann')
-    room.pay(invoice, invoice.balance, { method: 'cheque' })
-    room.addLine('ann', 'shipping', 400)
-    room.release(lot)
-    expect(room.listRefusals(lot)).toEqual(['free'])
-
-    const paymentId = room.invoices()[0]?.payments[0]?.id
-    room.onBook('undo_payment', {
-      invoiceId: invoice.id,
-      paymentId,
-      cause: 'bounced',
-      reason,
-      uncollects: false,
-    })
-    expect(room.listRefusals(lot)).toEqual(['unpaid'])
-    room.release(lot)
-    expect(room.listRefusals(lot)).toEqual(['free'])
-  })
-
-  it("does not hold the lots of the buyer's other invoice", () => {
+  it('unpaid shipping holds earlier and later lots, on any invoice, until it is paid', () => {
     const room = new Warehouse()
     const first = room.sellPaid('1')
     room.invoice('ann')
-    const second = room.sellPaid('2')
+    room.addLine('ann', 'donation', 100)
+    expect(room.listRefusals(first)).toEqual(['free'])
+
     room.addLine('ann', 'shipping', 400)
-    expect(room.listRefusals(first, second)).toEqual(['free', 'shipping'])
-    room.invoice('ann')
-    expect(room.listRefusals(first, second)).toEqual(['free', 'shipping'])
+    const second = room.sellPaid('2')
+    expect(room.listRefusals(first, second)).toEqual(['shipping', 'shipping'])
+    const invoice = room.invoice('ann')
+    expect(room.listRefusals(first, second)).toEqual(['shipping', 'shipping'])
+    room.pay(invoice, 500)
+    expect(room.listRefusals(first, second)).toEqual(['free', 'free'])
   })
 })
 
-describe('AFTER39 a hold by staff', () => {
-  it('outlasts a release and a correction, and ends when it is lifted', () => {
+describe('AFTER40 a release', () => {
+  it('is refused if the holds or the amount are not those that it names', () => {
     const room = new Warehouse()
-    const lot = room.sell('1', 'ann', 2_000)
-    room.hold(lot)
-    room.release(lot)
-    room.correct(lot, 2_100)
-    const latest = room.readLot(lot)?.purchases.at(-1) as Lot
-    const wanted = { bookId: saleId, payerIds: ['ann' as SubjectId] }
-    expect(invoiceReads.payerAccounts.run([room.group.source], wanted)[0]?.heldLots).toEqual([
-      { purchaseId: latest.id, hold: 'staff', holdReason: reason },
-    ])
+    const lot = room.sell('1', 'ann')
+    room.addLine('ann', 'shipping', 400)
+    const release = (seen: object) =>
+      room.onBook('release_purchase', { purchaseId: lot.id, isReleased: true, ...seen })
 
-    expect(room.hold(lot, false)).toMatchObject({ code: 'state_changed' })
-    room.hold(latest, false)
+    expect(release({ holds: ['unpaid'] })).toMatchObject({ code: 'balance_changed' })
+    expect(release({ amount: lot.total })).toMatchObject({ code: 'balance_changed' })
+    expect(room.listRefusals(lot)).toEqual(['unpaid'])
+    expect(release({ holds: ['shipping', 'unpaid'], amount: lot.total + 400 })).toMatchObject({ ok: true })
     expect(room.listRefusals(lot)).toEqual(['free'])
   })
 
-  it('needs a reason, and is refused once the carrier has been asked', () => {
+  it("covers all of one buyer's lots in one command, and counts their shared trouble once", () => {
     const room = new Warehouse()
-    const lot = room.sellPaid('1')
-    const purchaseId = lot.id
-    expect(room.onBook('hold_purchase', { purchaseId, isHeld: true })).toMatchObject({
+    const lots = [room.sellPaid('1'), room.sellPaid('2')] as const
+    const other = room.sell('3', 'bob')
+    room.dispute('1', lots[0])
+    const wanted = { bookId: saleId, purchaseId: lots[1].id, isForAllLots: true } as const
+    expect(handoverReads.releasePlan.run([room.group.source], wanted)).toMatchObject({
+      holds: ['disputed'],
+      amount: lots[0].total,
+      lots: [{ purchaseId: lots[1].id }, { purchaseId: lots[0].id }],
+    })
+
+    const release = { purchaseId: lots[1].id, isReleased: true }
+    expect(room.onBook('release_purchase', { ...release, otherIds: [other.id] })).toMatchObject({
       code: 'terms_invalid',
     })
-    room.tell('record_shipment', { purchaseId, status: 'with_carrier' })
-    expect(room.hold(lot)).toMatchObject({ code: 'state_changed' })
+    room.onBook('release_purchase', { ...release, isForAllLots: true })
+    expect(room.listRefusals(...lots, other)).toEqual(['free', 'free', 'unpaid'])
+  })
+
+  it('covers a dispute in another sale only until that is lost', () => {
+    const room = new Warehouse()
+    const { id: purchaseId } = room.sellPaid('1')
+    const open = { key: 'r1 open', amount: 500, isLost: false }
+    const read = (dispute: typeof open) =>
+      handoverReads.soldLot.run([room.group.source], {
+        bookId: saleId,
+        purchaseId,
+        withPosition: false,
+        farDisputes: [dispute],
+      })
+    expect(read(open)?.refusal).toBe('disputed')
+
+    room.onBook('release_purchase', { purchaseId, isReleased: true, farDisputes: [open] })
+    expect(read(open)?.refusal).toBeUndefined()
+    expect(read({ ...open, key: 'r1 lost', isLost: true })).toMatchObject({
+      refusal: 'disputed',
+      lateDebt: 'disputed',
+    })
   })
 })
 
-it('AFTER39 disputes and shipping hold nothing until the feature is on', () => {
-  const room = new Warehouse()
-  const lot = room.sellPaid('1')
-  room.dispute('1', lot)
-  room.addLine('ann', 'shipping', 400)
+describe.each([true, false])('AFTER40 a release that was given with lasting_holds: %s', (wasOn) => {
+  function release(room: Warehouse, lot: Lot): void {
+    room.switchLastingHolds(wasOn)
+    room.release(lot)
+    room.switchLastingHolds(true)
+    expect(room.listRefusals(lot)).toEqual(['free'])
+  }
 
-  const { group } = room.state
-  group.features = group.features.filter((feature) => feature !== featureNumbers.held_lots)
-  expect(room.listRefusals(lot)).toEqual(['free'])
+  it('outlasts an invoice, a lower price and a further win, but not a higher price or shipping', () => {
+    const room = new Warehouse()
+    const lot = room.sell('1', 'ann', 2_000)
+    release(room, lot)
+    room.invoice('ann')
+    room.correct(lot, 1_900)
+    const lowered = findLastSold(room)
+    room.sell('2', 'ann')
+    expect(room.listRefusals(lot)).toEqual(['free'])
+
+    room.correct(lowered, 2_100)
+    expect(room.readLot(lot)).toMatchObject({ refusal: 'unpaid', isReleased: false, lateDebt: 'unpaid' })
+    room.release(findLastSold(room))
+    room.addLine('ann', 'shipping', 400)
+    expect(room.listRefusals(lot)).toEqual(['shipping'])
+  })
+
+  it('does not cover the same amount after it was paid and has bounced', () => {
+    const room = new Warehouse()
+    const lot = room.sell('1', 'ann')
+    release(room, lot)
+    payByCheque(room)
+    bounce(room)
+    expect(room.listRefusals(lot)).toEqual(['unpaid'])
+  })
+
+  it('does not cover the loss of its dispute, also for a lot that has left', () => {
+    const room = new Warehouse()
+    const lots = [room.sellPaid('1'), room.sellPaid('2')] as const
+    room.dispute('1', lots[0])
+    for (const lot of lots) release(room, lot)
+    room.tell('record_shipment', { purchaseId: lots[1].id, status: 'delivered' })
+
+    room.dispute('1', lots[0], 'lost')
+    expect(room.listRefusals(lots[0])).toEqual(['unpaid'])
+    expect(room.readLot(lots[1])).toMatchObject({ refusal: 'handed_over', lateDebt: 'disputed' })
+  })
+})
+
+describe('AFTER41 a hold by staff', () => {
+  it.each([true, false])(
+    'outlasts a new buyer and a release, until it is lifted (given with lasting_holds: %s)',
+    (wasOn) => {
+      const room = new Warehouse()
+      room.sell('2', 'bob')
+      const lot = room.sell('1', 'ann')
+      room.switchLastingHolds(wasOn)
+      room.hold(lot)
+      expect(room.onBook('correct_purchase', { purchaseId: lot.id, bidderId: 'bob', reason })).toMatchObject({
+        ok: true,
+      })
+      room.switchLastingHolds(true)
+
+      const corrected = findLastSold(room)
+      room.release(corrected)
+      expect(room.readLot(corrected)).toMatchObject({ refusal: 'staff', holdReason: reason })
+      room.hold(corrected, false)
+      expect(room.listRefusals(corrected)).toEqual(['free'])
+    },
+  )
+
+  it('is too late once the provider has been asked for a pick-up, which the desk can still hand over', () => {
+    const room = new Warehouse()
+    const lot = room.sellPaid('1')
+    const { id: invoiceId } = room.invoice('ann')
+    room.tell('record_shipment', { purchaseId: lot.id, status: 'pick_up_asked' })
+    expect(room.hold(lot)).toMatchObject({ code: 'state_changed' })
+
+    room.onBook('record_collection', { invoiceId, isCollected: true })
+    expect(room.listRefusals(lot)).toEqual(['handed_over'])
+  })
 })

@@ -1,112 +1,223 @@
 /**
  * Answers "may this lot leave?" for packing, delivery and the desk. No other code decides that.
  *
- * Source: docs/internals/spec.md AFTER34, AFTER39.
+ * Source: docs/internals/spec.md AFTER34, AFTER39 to AFTER41.
  */
+import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { Position } from '../../../../../protocol/office/billing/position-terms.ts'
-import { isPaymentHold, type LotHold, type PaymentHold } from '../../../../../protocol/office/order-marks.ts'
+import {
+  type BookHold,
+  isPaymentHold,
+  type MoneyHold,
+  type PaymentHold,
+} from '../../../../../protocol/office/order-marks.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { findParking } from '../cards/cover.ts'
-import type { Return } from '../cards/records.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { type LotDebt, LotDebts } from './debts.ts'
-import { listLotDisputes } from './disputes.ts'
+import { isAtStake, listLotDisputes, owesShipping } from './earlier-holds.ts'
+import type { MeasuredHold, PurchaseHeld } from './events.ts'
+import type { Release } from './setbacks.ts'
+import { type FarDispute, findTrouble, listSetOffs, sumAmounts, sumDebts, type Trouble } from './troubles.ts'
 
 export interface Clearance {
   /** Absent if the lot may leave. */
-  readonly refusal: LotHold | 'void' | 'handed_over' | undefined
+  readonly refusal: BookHold | 'void' | 'handed_over' | undefined
   /** Why the lot does not count as paid. It stays after a release or a handover. */
   readonly hold: PaymentHold | undefined
   readonly due: Amount
-  /** Staff have released the lot, and no graver hold has overtaken that. */
+  /** Staff have released the lot, and the release covers all that holds it now. */
   readonly isReleased: boolean
   /** What staff wrote, if `refusal` is their hold. */
   readonly holdReason?: string | undefined
+  /** A debt beyond the release, or a lost dispute. Staff must hear of it even if the lot has left. */
+  readonly lateDebt?: 'unpaid' | 'disputed' | undefined
 }
 
 interface JudgedLot extends LotDebt {
-  readonly debts: LotDebts
+  readonly book: Book
   readonly purchase: Purchase
-  /** Open or lost. */
-  readonly disputes: readonly Return[]
-  readonly owesShipping: boolean
+  readonly isDisputed: boolean
+  readonly hasUnpaidShipping: boolean
 }
 
-type HoldRule = (lot: JudgedLot) => LotHold | undefined
+interface Verdict extends Pick<Clearance, 'due' | 'isReleased' | 'lateDebt'> {
+  /** The gravest first. */
+  readonly holds: readonly MoneyHold[]
+  /** The holds that no release lifts. */
+  readonly unreleased: readonly MoneyHold[]
+  readonly staffHold: PurchaseHeld | undefined
+}
 
-const holdsNothing: HoldRule = () => undefined
+type HoldRule = (lot: JudgedLot) => readonly (MoneyHold | false)[]
+
+const holdsNothing: HoldRule = () => []
 
 /** How each part of the payer's position holds a lot, the gravest first. A new part does not compile until it has a rule. */
 const holdRules: Readonly<Record<keyof Position, HoldRule>> = {
-  disputed: (lot) => (isAtStake(lot) ? 'disputed' : undefined),
-  writtenOff: ({ isWrittenOff }) => (isWrittenOff ? 'written_off' : undefined),
-  waiting: ({ debts, due, purchase }) =>
-    due > 0 && findParking(debts.book, [purchase]) ? 'unmatched' : undefined,
-  toAsk({ due, owesShipping }) {
-    if (due > 0) return 'unpaid'
-    return owesShipping ? 'shipping' : undefined
-  },
+  disputed: ({ isDisputed }) => [isDisputed && 'disputed'],
+  writtenOff: ({ isWrittenOff }) => [isWrittenOff && 'written_off'],
+  waiting: ({ book, due, purchase }) => [due > 0 && Boolean(findParking(book, [purchase])) && 'unmatched'],
+  toAsk: ({ due, hasUnpaidShipping }) => [due > 0 && 'unpaid', hasUnpaidShipping && 'shipping'],
   toRefund: holdsNothing,
   // This credit already covers the dispute for which it is withheld.
   withheld: holdsNothing,
 }
 
-/** Whether losing an open dispute would leave a debt. Merged accounts share their credit. */
-function isAtStake({ debts, disputes, purchase }: JudgedLot): boolean {
-  if (!disputes.some(({ last }) => last.status === 'open')) return false
-  const family = invoicesOf(debts.book).byPayer.get(purchase.payerId)?.family ?? []
-  return family.some(({ payerId }) => (debts.findPosition(payerId).disputed ?? 0) > 0)
-}
-
-/** The holds that a release lifts, the gravest first. */
-function listMoneyHolds(lot: JudgedLot): LotHold[] {
-  const holds = Object.values(holdRules).flatMap((rule) => rule(lot) ?? [])
+/** The holds that a release can lift, the gravest first. */
+function listMoneyHolds(lot: JudgedLot): MoneyHold[] {
+  const holds = Object.values(holdRules).flatMap((rule) => rule(lot).filter((hold) => hold !== false))
   return lot.purchase.total > 0 && lot.cost <= 0 ? ['credited', ...holds] : holds
 }
 
 /** Use it for one read or command only, and not across a write. */
 export class Clearances {
+  readonly hasLastingHolds: boolean
   private readonly debts: LotDebts
   private readonly hasHeldLots: boolean
+  private readonly farDisputes: readonly FarDispute[]
+  private readonly troubles = new Map<SubjectId, Trouble>()
 
-  constructor(state: DomainState, book: Book) {
+  /** A book cannot see other sales, so the caller supplies `farDisputes`. With any, ask only about their buyer's lots. */
+  constructor(state: DomainState, book: Book, farDisputes: readonly FarDispute[] = []) {
     this.debts = new LotDebts(book)
     this.hasHeldLots = state.group.has('held_lots')
+    this.hasLastingHolds = state.group.has('lasting_holds')
+    this.farDisputes = farDisputes
   }
 
   find(purchase: Purchase): Clearance {
     const { id } = purchase
     const invoices = invoicesOf(this.debts.book)
-    const { lineages } = invoices
-    const { staffHold, isReleased: wasReleased, isReleasedForShipping } = lineages.get(id)
-    if (!isLive(purchase)) return { refusal: 'void', hold: undefined, due: 0, isReleased: wasReleased }
+    if (!isLive(purchase))
+      return { refusal: 'void', hold: undefined, due: 0, isReleased: invoices.lineages.get(id).isReleased }
 
-    const lot = this.judge(purchase)
-    const holds = listMoneyHolds(lot)
-    const isOvertaken =
-      lot.disputes.some(({ last }) => !lineages.isReleasedAfter(id, last.id)) ||
-      (isReleasedForShipping === true && holds.some((hold) => hold !== 'shipping'))
-    const isReleased = wasReleased && !isOvertaken
+    const verdict = this.hasLastingHolds ? this.judge(purchase) : this.judgeByEarlierRules(purchase)
+    const { holds, staffHold, unreleased, ...rest } = verdict
     const isLost = invoices.lost.has(id)
-    const facts = { hold: isLost ? 'lost' : holds.find(isPaymentHold), due: lot.due, isReleased } as const
+    const facts = { ...rest, hold: isLost ? 'lost' : holds.find((one) => isPaymentHold(one)) } as const
 
     if (invoices.isHandedOver(id)) return { ...facts, refusal: 'handed_over' }
     if (isLost) return { ...facts, refusal: 'lost' }
     if (staffHold !== undefined) return { ...facts, refusal: 'staff', holdReason: staffHold.reason }
-    return { ...facts, refusal: isReleased ? undefined : holds[0] }
+    return { ...facts, refusal: unreleased[0] }
   }
 
+  /** All that a release of the lot would lift now, the gravest first. */
+  measureHolds(purchase: Purchase): MeasuredHold[] {
+    return this.measure(purchase, this.debts.measure(purchase))
+  }
+
+  /** What the house risks if one buyer's lots leave. Money that holds several of them counts once. */
+  sumAtStake(purchases: readonly [Purchase, ...Purchase[]]): Amount {
+    const { disputed, lost, payerIds, shipping } = this.findTrouble(purchases[0].payerId)
+    const debt = sumDebts(this.debts, payerIds)
+    const own = purchases.map((purchase) => {
+      const { cost, due, isWrittenOff } = this.debts.measure(purchase)
+      return isWrittenOff ? cost : due
+    })
+    return sumAmounts([Math.min(debt, sumAmounts([...own, shipping, lost])), disputed, this.sumFarDisputes()])
+  }
+
+  /** The field `setOffs` of a view. */
+  viewSetOffs(payerId: SubjectId): { setOffs?: ReturnType<typeof listSetOffs> } {
+    const setOffs = this.hasLastingHolds ? listSetOffs(this.debts.book, payerId) : []
+    return setOffs.length === 0 ? {} : { setOffs }
+  }
+
+  /** For a release from before `lasting_holds`. */
   owesOnlyShipping(purchase: Purchase): boolean {
-    return listMoneyHolds(this.judge(purchase))[0] === 'shipping'
+    return this.judgeByEarlierRules(purchase).holds[0] === 'shipping'
   }
 
-  private judge(purchase: Purchase): JudgedLot {
+  private judge(purchase: Purchase): Verdict {
+    const { setbacks, staffHolds } = invoicesOf(this.debts.book)
+    const debt = this.debts.measure(purchase)
+    const measured = this.measure(purchase, debt)
+    const release = setbacks.findRelease(purchase.id)
+    const unreleased = measured
+      .filter((one) => release === undefined || !this.isCovered(purchase, one, release))
+      .map(({ hold }) => hold)
+
+    const isUnpaidAgain = release !== undefined && unreleased.includes('unpaid')
+    const isChargedBack = unreleased.includes('disputed') && this.hasLostDispute(purchase.payerId)
+    return {
+      due: debt.due,
+      holds: measured.map(({ hold }) => hold),
+      unreleased,
+      isReleased: release !== undefined && unreleased.length === 0,
+      staffHold: staffHolds.find(purchase.auctionId),
+      ...(isChargedBack && { lateDebt: 'disputed' }),
+      ...(isUnpaidAgain && { lateDebt: 'unpaid' }),
+    }
+  }
+
+  private measure(purchase: Purchase, debt: LotDebt): MeasuredHold[] {
+    const { disputed, lost, shipping } = this.findTrouble(purchase.payerId)
+    const isDisputed = disputed > 0 || this.farDisputes.some(({ isLost }) => !isLost)
+    const { book } = this.debts
+    const holds = listMoneyHolds({ ...debt, book, purchase, isDisputed, hasUnpaidShipping: shipping > 0 })
+    // Once the bank has decided, the lot's own debt is the better explanation.
+    if (!isDisputed && this.hasLostDispute(purchase.payerId)) holds.push('disputed')
+
+    const amounts: Readonly<Record<MoneyHold, Amount>> = {
+      credited: 0,
+      disputed: sumAmounts([disputed, lost, this.sumFarDisputes()]),
+      written_off: debt.cost,
+      unmatched: debt.due,
+      unpaid: debt.due,
+      shipping,
+    }
+    return holds.map((hold) => ({ hold, amount: amounts[hold] }))
+  }
+
+  /** A release from before `lasting_holds` names nothing, so it covers what had happened in its book by then. */
+  private isCovered(purchase: Purchase, { amount, hold }: MeasuredHold, release: Release): boolean {
+    const { book } = this.debts
+    const { covers, farDisputes = [], isForShipping, purchaseId } = release.event
+    const wasNamed = covers?.some((one) => one.hold === hold && one.amount >= amount)
+    if (!(wasNamed ?? (!isForShipping || hold === 'shipping'))) return false
+
+    const { payerIds } = this.findTrouble(purchase.payerId)
+    if (invoicesOf(book).setbacks.hasHappenedSince(release, hold, payerIds)) return false
+    if (hold === 'disputed') return this.farDisputes.every(({ key }) => farDisputes.includes(key))
+    return hold === 'shipping' || purchase.total <= (book.purchase(purchaseId) as Purchase).total
+  }
+
+  private findTrouble(payerId: SubjectId): Trouble {
+    const trouble = this.troubles.get(payerId) ?? findTrouble(this.debts, payerId)
+    this.troubles.set(payerId, trouble)
+    return trouble
+  }
+
+  private hasLostDispute(payerId: SubjectId): boolean {
+    return this.findTrouble(payerId).lost > 0 || this.farDisputes.some(({ isLost }) => isLost)
+  }
+
+  private sumFarDisputes(): Amount {
+    return sumAmounts(this.farDisputes.map(({ amount }) => amount))
+  }
+
+  private judgeByEarlierRules(purchase: Purchase): Verdict {
     const { debts, hasHeldLots } = this
+    const { lineages } = invoicesOf(debts.book)
     const debt = debts.measure(purchase)
     const disputes = hasHeldLots ? listLotDisputes(debts, purchase, debt.cost) : []
-    const owesShipping = hasHeldLots && debt.due === 0 && debts.owesShipping(purchase)
-    return { ...debt, debts, purchase, disputes, owesShipping }
+    const holds = listMoneyHolds({
+      ...debt,
+      book: debts.book,
+      purchase,
+      isDisputed: isAtStake(debts, purchase, disputes),
+      hasUnpaidShipping: hasHeldLots && debt.due === 0 && owesShipping(debts, purchase),
+    })
+
+    const { staffHold, isReleased: wasReleased, isReleasedForShipping } = lineages.get(purchase.id)
+    const isOvertaken =
+      disputes.some(({ last }) => !lineages.isReleasedAfter(purchase.id, last.id)) ||
+      (isReleasedForShipping === true && holds.some((hold) => hold !== 'shipping'))
+    const isReleased = wasReleased && !isOvertaken
+    return { due: debt.due, holds, unreleased: isReleased ? [] : holds, isReleased, staffHold }
   }
 }

@@ -1,6 +1,6 @@
-/** Measures what is unpaid of one lot, and of its shipping. clearance.ts decides what follows. Source: docs/internals/spec.md AFTER34. */
+/** Measures what is unpaid of one lot, and of a payer's shipping. clearance.ts decides what follows. Source: docs/internals/spec.md AFTER34. */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import type { Amount } from '../../../../../protocol/money.ts'
+import { type Amount, addCapped } from '../../../../../protocol/money.ts'
 import type { Book, Purchase } from '../book.ts'
 import { coverOf, listLotPayments } from '../cards/cover.ts'
 import { listFunds } from '../invoices/funds.ts'
@@ -19,7 +19,15 @@ export interface LotDebt {
 export const findEarlierInvoice = (book: Book, line: Line): Invoice | undefined =>
   [...listPredecessors(book, [line]).keys()][0]
 
-const isShipping = (line: Line): boolean => line.type === 'invoice_line_added' && line.kind === 'shipping'
+export const isShipping = (line: Line): boolean =>
+  line.type === 'invoice_line_added' && line.kind === 'shipping'
+
+const sumShipping = (invoice: Invoice): number =>
+  invoice.lines.reduce(
+    (sum, line, at) =>
+      isShipping(line) && !invoice.cancelled.has(at) ? sum + sumGross(invoice.leftOf(at)) : sum,
+    0,
+  )
 
 /** It remembers the sums that a payer's lots share, so use it for one read or command only, and not across a write. */
 export class LotDebts {
@@ -39,29 +47,19 @@ export class LotDebts {
       : this.measureUninvoiced(purchase)
   }
 
-  /**
-   * Shipping belongs to the lots of its invoice, or of the next one if it is not invoiced yet. Without such lots, it was added
-   * for those that the payer had already bought.
-   */
-  owesShipping({ id, payerId, soldAtMs }: Purchase): boolean {
-    const { byPayer, placements } = invoicesOf(this.book)
-    const account = byPayer.get(payerId)
-    const own = placements.get(id)?.invoice
-    const isAddedFor = (line: Line, hasLots: boolean): boolean => !hasLots && line.atMs >= soldAtMs
-
+  /** A payment names no line, so shipping is paid only with its whole invoice. */
+  measureShipping(payerId: SubjectId): Amount {
+    const account = invoicesOf(this.book).byPayer.get(payerId)
+    let unpaid = 0
     for (const invoice of account?.invoices ?? []) {
-      const hasLots = invoice.issued.purchaseCount > 0
-      if (hasLots && invoice !== own) continue
-      if (this.listUnpaidShipping(invoice).some((line) => invoice === own || isAddedFor(line, hasLots)))
-        return true
+      const owed = Math.max(0, invoice.balance) + invoice.writtenOff
+      if (owed > 0) unpaid = addCapped(unpaid, Math.min(owed, sumShipping(invoice)))
     }
 
-    const hasLots = account?.purchases.has(undefined) === true
     const waiting = [...(account?.lines.values() ?? [])].filter(isShipping)
-    if (!waiting.some((line) => line.total > 0 && (own === undefined || isAddedFor(line, hasLots))))
-      return false
+    if (waiting.length === 0) return unpaid
     const next = findNextPosition(this.findPosition(payerId))
-    return next.toAsk + next.waiting + next.writtenOff > 0
+    return addCapped(unpaid, Math.min(next.toAsk + next.waiting + next.writtenOff, sumOf(waiting, 'total')))
   }
 
   findPosition(payerId: SubjectId): PayerPosition {
@@ -86,19 +84,6 @@ export class LotDebts {
     for (const { held, origin } of listFunds(book, invoice.id)) if (origin.funds.has(earlier.id)) debt -= held
     this.carriedDebts.set(key, debt)
     return debt
-  }
-
-  /** A payment on an invoice names no line, so shipping is paid only with the whole invoice, or on an earlier one. */
-  private listUnpaidShipping(invoice: Invoice): Line[] {
-    const { balance, cancelled, issued, lines, writtenOff } = invoice
-    if (balance <= 0 && writtenOff === 0) return []
-
-    return lines.slice(issued.purchaseCount).filter((line, offset) => {
-      const at = issued.purchaseCount + offset
-      if (!isShipping(line) || cancelled.has(at)) return false
-      const cost = sumGross(invoice.leftOf(at))
-      return Math.min(cost, this.measureCarried(invoice, at) ?? cost) > 0
-    })
   }
 
   private findCovered({ id, payerId }: Purchase): Amount {

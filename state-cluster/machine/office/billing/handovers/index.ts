@@ -4,13 +4,16 @@
  * | command | replies | events |
  * |---|---|---|
  * | record_shipment | done · sale_not_found | shipment_recorded, collection_recorded, prepayment_moved, payment_recorded |
- * | release_purchase | done · sale_not_found · state_changed (the purchase is void, or the lot is lost) | purchase_released |
+ * | record_packing | done · sale_not_found | packing_recorded |
+ * | repeat_shipment | done · sale_not_found · state_changed (the purchase is void, or the lot is lost or handed over) | shipment_repeated |
+ * | release_purchase | see release.ts | |
  * | hold_purchase | done · sale_not_found · terms_invalid (no reason) · state_changed (the purchase is void, or the lot has left) | purchase_held |
  * | undo_simulation | see undo-simulation.ts | |
  *
- * Source: docs/internals/spec.md AFTER34, AFTER35, AFTER39.
+ * Source: docs/internals/spec.md AFTER35, AFTER41 to AFTER43.
  */
-import { flag, optional } from '../../../../../lib/wire/codec.ts'
+import { flag, id, optional, text } from '../../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type ByType, declareCommand } from '../../../core/command.ts'
 import { compact } from '../../../core/compact.ts'
 import type { Domain } from '../../../core/domain.ts'
@@ -22,8 +25,16 @@ import { bookId, recordId } from '../ids.ts'
 import { writeCollection } from '../invoices/collect.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { reason } from '../resale/commands.ts'
-import { Clearances } from './clearance.ts'
-import { handoverEvents, purchaseHeld, purchaseReleased, shipmentRecorded, shipmentStatus } from './events.ts'
+import {
+  addressVersion,
+  handoverEvents,
+  packingRecorded,
+  purchaseHeld,
+  shipmentRecorded,
+  shipmentRepeated,
+  shipmentStatus,
+} from './events.ts'
+import { releasePurchaseCommand } from './release.ts'
 import { undoSimulationCommand } from './undo-simulation.ts'
 
 const done = { ok: true, type: 'done' } as const
@@ -34,7 +45,7 @@ const recordShipmentCommand = declareCommand('record_shipment', 832, {
   purchaseId: recordId,
   status: shipmentStatus,
 }).as({
-  feature: 'lot_handovers',
+  feature: ({ status }) => (status === 'pick_up_asked' ? 'lasting_holds' : 'lot_handovers'),
   mayRepeat: true,
   run(context, command) {
     const { status } = command
@@ -44,6 +55,8 @@ const recordShipmentCommand = declareCommand('record_shipment', 832, {
       if (purchase === undefined) return refuse('sale_not_found')
       const known = lineages.get(purchase.id).shipment?.status
       if (known === status || known === 'delivered') return done
+      // A parcel does not come back to the desk because its buyer removes their address.
+      if (known === 'with_carrier' && status === 'pick_up_asked') return done
 
       book.write(context, shipmentRecorded, { purchaseId: purchase.id, status })
       const placed = isLive(purchase) ? placements.get(purchase.id) : undefined
@@ -57,26 +70,52 @@ const recordShipmentCommand = declareCommand('record_shipment', 832, {
   },
 })
 
-const releasePurchaseCommand = declareBookCommand('release_purchase', 833, {
+/** The server has checked the permissions of `by`, who confirms a changed address. */
+const recordPackingCommand = declareCommand('record_packing', 836, {
+  bookId,
   purchaseId: recordId,
-  isReleased: flag,
-  reason: optional(reason),
-}).inBook(withStaffBook, {
-  feature: 'lot_handovers',
-  run(context, book, { isReleased, purchaseId, reason, subject: by }) {
-    const { lineages, lost } = invoicesOf(book)
-    const purchase = book.purchase(purchaseId)
-    if (purchase === undefined) return refuse('sale_not_found')
-    if (!isLive(purchase) || (isReleased && lost.has(purchaseId))) return refuse('state_changed')
+  addressVersion,
+  by: optional(id<SubjectId>()),
+}).as({
+  feature: 'lasting_holds',
+  mayRepeat: true,
+  run(context, command) {
+    const { addressVersion, by } = command
+    return withBook(context, command, (book) => {
+      const { lineages } = invoicesOf(book)
+      const purchaseId = lineages.findLatestId(command.purchaseId)
+      if (book.purchase(purchaseId) === undefined) return refuse('sale_not_found')
 
-    // A graver hold can overtake a release, which staff may then renew.
-    const clearances = new Clearances(context.state, book)
-    const isNews = isReleased ? !clearances.find(purchase).isReleased : lineages.get(purchaseId).isReleased
-    if (!isNews) return done
+      if (lineages.get(purchaseId).packedFor !== addressVersion)
+        book.write(context, packingRecorded, compact({ purchaseId, addressVersion, by }))
+      return done
+    })
+  },
+})
 
-    const isForShipping = (isReleased && clearances.owesOnlyShipping(purchase)) || undefined
-    book.write(context, purchaseReleased, compact({ purchaseId, isReleased, by, reason, isForShipping }))
-    return done
+/** The server has checked the permissions of `by`. Only the order knows that its delivery has failed. */
+const repeatShipmentCommand = declareCommand('repeat_shipment', 837, {
+  bookId,
+  purchaseId: recordId,
+  orderId: text(128),
+  by: id<SubjectId>(),
+}).as({
+  feature: 'lasting_holds',
+  mayRepeat: true,
+  run(context, command) {
+    const { by, orderId } = command
+    return withBook(context, command, (book) => {
+      const invoices = invoicesOf(book)
+      const purchase = book.purchase(invoices.lineages.findLatestId(command.purchaseId))
+      if (purchase === undefined) return refuse('sale_not_found')
+      const { id: purchaseId } = purchase
+      if (invoices.lineages.get(purchaseId).repeats?.some((one) => one.orderId === orderId)) return done
+      if (!isLive(purchase) || invoices.lost.has(purchaseId) || invoices.isHandedOver(purchaseId))
+        return refuse('state_changed')
+
+      book.write(context, shipmentRepeated, { purchaseId, orderId, by })
+      return done
+    })
   },
 })
 
@@ -92,13 +131,13 @@ const holdPurchaseCommand = declareBookCommand('hold_purchase', 835, {
     const purchase = book.purchase(purchaseId)
     if (purchase === undefined) return refuse('sale_not_found')
     if (isHeld && reason === undefined) return refuse('terms_invalid')
-    const hasLeft =
-      invoices.isHandedOver(purchaseId) || invoices.lineages.describe(purchaseId) === 'with_carrier'
+    const hasLeft = invoices.isHandedOver(purchaseId) || invoices.lineages.isProviderAsked(purchaseId)
     if (!isLive(purchase) || (isHeld && hasLeft)) return refuse('state_changed')
 
-    const { staffHold } = invoices.lineages.get(purchaseId)
+    const lotId = context.state.group.has('lasting_holds') ? purchase.auctionId : undefined
+    const staffHold = lotId ? invoices.staffHolds.find(lotId) : invoices.lineages.get(purchaseId).staffHold
     const isNews = isHeld ? staffHold?.reason !== reason : staffHold !== undefined
-    if (isNews) book.write(context, purchaseHeld, compact({ purchaseId, isHeld, by, reason }))
+    if (isNews) book.write(context, purchaseHeld, compact({ purchaseId, isHeld, by, reason, lotId }))
     return done
   },
 })
@@ -108,6 +147,8 @@ const commands = [
   releasePurchaseCommand,
   holdPurchaseCommand,
   undoSimulationCommand,
+  recordPackingCommand,
+  repeatShipmentCommand,
 ] as const
 
 declare module '../../../core/domain.ts' {

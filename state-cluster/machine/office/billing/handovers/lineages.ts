@@ -1,12 +1,12 @@
 /**
  * Follows a sold lot through the purchases that replace each other while its buyer stays the same.
  *
- * A correction, a merge and a link each void a purchase and record another. Shipments, holds and releases belong to the whole
+ * A correction, a merge and a link each void a purchase and record another. Shipments and releases belong to the whole
  * lineage, so no replacement has to copy them. Lineages are folded from events that earlier releases wrote too.
  * Source: docs/internals/spec.md AFTER33.
  */
 import type { BookEvent } from '../../../core/domain.ts'
-import type { DeliveryUndone, PurchaseHeld, ShipmentRecorded } from './events.ts'
+import type { DeliveryUndone, PurchaseHeld, ShipmentRecorded, ShipmentRepeated } from './events.ts'
 
 type EventOf<Type> = Extract<BookEvent, { readonly type: Type }>
 
@@ -15,12 +15,16 @@ interface Lineage {
   readonly purchaseIds: string[]
   shipment: ShipmentRecorded | undefined
   isReleased: boolean
-  /** How many disputes the book had seen at the latest release. */
+  /** This and the next two serve only the rules from before `lasting_holds`. How many disputes the book had seen at the latest release. */
   disputesAtRelease?: number
   isReleasedForShipping?: boolean
   staffHold?: PurchaseHeld | undefined
   /** Oldest first. */
   undoneDeliveries?: readonly DeliveryUndone[]
+  /** Oldest first. */
+  repeats?: readonly ShipmentRepeated[]
+  /** The version of the address for which the lot was packed. */
+  packedFor?: string
 }
 
 export class Lineages {
@@ -65,8 +69,18 @@ export class Lineages {
   /** The field `handover` of an invoice's line. */
   describe(purchaseId: string): 'released' | 'with_carrier' | 'delivered' | undefined {
     const { isReleased, shipment } = this.byPurchase.get(purchaseId) ?? {}
-    if (shipment !== undefined && shipment.status !== 'failed') return shipment.status
+    if (shipment?.status === 'with_carrier' || shipment?.status === 'delivered') return shipment.status
     return isReleased ? 'released' : undefined
+  }
+
+  /** Whether the delivery provider has a request for the lot, and has not answered it. */
+  isProviderAsked(purchaseId: string): boolean {
+    const { status } = this.get(purchaseId).shipment ?? {}
+    return status === 'with_carrier' || status === 'pick_up_asked'
+  }
+
+  listDisputeIds(): string[] {
+    return [...this.disputes.keys()]
   }
 
   fold(event: BookEvent): void {
@@ -79,6 +93,8 @@ export class Lineages {
       this.open(event.purchaseId).staffHold = event.isHeld ? event : undefined
     else if (event.type === 'return_recorded' && event.kind === 'dispute') this.noteDispute(event)
     else if (event.type === 'delivery_undone') this.undoDelivery(event)
+    else if (event.type === 'packing_recorded') this.open(event.purchaseId).packedFor = event.addressVersion
+    else if (event.type === 'shipment_repeated') this.repeat(event)
   }
 
   private release({ isForShipping, isReleased, purchaseId }: EventOf<'purchase_released'>): void {
@@ -99,6 +115,12 @@ export class Lineages {
     const lineage = this.open(event.purchaseId)
     lineage.shipment = undefined
     lineage.undoneDeliveries = [...(lineage.undoneDeliveries ?? []), event]
+  }
+
+  private repeat(event: ShipmentRepeated): void {
+    const lineage = this.open(event.purchaseId)
+    lineage.shipment = undefined
+    lineage.repeats = [...(lineage.repeats ?? []), event]
   }
 
   /** An offer can also replace a purchase that was voided earlier. That is a new sale, even to the same buyer. */

@@ -1,4 +1,4 @@
-/** The reads through which after-sale orders follow the books. They need no feature. */
+/** The reads through which after-sale orders follow the books. Only `releasePlan` and `fundDisputes` need a feature. */
 import {
   added,
   type Codec,
@@ -6,6 +6,7 @@ import {
   flag,
   id,
   list,
+  mark,
   message,
   optional,
   record,
@@ -28,11 +29,15 @@ import { type BookChange, describeChange } from '../concerns.ts'
 import { purchaseShape } from '../events.ts'
 import { readFeed } from '../feed.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
+import { fundsOf } from '../invoices/funds.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { findBillPosition, findInvoicePosition, findPosition } from '../invoices/position.ts'
-import { handover, lotHoldCodes, payerPosition, paymentHoldCodes } from '../invoices/view.ts'
+import { handover, lotHoldCodes, payerPosition, paymentHoldCodes, setOffs } from '../invoices/view.ts'
 import { resolveParty } from '../shared-bills.ts'
 import { Clearances } from './clearance.ts'
+import { LotDebts } from './debts.ts'
+import { releasePlan } from './release.ts'
+import { farDispute, findTrouble, listBookDisputes } from './troubles.ts'
 
 const soldLotView = message('sold lot', {
   /** The purchases of its lineage, oldest first. The other fields describe the last. */
@@ -56,6 +61,16 @@ const soldLotView = message('sold lot', {
   undoneOrderIds: added(list(text())),
   /** What staff wrote, if `refusal` is their hold. */
   holdReason: added(text()),
+  /** Whether the feature `lasting_holds` is on. The later fields need it. */
+  hasLastingHolds: added(mark),
+  lateDebt: added(word({ unpaid: 1, disputed: 2 })),
+  /** If there are any, the clearance is complete only if the read was given their `farDisputes`. */
+  setOffs: added(setOffs),
+  isPickUpAsked: added(mark),
+  /** The version of the address for which the lot was packed. */
+  packedFor: added(text()),
+  /** The orders whose delivery failed, and that a new order replaces. */
+  repeatedOrderIds: added(list(text())),
 })
 export type SoldLotView = ValueOf<typeof soldLotView>
 
@@ -67,16 +82,26 @@ function findShownPosition(book: Book, { bidderId, id, payerId }: Purchase): Pos
   return sumPositions(findPosition(book, payerId).uninvoiced.filter(({ payeeId }) => payeeId === bidderId))
 }
 
-function viewSoldLot(state: DomainState, book: Book, purchaseId: string, withPosition: boolean): SoldLotView {
+const soldLotArgs = record('sold lot', {
+  bookId,
+  /** Any purchase of the lineage. */
+  purchaseId: recordId,
+  withPosition: flag,
+  farDisputes: added(list(farDispute)),
+})
+
+function viewSoldLot(state: DomainState, book: Book, wanted: ValueOf<typeof soldLotArgs>): SoldLotView {
+  const { farDisputes, purchaseId, withPosition } = wanted
   const invoices = invoicesOf(book)
-  const { purchaseIds, undoneDeliveries } = invoices.lineages.get(purchaseId)
+  const { packedFor, purchaseIds, repeats, shipment, undoneDeliveries } = invoices.lineages.get(purchaseId)
   const latest = book.purchase(invoices.lineages.findLatestId(purchaseId)) as Purchase
-  const clearance = new Clearances(state, book).find(latest)
+  const clearances = new Clearances(state, book, farDisputes)
+  const clearance = clearances.find(latest)
   const invoiceId = invoiceOf(book, latest.id)?.id
 
   const payments = listLotPayments(book, purchaseId)
   // The lot's next order must not take an earlier order's charge for its own.
-  const undoneMs = undoneDeliveries?.at(-1)?.atMs ?? -1
+  const undoneMs = Math.max(undoneDeliveries?.at(-1)?.atMs ?? -1, repeats?.at(-1)?.atMs ?? -1)
   const attempts = listPayers(book, purchaseIds)
     .flatMap((payer) => payer.attempts)
     .filter(({ last }) =>
@@ -99,19 +124,44 @@ function viewSoldLot(state: DomainState, book: Book, purchaseId: string, withPos
     attempts: attempts.map((one) => viewAttempt(book, one)),
     payments: payments.map((one) => viewProviderPayment(book, one)),
     undoneOrderIds: undoneDeliveries?.map(({ orderId }) => orderId),
+    hasLastingHolds: clearances.hasLastingHolds || undefined,
+    ...clearances.viewSetOffs(latest.payerId),
+    isPickUpAsked: shipment?.status === 'pick_up_asked' || undefined,
+    packedFor,
+    repeatedOrderIds: repeats?.map(({ orderId }) => orderId),
   })
 }
 
-/** `purchaseId` is any purchase of the lineage. */
 const soldLot = readOfGroup({
   code: 832,
-  args: record('sold lot', { bookId, purchaseId: recordId, withPosition: flag }),
+  args: soldLotArgs,
   answer: optional(soldLotView),
   scope: ofBook,
   dependsOn: ({ bookId }) => listBookKeys(bookId),
-  run({ state }, { bookId, purchaseId, withPosition }) {
+  run({ state }, wanted) {
+    const book = state.books.get(wanted.bookId)
+    return book?.purchase(wanted.purchaseId) && viewSoldLot(state, book, wanted)
+  },
+})
+
+/** The disputes of one payment that no other money covers. `paymentId` is that of a fund that a set-off drew from `payerId`. */
+const fundDisputes = readOfGroup({
+  code: 835,
+  args: record('disputes of a fund', { bookId, payerId: id<SubjectId>(), paymentId: recordId }),
+  answer: list(farDispute),
+  scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
+  run({ state }, { bookId, payerId, paymentId }) {
     const book = state.books.get(bookId)
-    return book?.purchase(purchaseId) && viewSoldLot(state, book, purchaseId, withPosition)
+    if (book === undefined) return []
+    const { providerPaymentId } = fundsOf(book).origins.get(paymentId) ?? {}
+    return findTrouble(new LotDebts(book), payerId)
+      .disputes.filter(({ payment }) => payment.recorded.id === providerPaymentId)
+      .map(({ last: { amount, id, status } }) => ({
+        key: `${id} ${status}`,
+        amount,
+        isLost: status === 'lost',
+      }))
   },
 })
 
@@ -129,8 +179,24 @@ function findOnlyPurchase(event: BookEvent): string | undefined {
   const isOfOrder =
     event.type === 'attempt_recorded' ||
     event.type === 'provider_payment_recorded' ||
+    event.type === 'packing_recorded' ||
     event.type === 'shipment_recorded'
   return isOfOrder ? event.purchaseId : undefined
+}
+
+/** While a book has a dispute, a new purchase can use up the credit that covered it, and any payment can cover it. */
+const mayChangeDispute = (book: Book, { type }: BookEvent): boolean =>
+  (type === 'purchase_recorded' || type === 'provider_payment_recorded') &&
+  invoicesOf(book).lineages.hasDisputes
+
+/** The people whose disputed money a set-off has taken to another sale. */
+function listFarDisputers(book: Book): SubjectId[] {
+  const { byId } = invoicesOf(book)
+  return listBookDisputes(book).flatMap(({ payment }) => {
+    const origin = fundsOf(book).origins.get(payment.recorded.id)
+    if (origin === undefined || origin.away <= 0) return []
+    return [...origin.funds.keys()].flatMap((invoiceId) => byId.get(invoiceId)?.issued.payerId ?? [])
+  })
 }
 
 /** The sold lots whose standing may have changed since a position of the billing feed. */
@@ -144,31 +210,42 @@ const changedLots = readOfGroup({
     /** A payment problem or a refund may have ended, which can release a lot of any payer. */
     isGeneral: flag,
     next: count,
+    /** The lots of these people in other sales may have changed too. */
+    disputerIds: added(list(id<SubjectId>())),
   }),
   scope: ({ groupId }) => ({ groupId }),
   dependsOn: () => allBookKeys,
   run({ state }, { after }) {
     const { events, next } = readFeed(state, after, eventsPerPage)
+    const hasLastingHolds = state.group.has('lasting_holds')
     const purchases: Purchase[] = []
     const ofAccounts: BookChange[] = []
     for (const { event } of events) {
+      const book = state.books.getAny(event.bookId)
+      if (hasLastingHolds && mayChangeDispute(book, event)) ofAccounts.push(describeChange(event))
       if (changesNothing(event)) continue
-      const purchase = state.books.getAny(event.bookId).purchase(findOnlyPurchase(event) ?? '')
+      const purchase = book.purchase(findOnlyPurchase(event) ?? '')
       if (purchase === undefined) ofAccounts.push(describeChange(event))
       else purchases.push(purchase)
     }
 
-    for (const change of joinChanges(ofAccounts))
-      for (const personId of resolveChange(state, change).personIds)
-        purchases.push(...state.books.getAny(change.bookId).purchasesOf(personId))
+    const disputerIds = new Set<SubjectId>()
+    for (const change of joinChanges(ofAccounts)) {
+      const book = state.books.getAny(change.bookId)
+      const { personIds } = resolveChange(state, change)
+      for (const personId of personIds) purchases.push(...book.purchasesOf(personId))
+      for (const personId of hasLastingHolds ? listFarDisputers(book) : [])
+        if (personIds.includes(personId)) disputerIds.add(personId)
+    }
 
     return {
       lotIds: [...new Set(purchases.map(({ auctionId }) => auctionId))],
       payerIds: [],
       isGeneral: events.some(({ event }) => ofAnybody.includes(event.type)),
       next,
+      ...(disputerIds.size > 0 && { disputerIds: [...disputerIds] }),
     }
   },
 })
 
-export const handoverReads = { changedLots, soldLot }
+export const handoverReads = { changedLots, fundDisputes, releasePlan, soldLot }

@@ -13,6 +13,8 @@ import { fail } from '../../../core/assert.ts'
 import type { BookEvent } from '../../../core/domain.ts'
 import type { Book, BookPart } from '../book.ts'
 import { Lineages } from '../handovers/lineages.ts'
+import { Setbacks } from '../handovers/setbacks.ts'
+import { StaffHolds } from '../handovers/staff-holds.ts'
 import type {
   CollectionRecorded,
   DepositKept,
@@ -234,9 +236,15 @@ export class Invoices {
   /** Where each invoiced purchase and extra line is. */
   readonly placements = new Map<string, { readonly invoice: Invoice; readonly position: number }>()
   readonly lineages: Lineages = new Lineages((id) => this.lines.get(id) as LotLine)
+  readonly staffHolds: StaffHolds = new StaffHolds(
+    this.lineages,
+    (id) => (this.lines.get(id) as LotLine).auctionId,
+  )
+  readonly setbacks: Setbacks = new Setbacks(this.lineages, (id) => this.known(id).balance)
 
   fold(event: BookEvent): void {
     this.lineages.fold(event)
+    this.staffHolds.fold(event)
     switch (event.type) {
       case 'purchase_recorded':
         this.addPurchase(event)
@@ -287,6 +295,7 @@ export class Invoices {
         break
       default:
     }
+    this.setbacks.fold(event)
   }
 
   /** Present if the payer already has the lot: by delivery, or under the purchase `from` or one that it corrects. */

@@ -38,6 +38,9 @@ export const paymentHoldCodes = { unpaid: 1, written_off: 2, credited: 3, lost: 
 /** The read `soldLot` uses 6 and 7 for refusals that are not holds. */
 export const lotHoldCodes = { ...paymentHoldCodes, disputed: 8, shipping: 9, staff: 10 }
 
+/** The set-offs that brought a buyer's money from other sales. Only a server can follow them, to look for disputes there. */
+export const setOffs = list(message('set-off', { payerId: person, transferId: text() }))
+
 /** A lot that may not leave. It is kept apart from the lot's line, because only staff may see it. */
 const heldLotView = message('held lot', {
   purchaseId: text(),
@@ -186,6 +189,7 @@ export const invoiceView = message('invoice', {
   /** The other people whose money has reached it. A partner keeps its receipt, but the account of a closed paddle never sees it. */
   contributors: added(list(message('contributor', { bidderId: person, disclosure, wasPartner: flag }))),
   heldLots: added(list(heldLotView)),
+  setOffs: added(setOffs),
 })
 export type InvoiceView = ValueOf<typeof invoiceView>
 
@@ -219,6 +223,7 @@ export const accountView = message('account', {
   taxExemptLater: added(mark),
   /** The held lots among `purchases`. */
   heldLots: added(list(heldLotView)),
+  setOffs: added(setOffs),
 })
 export type PayerAccountView = ValueOf<typeof accountView>
 

@@ -18,7 +18,7 @@ import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { limitOf, publicExposureOf } from '../../../engine/auctions/sales/admission.ts'
-import { automatic, findActor, publishStaffAct } from '../../../engine/house/acts.ts'
+import { type ActFacts, automatic, findActor, publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { moveDeposit, refuseDepositMove } from '../deposits/record-deposit.ts'
@@ -205,6 +205,9 @@ const correctPurchaseCommand = declareBookCommand(
   },
 })
 
+export const listVoidedAmounts = (purchase: Purchase): NonNullable<ActFacts['amounts']> =>
+  (['price', 'total'] as const).map((name) => ({ name, before: purchase[name], after: 0 }))
+
 const cancelPurchaseCommand = declareBookCommand(
   'cancel_purchase',
   273,
@@ -217,7 +220,7 @@ const cancelPurchaseCommand = declareBookCommand(
     const purchase = findLive(book, command.purchaseId)
     if ('ok' in purchase) return purchase
     voidPurchase(context, book, purchase, { ...findActor(command), reason: command.reason })
-    publishStaffAct(context, command, purchase.auctionId)
+    publishStaffAct(context, command, purchase.auctionId, listVoidedAmounts(purchase))
     return { ok: true, type: 'purchases_changed', voided: [purchase.id], created: [] }
   },
 })

@@ -31,11 +31,14 @@ import { termsFault } from '../../../engine/auctions/terms.ts'
 import { automatic, findActor, publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
+import { purchaseHeld } from '../handovers/events.ts'
 import { recordId } from '../ids.ts'
+import { invoicesOf } from '../invoices/invoice.ts'
 import { voidPurchase } from '../purchases.ts'
 import { withCorrectedClass } from '../tax/classes.ts'
 import { countFreeUnits, refuseField, refuseUnits } from './admission.ts'
 import { reason } from './commands.ts'
+import { listVoidedAmounts } from './corrections.ts'
 import { withCorrectedUnits } from './lot-units.ts'
 import { findLot } from './offer-lot.ts'
 import { listRelistings, lotRelisted } from './offers.ts'
@@ -109,18 +112,26 @@ export const relistAuctionCommand = declareBookCommand(
     const owner = hasCapacity(state, 1, terms.tags) ? state.servers.ownerFor(serverId, atMs) : undefined
     if (owner === undefined) return refuse('limit_exceeded')
 
-    if (replaced !== undefined && isLive(replaced))
-      voidPurchase(context, book, replaced, {
+    const voided = replaced !== undefined && isLive(replaced) ? replaced : undefined
+    if (voided !== undefined)
+      voidPurchase(context, book, voided, {
         ...findActor(command),
         reason: reason ?? 'Not paid, and listed again',
       })
-    const { seq } = addAuction(context, creation, owner, () => publishStaffAct(context, command, auctionId))
+    const { seq } = addAuction(context, creation, owner, () =>
+      publishStaffAct(context, command, auctionId, voided && listVoidedAmounts(voided)),
+    )
     state.privates.set(auctionId, fields)
     if (owner.id !== serverId) context.gain(owner.id)
     const relisting = { auctionId: oldId, lotSeq: old.seq, newId: auctionId, quantity, by }
     book.write(context, lotRelisted, { ...relisting, ...(replaces !== undefined && { replaces }) })
     // A standalone copy has a book of its own, whose header must wait until the terms can no longer be edited.
-    if (old.lot === undefined) state.books.getAny(auctionId).append(context, lotRelisted, relisting)
+    if (old.lot === undefined) {
+      const copy = state.books.getAny(auctionId)
+      copy.append(context, lotRelisted, relisting)
+      const hold = state.group.has('lasting_holds') ? invoicesOf(book).staffHolds.find(oldId) : undefined
+      if (hold !== undefined) copy.append(context, purchaseHeld, { ...hold, lotId: auctionId })
+    }
     withdrawOvertaken(context, book, old, by)
     return { ok: true, type: 'auction', auctionId, seq }
   },

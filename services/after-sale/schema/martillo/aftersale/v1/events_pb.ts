@@ -455,7 +455,7 @@ export type PaymentRefunded = Message<"martillo.aftersale.v1.PaymentRefunded"> &
   refundId: string;
 
   /**
-   * `invoice` if the order itself had nothing to refund, as after a bounced cheque or a refund at the desk.
+   * `invoice` if the order itself had nothing to refund, as after a bounced cheque or a refund at the desk. `next_order` if the lot is sent again.
    *
    * @generated from field: optional string settled_on = 2;
    */

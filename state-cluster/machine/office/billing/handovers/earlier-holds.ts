@@ -1,12 +1,16 @@
-/** Finds the disputes of the payments that paid for one lot. Source: docs/internals/spec.md AFTER39. */
+/**
+ * The rules of `held_lots`, which give each dispute and each shipping line to certain lots. They apply until `lasting_holds` is on,
+ * and old logs replay by them, so do not change them.
+ */
 import type { Book, Purchase } from '../book.ts'
 import { listLotPayments, lotOf } from '../cards/cover.ts'
 import { cardsOf, type Payment, type Return } from '../cards/records.ts'
 import { findProviderPayment } from '../cards/whereabouts.ts'
 import { listFunds } from '../invoices/funds.ts'
 import { type Invoice, invoicesOf, type Line } from '../invoices/invoice.ts'
+import { findNextPosition } from '../invoices/position.ts'
 import { sumGross } from '../invoices/shares.ts'
-import { findEarlierInvoice, type LotDebts } from './debts.ts'
+import { findEarlierInvoice, isShipping, type LotDebts } from './debts.ts'
 
 const listDisputes = ({ net, returns }: Payment): Return[] =>
   returns.filter(({ last: { status } }) => status === 'lost' || (status === 'open' && net > 0))
@@ -68,4 +72,49 @@ function sumNamedLots(book: Book, invoice: Invoice, { lots }: Payment): number {
     if (lots.has(lotOf(purchase))) cost += sumGross(invoice.leftOf(at))
   }
   return cost
+}
+
+/** Whether losing an open dispute would leave a debt. Merged accounts share their credit. */
+export function isAtStake(debts: LotDebts, purchase: Purchase, disputes: readonly Return[]): boolean {
+  if (!disputes.some(({ last }) => last.status === 'open')) return false
+  const family = invoicesOf(debts.book).byPayer.get(purchase.payerId)?.family ?? []
+  return family.some(({ payerId }) => (debts.findPosition(payerId).disputed ?? 0) > 0)
+}
+
+/** A payment on an invoice names no line, so shipping is paid only with the whole invoice, or on an earlier one. */
+function listUnpaidShipping(debts: LotDebts, invoice: Invoice): Line[] {
+  const { balance, cancelled, issued, lines, writtenOff } = invoice
+  if (balance <= 0 && writtenOff === 0) return []
+
+  return lines.slice(issued.purchaseCount).filter((line, offset) => {
+    const at = issued.purchaseCount + offset
+    if (!isShipping(line) || cancelled.has(at)) return false
+    const cost = sumGross(invoice.leftOf(at))
+    return Math.min(cost, debts.measureCarried(invoice, at) ?? cost) > 0
+  })
+}
+
+/**
+ * Shipping belongs to the lots of its invoice, or of the next one if it is not invoiced yet. Without such lots, it was added
+ * for those that the payer had already bought.
+ */
+export function owesShipping(debts: LotDebts, { id, payerId, soldAtMs }: Purchase): boolean {
+  const { byPayer, placements } = invoicesOf(debts.book)
+  const account = byPayer.get(payerId)
+  const own = placements.get(id)?.invoice
+  const isAddedFor = (line: Line, hasLots: boolean): boolean => !hasLots && line.atMs >= soldAtMs
+
+  for (const invoice of account?.invoices ?? []) {
+    const hasLots = invoice.issued.purchaseCount > 0
+    if (hasLots && invoice !== own) continue
+    if (listUnpaidShipping(debts, invoice).some((line) => invoice === own || isAddedFor(line, hasLots)))
+      return true
+  }
+
+  const hasLots = account?.purchases.has(undefined) === true
+  const waiting = [...(account?.lines.values() ?? [])].filter(isShipping)
+  if (!waiting.some((line) => line.total > 0 && (own === undefined || isAddedFor(line, hasLots))))
+    return false
+  const next = findNextPosition(debts.findPosition(payerId))
+  return next.toAsk + next.waiting + next.writtenOff > 0
 }

@@ -1,0 +1,115 @@
+/**
+ * Finds a buyer's disputes and unpaid shipping. Each holds all of the buyer's lots, so nothing here asks which lot it is for.
+ *
+ * Source: docs/internals/spec.md AFTER39.
+ */
+import { count, flag, record, text, type ValueOf } from '../../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { type Amount, addCapped } from '../../../../../protocol/money.ts'
+import { type Book, isLive, type Purchase } from '../book.ts'
+import { livePurchasesOf, lotOf } from '../cards/cover.ts'
+import { cardsOf, type Payment, type Return } from '../cards/records.ts'
+import { listHolders } from '../cards/whereabouts.ts'
+import { findLegOfRecord } from '../customers/legs.ts'
+import { invoicesOf } from '../invoices/invoice.ts'
+import { resolveParty } from '../shared-bills.ts'
+import type { LotDebts } from './debts.ts'
+
+/** A dispute in another sale, whose money a set-off has brought here. Its `key` changes when it is lost. */
+export const farDispute = record('far dispute', { key: text(), amount: count, isLost: flag })
+export type FarDispute = ValueOf<typeof farDispute>
+
+export interface Trouble {
+  readonly payerIds: readonly SubjectId[]
+  readonly shipping: Amount
+  /** The part of open disputes that no credit covers. */
+  readonly disputed: Amount
+  /** The part of the buyer's debt that lost disputes may have caused. */
+  readonly lost: Amount
+  /** The disputes behind the last two. */
+  readonly disputes: readonly Return[]
+}
+
+export const sumAmounts = (amounts: readonly Amount[]): Amount =>
+  amounts.reduce((sum, one) => addCapped(sum, one), 0)
+
+/** One buyer: the people who share a bill, and the accounts that were merged with theirs. */
+export function listBuyerIds(book: Book, payerId: SubjectId): SubjectId[] {
+  const { byPayer } = invoicesOf(book)
+  const ids = new Set([payerId])
+  // The loop also visits the people whom it adds.
+  for (const id of ids) {
+    for (const memberId of resolveParty(book, id).memberIds) ids.add(memberId)
+    for (const account of byPayer.get(id)?.family ?? []) ids.add(account.payerId)
+  }
+  return [...ids]
+}
+
+export function listBookDisputes(book: Book): Return[] {
+  const ids = invoicesOf(book).lineages.listDisputeIds()
+  return ids.flatMap((id) => cardsOf(book).returns.get(id) ?? [])
+}
+
+/** Whether anything that the payment had paid is unpaid now. */
+function hasLeftDebt(debts: LotDebts, payment: Payment): boolean {
+  const { book } = debts
+  const { lineages } = invoicesOf(book)
+  const invoices = listHolders(book, payment).map(([invoice]) => invoice.findLatest())
+  if (invoices.some(({ balance, writtenOff }) => balance > 0 || writtenOff > 0)) return true
+
+  // A corrected lot has left its invoice, and a prepaid one has none yet.
+  const { lots, recorded } = payment
+  const invoiced = invoices.flatMap(({ lines }) =>
+    lines.flatMap(({ id }) => book.purchase(lineages.findLatestId(id)) ?? []),
+  )
+  const named = livePurchasesOf(book, recorded.payerId).filter((one) => lots.has(lotOf(one)) || lots.has('*'))
+  const isOwed = (purchase: Purchase): boolean => {
+    const { due, isWrittenOff } = debts.measure(purchase)
+    return due > 0 || isWrittenOff
+  }
+  return [...invoiced, ...named].filter(isLive).some(isOwed)
+}
+
+/** All that these payers owe in the book, including what is written off. */
+export function sumDebts(debts: LotDebts, payerIds: readonly SubjectId[]): Amount {
+  const positions = payerIds.map((id) => debts.findPosition(id))
+  return sumAmounts(positions.flatMap(({ toAsk, waiting, writtenOff }) => [toAsk, waiting, writtenOff]))
+}
+
+export function findTrouble(debts: LotDebts, payerId: SubjectId): Trouble {
+  const { book } = debts
+  const payerIds = listBuyerIds(book, payerId)
+  const shipping = sumAmounts(payerIds.map((id) => debts.measureShipping(id)))
+
+  const isOfBuyer = ({ payment }: Return): boolean =>
+    payerIds.includes(payment.recorded.payerId) ||
+    listHolders(book, payment).some(([{ issued }]) => payerIds.includes(issued.payerId))
+  const all = listBookDisputes(book).filter(isOfBuyer)
+  const open = all.filter(({ last }) => last.status === 'open')
+  const lost = all.filter(({ last, payment }) => last.status === 'lost' && hasLeftDebt(debts, payment))
+  // A position costs as much as the buyer's whole bill, and every order asks.
+  if (open.length + lost.length === 0) return { payerIds, shipping, disputed: 0, lost: 0, disputes: [] }
+
+  const debt = sumDebts(debts, payerIds)
+  const disputed = sumAmounts(payerIds.map((id) => debts.findPosition(id).disputed ?? 0))
+  return {
+    payerIds,
+    shipping,
+    disputed,
+    lost: Math.min(debt, sumAmounts(lost.map(({ last }) => last.amount))),
+    disputes: [...(disputed > 0 ? open : []), ...(debt > 0 ? lost : [])],
+  }
+}
+
+/** The set-offs that have paid the buyer's invoices, and still count. */
+export function listSetOffs(book: Book, payerId: SubjectId): { payerId: SubjectId; transferId: string }[] {
+  const { byPayer } = invoicesOf(book)
+  const byTransfer = new Map<string, SubjectId>()
+  for (const { acts, undone } of listBuyerIds(book, payerId).flatMap((id) => byPayer.get(id)?.invoices ?? []))
+    for (const act of acts) {
+      if (act.type !== 'payment_recorded' || act.method !== 'set_off' || act.kind !== 'payment') continue
+      const leg = undone.has(act.id) ? undefined : findLegOfRecord(book, act.id)
+      if (leg !== undefined) byTransfer.set(leg.transferId, act.payerId)
+    }
+  return Array.from(byTransfer, ([transferId, payerId]) => ({ payerId, transferId }))
+}
