@@ -27,5 +27,5 @@ export const injectedBugs = {
   setOffStopsHalfway: atStartOf('send', 'cluster, command', 'if (command.leg === 1) return true'),
   keysAreNotReported: atStartOf('touch', 'touched', 'return'),
   booksHoldNothingBack: atStartOf('listMoneyHolds', 'lot', 'return []'),
-  disputeHoldsNothing: atStartOf('listLotDisputes', 'debts', 'return []'),
+  disputeHoldsNothing: atStartOf('listBookDisputes', 'book', 'return []'),
 }

@@ -4,16 +4,18 @@ import type { Json } from '../steps.ts'
 import type { Act } from '../stories/stage.ts'
 import type { View } from '../stories/view.ts'
 import { isLive, listNew, type Scene } from './episode.ts'
-import { type Holds, judgeHolds, mayBeHeld, mayBeReleasedForShipping } from './holds.ts'
 import {
-  describeOrder,
-  findParked,
-  isActive,
-  isReleased,
-  judgePayment,
-  listLineage,
-  listOrdered,
-} from './order-facts.ts'
+  confirmsAddress,
+  type Holds,
+  hasAnyCause,
+  hasCause,
+  hasMoved,
+  holdKinds,
+  isDebtReleased,
+  isReleaseFresh,
+  judgeHolds,
+} from './holds.ts'
+import { describeOrder, findParked, isActive, judgePayment, listLineage, listOrdered } from './order-facts.ts'
 import { check, exempt, type Verdict } from './verdicts.ts'
 
 const hasEvent = (order: Json, wanted: string): boolean =>
@@ -43,7 +45,7 @@ function listSent({ acts, after, before }: Scene): Json[] {
 
 /** The books may have allowed it at either end of the episode. */
 function* checkPermission(scene: Scene, order: Json): Generator<Verdict> {
-  const { acts, after, before, past } = scene
+  const { acts, after, before } = scene
   const earlier = before.findPurchase(before.findOrder(order.id)?.purchaseId)
   const purchase = after.findPurchase(order.purchaseId)
   const wasCollected =
@@ -56,8 +58,8 @@ function* checkPermission(scene: Scene, order: Json): Generator<Verdict> {
 
   const rule = 'an unpaid lot is not sent'
   if (purchase === undefined || !isLive(purchase)) return yield exempt(rule, 'its sale has been undone since')
-  if (isReleased(scene, purchase) || isReleased(scene, purchase, past))
-    return yield exempt(rule, 'staff released it')
+  if (isDebtReleased(scene, purchase, 'after') || (earlier && isDebtReleased(scene, earlier, 'before')))
+    return yield exempt(rule, 'staff released this debt')
 
   const payments = [judgePayment(after, purchase), earlier && judgePayment(before, earlier)]
   if (payments.includes('partly') && !payments.includes('paid'))
@@ -65,34 +67,44 @@ function* checkPermission(scene: Scene, order: Json): Generator<Verdict> {
   else yield check(rule, payments.includes('paid'), describeOrder(order))
 }
 
-const rulesByHold: readonly (readonly [keyof Holds, string])[] = [
-  ['disputed', 'a lot whose payment is disputed stays'],
-  ['shipping', 'a lot whose shipping is unpaid stays'],
-  ['staff', 'a lot that staff hold stays'],
-]
+const rulesByHold: Readonly<Record<keyof Holds, string>> = {
+  disputed: 'a lot whose payment is disputed stays',
+  shipping: 'a lot whose shipping is unpaid stays',
+  staff: 'a lot that staff hold stays',
+  address: 'a lot whose address has changed stays',
+}
+
+const isInHouse = (order: Json): boolean =>
+  ['paid', 'released', 'prepared'].includes(order.state) && !order.withCarrier
 
 /** A lot that was held at both ends of the episode has not been sent, and its order says that it is held. */
-function* checkHolds(scene: Scene, order: Json, purchase: Json): Generator<Verdict> {
+function* checkHolds(scene: Scene, order: Json): Generator<Verdict> {
   const { before } = scene
   const earlier = before.findOrder(order.id)
-  const earlierPurchase = before.findPurchase(earlier?.purchaseId)
-  const isInHouse = (one: Json): boolean =>
-    ['paid', 'released', 'prepared'].includes(one.state) && !one.withCarrier
-  if (earlierPurchase === undefined || !isInHouse(earlier)) return
-
-  const was = judgeHolds(scene, earlierPurchase, 'before')
-  const now = judgeHolds(scene, purchase)
-  const isSent = listSent(scene).includes(order)
-  for (const [hold, rule] of rulesByHold) {
-    if (was[hold] === 'yes' && now[hold] === 'yes') yield check(rule, !isSent, describeOrder(order))
-    else if (isSent && was[hold] !== 'no' && now[hold] !== 'no')
-      yield exempt(rule, 'the money on its bill may be for other lots')
-
-    if (now[hold] === 'yes' && isInHouse(order))
-      yield check('a held order says so', order.hold !== undefined, `${hold}: ${describeOrder(order)}`)
+  const now = judgeHolds(scene, order)
+  const detail = describeOrder(order)
+  for (const hold of holdKinds) {
+    if (now[hold] && isInHouse(order))
+      yield check('a held order says so', order.hold !== undefined, `${hold}: ${detail}`)
     if (order.hold === hold)
-      yield check('an order names only a hold that it has', now[hold] !== 'no', describeOrder(order))
+      yield check('an order names only a hold that it has', hasCause(scene, order, hold), detail)
   }
+  if (before.findPurchase(earlier?.purchaseId) === undefined || !isInHouse(earlier)) return
+
+  const was = judgeHolds(scene, earlier, 'before')
+  const isSent = listSent(scene).includes(order)
+  for (const hold of holdKinds) if (was[hold] && now[hold]) yield check(rulesByHold[hold], !isSent, detail)
+
+  // `judgeHolds` follows only releases, lifts, confirmations and causes.
+  const ended = holdKinds.find(
+    (hold) => earlier.hold === hold && order.hold === undefined && !order.collected,
+  )
+  if (ended !== undefined)
+    yield check(
+      'a hold ends only by a release, a lift or the end of its cause',
+      !now[ended],
+      `${ended}: ${detail}`,
+    )
 }
 
 function* checkParcels(scene: Scene): Generator<Verdict> {
@@ -103,6 +115,16 @@ function* checkParcels(scene: Scene): Generator<Verdict> {
     const lineage = listLineage(scene, purchase)
     const count = listParcels(after).filter((one) => lineage.includes(findPurchase(one)?.id)).length
     yield check('the carrier gets a lot once', count === 1, `it got ${parcel.order.auctionId} ${count} times`)
+
+    const packing = after.providerCalls.find(
+      ({ orderId, want }) => orderId === parcel.orderId && want === 'preparing',
+    )
+    if (packing !== undefined && ![...scene.past, scene].some((one) => confirmsAddress(one, parcel.orderId)))
+      yield check(
+        'a parcel goes to the address that was packed',
+        (packing as Json).delivery.address === parcel.delivery.address,
+        `${parcel.orderId} was packed for ${JSON.stringify(packing.delivery)}, and went to ${JSON.stringify(parcel.delivery)}`,
+      )
 
     const rule = "a parcel goes to its buyer's address"
     const addresses = [before, after].map(({ people }) => people[purchase?.payerId]?.postalAddress)
@@ -138,12 +160,10 @@ function* checkProgress(scene: Scene, order: Json, purchase: Json): Generator<Ve
   const hasRival = after.orders.some(
     (one) => one.auctionId === order.auctionId && one.state !== 'cancelled' && hasEvent(one, 'SaleUndone'),
   )
-  const holds = judgeHolds(scene, purchase)
-  const isReleasedUnpaid = isReleased(scene, purchase) && !mayBeReleasedForShipping(scene, purchase)
-  const isCleared = payment === 'paid' || (payment === 'unpaid' && isReleasedUnpaid)
-  if (isCleared && !Object.values(holds).includes('yes')) {
+  const isKept = hasCause(scene, order, 'staff') || hasMoved(scene, order)
+  const isPaidAndFree = payment === 'paid' && !hasAnyCause(scene, order)
+  if (isPaidAndFree || (payment !== 'partly' && !isKept && isReleaseFresh(scene, purchase))) {
     if (hasRival) yield exempt(rule, 'an undone order of the lot has not ended')
-    else if (mayBeHeld(holds)) yield exempt(rule, 'a dispute or shipping on its bill may be for it')
     else yield check(rule, listRestingStates(scene).includes(order.state), detail)
   }
 
@@ -161,7 +181,7 @@ function* checkProgress(scene: Scene, order: Json, purchase: Json): Generator<Ve
   if (
     hadLeft &&
     payment === 'unpaid' &&
-    !isReleased(scene, purchase) &&
+    !isDebtReleased(scene, purchase, 'after') &&
     judgePayment(before, before.findPurchase(earlier.purchaseId)) === 'paid'
   )
     yield check('staff are told if a lot that has left is unpaid again', isParked, detail)
@@ -194,13 +214,18 @@ export function* lotLeavesOnce(scene: Scene): Generator<Verdict> {
   yield* checkParcels(scene)
   for (const order of listSent(scene)) yield* checkPermission(scene, order)
   for (const { order, purchase } of listOrdered(after)) {
-    yield* checkHolds(scene, order, purchase)
+    yield* checkHolds(scene, order)
     yield* checkProgress(scene, order, purchase)
   }
 
   const { answers } = stage.deployment.services.providers
-  for (const { answer, id, want } of after.providerCalls)
-    if (want === 'delivering' && answers.get(want) !== 'pending')
+  // A retry would carry the new address, so it waits until staff have confirmed that.
+  for (const { answer, id, orderId, want } of after.providerCalls)
+    if (
+      want === 'delivering' &&
+      answers.get(want) !== 'pending' &&
+      after.findOrder(orderId)?.hold !== 'address'
+    )
       yield check(
         'a request to the carrier is followed to its end',
         answer !== 'pending',

@@ -1,114 +1,228 @@
-/** The observer's own reading of what holds a lot although it is paid: a dispute, unpaid shipping, or staff. */
-import { sumBy } from 'es-toolkit'
+/**
+ * The observer's own reading of what holds a lot although it is paid: its buyer's disputes and shipping, staff, or a new address.
+ * It also judges how far a release reaches.
+ */
+import { isEqual, sumBy, uniqBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
-import { type Bill, findBill, sumCredit, sumInvoice } from './bills.ts'
-import { type Episode, isCarried, listPayments, type Scene, sumNet } from './episode.ts'
-import { findLastAct, isReleased, listLineage } from './order-facts.ts'
+import { type Bill, findBill, listBills, nameBill, sumInvoice } from './bills.ts'
+import { type Episode, isLive, listPayments, type Scene } from './episode.ts'
+import { findRelease, judgePayment, listActs, listLineage } from './order-facts.ts'
 
-/** `maybe`: the product chooses which lots and lines the bill's money pays for. */
-type Certainty = 'yes' | 'maybe' | 'no'
+export type Holds = Readonly<Record<'disputed' | 'shipping' | 'staff' | 'address', boolean>>
 
-export type Holds = Readonly<Record<'disputed' | 'shipping' | 'staff', Certainty>>
+type End = 'before' | 'after'
+
+const listEpisodes = (scene: Scene, end: End): readonly Episode[] =>
+  end === 'before' ? scene.past : [...scene.past, scene]
 
 const listRows = (view: View, { family, saleId }: Bill): Json[] =>
   view.findSale(saleId)?.buyers.filter(({ bidderId }) => family.includes(bidderId)) ?? []
 
-/** Nothing on the bill was corrected, reduced or paid with other money than its own payments. */
-function isPlain(view: View, bill: Bill): boolean {
-  const lines = [...bill.invoices, ...listRows(view, bill).map(({ uninvoiced }) => uninvoiced)].flatMap(
-    (one) => one.lines,
-  )
-  return (
-    bill.family.length === 1 &&
-    bill.deposit + sumCredit(bill) === 0 &&
-    bill.invoices.every(({ creditNotes }) => creditNotes.length === 0) &&
-    lines.every(({ total }) => total >= 0) &&
-    !listPayments(bill.invoices).some((one) => isCarried(one) || one.kind === 'refund')
-  )
+/** The bills of one buyer in one sale. Linked people are one buyer. */
+function listBuyerBills(view: View, { payerId, saleId }: Json): Bill[] {
+  const own = findBill(view, { payerId, saleId })
+  if (own === undefined) return []
+  const isPartner = (bill: Bill): boolean =>
+    bill.saleId === saleId &&
+    bill.family.some((one) => own.family.some((other) => view.shareBill(saleId, one, other)))
+  return uniqBy([own, ...listBills(view).filter(isPartner)], nameBill)
 }
 
-/** The open and lost disputes whose money may have reached the bill. A partner's card can pay it too. */
+const showsDispute = ({ disputes = [] }: Json, { id }: Json): boolean =>
+  disputes.some(({ reference }: Json) => reference === id)
+
+/** The open and lost disputes of the bill's payments. Until a payment is on an invoice, only Stripe shows whose it is. */
 function listDisputes(view: View, bill: Bill): Json[] {
-  const shownIds = bill.invoices.flatMap(({ disputes = [] }) => disputes).map(({ reference }) => reference)
-  const isOfBill = ({ id, metadata }: Json): boolean =>
-    shownIds.includes(id) ||
-    (metadata.book_id === bill.saleId &&
-      bill.family.some((one) => view.shareBill(bill.saleId, one, metadata.buyer_id)))
+  const isOfBill = (dispute: Json): boolean =>
+    view.invoices.some((invoice) => showsDispute(invoice, dispute))
+      ? bill.invoices.some((invoice) => showsDispute(invoice, dispute))
+      : dispute.metadata.book_id === bill.saleId && bill.family.includes(dispute.metadata.buyer_id)
   return view.disputes.filter((one) => one.status !== 'won' && isOfBill(one))
 }
 
-function judgeDispute(view: View, bill: Bill, purchase: Json): Certainty {
-  const open = listDisputes(view, bill).filter(({ status }) => status === 'needs_response')
-  if (open.length === 0) return 'no'
-  if (!isPlain(view, bill) || bill.net < 0 || purchase.replaces !== undefined) return 'maybe'
-  if (open.some(({ metadata }) => metadata.purchase_id === purchase.id)) return 'yes'
+/** Whether an invoice or a lot that the lost payment had paid is unpaid now. */
+function hasLeftDebt(view: View, bill: Bill, dispute: Json): boolean {
+  const invoices = bill.invoices.filter((invoice) => showsDispute(invoice, dispute))
+  if (invoices.some((invoice) => sumInvoice(invoice) > 0)) return true
 
-  // A charge that names a purchase has paid for that one alone.
-  if (open.every(({ metadata }) => view.findPurchase(metadata.purchase_id)?.status === 'live')) return 'no'
-  const money =
-    sumNet(listPayments(bill.invoices)) + sumBy(listRows(view, bill), ({ prepaid = 0 }) => prepaid)
-  return money - sumBy(open, ({ amount }) => amount) < purchase.total && bill.net === 0 ? 'yes' : 'maybe'
+  const lotIds = [
+    ...invoices.flatMap(({ lines }) => lines).map(({ auctionId }) => auctionId),
+    view.findPurchase(dispute.metadata.purchase_id)?.auctionId,
+  ]
+  const isOwed = (one: Json): boolean =>
+    one.invoiceId === undefined ? !one.prepaid : sumInvoice(view.findInvoice(one.invoiceId)) > 0
+  return view.purchases.some(
+    (one) =>
+      isLive(one) && lotIds.includes(one.auctionId) && bill.family.includes(one.payerId) && isOwed(one),
+  )
 }
 
-const hasShipping = ({ lines }: Json): boolean =>
-  lines.some(({ credited, kind, total }: Json) => kind === 'shipping' && !credited && total > 0)
-
-function judgeShipping(view: View, bill: Bill, purchase: Json): Certainty {
-  const unpaid = bill.invoices.filter((invoice) => hasShipping(invoice) && sumInvoice(invoice) > 0)
-  const coming = listRows(view, bill).find(({ uninvoiced }) => hasShipping(uninvoiced))?.uninvoiced
-  if (unpaid.length === 0 && coming === undefined) return 'no'
-  if (!isPlain(view, bill) || purchase.replaces !== undefined) return 'maybe'
-  if (unpaid.some(({ id }) => id === purchase.invoiceId)) return 'yes'
-
-  const isComingOwed = coming !== undefined && bill.net > sumBy(bill.invoices, sumInvoice)
-  return isComingOwed && coming.purchases.every(({ id }: Json) => id === purchase.id) ? 'yes' : 'maybe'
+/** The disputes that no other money on the bill covers. */
+function listUncovered(view: View, bill: Bill): Json[] {
+  const disputes = listDisputes(view, bill)
+  const open = disputes.filter(({ status }) => status !== 'lost')
+  const lost = disputes.filter((one) => one.status === 'lost' && bill.net > 0 && hasLeftDebt(view, bill, one))
+  return [...(sumBy(open, ({ amount }) => amount) > Math.max(0, -bill.net) ? open : []), ...lost]
 }
 
-function isHeldByStaff(scene: Scene, purchase: Json, episodes: readonly Episode[]): boolean {
-  const { act } = findLastAct(listLineage(scene, purchase), 'hold', episodes) ?? {}
-  return act !== undefined && act.body.held !== false
+/** The uncovered disputes in other sales whose payment a set-off has brought to this bill. */
+function listFarDisputes(view: View, bill: Bill): Json[] {
+  const hasSetOff = (invoices: readonly Json[], kind: string): boolean =>
+    listPayments(invoices).some((one) => one.method === 'set_off' && one.kind === kind)
+  if (!hasSetOff(bill.invoices, 'payment')) return []
+
+  const isSource = (other: Bill): boolean =>
+    other.saleId !== bill.saleId && other.family.some((one) => bill.family.includes(view.resolve(one)))
+  const hasGone = (invoice: Json, { paymentId }: Json): boolean =>
+    hasSetOff([invoice], 'refund') &&
+    invoice.funds?.some((fund: Json) => fund.reference === paymentId && fund.returned > 0)
+  return listBills(view)
+    .filter(isSource)
+    .flatMap((other) =>
+      listUncovered(view, other).filter((one) => other.invoices.some((invoice) => hasGone(invoice, one))),
+    )
 }
 
-/** Whether a dispute has begun since the lot's last release, which then may not cover it. */
-function isOvertaken(scene: Scene, view: View, purchase: Json, episodes: readonly Episode[]): boolean {
-  const bill = findBill(view, purchase)
-  const { episode } = findLastAct(listLineage(scene, purchase), 'release', episodes) ?? {}
-  if (bill === undefined || episode === undefined) return false
-  return listDisputes(view, bill).some(({ id }) => !episode.before.disputes.some((one) => one.id === id))
+const listShipping = ({ lines }: Json): Json[] =>
+  lines.filter(
+    ({ credited, kind, remaining, total }: Json) =>
+      kind === 'shipping' && !credited && (remaining?.total ?? total) > 0,
+  )
+
+function listUnpaidShipping(view: View, bill: Bill): Json[] {
+  const unpaid = bill.invoices.filter((invoice) => sumInvoice(invoice) > 0)
+  const isComingOwed = bill.net - sumBy(unpaid, sumInvoice) - bill.deposit > 0
+  const coming = isComingOwed ? listRows(view, bill).map(({ uninvoiced }) => uninvoiced) : []
+  return [...unpaid, ...coming].flatMap(listShipping)
 }
 
-/** What holds the lot at one end of the episode, after any release. */
-export function judgeHolds(scene: Scene, purchase: Json, end: 'before' | 'after' = 'after'): Holds {
-  const view = scene[end]
-  const episodes = end === 'before' ? scene.past : [...scene.past, scene]
-  const staff = isHeldByStaff(scene, purchase, episodes) ? 'yes' : 'no'
-  const bill = findBill(view, purchase)
-  if (bill === undefined) return { disputed: 'no', shipping: 'no', staff }
-
-  const disputed = judgeDispute(view, bill, purchase)
-  const shipping = judgeShipping(view, bill, purchase)
-  if (!isReleased(scene, purchase, episodes)) return { disputed, shipping, staff }
-  if (!isOvertaken(scene, view, purchase, episodes)) return { disputed: 'no', shipping: 'no', staff }
-
-  // The later dispute may be that of another lot, or may be lost by now.
-  const isOnlyDispute = listDisputes(view, bill).length === 1
+/** Names each cause of the two holds that a buyer's trouble puts on all their lots. */
+function listCauses(view: View, purchase: Json): Record<'disputed' | 'shipping', string[]> {
+  const bills = listBuyerBills(view, purchase)
+  const disputes = bills.flatMap((bill) => [...listUncovered(view, bill), ...listFarDisputes(view, bill)])
   return {
-    disputed: disputed === 'yes' && isOnlyDispute ? 'yes' : 'maybe',
-    shipping: shipping === 'no' ? 'no' : 'maybe',
-    staff,
+    disputed: disputes.map(({ id, status }) => `${id} ${status}`),
+    shipping: bills.flatMap((bill) => listUnpaidShipping(view, bill)).map(({ total }) => String(total)),
   }
 }
 
-/** Such a release does not cover a payment that bounces later. */
-export function mayBeReleasedForShipping(scene: Scene, purchase: Json): boolean {
-  const lineage = listLineage(scene, purchase)
-  const view = findLastAct(lineage, 'release', [...scene.past, scene])?.episode.before
-  if (view === undefined) return false
+/** A hold belongs to the lot, and goes with it when it is listed again. */
+function isHeldByStaff(scene: Scene, lotId: string, episodes: readonly Episode[]): boolean {
+  const last = listActs(episodes, 'holdPurchase').findLast(
+    ({ act }) => scene.after.findPurchase(act.response.purchaseId)?.auctionId === lotId,
+  )
+  if (last !== undefined) return last.act.body.held !== false
 
-  const released = lineage.map((id) => view.findPurchase(id)).find((one) => one?.status === 'live')
-  const bill = released && findBill(view, released)
-  return bill !== undefined && judgeShipping(view, bill, released) !== 'no'
+  const relisting = listActs(episodes, 'relistAuction').find(({ act }) => act.response.id === lotId)
+  const [, , earlierId] = decodeURIComponent(relisting?.act.path ?? '').split('/')
+  return (
+    relisting !== undefined &&
+    isHeldByStaff(scene, earlierId ?? '', episodes.slice(0, episodes.indexOf(relisting.episode)))
+  )
 }
 
-export const mayBeHeld = (holds: Holds): boolean => Object.values(holds).some((one) => one !== 'no')
+const hasEvent = (order: Json, wanted: string): boolean =>
+  order?.path.some(({ event }: Json) => event === wanted) === true
+
+export const confirmsAddress = ({ acts }: Episode, orderId: string): boolean =>
+  acts.some(({ body, path }) => body.addressVersion !== undefined && path.includes(orderId))
+
+/** The addresses of the order's buyer since its packing began, or since staff last confirmed the address. */
+function listAddresses(
+  orderId: string,
+  episodes: readonly Episode[],
+): { buyerId: string; address: string | undefined }[] {
+  const hasBegun = (view: View): boolean =>
+    hasEvent(view.findOrder(orderId), 'OrderPrepared') ||
+    view.providerCalls.some((call) => call.orderId === orderId && call.want === 'preparing')
+  const from = episodes.findLastIndex(
+    (one) => (hasBegun(one.after) && !hasBegun(one.before)) || confirmsAddress(one, orderId),
+  )
+  return (from < 0 ? [] : episodes.slice(from)).flatMap(({ after }) => {
+    const buyerId = after.findOrder(orderId)?.buyerId
+    const person = after.people[buyerId]
+    // An erasure keeps the address for the parcel.
+    return person === undefined ? [] : { buyerId, address: person.postalAddress }
+  })
+}
+
+/** Whether the order has had more than one address or buyer's record since it was packed. */
+export const hasMoved = (scene: Scene, { id }: Json): boolean =>
+  listAddresses(id, listEpisodes(scene, 'after')).some((one, _, [first]) => !isEqual(one, first))
+
+/** The lot's purchase at one moment. */
+const findLiveAt = (scene: Scene, view: View, purchase: Json): Json =>
+  listLineage(scene, purchase)
+    .map((id) => view.findPurchase(id))
+    .find((one) => one !== undefined && isLive(one))
+
+/** What holds the order's lot at one end of the episode. A release lifts only the causes that there were when staff gave it. */
+export function judgeHolds(scene: Scene, order: Json, end: End = 'after'): Holds {
+  const episodes = listEpisodes(scene, end)
+  const purchase = scene[end].findPurchase(order.purchaseId)
+  const causes = listCauses(scene[end], purchase)
+
+  const view = findRelease(scene, purchase, episodes)?.episode.before
+  const seen = view && findLiveAt(scene, view, purchase)
+  const released = view && seen ? listCauses(view, seen) : { disputed: [], shipping: [] }
+  const addresses = order.state === 'prepared' ? listAddresses(order.id, episodes) : []
+  return {
+    disputed: causes.disputed.some((one) => !released.disputed.includes(one)),
+    shipping: sumBy(causes.shipping, Number) > sumBy(released.shipping, Number),
+    staff: isHeldByStaff(scene, purchase.auctionId, episodes),
+    address: addresses[0]?.address !== addresses.at(-1)?.address,
+  }
+}
+
+/** Like `judgeHolds`, but whatever staff have released. */
+export function hasCause(scene: Scene, order: Json, hold: keyof Holds): boolean {
+  if (hold === 'address') return hasMoved(scene, order)
+  if (hold === 'staff') return judgeHolds(scene, order).staff
+  return listCauses(scene.after, scene.after.findPurchase(order.purchaseId))[hold].length > 0
+}
+
+/** Whether the lot's present debt is one that staff have released: it was unpaid then, has been ever since, and costs no more. */
+export function isDebtReleased(scene: Scene, purchase: Json, end: End): boolean {
+  const episodes = listEpisodes(scene, end)
+  const release = findRelease(scene, purchase, episodes)
+  if (release === undefined) return false
+
+  const views = [
+    release.episode.before,
+    ...episodes.slice(episodes.indexOf(release.episode)).map(({ after }) => after),
+  ]
+  const states = views
+    .map((view) => ({ view, lot: findLiveAt(scene, view, purchase) }))
+    .filter(({ lot }) => lot !== undefined)
+  return (
+    purchase.total <= states[0]?.lot.total &&
+    states.every(({ lot, view }) => judgePayment(view, lot) !== 'paid')
+  )
+}
+
+/** Whether nothing has happened to the buyer's bills since the lot's release, so that it certainly covers all their trouble. */
+export function isReleaseFresh(scene: Scene, purchase: Json): boolean {
+  const episodes = listEpisodes(scene, 'after')
+  const release = findRelease(scene, purchase, episodes)
+  if (release === undefined) return false
+
+  const describe = (view: View) => ({
+    causes: listCauses(view, purchase),
+    bills: listBuyerBills(view, purchase).map(({ family, invoices, net, writtenOff }) => ({
+      family,
+      net,
+      writtenOff,
+      creditNotes: sumBy(invoices, ({ creditNotes }) => creditNotes.length),
+    })),
+  })
+  const then = describe(release.episode.before)
+  return episodes
+    .slice(episodes.indexOf(release.episode))
+    .every(({ after }) => isEqual(describe(after), then))
+}
+
+export const holdKinds = ['disputed', 'shipping', 'staff', 'address'] as const
+
+export const hasAnyCause = (scene: Scene, order: Json): boolean =>
+  holdKinds.some((hold) => hasCause(scene, order, hold))

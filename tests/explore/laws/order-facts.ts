@@ -34,27 +34,28 @@ export function findPredecessor(scene: Scene, purchase: Json): Json {
 export const listLineage = (scene: Scene, purchase: Json): string[] =>
   purchase === undefined ? [] : [purchase.id, ...listLineage(scene, findPredecessor(scene, purchase))]
 
-/** The latest request to `/purchases/ID/VERB` for any of these purchases. */
-export function findLastAct(
-  purchaseIds: readonly string[],
-  verb: 'hold' | 'release',
-  episodes: readonly Episode[],
-): { readonly act: Act; readonly episode: Episode } | undefined {
-  const paths = purchaseIds.map((id) => `/purchases/${id}/${verb}`)
-  return episodes
-    .flatMap((episode) => episode.acts.map((act) => ({ act, episode })))
-    .findLast(({ act }) => paths.includes(decodeURIComponent(act.path)))
+export interface PastAct {
+  readonly act: Act
+  readonly episode: Episode
 }
 
-/** Whether staff have released the lot on purpose, and have not taken that back. */
-export function isReleased(
-  scene: Scene,
-  purchase: Json,
-  episodes: readonly Episode[] = [...scene.past, scene],
-): boolean {
-  const { act } = findLastAct(listLineage(scene, purchase), 'release', episodes) ?? {}
-  return act !== undefined && act.body.released !== false
+export const listActs = (episodes: readonly Episode[], name: string): PastAct[] =>
+  episodes.flatMap((episode) =>
+    episode.acts.filter((act) => act.name === name).map((act) => ({ act, episode })),
+  )
+
+/** The latest release of the lot, unless staff have taken it back. One request can release several lots. */
+export function findRelease(scene: Scene, purchase: Json, episodes: readonly Episode[]): PastAct | undefined {
+  const lineage = listLineage(scene, purchase)
+  const last = listActs(episodes, 'releasePurchase').findLast(({ act }) =>
+    act.response.lots.some(({ purchaseId }: Json) => lineage.includes(purchaseId)),
+  )
+  return last?.act.body.released === false ? undefined : last
 }
+
+/** Whether staff have released the lot on purpose, and have not taken that back. It may not cover all that has happened since. */
+export const isReleased = (scene: Scene, purchase: Json): boolean =>
+  findRelease(scene, purchase, [...scene.past, scene]) !== undefined
 
 /** `partly`: the bill has some money or credit, and the product chooses the lots that it pays for. */
 export function judgePayment(view: View, purchase: Json): 'paid' | 'partly' | 'unpaid' {

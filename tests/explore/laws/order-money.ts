@@ -5,7 +5,7 @@ import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
 import { checkWithin, findBill, formatRange, listChangedBills, sumInvoice } from './bills.ts'
 import { isCarried, isLive, listAttempts, listNew, listPayments, type Scene, sumNet } from './episode.ts'
-import { judgeHolds, mayBeHeld } from './holds.ts'
+import { hasAnyCause } from './holds.ts'
 import {
   describeOrder,
   findParked,
@@ -161,7 +161,7 @@ export function* paidOrderIsPaid(scene: Scene): Generator<Verdict> {
 
     const isWaiting = ['paid', 'prepared'].includes(order.state) && !order.withCarrier
     // Law 14 judges the holds of a lot that is paid.
-    const isClear = payment === 'unpaid' || (payment === 'paid' && !mayBeHeld(judgeHolds(scene, purchase)))
+    const isClear = payment === 'unpaid' || (payment === 'paid' && !hasAnyCause(scene, order))
     if (isWaiting && isClear && !isReleased(scene, purchase))
       yield check(
         'an order says that it is held exactly if its money has gone',

@@ -11,7 +11,7 @@ const chargeDuringPacking = [
 
 /** Each reason begins before the one before it ends, so Ann's lot leaves only with the last move. */
 export const dayWithHolds: SavedStory = {
-  title: 'a day with a dispute, freight and a hold by staff',
+  title: 'a day with a dispute, freight, a hold by staff and a new address',
   moves: writeStory([
     ...chargeDuringPacking,
     { name: 'releasePurchase', lot: '1', fixed: { released: true } },
@@ -22,12 +22,16 @@ export const dayWithHolds: SavedStory = {
     { name: 'releasePurchase', lot: '1', fixed: { released: false } },
     { name: 'addInvoiceLine', fixed: { kind: 'shipping', amount: 700 } },
     { name: 'holdPurchase', lot: '1', fixed: { held: false } },
+    { name: 'moveHouse', lot: '1' },
     { name: 'payAtDesk' },
+    { name: 'markNextStep', lot: '1' },
   ]),
   rules: [
     'a lot whose payment is disputed stays',
     'a lot whose shipping is unpaid stays',
     'a lot that staff hold stays',
+    'a lot whose address has changed stays',
+    'a hold ends only by a release, a lift or the end of its cause',
     'a held order says so',
     'an order names only a hold that it has',
   ],

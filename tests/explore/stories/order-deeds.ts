@@ -36,9 +36,38 @@ export const orderPlays = {
   async markNextStep(stage, move, view) {
     const order = stage.drawValues(move, view).findOrder()
     if (order === undefined) return
-    const status = findNextMark(order)
+    const { addressVersion } = order
+    const status = addressVersion === undefined ? findNextMark(order) : 'packed'
     const method = status === 'paid' ? 'cheque' : undefined
-    await stage.act('olga', 'markOrder', `/after-sale/orders/${order.id}/mark`, { status, method })
+    await stage.act('olga', 'markOrder', `/after-sale/orders/${order.id}/mark`, {
+      status,
+      method,
+      addressVersion,
+    })
+  },
+
+  /** Nobody was at home, and the buyer still wants the lot. */
+  async sendAgain(stage, move, view) {
+    const order = stage.drawValues(move, view).findOrder()
+    if (order === undefined) return
+    const status = order.state === 'prepared' ? 'failed' : 'returned'
+    await stage.act('olga', 'markOrder', `/after-sale/orders/${order.id}/mark`, { status, sendAgain: true })
+  },
+
+  async releaseAllLots(stage, move, view) {
+    const { purchase } = stage.drawValues(move, view)
+    if (purchase === undefined) return
+    await stage.act('olga', 'releasePurchase', `/purchases/${encodeURIComponent(purchase.id)}/release`, {
+      allLots: true,
+    })
+  },
+
+  async moveHouse(stage, move, view) {
+    const order = stage.drawValues(move, view).findOrder()
+    if (order === undefined) return
+    await stage.act('olga', 'changeBuyer', `/buyers/${order.buyerId}`, {
+      postalAddress: `${move.seed} Later Street`,
+    })
   },
 
   /** Staff pack or deliver all of a buyer's lots together, also those that are unpaid or held. */

@@ -18,6 +18,7 @@ const omitted = new Set(
     'after balance conditionsVersion coverPicture credited currency deposit dryRun expect invoiceId issuedUntil limit',
     'outsideSubject overrides owed platformPaddle related requiresCard ttlSeconds unsold version videoUrl',
     'send holdsMail draft format formatTerms language mode opensAt private reserveVisibility section sections timeZone',
+    'addressVersion allLots holds otherPurchaseIds sendAgain',
   ].flatMap((line) => line.split(' ')),
 )
 
@@ -184,6 +185,7 @@ export class StoryValues extends Values {
     const isRefund = path.endsWith('/refunds')
     return {
       amount: () => this.#drawAmount(),
+      expectedAmount: () => (path.endsWith('/release') ? undefined : this.#drawAmount()),
       price: () => random.pick([4_000, 15_000]),
       openingBid: () => 10_000,
       multiplier: () => random.pick([1, 2, 4]),

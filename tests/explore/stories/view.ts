@@ -173,6 +173,7 @@ export class View {
       id,
       amount,
       status,
+      paymentId: payment_intent,
       metadata: stripe.get(payment_intent)['metadata'],
     }))
 
