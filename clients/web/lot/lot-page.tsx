@@ -9,7 +9,6 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { isEnded } from '../../core/index.ts'
 import { JoinSale } from '../account/join-sale.tsx'
-import { ReachPrompt } from '../account/reach-prompt.tsx'
 import type { SaleVisit } from '../auction/sale-visit.ts'
 import type { StandingLine } from '../auction/standing.ts'
 import { hashOf } from '../base/route.ts'
@@ -77,6 +76,10 @@ function Lot({
   const isInterrupted = !isEnded(auction) && Boolean(sale?.postponed ?? sale?.missingBids)
   const interruption = useModule(isInterrupted, () => import('../auction/interruption-note.tsx'))
   const lists = useModule(auction.formatTerms !== undefined, () => import('./bid-lists.tsx'))
+  const reach = useModule(
+    you.status !== 'none' && !isEnded(auction),
+    () => import('../account/reach-prompt.tsx'),
+  )
   const controls = useModule(isStaff, () => import('./seller-controls.tsx'))
   const purchase = useModule(hasResult && identity !== undefined, () => import('./lot-purchase.tsx'))
 
@@ -98,7 +101,7 @@ function Lot({
       </BidPanel>
       {join.dialog}
       {lowering && <lowering.LowerMaximum auction={auction} you={you} />}
-      {you.status !== 'none' && !isEnded(auction) && <ReachPrompt place={auction.id} />}
+      {reach && <reach.ReachPrompt place={auction.id} />}
       {purchase && identity && (
         <purchase.LotPurchase
           key={`${auction.status} ${you.status}`}
