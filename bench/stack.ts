@@ -74,6 +74,7 @@ async function gatherCrowd(
   const crowd = await LoadProcess.start()
   closers.push(() => crowd.stop())
   await crowd.gather({ ...address, auctions: [{ id, watchers }] })
+  await crowd.probe(watchers)
   return crowd
 }
 

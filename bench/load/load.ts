@@ -53,6 +53,10 @@ export class LoadProcess {
     await this.#child.ask({ order: 'gather', ...order } satisfies Order)
   }
 
+  async probe(watchers: number): Promise<void> {
+    await this.#child.ask({ order: 'probe', watchers } satisfies Order)
+  }
+
   /**
    * Counts the events that the watchers receive during `work`, after waiting for earlier events to arrive.
    */

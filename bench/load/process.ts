@@ -56,6 +56,9 @@ async function follow(order: Order): Promise<object> {
     case 'gather':
       await crowd.gather(order)
       return {}
+    case 'probe':
+      crowd.probe(order.watchers)
+      return {}
     case 'settle':
       return await crowd.settle()
     case 'count':

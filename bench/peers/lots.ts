@@ -5,12 +5,20 @@
  * Source: docs/reference/websocket.md.
  */
 export interface ClientFrame {
-  readonly type: 'subscribe' | 'place_bid'
+  readonly type: 'subscribe' | 'sync_time' | 'place_bid'
   readonly id: number
   readonly auctionId: string
   readonly amount: number
   readonly requestId: string
 }
+
+export const describeTime = ({ id }: ClientFrame): object => ({
+  type: 'time',
+  replyTo: id,
+  t0: 0,
+  t1: Date.now(),
+  t2: Date.now(),
+})
 
 const seqs = new Map<string, number>()
 

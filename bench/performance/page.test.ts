@@ -29,7 +29,8 @@ const watched = {
   deliveriesPerSecond: 5_000,
   eventsPerSecond: 5,
   deliveryP99Ms: 123,
-  cpuMicrosPerDelivery: 1,
+  cpuNanosPerDelivery: 1,
+  steadyDeliveryP50Ms: 45,
   watchersCpuShare: 0.5,
 }
 const node = { auctions: 1_000, ownBytes: 2 ** 26, readyMs: 900, bidsPerSecond: 5, waits }
@@ -100,6 +101,7 @@ const figures = {
     ...good,
     rounds: 5,
     seconds: 4,
+    steadyPerSecond: 50,
     samples: [
       { ...watched, name: 'martillo', watchers: 1_000, bidP50Ms: 1, bidP99Ms: 2 },
       { ...watched, name: 'Socket.IO', watchers: 1_000, bidP50Ms: null, bidP99Ms: null },
