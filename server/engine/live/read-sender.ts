@@ -120,13 +120,20 @@ export class ReadSender {
   ): void {
     if (!this.#maySend(reader)) return
     const facts = { status, version, ...(possiblyStale && { possiblyStale }), ...(isPatch && { isPatch }) }
-    this.#session.send(
-      encodeServerFrame(
-        reader.isAnswered
-          ? { type: 'read_changed', readId: reader.id, ...facts, body: body as string }
-          : { type: 'read_result', replyTo: reader.id, ...facts, ...(body !== undefined && { body }) },
-      ),
-    )
+    // A change may go to a whole crowd, but somebody waits for a first response.
+    if (reader.isAnswered)
+      this.#session.sendInTurn(
+        encodeServerFrame({ type: 'read_changed', readId: reader.id, ...facts, body: body as string }),
+      )
+    else
+      this.#session.send(
+        encodeServerFrame({
+          type: 'read_result',
+          replyTo: reader.id,
+          ...facts,
+          ...(body !== undefined && { body }),
+        }),
+      )
     reader.isAnswered = true
   }
 

@@ -190,7 +190,7 @@ export class Topics {
         if (needsToken && session.identity !== undefined && tokens.isOver(session.identity))
           session.close(4401)
         else if (waiting !== undefined) waiting.set(name, this.#encode(name, result))
-        else session.send(this.#encode(name, result))
+        else session.sendInTurn(this.#encode(name, result))
       },
     }
     read.readers.add(listener)

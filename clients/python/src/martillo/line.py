@@ -86,8 +86,9 @@ class Line:
         while not self._is_closed:
             frame = _decode(await socket.recv())
             self.is_greeted |= frame is not None and frame["type"] == "hello"
-            if not self._is_closed:
-                self._on_frame(self, frame)
+            for one in _unpack(frame):
+                if not self._is_closed:
+                    self._on_frame(self, one)
 
     async def _write(self, socket: Any) -> None:
         try:
@@ -108,3 +109,14 @@ def _decode(message: Any) -> Frame | None:
     except ValueError:
         return None
     return frame if isinstance(frame, dict) and "type" in frame else None
+
+
+def _unpack(frame: Frame | None) -> list[Frame | None]:
+    """Returns the events of a burst as they would have come alone, or else the frame itself."""
+    if frame is None or frame["type"] != "burst":
+        return [frame]
+    events: list[Frame | None] = []
+    for shape, *values in frame["rows"]:
+        kind, *names = frame["shapes"][shape]
+        events.append({"type": kind, "auctionId": frame["auctionId"], **dict(zip(names, values))})
+    return events

@@ -107,6 +107,7 @@ class Session:
         self._waiting: dict[str, tuple[Subscription, bool]] = {}
         self._refreshing: set[Subscription] = set()
         self._can_refresh = False
+        self._has_bursts = False
         self._last_token: str | None = None
         self._left = SUBSCRIBES_MAX
         self._line: Line | None = None
@@ -533,6 +534,7 @@ class Session:
         self._clock.greeted(hello["serverTime"])
         self._failures = 0
         self._can_refresh = hello.get("canRefresh", False)
+        self._has_bursts = hello.get("hasBursts", False)
         self.url = self._attempt_url
         self._take_status(hello)
         self._enter(State("open", "hello"))
@@ -656,6 +658,8 @@ class Session:
         frame: Frame = {"type": "subscribe", "id": frame_id, "auctionId": watch.auction_id}
         if self._can_refresh:
             frame["wantsRefresh"] = True
+        if self._has_bursts:
+            frame["acceptsBursts"] = True
         if self._send(frame if watch.since is None else {**frame, "since": watch.since}):
             self._asked[frame_id] = watch
 
