@@ -7,6 +7,7 @@ import type { SocketHandlers, Transport } from '../../clients/core/index.ts'
 import { sleep } from '../../lib/runtime/clock.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import type { ClientFrame, ClientFrameOf } from '../../protocol/socket/client-frames.ts'
+import { encodeServerFrame } from '../../protocol/socket/encode.ts'
 import { protocolVersion, type ServerFrame } from '../../protocol/socket/server-frames.ts'
 import { jsonSubprotocol, readOffer } from '../../protocol/socket/subprotocols.ts'
 import { buildBidCommand } from '../../server/engine/frames/bid-commands.ts'
@@ -18,6 +19,7 @@ import {
 } from '../../server/engine/frames/frames.ts'
 import { faultOf } from '../../server/engine/http/answers.ts'
 import type { SocketProgress } from '../../server/engine/service-watch.ts'
+import { joinBursts } from '../../server/engine/ws/join-bursts.ts'
 import { isPublic, type PublicEvent, type StreamEvent } from '../../state-cluster/machine/index.ts'
 import type { Process } from './process.ts'
 import type { RunParts } from './run-parts.ts'
@@ -33,6 +35,7 @@ export interface SimSocket {
   readonly subject: SubjectId
   /** For each watched auction, the events that wait for its snapshot, or `undefined` once that is sent. */
   readonly watches: Map<string, PublicEvent[] | undefined>
+  acceptsBursts?: boolean
   send(frame: ServerFrame): void
   close(code: number): void
 }
@@ -70,6 +73,7 @@ export class SimGateway {
       sessionId: socket.subject,
       serverTime: this.#server.clock.nowMs(),
       heartbeatMs: 15_000,
+      hasBursts: true,
       you: { id: socket.subject, roles: ['bidder'] },
       ...(this.#isCutOff && { cutOff: true }),
     })
@@ -119,16 +123,22 @@ export class SimGateway {
 
   deliver(events: readonly StreamEvent[]): void {
     if (this.sockets.size === 0) return
-    for (const event of events.filter(isPublic))
-      for (const socket of this.sockets) {
-        const waiting = socket.watches.get(event.auctionId)
-        if (waiting !== undefined) waiting.push(event)
-        else if (socket.watches.has(event.auctionId)) socket.send(publicEventFrame(event))
-      }
+    const published = events.filter(isPublic)
+    for (const socket of this.sockets) {
+      for (const event of published) socket.watches.get(event.auctionId)?.push(event)
+
+      const messages = published
+        .filter(
+          ({ auctionId }) => socket.watches.has(auctionId) && socket.watches.get(auctionId) === undefined,
+        )
+        .map((event) => ({ topic: event.auctionId, frame: encodeServerFrame(publicEventFrame(event)) }))
+      for (const { frame } of socket.acceptsBursts ? joinBursts(messages) : messages) socket.send(frame.frame)
+    }
   }
 
   #subscribe(socket: SimSocket, frame: ClientFrameOf<'subscribe'>): void {
     const { clock, process } = this.#server
+    socket.acceptsBursts ||= frame.acceptsBursts === true
     socket.watches.set(frame.auctionId, [])
     this.#busyUntilMs = Math.max(this.#busyUntilMs, clock.monotonicMs()) + this.snapshotMs
     process?.after(this.#busyUntilMs - clock.monotonicMs(), () => this.#sendSnapshot(socket, frame))
