@@ -7,9 +7,6 @@
  */
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
-import { problemAnswer } from '../http/answers.ts'
-import type { Route } from '../http/route.ts'
-import type { Tokens } from './auth.ts'
 
 export interface CommandHoldOptions {
   readonly cluster: Pick<Cluster, 'confirmReads' | 'groups'>
@@ -85,26 +82,3 @@ export class CommandHold {
 }
 
 export const notCurrentMessage = 'this server cannot reach the state nodes to check the token: try again'
-
-/** Makes each write that comes with a token wait for the hold. Returns a GET's route as it is. */
-export function withCommandHold(route: Route, hold: CommandHold, tokens: Pick<Tokens, 'recheck'>): Route {
-  const { id, operation } = route
-  if (operation.method === 'GET') return route
-
-  return {
-    id,
-    operation,
-    handle(call, body) {
-      const { identity, request } = call
-      // A request that the server makes for a caller has no token of its own.
-      if (identity === undefined || !hold.isOn || request.header('authorization') === '')
-        return route.handle(call, body)
-
-      return hold.wait().then((isCurrent) => {
-        if (!isCurrent) return problemAnswer('unavailable', { detail: notCurrentMessage })
-        const check = tokens.recheck({ ok: true, identity })
-        return check.ok ? route.handle(call, body) : problemAnswer('token_invalid', { detail: check.message })
-      })
-    },
-  }
-}

@@ -4,7 +4,10 @@ import { isLaterPage } from '../../../protocol/operations/effects.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import { ClusterError } from '../../../state-cluster/engine.ts'
 import type { Policy } from '../access/rules.ts'
-import type { Call, Outcome } from '../http/route.ts'
+import type { Tokens } from '../auth/auth.ts'
+import { type CommandHold, notCurrentMessage } from '../auth/command-hold.ts'
+import { problemAnswer } from '../http/answers.ts'
+import type { Call, Outcome, Route } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 
 type Serve = (call: Call, body: unknown) => Outcome
@@ -36,4 +39,27 @@ export function withReadBarrier(
 function markStale(answer: HttpAnswer): HttpAnswer {
   if (answer.status >= 500 || answer.headers['Cache-Control']?.includes('immutable')) return answer
   return { ...answer, headers: { ...answer.headers, [staleHeader]: 'true', 'Cache-Control': 'no-store' } }
+}
+
+/** Makes each write that comes with a token wait for the hold. Returns a GET's route as it is. */
+export function withCommandHold(route: Route, hold: CommandHold, tokens: Pick<Tokens, 'recheck'>): Route {
+  const { id, operation } = route
+  if (operation.method === 'GET') return route
+
+  return {
+    id,
+    operation,
+    handle(call, body) {
+      const { identity, request } = call
+      // A request that the server makes for a caller has no token of its own.
+      if (identity === undefined || !hold.isOn || request.header('authorization') === '')
+        return route.handle(call, body)
+
+      return hold.wait().then((isCurrent) => {
+        if (!isCurrent) return problemAnswer('unavailable', { detail: notCurrentMessage })
+        const check = tokens.recheck({ ok: true, identity })
+        return check.ok ? route.handle(call, body) : problemAnswer('token_invalid', { detail: check.message })
+      })
+    },
+  }
 }

@@ -1,14 +1,13 @@
 /** Decides whom the house writes to about an independent seller's sale. Source: docs/internals/spec.md SHARE1, SHARE2. */
 import { memoize } from 'es-toolkit'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
+import { vouchedOrigin } from '../../../protocol/office/billing/marketplace-terms.ts'
 import type { NoticeSeller } from '../../../protocol/office/mail.ts'
 import { followsOwnAct, type MailKind, mayNeedCorrection } from '../../../protocol/office/mail-kinds.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
 import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
-import { readConsignors } from '../billing/consignor-register.ts'
-import { isVouched } from '../marketplace/standings.ts'
 
 type FindSeller = (homeId: string) => Promise<NoticeSeller | undefined>
 
@@ -27,8 +26,8 @@ async function readSellerId(cluster: Cluster, homeId: string): Promise<SubjectId
 /** The independent seller of a sale or a single item, unless an operator has vouched for them. Rejects with `ClusterError`. */
 export async function readSeller(cluster: Cluster, homeId: string): Promise<NoticeSeller | undefined> {
   const id = await readSellerId(cluster, homeId)
-  const [entry] = id === undefined ? [] : await readConsignors(cluster, [id])
-  if (!entry?.inMarketplace || isVouched(entry)) return undefined
+  const [entry] = id === undefined ? [] : await cluster.read(reads.consignors, { ids: [id] })
+  if (!entry?.inMarketplace || entry.origin === vouchedOrigin) return undefined
   return { id: entry.id, name: entry.names[0] ?? entry.id }
 }
 
