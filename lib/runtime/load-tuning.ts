@@ -137,8 +137,8 @@ export const refusalLimits = {
   /** The milliseconds that refusals may take. With too few, floods are closed that could be refused. With too many, admitted commands starve. */
   time: { perSecond: 250, burst: 50 },
   /**
-   * A process that gets less than this share of a core has a smaller budget, in proportion. Too low, a small machine
-   * does nothing but refuse. Too high, a server that shares its cores closes floods that it could refuse.
+   * A process that gets less than this share of a core has a smaller budget, by the square of the ratio. Too low, a small
+   * machine does nothing but refuse. Too high, a server that shares its cores closes floods that it could refuse.
    */
   fullBudgetCoreShare: 0.5,
   /** The share of a core is measured over at least this long. Too low, coarse CPU clocks distort it. Too high, floods are closed late. */
