@@ -45,6 +45,24 @@ const deferUploads: Plugin = {
   },
 }
 
+/** Pages trade over HTTP, so a bidder's first load need not carry the queues for orders on a socket. */
+const omitOrderQueues: Plugin = {
+  name: 'omit-order-queues',
+  apply: 'build',
+  enforce: 'pre',
+  load: {
+    filter: { id: /core[\\/]connection[\\/]order-queues\.ts$/ },
+    handler: () => `export class OrderQueues {
+      size = 0
+      add() { throw new Error('pages trade over HTTP') }
+      resend() {}
+      answered() {}
+      failed() {}
+      close() {}
+    }`,
+  },
+}
+
 /** A page in Spanish has loaded its texts before it starts. */
 const notForBidders = /clients\/web\/((office|desk|staff)\/|base\/all-spanish)/
 
@@ -114,7 +132,7 @@ function chooseOfficeChunk(id: string, graph: ModuleGraph): string | undefined {
 export default defineConfig({
   root: 'clients/web',
   base: './',
-  plugins: [nameBidderPages, retryImports, deferUploads, listBidderFiles],
+  plugins: [nameBidderPages, retryImports, deferUploads, omitOrderQueues, listBidderFiles],
   build: {
     outDir: '../../dist/web',
     emptyOutDir: true,
