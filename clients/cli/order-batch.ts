@@ -15,7 +15,7 @@ import { rejections } from '../../protocol/rejection-codes.ts'
 import { apiOf } from '../core/api/index.ts'
 import { type Execution, readExecutions } from '../core/exchange/executions.ts'
 import type { HouseHttp } from '../core/index.ts'
-import { describePlaced, readQuantityOf } from './exchange-text.ts'
+import { describePlaced, isUnconfirmed, readQuantityOf } from './exchange-text.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { readSmallTextFile } from './text-file.ts'
@@ -39,7 +39,11 @@ export async function sendBatch(
   const text = readSmallTextFile(file)
   const firstNumber = number === undefined ? await nextNumber(http, bookId) : positive('--number', number)
   const requests = readBatch(text, file, quote, firstNumber)
-  const { answers } = await apiOf(http).batchOrders({ body: { bookId, requests } })
+  let mayBeRetry = number !== undefined
+  const onDoubt = (): void => {
+    mayBeRetry = true
+  }
+  const { answers } = await apiOf(http).batchOrders({ body: { bookId, requests }, onDoubt })
   const placed = requests.filter((_, at) => 'left' in (answers[at] ?? {})).map((request) => request.number)
   const executions = await readExecutions(http, bookId, placed)
 
@@ -51,6 +55,17 @@ export async function sendBatch(
   }
   const refused = answers.filter(isRefused).length
   if (refused > 0) throw new CliFailure(exitCodes.refused, `refused: ${refused} of ${answers.length}`)
+
+  // Without an earlier attempt, a used number is probably that of another client's order with the same terms.
+  const unsure = answers.filter((answer) =>
+    mayBeRetry ? isUnconfirmed(answer) : 'repeated' in answer,
+  ).length
+  if (unsure > 0)
+    throw new CliFailure(
+      exitCodes.unreachable,
+      `${unsure} of ${answers.length} may not have been placed, because their numbers were already used`,
+      { code: 'outcome_unknown' },
+    )
 }
 
 function isRefused(answer: BatchAnswers[number]): boolean {

@@ -3,7 +3,7 @@
  */
 import { expect, it } from 'vitest'
 import type { AccountBody, OrderAnswer } from '../../../protocol/exchange/exchange-answers.ts'
-import { ClientError } from '../errors.ts'
+import { ClientError, ProblemError } from '../errors.ts'
 import { placeOrder } from './place-order.ts'
 
 const order = { bookId: 'm:gold', side: 'buy' }
@@ -40,4 +40,28 @@ it('CLIENT26 an order gets the next number, and keeps it until there is an answe
 
 it('CLIENT26 who does not wait learns that there was no answer', async () => {
   await expect(placeOrder(house(1), order)).rejects.toThrow('no answer')
+})
+
+it('CLIENT26 an order takes the next number if another client has used its own', async () => {
+  const server = house(0)
+  const http = {
+    ...server,
+    async order(path: string, body: object): Promise<OrderAnswer> {
+      const answer = await server.order(path, body)
+      if (server.taken.length > 1) return answer
+      throw new ProblemError({ type: '', title: '', status: 422, code: 'duplicate_request_differs' })
+    },
+  }
+  expect((await placeOrder(http, order)).number).toBe(9)
+})
+
+it('CLIENT26 a first attempt whose number is used is not reported as placed', async () => {
+  const http = { ...house(0), order: async () => ({ orderId: 1, left: 5, repeated: true as const }) }
+  await expect(placeOrder(http, order)).rejects.toMatchObject({ code: 'outcome_unknown' })
+})
+
+it('CLIENT26 concurrent orders of one client get consecutive numbers', async () => {
+  const http = house(0)
+  const placed = await Promise.all([1, 2, 3].map(() => placeOrder(http, order)))
+  expect(placed.map(({ number }) => number)).toEqual([8, 9, 10])
 })

@@ -103,6 +103,8 @@ export interface SendOptions {
   readonly reportsLimit?: true
   /** Sends no token. */
   readonly isAnonymous?: true
+  /** Called when an attempt at a write may have taken effect without its response, so that a retry can find its own work. */
+  readonly onDoubt?: () => void
 }
 
 interface Content extends SendOptions {
@@ -261,13 +263,14 @@ export class HttpRequester extends Opaque {
     for (let request = first; ; request = this.#withAge(first, sentMs)) {
       const base = this.#base
       let cause: unknown
-      const received = await this.#ask(path, request, sentMs).catch((error: unknown) => {
+      const received = await this.#ask(path, request, sentMs, write?.onDoubt).catch((error: unknown) => {
         // Next.js stops prerendering a page by throwing such an error from `fetch`, and must get it back unchanged.
         if (error instanceof Error && 'digest' in error) throw error
         cause = error
         return undefined
       })
       const isLost = received === undefined || isLostBehindProxy(received)
+      if (isLost || mayHaveApplied(received)) write?.onDoubt?.()
       if (failover && (isLost || received.response.status === 503)) await failover.review(base)
 
       // A write that its key does not protect may still go elsewhere, once, if it never left.
@@ -312,7 +315,7 @@ export class HttpRequester extends Opaque {
    * Makes one attempt. Rejects if the whole response has not arrived within the time limit. If the server may have failed
    * meanwhile, a copy of the request races the original.
    */
-  #ask(path: string, request: HttpRequest, sentMs: number): Promise<Received> {
+  #ask(path: string, request: HttpRequest, sentMs: number, onCopy?: () => void): Promise<Received> {
     const wantsFile = request.headers['accept'] === anyType
     const hasFile = wantsFile || typeof request.body === 'object'
     const fileTimeoutMsDefault = wantsFile ? downloadTimeoutMsDefault : uploadTimeoutMsDefault
@@ -325,6 +328,7 @@ export class HttpRequester extends Opaque {
     } = this.#options
     const aborter = new AbortController()
     const receive = async (base: string, sent: HttpRequest): Promise<Received> => {
+      if (sent !== request) onCopy?.()
       const abortable = { ...sent, signal: aborter.signal } as HttpRequest
       const response = await (path === '/pictures'
         ? sendUpload(this.#options, base, abortable)
@@ -401,6 +405,9 @@ function answerOf<Answer>({ response, text }: Received): Answer {
 const isLostBehindProxy = (received: Received): boolean =>
   (received.response.status === 502 || received.response.status === 504) &&
   failureOf(received) instanceof ClientError
+
+const mayHaveApplied = (received: Received): boolean =>
+  received.response.status >= 500 && failureOf(received).code !== 'overloaded'
 
 function failureOf({ response, text }: Received): ProblemError | ClientError {
   const read = readJson(text, answerDepthMax)

@@ -1,8 +1,10 @@
 /** The order form. It sends exactly what it shows, and an order in flight cannot be submitted again. */
+
 import { type Signal, useSignal } from '@preact/signals'
 import { Fragment, type JSX } from 'preact'
 import type { Side, TimeInForce } from '../../../protocol/exchange/exchange.ts'
 import type { BookBody } from '../../../protocol/exchange/exchange-answers.ts'
+import { ClientError } from '../../core/index.ts'
 import { InputError } from '../base/errors.ts'
 import { locale } from '../base/text.ts'
 import { Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
@@ -59,6 +61,7 @@ export function OrderTicket({ book, trader, price }: OrderTicketProps): JSX.Elem
       if (refusal !== undefined) throw new InputError(sentenceOf(refusal))
       return isInDoubt ? words.decided : describeExecution(execution, book.quote)
     } catch (error) {
+      if (error instanceof ClientError && error.code === 'outcome_unknown') return words.decided
       throw error instanceof InputError ? error : new InputError(words.failure(error))
     } finally {
       isPending.value = false
