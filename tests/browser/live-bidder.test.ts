@@ -157,7 +157,7 @@ const findCoveredButtons = (page: Page) =>
       await nextFrame()
       await nextFrame()
       const [masthead] = measure('.masthead')
-      for (const notice of measure('.notice-stack, .toast:not(:empty)')) {
+      for (const notice of measure('.notice-stack, .toast:not([style*=none])')) {
         if (notice.height < 40 || notice.top < 0 || notice.bottom > innerHeight) faults.push('out of sight at ' + y)
         for (const button of measure('main .notice-action')) {
           const height = Math.min(notice.bottom, button.bottom) - Math.max(notice.top, button.top, masthead.bottom)
