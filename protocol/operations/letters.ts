@@ -10,6 +10,7 @@ const onLetter = {
   allow: ['seller', 'operator'],
   resource: 'sale-book',
   permission: 'invoices.issue',
+  personFields: ['recipientId'],
   status: 200,
 } as const
 const read = {

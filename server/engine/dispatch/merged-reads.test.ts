@@ -1,8 +1,10 @@
 /** Takes every read from the table of operations, so that a new one is checked after a merge without being listed. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { httpBodies } from '../../../protocol/http/http-bodies.ts'
+import { httpQueries } from '../../../protocol/http/http-queries.ts'
 import { operations } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
+import { personParameters } from './named-people.ts'
 import { AccessServer } from './testing/access-server.ts'
 import { rows } from './testing/requests.ts'
 import { Scene } from './testing/scene.ts'
@@ -67,13 +69,45 @@ test('PERSON8 a person who is merged into another record still reads all their o
 test('PERSON4 every operation that names a bidder has a merged id replaced', () => {
   const forgetful = Object.entries<Operation>(operations).filter(([, { body, path, personFields = [] }]) => {
     const shape = (body && Reflect.get(httpBodies[body], 'shape')) ?? {}
-    const inBody = ['bidderId', 'paidBy', 'withId'].filter((field) => field in shape)
+    const inBody = ['bidderId', 'paidBy', 'recipientId', 'withId'].filter((field) => field in shape)
     // The rights of staff stay with the id that has them (PERSON8).
     const inPath = /^\/sales\/:id\/(?!staff\/).*:subject/.test(path) ? ['subject'] : []
     return [...inBody, ...inPath].some((field) => !personFields.includes(field))
   })
   expect(forgetful.map(([id]) => id)).toEqual([])
 })
+
+test('PERSON4 every query that names a person has a merged id replaced', () => {
+  // The ledger and a seller's rights know only exact ids, and a statement stays under the id that consigned.
+  const exact = ['audit bidder', 'saleOrders seller', 'paper consignorId']
+  const forgotten = Object.entries(httpQueries).flatMap(([query, { shape }]) =>
+    Object.keys(shape)
+      .filter((field) => /^(bidder|buyer|consignor|payer|person|recipient|seller|subject)(Id)?$/.test(field))
+      .flatMap((field) => (personParameters.includes(field) ? [] : `${query} ${field}`)),
+  )
+  expect(new Set(forgotten)).toEqual(new Set(exact))
+})
+
+test.each(['has a paddle in', 'has never been to'])(
+  'PERSON4 a query finds the debt under a merged id that %s the sale',
+  async (history) => {
+    const staff = (path: string, body?: object) => server.arrange('operator', path, body)
+    const keptId = (await staff('/people', { name: `Ida, who ${history} it` }))['id']
+    const mergedId = (await staff('/people', { name: 'Ida Twice' }))['id']
+    const sale = `/sales/${(await staff('/sales', { title: 'Gala' }))['id']}`
+    const debtorId = history === 'has a paddle in' ? mergedId : keptId
+    for (const bidderId of new Set([keptId, debtorId]))
+      await staff(`${sale}/paddles`, { bidderId, status: 'approved' })
+    await staff(`${sale}/donations`, { bidderId: debtorId, amount: 13_000 })
+    await staff(`/buyers/${keptId}/merge`, { duplicateId: mergedId })
+    await staff(`${sale}/invoices`, {})
+
+    const debt = { bidderId: keptId, balance: 13_000 }
+    expect(await staff(`${sale}/checkout?bidderId=${mergedId}`)).toMatchObject({ buyers: [debt] })
+    expect(await staff(`${sale}/invoices?bidderId=${mergedId}`)).toMatchObject({ invoices: [debt] })
+    expect(await staff(`${sale}/donations?bidderId=${mergedId}`)).toHaveProperty('donations.0.total', 13_000)
+  },
+)
 
 test('PERSON4 staff undo a check-in under a merged id that the sale has never seen', async () => {
   const add = async (name: string) => (await server.arrange('operator', '/people', { name }))['id']

@@ -3,6 +3,7 @@
  *
  * Source: docs/internals/spec.md PERSON4.
  */
+import { httpQueries } from '../../../protocol/http/http-queries.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import type { Policy } from '../access/rules.ts'
@@ -11,15 +12,19 @@ import type { Call } from '../http/route.ts'
 /** Finds the parameter of a path that names the owner of the resource. */
 const ownerParameter = /^\/(?:buyers|customers)\/:(\w+)/
 
+/** These parameters name a person in any query, so no operation declares them. */
+export const personParameters: readonly string[] = ['bidderId', 'buyer', 'recipientId']
+
 export class NamedPeople {
   readonly #owner: string | undefined
   readonly #fields: readonly string[]
   readonly #findKeptId: Policy['findKeptId']
   readonly #findStoredId: Policy['findStoredId']
 
-  constructor({ path, personFields = [] }: Operation, policies: readonly Policy[]) {
+  constructor({ path, personFields = [], query }: Operation, policies: readonly Policy[]) {
     this.#owner = ownerParameter.exec(path)?.[1]
-    this.#fields = personFields
+    const parameters = query === undefined ? {} : httpQueries[query].shape
+    this.#fields = [...new Set([...personFields, ...personParameters.filter((name) => name in parameters)])]
     this.#findKeptId = policies.map((policy) => policy.findKeptId).find(Boolean)
     this.#findStoredId = policies.map((policy) => policy.findStoredId).find(Boolean)
   }
@@ -51,7 +56,7 @@ export class NamedPeople {
     }
 
     return {
-      call: { ...call, params: await resolve(call.params) },
+      call: { ...call, params: await resolve(call.params), query: call.query && (await resolve(call.query)) },
       body: body === undefined ? undefined : await resolve(body as object),
     }
   }

@@ -1,5 +1,6 @@
 /** Reads one order, or a page of the caller's orders. Source: docs/internals/spec.md AFTER11. */
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
 import type { SaleOrderBody, SaleOrdersBody, WantedOrders } from '../../../protocol/office/after-sale.ts'
 import { may } from '../../engine/access/policy.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
@@ -8,6 +9,7 @@ import { jsonAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { resolvePerson } from '../directory/resolved-person.ts'
 import type { OrderDesk, Survey } from './order-desk.ts'
 import { listWorkedSales } from './policy.ts'
 import { presentOrders } from './present-orders.ts'
@@ -34,11 +36,26 @@ export async function readOrder(desk: OrderDesk, call: Call, id: string): Promis
   return order && addParking(order, await surveyFor(desk, call))
 }
 
+/** An order stays under the id that bought it, so a merged person's are under several. */
+async function filterByBuyer(
+  { cluster }: ListCall,
+  buyer: SubjectId | undefined,
+): Promise<Pick<WantedOrders, 'buyer' | 'buyers'>> {
+  if (buyer === undefined) return {}
+  const { ids } = await resolvePerson(cluster, buyer)
+  return ids.length > 1 ? { buyers: ids } : { buyer }
+}
+
 /** Confines the query to the orders that the caller works, or else to their own purchases. */
 async function confineQuery(call: ListCall): Promise<WantedOrders> {
   const reader = identityOf(call)
-  const { counts, view, ...filters } = call.query
-  const wanted = { ...filters, isForOffice: view === 'office', withCounts: counts === 'true' }
+  const { buyer, counts, view, ...filters } = call.query
+  const wanted = {
+    ...filters,
+    ...(await filterByBuyer(call, buyer)),
+    isForOffice: view === 'office',
+    withCounts: counts === 'true',
+  }
   if (may(reader, 'orders.manage') || actsAs(reader, filters.seller)) return wanted
 
   // Somebody who has a job in another's sale, and cannot bid, need not ask for the office's view.

@@ -34,6 +34,7 @@ import { invalid } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { entriesPerRead } from '../directory/directory.ts'
+import { resolvePerson } from '../directory/resolved-person.ts'
 import { readQuery } from '../directory/search.ts'
 import { readStaffNames } from '../directory/staff-names.ts'
 import { capSum, markCapped } from './capped-sums.ts'
@@ -61,6 +62,19 @@ export function checkoutHandlers({ clock }: { readonly clock: Clock }) {
 const sum = (amounts: readonly number[]): number =>
   capSum(amounts.reduce((all, amount) => all + BigInt(amount), 0n))
 
+/** A partner's name leads to the shared bill. A merged id leads to its person's, after any bill that is left under that id. */
+async function listBills(
+  { cluster, query: { bidderId } }: Call<HttpQueryOf<'checkout'>>,
+  { id: bookId }: BillingBookView,
+  personIds: readonly SubjectId[],
+): Promise<readonly SubjectId[]> {
+  const isOwnId = bidderId !== undefined && (await resolvePerson(cluster, bidderId)).id === bidderId
+  if (isOwnId || !(await isFeatureOn(cluster, 'one_account'))) return personIds
+
+  const payerIds = (await cluster.read(reads.billedPayers, { bookId, personIds })).slice(0, 5 * buyersShown)
+  return payerIds.sort((one, other) => Number(other === bidderId) - Number(one === bidderId))
+}
+
 async function searchCheckout(
   call: Call<HttpQueryOf<'checkout'>>,
   book: BillingBookView,
@@ -68,12 +82,7 @@ async function searchCheckout(
   const { cluster, query } = call
   const found =
     query.bidderId === undefined ? await findPayers(call, book, query.q ?? '') : [query.bidderId as SubjectId]
-  const personIds = found.slice(0, buyersShown)
-  // A partner's name leads to the shared bill.
-  const payerIds =
-    query.bidderId === undefined && (await isFeatureOn(cluster, 'one_account'))
-      ? (await cluster.read(reads.billedPayers, { bookId: book.id, personIds })).slice(0, 5 * buyersShown)
-      : personIds
+  const payerIds = await listBills(call, book, found.slice(0, buyersShown))
   const [accounts, people] = await Promise.all([
     cluster.read(reads.payerAccounts, { bookId: book.id, payerIds }),
     readRecipients(cluster, payerIds, true),

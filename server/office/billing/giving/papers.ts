@@ -23,6 +23,7 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { readPaddleHolders, readPeople } from '../../directory/contacts.ts'
 import type { DebtSources } from '../../directory/debts.ts'
 import { entriesPerRead } from '../../directory/directory.ts'
+import { resolvePerson } from '../../directory/resolved-person.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
 import { type PicturePlaces, readPrintCopy } from '../../pictures/print-copies.ts'
 import type { Printable } from '../documents/print.ts'
@@ -100,9 +101,9 @@ async function composeReceipts(
   on: (paper: Stationery) => SalePapers,
 ): Promise<((paper: Stationery) => Printable) | HttpAnswer> {
   const { statements } = await readStatements(call.cluster, book, identityOf(call))
-  const chosen = statements.filter(
-    ({ consignorId }) => (call.query.consignorId ?? consignorId) === consignorId,
-  )
+  // A statement stays under the id that consigned, which may have been merged since.
+  const person = call.query.consignorId && (await resolvePerson(call.cluster, call.query.consignorId))
+  const chosen = statements.filter(({ consignorId }) => !person || person.has(consignorId))
   const owners = new Map(chosen.flatMap((one) => one.lots.map(({ auctionId }) => [auctionId, one] as const)))
   const all = await readLots(call, book.id as SaleId, () => may(call.identity, 'reserves.read', book), owners)
   if (all.length > paperLotsMax) return tooManyLots()
