@@ -16,7 +16,7 @@ import type { Call, Resources } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import type { Fields } from './fields.ts'
 import { missingAnswer, missingAuction } from './missing-auction.ts'
-import { isStaff, isTrustedWith, may, type Staffed } from './policy.ts'
+import { hasIdOfStaff, isStaff, isTrustedWith, may, type Staffed } from './policy.ts'
 import { findSale } from './sale-access.ts'
 
 export interface Admitted<Resource = unknown> {
@@ -96,7 +96,9 @@ export function decide<Resource>(
   const isGranted = may(call.identity, operation.permission, within)
   // The state machine lets all staff act for others, so it cannot confine those whose job lacks the permission.
   const isUnconfined =
-    operation.method !== 'GET' && operation.resource !== 'invoice' && isStaff(call.identity, within)
+    operation.method !== 'GET' &&
+    operation.resource !== 'invoice' &&
+    (isStaff(call.identity, within) || hasIdOfStaff(call.identity, within))
   if (isGranted || (operation.allowsOwn && isOwner && !isUnconfined))
     return { resource, isGranted, homeId: within.id, within, ownerId }
   return hidden === undefined || isStaff(call.identity, within)

@@ -155,6 +155,10 @@ export function may(who: Principal, permission: Permission, within?: Staffed): b
 /** Whether the caller is an operator or a bookkeeper, or has any position in the sale. Every position grants `sale.read`. */
 export const isStaff = (who: Principal, within: Staffed): boolean => may(who, 'sale.read', within)
 
+/** Whether the caller's id has a position, whatever their roles. The state machine knows no roles, and takes them for staff. */
+export const hasIdOfStaff = (who: Principal, within: Staffed): boolean =>
+  typeof who === 'object' && listPositions(subjectOf(who), within).length > 0
+
 export const listPermissions = (who: Principal, within: Staffed): SalePermission[] =>
   everySalePermission.filter((one) => may(who, one, within))
 
