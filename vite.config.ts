@@ -35,31 +35,20 @@ const retryImports: Plugin = {
   },
 }
 
-/** Bidders upload nothing, so that code stays out of their first load. The client's other builds are one file each. */
-const deferUploads: Plugin = {
-  name: 'defer-uploads',
+/** For each module of the client that bidders do not need: its importer, its path there, and what the pages take instead. */
+const standIns = [
+  ['http-requester.ts', './upload.ts', 'lazy-upload.ts'],
+  ['session.ts', './exchange/book-watches.ts', 'lazy-book-watches.ts'],
+  ['pending-requests.ts', './order-queues.ts', 'no-order-queues.ts'],
+] as const
+
+/** Keeps that code out of a bidder's first load. The client's other builds are one file each. */
+const useStandIns: Plugin = {
+  name: 'use-stand-ins',
   enforce: 'pre',
   resolveId(source, importer) {
-    if (source !== './upload.ts' || !importer?.endsWith('http-requester.ts')) return undefined
-    return this.resolve('../../web/base/lazy-upload.ts', importer)
-  },
-}
-
-/** Pages trade over HTTP, so a bidder's first load need not carry the queues for orders on a socket. */
-const omitOrderQueues: Plugin = {
-  name: 'omit-order-queues',
-  apply: 'build',
-  enforce: 'pre',
-  load: {
-    filter: { id: /core[\\/]connection[\\/]order-queues\.ts$/ },
-    handler: () => `export class OrderQueues {
-      size = 0
-      add() { throw new Error('pages trade over HTTP') }
-      resend() {}
-      answered() {}
-      failed() {}
-      close() {}
-    }`,
+    const [, , standIn] = standIns.find(([from, path]) => source === path && importer?.endsWith(from)) ?? []
+    return standIn && this.resolve(fileURLToPath(new URL(`clients/web/base/${standIn}`, import.meta.url)))
   },
 }
 
@@ -132,7 +121,7 @@ function chooseOfficeChunk(id: string, graph: ModuleGraph): string | undefined {
 export default defineConfig({
   root: 'clients/web',
   base: './',
-  plugins: [nameBidderPages, retryImports, deferUploads, omitOrderQueues, listBidderFiles],
+  plugins: [nameBidderPages, retryImports, useStandIns, listBidderFiles],
   build: {
     outDir: '../../dist/web',
     emptyOutDir: true,
