@@ -10,7 +10,7 @@ import { hasRole } from '../../engine/auth/auth.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { findBook, readPurchases } from '../billing/find-book.ts'
 import { readInvoices } from '../billing/invoice-reader.ts'
-import { consentRules } from './consent-rules.ts'
+import { consentRules } from './consent-policy.ts'
 import { enrolSeller } from './sellers.ts'
 
 /** The path's `id`, and the fields of the validated bodies that say what a request changes. */

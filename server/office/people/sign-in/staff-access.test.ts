@@ -186,7 +186,7 @@ test("SIGNIN4 a device link works once, and gives a volunteer's phone the same j
   expect(await isSignedIn(token)).toBe(true)
   expect(await statusOf(phone, 'POST /sales', { title: 'Mine' })).toBe(403)
   expect(new Set((await must(phone, `GET /sales/${sale}`))['permissions'])).toEqual(
-    new Set(['sale.read', 'paddles.read', 'paddles.admit']),
+    new Set(['sale.read', 'paddles.read', 'paddles.admit', 'paddles.approve']),
   )
   expect(await statusOf((await checkIn(phone)).token, 'POST /sign-in/device-links', {})).toBe(403)
 })
