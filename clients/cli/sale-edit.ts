@@ -39,6 +39,7 @@ const removals = new Map<string, Changes>([
   ['extends-alone', { extendsAlone: null }],
   ['soft-close', { softClose: null }],
   ['mode', { mode: null }],
+  ['shows-advance-bids', { showsAdvanceBids: null }],
   ['increments', { increments: null }],
   ['cover-picture', { coverPicture: null }],
   ['video', { videoUrl: null }],

@@ -35,6 +35,7 @@ export interface SaleOptions extends TimeOptions {
   readonly requiresCard?: true
   readonly closesEvery?: string
   readonly extendsAlone?: true
+  readonly showsAdvanceBids?: true
   readonly auctioneer?: readonly string[]
   readonly deposit?: string
 }
@@ -48,6 +49,10 @@ export function withSaleOptions(command: Command): Command {
   return withTimeOptions(
     command
       .option('--mode <mode>', 'silent (lots close by the clock) or live (the auctioneer calls each lot)')
+      .option(
+        '--shows-advance-bids',
+        'live lots take public bids before they are called; default: secret bids',
+      )
       .option('--increments <table>', 'increments of the lots, e.g. 0:5,100:10; default: those of the mode')
       .option('--cover-picture <address>', 'https address of a picture, or the path of an uploaded one')
       .option('--video <address>', 'WHEP or HLS address of the video')
@@ -98,6 +103,7 @@ export function readSaleTerms(options: SaleOptions, currency: string, charges = 
     ...(options.requiresCard && { requiresCard: true }),
     ...(closesEvery !== undefined && { closesEveryMs: readDuration(closesEvery) }),
     ...(options.extendsAlone && { extendsAlone: true }),
+    ...(options.showsAdvanceBids && { showsAdvanceBids: true }),
     ...(auctioneer !== undefined && { auctioneers: auctioneer as SubjectId[] }),
   }
 }

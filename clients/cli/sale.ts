@@ -75,6 +75,7 @@ function saleText({ charges, currency, ...sale }: SaleBody, lots: readonly Aucti
     ...(bill === undefined ? [] : [['so', `${money(example)} costs ${money(bill.total)}`] as const]),
     ['bidders', sale.needsApproval ? 'need approval' : 'register themselves'],
     ...(sale.requiresCard ? [['card', 'bidders must save one'] as const] : []),
+    ...(sale.showsAdvanceBids ? [['advance bids', 'public'] as const] : []),
     ['limit', sale.limit === undefined ? 'none' : money(sale.limit)],
     ...scheduleFacts(sale, lots),
     ...(sale.deposit === undefined

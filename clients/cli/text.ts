@@ -90,6 +90,7 @@ export function momentText(atMs: number): string {
 export function statusText(view: AuctionView, nowMs: number): string {
   switch (view.status) {
     case 'scheduled':
+      if (view.showsAdvanceBids) return 'scheduled, takes advance bids until called'
       if (view.live) return 'scheduled, opens when called'
       return `scheduled, opens in ${durationText(view.opensAt - nowMs)}`
     case 'open':

@@ -148,6 +148,10 @@ export const auctionView = z.strictObject({
     .describe(
       'The auctioneer opens and closes this lot. Until then, `opensAt` and `closesAt` are far in the future',
     ),
+  showsAdvanceBids: z
+    .literal(true)
+    .exactOptional()
+    .describe('While this live lot is `scheduled`, it takes maximum bids, which set a public price and bind'),
   onPaper: z.literal(true).exactOptional().describe('Staff entered the result from paper'),
   section: z.string().exactOptional().describe("The id of the lot's section in its sale"),
   chargeClass: z

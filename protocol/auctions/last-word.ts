@@ -4,11 +4,15 @@
  *
  * Source: docs/internals/spec.md NOTICE1, SMS4, PUSH4.
  */
+import { takesAdvanceBids } from './advance-bids.ts'
 import { findOutcome, type Holding } from './lot-outcome.ts'
 
 /** A lot's public view, and the reader's own position in it. */
 interface ReadersLot {
-  readonly auction: Parameters<typeof findOutcome>[0] & { readonly revealing?: true }
+  readonly auction: Parameters<typeof findOutcome>[0] & {
+    readonly revealing?: true
+    readonly showsAdvanceBids?: true
+  }
   readonly you: { readonly status: string; readonly held?: Holding | undefined }
 }
 
@@ -23,7 +27,7 @@ export interface LotWord {
 }
 
 export const takesBids = (lot: ReadersLot['auction']): boolean =>
-  (lot.status === 'open' || lot.status === 'paused') && lot.revealing === undefined
+  ((lot.status === 'open' || lot.status === 'paused') && lot.revealing === undefined) || takesAdvanceBids(lot)
 
 /** What a message that was written now would say. */
 export function findStanding({ auction, you }: ReadersLot): LotWord & { readonly told: LotStanding } {

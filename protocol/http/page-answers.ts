@@ -37,6 +37,7 @@ export const pageFeatures = [
   'unseen_closes',
   'held_lots',
   'lasting_holds',
+  'advance_bids',
 ] as const
 export type PageFeature = (typeof pageFeatures)[number]
 

@@ -64,6 +64,7 @@ export const saleBody = z.strictObject({
   cardFee: guestTerms.cardFee.exactOptional(),
   showsDonors: z.boolean().exactOptional().describe('GET /auctions/ID/donor names the donors of lots'),
   allowsLowerMaximum: z.boolean().exactOptional().describe('A leader may lower their maximum once'),
+  showsAdvanceBids: z.boolean().exactOptional().describe('Live lots take public bids before they are called'),
   consignorsMayBid: z.boolean().exactOptional().describe('Consignors may bid on their own lots'),
   timeZone: z.string().exactOptional(),
   opensAt: instantMs.exactOptional(),

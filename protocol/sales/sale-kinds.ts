@@ -107,6 +107,8 @@ const saleDefaults: Readonly<Record<SaleKind, SaleDefaults>> = {
   },
   live: {
     mode: 'live',
+    allowsLowerMaximum: true,
+    showsAdvanceBids: true,
     refusesImplausibleBids: true,
     selfPaddlesFrom,
     showsCollection: true,
@@ -114,7 +116,13 @@ const saleDefaults: Readonly<Record<SaleKind, SaleDefaults>> = {
   },
 }
 
-type DefaultFeature = 'catalogue' | 'sale_day' | 'one_account' | 'timed_sales' | 'public_pickup'
+type DefaultFeature =
+  | 'catalogue'
+  | 'sale_day'
+  | 'one_account'
+  | 'timed_sales'
+  | 'public_pickup'
+  | 'advance_bids'
 
 /** The defaults that a deployment refuses until its upgrade is finished. */
 const neededFeatures: Readonly<Record<string, DefaultFeature>> = {
@@ -125,6 +133,7 @@ const neededFeatures: Readonly<Record<string, DefaultFeature>> = {
   extendsAlone: 'timed_sales',
   allowsLowerMaximum: 'timed_sales',
   showsCollection: 'public_pickup',
+  showsAdvanceBids: 'advance_bids',
 }
 
 interface Organiser {

@@ -159,7 +159,10 @@ export const optionalTerms = {
   softClose: softClose.describe('The soft close of the lots that name none of their own'),
   requiresCard: yesOrNo.describe('A paddle waits until its bidder has saved a card, or the staff approve it'),
   allowsLowerMaximum: yesOrNo.describe(
-    'The leader of a lot may lower their maximum once, before its soft close',
+    'The leader of a lot may lower their maximum once, before its soft close or its call',
+  ),
+  showsAdvanceBids: yesOrNo.describe(
+    'Live lots take public maximum bids before they are called. Otherwise those bids stay secret until the call. It is fixed once a lot is published',
   ),
   consignorsMayBid: yesOrNo.describe(
     'Consignors may bid on their own lots. Bidders are told so. It is fixed after the first bid',

@@ -1,6 +1,8 @@
 /** Decides how a push service keeps a message for a browser that is offline. Source: RFC 8030 §5; docs/internals/spec.md PUSH5. */
+
 import { createHash } from 'node:crypto'
 import { clamp } from 'es-toolkit'
+import { takesAdvanceBids } from '../../protocol/auctions/advance-bids.ts'
 import type { Subscription } from '../../protocol/auctions/web-push.ts'
 import type { PushData } from './push-news.ts'
 
@@ -19,8 +21,8 @@ export function chooseTtlSeconds({ auction, kind, push }: PushData, nowMs: numbe
 
   // A result must outlive every earlier message about its lot, or the browser could get only the untrue one.
   if (!isStanding || auction === undefined) return push?.says === undefined ? usual : longest
-  // An auctioneer's lot has no closing time, and is open for minutes.
-  if (auction.live) return shortest
+  // An auctioneer's lot has no closing time. It can wait days for its call, and is then open for minutes.
+  if (auction.live) return takesAdvanceBids(auction) ? usual : shortest
 
   const untilClose = Math.ceil((auction.closesAt - nowMs) / 1_000)
   return clamp(untilClose, auction.status === 'open' ? shortest : usual, longest)

@@ -206,6 +206,7 @@ describe.runIf(hasChromium())('saleroom', () => {
       await findLink(manager, 'New sale').click()
       await manager.getByLabel('Title').fill(saleTitle)
       await manager.getByLabel('Live auction').check()
+      await manager.getByLabel('Show bids before the sale').uncheck()
       await manager.getByLabel('Sale starts').fill(`${nextWeek()}T10:00`)
       await openFold(manager)
       await manager.getByLabel('Video address').fill(video.url)

@@ -4,8 +4,10 @@
  * Nobody bids above a private valuation, so bidding on every lot comes to an end. A real person is outbid at most
  * once on a lot, and never in its last moments, so that a newcomer can win.
  */
+
 import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
 import type { Random } from '../../../lib/runtime/random.ts'
+import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { demoSellerId } from '../../../protocol/sales/demo.ts'
@@ -59,7 +61,8 @@ export async function bidInSale(demo: Demo, sale: SaleBody): Promise<void> {
     const { http } = random.pick(room)
     const { lots } = await http.lots(sale.id)
     if (lots.every(isEnded)) return
-    const open = lots.filter(({ status }) => status === 'open')
+    // Every other turn is for the lot that is being called, if there is one.
+    const open = lots.filter((lot) => (turn % 2 === 0 ? isBiddingOpen(lot) : lot.status === 'open'))
     // The smaller of two random indexes favours the first lots, so the last ones wait for their first bid.
     const lot =
       open.length > 0 ? open[Math.min(random.below(open.length), random.below(open.length))] : undefined
@@ -80,13 +83,17 @@ export async function bidInSale(demo: Demo, sale: SaleBody): Promise<void> {
   }
 
   async function bidOn(lot: AuctionView, bidder: HouseHttp): Promise<void> {
-    if (lot.askingBid > (worth.get(lot.id) ?? 0)) return
+    // Advance bids stop early, so that the room has something left to bid for.
+    const isAdvance = lot.status === 'scheduled'
+    if (lot.askingBid > (worth.get(lot.id) ?? 0) * (isAdvance ? 0.7 : 1)) return
     if (isPerson((await refusable(readDesk(seller, lot.id)))?.current?.bidderId)) {
       worth.set(lot.id, 0)
       if (!hasAuctioneer(sale) && lot.closesAt - Date.now() < 2 * everyMs) return
     }
-    // A plain bid, because a hidden maximum would outbid a person again and again.
-    await refusable(bidder.placeBid({ auctionId: lot.id, amount: lot.askingBid, kind: 'exact' }))
+    // Only the asking bid, because a higher maximum would outbid a person again and again.
+    await refusable(
+      bidder.placeBid({ auctionId: lot.id, amount: lot.askingBid, kind: isAdvance ? 'max' : 'exact' }),
+    )
   }
 }
 

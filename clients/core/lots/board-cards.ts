@@ -1,4 +1,5 @@
 /** A board's cards with the reader's standings. Ticks and the reader's own frames can overtake each other, so each counts by its `seq`. */
+import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { BoardChanges, BoardStanding } from '../../../protocol/auctions/board.ts'
 import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
@@ -42,7 +43,8 @@ export class BoardCards {
     const { auctionId: id, price, seq, you } = frame
     const card = this.get(id)
     const known = this.#standings.get(id)
-    const isRunning = card?.status === 'open' && (you.status === 'winning' || you.status === 'outbid')
+    const isRunning =
+      card !== undefined && isBiddingOpen(card) && (you.status === 'winning' || you.status === 'outbid')
     if (!isRunning || known === undefined || seq <= known.seq || seq < card.seq) return false
 
     const { askingBid = card.askingBid } = frame

@@ -4,6 +4,7 @@
  * The running ones come from the session's board, or without one from a live read. Both lag in a crowd, so
  * the session's own frames update them in the meantime. The ended ones are a live read of `readOwnLots`.
  */
+import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionsBody } from '../../../protocol/http/http-answers.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
@@ -136,7 +137,8 @@ export class OwnLots {
     if (event.type === 'won' || event.type === 'lost')
       this.#remove(event.auctionId, event.seq, event.type === 'won')
     const known = this.#running.get(event.auctionId)
-    if (event.type !== 'outbid' || known?.status !== 'open' || event.seq <= known.seq) return
+    if (event.type !== 'outbid' || known === undefined || !isBiddingOpen(known) || event.seq <= known.seq)
+      return
 
     const { askingBid = known.askingBid, price, seq, you } = event
     this.#set({ ...known, askingBid, price, seq, you: { ...known.you, ...you } })

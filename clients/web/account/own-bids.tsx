@@ -7,6 +7,7 @@
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { addCapped, type Total, type UnitPrice } from '../../../protocol/money.ts'
@@ -91,7 +92,7 @@ const isOnlyWatched = (lot: AuctionView): boolean => markOf(lot).status === 'non
 
 /** A sealed bid needs an amount, and a bid on a falling price buys the lot, so both are left to the lot's page. */
 const takesTap = (lot: AuctionView): boolean =>
-  lot.status === 'open' && !isSecret(lot) && lot.schedule === undefined
+  isBiddingOpen(lot) && !isSecret(lot) && lot.schedule === undefined
 
 const invitesBid = (lot: AuctionView): boolean =>
   takesTap(lot) && (lot.you?.status === 'outbid' || isOnlyWatched(lot))

@@ -3,6 +3,7 @@
  *
  * A valid amount meets the asking bid. If the reader leads, it must also go beyond their current limit.
  */
+import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import { isShortOfAskingBid, showsRanks } from '../../../protocol/auctions/formats.ts'
 import type { Amount } from '../../../protocol/money.ts'
@@ -25,7 +26,7 @@ export interface BidContext {
 }
 
 export const takesBids = (auction: AuctionView): boolean =>
-  (auction.status === 'open' && auction.revealing !== true) || isAwaited(auction)
+  (isBiddingOpen(auction) && auction.revealing !== true) || isAwaited(auction)
 
 export function contextOf(auction: AuctionView, you: Standing): BidContext {
   // If bidders see only ranks, the next bid has to improve on the reader's own bid.

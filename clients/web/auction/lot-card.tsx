@@ -1,6 +1,8 @@
 /** The picture card of a lot or an auction, and the grid that keeps the cards near the screen up to date. */
+
 import type { JSX } from 'preact'
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
+import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
@@ -72,7 +74,7 @@ export function LotCard({ lot, isStale = false, mark, isDraft }: LotCardProps): 
         </span>
         <span class="lot-card-label">
           {label}
-          {lot.status === 'open' && lot.reserve === 'not_met' && ` · ${t`Reserve not met`}`}
+          {isBiddingOpen(lot) && lot.reserve === 'not_met' && ` · ${t`Reserve not met`}`}
         </span>
         <LotPrice class="lot-card-price" amount={amount} lot={lot} short flash />
         <span class="lot-card-foot">

@@ -35,6 +35,11 @@ export function standingOf(state: LotState): StandingLine | undefined {
   const { limit, orBetter } = wayInWords(auction)
   const mine = you.maxBid === undefined ? '' : t`Your ${limit} is ${amount(you.maxBid)}.`
   const isOutbid = auction.outcome?.type === 'outbid'
+  const outbid: StandingLine = {
+    tone: 'bad',
+    title: t`You have been outbid`,
+    text: t`Bid ${amount(auction.askingBid)} ${orBetter} to regain the lead.`,
+  }
   switch (auction.status) {
     case 'sold':
       if (you.status === 'won') return wonLine(auction)
@@ -65,6 +70,13 @@ export function standingOf(state: LotState): StandingLine | undefined {
         ).trim(),
       }
     case 'scheduled':
+      if (auction.showsAdvanceBids) {
+        const later = t`Bidding continues in the room.`
+        if (you.status === 'outbid') return outbid
+        return you.status === 'winning'
+          ? { tone: 'good', title: t`You lead so far`, text: `${later} ${mine}` }
+          : { tone: 'plain', title: t`Open for advance bids`, text: later }
+      }
       if (you.maxBid !== undefined)
         return {
           tone: 'plain',
@@ -98,13 +110,7 @@ export function standingOf(state: LotState): StandingLine | undefined {
           title: t`You are in the lead`,
           text: auction.reserve === 'not_met' ? t`The reserve has not been met yet. ${mine}`.trim() : mine,
         }
-      if (you.status === 'outbid')
-        return {
-          tone: 'bad',
-          title: t`You have been outbid`,
-          text: t`Bid ${amount(auction.askingBid)} ${orBetter} to regain the lead.`,
-        }
-      return undefined
+      return you.status === 'outbid' ? outbid : undefined
   }
 }
 

@@ -57,6 +57,10 @@ const harmless = {
   ],
   'without `matches` in the response, the page shows no such panel': ['GET /buyers/{id} ?matches'],
   'pages offer it only with the feature `unseen_closes`': ['PATCH /sales/{id} clearMissingBids'],
+  'pages offer it only with the feature `advance_bids`': [
+    'PATCH /sales/{id} showsAdvanceBids',
+    'POST /sales showsAdvanceBids',
+  ],
   'pages offer these only with the feature `public_pickup`': [
     'PATCH /sales/{id} showsCollection',
     'POST /sales showsCollection',

@@ -928,4 +928,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Your sold items': 'Tus ventas',
   'Your title': 'Tu título',
   Zoom: 'Ampliar',
+  'Bidding continues in the room.': 'Las pujas continúan en la sala.',
+  'Open for advance bids': 'Se admiten pujas anticipadas',
+  'You lead so far': 'Por ahora vas ganando',
 }

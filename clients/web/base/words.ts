@@ -145,9 +145,14 @@ export function isSecret(
   return areBidsSealed(auction) && auction.status !== 'sold' && auction.status !== 'passed'
 }
 
-/** Whether bidders may leave a maximum on a lot until it opens. */
-export function isAwaited({ format, id, status }: Pick<AuctionView, 'format' | 'id' | 'status'>): boolean {
-  return status === 'scheduled' && format === 'english' && lotOfId(id) !== undefined
+/** Whether bidders may leave a secret maximum on a lot until it opens. */
+export function isAwaited({
+  format,
+  id,
+  showsAdvanceBids,
+  status,
+}: Pick<AuctionView, 'format' | 'id' | 'showsAdvanceBids' | 'status'>): boolean {
+  return status === 'scheduled' && !showsAdvanceBids && format === 'english' && lotOfId(id) !== undefined
 }
 
 /** Whether bids are hidden even from the server until their bidders reveal them. */

@@ -6,6 +6,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { asBidOn } from '../../../protocol/auctions/lot-prices.ts'
 import { isEnded } from '../../core/index.ts'
@@ -224,6 +225,7 @@ function Figures({
   const source = isNamed ? isCurrent && desk.current?.source : highBidder
   const via = viaWords[lot.purchase?.via ?? (lot.onPaper ? 'paper' : '')]
   const { label, amount } = describePrice(lot)
+  const isAsking = status === 'open' || (isBiddingOpen(lot) && price !== null)
   return (
     <div class="desk-figures">
       <div role="status">
@@ -245,7 +247,7 @@ function Figures({
         </p>
       </div>
       <div>
-        {status === 'open' && (
+        {isAsking && (
           <>
             <p class="desk-label">{labelBid(t`Asking`, lot)}</p>
             <p class="desk-price desk-asking">
@@ -255,7 +257,7 @@ function Figures({
           </>
         )}
         <p class="desk-leader">
-          {status === 'open' && lot.reserve !== 'none' && (
+          {isAsking && lot.reserve !== 'none' && (
             <span data-reserve={lot.reserve}>
               {lot.reserve === 'met' ? t`Reserve met` : t`Reserve not met`}
             </span>

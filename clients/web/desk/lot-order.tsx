@@ -16,9 +16,9 @@ const beforeCount = 2
 const shownCount = 9
 
 function describeLot(lot: AuctionView): string {
-  const { hammerPrice, openingBid, status } = lot
+  const { hammerPrice, openingBid, price, status } = lot
   if (hammerPrice != null) return `${statusInWords('sold')} ${shortBidMoney(hammerPrice, lot)}`
-  return status === 'scheduled' ? t`from ${shortBidMoney(openingBid, lot)}` : statusInWords(status)
+  return status === 'scheduled' ? t`from ${shortBidMoney(price ?? openingBid, lot)}` : statusInWords(status)
 }
 
 export function LotOrder({

@@ -4,7 +4,9 @@
  * In a sale without a mode, paddle numbers are not public, so it shows them only if staff are signed in.
  * Source: docs/internals/spec.md SALE5, SALE7, PADDLE9.
  */
+
 import type { JSX } from 'preact'
+import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
@@ -102,7 +104,7 @@ function RoomLot({ saleId, rostrum, lot }: RoomLotProps): JSX.Element {
             {bidder !== null && (isAlias ? paddle !== undefined && t`Paddle ${paddle}` : nameBidder(bidder))}
           </p>
           <p class="room-label room-next">
-            {status === 'open' && lot.price !== null && t`Next bid ${shortBidMoney(lot.askingBid, lot)}`}
+            {isBiddingOpen(lot) && lot.price !== null && t`Next bid ${shortBidMoney(lot.askingBid, lot)}`}
             {status === 'paused' && statusInWords('paused')}
           </p>
           {!lot.live && status === 'open' && <Countdown class="room-label" to={lot.closesAt} />}

@@ -130,7 +130,7 @@ type PartProps = BidFormProps & { readonly form: ReturnType<typeof useBidForm> }
 
 /** Automatic bidding up to a limit is no choice if the price follows a clock, bids are sealed or the lot is not open yet. */
 const hasKinds = (auction: AuctionView): boolean =>
-  auction.schedule === undefined && !isSecret(auction) && !isAwaited(auction)
+  auction.schedule === undefined && !isSecret(auction) && auction.status === 'open'
 
 export function BidForm(props: BidFormProps): JSX.Element {
   const { feed, context, sale, paddle, isCompact } = props
@@ -211,7 +211,7 @@ function Fields({ context, form }: PartProps): JSX.Element {
         <label for="bid-amount" class="field-label">
           {units !== undefined
             ? t`Price per unit`
-            : labelBid(isAwaited(auction) ? t`Your maximum bid` : t`Your bid`, auction)}
+            : labelBid(auction.status === 'scheduled' ? t`Your maximum bid` : t`Your bid`, auction)}
         </label>
         {hasKinds(auction) && <KindSwitch auction={auction} kind={form.kind} />}
       </div>
@@ -239,7 +239,7 @@ function OtherButtons({
   const whyDisabled = !feed.isConnected && t`Reconnecting…`
   return (
     <>
-      {auction.buyNow !== null && !isAwaited(auction) && (
+      {auction.buyNow !== null && auction.status === 'open' && (
         <Button
           class="button button-wide"
           whyDisabled={whyDisabled}

@@ -1,6 +1,8 @@
 /** The leader's way to correct a maximum that was too high. Source: docs/internals/spec.md LOWER1. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { takesAdvanceBids } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import { findLoweringEnd } from '../../../protocol/auctions/lowering.ts'
 import type { Amount } from '../../../protocol/money.ts'
@@ -27,7 +29,8 @@ export function LowerMaximum({ auction, you }: LoweringProps): JSX.Element | nul
     (now) => now.isLate,
     [endMs],
   )
-  if (auction.format !== 'english' || auction.live || auction.status !== 'open') return null
+  const isInTime = auction.live ? takesAdvanceBids(auction) : auction.status === 'open'
+  if (auction.format !== 'english' || !isInTime) return null
   if (you.hasLowered)
     return <p class="hint">{t`You have lowered your maximum on this lot, and cannot lower it again.`}</p>
   if (isLate)

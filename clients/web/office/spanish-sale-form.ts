@@ -11,7 +11,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'An increment is an amount, or a percentage such as 10%.':
     'Un incremento es un importe o un porcentaje, como 10%.',
   'Another row starts at this price.': 'Otra fila empieza en este precio.',
-  'Bidders can leave absentee bids from when you publish. Each lot opens when the auctioneer calls it.':
+  'Bidders can leave bids from when you publish. Each lot opens when the auctioneer calls it.':
     'Los postores pueden dejar pujas por anticipado desde que publiques. Cada lote se abre cuando el subastador lo anuncia.',
   'Change the increments': 'Cambiar los incrementos',
   'Cover picture': 'Foto de portada',
@@ -65,4 +65,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'Check the places and dates': 'Revisa los lugares y las fechas',
   'The sale does not say where to collect.': 'El remate no indica dónde recoger.',
   'For example, when and how to pay.': 'Por ejemplo, cuándo y cómo pagar.',
+  'Locked, because the sale is published.': 'Bloqueado, porque la venta está publicada.',
+  'Live lots show their price until they are called, and bidders hear when they are outbid. Maximums stay secret.':
+    'Los lotes en vivo muestran su precio antes de salir a subasta, y se avisa a quien ve superada su puja. Los máximos siguen siendo secretos.',
+  'Bids that are left on a live lot stay secret until the auctioneer calls it.':
+    'Las pujas que se dejan por un lote en vivo son secretas hasta que sale a subasta.',
 }

@@ -156,4 +156,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Class tax on commission': 'Impuesto de la clase sobre la comisión',
   'Minimum commission': 'Comisión mínima',
   'Start of tier': 'Inicio del tramo',
+  'Show bids before the sale': 'Mostrar las pujas antes de la venta',
+  'Bids will be public from now on. A lot’s first bid locks its opening bid and increments, and its reserve can then only be lowered.':
+    'Desde ahora las pujas serán públicas. La primera puja por un lote fija su precio de salida y sus incrementos, y su reserva ya solo podrá bajarse.',
 }

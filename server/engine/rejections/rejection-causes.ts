@@ -204,7 +204,7 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
     bid_binding(_command, _cluster, { field }) {
       if (field === 'hasLowered') return 'you have already lowered your maximum on this lot'
       if (field === 'softClose') return 'the lot is about to close, so your maximum is final'
-      return 'a maximum can be lowered only on an English lot with a closing time, in a sale that has allowsLowerMaximum'
+      return 'a maximum can be lowered only on an English lot that no auctioneer has called, in a sale that has allowsLowerMaximum'
     },
     no_bid: 'only the leader can lower a maximum',
     bid_too_low: 'the new maximum must be at least the current price',

@@ -129,6 +129,7 @@ export function buildSalePatch({
   opensAt,
   requiresCard,
   sections,
+  showsAdvanceBids,
   softClose,
   ...same
 }: SaleChanges): SalePatch {
@@ -139,6 +140,7 @@ export function buildSalePatch({
     ...(consignorsMayBid !== undefined && { consignorsMayBid: consignorsMayBid || null }),
     ...(extendsAlone !== undefined && { extendsAlone: extendsAlone || null }),
     ...(requiresCard !== undefined && { requiresCard: requiresCard || null }),
+    ...(showsAdvanceBids !== undefined && { showsAdvanceBids: showsAdvanceBids || null }),
     ...(charges !== undefined && { charges: keepTaxRules(charges ?? noCharges, undefined) }),
     ...(opensAt !== undefined && { opensAtMs: opensAt }),
     ...(closesAt !== undefined && { closesAtMs: closesAt }),

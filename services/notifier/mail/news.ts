@@ -3,6 +3,7 @@
  * true is dropped, and one message covers all of a person's outbid or closing lots.
  */
 
+import { takesAdvanceBids } from '../../../protocol/auctions/advance-bids.ts'
 import { findStanding, isStillTrue, needsCorrection } from '../../../protocol/auctions/last-word.ts'
 import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
@@ -137,12 +138,12 @@ async function addsCharges(
 }
 
 /**
- * An auctioneer sells a live lot before anybody could read "outbid". Its bidder therefore gets that message only if it
+ * An auctioneer sells a called lot before anybody could read "outbid". Its bidder therefore gets that message only if it
  * corrects an earlier message.
  */
 function isOutbidNews(own: OwnBid, { standings }: MailHistory): boolean {
   if (!isStillTrue({ told: 'outbid' }, own)) return false
-  if (!own.auction.live) return true
+  if (!own.auction.live || takesAdvanceBids(own.auction)) return true
 
   const last = standings?.find(({ auctionId }) => auctionId === own.auction.id)
   return last !== undefined && needsCorrection(last, own)

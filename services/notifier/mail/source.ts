@@ -54,6 +54,7 @@ export interface Lot {
   readonly revealing?: true
   /** The auctioneer closes the lot, so `closesAt` means nothing. */
   readonly live?: true
+  readonly showsAdvanceBids?: true
   readonly section?: string
   readonly lotFee?: number
   readonly multiplier?: number

@@ -138,6 +138,9 @@ export function PublishDialog({
       {sale.collection === undefined && !findTraits(sale).hasVenue && (
         <p class="office-warning">{t`The sale does not say where to collect.`}</p>
       )}
+      {sale.showsAdvanceBids && (
+        <p class="office-warning">{t`Bids will be public from now on. A lot’s first bid locks its opening bid and increments, and its reserve can then only be lowered.`}</p>
+      )}
       <Form submit={t`Publish now`} onSubmit={publish}>
         <SaleTexts sale={sale} />
         <p>

@@ -22,6 +22,7 @@ import { CollectionFields } from './collection-fields.tsx'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
 import { KindChoice } from './sale-fields.tsx'
 import {
+  AdvanceBidsField,
   CurrencyField,
   DateField,
   PremiumField,
@@ -135,6 +136,7 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
         <TitleField {...props} />
         {hasCatalogue && <DateField {...props} />}
       </div>
+      <AdvanceBidsField {...props} />
       {!foldsRates && usual.field}
       <div class="field-pair">
         {first('currency') && <CurrencyField {...props} />}

@@ -7,7 +7,7 @@ import {
   saleDescriptionLengthMax,
   titleLengthMax,
 } from '../../../../protocol/limits.ts'
-import { findKindTraits, isCalledKind } from '../../../../protocol/sales/sale-kinds.ts'
+import { findKindTraits, hasAuctioneer, isCalledKind } from '../../../../protocol/sales/sale-kinds.ts'
 import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import type { WhyDisabled } from '../../base/ui/button.tsx'
@@ -89,8 +89,7 @@ export function DateField(props: FieldProps): JSX.Element {
       label={t`Sale starts`}
       optional
       hint={
-        t`Bidders can leave absentee bids from when you publish. Each lot opens when the auctioneer calls it.` +
-        zone
+        t`Bidders can leave bids from when you publish. Each lot opens when the auctioneer calls it.` + zone
       }
     />
   ) : (
@@ -103,6 +102,26 @@ export function DateField(props: FieldProps): JSX.Element {
         zone
       }
     />
+  )
+}
+
+/** Asks how the live lots of a sale, or of its sections, take bids until they are called. */
+export function AdvanceBidsField({ sale, edits }: FieldProps): JSX.Element | null {
+  const hasLiveLots = isCalledKind(edits.values.kind) || sale.sections?.some(hasAuctioneer) === true
+  if (!hasLiveLots || !isFeatureOn('advance_bids')) return null
+  return (
+    <>
+      <Checkbox
+        label={saleLabels.showsAdvanceBids}
+        checked={edits.bind('showsAdvanceBids')}
+        whyDisabled={!sale.draft && t`Locked, because the sale is published.`}
+      />
+      <p class="hint">
+        {edits.values.showsAdvanceBids
+          ? t`Live lots show their price until they are called, and bidders hear when they are outbid. Maximums stay secret.`
+          : t`Bids that are left on a live lot stay secret until the auctioneer calls it.`}
+      </p>
+    </>
   )
 }
 
@@ -153,6 +172,7 @@ export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX
         }
       >
         <ScheduleFields {...props} />
+        {props.askedFirst === undefined && <AdvanceBidsField {...props} />}
       </Section>
       <Section title={t`Amounts`}>
         <div class="field-pair">
@@ -224,7 +244,7 @@ function AdmissionFields(props: FieldProps): JSX.Element {
       }
     >
       <Checkbox label={saleLabels.needsApproval} checked={edits.bind('needsApproval')} whyDisabled={lock} />
-      {!isCalledKind(edits.values.kind) && isFeatureOn('timed_sales') && (
+      {(!isCalledKind(edits.values.kind) || edits.values.showsAdvanceBids) && isFeatureOn('timed_sales') && (
         <Checkbox label={saleLabels.allowsLowerMaximum} checked={edits.bind('allowsLowerMaximum')} />
       )}
       {(hasCards || sale.requiresCard) && (

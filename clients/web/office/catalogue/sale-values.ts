@@ -59,6 +59,7 @@ export const saleLabels = {
   limit: t`Limit per bidder`,
   needsApproval: t`Approve each bidder`,
   allowsLowerMaximum: t`Bidders may lower a mistaken maximum`,
+  showsAdvanceBids: t`Show bids before the sale`,
   consignorsMayBid: t`Consignors may bid on their own lots`,
   requiresCard: t`Require a saved card`,
 } as const
@@ -74,6 +75,7 @@ interface OtherValues {
   readonly taxesFee: boolean
   readonly needsApproval: boolean
   readonly allowsLowerMaximum: boolean
+  readonly showsAdvanceBids: boolean
   readonly consignorsMayBid: boolean
   readonly requiresCard: boolean
   readonly tiers: readonly Pair[]
@@ -121,6 +123,7 @@ export function formatSale(sale: SaleTerms, defaultZone: string): SaleValues {
     limit: formatAmountField(sale.limit, currency),
     needsApproval: sale.needsApproval,
     allowsLowerMaximum: sale.allowsLowerMaximum === true,
+    showsAdvanceBids: sale.showsAdvanceBids === true,
     consignorsMayBid: sale.consignorsMayBid === true,
     requiresCard: sale.requiresCard === true,
   }
@@ -145,7 +148,12 @@ export function readSaleChanges(
   if (has('coverPicture')) patch.coverPicture = values.coverPicture
   if (has('videoUrl')) patch.videoUrl = readVideoUrl(values.videoUrl)
   Object.assign(patch, isCalledKind(values.kind) ? readStart(values, has) : readSchedule(values, has, nowMs))
-  for (const name of ['extendsAlone', 'refusesImplausibleBids', 'showsCollection'] as const)
+  for (const name of [
+    'extendsAlone',
+    'refusesImplausibleBids',
+    'showsAdvanceBids',
+    'showsCollection',
+  ] as const)
     if (has(name)) patch[name] = values[name] || null
   if (has('currency')) patch.currency = values.currency
   if (

@@ -1,6 +1,8 @@
 /** Places a bid, or leaves a maximum, for a guest who has no working phone. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { takesAdvanceBids } from '../../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import { pickMultiplier } from '../../../../protocol/auctions/multiplier.ts'
 import { isLotNumber, lotIdOf } from '../../../../protocol/sales/lots.ts'
@@ -59,7 +61,7 @@ export function StaffBidForm({
       throw new InputError(explainRefusal(error))
     })
     typedAmount.value = ''
-    if (current !== undefined && current.paddle !== paddle && !auction.live)
+    if (current !== undefined && current.paddle !== paddle && (!auction.live || takesAdvanceBids(auction)))
       throw new InputError(
         t`Another bidder’s maximum is higher. The next bid is ${bidMoney(auction.askingBid, lot)}.`,
       )

@@ -1,6 +1,6 @@
 /**
  * The content of the papers that are printed before a sale: those that lead guests to it, and those that keep it going
- * when the network fails. Only the auctioneer's book and consignment receipts show reserves. No paper shows a bid left online.
+ * when the network fails. Only the auctioneer's book and consignment receipts show reserves. No paper shows a maximum left online.
  */
 
 import { upperFirst } from 'es-toolkit'
@@ -280,9 +280,11 @@ export class SalePapers {
         ...this.#listEstimate(view),
         ...this.#listFact(words.currentBid, hasEnded(status) ? '' : this.#price(price, view)),
       ]
+      const leader = hasEnded(status) ? undefined : /^paddle-(\d+)$/.exec(view.highBidder ?? '')?.[1]
       const state = [
         ...(hasEnded(status) ? [words.statuses[status]] : []),
         ...facts.map((fact) => fact.join(' ')),
+        ...(leader === undefined ? [] : [`${common.paddle} ${leader}`]),
       ]
       const ranked = (written.get(view.id) ?? []).toSorted((a, b) => (b.amount ?? 0) - (a.amount ?? 0))
       // The kind has a line of its own, so that no amount wraps away from its paddle.

@@ -1,5 +1,5 @@
 /**
- * place_bid: a bid on an open auction, decided by its format.
+ * place_bid: a bid on an open auction, or an advance bid on a live lot, decided by its format.
  *
  * Input: bidder, auction, amount, kind.
  * Replies, in the order of the checks: amount_invalid · auction_not_found · state_changed · multiplier_mismatch ·
@@ -40,6 +40,7 @@ import { keepRanked } from './ranks/keep-ranked.ts'
 import type { BidAccepted } from './replies.ts'
 import { leaveBid, takesAbsenteeBids } from './sales/absentee-bids.ts'
 import { noteClaims, refuseBeyondLimit, refuseStranger } from './sales/admission.ts'
+import { takesAdvanceBids } from './sales/live/advance-bids.ts'
 import { isUnnamedId, nameBidder } from './sales/live/names.ts'
 import { findParty, sendAsParty } from './sales/party.ts'
 import { isRoomOnly } from './sales/sections/terms.ts'
@@ -73,13 +74,14 @@ export function placeBid(
 
   // An absentee bid waits for its lot to open, so it branches off before the check that the lot is open.
   const mayWait = kind === 'max' && origin.mayWait && (quantity ?? 1) === 1
-  if (mayWait && takesAbsenteeBids(auction)) return leaveBid(context, auction, command)
+  if (mayWait && takesAbsenteeBids(state, auction)) return leaveBid(context, auction, command)
 
   // Admission comes before the amount, so that a bidder who may not bid learns nothing from the refusal.
   // For a bid without a paddle, the caller has checked that the lot is open.
   const isCalled = origin.isCalled(auction.terms.isLive === true, kind)
   const hasNoPaddle = isCalled && isUnnamedId(subject)
-  const refusal = hasNoPaddle ? undefined : refuseUnlessBiddable(context, auction, subject)
+  const refuseBidder = kind === 'max' ? refuseUnlessTakesMaximum : refuseUnlessBiddable
+  const refusal = hasNoPaddle ? undefined : refuseBidder(context, auction, subject)
   if (refusal !== undefined) return refusal
 
   return decideBid(context, auction, command, origin, isCalled)
@@ -244,6 +246,17 @@ export function refuseUnlessBiddable(
   if (!isInTime) return refuseByTime('auction_closed', auction)
 
   return refuseStranger(context.state, auction, subject)
+}
+
+/** Like `refuseUnlessBiddable`, for a maximum bid, which an uncalled lot may take too (ADVANCE2). */
+export function refuseUnlessTakesMaximum(
+  context: ApplyContext,
+  auction: Auction,
+  subject: SubjectId,
+): Rejected | undefined {
+  const { state } = context
+  if (!takesAdvanceBids(state, auction)) return refuseUnlessBiddable(context, auction, subject)
+  return auction.terms.sellerId === subject ? refuse('own_auction') : refuseStranger(state, auction, subject)
 }
 
 /** The details of an accepted bid that its bidder may see. */

@@ -12,9 +12,11 @@ import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from './auction.ts'
 import type { Correction } from './edits/revision.ts'
 import { notify } from './publish.ts'
+import { showsAdvanceBids } from './sales/live/advance-bids.ts'
 import type { Sale } from './sales/sales.ts'
 
-export function recordTerms(context: ApplyContext, { id: auctionId, terms }: Auction, reason?: string): void {
+export function recordTerms(context: ApplyContext, auction: Auction, reason?: string): void {
+  const { id: auctionId, terms } = auction
   const { bidsOnLadder, buyNow, currency, durationMs, increments, item, openingBid } = terms
   const { own, reserve, sellerId, softClose, tags, title, version } = terms
   const lotFee = terms.lotTerms?.fee
@@ -37,6 +39,7 @@ export function recordTerms(context: ApplyContext, { id: auctionId, terms }: Auc
     ...(item !== undefined && { item }),
     ...(terms.chargeClass !== undefined && { chargeClass: terms.chargeClass }),
     ...pickMultiplier(terms),
+    ...(showsAdvanceBids(context.state, auction) && { showsAdvanceBids: true }),
     ...(version > 1 && { version, tags, ...(lotFee !== undefined && { lotFee }) }),
     ...(reason !== undefined && { reason }),
   })

@@ -95,6 +95,7 @@ export const viewShape = {
   extendedByOutage: added(mark),
   closingGroup: added(text()),
   multiplier: added(count),
+  showsAdvanceBids: added(mark),
 }
 export const auctionViewCodec = message('auction', viewShape)
 export type AuctionView = ValueOf<typeof auctionViewCodec>

@@ -11,6 +11,7 @@ import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { type Auction, aliasOf, isUnnamed } from './auction.ts'
 import type { Standing } from './events.ts'
+import { showsAdvanceBids } from './sales/live/advance-bids.ts'
 import { findOwnRow } from './sales/party.ts'
 import type { AuctionView } from './view.ts'
 import { offeredBuyNow, standingAt, visibleBids, visibleCount, visibleReserve } from './visibility.ts'
@@ -67,6 +68,7 @@ function viewOfBidding(state: DomainState, auction: Auction): AuctionView {
     ...(auction.isRevealing && !auction.hasEnded ? { revealing: true as const } : {}),
     ...(terms.section !== undefined && { section: terms.section }),
     ...(terms.isLive && { live: true }),
+    ...(showsAdvanceBids(state, auction) && { showsAdvanceBids: true }),
     ...(terms.chargeClass !== undefined && { chargeClass: terms.chargeClass }),
     ...(terms.closingGroup !== undefined && { closingGroup: terms.closingGroup }),
     ...pickMultiplier(terms),

@@ -19,7 +19,7 @@ import { requested, resent } from '../../core/requested.ts'
 import type { Bidder } from './auction.ts'
 import { findCorrected } from './binding.ts'
 import { isPastClose } from './lifecycle.ts'
-import { acceptedReply, refuseUnlessBiddable } from './place-bid.ts'
+import { acceptedReply, refuseUnlessTakesMaximum } from './place-bid.ts'
 import { withdrawBidRequest } from './requests.ts'
 import { takesAbsenteeBids, withdrawAbsenteeBid } from './sales/absentee-bids.ts'
 import { noteClaims } from './sales/admission.ts'
@@ -40,7 +40,7 @@ export const withdrawBidCommand = declareCommand('withdraw_bid', 72, {
     const auction = context.state.auctions.get(auctionId)
     if (auction === undefined) return refuseMissing(context.state, auctionId)
     const bidder = findOwnRow(context.state, auction, subject)
-    if (takesAbsenteeBids(auction)) return withdrawAbsenteeBid(context, auction, bidder)
+    if (takesAbsenteeBids(context.state, auction)) return withdrawAbsenteeBid(context, auction, bidder)
     // Neither a pause nor the loss of a paddle takes away the right that a correction gives.
     const isReleased =
       bidder !== undefined &&
@@ -50,7 +50,7 @@ export const withdrawBidCommand = declareCommand('withdraw_bid', 72, {
       return amount === undefined || amount === bidder.maxBid
         ? withdrawMaximum(context, bidder)
         : refuse('no_bid')
-    const refusal = isReleased ? undefined : refuseUnlessBiddable(context, auction, subject)
+    const refusal = isReleased ? undefined : refuseUnlessTakesMaximum(context, auction, subject)
     if (refusal !== undefined) return refusal
     if (!auction.format.isSealed || auction.format.ranking !== undefined) return refuse('bid_binding')
     return (bidder && takeBack(context, bidder, amount)) ?? refuse('no_bid')

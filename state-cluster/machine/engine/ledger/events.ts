@@ -9,7 +9,17 @@
  * Source: docs/internals/spec.md LEDGER3, LEDGER4.
  */
 
-import { added, count, flag, id, list, optional, text, type VariantOf } from '../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  flag,
+  id,
+  list,
+  mark,
+  optional,
+  text,
+  type VariantOf,
+} from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { StreamEvent } from '../../core/domain.ts'
 import { eventOf } from '../auctions/archive-events.ts'
@@ -44,6 +54,7 @@ const termsRecorded = ofAuction('terms_recorded', 176, {
   /** Also in version 1. */
   chargeClass: added(text()),
   multiplier: added(count),
+  showsAdvanceBids: added(mark),
 })
 
 /** A bidder's sealed bid as it stood at the close. `order` is its arrival order within the auction. */

@@ -92,6 +92,7 @@ const lockedTerms = [
   'increments',
   'bidsOnLadder',
   'softClose',
+  'showsAdvanceBids',
 ] as const
 
 class Replay implements AuctionFacts {
@@ -132,6 +133,8 @@ class Replay implements AuctionFacts {
     this.format = format
     this.events = events
     this.terms = toFacts(recorded)
+    // No event states a live lot's deadline before its call.
+    if (recorded.showsAdvanceBids) this.closesAt = noDeadlineMs
     for (const one of events)
       if (one.type === 'act_done' && one.act === 'place_floor_bid')
         this.floorRequests.add(`${one.atMs} ${one.request}`)
@@ -273,8 +276,8 @@ class Replay implements AuctionFacts {
 
   private bid(event: BidPlaced, next: PublicEvent | undefined): Fault {
     const { bidderId: id } = event.secret
-    if (this.status !== 'open' || event.atMs >= this.closesAt)
-      return 'a bid while the auction was not open (BID13)'
+    const isOpen = this.status === 'open' && event.atMs < this.closesAt
+    if (!isOpen && !this.isAdvanceBid(event)) return 'a bid while the auction was not open (BID13)'
     if (id === this.recorded.sellerId) return 'a bid of the seller (BID12)'
     const isAbsentee = event.atMs === this.absenteeBidsAt && hasAbsenteeRequestId(event)
     if (!isAbsentee) this.absenteeBidsAt = undefined
@@ -299,6 +302,12 @@ class Replay implements AuctionFacts {
     if (decision.ends) this.bought = { winner: bidder, price: decision.price }
     const isNews = this.price !== price || this.highBidder !== highBidder
     return this.standsAs(event) ?? (decision.ends ? undefined : this.softClose(event, next, isNews))
+  }
+
+  /** Whether the terms let this bid come before the call (ADVANCE2). */
+  private isAdvanceBid({ secret, via }: BidPlaced): boolean {
+    const isMaximum = secret.kind === 'max' && (via === undefined || via === 'book')
+    return isMaximum && this.status === 'scheduled' && this.recorded.showsAdvanceBids === true
   }
 
   private decide(event: BidPlaced, next: PublicEvent | undefined, isAbsentee: boolean): BidDecision {

@@ -3,6 +3,7 @@
  *
  * It applies the checks of place-bid.ts, and changes nothing. Source: docs/internals/spec.md FAIR18.
  */
+
 import {
   type Codec,
   count,
@@ -26,6 +27,7 @@ import { revealForMsOf } from '../auctions/commitments/terms.ts'
 import { clockTimeOf } from '../auctions/price-clock.ts'
 import { takesAbsenteeBids } from '../auctions/sales/absentee-bids.ts'
 import { refuseBeyondLimit, refuseStranger } from '../auctions/sales/admission.ts'
+import { takesAdvanceBids } from '../auctions/sales/live/advance-bids.ts'
 import { sendAsParty } from '../auctions/sales/party.ts'
 import { isRoomOnly } from '../auctions/sales/sections/terms.ts'
 import { offeredBuyNow } from '../auctions/visibility.ts'
@@ -70,7 +72,10 @@ function isUrgent(state: DomainState, { auctionId }: RefusedBid): boolean {
 function isViable(state: DomainState, bid: RefusedBid): boolean {
   const { subject, type } = bid
   const auction = state.auctions.inMemory(bid.auctionId)
-  if (auction === undefined || (auction.status !== 'open' && !takesAbsenteeBids(auction))) return false
+  if (auction === undefined) return false
+  const takesBids =
+    auction.status === 'open' || takesAbsenteeBids(state, auction) || takesAdvanceBids(state, auction)
+  if (!takesBids) return false
 
   const changesEarlierBid = type === 'reveal_bid' || type === 'withdraw_bid' || type === 'lower_maximum'
   if (changesEarlierBid) return auction.bidderOf(subject) !== undefined
@@ -91,16 +96,17 @@ function isViable(state: DomainState, bid: RefusedBid): boolean {
 }
 
 /** The most that the bid would commit its bidder to for one unit, or `undefined` if the auction would not take the amount. */
-function findStake({ group }: DomainState, auction: Auction, bid: RefusedBid): number | undefined {
+function findStake(state: DomainState, auction: Auction, bid: RefusedBid): number | undefined {
   const { amount = 0, kind = 'max', quantity = 1, subject, type } = bid
   const { format, status, terms } = auction
   if (type === 'buy_now') return status === 'open' ? offeredBuyNow(auction) : undefined
   if (quantity !== 1 && format.hasUnits !== true) return undefined
-  if (status !== 'open') return kind === 'max' && amount >= terms.openingBid ? amount : undefined
+  if (status !== 'open' && kind !== 'max') return undefined
+  if (takesAbsenteeBids(state, auction)) return amount >= terms.openingBid ? amount : undefined
 
   const known = auction.bidderOf(subject)
   const bidder = format.isSealed && known?.order === 0 ? undefined : known
-  const atMs = clockTimeOf(auction, group.lastAtMs)
+  const atMs = clockTimeOf(auction, state.group.lastAtMs)
   const decision = format.decideBid(auction, { bidder, amount, kind, quantity, atMs })
   return decision.isAccepted ? decision.maxBid : undefined
 }

@@ -47,7 +47,10 @@ const beginCopyCommand = declareCommand('begin_copy', 672, {
     items: list(record('item', itemShape)),
   }),
 }).as({
-  feature: ({ terms }) => (terms.showsCollection === undefined ? 'whole_gala' : 'public_pickup'),
+  feature({ terms }) {
+    if (terms.showsAdvanceBids !== undefined) return 'advance_bids'
+    return terms.showsCollection === undefined ? 'whole_gala' : 'public_pickup'
+  },
   mayRepeat: true,
   run(context, command) {
     const { books, limits, sales } = context.state

@@ -20,7 +20,7 @@ import { refuse, refuseMissing } from '../../../core/refuse.ts'
 import { requested, resent } from '../../../core/requested.ts'
 import { publishAct } from '../../house/acts.ts'
 import { type Auction, aliasOf } from '../auction.ts'
-import { refuseUnlessBiddable } from '../place-bid.ts'
+import { refuseUnlessTakesMaximum } from '../place-bid.ts'
 import { bidderOf, isRemoved, ofBidder } from '../requests.ts'
 import { findOwnRow, hasPartyLowered } from '../sales/party.ts'
 import { cutMaximum } from '../withdraw-bid.ts'
@@ -45,7 +45,7 @@ export const lowerMaximumCommand = declareCommand('lower_maximum', 404, {
     if (auction === undefined) return refuseMissing(state, auctionId)
 
     const refusal =
-      refuseUnlessBiddable(context, auction, subject) ?? refuseIfFinal(context, auction, subject)
+      refuseUnlessTakesMaximum(context, auction, subject) ?? refuseIfFinal(context, auction, subject)
     if (refusal !== undefined) return refusal
 
     // The lead comes before the amount, so that a rival learns nothing about the maximum.
@@ -87,7 +87,8 @@ function refuseIfFinal(
   const refuseFor = (field: string): Rejected => ({ ok: false, code: 'bid_binding', field })
 
   const isAllowed = state.sales.ofLot(auction)?.terms.allowsLowerMaximum === true
-  if (!isAllowed || format.name !== 'english' || terms.isLive) return refuseFor('allowsLowerMaximum')
+  const isBeingCalled = terms.isLive === true && auction.status !== 'scheduled'
+  if (!isAllowed || format.name !== 'english' || isBeingCalled) return refuseFor('allowsLowerMaximum')
   if (hasPartyLowered(state, auction, subject)) return refuseFor('hasLowered')
   if (atMs >= findLoweringEnd({ closesAt, extensions, softClose: terms.softClose }))
     return refuseFor('softClose')

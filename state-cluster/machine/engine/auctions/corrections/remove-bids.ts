@@ -21,6 +21,7 @@ import { withdrawAbsenteeBid } from '../sales/absentee-bids.ts'
 import { refuseStranger } from '../sales/admission.ts'
 import { manageLot } from '../sales/auctioneer.ts'
 import { conditions, managed } from '../sales/commands.ts'
+import { takesAdvanceBids } from '../sales/live/advance-bids.ts'
 import { refuseUnlessRunning } from '../sales/live/hammer.ts'
 import { isUnnamedId } from '../sales/live/names.ts'
 import { findBiddingId } from '../sales/party.ts'
@@ -53,7 +54,7 @@ export function removeBidsOf(
   const { format, status } = auction
   if (auction.hasEnded || isPastClose(auction, context.atMs)) return refuseByTime('auction_closed', auction)
   if (format.ranking !== undefined || auction.isRevealing) return refuse('bid_binding')
-  const isHidden = format.isSealed || status === 'scheduled'
+  const isHidden = format.isSealed || (status === 'scheduled' && !takesAdvanceBids(context.state, auction))
   const bidder = auction.bidderOf(bidderId)
   if (bidder === undefined) return isHidden ? undefined : refuse('no_bid')
   if (bidder.order > 0) {
@@ -78,7 +79,8 @@ const restartLotCommand = declareStaffCommand('restart_lot', 402, { ...managed, 
       context,
       command,
       (auction) =>
-        refuseUnlessRunning(context, auction) ?? removeWhere(context, auction, (bid) => !bid.isOpening),
+        refuseUnlessRunning(context, auction) ??
+        removeWhere(context, auction, (bid) => !bid.isOpening && !bid.isAdvance),
     )
   },
 })

@@ -24,6 +24,8 @@ export interface StandingBid {
   readonly source: BidSource
   /** Placed for an absent bidder as the lot opened. */
   readonly isOpening?: boolean
+  /** Placed before the lot was called. */
+  readonly isAdvance?: boolean
   /** The amount at which bidding had started. */
   readonly start?: Amount
   readonly versions?: Versions
@@ -96,11 +98,12 @@ export function listStandingBids(
   let start = asked
   let price: Amount | undefined
   let openedAtMs: number | undefined
+  let isAdvance = true
   for (const event of events) {
     if (event.type === 'bid_placed') {
       const isOpening = event.atMs === openedAtMs && /^absentee-\d+$/.test(event.secret.requestId)
       if (bids.length === 0) start = asked
-      bids.push({ ...readBid(rules, event, isOpening ? undefined : asked), start })
+      bids.push({ ...readBid(rules, event, isOpening ? undefined : asked), start, isAdvance })
     } else if (event.type === 'bid_retracted') {
       const seqs = event.seqs && new Set(event.seqs)
       if (seqs)
@@ -112,6 +115,11 @@ export function listStandingBids(
     } else if (event.type === 'auction_edited' && event.auction.bidCount === 0) bids = []
     else if (['auction_opened', 'lot_reopened', 'auction_resumed'].includes(event.type))
       openedAtMs = event.atMs
+
+    // An edit can make a lot wait for its call again, as when a new lot takes the number of a withdrawn one.
+    if (event.type === 'auction_edited') isAdvance = event.auction.status === 'scheduled'
+    else if (event.type === 'auction_opened' || event.type === 'lot_reopened') isAdvance = false
+
     const shown = event.type === 'auction_edited' ? event.auction : event
     if ('askingBid' in shown) asked = shown.askingBid ?? asked
     if ('price' in shown) price = shown.price

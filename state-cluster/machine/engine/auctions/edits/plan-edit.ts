@@ -243,8 +243,14 @@ function planChange(state: DomainState, auction: Auction, plan: EditPlan, atMs: 
     }
   }
   if (closesAtMs > state.limits.closesAtMsMax) return refuseField('limit_exceeded', 'durationMs')
+  const startsShowingBids =
+    terms.isLive === true &&
+    !auction.terms.isLive &&
+    state.sales.ofLot(auction)?.terms.showsAdvanceBids === true
   const voidsBids =
-    changes('format', 'formatTerms', 'currency', 'multiplier') || costsMore(state, auction, terms)
+    changes('format', 'formatTerms', 'currency', 'multiplier') ||
+    costsMore(state, auction, terms) ||
+    startsShowingBids
   return { ...plan, closesAtMs, restartsClock, voidsBids: voidsBids && mayHaveHiddenBids(auction) }
 }
 
@@ -260,9 +266,11 @@ function costsMore({ sales }: DomainState, auction: Auction, terms: AuctionTerms
 }
 
 /** Whether the format and status allow sealed or absentee bids to exist. It does not look for any. */
-export function mayHaveHiddenBids({ format, lot, status, terms }: Auction): boolean {
+export function mayHaveHiddenBids({ format, highBidder, lot, status, terms }: Auction): boolean {
   // An edit may have moved the opening of a sealed auction into the future.
   if (format.isSealed) return status !== 'scheduled' || terms.revision !== undefined
+  // A public bid before the opening is an advance bid.
+  if (highBidder !== undefined) return false
   return status === 'scheduled' && lot !== undefined && format.schedule === undefined
 }
 

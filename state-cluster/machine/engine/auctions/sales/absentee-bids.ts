@@ -7,8 +7,9 @@
  *
  * Source: docs/internals/spec.md ABSENT1, ABSENT2.
  */
+
 import type { RequestId } from '../../../../../protocol/ids.ts'
-import type { ApplyContext, Reply } from '../../../core/domain.ts'
+import type { ApplyContext, DomainState, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { type Auction, Bidder } from '../auction.ts'
 import { currentVersions } from '../binding.ts'
@@ -16,10 +17,13 @@ import type { PlaceBid } from '../commands.ts'
 import { replyTo } from '../sealed-bids.ts'
 import { refuseBid } from '../visibility.ts'
 import { noteClaims, refuseBeyondLimit, refuseStranger } from './admission.ts'
+import { showsAdvanceBids } from './live/advance-bids.ts'
 
-/** Whether bidders may leave a maximum: it is a lot that will open, and an English auction. */
-export function takesAbsenteeBids({ format, lot, status }: Auction): boolean {
-  return status === 'scheduled' && lot !== undefined && !format.isSealed && format.schedule === undefined
+/** Whether bidders may leave a secret maximum: it is an English lot that will open, and does not show its bids before. */
+export function takesAbsenteeBids(state: DomainState, auction: Auction): boolean {
+  const { format, lot, status } = auction
+  if (status !== 'scheduled' || lot === undefined) return false
+  return !format.isSealed && format.schedule === undefined && !showsAdvanceBids(state, auction)
 }
 
 /** The request id that an absentee bid has in the history. `alias`: the number in its bidder's alias. */

@@ -119,6 +119,8 @@ export const saleTermsShape = {
   allowsLowerMaximum: added(flag),
   /** Puts `collection` on the pages of the sale and its lots. No rule depends on it. */
   showsCollection: added(flag),
+  /** Live lots take public maximum bids until they are called (live/advance-bids.ts). */
+  showsAdvanceBids: added(flag),
 }
 export const saleTerms = record('terms of a sale', saleTermsShape)
 export type SaleTerms = ValueOf<typeof saleTerms>

@@ -65,6 +65,7 @@ export const needsStaffJobs = ({ auctioneers = [], consignorsMayBid, staff }: Pa
 
 /** The feature that must be on before this command is accepted. */
 export function featureOfSale({ isDraft, terms }: CreateSale): FeatureName {
+  if (terms.showsAdvanceBids !== undefined) return 'advance_bids'
   if (terms.showsCollection !== undefined) return 'public_pickup'
   if (terms.extendsAlone !== undefined || terms.allowsLowerMaximum !== undefined) return 'timed_sales'
   if (terms.charges?.taxesFee !== undefined) return 'traced_money'

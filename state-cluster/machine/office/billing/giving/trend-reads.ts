@@ -4,6 +4,7 @@
  * Invariant: the shares of all lots and pledges add up to the total of `lotProgress` and `giving`. No result contains a
  * sealed bid, a maximum or a reserve. Source: docs/internals/spec.md FIGURES1, FIGURES2.
  */
+
 import {
   added,
   count,
@@ -22,6 +23,7 @@ import { keys, listBookKeys, listPriceKeys } from '../../../core/keys.ts'
 import { type ReadSource, readOfGroup } from '../../../core/read.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { hasBid } from '../../../engine/auctions/last-bid.ts'
+import { showsAdvanceBids } from '../../../engine/auctions/sales/live/advance-bids.ts'
 import { isKnownToBid } from '../../../engine/auctions/visibility.ts'
 import { bookId, ofBook } from '../ids.ts'
 import { listForgone } from '../invoices/forgone.ts'
@@ -119,7 +121,7 @@ export type LotHistory = ValueOf<typeof lotHistory>
 function listPrices(source: ReadSource, lot: Auction, afterSeq: number): DatedAmount[] {
   const from = Math.max(afterSeq + 1, lot.terms.revision?.relistedSeq ?? 1)
   const length = lot.seq + 1 - from
-  if (!isRising(lot) || length <= 0) return []
+  if (!isRising(lot) || lot.status === 'scheduled' || length <= 0) return []
 
   const readSample = (place: number) => {
     const seq = from + Math.round((place * (length - 1)) / (eventsPerLot - 1))
@@ -130,9 +132,12 @@ function listPrices(source: ReadSource, lot: Auction, afterSeq: number): DatedAm
       ? source.events(lot.id, from, lot.seq + 1)
       : Array.from({ length: eventsPerLot }, (_, place) => readSample(place)).flat()
 
+  const calledAtMs = Math.min(lot.opensAtMs, source.state.group.lastAtMs)
   return events.flatMap((event) => {
     const isCounted = event.type === 'bid_placed' && (event.reserve !== 'not_met' || lot.terms.hidesReserve)
-    return isCounted ? [{ atMs: event.atMs, amount: computeLotTotal(lot.terms, event.price) }] : []
+    // An advance bid counts from the call.
+    const atMs = showsAdvanceBids(source.state, lot) ? Math.max(event.atMs, calledAtMs) : event.atMs
+    return isCounted ? [{ atMs, amount: computeLotTotal(lot.terms, event.price) }] : []
   })
 }
 
@@ -153,7 +158,8 @@ const lotHistories = readOfGroup({
 
     const histories = page.found.map((lot) => ({
       id: lot.id,
-      seq: lot.seq,
+      // The prices of advance bids are left for a read after the call.
+      seq: lot.status === 'scheduled' && lot.price !== undefined ? (afterSeqs.get(lot.id) ?? 0) : lot.seq,
       hasEnded: lot.hasEnded,
       prices: listPrices(source, lot, afterSeqs.get(lot.id) ?? 0),
       bidderIds: lot.bidders

@@ -108,6 +108,7 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
   endsLostBids: added(mark),
 }).as({
   feature: ({ endsLostBids, move, patch }) => {
+    if (patch.showsAdvanceBids !== undefined) return 'advance_bids'
     if (endsLostBids) return 'unseen_closes'
     if (patch.showsCollection !== undefined) return 'public_pickup'
     if ((move?.keepsDelays ?? move?.postponedToMs) !== undefined) return 'interruptions'
@@ -266,6 +267,9 @@ function editPublished(
     if (!reason && !isHarmless) return refuseField('reason_required', 'reason')
   }
   if (sale.lots.size > 0 && fields.includes('mode')) return refuseField('terms_locked', 'mode')
+  // Bidders rely on it from the first lot on: a secret bid stays secret, and a public one binds.
+  if (sale.lots.size > 0 && sale.terms.showsAdvanceBids !== terms.showsAdvanceBids)
+    return refuseField('terms_locked', 'showsAdvanceBids')
   // Deposits were paid in the sale's currency, and refunding them needs the deposit terms.
   if (sale.deposits.length > 0 && fields.includes('currency')) return refuseField('terms_locked', 'currency')
   if (fields.includes('currency') && state.office.isLocked(state, sale, 'currency', terms))

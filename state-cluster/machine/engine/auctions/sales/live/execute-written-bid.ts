@@ -14,7 +14,7 @@ import { pickMultiplier } from '../../../../../../protocol/auctions/multiplier.t
 import type { RequestId, SubjectId } from '../../../../../../protocol/ids.ts'
 import { type Amount, isAmount } from '../../../../../../protocol/money.ts'
 import type { ApplyContext, Rejected } from '../../../../core/domain.ts'
-import { refuse } from '../../../../core/refuse.ts'
+import { refuse, refuseByTime } from '../../../../core/refuse.ts'
 import type { Auction, Bidder } from '../../auction.ts'
 import type { BidKind } from '../../commands.ts'
 import { forgetLastRequest } from '../../corrections/strike-bids.ts'
@@ -26,6 +26,7 @@ import { refuseBeyondLimit } from '../admission.ts'
 import { conditions, managed } from '../commands.ts'
 import { findOwnRow, findWrittenRow } from '../party.ts'
 import { declareStaffCommand } from '../staff-command.ts'
+import { takesAdvanceBids } from './advance-bids.ts'
 import { findHolder } from './named-buyer.ts'
 import { unnamedIds } from './names.ts'
 
@@ -44,6 +45,8 @@ export const executeWrittenBidCommand = declareStaffCommand('execute_written_bid
     const { state } = context
     return manage(context, command, (auction) => {
       if (auction.lot === undefined) return refuse('not_a_lot')
+      // A cover bid waits for the call, even where other bids do not.
+      if (takesAdvanceBids(state, auction)) return refuseByTime('auction_not_open', auction)
       const bidderId = findHolder(state, auction, command.paddle)
       if (typeof bidderId !== 'string') return bidderId
       const { highBidder, lot, price = 0, terms } = auction

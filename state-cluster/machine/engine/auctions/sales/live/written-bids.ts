@@ -3,7 +3,8 @@
  *
  * Replies: auction · auction_not_found · not_the_seller · not_a_lot · auction_closed · state_changed (the bid has been placed) ·
  * bid_binding (not an English lot), then each command's own rejections. Events: an audit event that names only the paddle.
- * opening-bids.ts and execute-written-bid.ts place the bids. On an open lot, a written bid is placed immediately.
+ * opening-bids.ts and execute-written-bid.ts place the bids. A lot that is open or takes
+ * advance bids gets a written bid immediately.
  *
  * Invariant: no reply depends on a maximum that a bidder left online, and no command changes one.
  * Source: docs/internals/spec.md LIVE8.
@@ -27,6 +28,7 @@ import { managed } from '../commands.ts'
 import { findWrittenRow } from '../party.ts'
 import type { Sale } from '../sales.ts'
 import { declareStaffCommand } from '../staff-command.ts'
+import { takesAdvanceBids } from './advance-bids.ts'
 import { bidFromBook } from './execute-written-bid.ts'
 import { findHolder } from './named-buyer.ts'
 import { findOrAddBidder } from './names.ts'
@@ -108,16 +110,17 @@ const enterWrittenBidCommand = declareStaffCommand('enter_written_bid', 322, {
       const beyond =
         amount === undefined ? undefined : refuseBeyondLimit(state, auction, bidderId, amount, true)
       if (beyond !== undefined) return beyond
-      const hasOpened = auction.status !== 'scheduled'
+      const isBidding = auction.status !== 'scheduled' || takesAdvanceBids(state, auction)
       const refusal =
-        hasOpened && kind === 'written' ? placeNow(context, auction, bidderId, amount ?? 0) : undefined
+        isBidding && kind === 'written' ? placeNow(context, auction, bidderId, amount ?? 0) : undefined
       if (refusal !== undefined) return refusal
       const lot = auction.lot as LotState
       // A lot that has a count of `left` places its absentee bids when it is reopened.
       const left =
         1 +
-        (lot.left ?? Math.max(0, ...written.map(({ onLot }) => (hasOpened && onLot?.written?.order) || 0)))
-      if (!hasOpened) auction.lot = { ...lot, left }
+        (lot.left ?? Math.max(0, ...written.map(({ onLot }) => (isBidding && onLot?.written?.order) || 0)))
+      // The opening would replace advance bids by the absentee bids, so a lot that has any gets no count.
+      if (auction.status === 'scheduled' && auction.price === undefined) auction.lot = { ...lot, left }
       const bidder = row ?? findOrAddBidder(state, auction, bidderId)
       const order = old !== undefined && old.amount === amount ? old.order : left
       bidder.onLot = {
@@ -125,7 +128,7 @@ const enterWrittenBidCommand = declareStaffCommand('enter_written_bid', 322, {
         written: { kind, ...(amount !== undefined && { amount }), order, by, atMs },
       }
       // The bidder's own maximum stays bound to the versions that the bidder saw.
-      if (bidder.order === 0 && !(hasOpened && hasBid(bidder)))
+      if (bidder.order === 0 && !(isBidding && hasBid(bidder)))
         bidder.binding = currentVersions(state, auction)
       state.buyers.noteBid(bidderId)
       return bidder
@@ -140,7 +143,7 @@ function isPlaced(bidder: Bidder | undefined): boolean {
   )
 }
 
-/** Places a written bid on an open lot, unless the auctioneer may still come down to it. */
+/** Places a written bid now, unless the auctioneer may still come down to it. */
 function placeNow(
   context: ApplyContext,
   auction: Auction,

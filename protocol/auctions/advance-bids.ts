@@ -1,0 +1,12 @@
+/** Public bids on a live lot before its call. Source: docs/internals/spec.md ADVANCE1. */
+
+interface Lot {
+  readonly status: string
+  readonly showsAdvanceBids?: true
+}
+
+export const takesAdvanceBids = (lot: Lot): boolean =>
+  lot.status === 'scheduled' && lot.showsAdvanceBids === true
+
+/** Whether a new bid would count now. A bid that is left in secret counts only from the opening. */
+export const isBiddingOpen = (lot: Lot): boolean => lot.status === 'open' || takesAdvanceBids(lot)
