@@ -29,6 +29,9 @@ export interface LotWord {
 export const takesBids = (lot: ReadersLot['auction']): boolean =>
   ((lot.status === 'open' || lot.status === 'paused') && lot.revealing === undefined) || takesAdvanceBids(lot)
 
+export const isStillToSell = (lot: ReadersLot['auction']): boolean =>
+  lot.status === 'scheduled' || takesBids(lot)
+
 /** What a message that was written now would say. */
 export function findStanding({ auction, you }: ReadersLot): LotWord & { readonly told: LotStanding } {
   const outcome = findOutcome(auction, you)

@@ -71,6 +71,8 @@ export interface PushNote {
   readonly says?: LotWord
   /** The message is sent only to a browser whose last one about the lot has become untrue. */
   readonly onlyCorrects?: true
+  /** The message says that its lot is about to be sold, so it is dropped once the lot has ended. */
+  readonly isReminder?: true
 }
 
 const envelope = {

@@ -20,6 +20,8 @@ export const mailKinds = [
   'PADDLE_APPROVED',
   'OUTBID',
   'CLOSING_SOON',
+  'SALE_STARTED',
+  'LOT_COMING_UP',
   'NEW_MATCHES',
   'WON_AUCTION',
   'WIN_UNDONE',
@@ -43,6 +45,10 @@ export type MailKind = (typeof mailKinds)[number]
 /** News that somebody else's bids and charges may now be on the reader's bill, or have left it. */
 export const isLinkMail = (kind: MailKind): boolean =>
   kind === 'PADDLE_SHARED' || kind === 'PADDLE_UNSHARED' || kind === 'PADDLE_SWAPPED'
+
+/** The reminders of a live sale, whose lots have no closing time. */
+export const isCallNotice = (kind: MailKind): kind is 'SALE_STARTED' | 'LOT_COMING_UP' =>
+  kind === 'SALE_STARTED' || kind === 'LOT_COMING_UP'
 
 const correctingKinds: readonly MailKind[] = [
   'WIN_UNDONE',

@@ -17,6 +17,7 @@ const takesTopics = /(^|\.)(push\.apple\.com|push\.services\.mozilla\.com)$/
 
 export function chooseTtlSeconds({ auction, kind, push }: PushData, nowMs: number): number {
   const { longest, shortest, usual } = ttlSeconds
+  if (push?.isReminder) return shortest
   const isStanding = kind === 'OUTBID' || push?.says?.told === 'leading'
 
   // A result must outlive every earlier message about its lot, or the browser could get only the untrue one.
@@ -29,7 +30,12 @@ export function chooseTtlSeconds({ auction, kind, push }: PushData, nowMs: numbe
 }
 
 /** The subscription's secret hides the lot from the service. */
-export function chooseTopic({ endpoint, keys }: Subscription, { auction }: PushData): string | undefined {
+export function chooseTopic(
+  { endpoint, keys }: Subscription,
+  { auction, push }: PushData,
+): string | undefined {
+  // A reminder expires soon, so it must not take the place of a message that would last.
+  if (push?.isReminder) return undefined
   if (auction === undefined || !takesTopics.test(new URL(endpoint).hostname)) return undefined
   return createHash('sha256').update(`${keys.auth} ${auction.id}`).digest('hex').slice(0, 32)
 }

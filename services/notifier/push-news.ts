@@ -3,7 +3,7 @@
  *
  * Source: docs/internals/spec.md PUSH4.
  */
-import { isStillTrue, needsCorrection } from '../../protocol/auctions/last-word.ts'
+import { isStillToSell, isStillTrue, needsCorrection } from '../../protocol/auctions/last-word.ts'
 import type { NotificationData, PushNote } from '../../protocol/auctions/notifications.ts'
 import type { BuyerSource } from './recipients.ts'
 import type { PostResult } from './webhook.ts'
@@ -24,7 +24,12 @@ export async function sendIfNews(
   { auction, push, recipient }: PushData,
   send: () => Promise<PostResult>,
 ): Promise<PostResult> {
-  const { onlyCorrects, says } = push ?? {}
+  const { isReminder, onlyCorrects, says } = push ?? {}
+  if (isReminder && buyers?.mail !== undefined && auction !== undefined && recipient !== undefined) {
+    await buyers.mail.refresh()
+    const own = await buyers.mail.readOwnBid(auction.id, recipient)
+    return own !== undefined && isStillToSell(own.auction) ? await send() : obsolete
+  }
   if (buyers?.mail === undefined || says === undefined || auction === undefined || recipient === undefined)
     return onlyCorrects ? obsolete : await send()
 

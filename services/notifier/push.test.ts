@@ -113,6 +113,7 @@ it.each([
   [{ closesAt: 5_000 }, 600],
   [{ closesAt: 0, status: 'paused' }, 86_400],
   [{ closesAt: 90 * 86_400_000, live: true }, 600],
+  [{ closesAt: 90 * 86_400_000, live: true, status: 'scheduled', showsAdvanceBids: true }, 86_400],
 ])('PUSH5 "outbid" on the lot %o lives for %i seconds', (lot, seconds) => {
   expect(chooseTtlSeconds(outbidOn(lot), 0)).toBe(seconds)
 })

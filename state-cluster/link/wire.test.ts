@@ -317,6 +317,7 @@ describe('the link on the wire', () => {
       bookFigures: { bookId: 'spring', id: 'spring:p1' },
       isInOtherSales: { personId: 'bob' as SubjectId, sellerId: 'sam' as SubjectId },
       desk: { auctionId: 'spring:12A' as AuctionId },
+      liveLotBidders: { saleId: 'spring' as SaleId, after: '12A' },
       writtenBids: { saleId: 'spring' as SaleId, after: '12A', limit: 100 },
       lotPaddles: { auctionId: 'spring:12A' as AuctionId, after: 7, limit: 10 },
       purchases: { saleId: 'spring' as SaleId, paddle: 2, after: '12', limit: 5 },

@@ -5,6 +5,7 @@
  *
  * Source: docs/internals/spec.md EDIT1 to EDIT7.
  */
+
 import type { Random } from '../../lib/runtime/random.ts'
 import type {
   AuctionTerms,
@@ -13,6 +14,7 @@ import type {
   StreamEvent,
   TermsPatch,
 } from '../../state-cluster/machine/index.ts'
+import { takesAdvanceBids } from './live-rule.ts'
 import { areLawful, hasEnded, type ModelLot, takesAbsentee } from './model-lot.ts'
 
 type Edit = Extract<Command, { type: 'edit_auction' }>
@@ -54,7 +56,7 @@ interface Edited {
 export function editLot(lot: ModelLot, { patch, reason, version }: Edit, atMs: number): Edited | Refusal {
   const { closesAt, price, seq, terms: before } = lot
   if (version !== undefined && version !== lot.version) return { ok: false, code: 'state_changed', seq }
-  const terms = merge(before, patch)
+  const terms = merge(before, lot.liveSale ? { ...patch, durationMs: before.durationMs } : patch)
   if (!areLawful(terms)) return refusal('terms_invalid', terms.format === 'english' ? 'buyNow' : 'reserve')
   if (hasEnded(lot) || (lot.status === 'open' && atMs >= closesAt))
     return { ok: false, code: 'auction_closed', closesAt, seq }
@@ -68,7 +70,8 @@ export function editLot(lot: ModelLot, { patch, reason, version }: Edit, atMs: n
   const nextClose = closesAt + terms.durationMs - before.durationMs
   if (lot.status !== 'scheduled' && nextClose <= (lot.pausedAt ?? atMs))
     return refusal('terms_invalid', 'durationMs')
-  const mayHide = lot.twin.isSealed ? lot.status !== 'scheduled' || lot.version > 1 : takesAbsentee(lot)
+  const mayWait = takesAbsentee(lot) || (takesAdvanceBids(lot) && price === undefined)
+  const mayHide = lot.twin.isSealed ? lot.status !== 'scheduled' || lot.version > 1 : mayWait
   const costsMore =
     (terms.lotTerms?.fee ?? 0) > (before.lotTerms?.fee ?? 0) ||
     (lot.hidden !== undefined && terms.openingBid > before.openingBid)

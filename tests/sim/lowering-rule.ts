@@ -17,6 +17,7 @@ export function lowerMaximum(
   const leftMs = lot.closesAt - atMs
   const final = (field: string): Reply => ({ ok: false, code: 'bid_binding', field })
   if (!sale?.terms.allowsLowerMaximum || terms.format !== 'english') return final('allowsLowerMaximum')
+  if (lot.liveSale && lot.status !== 'scheduled') return final('allowsLowerMaximum')
   if (lowerers.includes(subject)) return final('hasLowered')
   if (leftMs <= windowMs || (lot.wasExtended && leftMs <= extensionMs)) return final('softClose')
 

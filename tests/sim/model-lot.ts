@@ -5,9 +5,11 @@
  * docs/internals/spec/auctions.md, "Auctions".
  */
 
+import { noDeadlineMs } from '../../protocol/sales/sale-modes.ts'
 import type { AuctionStatus, AuctionTerms } from '../../state-cluster/machine/index.ts'
 import type { LoggedBid } from './bid-log.ts'
 import { FallingPrice, type FallingTerms } from './falling-price.ts'
+import type { ModelSale } from './sale-book.ts'
 import { type Twin, type TwinLot, type TwinOffer, twinOf } from './twins.ts'
 import type { UnitSale } from './unit-sale.ts'
 
@@ -58,6 +60,8 @@ export interface ModelLot extends TwinLot {
   /** Set for a multi-unit auction. */
   readonly units?: UnitSale
   readonly isLot?: true
+  /** Set if an auctioneer calls the lot. */
+  readonly liveSale?: ModelSale
   /** Absentee maximums by bidder, in the order in which they were left. */
   readonly left: Map<string, number>
   /** Set if bids are commitments that are revealed later. */
@@ -130,7 +134,8 @@ export function openedReserve({ hidesReserve, reserve = 0 }: AuctionTerms, isSol
 }
 
 /** Whether the lot currently accepts absentee bids. */
-export function takesAbsentee({ isLot, status, terms }: ModelLot): boolean {
+export function takesAbsentee({ isLot, liveSale, status, terms }: ModelLot): boolean {
+  if (liveSale?.terms.showsAdvanceBids) return false
   return isLot === true && status === 'scheduled' && terms.format === 'english'
 }
 
@@ -139,6 +144,8 @@ export function hasEnded({ status }: Pick<ModelLot, 'status'>): boolean {
 }
 
 export function alias(lot: ModelLot, bidder: string): string {
+  if (lot.liveSale)
+    return `paddle-${lot.liveSale.paddles.findIndex((paddle) => paddle.bidder === bidder) + 1}`
   return `bidder-${lot.offers.findIndex((offer) => offer.bidder === bidder) + 1}`
 }
 
@@ -149,6 +156,10 @@ export function standingOf(
   const prices = units.bidsOf(subject).map(({ price }) => price)
   return prices.length === 0 ? { status: 'none' } : { status: 'none', maxBid: Math.max(...prices) }
 }
+
+/** The deadline of a lot that opens, or opens again, at `atMs`. */
+export const findClose = ({ isLive, durationMs }: AuctionTerms, atMs: number): number =>
+  isLive ? noDeadlineMs : atMs + durationMs
 
 /** When an open auction next needs its owner: at its next price step, or at its close. */
 export function dueOf({ closesAt, falling }: ModelLot): number {

@@ -48,6 +48,8 @@ export interface ModelSale {
   opened: number
   /** The lot that ended most recently. Cleared when another lot opens. */
   lastOver: string | undefined
+  /** The live lots that were coming up at the last call. */
+  announced?: readonly string[]
 }
 
 const refusal = (code: Refusal['code']): Refusal => ({ ok: false, code })

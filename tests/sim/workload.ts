@@ -17,6 +17,7 @@ import { createAuction, editAuction, manageAuction } from './workload/auctions.t
 import { bidAhead, sendBid, sendRush } from './workload/bids.ts'
 import { SimClients } from './workload/clients.ts'
 import { configure, crowdWidth, registerBidder, registerCrowd } from './workload/house.ts'
+import { bidInAdvance, callLiveLot, openLiveSale } from './workload/live-sales.ts'
 import { readAuction } from './workload/reads.ts'
 import { leadLot, openSale, reopenLot } from './workload/sales.ts'
 
@@ -46,6 +47,13 @@ export class Workload {
     this.#every(2_000, () => leadLot(this.#clients))
     this.#every(1_000, () => reopenLot(this.#clients))
     this.#every(500, () => bidAhead(this.#clients))
+
+    // This choice uses no random number, so that the other seeds keep their runs.
+    if (options.isUpgraded || options.seed % 3 !== 0) return
+    openLiveSale(this.#clients)
+    this.#every(25_000, () => openLiveSale(this.#clients))
+    this.#every(200, () => bidInAdvance(this.#clients))
+    this.#every(2_500, () => callLiveLot(this.#clients))
   }
 
   /** Makes no new requests; those in progress continue. */

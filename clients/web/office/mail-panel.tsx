@@ -36,6 +36,8 @@ const kindWords: Readonly<Record<string, string>> = {
   STATEMENT: t`Consignor’s statement`,
   OUTBID: t`Outbid notice`,
   CLOSING_SOON: t`Closing reminder`,
+  SALE_STARTED: t`Closing reminder`,
+  LOT_COMING_UP: t`Closing reminder`,
   NEW_MATCHES: t`Notice of matching auctions`,
   WIN_UNDONE: t`Correction notice`,
   WIN_REPRICED: t`Correction notice`,

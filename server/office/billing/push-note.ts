@@ -15,7 +15,12 @@ import type {
 import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { summariseNextStep } from '../../../protocol/office/billing/next-step.ts'
-import { isLinkMail, type MailKind, mayNeedCorrection } from '../../../protocol/office/mail-kinds.ts'
+import {
+  isCallNotice,
+  isLinkMail,
+  type MailKind,
+  mayNeedCorrection,
+} from '../../../protocol/office/mail-kinds.ts'
 import { describeNewClose } from '../../../protocol/office/new-close.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
@@ -26,6 +31,7 @@ import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
 import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
 import type { PushCorrection } from '../../engine/jobs/publisher.ts'
 import { readPeople } from '../directory/contacts.ts'
+import { findFollowers, writeCallPush } from '../mail/call-notices.ts'
 import type { MailLinks } from '../mail/mail-links.ts'
 import { readNewClose } from '../mail/new-close.ts'
 import { findMailKind, listRecipients } from '../mail/outbox-mail.ts'
@@ -125,7 +131,7 @@ async function* listReaders(
 
 /** The readers who have a push subscription, each once. */
 async function* listSubscribers(
-  readers: AsyncIterable<SubjectId>,
+  readers: AsyncIterable<SubjectId> | Iterable<SubjectId>,
   facts: OutboxFacts,
 ): AsyncGenerator<{ readonly buyer: BuyerView; readonly readerId: SubjectId }> {
   const seen = new Set<SubjectId>()
@@ -185,6 +191,22 @@ async function* listNewCloses(
   }
 }
 
+async function* listCallPushes(
+  links: MailLinks,
+  { cluster }: OutboxContext,
+  entry: OutboxEntry,
+  facts: OutboxFacts,
+): AsyncGenerator<PushCorrection> {
+  const firstLots = await findFollowers(cluster, entry)
+  for await (const { buyer, readerId } of listSubscribers(firstLots.keys(), facts)) {
+    const auction = await facts.auction(firstLots.get(readerId) as AuctionId)
+    if (auction === undefined) continue
+
+    const note = writeCallPush(entry, auction, (await facts.person(buyer.id))?.language ?? 'en')
+    yield { buyer, auction, kind: 'REOPENED_AUCTION', push: { site: links.baseUrl, ...note } }
+  }
+}
+
 /** Says where each subscriber stands after an entry that can make an earlier message untrue. Rejects with `ClusterError`. */
 export async function* listPushCorrections(
   links: MailLinks,
@@ -197,6 +219,7 @@ export async function* listPushCorrections(
   const cause = findMailKind(entry.kind)
   if (cause === undefined || about === undefined || isPractice(about)) return
   if (cause === 'SALE_RESCHEDULED') yield* listNewCloses(links, context, entry, facts)
+  if (isCallNotice(cause)) yield* listCallPushes(links, context, entry, facts)
   if (!mayNeedCorrection(cause) && !isNotified(cause) && !isAboutSale(cause)) return
 
   for await (const { buyer, readerId } of listSubscribers(listReaders(context, entry, cause), facts)) {

@@ -9,7 +9,13 @@ import {
   type MailMessage,
   type MailNotice,
 } from '../../../protocol/office/mail.ts'
-import { isLinkMail, isMailKind, type MailKind, mayReceiveMail } from '../../../protocol/office/mail-kinds.ts'
+import {
+  isCallNotice,
+  isLinkMail,
+  isMailKind,
+  type MailKind,
+  mayReceiveMail,
+} from '../../../protocol/office/mail-kinds.ts'
 import { isTextedKind, wantsTexts } from '../../../protocol/office/text-kinds.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
@@ -26,6 +32,7 @@ import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
 import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
 import type { OutboxMail } from '../../engine/jobs/publisher.ts'
 import { isAccountInUse } from '../directory/account-use.ts'
+import { findFollowers } from './call-notices.ts'
 import { prepareMatchMail } from './interest-notices.ts'
 import type { MailLinks } from './mail-links.ts'
 import { readNewClose } from './new-close.ts'
@@ -295,6 +302,7 @@ export async function* listRecipients(
   const isMovedItem = kind === 'SALE_RESCHEDULED' && entry.seq !== undefined
   if (recipient !== undefined) yield recipient
   else if (auctionId === undefined) return
+  else if (isMailKind(kind) && isCallNotice(kind)) yield* (await findFollowers(context.cluster, entry)).keys()
   else if (kind in standingMail || isMovedItem)
     yield* listConcerned(context, auctionId, kind, withFormerBidders)
   else if (kind === 'SALE_RESCHEDULED') yield* listGuests(context, auctionId as string as SaleId)

@@ -10,10 +10,11 @@ import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { NewClose } from '../../../protocol/office/mail.ts'
 import { lotsRememberedByMail, type MailNotice } from '../../../protocol/office/mail.ts'
-import { isLinkMail } from '../../../protocol/office/mail-kinds.ts'
+import { isCallNotice, isLinkMail } from '../../../protocol/office/mail-kinds.ts'
 import { billOf } from '../../../protocol/sales/charges.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
+import { type CallNews, findCallNews } from './calls.ts'
 import { belongsIn, type ClosingNews, findClosingNews, forgetMovedCloses, sortByClose } from './closing.ts'
 import { findMatchNews, type MatchNews } from './matches.ts'
 import type { InvitationDetails, Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
@@ -28,6 +29,7 @@ export type News =
   | { readonly kind: 'PADDLE_APPROVED'; readonly sale: Sale; readonly paddle: number }
   | { readonly kind: 'OUTBID'; readonly lots: readonly Lot[] }
   | ClosingNews
+  | CallNews
   | MatchNews
   | {
       readonly kind: 'WON_AUCTION' | 'WIN_REPRICED'
@@ -58,6 +60,7 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
   const { kind, about, recipient } = notice
   if (kind === 'OUTBID') return await findOutbid(source, notice, nowMs)
   if (kind === 'CLOSING_SOON') return await findClosingNews(source, notice, nowMs)
+  if (isCallNotice(kind)) return await findCallNews(source, notice)
   if (kind === 'NEW_MATCHES') return await findMatchNews(source, notice, nowMs)
   if (notice.newClose !== undefined) return await findNewClose(source, notice, notice.newClose, nowMs)
   if (isStandingNotice(notice)) {

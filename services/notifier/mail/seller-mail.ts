@@ -17,6 +17,9 @@ const english: Wording = {
   subjects: {
     OUTBID: 'You have been outbid',
     CLOSING_SOON: 'Bidding closes soon',
+    SALE_STARTED: 'A live sale has started',
+    LOT_COMING_UP: 'A lot is coming up',
+    LOT_CALLED: 'A lot is being sold now',
     WON_AUCTION: 'You won a lot',
     PADDLE_APPROVED: 'Your paddle is approved',
     INVOICE: 'An invoice for your purchase',
@@ -34,6 +37,9 @@ const spanish: Wording = {
   subjects: {
     OUTBID: 'Han superado tu puja',
     CLOSING_SOON: 'Las pujas cierran pronto',
+    SALE_STARTED: 'Ha empezado una subasta en vivo',
+    LOT_COMING_UP: 'Un lote está a punto de salir',
+    LOT_CALLED: 'Se está subastando un lote',
     WON_AUCTION: 'Has ganado un lote',
     PADDLE_APPROVED: 'Tu paleta está aprobada',
     INVOICE: 'Una factura de tu compra',

@@ -1,5 +1,6 @@
 /** The wording of each e-mail notice, in English and Spanish. */
 
+import type { CallNews } from './calls.ts'
 import {
   isolate,
   layOutMail,
@@ -73,6 +74,13 @@ const english = {
   movedOne: (lot: string) => `New closing time: ${lot}`,
   movedMany: (count: number) => `New closing time: ${count} lots that you are watching`,
   moved: 'The closing time has changed since our reminder.',
+  startedOne: (lot: string) => `The sale has started: ${lot}`,
+  startedMany: (count: number) => `The sale has started: ${count} of your lots are in it`,
+  started: 'The auctioneer has started, and sells one lot after another.',
+  comingUp: (lot: string) => `Coming up: ${lot}`,
+  readComingUp: 'The auctioneer will call this lot next, or within a few lots.',
+  called: (lot: string) => `Being sold now: ${lot}`,
+  readCalled: 'The auctioneer has called this lot.',
   openLot: 'Open the lot',
   won: (lot: string) => `You won ${lot}`,
   congratulations: 'Congratulations, your bid won.',
@@ -174,6 +182,13 @@ const spanish: typeof english = {
   movedOne: (lot) => `Nueva hora de cierre: ${lot}`,
   movedMany: (count) => `Nueva hora de cierre de ${count} lotes que sigues`,
   moved: 'La hora de cierre ha cambiado desde nuestro aviso.',
+  startedOne: (lot) => `La venta ha empezado: ${lot}`,
+  startedMany: (count) => `La venta ha empezado: incluye ${count} de tus lotes`,
+  started: 'La subasta ha comenzado, y los lotes salen uno tras otro.',
+  comingUp: (lot) => `A punto de salir: ${lot}`,
+  readComingUp: 'Este lote saldrá a subasta a continuación, o dentro de unos pocos lotes.',
+  called: (lot) => `Se está subastando: ${lot}`,
+  readCalled: 'Este lote ya ha salido a subasta.',
   openLot: 'Abrir el lote',
   won: (lot) => `Has ganado ${lot}`,
   congratulations: 'Enhorabuena, tu puja ha ganado.',
@@ -376,6 +391,21 @@ function writeNewClose(close: NewClose, language: Language, { baseUrl }: Notice)
   }
 }
 
+/** The wording of a message that lists lots. Only a reminder of the sale's start lists several live ones. */
+function chooseListWords(kind: 'OUTBID' | (ClosingNews | CallNews)['kind'], words: typeof english, isGathered = false) {
+  const closing = { many: isGathered ? words.closingOwn : words.closingMany, button: words.openLot }
+  const moved = { many: isGathered ? words.movedOwn : words.movedMany, button: words.openLot }
+  const live = { many: words.startedMany, button: words.openLot }
+  return {
+    OUTBID: { one: words.outbidOne, many: words.outbidMany, lead: words.outbid, button: words.bidAgain },
+    CLOSING_SOON: { ...closing, one: words.closingOne, lead: words.closing },
+    CLOSE_MOVED: { ...moved, one: words.movedOne, lead: words.moved },
+    SALE_STARTED: { ...live, one: words.startedOne, lead: words.started },
+    LOT_COMING_UP: { ...live, one: words.comingUp, lead: words.readComingUp },
+    LOT_CALLED: { ...live, one: words.called, lead: words.readCalled },
+  }[kind]
+}
+
 function writeAboutLots(
   news: Exclude<News, SaleNews | MatchNews>,
   language: Language,
@@ -454,21 +484,7 @@ function writeAboutLots(
   const entries = lots
     .slice(0, lotsListed)
     .map((lot) => (later.includes(lot) ? listLot(lot, [words.closesLater]) : listLot(lot)))
-  const { one, many, lead, button } = {
-    OUTBID: { one: words.outbidOne, many: words.outbidMany, lead: words.outbid, button: words.bidAgain },
-    CLOSING_SOON: {
-      one: words.closingOne,
-      many: isGathered ? words.closingOwn : words.closingMany,
-      lead: words.closing,
-      button: words.openLot,
-    },
-    CLOSE_MOVED: {
-      one: words.movedOne,
-      many: isGathered ? words.movedOwn : words.movedMany,
-      lead: words.moved,
-      button: words.openLot,
-    },
-  }[news.kind]
+  const { one, many, lead, button } = chooseListWords(news.kind, words, isGathered)
   const [first] = lots
   if (first !== undefined && lots.length === 1) return about(first, one, [lead, ...entries], button)
   const rest = lots.length > lotsListed ? [words.more(lots.length - lotsListed)] : []

@@ -41,6 +41,7 @@ const kinds = {
     states: [lotLink],
   },
   closing: { subject: /^(Closing soon|New closing time)/, states: [lotLink, close] },
+  call: { subject: /^(The sale has started|Coming up|Being sold now): /, states: [lotLink] },
   invoice: {
     subject: /^(Invoice|Correction to invoice|Please pay invoice) /,
     states: [invoiceLink, balance],

@@ -8,12 +8,17 @@ import type { Play, Stage } from './stage.ts'
 
 const reminderCheckMs = 5_500
 
+async function callLot(stage: Stage, lot: Json): Promise<void> {
+  if (lot.status === 'scheduled' && stage.acts.every(({ name }) => name !== 'openLot'))
+    await stage.act('olga', 'openLot', `/auctions/${lot.id}/open`, {})
+}
+
+/** A lot that takes advance bids stays uncalled, so that later steps meet it in that state. */
 async function bid(stage: Stage, { guest }: Move, lot: Json, raise = 0): Promise<boolean> {
   const device = stage.cast.listDevices(guest).at(-1)
   if (device === undefined || lot === undefined) return false
-  // The bids of a live sale count from the moment at which the auctioneer opens the lot.
-  if (lot.status === 'scheduled' && stage.acts.every(({ name }) => name !== 'openLot'))
-    await stage.act('olga', 'openLot', `/auctions/${lot.id}/open`, {})
+  // Without advance bids, a bid counts from the moment at which the auctioneer opens the lot.
+  if (!lot.showsAdvanceBids) await callLot(stage, lot)
   const body = { auctionId: lot.id, amount: lot.askingBid + raise, multiplier: lot.multiplier }
   const requestId = `${lot.id.split(':')[1]}-${lot.seq}-${raise}-${lot.id.slice(0, 20)}`
   const reply = await sendFrame(device, stage.deployment.url, { type: 'place_bid', ...body, requestId })
@@ -23,7 +28,9 @@ async function bid(stage: Stage, { guest }: Move, lot: Json, raise = 0): Promise
 }
 
 /** A live lot ends with the hammer, or is passed. */
-async function endLot(stage: Stage, { id, live }: Json, isReserveMet = true): Promise<void> {
+async function endLot(stage: Stage, lot: Json, isReserveMet = true): Promise<void> {
+  const { id, live } = lot
+  if (live) await callLot(stage, lot)
   if (!live) await stage.act('olga', 'closeAuction', `/auctions/${id}/close`, {})
   else if (isReserveMet) await stage.act('olga', 'hammerLot', `/auctions/${id}/hammer`, {})
   else await stage.act('olga', 'passLot', `/auctions/${id}/pass`, {})
@@ -71,6 +78,7 @@ export const biddingPlays = {
     if (!(await bid(stage, move, lot))) return
     const paddle = view.findPaddle(stage.cast.findId(move.sale), stage.cast.findId(move.other))?.paddle
     const floorBid = { paddle, amount: lot.askingBid + 9_000, multiplier: lot.multiplier }
+    await callLot(stage, lot)
     if (lot.live) await stage.act('olga', 'placeFloorBid', `/auctions/${lot.id}/floor-bid`, floorBid)
     else await bid(stage, { ...move, guest: move.other }, lot, 9_000)
     if (values.random.chance(0.7)) await endLot(stage, lot)

@@ -88,6 +88,7 @@ export async function setScene(stage: Stage, sales: readonly string[]): Promise<
     const { id } = await must(owner, '/sales', {
       title: sale,
       charges,
+      ...(isLive && cast.serial % 2 === 1 && { showsAdvanceBids: true, allowsLowerMaximum: true }),
       ...(isLive ? liveTerms : { allowsLowerMaximum: true, extendsAlone: true }),
     })
     cast.addSale(sale, id)

@@ -2,7 +2,8 @@
 
 import type { Command, Reply } from '../../../state-cluster/machine/index.ts'
 import { adoptLog, placeAgain, withoutBidder } from '../bid-log.ts'
-import { alias, bidsOf, hasEnded, type ModelLot, putBack } from '../model-lot.ts'
+import { listCallNotices } from '../live-rule.ts'
+import { alias, bidsOf, findClose, hasEnded, type ModelLot, putBack } from '../model-lot.ts'
 import { countUnits, type ModelSale } from '../sale-book.ts'
 import { placeBid } from './bids.ts'
 import { applySoftClose } from './deadlines.ts'
@@ -51,9 +52,12 @@ function leadLot(model: Model, lot: ModelLot, sale: ModelSale, command: OfAuctio
     case 'open_lot':
       if (lot.status !== 'scheduled') return { ok: false, code: 'state_changed' }
       lot.opensAt = model.atMs
-      lot.closesAt = model.atMs + lot.terms.durationMs
+      lot.closesAt = findClose(lot.terms, model.atMs)
       lot.status = 'open'
       startBidding(model, lot)
+      if (lot.liveSale)
+        for (const about of listCallNotices(sale, lot, model.sales.after(lot) as ModelLot[]))
+          notify(model, (about ?? lot).owner, about)
       return undefined
     case 'reopen_lot':
       return reopenLot(model, lot, sale)
@@ -95,7 +99,8 @@ function leadLot(model: Model, lot: ModelLot, sale: ModelSale, command: OfAuctio
 
 function askFor(model: Model, lot: ModelLot, amount: number): Reply | undefined {
   if (lot.twin.isSealed || lot.falling !== undefined) return { ok: false, code: 'bid_binding' }
-  const least = lot.price === undefined ? lot.terms.openingBid : lot.price + 1
+  const leastFirst = lot.liveSale ? 0 : lot.terms.openingBid
+  const least = lot.price === undefined ? leastFirst : lot.price + 1
   if (!Number.isSafeInteger(amount) || amount < least) return { ok: false, code: 'amount_invalid' }
   lot.askedFor = amount
   emit(model, lot, { type: 'asking_bid_set', askingBid: amount })
@@ -120,7 +125,7 @@ function reopenLot(model: Model, lot: ModelLot, sale: ModelSale): Reply | undefi
   model.removal.reopened(lot.id)
   sale.lastOver = undefined
   Object.assign(lot, { endedAt: undefined, hammerPrice: undefined, winner: undefined })
-  lot.closesAt = model.atMs + terms.durationMs
+  lot.closesAt = findClose(terms, model.atMs)
   lot.owner = pickOwner(model, lot.owner.id)
   lot.owner.lots.add(lot)
   const askingBid = twin.askingBid(lot)
@@ -182,7 +187,7 @@ function retractBid(model: Model, lot: ModelLot, sale: ModelSale): Reply | undef
   return undefined
 }
 
-/** Models English lots that have opened, which are all that the workload corrects. */
+/** Models English lots with public bids, which are all that the workload corrects. */
 function removeBids(model: Model, lot: ModelLot, bidderId: string): Reply | undefined {
   const { log = [], twin } = lot
   if (!log.some(({ by }) => by === bidderId)) return { ok: false, code: 'no_bid' }

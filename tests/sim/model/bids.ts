@@ -2,6 +2,7 @@
 
 import type { Command, Reply } from '../../../state-cluster/machine/index.ts'
 import { bind, cutMaximum, isReleased } from '../edit-rule.ts'
+import { takesAdvanceBids } from '../live-rule.ts'
 import { lowerMaximum } from '../lowering-rule.ts'
 import { alias, bidsOf, hasEnded, type ModelLot, putBack, standingOf, takesAbsentee } from '../model-lot.ts'
 import { countUnits } from '../sale-book.ts'
@@ -13,8 +14,14 @@ import { emit, emitAct, emitPrivate } from './events.ts'
 import type { Model } from './model.ts'
 import { notifyLatest } from './outbox.ts'
 
-function refuseUnlessBiddable(model: Model, lot: ModelLot, subject: string): Reply | undefined {
+function refuseUnlessBiddable(
+  model: Model,
+  lot: ModelLot,
+  subject: string,
+  isMaximum = false,
+): Reply | undefined {
   if (lot.seller === subject) return { ok: false, code: 'own_auction' }
+  if (isMaximum && takesAdvanceBids(lot)) return model.sales.refuseStranger(lot, subject)
   if (lot.status === 'open' && model.atMs < lot.closesAt && lot.hidden?.isRevealing !== true)
     return model.sales.refuseStranger(lot, subject)
   const code = lot.status === 'scheduled' || lot.status === 'paused' ? 'auction_not_open' : 'auction_closed'
@@ -33,7 +40,7 @@ export function placeBid(
   if (lot.endedAt === undefined && !lot.isOpening && (command.seen?.multiplier ?? 1) !== countUnits(lot))
     return { ok: false, code: 'multiplier_mismatch' }
   if (kind === 'max' && takesAbsentee(lot)) return leaveBid(model, lot, subject, amount)
-  const shut = refuseUnlessBiddable(model, lot, subject)
+  const shut = refuseUnlessBiddable(model, lot, subject, kind === 'max')
   if (shut !== undefined) return shut
   if (lot.hidden !== undefined) return { ok: false, code: 'commitment_needed' }
   if (lot.units !== undefined) return placeUnitBid(lot, lot.units, command)
@@ -44,7 +51,11 @@ export function placeBid(
   const priceBefore = lot.price
   const bids = bidsOf(lot, subject)
   const mayHaveMaximum = isFloor && before === subject && lot.floorLeader !== subject
+  const { askedFor } = lot
+  // An auctioneer may take less than a full increment from the room.
+  if (isFloor && lot.liveSale && priceBefore !== undefined) lot.askedFor = amount
   const refusal = mayHaveMaximum ? 'already_leading' : lot.twin.place(lot, subject, amount, kind)
+  lot.askedFor = askedFor
   if (refusal !== undefined) {
     const askingBid = lot.twin.askingBid(lot)
     return { ok: false, code: refusal as 'bid_too_low', askingBid, seq: lot.seq }
@@ -244,7 +255,7 @@ export function withdrawBid(
     }
     return { ok: true, type: 'bid', ...facts, you: { status: 'winning', maxBid: price } } as Reply
   }
-  const shut = mayWithdraw ? undefined : refuseUnlessBiddable(model, lot, subject)
+  const shut = mayWithdraw ? undefined : refuseUnlessBiddable(model, lot, subject, true)
   if (shut !== undefined) return shut
   if (!lot.twin.isSealed || lot.twin.ranks !== undefined) return { ok: false, code: 'bid_binding' }
   if (lot.units !== undefined) {
@@ -263,7 +274,7 @@ export function lowerBid(model: Model, command: Extract<Command, { type: 'lower_
   const lot = model.findLot(object)
   if (lot === undefined) return model.refuseMissing(object)
   const reply =
-    refuseUnlessBiddable(model, lot, subject) ??
+    refuseUnlessBiddable(model, lot, subject, true) ??
     lowerMaximum(lot, model.sales.ofLot(lot), command, model.atMs)
   if (reply.ok) emitAct(model, { act, object, role: 'bidder', request, actor: subject, person: subject })
   return reply

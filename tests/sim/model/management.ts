@@ -36,7 +36,7 @@ export function manageAuction(
     closeLot(model, lot)
   } else if (command.type === 'resume_auction') {
     if (status !== 'paused') return refused('not_paused')
-    lot.closesAt += model.atMs - (lot.pausedAt as number)
+    if (!lot.liveSale) lot.closesAt += model.atMs - (lot.pausedAt as number)
     lot.falling?.stoodStill(lot.pausedAt as number, model.atMs)
     lot.pausedAt = undefined
     lot.status = 'open'
@@ -58,6 +58,7 @@ export function manageAuction(
     pauseLot(model, lot)
   } else {
     if (status === 'scheduled') return refused('auction_not_open')
+    if (lot.liveSale) return { ok: false, code: 'terms_invalid', field: 'live' }
     extendLot(model, lot, lot.closesAt + command.byMs, 'operator')
   }
   const { reason, requestId: request, subject: actor, type: act } = command

@@ -1,7 +1,8 @@
 /** Models creating and opening an auction. */
 
 import type { Command, Reply } from '../../../state-cluster/machine/index.ts'
-import { areLawful, fallingPriceOf, hiddenIn, type ModelLot } from '../model-lot.ts'
+import { makeLive } from '../live-rule.ts'
+import { areLawful, fallingPriceOf, findClose, hiddenIn, type ModelLot } from '../model-lot.ts'
 import { sortAbsenteeBids, type Twin, twinOf } from '../twins.ts'
 import { UnitSale } from '../unit-sale.ts'
 import { placeBid } from './bids.ts'
@@ -13,7 +14,9 @@ import { pickOwner } from './owners.ts'
 
 export function createAuction(model: Model, command: Extract<Command, { type: 'create_auction' }>): Reply {
   const { auctionId } = command
-  const { usesHouseIncrements, ...terms } = command.terms
+  const sale = model.sales.get(auctionId.split(':')[0] as string)
+  const liveSale = sale?.terms.mode === 'live' ? sale : undefined
+  const { usesHouseIncrements, ...terms } = liveSale ? makeLive(command.terms) : command.terms
   const ofHouse = usesHouseIncrements === true ? model.settings.increments?.[terms.currency] : undefined
   if (!areLawful(terms)) return { ok: false, code: 'terms_invalid' }
   if (model.removal.removed.has(auctionId)) return { ok: false, code: 'auction_exists' }
@@ -41,7 +44,7 @@ export function createAuction(model: Model, command: Extract<Command, { type: 'c
     price: undefined,
     status: opensAt > model.atMs ? 'scheduled' : 'open',
     opensAt,
-    closesAt: opensAt + terms.durationMs,
+    closesAt: findClose(terms, opensAt),
     pausedAt: undefined,
     seq: 0,
     version: 1,
@@ -54,6 +57,7 @@ export function createAuction(model: Model, command: Extract<Command, { type: 'c
     ...(twinOf(terms)?.hasUnits && { units: new UnitSale(terms) }),
     left: new Map(),
     ...(auctionId.includes(':') && { isLot: true as const }),
+    ...(liveSale && { liveSale }),
     ...hiddenIn(terms),
   }
   model.lots.set(auctionId, lot)
@@ -62,6 +66,10 @@ export function createAuction(model: Model, command: Extract<Command, { type: 'c
   if (lot.status === 'scheduled') alignGroup(model, lot, 'operator')
   owner.lots.add(lot)
   if (lot.status === 'open') startBidding(model, lot)
+  if (liveSale) {
+    const listed = { saleId: liveSale.id, number: auctionId.split(':')[1], seq: 0, status: 'scheduled' }
+    model.events.push({ type: 'lot_changed', atMs: model.atMs, ...listed })
+  }
   notify(model, owner, lot)
   return { ok: true, type: 'auction', auctionId, seq: lot.seq }
 }

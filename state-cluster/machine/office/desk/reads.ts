@@ -23,9 +23,11 @@ import { bookIdOfAuction } from '../../core/home-ids.ts'
 import { listWholeSaleKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
+import { standingBidders } from '../../engine/auctions/lifecycle.ts'
 import { bidSource, writtenKind } from '../../engine/auctions/lot-state.ts'
 import { disclosureOf } from '../../engine/auctions/sales/joining.ts'
 import { isBelowReserve } from '../../engine/auctions/sales/live/named-buyer.ts'
+import { listPeopleOf } from '../../engine/auctions/sales/party.ts'
 import { lotsPerPageMax, ofSale, pageOf } from '../../engine/auctions/sales/reads.ts'
 import type { Sale } from '../../engine/auctions/sales/sales.ts'
 import { disclosure } from '../../engine/auctions/sales/view.ts'
@@ -128,4 +130,36 @@ const writtenBids = readOfGroup({
   },
 })
 
-export const liveReads = { desk, writtenBids }
+/** Staff can see who is mailed, so absentee bids are left out. */
+function listPublicBidders(state: DomainState, lot: Auction): SubjectId[] {
+  return standingBidders(lot).flatMap((bidder) => listPeopleOf(state, lot, bidder.id))
+}
+
+/** The live lots of a sale that have not ended, or only the lot `auctionId`. Needs the feature `advance_bids`. */
+const liveLotBidders = readOfGroup({
+  code: 322,
+  args: record('bidders of live lots', {
+    saleId: id<SaleId>(),
+    auctionId: optional(id<AuctionId>()),
+    after: optional(id()),
+  }),
+  answer: message('page of live lots', {
+    lots: list(message('live lot', { id: id<AuctionId>(), bidderIds: list(id<SubjectId>()) })),
+    next: optional(id()),
+  }),
+  scope: ofSale,
+  dependsOn: ({ saleId }) => listWholeSaleKeys(saleId),
+  run({ state }, { after, auctionId, saleId }) {
+    const sale = state.sales.get(saleId)
+    if (sale === undefined) return { lots: [] }
+
+    const { lots, next } =
+      auctionId === undefined
+        ? pageOf(state, sale, after, 100)
+        : { lots: state.auctions.page([auctionId]).found, next: {} }
+    const awaited = lots.filter((lot) => lot.terms.isLive && !lot.hasEnded)
+    return { lots: awaited.map((lot) => ({ id: lot.id, bidderIds: listPublicBidders(state, lot) })), ...next }
+  },
+})
+
+export const liveReads = { desk, liveLotBidders, writtenBids }

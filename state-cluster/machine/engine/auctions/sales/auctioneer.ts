@@ -31,6 +31,7 @@ import { managingRequest } from '../requests.ts'
 import { isBeyond } from '../visibility.ts'
 import { exceedsLimitOnRestore, noteClaims } from './admission.ts'
 import { conditions, managed } from './commands.ts'
+import { queueCallNotices } from './live/call-notices.ts'
 import { placeLowWrittenBids } from './live/execute-written-bid.ts'
 import { unnamedIds } from './live/names.ts'
 import { placeAbsenteeBids } from './opening-bids.ts'
@@ -101,7 +102,12 @@ export const openLotRequest = requestOf<CommandOf<'open_lot' | 'reopen_lot'>>(({
 const openLotCommand = declareCommand('open_lot', 116, { ...managed, ...conditions }).as({
   feature: 'sales',
   request: openLotRequest,
-  run: openLot,
+  run(context, command) {
+    // Closing a whole sale opens lots too, but invites nobody to bid.
+    const reply = openLot(context, command)
+    if (reply.ok) queueCallNotices(context, context.state.auctions.get(command.auctionId) as Auction)
+    return reply
+  },
 })
 
 export const setAskingBidRequest = requestOf<SetAskingBid>(({ amount, auctionId }) => [auctionId, amount])

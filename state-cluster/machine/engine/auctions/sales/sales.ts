@@ -103,6 +103,7 @@ export const saleRow = record('sale', {
   postponed: added(postponed),
   lostBids: added(gap),
   roomLoss: added(roomLoss),
+  comingUp: added(list(lotNumber)),
 })
 
 export const acceptance = record('accepted conditions', { conditionsVersion: count, atMs: count })
@@ -209,6 +210,8 @@ export class Sale extends Stored {
   opened: number | undefined
   /** The number of the lot that ended last. Cleared when another lot opens. */
   lastOver: string | undefined
+  /** The next live lots, whose followers have been told. Absent before the first call. Needs the feature `advance_bids`. */
+  comingUp: readonly string[] | undefined
   /** The last paddle number that was given automatically. Absent until staff choose a number: then it is the count of paddles. */
   lastAutomatic: number | undefined
   /** The last number that was given from the range `selfPaddlesFrom`. */
@@ -251,6 +254,7 @@ export class Sale extends Stored {
     this.isHidden = row.isHidden
     this.opened = opened
     this.lastOver = lastOver
+    this.comingUp = row.comingUp
     this.lastAutomatic = lastAutomatic
     this.lastSelfNumber = row.lastSelfNumber
   }
@@ -397,6 +401,7 @@ export class Sale extends Stored {
       ...(this.toldTimes && { toldTimes: this.toldTimes }),
       ...(this.postponed && { postponed: this.postponed }),
       ...(this.lostBids && { lostBids: this.lostBids }),
+      ...(this.comingUp && { comingUp: this.comingUp }),
     })
   }
 }

@@ -219,6 +219,31 @@ it.each([
   room.expectSound()
 })
 
+it('CALL1: the first call announces the sale, and later calls each lot that has come within three', () => {
+  const room = new Saleroom()
+  for (let number = 2; number <= 12; number++) room.lot(String(number))
+  function call(number: string): unknown[] {
+    const known = new Set(room.outbox().map(({ position }) => position))
+    room.restart().clerk('open_lot', number)
+    return room
+      .outbox()
+      .flatMap(({ auctionId, kind, position }) => (known.has(position) ? [] : `${kind} ${auctionId}`))
+  }
+  const comingUp = (...numbers: string[]): string[] => numbers.map((one) => `LOT_COMING_UP ${lot(one)}`)
+
+  expect(call('1')).toEqual([`SALE_STARTED ${saleId}`])
+  expect(call('2')).toEqual(comingUp('5'))
+  room.send('cancel_auction', { auctionId: lot('6') })
+  expect(call('3')).toEqual(comingUp('7'))
+  expect(call('10')).toEqual(comingUp('10', '11', '12'))
+  expect(call('11')).toEqual([])
+
+  const count = room.outbox().filter(({ kind }) => kind === 'LOT_COMING_UP').length
+  room.control('close')
+  room.finishTask()
+  expect(room.outbox().filter(({ kind }) => kind === 'LOT_COMING_UP')).toHaveLength(count)
+})
+
 it('ADVANCE5: the audit refuses a bid before the call unless the recorded terms allow it', () => {
   const room = new Saleroom()
   room.leave('ann', 400)

@@ -6,6 +6,7 @@
 
 import type { ByType } from '../../../../core/command.ts'
 import type { Domain } from '../../../../core/domain.ts'
+import { callOutboxKinds } from './call-notices.ts'
 import { hammerCommands } from './hammer.ts'
 import { writtenBidCommands } from './written-bids.ts'
 
@@ -25,6 +26,7 @@ export const liveSales: Domain = {
   name: 'live sales',
   firstCode: 320,
   commands,
+  outboxKinds: callOutboxKinds,
   // A retry may succeed, because bids, reserves and maxima change.
   rejections: {
     paddle_needed: { code: 320, mayTurn: true },

@@ -1,0 +1,64 @@
+/**
+ * Queues the notices that follow from the call of a live lot: that the sale has started, or that a lot is coming up.
+ * The publisher finds their recipients.
+ *
+ * Source: docs/internals/spec.md CALL1.
+ */
+import type { AuctionId } from '../../../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../../../protocol/sales/lots.ts'
+import type { ApplyContext } from '../../../../core/domain.ts'
+import type { Auction } from '../../auction.ts'
+import { notify } from '../../publish.ts'
+import type { Sale } from '../sales.ts'
+
+declare module '../../../../core/domain.ts' {
+  interface OutboxKinds {
+    readonly SALE_STARTED: true
+    readonly LOT_COMING_UP: true
+  }
+}
+
+/** An auctioneer sells about one lot per minute. Fewer lots leave no time to read a message, and more are forgotten again. */
+const lotsAhead = 3
+/** Silent and withdrawn lots may lie between the live ones. */
+const lotsSearched = 100
+
+export const callOutboxKinds = {
+  SALE_STARTED: { code: 320, isReplaceable: false, isDroppable: true },
+  LOT_COMING_UP: { code: 321, isReplaceable: false, isDroppable: true },
+}
+
+const findNumber = ({ id }: Auction): string => lotOfId(id)?.number ?? ''
+
+function listNextLots(context: ApplyContext, sale: Sale, called: Auction): Auction[] {
+  const ids = sale.lotsAfter(findNumber(called), lotsSearched)
+  context.searched(ids.length)
+  return ids
+    .flatMap((id) => context.state.auctions.inMemory(id) ?? [])
+    .filter(({ status, terms }) => terms.isLive && status === 'scheduled')
+    .slice(0, lotsAhead)
+}
+
+/** Call when the auctioneer has opened a lot. */
+export function queueCallNotices(context: ApplyContext, called: Auction): void {
+  const { atMs, state } = context
+  const sale = state.sales.ofLot(called)
+  if (sale === undefined || !called.terms.isLive || !state.group.has('advance_bids')) return
+
+  const announced = sale.comingUp
+  const next = listNextLots(context, sale, called)
+  sale.comingUp = next.map(findNumber)
+  state.changes.touchQuietly(sale)
+
+  // The message about the start lists all of a person's lots, so the first few need no other.
+  if (announced === undefined) {
+    const auctionId = sale.id as string as AuctionId
+    const none = { seq: undefined, recipient: undefined, price: undefined }
+    context.queue({ owner: called.owner.id, kind: 'SALE_STARTED', atMs, auctionId, ...none })
+    return
+  }
+
+  // The called lot itself is news if the auctioneer has jumped to it.
+  for (const lot of [called, ...next])
+    if (!announced.includes(findNumber(lot))) notify(context, 'LOT_COMING_UP', lot)
+}

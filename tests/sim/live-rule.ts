@@ -1,0 +1,25 @@
+/** The auditor's model of a live sale with advance bids. Source: docs/internals/spec.md LIVE1, ADVANCE1, CALL1. */
+import { uncalledAtMs } from '../../protocol/sales/sale-modes.ts'
+import type { AuctionTerms } from '../../state-cluster/machine/index.ts'
+import type { ModelLot } from './model-lot.ts'
+import type { ModelSale } from './sale-book.ts'
+
+/** The workload gives a live sale only English lots with their own increments. */
+export function makeLive({ softClose: _, ...terms }: AuctionTerms): AuctionTerms {
+  return { ...terms, isLive: true, opensAtMs: uncalledAtMs }
+}
+
+export const takesAdvanceBids = ({ liveSale, status }: ModelLot): boolean =>
+  status === 'scheduled' && liveSale?.terms.showsAdvanceBids === true
+
+/** Notes a call, and returns what its notices are about: lots, or `undefined` for the start of the sale. */
+export function listCallNotices(
+  sale: ModelSale,
+  called: ModelLot,
+  later: readonly ModelLot[],
+): (ModelLot | undefined)[] {
+  const { announced } = sale
+  const next = later.filter(({ status }) => status === 'scheduled').slice(0, 3)
+  sale.announced = next.map(({ id }) => id)
+  return announced === undefined ? [undefined] : [called, ...next].filter(({ id }) => !announced.includes(id))
+}
