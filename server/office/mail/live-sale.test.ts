@@ -1,6 +1,5 @@
 /** The messages of a live sale from end to end: a server, three Raft groups, the notifier and an SMTP server. */
-import type { MailNotice } from '../../../protocol/office/mail.ts'
-import type { MailSource } from '../../../services/notifier/mail/source.ts'
+
 import { createECDH, randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -10,8 +9,10 @@ import { loadConfig } from '../../../lib/runtime/config.ts'
 import { silentLogger } from '../../../lib/runtime/logger.ts'
 import { createMetrics } from '../../../lib/runtime/metrics.ts'
 import { pushAddressOf } from '../../../protocol/auctions/web-push.ts'
+import type { MailNotice } from '../../../protocol/office/mail.ts'
 import { notifierConfig, startNotifier } from '../../../services/notifier/index.ts'
 import { findCallNews } from '../../../services/notifier/mail/calls.ts'
+import type { MailSource } from '../../../services/notifier/mail/source.ts'
 import { sendIfNews } from '../../../services/notifier/push-news.ts'
 import { type Cluster, openSingleNode } from '../../../state-cluster/index.ts'
 import { startMailServer } from '../../../tests/support/mail-server.ts'
@@ -149,7 +150,9 @@ test('CALL2, CALL3: watchers and advance bidders hear of the first call, and of 
   await send(`POST /auctions/${id}:5/open`)
   await send(`POST /auctions/${id}:5/hammer`)
   const buyers = buyersIn(house.cluster)
-  const late = await sendIfNews(buyers, '', watcher.listReminders()[1] as Json, () => expect.fail('it was sent'))
+  const late = await sendIfNews(buyers, '', watcher.listReminders()[1] as Json, () =>
+    expect.fail('it was sent'),
+  )
   expect(late).toMatchObject({ failure: 'obsolete' })
   const notice = { kind: 'LOT_COMING_UP', about: `${id}:5`, recipient: watcher.id } as MailNotice
   expect(await findCallNews(buyers.mail as MailSource, notice)).toBeUndefined()

@@ -1,6 +1,5 @@
 /** The wording of each e-mail notice, in English and Spanish. */
 
-import type { CallNews } from './calls.ts'
 import {
   isolate,
   layOutMail,
@@ -19,6 +18,7 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { listCloses } from '../../../protocol/sales/sale-modes.ts'
 import { createAmountFormat, formatMoney, formatTime } from '../../../protocol/values/local-formats.ts'
+import type { CallNews } from './calls.ts'
 import type { ClosingNews } from './closing.ts'
 import { type MatchNews, writeMatches } from './matches.ts'
 import type { News } from './news.ts'
@@ -392,7 +392,11 @@ function writeNewClose(close: NewClose, language: Language, { baseUrl }: Notice)
 }
 
 /** The wording of a message that lists lots. Only a reminder of the sale's start lists several live ones. */
-function chooseListWords(kind: 'OUTBID' | (ClosingNews | CallNews)['kind'], words: typeof english, isGathered = false) {
+function chooseListWords(
+  kind: 'OUTBID' | (ClosingNews | CallNews)['kind'],
+  words: typeof english,
+  isGathered = false,
+) {
   const closing = { many: isGathered ? words.closingOwn : words.closingMany, button: words.openLot }
   const moved = { many: isGathered ? words.movedOwn : words.movedMany, button: words.openLot }
   const live = { many: words.startedMany, button: words.openLot }
