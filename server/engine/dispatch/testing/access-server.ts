@@ -35,11 +35,21 @@ const callerRoles = {
   bookkeeper: 'bookkeeper',
 } as const
 
-export type Caller = keyof typeof callerRoles
+/** These appear only in the marketplace's table. */
+const marketRoles = {
+  /** Has won a reverse auction. Their token also has the role `seller`, which marking an order needs. */
+  supplier: 'bidder',
+  /** Has the id of `seller`. */
+  namesake: 'bidder',
+} as const
+
+const roles = { ...callerRoles, ...marketRoles }
+
+export type Caller = keyof typeof roles
 export const callers = Object.keys(callerRoles) as Caller[]
 
 export const isStaffCaller = (caller: Caller): boolean =>
-  callerRoles[caller] !== undefined && callerRoles[caller] !== 'bidder'
+  roles[caller] !== undefined && roles[caller] !== 'bidder'
 
 export interface Sent {
   readonly status: number
@@ -54,8 +64,7 @@ const unlimited = Object.fromEntries(
 )
 
 /** The after-sale services need PostgreSQL. This stand-in knows one order. */
-function createOrderDesk(buyerId: string): OrderDesk {
-  const order = { id: 'order', auctionId: 'item', buyerId, sellerId: 'seller' }
+function createOrderDesk(order: object): OrderDesk {
   return new Proxy(
     {
       order: async () => order,
@@ -71,14 +80,21 @@ export class AccessServer {
   readonly cluster = new MemoryCluster(clock)
   consignorId = ''
   buyerId = 'buyer'
+  sellerId = 'seller'
   readonly #tokens = new Map<Caller, string>()
   #server: RunningServer | undefined
   #dataDir = ''
 
-  async start({ hasOrders = true }: { readonly hasOrders?: boolean } = {}): Promise<void> {
+  async start({
+    hasOrders = true,
+    ...settings
+  }: {
+    readonly hasOrders?: boolean
+    readonly registrationOpen?: boolean
+  } = {}): Promise<void> {
     const dataDir = await mkdtemp(join(tmpdir(), 'martillo-access-'))
     this.#dataDir = dataDir
-    const overrides = { port: 0, dataDir, drainGraceMs: 0, ...unlimited }
+    const overrides = { port: 0, dataDir, drainGraceMs: 0, ...unlimited, ...settings }
     this.#server = await startServer({
       config: loadConfig({ server: serverSection }, { env: {}, overrides }).server,
       cluster: this.cluster,
@@ -86,7 +102,7 @@ export class AccessServer {
       random: Math.random,
       logger: createLogger({ level: 'error', role: 'server', destination: process.stderr }),
       metrics: createMetrics({ withProcess: false }),
-      ...(hasOrders && { orderDesk: () => createOrderDesk(this.buyerId) }),
+      ...(hasOrders && { orderDesk: () => createOrderDesk(this.describeOrder()) }),
       openBackup: async () => ({ body: Readable.from([new Uint8Array(1)]), extension: 'tar' }),
     })
     this.#tokens.set('operator', (await readFile(join(dataDir, 'operator.token'), 'utf8')).trim())
@@ -104,6 +120,15 @@ export class AccessServer {
     const { id, token } = await this.arrange('anonymous', '/buyers', { name: 'Bea' })
     this.buyerId = String(id)
     this.#tokens.set('buyer', String(token))
+  }
+
+  protected describeOrder(): object {
+    return { id: 'order', auctionId: 'item', buyerId: this.buyerId, sellerId: this.sellerId }
+  }
+
+  /** Their next request gets a new token. */
+  protected forgetTokens(...forgotten: readonly Caller[]): void {
+    for (const caller of forgotten) this.#tokens.delete(caller)
   }
 
   get url(): string {
@@ -141,10 +166,16 @@ export class AccessServer {
   }
 
   async readToken(caller: Caller): Promise<string | undefined> {
-    const role = callerRoles[caller]
+    const role = roles[caller]
     if (role !== undefined && !this.#tokens.has(caller)) {
-      const subject = caller === 'consignor' ? this.consignorId : caller
-      const { token } = await this.arrange('operator', '/tokens', { subject, roles: [role] })
+      const subjects: Partial<Record<Caller, string>> = {
+        consignor: this.consignorId,
+        seller: this.sellerId,
+        namesake: this.sellerId,
+      }
+      const subject = subjects[caller] ?? caller
+      const granted = caller === 'supplier' ? [role, 'seller'] : [role]
+      const { token } = await this.arrange('operator', '/tokens', { subject, roles: granted })
       this.#tokens.set(caller, String(token))
     }
     return this.#tokens.get(caller)

@@ -152,7 +152,7 @@ const special: Readonly<Record<string, Describe>> = {
   restoreLots: withBody({ lots: ['1'] }),
   sellSecond: on((scene) => scene.soldLot(), { paddle: 2 }),
   setPlatformFee: withBody({ fee: null }),
-  listSellerStatements: () => ({ params: { subject: 'seller' } }),
+  listSellerStatements: (scene) => ({ params: { subject: scene.server.sellerId } }),
   mergePaddles: withBody({ from: 1, into: 2 }),
   setStandingExemption: withBody({ taxExempt: true }),
   addConsignor: () => ({ body: { code: crypto.randomUUID().slice(0, 8), commission: { bands: [] } } }),

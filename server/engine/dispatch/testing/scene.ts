@@ -6,11 +6,24 @@ import type { AccessServer, Caller } from './access-server.ts'
 export const lotTerms = { title: 'A clock', openingBid: 1_000, durationMs: 3_600_000 }
 const saleTerms = { title: 'Clocks', auctioneers: ['auctioneer'] }
 
+interface SceneOptions {
+  /** Runs once the sale has its two paddles. */
+  readonly prepareSale?: (saleId: string) => Promise<void>
+  /** The open lot has a hidden maximum below its reserve. */
+  readonly hasBid?: boolean
+  /** The standalone auction and the sold lot are then reverse auctions, in which the supplier has bid. It runs for the first. */
+  readonly prepareReverse?: (auctionId: string) => Promise<void>
+}
+
 export class Scene {
   readonly server: AccessServer
+  /** Whether `soldLot` was asked for. */
+  hasPurchase = false
+  readonly #options: SceneOptions
 
-  constructor(server: AccessServer) {
+  constructor(server: AccessServer, options: SceneOptions = {}) {
     this.server = server
+    this.#options = options
   }
 
   readonly buyer = once(() => this.#create('buyer', '/buyers', { name: 'Bea' }))
@@ -19,12 +32,26 @@ export class Scene {
     const id = await this.emptySale()
     await this.server.arrange('buyer', `/sales/${id}/paddle`, {})
     await this.server.arrange('rival', `/sales/${id}/paddle`, {})
+    await this.#options.prepareSale?.(id)
     return id
   })
   readonly draft = once(() => this.#createSale({ ...saleTerms, draft: true }))
   readonly draftLot = once(async () => this.#addLot(await this.draft(), '1'))
-  readonly auction = once(() => this.#create('seller', '/auctions', lotTerms))
-  readonly lot = once(async () => this.#addLot(await this.sale(), '1'))
+
+  readonly auction = once(async () => {
+    const { prepareReverse } = this.#options
+    if (prepareReverse === undefined) return this.#create('seller', '/auctions', lotTerms)
+    const id = await this.#openReverse()
+    await prepareReverse(id)
+    return id
+  })
+
+  readonly lot = once(async () => {
+    if (!this.#options.hasBid) return this.#addLot(await this.sale(), '1')
+    const auctionId = await this.#addLot(await this.sale(), '1', { reserve: 50_000 })
+    await this.server.arrange('buyer', '/bids', { auctionId, amount: 30_000 })
+    return auctionId
+  })
 
   readonly unsoldLot = once(async () => {
     const id = await this.#addLot(await this.sale(), '2')
@@ -33,20 +60,23 @@ export class Scene {
   })
 
   readonly soldLot = once(async () => {
-    const auctionId = await this.#addLot(await this.sale(), '3')
-    await this.server.arrange('buyer', '/bids', { auctionId, amount: 1_000 })
+    this.hasPurchase = true
+    const auctionId = await (this.#options.prepareReverse ? this.#openReverse() : this.#openWithBid())
     await this.server.arrange('seller', `/auctions/${auctionId}/close`, {})
     return auctionId
   })
 
-  readonly saleWithPurchase = once(() => this.soldLot().then(this.sale))
+  readonly saleWithPurchase = once(() =>
+    this.#options.prepareReverse ? this.soldLot() : this.soldLot().then(this.sale),
+  )
   readonly purchase = once(async () =>
     this.#first(`/auctions/${await this.soldLot()}/purchases`, 'purchases'),
   )
 
   /** It is partly paid. */
   readonly invoice = once(async () => {
-    const id = await this.#first(`/sales/${await this.saleWithPurchase()}/invoices`, 'invoices', {})
+    const payer = this.#options.prepareReverse ? {} : { bidderId: this.server.buyerId }
+    const id = await this.#first(`/sales/${await this.saleWithPurchase()}/invoices`, 'invoices', payer)
     await this.server.arrange('seller', `/invoices/${id}/payments`, { amount: 500, method: 'cash' })
     return id
   })
@@ -62,7 +92,7 @@ export class Scene {
 
   readonly creditNote = once(async () => {
     const path = `/invoices/${await this.invoice()}/credit-notes`
-    return this.#first(path, 'creditNotes', { amount: 1, reason: 'Scratched' })
+    return this.#first(path, 'creditNotes', { lines: [await this.purchase()], reason: 'Scratched' })
   })
 
   readonly offer = once(async () =>
@@ -103,6 +133,18 @@ export class Scene {
     return String((await this.server.arrange(caller, path, body))['id'])
   }
 
+  async #openWithBid(): Promise<string> {
+    const auctionId = await this.#addLot(await this.sale(), '3')
+    await this.server.arrange('buyer', '/bids', { auctionId, amount: 1_000 })
+    return auctionId
+  }
+
+  async #openReverse(): Promise<string> {
+    const auctionId = await this.#create('seller', '/auctions', { ...lotTerms, format: 'reverse' })
+    await this.server.arrange('supplier', '/bids', { auctionId, amount: 1_000 })
+    return auctionId
+  }
+
   async #createSale(terms: object): Promise<string> {
     const id = await this.#create('seller', '/sales', terms)
     for (const job of saleJobs)
@@ -114,8 +156,8 @@ export class Scene {
     return this.#create(caller, `/sales/${await this.sale()}/${list}`, body)
   }
 
-  #addLot(saleId: string, lot: string): Promise<string> {
-    const terms = { ...lotTerms, lot, private: { consignor: 'Cleo' } }
+  #addLot(saleId: string, lot: string, more: object = {}): Promise<string> {
+    const terms = { ...lotTerms, ...more, lot, private: { consignor: 'Cleo' } }
     return this.#create('seller', `/sales/${saleId}/lots`, terms)
   }
 
