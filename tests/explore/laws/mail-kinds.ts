@@ -57,6 +57,7 @@ const kinds = {
   offerWithdrawn: { subject: /^Offer withdrawn/, states: [] },
   sharedPaddle: { subject: /^You (no longer )?share a paddle/, states: [] },
   merged: { subject: /^Your account was merged/, states: [] },
+  newAddress: { subject: /^Your postal address was changed/, states: [] },
   account: {
     subject: /^(Your sign-in code|How to sign in|The e-mail address of your account|Join the staff)/,
     states: [],
