@@ -13,6 +13,13 @@ const newerFields: readonly (readonly [path: RegExp, field: string, feature: Pag
   [/\/card-checkout$/, 'amount', 'one_position'],
   [/\/house$/, 'publicContact', 'timed_sales'],
   [/\/sales/, 'allowsLowerMaximum', 'timed_sales'],
+  [/\/release$/, 'allLots', 'lasting_holds'],
+  [/\/release$/, 'dryRun', 'lasting_holds'],
+  [/\/release$/, 'expectedAmount', 'lasting_holds'],
+  [/\/release$/, 'holds', 'lasting_holds'],
+  [/\/release$/, 'otherPurchaseIds', 'lasting_holds'],
+  [/\/mark$/, 'addressVersion', 'lasting_holds'],
+  [/\/mark$/, 'sendAgain', 'lasting_holds'],
 ]
 
 export function refuseNewerFields(path: string, body: unknown): void {
