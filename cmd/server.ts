@@ -16,7 +16,7 @@ import { backupDownloads } from '../deployment/backup/downloads.ts'
 import { startUnlessDrill } from '../deployment/backup/drill-mode.ts'
 import { backupService } from '../deployment/backup/service.ts'
 import { backupSection, describeDeployment } from '../deployment/backup/settings.ts'
-import { withNodeState } from '../deployment/backup/state-nodes.ts'
+import { openWatchedState } from '../deployment/backup/state-nodes.ts'
 import { servicesSection } from '../deployment/process/after-sale-settings.ts'
 import { linkCounter } from '../deployment/process/node-metrics.ts'
 import { defineRole, type RoleOptions } from '../deployment/process/role.ts'
@@ -175,11 +175,7 @@ async function startParts(
   const pictures = await start(backupService({ ...backups, folder: { drill }, source: () => undefined }))
   await startUnlessDrill(start, drill, options, async () => await pictures?.start())
   const { backupNodes: urls } = config.backup
-  const openState = () =>
-    options.outside.watch(
-      'backup download',
-      withNodeState({ urls, token: healthToken() }, async (state) => state),
-    )
+  const openState = () => openWatchedState({ urls, token: healthToken() }, options.outside)
   const { server } = await start({
     name: 'server',
     startDeadlineMs: deadlines.startDeadlineMs,

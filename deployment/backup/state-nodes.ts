@@ -1,4 +1,5 @@
 /** Fetches the state of a cluster from the first of its nodes that has caught up. */
+import type { OutsideCalls } from '../../lib/runtime/outside-calls.ts'
 import { bytesPerSecondMin } from '../../lib/runtime/request-deadline.ts'
 import { BackupError, describeError } from './backup-error.ts'
 import type { Bytes } from './streams.ts'
@@ -43,6 +44,20 @@ export async function withNodeState<Result>(
   throw new BackupError(
     `no state node gave a backup (--health takes their health ports): ${reasons.join('; ')}`,
   )
+}
+
+/** Opens the state for a download, and records a failure both before its first byte and after. */
+export async function openWatchedState(nodes: StateNodes, outside: OutsideCalls): Promise<Bytes> {
+  async function* watch(state: Bytes): Bytes {
+    try {
+      yield* state
+    } catch (error) {
+      outside.note('backup download', error as Error)
+      throw error
+    }
+  }
+  const opening = withNodeState(nodes, async (state) => state)
+  return watch(await outside.watch('backup download', opening))
 }
 
 /** Aborts the request if the body stalls or trickles. Only the time that its reader spends waiting counts. */

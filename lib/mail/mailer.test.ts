@@ -121,6 +121,17 @@ it('sends other messages past a slow one, and a code past slow messages on every
   expect([subjects(), mailer.queue.countWaiting()]).toEqual([['notice', 'notice', 'code'], 1])
 })
 
+it('uses a new server immediately, while a message hangs at the previous one', async () => {
+  const mailer = connect({ query: '?maxConnections=1' })
+  server.reply = (to) => (to === 'slow@example.org' ? new Promise(() => {}) : 250)
+  mailer.send({ ...plain, to: 'slow@example.org' }).catch(() => undefined)
+  await until(() => server.attempts.length === 1)
+
+  mailer.changeServer({ smtpUrl: `${server.url}?maxConnections=1`, mailFrom: mailer.from } as MailConfig)
+  await enqueue(mailer, 'notice')
+  expect(subjects()).toEqual(['notice'])
+})
+
 it('never prints the password', () => {
   const sections = { mail: configSection('mail', mailSettings, [mailRule]) }
   const load = (url: string, from = 'Gala <a@b.example>') =>

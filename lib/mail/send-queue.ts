@@ -94,6 +94,8 @@ export class SendQueue {
   changeLimits(limits: Pick<SendQueueParts, 'connections' | 'intervalMs' | 'quota'>): void {
     this.#parts = { ...this.#parts, ...limits }
     this.#pause = undefined
+    // Messages in flight use the previous account's connections, and may hang there for minutes.
+    this.#inFlight.clear()
     this.#startNext()
   }
 
