@@ -4,8 +4,19 @@
  * Mail, texts, cards, the backup, the certificate and the after-sale services keep their own records.
  * Source: docs/internals/spec.md SERVICE7.
  */
-import type { WatchedService } from '../../protocol/operating/readiness.ts'
 import type { Clock } from './clock.ts'
+
+/** Each is also the name of a readiness check. */
+export type WatchedService =
+  | 'queue'
+  | 'pictures'
+  | 'identity provider'
+  | 'webhooks'
+  | 'log collector'
+  | 'trace collector'
+  | 'log peers'
+  | 'backup download'
+  | 'reports'
 
 /** A failure that no later call has confirmed or cleared is doubtful after this long, and is later forgotten. */
 const staleMs = 3_600_000

@@ -14,7 +14,6 @@ const watchedServices = [
   'backup download',
   'reports',
 ] as const
-export type WatchedService = (typeof watchedServices)[number]
 
 const readinessCheck = z.strictObject({
   name: z.enum([

@@ -5,10 +5,12 @@ import { expect, test } from 'vitest'
 import { folderForTest } from '../support/backups.ts'
 import { startHouse } from '../support/processes.ts'
 
-test.each([
+const bugs = [
   ['an exception', `throw new Error('an injected bug')`],
   ['a rejection', `Promise.reject(new Error('an injected bug'))`],
-])('LOG11 %s that ends a server is in its log file', async (_, bug) => {
+]
+
+test.each(bugs)('LOG11 %s that ends a server is in its log file', async (_, bug) => {
   const folder = folderForTest()
   const preload = join(folder, 'bug.cjs')
   writeFileSync(preload, `process.on('SIGUSR2', () => { ${bug} })`)

@@ -7,9 +7,9 @@
  */
 import { toHttpBase } from '../connection/addresses.ts'
 import { Backoff, defaultBackoff } from '../connection/backoff.ts'
-import type { HttpRequest, HttpResponse } from '../ports.ts'
+import type { Clock, Fetch, HttpRequest, HttpResponse, Random } from '../ports.ts'
+import type { Session } from '../session.ts'
 import { wasClosed } from './fetch-errors.ts'
-import type { HouseHttpOptions } from './http-requester.ts'
 
 /** The slowest line that the server allows for (50 kbit/s). An upload that is slower, by a minute, is doubted. */
 const slowBytesPerMs = 6.25
@@ -28,6 +28,15 @@ const retryBackoff = { ...defaultBackoff, topMs: 5_000 }
 const idleConnectionsMax = 6
 const probeMs = 3_000
 
+/** A part of the requester's options. */
+interface UploadOptions {
+  readonly session?: Pick<Session, 'on' | 'url'> & Partial<Pick<Session, 'state'>>
+  readonly fetch: Fetch
+  readonly clock: Clock
+  readonly random: Random
+  readonly repeatsMax?: number
+}
+
 interface Aborter {
   readonly signal: { addEventListener(type: 'abort', listener: () => void): void }
   abort(): void
@@ -40,7 +49,7 @@ type Outcome = { response?: HttpResponse; error?: unknown; cost?: number }
 
 /** Does the work of `fetch` for one upload to the server at `base`, or to the session's current one. */
 export async function sendUpload(
-  options: HouseHttpOptions,
+  options: UploadOptions,
   base: string,
   request: HttpRequest,
 ): Promise<HttpResponse> {
@@ -99,7 +108,7 @@ export async function sendUpload(
 }
 
 /** Never rejects. An outcome has a `cost` if it is worth a retry. */
-async function sendOnce(options: HouseHttpOptions, base: string, request: HttpRequest): Promise<Outcome> {
+async function sendOnce(options: UploadOptions, base: string, request: HttpRequest): Promise<Outcome> {
   const { fetch, session } = options
   const current = toHttpBase(session?.url ?? base)
   try {
@@ -124,7 +133,7 @@ const probes = new WeakMap<object, { readonly state: unknown; readonly done: Pro
  * Each small request here takes one of them, and closes it unless it responds. Never rejects.
  */
 async function closeDeadConnections(
-  { clock, fetch }: HouseHttpOptions,
+  { clock, fetch }: UploadOptions,
   session: { readonly state?: unknown },
   base: string,
 ): Promise<void> {

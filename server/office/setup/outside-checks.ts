@@ -1,6 +1,6 @@
 /** The readiness checks of the outside services whose calls `OutsideCalls` records. Source: docs/internals/spec.md SERVICE7. */
-import type { ServiceState } from '../../../lib/runtime/outside-calls.ts'
-import type { ReadinessCheck, WatchedService } from '../../../protocol/operating/readiness.ts'
+import type { ServiceState, WatchedService } from '../../../lib/runtime/outside-calls.ts'
+import type { ReadinessCheck } from '../../../protocol/operating/readiness.ts'
 
 /** A fault is mailed to the operators. A webhook belongs to its buyer, so it must not be able to cause that. */
 const effects: Record<WatchedService, readonly [state: 'fault' | 'warning', effect: string]> = {
