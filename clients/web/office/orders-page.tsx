@@ -49,8 +49,7 @@ function TabbedOrders({ counts }: { readonly counts: OrderCounts | undefined }):
   const own = !useIsOperator() && counts === undefined && identity && { seller: identity.id }
   const query: OrdersQuery = { view: 'office', ...own }
 
-  const isAllFinished = counts !== undefined && counts.all > 0 && countTab(counts, 'waiting') === 0
-  const tab = useSignal<Tab>(isAllFinished ? 'all' : 'waiting')
+  const tab = useSignal<Tab>('waiting')
   const shownWaits = waits.filter((wait) => [wait, 'waiting'].includes(tab.value) && counts?.[wait] !== 0)
 
   return (
