@@ -184,7 +184,6 @@ function findRoute(
   const routes = groups.map(({ members, owners, progress, reporter: leaderId }, group) => {
     if (members === undefined || connected.some(([nodeId]) => nodeId === leaderId)) return undefined
 
-    // Only versions that report their progress forward. An older server does not ask them to, and is declared dead.
     const hasForwarder = connected.some(([, report]) => report.groups[group]?.progress?.leaderId === leaderId)
     const isDead = owners.servers.some((one) => one.serverId === serverId && one.standing === 'dead')
     if (progress !== undefined && hasForwarder && !isDead) return 'forwarded'

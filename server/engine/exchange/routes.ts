@@ -43,6 +43,7 @@ import {
   restingOrder,
   searchCost,
 } from '../frames/exchange-frames.ts'
+import { findRetryRefusal, isNumberTaken, noRecord, readOutcomes } from '../frames/order-outcomes.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import {
   bidderOf,
@@ -58,7 +59,6 @@ import type { Backlog } from '../limits/backlog.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { Candles } from './candles.ts'
-import { findRetryRefusal, isNumberTaken, noRecord, readOutcomes } from './outcomes.ts'
 import { OwnTrades } from './own-trades.ts'
 
 export interface ExchangeContext {

@@ -33,7 +33,7 @@ import {
   type StreamEvent,
   streamKindOf,
 } from '../../../state-cluster/engine.ts'
-import { isNumberTaken } from '../exchange/outcomes.ts'
+import { isNumberTaken } from './order-outcomes.ts'
 
 type EventOf<Type extends StreamEvent['type']> = Extract<StreamEvent, { readonly type: Type }>
 

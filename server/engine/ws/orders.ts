@@ -22,7 +22,6 @@ import {
 } from '../../../state-cluster/engine.ts'
 import type { Admission } from '../auth/admission.ts'
 import { subjectOf } from '../auth/caller.ts'
-import { findRetryRefusal, isRetry, noRecord, readOutcomes } from '../exchange/outcomes.ts'
 import {
   batchAnswers,
   batchCommands,
@@ -31,6 +30,7 @@ import {
   orderCommand,
   searchCost,
 } from '../frames/exchange-frames.ts'
+import { findRetryRefusal, isRetry, noRecord, readOutcomes } from '../frames/order-outcomes.ts'
 import { faultMessage, faultOf } from '../http/answers.ts'
 import type { Answer, Asked, CommandContext, Commands } from './commands.ts'
 import { OvertakenOrders } from './overtaken-orders.ts'

@@ -1,3 +1,11 @@
+/**
+ * Reads what resuming bidders have missed: their standing and their private events.
+ *
+ * A client resumes all its lots together, so the requests that a session makes in one task share one
+ * read for each group. A lot that the shared read cannot answer is read on its own.
+ *
+ * Source: docs/internals/spec.md FLOW12, SESSION13.
+ */
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
 import { resumedAuctionsMax, resumedEventsMax } from '../../../protocol/limits.ts'
 import { type Cluster, type OwnSince, reads } from '../../../state-cluster/engine.ts'

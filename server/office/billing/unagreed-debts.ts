@@ -11,7 +11,7 @@ import {
   type EnteredView,
   reads,
 } from '../../../state-cluster/index.ts'
-import { readStanding } from '../marketplace/standings.ts'
+import { readStanding } from './seller-standings.ts'
 
 type Reader = Pick<Cluster, 'groups' | 'read'>
 

@@ -2,10 +2,10 @@
 
 import type { Policy } from '../../engine/access/rules.ts'
 import type { Engine, Job } from '../../engine/feature.ts'
+import { StandingsReader } from '../billing/seller-standings.ts'
 import { marketplacePolicy } from './policy.ts'
 import { marketplaceHandlers } from './routes.ts'
 import { type SitePoster, SiteWebhookJob } from './site-webhooks.ts'
-import { StandingsReader } from './standings.ts'
 
 export const marketplace = {
   routes: [marketplaceHandlers],

@@ -29,6 +29,7 @@ import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { compareNames, readConsignors, readRegister } from '../billing/consignor-register.ts'
 import { readBookIdsOf } from '../billing/find-book.ts'
 import type { Issuer } from '../billing/issue-invoices.ts'
+import { isVouched } from '../billing/seller-standings.ts'
 import { readStatement } from '../billing/statements.ts'
 import { readPersonBooks, readRecentRows } from '../directory/person-books.ts'
 import type { ResolvedPerson } from '../directory/resolved-person.ts'
@@ -37,7 +38,6 @@ import { readMoneyPage } from './money-events.ts'
 import { readFee, saveFee, saveSeller } from './sellers.ts'
 import { alignLotFeeds, readSiteWebhooks, type SiteWebhook } from './site-events.ts'
 import type { SitePoster } from './site-webhooks.ts'
-import { isVouched } from './standings.ts'
 
 const booksPerPage = 25
 const recheckMs = 500

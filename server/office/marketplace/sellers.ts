@@ -12,7 +12,7 @@ import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { copyRegisterToAll, readConsignors, saveConsignor } from '../billing/consignor-register.ts'
-import { isVouched } from './standings.ts'
+import { isVouched } from '../billing/seller-standings.ts'
 
 const blank = { ownerId: platformId, origin: platformId, names: [], terms: { bands: [] } }
 

@@ -4,7 +4,7 @@ import { listLotsOfDisputer } from '../../../server/index.ts'
 import { type Cluster, featureNameOf, reads } from '../../../state-cluster/index.ts'
 import type { Changes } from '../books/books.ts'
 
-/** Whether every sale has been recorded as a purchase. During a rolling upgrade, a state node may not support this read. */
+/** Whether every sale has been recorded as a purchase. */
 export async function readReadiness(cluster: Cluster): Promise<'off' | 'later' | 'ready'> {
   const groups = await Promise.all(
     cluster.groups.map((groupId) => cluster.read(reads.billingReadiness, { groupId })),

@@ -75,7 +75,7 @@ export interface PurchaseState {
   /** A debt beyond the lot's release, or a lost dispute. */
   readonly lateDebt?: 'unpaid' | 'disputed' | undefined
   readonly mayLeave: boolean
-  /** Why the books keep the lot back. An orders process of release 0.10.0 gives only `hold`. */
+  /** Why the books keep the lot back. */
   readonly keptFor?: LotHold | undefined
   /** Why the lot does not count as paid, even if it is released or has left. */
   readonly hold?: PaymentHold | undefined
@@ -194,8 +194,8 @@ export interface OrderAccounting {
       readonly by?: string | undefined
     },
   ): Promise<KeptPayment | undefined>
-  /** Resolves to whether the books lacked the payment. An orders process of release 0.4.0 does not say. */
-  recordListed(payment: ListedPayment): Promise<boolean | undefined>
+  /** Resolves to whether the books lacked the payment. */
+  recordListed(payment: ListedPayment): Promise<boolean>
   beginRefund(refund: {
     readonly paymentId: string
     readonly request: string

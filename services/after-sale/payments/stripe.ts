@@ -47,8 +47,7 @@ function reportTo(books: OrderAccounting, stripe: StripeAdapter): PaymentRecorde
     livemode,
   })
   return {
-    recordPayment: async (payment) =>
-      (await books.recordListed({ ...describe(payment), refunds: [] })) !== false,
+    recordPayment: (payment) => books.recordListed({ ...describe(payment), refunds: [] }),
     async recordReturns(payment) {
       const refunds: RefundOutcome[] = []
       const disputes = []

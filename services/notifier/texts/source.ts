@@ -21,7 +21,6 @@ export interface AcceptedText {
   readonly lots: readonly AuctionId[]
 }
 
-/** State nodes of release 0.8.0 leave out the optional fields. */
 export interface PhoneState {
   readonly history: TextHistory
   readonly groupTimeMs: number

@@ -1,3 +1,4 @@
+/** Finds whom the events of books concern, and reports their keys. Source: docs/internals/spec.md ROOM8. */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { BookEvent, DomainState } from '../../core/domain.ts'
 import { keys, reportLot } from '../../core/keys.ts'

@@ -52,6 +52,7 @@ const cardsOn = readOfGroup({
   run: ({ state }) => state.group.has('cards'),
 })
 
+/** The tests of card payments observe a purchase through this read. */
 const purchaseStanding = readOfGroup({
   code: 305,
   args: record('standing of a purchase', { bookId, purchaseId: recordId }),

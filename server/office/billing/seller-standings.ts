@@ -7,7 +7,7 @@ import { isFeatureOn } from '../../engine/access/features.ts'
 import { readHouseIds } from '../../engine/access/house-ids.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { KnownStandings, Standing, Standings } from '../../engine/auth/standings.ts'
-import { readConsignors, readRegister } from '../billing/consignor-register.ts'
+import { readConsignors, readRegister } from './consignor-register.ts'
 
 type Reader = Pick<Cluster, 'groups' | 'read'>
 type Sellers = Omit<KnownStandings, 'houseIds'>
