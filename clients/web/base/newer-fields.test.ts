@@ -8,6 +8,10 @@ import { refuseNewerFields } from './newer-fields.ts'
 
 /** The newer fields and queries that an older server may ignore, by the reason why no page suffers from that. */
 const harmless = {
+  'the response shows whether the server knew the field': [
+    'GET /marketplace/sellers ?entries',
+    'POST /marketplace/sellers vouched',
+  ],
   'it lifts a refusal that an older server does not have': ['POST /tokens houseId'],
   'it only shortens a response, and the page picks what it needs from the longer one': [
     'GET /buyers/{id}/bills ?about',
