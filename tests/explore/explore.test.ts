@@ -1,4 +1,4 @@
-import { range, uniq } from 'es-toolkit'
+import { range } from 'es-toolkit'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { operations } from '../../protocol/operations/index.ts'
 import { expectCaught, expectClean } from './expectations.ts'
@@ -52,7 +52,7 @@ describe('on one stage', { timeout: 900_000 }, () => {
 })
 
 test('each law has an injected bug', () => {
-  expect(uniq([...bugStories, bouncedLotLeaves].map(({ law }) => law))).toEqual(lawNumbers)
+  expect(new Set([...bugStories, bouncedLotLeaves].map(({ law }) => law))).toEqual(new Set(lawNumbers))
 })
 
 test('a short walk is clean, and most operations succeed', { timeout: 900_000 }, async () => {

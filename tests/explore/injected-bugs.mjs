@@ -28,4 +28,5 @@ export const injectedBugs = {
   keysAreNotReported: atStartOf('touch', 'touched', 'return'),
   booksHoldNothingBack: atStartOf('listMoneyHolds', 'lot', 'return []'),
   disputeHoldsNothing: atStartOf('listBookDisputes', 'book', 'return []'),
+  everySellerIsTrusted: atStartOf('isTrustedWith', 'who', 'return true'),
 }

@@ -38,6 +38,7 @@ import { practiceLeavesNoTrace } from './practice.ts'
 import { lastPushIsTrue } from './push.ts'
 import { previewIsEffect, replacementInherits } from './replacements.ts'
 import { lastTextIsTrue } from './texts.ts'
+import { sellerBindsNobody } from './trust.ts'
 import { type LawVerdict, underLaw, type Verdict } from './verdicts.ts'
 import { wholeOrNotAtAll } from './whole.ts'
 import { writtenOffIsNotRaised } from './write-offs.ts'
@@ -78,6 +79,7 @@ const laws: Readonly<Record<number, readonly [name: string, ...Check[]]>> = {
   // `OpenPages` checks this one, in moves of its own.
   12: ['What looks live is live'],
   14: ['A lot leaves once', lotLeavesOnce],
+  16: ['No stranger binds you', sellerBindsNobody],
 }
 
 export const lawNumbers: readonly number[] = Object.keys(laws).map(Number)

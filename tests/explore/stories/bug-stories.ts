@@ -109,4 +109,15 @@ export const bugStories: readonly BugStory[] = [
     rule: 'the open page #/manage/ID/checkout equals a fresh one',
     moves: writeStory([open('#/manage/ID/checkout', 'olga'), { name: 'win' }, compare]),
   },
+  {
+    law: 16,
+    bug: 'everySellerIsTrusted',
+    rule: 'an independent seller raises no debt',
+    // Without the bug, the seller may only lower the price.
+    moves: writeStory([
+      { name: 'win', sale: 'market' },
+      { name: 'correctPurchase', sale: 'market', staff: 'sol', fixed: { price: 5_000 } },
+      { name: 'correctPurchase', sale: 'market', staff: 'sol', fixed: { price: 90_000 } },
+    ]),
+  },
 ]

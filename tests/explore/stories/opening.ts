@@ -44,6 +44,8 @@ export async function setScene(stage: Stage, sales: readonly string[]): Promise<
     void cast.keys.push({ kind: 'device', secret: token, holder, subject: cast.findId(holder) })
 
   await must('olga', '/house', { paymentDays: 30 })
+  // The fee makes Sol an independent seller. The house's own sales bear none.
+  await must('olga', '/marketplace/fee', { fee: { bands: [{ from: 0, basisPoints: 1_000 }] } })
   const { staff } = await must('olga', '/staff', undefined, 'GET')
   if (staff.length > earlierStaffMax)
     for (const { id } of staff) await must('olga', `/staff/${id}`, undefined, 'DELETE')

@@ -1,6 +1,7 @@
 /** Plays the moves of one story on a deployment, as its people would, and keeps their devices and codes. */
 
 import type { Operation } from '../../../protocol/operations/operation.ts'
+import type { ReceivedMail } from '../../support/mail-server.ts'
 import type { ShownPush } from '../../support/push-service.ts'
 import type { ReceivedText } from '../../support/twilio.ts'
 import type { Deployment } from '../deployment.ts'
@@ -36,6 +37,12 @@ export interface Refusal extends Omit<Act, 'response'> {
 export type Play = (stage: Stage, move: Move, view: View) => Promise<void>
 
 const salesMax = 6
+
+/** The house replaces the subject of an independent seller's mail, and moves it into the first paragraph. The laws know mail by that subject. */
+function restoreSubject(mail: ReceivedMail): ReceivedMail {
+  const [paragraph, subject] = /^This message is about a sale by .*\nTopic: (.*)\n\n/m.exec(mail.text) ?? []
+  return paragraph && subject ? { ...mail, subject, text: mail.text.replace(paragraph, '') } : mail
+}
 
 export class Stage {
   readonly deployment: Deployment
@@ -213,7 +220,7 @@ export class Stage {
   /** Returns the messages that have arrived since the last call, and keeps their invitations. */
   collectMail() {
     const { messages } = this.deployment.services.mail
-    const arrived = messages.slice(this.#mailRead)
+    const arrived = messages.slice(this.#mailRead).map(restoreSubject)
     this.#mailRead = messages.length
     for (const { text, to } of arrived) {
       const [, secret] = /\?invitation=([\w.-]+)/.exec(text) ?? []
