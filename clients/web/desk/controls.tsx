@@ -157,6 +157,8 @@ function Entry({ saleId, rostrum, clerk, lot, reserve }: ControlsProps): JSX.Ele
   const holder = useHolder(saleId, paddle, lot.currency, prompt !== undefined || !lot.live)
   const isReconnecting = useRecovery(saleId) !== null && !findSection(rostrum.sale, lot.section)?.roomOnly
   const short = (amount: number | null): string => shortBidMoney(amount ?? 0, lot)
+  // The form still reports problems to staff who enter no bids.
+  const isHidden = !useMay()('bids.enter') && prompt === undefined
   return (
     <form
       class="desk-entry"
@@ -168,12 +170,13 @@ function Entry({ saleId, rostrum, clerk, lot, reserve }: ControlsProps): JSX.Ele
         clerk.press('Enter')
       }}
     >
-      <label class="desk-label" for={fieldIds.entry}>
+      <label class="desk-label" for={fieldIds.entry} hidden={isHidden}>
         {labelEntry(lot, prompt)}
       </label>
       <input
         id={fieldIds.entry}
         ref={input}
+        hidden={isHidden}
         inputMode="decimal"
         autocomplete="off"
         aria-describedby="desk-note"

@@ -11,6 +11,7 @@ import { useLayoutEffect } from 'preact/hooks'
 import { localStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
 import { Checkbox } from '../base/ui/form.tsx'
+import { Permitted } from '../staff/permissions.tsx'
 import { type Clerk, isClerkKey } from './clerk.ts'
 
 const storageKey = 'martillo.desk.keys'
@@ -57,9 +58,11 @@ export function Shortcuts({
   return (
     <div class="desk-keys hint">
       <p>
-        {isLive
-          ? t`Type a number first: 250 R bids 250, 250 A asks for it, and 214 H sells to paddle 214.`
-          : t`Type a paddle number and press Enter to bid the asking bid. 250 R bids 250, and 250 A asks for it.`}{' '}
+        <Permitted to="bids.enter">
+          {isLive
+            ? t`Type a number first: 250 R bids 250, 250 A asks for it, and 214 H sells to paddle 214.`
+            : t`Type a paddle number and press Enter to bid the asking bid. 250 R bids 250, and 250 A asks for it.`}{' '}
+        </Permitted>
         {t`J and K move between lots, G goes to a lot, and M makes an announcement.`}{' '}
         {t`An announcement cannot be taken back.`}
       </p>

@@ -116,6 +116,7 @@ describe('tokens of the house', () => {
       identity: {
         subject: 'ann',
         listIds: expect.any(Function),
+        standings: expect.any(Object),
         roles: ['bidder', 'seller'],
         expiresAtMs,
         issuedAtMs: clock.nowMs(),
