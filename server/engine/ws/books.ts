@@ -181,7 +181,7 @@ export class BookFanOut {
     for (const bookId of session.books) {
       const watched = this.#books.get(bookId)
       const watcher = watched?.watchers.get(session)
-      if (watched?.isLive !== true || watcher?.isBehind !== true || !session.hasRoom) continue
+      if (watched?.isLive !== true || watcher?.isBehind !== true || !session.makeRoom()) continue
       this.#publish(watched)
       this.#show(watched, session, watcher)
     }
@@ -382,8 +382,7 @@ export class BookFanOut {
     watcher.changes = changes
     session.send(change as EncodedFrame)
     if (session.queuedBytes >= flushedBytes) {
-      session.flush()
-      watcher.isBehind = !session.hasRoom
+      watcher.isBehind = !session.makeRoom()
     }
     return socketCost + 1
   }

@@ -306,8 +306,7 @@ export class CatchUp {
       const { fromSeq, seen } = subscription
       if (seen === undefined || seen.seq <= fromSeq) break
 
-      session.flush()
-      if (!session.hasRoom) {
+      if (!session.makeRoom()) {
         subscription.stage = 'blocked'
         return
       }

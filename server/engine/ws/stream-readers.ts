@@ -233,7 +233,7 @@ export class StreamReaders {
   /** Call when a slow client reads again. Lets its blocked streams catch up. */
   drained(session: SocketSession): void {
     for (const follower of this.#bySession.get(session)?.values() ?? [])
-      if (follower.stage === 'blocked' && session.hasRoom) void this.#catchUp(follower)
+      if (follower.stage === 'blocked' && session.makeRoom()) void this.#catchUp(follower)
   }
 
   deliver(batch: FeedBatch): void {
@@ -396,8 +396,7 @@ export class StreamReaders {
     const { session } = follower
     session.send(frame)
     if (session.queuedBytes < flushedBytes) return
-    session.flush()
-    if (!session.hasRoom && follower.stage !== 'ended') follower.stage = 'blocked'
+    if (!session.makeRoom() && follower.stage !== 'ended') follower.stage = 'blocked'
   }
 
   #add(follower: Follower): void {
