@@ -93,7 +93,8 @@ test('FAIR17 a sale whose bidders all go silent stays open, and its staff are wa
     .poll(async () => (await house.ask(`/auctions/${auctionId}`)).body)
     .toMatchObject({ extendedByOutage: true })
   expect(await readRecovery(house.cluster, id)).toHaveProperty('until')
-  expect(await readRecovery(house.cluster, unrelatedId)).toBeNull()
+  // The whole deployment waits (FAIR19).
+  expect(await readRecovery(house.cluster, unrelatedId)).toHaveProperty('until')
 })
 
 async function failOtherServer({ cluster }: TestHouse): Promise<void> {

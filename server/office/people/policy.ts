@@ -1,5 +1,5 @@
 /**
- * Who may see a person's record, correct it at the door, or sign that person in. record-rules.ts has the rule of each field.
+ * Who may see a person's record, correct it at the door, or sign that person in. record-policy.ts has the rule of each field.
  *
  * Source: docs/internals/spec.md PERMIT7, GUEST1.
  */
@@ -23,7 +23,7 @@ import { isUsedElsewhere, mayHandOver, needsOperator, readJoinedSales } from '..
 import { maySeePerson } from '../directory/person-access.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
 import { readPerson } from './buyers/buyer-contact.ts'
-import { isOtherName, refuseLinkWebhook } from './record-rules.ts'
+import { isOtherName, refuseLinkWebhook } from './record-policy.ts'
 
 type Changes = HttpBodyOf<'changeBuyer'>
 /** How the caller is related to the person whom the path names. */

@@ -92,7 +92,9 @@ export class Scene {
 
   readonly creditNote = once(async () => {
     const path = `/invoices/${await this.invoice()}/credit-notes`
-    return this.#first(path, 'creditNotes', { lines: [await this.purchase()], reason: 'Scratched' })
+    const isPlain = Object.keys(this.#options).length === 0
+    const credited = isPlain ? { amount: 1 } : { lines: [await this.purchase()] }
+    return this.#first(path, 'creditNotes', { ...credited, reason: 'Scratched' })
   })
 
   readonly offer = once(async () =>
