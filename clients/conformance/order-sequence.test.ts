@@ -153,6 +153,55 @@ test('CLIENT27 JavaScript over HTTP', { timeout }, async () => {
   await expectNothingLost(steps, listPrices(steps.filter((_, at) => told[at]?.status === 'fulfilled')))
 })
 
+/** Opens a session that meets no faults. */
+async function openSession(): Promise<Session> {
+  const session = new Session({
+    url: house.server.url,
+    token: () => token,
+    ...platform,
+    transport: nodeTransport,
+  })
+  onTestFinished(() => session.close())
+  await session.opened()
+  return session
+}
+
+const sellOne = { type: 'place_order', session: 0, side: 'sell', quantity: 1 } as const
+
+test.each(['socket', 'HTTP'])(
+  'CLIENT27 %s sends each request as it was at its call',
+  { timeout },
+  async (way) => {
+    const bookId = await openMarket(house)
+    const session = await openSession()
+    const http = new HouseHttp({ url: house.server.url, token: () => token, ...platform, fetch })
+    const reused = { ...sellOne, number: 0, price: 0 }
+    const batch = { bookId, session: 0, requests: [reused] }
+
+    const told = await Promise.allSettled(
+      [1_001, 1_002, Number.NaN, 1_004n, 1_005].map((price, at) => {
+        Object.assign(reused, { number: at + 1, price })
+        return way === 'socket'
+          ? session.trade({ type: 'batch_orders', ...batch })
+          : http.send('POST', '/orders/batch', batch)
+      }),
+    )
+
+    const errors = told.map((one) => one.status === 'rejected' && one.reason.name)
+    expect(errors).toEqual([false, false, 'TypeError', 'TypeError', false])
+    expect((await readBook(bookId)).accepted).toEqual([1_001, 1_002, 1_005])
+  },
+)
+
+test('WIRE6 an order that shares a batch learns of its own ignored fields', { timeout }, async () => {
+  const order = { ...sellOne, bookId: await openMarket(house), price: 1_000 }
+  const session = await openSession()
+  const told = await Promise.all(
+    [{}, {}, { postonly: true }].map((extra, at) => session.trade({ ...order, ...extra, number: at + 1 })),
+  )
+  expect(told.map(({ ignoredFields }) => ignoredFields)).toEqual([undefined, undefined, ['postonly']])
+})
+
 const pythonTrader = `
 import asyncio, json, sys
 from martillo.api import Api

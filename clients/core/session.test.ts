@@ -605,8 +605,10 @@ describe('bids', () => {
     const replyTo = sent?.id as number
     transport.last.push({ type: 'error', replyTo, code: 'unavailable', message: '' })
     clock.advance(1_000)
-    expect(transport.last.sentOf('place_order')).toEqual([sent, sent])
-    transport.last.push({ type: 'order_rejected', replyTo, code: 'would_take' })
+    const id = transport.last.sentOf('place_order')[1]?.id as number
+    expect(id).toBeGreaterThan(replyTo)
+    expect(transport.last.sentOf('place_order')).toEqual([sent, { ...sent, id }])
+    transport.last.push({ type: 'order_rejected', replyTo: id, code: 'would_take' })
     expect(await outcome).toMatchObject({ type: 'order_rejected', code: 'would_take' })
     session.close()
     await expect(session.trade({ type: 'place_order', ...order })).rejects.toMatchObject({ code: 'closed' })

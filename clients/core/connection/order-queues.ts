@@ -16,6 +16,7 @@ import { isRetried } from '../../../protocol/socket/retried-errors.ts'
 import type { ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import { splitBatches } from '../batches.ts'
 import { ClientError, type ClientErrorCode } from '../errors.ts'
+import { copyRequest } from '../exchange/copy-request.ts'
 import { findTradingSession } from '../exchange/trading-turns.ts'
 import type { Clock, Random } from '../ports.ts'
 import type { OrderOutcome } from '../session-types.ts'
@@ -65,8 +66,9 @@ export class OrderQueues {
     this.#options = options
   }
 
-  /** Rejects with `ClientError`. */
-  add(frame: OrderFrame): Promise<OrderOutcome> {
+  /** Rejects with `ClientError`, or with `TypeError` if JSON cannot hold the request. */
+  async add(given: OrderFrame): Promise<OrderOutcome> {
+    const frame = copyRequest(given)
     const { clock, patienceMs = patienceMsDefault } = this.#options
     const key = findTradingSession(frame)
     const queue: Queue = this.#queues.get(key) ?? {
@@ -76,7 +78,7 @@ export class OrderQueues {
     }
     this.#queues.set(key, queue)
 
-    return new Promise((resolve, reject) => {
+    return await new Promise((resolve, reject) => {
       const settle = (outcome: OrderOutcome | ClientError): void => {
         if (!queue.requests.delete(request)) return
         this.size -= 1
@@ -166,12 +168,13 @@ export class OrderQueues {
     if (first === undefined) return
 
     const batchable = listBatchable(queue, canMixBooks())
-    const frame = batchable.length > 1 ? buildBatch(batchable, nextFrameId()) : first.frame
-    if (!send(frame)) return
+    const requests = batchable.length > 1 ? batchable : [first]
+    // Each attempt has a new id, because a server may take a lower one for an order that its cancellation has overtaken.
+    const id = nextFrameId()
+    if (!send(requests.length > 1 ? buildBatch(requests, id) : { ...first.frame, id })) return
 
-    const requests = frame === first.frame ? [first] : batchable
     for (const request of requests) request.wasSent = true
-    queue.inFlight = { id: frame.id, requests }
+    queue.inFlight = { id, requests }
   }
 }
 
@@ -219,7 +222,14 @@ function pickOutcome(outcome: OrderOutcome, at: number, frame: SingleFrame): Ord
   const { bookId, id: replyTo, number } = frame
   if (outcome.type !== 'orders_batched') return { ...outcome, replyTo }
 
-  const answer = outcome.answers[at] as (typeof outcome.answers)[number]
+  const prefix = `requests.${at}.`
+  const ignoredFields = (outcome.ignoredFields ?? [])
+    .filter((path) => path.startsWith(prefix))
+    .map((path) => path.slice(prefix.length))
+  const answer = {
+    ...(outcome.answers[at] as (typeof outcome.answers)[number]),
+    ...(ignoredFields.length > 0 && { ignoredFields }),
+  }
   if ('code' in answer) return { type: 'order_rejected', replyTo, ...answer }
   if ('count' in answer) return { type: 'orders_cancelled', replyTo, ...answer }
   return { type: 'order_placed', replyTo, bookId, session: outcome.session, number, ...answer }

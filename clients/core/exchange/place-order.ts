@@ -8,6 +8,7 @@
 import type { OrderAnswer } from '../../../protocol/exchange/exchange-answers.ts'
 import { ClientError, ProblemError } from '../errors.ts'
 import type { HouseHttp } from '../http/http.ts'
+import { copyRequest } from './copy-request.ts'
 import { TradingTurns } from './trading-turns.ts'
 
 export interface PlacedOrder {
@@ -28,15 +29,16 @@ const turnsOf = new WeakMap<Http, TradingTurns>()
  * sends the same order again. Without `onSilence`, it rejects with `ClientError`. The code is `outcome_unknown` if the
  * order under its number may be another client's.
  */
-export function placeOrder(
+export async function placeOrder(
   http: Http,
-  order: { readonly bookId: string },
+  given: { readonly bookId: string },
   onSilence?: () => Promise<void>,
 ): Promise<PlacedOrder> {
+  const order = copyRequest(given)
   const turns = turnsOf.get(http) ?? new TradingTurns()
   turnsOf.set(http, turns)
 
-  return turns.run(order, async () => {
+  return await turns.run(order, async () => {
     const [marketId = ''] = order.bookId.split(':')
     for (let tries = 1; ; tries++) {
       const { numbers } = await http.account(marketId, { limit: 1 })

@@ -78,6 +78,7 @@ import type {
 } from '../../../protocol/sales/sale-answers.ts'
 import type { ServerFrameOf, StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { callRoute, fillPath } from '../api/call.ts'
+import { copyRequest } from '../exchange/copy-request.ts'
 import { type TradingFields, TradingTurns } from '../exchange/trading-turns.ts'
 import { HttpRequester, type SendOptions } from './http-requester.ts'
 
@@ -122,10 +123,12 @@ export class HouseHttp extends HttpRequester {
   readonly #turns = new TradingTurns()
 
   /** The requests of one trading session are sent one at a time, in the order of the calls. */
-  override send<Answer>(...request: Parameters<HttpRequester['send']>): Promise<Answer> {
-    const [, path, body] = request
-    const send = (): Promise<Answer> => super.send(...request)
-    return orderPaths.test(path) ? this.#turns.run({ ...(body as TradingFields) }, send) : send()
+  override async send<Answer>(...request: Parameters<HttpRequester['send']>): Promise<Answer> {
+    const [method, path, given = {}, ...rest] = request
+    if (!orderPaths.test(path)) return await super.send(...request)
+
+    const body = copyRequest(given as TradingFields)
+    return await this.#turns.run({ ...body }, () => super.send(method, path, body, ...rest))
   }
 
   registerBuyer(buyer: HttpRequestOf<'registerBuyer'>, key?: RequestId): Promise<BuyerRegisteredBody> {
