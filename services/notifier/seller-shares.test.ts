@@ -34,3 +34,12 @@ test("SHARE3 a seller's messages to one person are limited, and news of that per
   expect(countSent(shares, (at) => buildNotice('sue', { about: `invoice-${at}` }))).toBe(30)
   expect(countSent(shares, () => buildNotice('mal', { kind: 'OUTBID' }))).toBe(100)
 })
+
+test('SHARE3 the reminders of many watched lots leave room for the invoice, and each is repeated three times at most', () => {
+  const shares = new SellerShares(new ManualClock())
+  const remind = (about: string) => buildNotice('mal', { kind: 'LOT_COMING_UP', about })
+
+  expect(countSent(shares, (at) => remind(`lot-${at}`))).toBe(100)
+  expect(countSent(shares, () => remind('another lot'))).toBe(3)
+  expect(countSent(shares, () => buildNotice('mal', {}))).toBe(3)
+})

@@ -6,7 +6,7 @@
 import { LRUCache } from 'lru-cache'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { MailNotice } from '../../protocol/office/mail.ts'
-import { followsOwnAct } from '../../protocol/office/mail-kinds.ts'
+import { followsOwnAct, isCallNotice } from '../../protocol/office/mail-kinds.ts'
 
 const dayMs = 86_400_000
 /** One seller's part of the channel's daily limit. */
@@ -33,13 +33,13 @@ function listLimits({ about, kind, recipient, seller }: MailNotice, dailyLimit: 
       most: Math.ceil(dailyLimit * sharePerSeller),
       reason: `The seller ${seller.id} has used their share of the daily limit.`,
     })
-  if (!followsOwnAct(kind)) {
-    const reason = `The seller ${seller.id} has written to this person too often today.`
-    limits.push(
-      { key: `${seller.id} ${recipient}`, most: messagesPerPersonMax, reason },
-      { key: `${seller.id} ${recipient} ${kind} ${about}`, most: repeatsMax, reason },
-    )
-  }
+  if (followsOwnAct(kind)) return limits
+
+  const reason = `The seller ${seller.id} has written to this person too often today.`
+  limits.push({ key: `${seller.id} ${recipient} ${kind} ${about}`, most: repeatsMax, reason })
+  // The reader chooses the lots of these reminders, which must not crowd out the invoice that follows.
+  if (!isCallNotice(kind))
+    limits.push({ key: `${seller.id} ${recipient}`, most: messagesPerPersonMax, reason })
   return limits
 }
 

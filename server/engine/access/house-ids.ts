@@ -6,6 +6,7 @@
  */
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
+import { platformId } from '../../../protocol/office/billing/marketplace-terms.ts'
 import { demoSellerId } from '../../../protocol/sales/demo.ts'
 import { encodeUserId } from '../../../protocol/user-ids.ts'
 import { type Cluster, reads } from '../../../state-cluster/engine.ts'
@@ -31,7 +32,7 @@ export async function refuseHouseId(
 ): Promise<Verdict> {
   const subject = encodeUserId(userId)
   if (roles.includes('operator')) return undefined
-  if (subject === operatorId || subject === demoSellerId)
+  if (subject === operatorId || subject === demoSellerId || subject === platformId)
     return invalid(
       `subject ${subject} is only for an operator's token: give your users' ids a prefix, such as "shop:"`,
     )

@@ -244,3 +244,28 @@ test("SHARE1 SHARE2 SHARE3 an independent seller's announcements reach those who
   expect(sent).toMatchObject([expected, expected, expected])
   expect(sent[0]?.text).toContain('“Trudy’s Things”, an independent seller')
 }, 60_000)
+
+test("SHARE1 a seller who has not listed since the fee was set gets the house's subject, and an operator keeps their own", async () => {
+  await send('POST /marketplace/fee', { fee: null })
+  const tokens = [await house.tokenFor('shop:eve', 'seller'), await house.tokenFor('boss', 'operator')]
+  const ada = await addGuest('nothing')
+  const saleIds: unknown[] = []
+  for (const token of tokens) {
+    const { saleId } = await listAsSeller(token, 'Security alert', 'alarms')
+    await send(`POST /sales/${saleId}/paddle`, {}, ada.token)
+    saleIds.push(saleId)
+  }
+  await untilDrained()
+
+  await send('POST /marketplace/fee', { fee: { bands: [{ from: 0, basisPoints: 0 }] } })
+  const sentBefore = smtp.messages.length
+  for (const [at, token] of tokens.entries()) {
+    await send(`POST /sales/${saleIds[at]}/announce`, { text: 'Confirm', email: true }, token)
+    await untilDrained()
+  }
+
+  expect(smtp.messages.slice(sentBefore).map(({ subject }) => subject)).toEqual([
+    'News about a sale that you joined',
+    expect.stringContaining('Confirm'),
+  ])
+}, 60_000)

@@ -1,13 +1,14 @@
 /** Decides whom the house writes to about an independent seller's sale. Source: docs/internals/spec.md SHARE1, SHARE2. */
 import { memoize } from 'es-toolkit'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
-import { vouchedOrigin } from '../../../protocol/office/billing/marketplace-terms.ts'
 import type { NoticeSeller } from '../../../protocol/office/mail.ts'
 import { followsOwnAct, type MailKind, mayNeedCorrection } from '../../../protocol/office/mail-kinds.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
+import { isOutside } from '../../engine/auth/outside.ts'
 import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
+import { readStanding } from '../billing/seller-standings.ts'
 
 type FindSeller = (homeId: string) => Promise<NoticeSeller | undefined>
 
@@ -26,12 +27,15 @@ async function readSellerId(cluster: Cluster, homeId: string): Promise<SubjectId
 /** The independent seller of a sale or a single item, unless an operator has vouched for them. Rejects with `ClusterError`. */
 export async function readSeller(cluster: Cluster, homeId: string): Promise<NoticeSeller | undefined> {
   const id = await readSellerId(cluster, homeId)
-  const [entry] = id === undefined ? [] : await cluster.read(reads.consignors, { ids: [id] })
-  if (!entry?.inMarketplace || entry.origin === vouchedOrigin) return undefined
-  return { id: entry.id, name: entry.names[0] ?? entry.id }
+  if (id === undefined || (await readStanding(cluster, id)) !== 'independent') return undefined
+
+  const [entry] = await cluster.read(reads.consignors, { ids: [id] })
+  // An identity provider makes operators without our knowledge, and their guests must still get their mail.
+  if (!entry?.inMarketplace && isOutside(id)) return undefined
+  return { id, name: entry?.names[0] ?? (await cluster.read(reads.person, { buyerId: id }))?.name ?? id }
 }
 
-/** Where the register has no seller, a page costs one read. */
+/** Without a fee or a seller in the register, a page costs one read. */
 function createFinder(cluster: Cluster): FindSeller {
   const register = cluster.read(reads.consignorPage, { groupId: firstGroup(cluster), limit: 0 })
   return memoize(async (homeId: string) => {

@@ -134,6 +134,43 @@ test('SELLER9 a seller approves only a paddle that was asked for, and offers a s
   expect(await offer({ bidderId: 'bob' })).toBe(201)
 })
 
+test('SELLER9 an advance bid fixes the reserve too', async () => {
+  await setFee(1_000)
+  const token = await house.tokenFor('liv', 'seller')
+  const saleTerms = { mode: 'live', showsAdvanceBids: true }
+  const { auctionId, lot } = await openSale(token, saleTerms, { durationMs: undefined, reserve: 90_000 })
+
+  expect((await post('/bids', { auctionId, amount: 73_300 }, ann)).status).toBe(201)
+  expect((await patch(lot, { reserve: 70_000 }, token)).status).toBe(403)
+})
+
+test("SELLER8 SELLER9 the owner of a reverse auction neither cuts the supplier's price nor says that it is paid", async () => {
+  await setFee(1_000)
+  const token = await house.tokenFor('otto', 'seller')
+  const auctionId = (await post('/auctions', { ...lotTerms, format: 'reverse' }, token)).body['id']
+  await post('/bids', { auctionId, amount: 1_000 }, ann)
+  await post(`/auctions/${auctionId}/close`, {}, token)
+  const { id, lines, total: amount } = await issueInvoice(`/auctions/${auctionId}`)
+
+  expect((await post(`/purchases/${lines[0]?.id}/correction`, { price: 1, reason }, token)).status).toBe(403)
+  expect((await post(`/invoices/${id}/payments`, { amount, method: 'cash' }, token)).status).toBe(403)
+  expect((await post(`/invoices/${id}/payments`, { amount, method: 'cash' })).status).toBe(201)
+})
+
+test('SECOND1 an offer that a friend accepts at a high price reveals no hidden maximum', async () => {
+  await setFee(1_000)
+  const token = await house.tokenFor('max', 'seller')
+  const { auctionId, lot, sale } = await openSale(token, {}, { reserve: 90_000 })
+  await post(`${sale}/paddle`, {}, bob)
+  await post('/bids', { auctionId, amount: 73_300 }, ann)
+  await post(`${lot}/close`, {}, token)
+  const offer = await post(`${lot}/offers`, { bidderId: 'bob', price: 900_000 }, token)
+  await post(`/offers/${offer.body['id']}/answer`, { accept: true }, bob)
+
+  expect((await get(`${sale}/underbids`, token))['lots']).toMatchObject([{ bidderId: 'ann', price: 1_000 }])
+  expect((await post(`${lot}/second`, { paddle: 1 }, token)).body).toMatchObject({ price: 1_000 })
+})
+
 test('SELLER10 a price or a charge that the seller added is listed and never charged, but a lowered price is charged', async () => {
   await setFee(null)
   const token = await house.tokenFor('ray', 'seller')

@@ -36,7 +36,7 @@ export const bookViewCodec = message('book', {
   staff: saleStaff,
   /** The platform collects the money, and owes it to the seller. */
   isMarketplace: added(mark),
-  /** The book has sold without a platform fee, and keeps having none. */
+  /** The book has sold without a platform fee, and keeps having none. The owner of a reverse auction has sold nothing. */
   hasSoldWithoutFee: added(mark),
 })
 export type BillingBookView = ValueOf<typeof bookViewCodec>
@@ -46,6 +46,7 @@ export function bookView(state: DomainState, book: Book): BillingBookView {
   const { auctioneers, charges, currency, kind, sellerId, staff, title } = header
   const stage = { isDraft: sale?.stage === 'draft', isRemoved: kind === 'sale' && sale === undefined }
   const isMarketplace = isMarketplaceBook(state, book)
+  const hasSold = book.purchases[0]?.payeeId === sellerId
   return {
     id,
     kind,
@@ -56,7 +57,7 @@ export function bookView(state: DomainState, book: Book): BillingBookView {
     ...(charges && { charges }),
     ...stage,
     ...(isMarketplace && { isMarketplace: true as const }),
-    ...(!isMarketplace && book.purchases.length > 0 && { hasSoldWithoutFee: true as const }),
+    ...(!isMarketplace && hasSold && { hasSoldWithoutFee: true as const }),
     ...(staff && { staff }),
   }
 }

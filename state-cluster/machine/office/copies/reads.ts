@@ -158,7 +158,7 @@ const underbids = readOfGroup({
       const first = findWinningPurchase(book, lot.id)
       const bidderId = first && findUnderbidder(state, book, lot, state.group.lastAtMs)
       if (first === undefined || bidderId === undefined) return []
-      const prices = { winningPrice: first.price, price: suggestPrice(lot, bidderId, first) }
+      const prices = { winningPrice: first.price, price: suggestPrice(state, lot, bidderId, first) }
       return [
         { lot: first.lot ?? '', title: lot.terms.title, ...prices, bidderId, ...holderIn(book, bidderId) },
       ]

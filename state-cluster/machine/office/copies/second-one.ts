@@ -20,12 +20,20 @@ import { findWinningPurchase, listOffers } from '../billing/resale/offers.ts'
 import { findStatus } from '../billing/resale/resell.ts'
 import { lotId } from './commands.ts'
 
-/** A bid above the winning price was never public, so the result is capped at that price. */
-export function suggestPrice(lot: Auction, bidderId: SubjectId, { price, quantity }: Purchase): Amount {
+/** A bid above the lot's public price is secret. A purchase's price hides nothing, because staff can set it with an offer. */
+export function suggestPrice(
+  { group }: DomainState,
+  lot: Auction,
+  bidderId: SubjectId,
+  { price, quantity }: Purchase,
+): Amount {
   const bidder = lot.bidderOf(bidderId)
-  return bidder !== undefined && hasBid(bidder)
-    ? Math.min(computeLotTotal({ multiplier: quantity }, bidder.maxBid), price)
-    : price
+  if (bidder === undefined || !hasBid(bidder)) return price
+
+  const bid = group.has('independent_sellers')
+    ? Math.min(bidder.maxBid, lot.price ?? lot.terms.openingBid)
+    : bidder.maxBid
+  return Math.min(computeLotTotal({ multiplier: quantity }, bid), price)
 }
 
 /** The highest bidder who may buy the lot, has not bought it, and has not let an offer of it pass. */
@@ -68,7 +76,7 @@ export const offerSecondCommand = declareBookCommand('offer_second', 680, {
     const bidderId =
       findBuyer(book, command) ?? findUnderbidder(state, book, lot, atMs) ?? refuseState('no_underbidder')
     if (typeof bidderId !== 'string') return bidderId
-    const { price = suggestPrice(lot, bidderId, first) } = command
+    const { price = suggestPrice(state, lot, bidderId, first) } = command
     return offerLot(context, book, { ...command, type: 'offer_lot', bidderId, price, isSecond: true })
   },
 })
