@@ -72,11 +72,17 @@ it('asks before it adds a row whose title is a detail of a lot', async () => {
 it.each([
   ['Lot,Title,Opening', '1,Quilt,20', (at: number) => `${at + 2},,25`],
   ['Lot,Title,Opening', '1,Quilt,20', () => ',,25'],
+  ['Lot,Title,Opening', '1,Quilt,USD 20', () => ',,USD 25'],
   ['Title,Kind,Opening', 'Quilt,Silent,20', () => ',Silent,25'],
   ['Lot,Title,Opening,FMV', '1,Quilt,20,50', (at: number) => `${at + 2},,,25`],
 ])('refuses each priced row without a title under %s, however many there are', async (head, first, toRow) => {
   const { errors } = await readText([head, first, ...[0, 1, 2, 3].map(toRow)].join('\n'))
   expect([...new Set(errors.map(({ row }) => row))]).toEqual([3, 4, 5, 6])
+})
+
+it('takes only the first of several equal prices without a title for a sum', async () => {
+  const { errors } = await readText('Title,Opening\nQuilt,10\nKite,10\n,20\n,20\n,20\nRug,5')
+  expect(errors.map(({ row }) => row)).toEqual([5, 6])
 })
 
 it('skips sums without a label', async () => {

@@ -187,9 +187,11 @@ class RowReader {
     if (!number && !title && this.#isSum()) return true
 
     // A price without a label is a lot that lacks its title.
-    const hasLabel = row.cells.some((cell) => /\p{L}{3}/u.test(cell?.text ?? ''))
-    const hasPrice = this.#listPriceColumns().some((column) => this.#readAmount(row, column) > 0)
-    if (hasPrice && !hasLabel && !title) return false
+    const prices = this.#listPriceColumns()
+      .filter((column) => this.#readAmount(row, column) > 0)
+      .map((column) => cellAt(row, column))
+    const hasLabel = row.cells.some((cell) => cell && !prices.includes(cell) && /\p{L}{3}/u.test(cell.text))
+    if (prices.length > 0 && !hasLabel && !title) return false
     return this.#unusedRows.has(row) || isOtherRow(row.cells, number, title)
   }
 
@@ -202,7 +204,7 @@ class RowReader {
     return 'amount' in read ? read.amount : 0
   }
 
-  /** Whether one of the row's prices is the sum of all lots above it, or of those since the last row without a title. */
+  /** Whether one of the row's prices is the sum of the lots since the last row without a title, or of all lots above it. */
   #isSum(): boolean {
     const { byField, file, row } = this.#cursor
     const title = byField.get('title') ?? byField.get('lot')
@@ -212,6 +214,12 @@ class RowReader {
     return this.#listPriceColumns().some((column) => {
       const amount = this.#readAmount(row, column)
       if (amount === 0) return false
+      // A total may repeat the only subtotal, but no lot follows it then.
+      const repeats = takeRightWhile(above, (one) => !isLot(one)).filter(
+        (one) => this.#readAmount(one, column) === amount,
+      )
+      if (repeats.length > 1 || (repeats.length === 1 && file.rows.slice(above.length).some(isLot)))
+        return false
       return [above.filter(isLot), takeRightWhile(above, isLot)].some(
         (lots) => lots.length > 1 && sumBy(lots, (lot) => this.#readAmount(lot, column)) === amount,
       )
