@@ -35,7 +35,7 @@ import { everyOrderListed, laterPurchasesColumn } from './orders/listings.ts'
 import { orders } from './orders/machine.ts'
 import type { Resale } from './orders/resale.ts'
 import { bookOfferColumn, recordUnpaid, type UnpaidPolicy, unpaidTable } from './orders/unpaid.ts'
-import { waitsTable } from './orders/waits.ts'
+import { lateDueColumn, waitsTable } from './orders/waits.ts'
 import { Collector } from './payments/collector.ts'
 import { payments } from './payments/machine.ts'
 import { type PaymentProvider, wrapParty } from './payments/provider.ts'
@@ -130,6 +130,7 @@ const ordersMigrations = [
   laterPurchasesColumn,
   checkerTables,
   waitsTable,
+  lateDueColumn,
 ]
 const paymentsMigrations = [serviceTables, batchedOutbox, stagedTable, reportTables, waitingLotsIndex]
 const goodsMigrations = [serviceTables, batchedOutbox, stagedTable, waitingLotsIndex, askedOrders]

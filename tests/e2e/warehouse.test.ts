@@ -214,9 +214,15 @@ describe.runIf(hasPostgres)('the warehouse', () => {
     await expect.poll(listWaiting, patience).toMatchObject([{ id: order.id, hold: 'address' }])
     expect((await printSlip(packer, saleId, orders)).text).toContain('could not be printed')
 
-    // Neither a repeated mark nor the confirmation of an earlier address lets it go.
+    // Neither a repeated mark, nor a confirmation while it is held otherwise, nor that of an earlier address lets it go.
     const path = `/after-sale/orders/${order.id}`
     const { addressVersion } = (await mark(packer, order, 'packed')).body
+    await ask('POST', `/purchases/${order.purchaseId}/hold`, { reason: 'Cracked' })
+    expect(await send(packer, 'POST', `${path}/mark`, { status: 'packed', addressVersion })).toMatchObject({
+      status: 409,
+      body: { detail: expect.stringContaining('on hold') },
+    })
+    await ask('POST', `/purchases/${order.purchaseId}/hold`, { held: false })
     await ask('PATCH', `/buyers/${jo.id}`, { postalAddress: '3 Last Road' }, jo.token)
     expect((await send(packer, 'POST', `${path}/mark`, { status: 'packed', addressVersion })).status).toBe(
       409,
@@ -291,6 +297,16 @@ describe.runIf(hasPostgres)('the warehouse', () => {
     expect(await ask('GET', `/after-sale/orders/${order.id}`, undefined, lu.token)).not.toHaveProperty(
       'parkedReason',
     )
+
+    // Dismissing that debt does not dismiss a higher one, which a list finds under a merged person too.
+    await ask('POST', `/after-sale/orders/${order.id}/retry`, {})
+    expect(await readOrder()).not.toHaveProperty('parkedReason')
+    const { purchaseId } = await readOrder()
+    await ask('POST', `/purchases/${purchaseId}/correction`, { price: 900_000, reason: 'Misheard again' })
+    await ask('POST', `/buyers/${lu.id}/merge`, { duplicateId: (await register('Lu')).id })
+    await expect
+      .poll(async () => (await list(manager, `view=office&buyer=${lu.id}&waitsFor=person`)).orders, patience)
+      .toContainEqual(expect.objectContaining({ id: order.id, parkedReason: expect.any(String) }))
   })
 
   test('AFTER30 the command records only the amount that it was given, and prints it', async () => {

@@ -7,7 +7,7 @@ import type {
   OrdersMarkRequest,
   SaleOrderBody,
 } from '../../../protocol/office/after-sale.ts'
-import type { OrderMark } from '../../../protocol/office/order-marks.ts'
+import { holdReasons, type OrderMark } from '../../../protocol/office/order-marks.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import type { Verdict } from '../../engine/access/rules.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
@@ -53,12 +53,15 @@ async function applyMark(
   order: SaleOrderBody,
   mark: OrderMarkRequest,
 ): Promise<MarkOutcome | undefined> {
-  const { addressVersion, id, purchaseId } = order
+  const { addressVersion, hold, id, purchaseId } = order
   const by = subjectOf(identityOf(call))
   if (mark.addressVersion === undefined || addressVersion === undefined || purchaseId === undefined)
     return await desk.mark({ ...mark, id, by })
   if (mark.addressVersion !== addressVersion)
     return { conflict: 'the address has changed again, so open the order again' }
+  // A request that waits for the address goes out again as soon as that is confirmed, whatever the books say.
+  if (hold !== undefined && hold !== 'address')
+    return { conflict: `the lot may not leave, because ${holdReasons[hold]}` }
 
   await recordPacking(call.cluster, { purchaseId, addressVersion, by })
   const confirmed = await desk.order(id)

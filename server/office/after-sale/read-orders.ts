@@ -47,7 +47,7 @@ async function filterByBuyer(
 }
 
 /** Confines the query to the orders that the caller works, or else to their own purchases. */
-async function confineQuery(call: ListCall): Promise<WantedOrders> {
+async function confineQuery(call: ListCall): Promise<{ wanted: WantedOrders; isOfBuyer: boolean }> {
   const reader = identityOf(call)
   const { buyer, counts, view, ...filters } = call.query
   const wanted = {
@@ -56,31 +56,30 @@ async function confineQuery(call: ListCall): Promise<WantedOrders> {
     isForOffice: view === 'office',
     withCounts: counts === 'true',
   }
-  if (may(reader, 'orders.manage') || actsAs(reader, filters.seller)) return wanted
+  if (may(reader, 'orders.manage') || actsAs(reader, filters.seller)) return { wanted, isOfBuyer: false }
 
   // Somebody who has a job in another's sale, and cannot bid, need not ask for the office's view.
   const sales = wanted.isForOffice || !hasRole(reader, 'bidder') ? await listWorkedSales(call) : []
   const jobs = sales.filter(({ sellerId }) => !actsAs(reader, sellerId))
-  if (jobs.length > 0 || (wanted.isForOffice && hasRole(reader, 'seller')))
-    return {
-      ...wanted,
-      staff: { id: subjectOf(reader), sales: jobs.map(({ id, sellerId }) => ({ id, sellerId })) },
-    }
+  if (jobs.length > 0 || (wanted.isForOffice && hasRole(reader, 'seller'))) {
+    const staff = { id: subjectOf(reader), sales: jobs.map(({ id, sellerId }) => ({ id, sellerId })) }
+    return { wanted: { ...wanted, staff }, isOfBuyer: false }
+  }
 
   const { buyer: _, ...others } = wanted
-  return { ...others, buyers: listOwnIds(reader), withCounts: false }
+  return { wanted: { ...others, buyers: listOwnIds(reader), withCounts: false }, isOfBuyer: true }
 }
 
 export async function listOrders(desk: OrderDesk, call: ListCall): Promise<HttpAnswer> {
   const { limit, waitsFor } = call.query
-  const wanted = await confineQuery(call)
-  const survey = wanted.buyers ? undefined : await surveyFor(desk, call)
+  const { isOfBuyer, wanted } = await confineQuery(call)
+  const survey = isOfBuyer ? undefined : await surveyFor(desk, call)
   const showsWaits = survey !== undefined && (waitsFor !== undefined || wanted.withCounts === true)
   const request: WantedOrders = {
     ...wanted,
     ...(showsWaits && { parkedIds: [...survey.reasons.keys()] }),
     // A buyer's order can wait for something else in their view than in the books, so it is filtered only here.
-    ...(wanted.buyers && waitsFor && { waitsFor: 'anything' }),
+    ...(isOfBuyer && waitsFor && { waitsFor: 'anything' }),
   }
   const isWanted = (order: SaleOrderBody): boolean =>
     waitsFor === undefined ||

@@ -113,7 +113,7 @@ async function check(
   const hasEnded = row.state === 'delivered' || row.state === 'cancelled' || standing.status === 'void'
   if (!hasEnded && row.parked === null && standing.isHandedOver !== isCollected(row))
     await orders.receive([toCollectionEvent(row, clock.nowMs())])
-  return { ...wait, lateChange: findLateChange(row, standing, known?.lateChange) }
+  return { ...wait, lateChange: findLateChange(row, standing, known?.lateChange), due: standing.due }
 }
 
 function findUnreported(row: OrderRow, standing: PurchaseState): 'delivered' | 'failed' | undefined {

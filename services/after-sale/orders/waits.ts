@@ -14,11 +14,18 @@ type Rows = Pick<Session, 'rows'>
 export const waitsTable: Migration = `
   create table waits (order_id text primary key, waits_for text, hold text, late_change text, late_since_ms bigint)`
 
+/** The most that was due on the lot during its late change. A higher amount brings a dismissed change back. */
+export const lateDueColumn: Migration = {
+  name: 'late_due',
+  statements: ['alter table waits add column late_due bigint'],
+}
+
 export interface KnownWait {
   readonly orderId: string
   readonly waitsFor?: OrderWait | undefined
   readonly hold?: LotHold | undefined
   readonly lateChange?: LateChange | undefined
+  readonly due?: number
 }
 
 export async function readWaits(
@@ -37,10 +44,15 @@ export async function writeWaits(database: Rows, waits: readonly KnownWait[], no
   const hasEnded = ({ lateChange, waitsFor }: KnownWait): boolean => (waitsFor ?? lateChange) === undefined
   await database.rows(
     `with ended as (delete from waits where order_id = any($1))
-     insert into waits select *, case when "lateChange" is not null then $3::bigint end
-     from json_to_recordset($2) as given ("orderId" text, "waitsFor" text, hold text, "lateChange" text)
+     insert into waits (order_id, waits_for, hold, late_change, late_due, late_since_ms)
+     select *, case when "lateChange" is not null then $3::bigint end
+     from json_to_recordset($2) as given ("orderId" text, "waitsFor" text, hold text, "lateChange" text, due bigint)
      on conflict (order_id) do update set waits_for = excluded.waits_for, hold = excluded.hold, late_change = excluded.late_change,
-       late_since_ms = case when waits.late_change = excluded.late_change then waits.late_since_ms else excluded.late_since_ms end`,
+       late_due = case when waits.late_change = excluded.late_change then greatest(waits.late_due, excluded.late_due)
+         else excluded.late_due end,
+       late_since_ms = case when waits.late_change is distinct from excluded.late_change then excluded.late_since_ms
+         when excluded.late_due > waits.late_due then coalesce(waits.late_since_ms, excluded.late_since_ms)
+         else waits.late_since_ms end`,
     [
       waits.filter(hasEnded).map(({ orderId }) => orderId),
       JSON.stringify(waits.filter((one) => !hasEnded(one))),
