@@ -413,6 +413,7 @@ describe('the link on the wire', () => {
       soldLot: { bookId: 'spring', purchaseId: 'spring:p1', withPosition: true },
       releasePlan: { bookId: 'spring', purchaseId: 'spring:p1', isForAllLots: true },
       fundDisputes: { bookId: 'spring', payerId: 'ann' as SubjectId, paymentId: 'spring:m1' },
+      undoneSetOff: { bookId: 'spring', payerId: 'ann' as SubjectId, transferId: 't1' },
       changedLots: { groupId: group(0), after: 0 },
       purchaseStanding: { bookId: 'spring', purchaseId: 'spring:p1' },
       undecidedPayments: { groupId: group(0), after: '' },

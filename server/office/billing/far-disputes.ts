@@ -4,7 +4,7 @@
  * No read sees two Raft groups, so a server follows the set-offs and passes what it finds to the book, which still decides.
  * Every function rejects with `ClusterError`. Source: docs/internals/spec.md AFTER39.
  */
-import { uniqBy } from 'es-toolkit'
+import { sumBy, uniqBy } from 'es-toolkit'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { amountMax } from '../../../protocol/money.ts'
 import { toLotHold } from '../../../protocol/office/order-marks.ts'
@@ -17,17 +17,55 @@ import {
   type SoldLotView,
 } from '../../../state-cluster/index.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
+import { readEntries } from './customers/entries.ts'
 import { traceSetOff } from './customers/origins.ts'
 import { readBookIdsOf, readPurchases } from './find-book.ts'
 
 type HeldLots = NonNullable<InvoiceView['heldLots']>
+
+/** The lost disputes that have undone a set-off, for as long as anything that it had paid is unpaid. */
+async function readRecalledDisputes(
+  cluster: Cluster,
+  personId: SubjectId,
+  transferId: string,
+): Promise<FarDispute[]> {
+  const entries = await readEntries(cluster, await resolvePerson(cluster, personId))
+  async function readBooks(transferId: string) {
+    const legs = entries.filter((one) => one.transferId === transferId)
+    const views = uniqBy(legs, ({ book }) => book.id).map(({ book, personId: payerId }) =>
+      cluster.read(reads.undoneSetOff, { bookId: book.id, payerId, transferId }),
+    )
+    return (await Promise.all(views)).filter((view) => view !== undefined)
+  }
+
+  const views = await readBooks(transferId)
+  const owed = sumBy(views, (view) => view.owed)
+  if (owed === 0) return []
+
+  // The loop also visits the views that it adds.
+  const seenIds = new Set([transferId])
+  for (const { earlierIds } of views)
+    for (const id of earlierIds.filter((one) => !seenIds.has(one))) {
+      seenIds.add(id)
+      views.push(...(await readBooks(id)))
+    }
+  return views
+    .flatMap(({ disputes }) => disputes)
+    .map((one) => ({ ...one, amount: Math.min(one.amount, owed) }))
+}
 
 export async function readFarDisputes(
   cluster: Cluster,
   { setOffs = [] }: Pick<SoldLotView, 'setOffs'>,
 ): Promise<FarDispute[]> {
   const found: FarDispute[] = []
-  for (const { payerId: personId, transferId } of setOffs) {
+  for (const { payerId: personId, transferId, undone } of setOffs) {
+    if (undone !== undefined) {
+      const recalled = await readRecalledDisputes(cluster, personId, transferId)
+      found.push(...recalled.map((one) => (undone === 'paid' ? { ...one, isOwedHere: true as const } : one)))
+      continue
+    }
+
     const funds = await traceSetOff(cluster, personId, { amount: amountMax, method: 'set_off', transferId })
     for (const { book, payerId, paymentId } of funds.filter(({ provider }) => provider !== undefined))
       found.push(...(await cluster.read(reads.fundDisputes, { bookId: book.id, payerId, paymentId })))

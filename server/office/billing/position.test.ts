@@ -87,14 +87,14 @@ async function openSale(terms: object = {}) {
     personId,
     readProblems,
     /** Resolves with the path of the purchase. */
-    async sell(amount: number, lotTerms: object = {}): Promise<string> {
+    async sell(amount: number, lotTerms: object = {}, paddle = 1): Promise<string> {
       const lot = await send(`${path}/lots`, {
         lot: String(++lots),
         title: 'A clock',
         openingBid: 100,
         ...lotTerms,
       })
-      await send(`/auctions/${lot['id']}/paper-result`, { paddle: 1, amount })
+      await send(`/auctions/${lot['id']}/paper-result`, { paddle, amount })
       const { purchases } = await send(`${path}/purchases`)
       return `/purchases/${purchases.findLast(({ auctionId }: Json) => auctionId === lot['id']).id}`
     },
@@ -261,6 +261,56 @@ test('AFTER39: a dispute holds a lot in another sale that its money has paid for
   fake.closeDispute(dispute['id'], 'won')
   await deliverLatest()
   expect(await readLine()).not.toHaveProperty('hold')
+})
+
+test('AFTER39: a lost dispute holds the lots of both sales until what its set-off had paid is paid again', async () => {
+  const first = await openSale()
+  await first.sell(30_000)
+  const invoice = await first.issue()
+  const card = await payByCard(invoice)
+  await send(`${invoice}/credit-notes`, { amount: 10_000, reason })
+  const second = await openSale()
+  const { paddle } = await send(`${second.path}/paddles`, { bidderId: first.personId, status: 'approved' })
+  const pay = (path: string, amount: number) =>
+    send(`${path}/payments`, { bidderId: first.personId, amount, method: 'cash' })
+
+  const paidInCash = await second.sell(5_000, {}, paddle)
+  const cashInvoice = await second.issue()
+  await pay(second.path, 5_000)
+  await second.sell(10_000, {}, paddle)
+  await second.issue()
+  await send(`/people/${first.personId}/account/set-offs`, {})
+  fake.closeDispute(fake.dispute(card)['id'], 'lost')
+  await deliverLatest()
+  await pay(first.path, 20_000)
+
+  const readHolds = () =>
+    Promise.all([invoice, cashInvoice].map(async (one) => (await send(one))['lines'][0].hold))
+  expect(await readHolds()).toEqual(['disputed', 'disputed'])
+  expect(await send(`${paidInCash}/release`, { dryRun: true, allLots: true })).toMatchObject({
+    amount: 10_000,
+  })
+  await pay(second.path, 10_000)
+  expect(await readHolds()).toEqual([undefined, undefined])
+})
+
+test('AFTER41: a hold by staff moves with its lot to another sale, and is not lost on the way back', async () => {
+  const [first, second] = await Promise.all([openSale(), openSale()])
+  const secondId = second.path.slice('/sales/'.length)
+  const purchase = await first.sell(10_000)
+  await send(`${purchase}/hold`, { reason: 'May be stolen' })
+  await send(`${purchase}/void`, { reason })
+  expect(await send(`${first.path}/unsold/move`, { to: secondId })).toMatchObject({ changed: 1 })
+
+  await send(`/auctions/${secondId}:1/paper-result`, { paddle: 1, amount: 10_000 })
+  const [line] = (await send(await second.issue()))['lines']
+  expect(line).toMatchObject({ hold: 'staff', holdReason: 'May be stolen' })
+
+  await send(`/purchases/${line.purchaseId}/hold`, { reason: 'The police have it' })
+  await send(`/purchases/${line.purchaseId}/void`, { reason })
+  expect(await send(`${first.path}/unsold/restore`, { lots: ['1'] })).toMatchObject({
+    skipped: [{ detail: expect.stringContaining('on hold') }],
+  })
 })
 
 test('CUSTOMER10: the receipt of a lost dispute waits until its set-off is undone, which is called no mistake', async () => {

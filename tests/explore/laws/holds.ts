@@ -84,6 +84,28 @@ function listFarDisputes(view: View, bill: Bill): Json[] {
     )
 }
 
+/** The lost disputes that have undone a set-off to or from this bill, while an invoice that it had paid is unpaid. */
+function listRecalledDisputes(view: View, bill: Bill): Json[] {
+  const wasRecalled = ({ undonePayments = [] }: Json, kind: string): boolean =>
+    undonePayments.some(
+      (one: Json) =>
+        one.method === 'set_off' && one.kind === kind && one.undone.reason.includes('taken back'),
+    )
+  const invoices = listBills(view)
+    .filter(({ family }) =>
+      family.some((one) => bill.family.some((own) => view.resolve(own) === view.resolve(one))),
+    )
+    .flatMap((one) => one.invoices)
+  const unpaid = invoices.filter((invoice) => wasRecalled(invoice, 'payment') && sumInvoice(invoice) > 0)
+  const drawn = invoices.filter((invoice) => wasRecalled(invoice, 'refund'))
+  if (unpaid.length === 0 || ![...unpaid, ...drawn].some((invoice) => bill.invoices.includes(invoice)))
+    return []
+
+  return view.disputes.filter(
+    (one) => one.status === 'lost' && drawn.some((invoice) => showsDispute(invoice, one)),
+  )
+}
+
 const listShipping = ({ lines }: Json): Json[] =>
   lines.filter(
     ({ credited, kind, remaining, total }: Json) =>
@@ -100,19 +122,46 @@ function listUnpaidShipping(view: View, bill: Bill): Json[] {
 /** Names each cause of the two holds that a buyer's trouble puts on all their lots. */
 function listCauses(view: View, purchase: Json): Record<'disputed' | 'shipping', string[]> {
   const bills = listBuyerBills(view, purchase)
-  const disputes = bills.flatMap((bill) => [...listUncovered(view, bill), ...listFarDisputes(view, bill)])
+  const disputes = bills.flatMap((bill) => [
+    ...listUncovered(view, bill),
+    ...listFarDisputes(view, bill),
+    ...listRecalledDisputes(view, bill),
+  ])
   return {
     disputed: disputes.map(({ id, status }) => `${id} ${status}`),
     shipping: bills.flatMap((bill) => listUnpaidShipping(view, bill)).map(({ total }) => String(total)),
   }
 }
 
-/** A hold belongs to the lot, and goes with it when it is listed again. */
+/** The lot of another sale that a move or a copy made into this one. A moved lot keeps the kind that its title begins with. */
+function findMove(lotId: string, episodes: readonly Episode[]) {
+  const nameKind = ({ title }: Json): string => title.split(' ')[0]
+  const move = [...listActs(episodes, 'moveLots'), ...listActs(episodes, 'copySale')].find(
+    ({ episode: { after, before } }) =>
+      before.findLot(lotId) === undefined && after.findLot(lotId) !== undefined,
+  )
+  if (move === undefined) return undefined
+
+  const { act, episode } = move
+  const lot = episode.after.findLot(lotId)
+  const [, , saleId = ''] = decodeURIComponent(act.path).split('/')
+  const { lots = [], purchases = [] } = episode.before.findSale(saleId) ?? {}
+  const isUnsold = ({ id }: Json): boolean => !purchases.some((one) => one.auctionId === id && isLive(one))
+  const alike = lots.filter((one) => nameKind(one) === nameKind(lot) && isUnsold(one))
+  const earlier = alike.find(({ id }) => id.split(':')[1] === lotId.split(':')[1]) ?? alike[0]
+  return earlier && { earlierId: earlier.id as string, episode }
+}
+
+/** A hold belongs to the lot, and goes with it when it is listed again or moved. */
 function isHeldByStaff(scene: Scene, lotId: string, episodes: readonly Episode[]): boolean {
   const last = listActs(episodes, 'holdPurchase').findLast(
     ({ act }) => scene.after.findPurchase(act.response.purchaseId)?.auctionId === lotId,
   )
   if (last !== undefined) return last.act.body.held !== false
+
+  const move = findMove(lotId, episodes)
+  if (move !== undefined)
+    return isHeldByStaff(scene, move.earlierId, episodes.slice(0, episodes.indexOf(move.episode)))
 
   const relisting = listActs(episodes, 'relistAuction').find(({ act }) => act.response.id === lotId)
   const [, , earlierId] = decodeURIComponent(relisting?.act.path ?? '').split('/')

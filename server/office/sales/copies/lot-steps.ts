@@ -67,6 +67,7 @@ const causes: Readonly<Record<string, string>> = {
   not_unsold: 'it is sold, still open, or has already left this sale',
   not_released: 'it has not left this sale',
   in_use: 'the other sale is offering it, or has sold or passed it on: withdraw it there first',
+  held: 'staff have put it on hold in the other sale: move it from there, which keeps the hold',
   recalled: 'it was taken back into the sale that it came from',
   sale_not_found: 'the other sale no longer exists',
   not_the_seller: 'you no longer work on the other sale',
@@ -189,6 +190,7 @@ export async function carrySomeLots<Work extends Carrying>(
   const outcomes = chosen.map(async ({ id, lot, private: fields, terms, way }, at): Promise<Outcome> => {
     if (refusals[at] !== undefined) return { lot, refusal: refusals[at] }
     const carried = work.keepsGroups ? terms : omit(terms, ['closingGroup'])
+    const holdReason = way === 'move' ? left.get(lot)?.holdReason : undefined
     const reply = await proposeStep(cluster, to, {
       type: 'receive_lot',
       saleId: to,
@@ -204,6 +206,7 @@ export async function carrySomeLots<Work extends Carrying>(
         changes,
       ),
       ...(changes.firstLot !== undefined && { firstLot: changes.firstLot }),
+      ...(holdReason !== undefined && { holdReason }),
     })
     if (!reply.ok && way === 'move') await restore(cluster, work, lot, { moveId, to })
     return { lot, refusal: readRefusal(reply) }

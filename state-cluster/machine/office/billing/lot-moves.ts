@@ -3,7 +3,7 @@
  *
  * Source: docs/internals/spec.md MOVE1 to MOVE3.
  */
-import { count, id, mark, optional, text, type VariantOf } from '../../../../lib/wire/codec.ts'
+import { added, count, id, mark, optional, text, type VariantOf } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import type { ByType } from '../../core/command.ts'
 import type { ApplyContext } from '../../core/domain.ts'
@@ -37,6 +37,8 @@ export const lotReceived = bookEvent('lot_received', 675, {
   lotId: optional(lotId),
   /** A validation error, or the rejection code. */
   refusal: optional(text()),
+  /** Why staff held the lot in the sale that it came from. Only the first receipt has it. */
+  holdReason: added(text()),
 }).concerns(onlyStaff)
 
 type Release = VariantOf<typeof lotReleased>

@@ -11,11 +11,12 @@
  * Source: docs/internals/spec.md MOVE1 to MOVE3.
  */
 
-import { count, id, optional } from '../../../../lib/wire/codec.ts'
+import { added, count, id, optional, text } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, ServerId } from '../../../../protocol/ids.ts'
 import { findClass } from '../../../../protocol/sales/charges.ts'
 import { isLotNumber, lotIdOf, lotOfId, placeOfLot } from '../../../../protocol/sales/lots.ts'
 import { declareCommand } from '../../core/command.ts'
+import { compact } from '../../core/compact.ts'
 import type { ApplyContext, CommandOf, DomainState, Reply } from '../../core/domain.ts'
 import { refuse, refuseState } from '../../core/refuse.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
@@ -28,6 +29,7 @@ import { publishStaffAct } from '../../engine/house/acts.ts'
 import type { Book } from '../billing/book.ts'
 import { withAnyBook, withBook } from '../billing/book-commands.ts'
 import { bookIdOfAuction } from '../billing/ids.ts'
+import { invoicesOf } from '../billing/invoices/invoice.ts'
 import {
   keyOfMove,
   lotReceived,
@@ -47,6 +49,9 @@ const done: Reply = { ok: true, type: 'done' }
 
 /** Whether the lot has ended, and is still this sale's to dispose of. */
 export const isLeftOver = (book: Book, lot: Auction): boolean => lot.hasEnded && countFreeUnits(book, lot) > 0
+
+export const findStaffHold = ({ group }: DomainState, book: Book, lotId: AuctionId) =>
+  group.has('lasting_holds') ? invoicesOf(book).staffHolds.find(lotId) : undefined
 
 /** Without `to`, the lot has gone back to its owner. */
 const releaseLotCommand = declareCommand('release_lot', 674, {
@@ -83,15 +88,21 @@ const receiveLotCommand = declareCommand('receive_lot', 675, {
   firstLot: optional(count),
   terms: auctionTerms,
   private: privateFields,
+  /** Why staff hold the lot in its old sale. */
+  holdReason: added(text()),
 }).as({
-  feature: ({ terms }) => (usesTimedSales(terms) ? 'timed_sales' : 'whole_gala'),
+  feature({ holdReason, terms }) {
+    if (holdReason !== undefined) return 'lasting_holds'
+    return usesTimedSales(terms) ? 'timed_sales' : 'whole_gala'
+  },
   mayRepeat: true,
   run(context, command) {
-    const { from, moveId, saleId } = command
+    const { from, holdReason, moveId, saleId } = command
+    const move = compact({ moveId, from, holdReason })
     return withAnyBook(context, { bookId: saleId }, (book) => {
       const { lotId, refusal = 'recalled' } =
         readMoves(book).receipts.get(keyOfMove(moveId, from)) ??
-        book.append(context, lotReceived, { moveId, from, ...addLot(context, book.sale, command) })
+        book.append(context, lotReceived, { ...move, ...addLot(context, book.sale, command) })
       return lotId === undefined ? refuseState(refusal) : done
     })
   },
@@ -157,6 +168,8 @@ const recallLotCommand = declareCommand('recall_lot', 676, { saleId, sender, mov
           state.sales.deleteLot(book.sale, lotId)
           state.privates.set(lotId, [])
         } else if (lot !== undefined && isLeftOver(book, lot)) {
+          // The old sale does not know of a hold that staff have put on the lot here.
+          if (findStaffHold(state, book, lotId)?.type === 'purchase_held') return refuseState('held')
           const to = bookIdOfAuction(from) as SaleId
           book.append(context, lotReleased, { lotId, lotSeq: lot.seq, moveId, to, isRecalled: true })
           withdrawOvertaken(context, book, lot, sender.subject)

@@ -17,6 +17,7 @@ import {
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { practicePrefix } from '../../../../protocol/sales/practice.ts'
+import { compact } from '../../core/compact.ts'
 import { keys, listBookKeys, listWholeSaleKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { disclosureOf } from '../../engine/auctions/sales/joining.ts'
@@ -26,7 +27,7 @@ import { findRelease, readMoves } from '../billing/lot-moves.ts'
 import { findWinningPurchase, listRelistings } from '../billing/resale/offers.ts'
 import { holderIn } from '../billing/view.ts'
 import { copiedPaddles } from './commands.ts'
-import { isDeleted, isLeftOver } from './move-lot.ts'
+import { findStaffHold, isDeleted, isLeftOver } from './move-lot.ts'
 import { findUnderbidder, suggestPrice } from './second-one.ts'
 
 const saleId = id<SaleId>()
@@ -41,6 +42,8 @@ const leftLot = message('lot without a buyer', {
   release: optional(
     message('release', { moveId: id(), atMs: count, to: optional(saleId), isRecalled: optional(mark) }),
   ),
+  /** Why staff hold the lot. */
+  holdReason: added(text()),
 })
 export type LeftLot = ValueOf<typeof leftLot>
 
@@ -60,7 +63,13 @@ const leftLots = readOfGroup({
       const isRelisted = listRelistings(book, lot).length > 0
       if (found === undefined && !isRelisted && !isLeftOver(book, lot)) return []
       const isWithdrawn = lot.status === 'cancelled'
-      const facts = { lot: lotOfId(lot.id)?.number ?? '', title: lot.terms.title, isWithdrawn, isRelisted }
+      const facts = compact({
+        lot: lotOfId(lot.id)?.number ?? '',
+        title: lot.terms.title,
+        isWithdrawn,
+        isRelisted,
+        holdReason: findStaffHold(state, book, lot.id)?.reason,
+      })
       if (found === undefined) return [facts]
       const { bookId, lotId, lotSeq, type, ...release } = found
       return [{ ...facts, release }]

@@ -1,11 +1,15 @@
 import { describe, expect, it } from 'vitest'
+import type { AuctionId } from '../../../../../protocol/ids.ts'
+import type { BookEvent } from '../../../core/domain.ts'
 import { saleId } from '../../../testing/room.ts'
 import { type Lot, reason, Warehouse } from '../../../testing/warehouse.ts'
 import type { Book } from '../book.ts'
+import { Lineages } from './lineages.ts'
 import { handoverReads } from './reads.ts'
+import { StaffHolds } from './staff-holds.ts'
 
 function bounce(room: Warehouse): void {
-  const [invoice] = room.invoices()
+  const invoice = room.invoices().at(-1)
   const paymentId = invoice?.payments.at(-1)?.id
   const undo = { invoiceId: invoice?.id, paymentId, cause: 'bounced', reason, uncollects: false }
   expect(room.onBook('undo_payment', undo)).toMatchObject({ ok: true })
@@ -161,6 +165,17 @@ describe.each([true, false])('AFTER40 a release that was given with lasting_hold
     expect(room.listRefusals(lot)).toEqual(['unpaid'])
   })
 
+  it('does not cover shipping after it was paid and has bounced', () => {
+    const room = new Warehouse()
+    const lot = room.sellPaid('1')
+    room.invoice('ann')
+    room.addLine('ann', 'shipping', 400)
+    release(room, lot)
+    payByCheque(room)
+    bounce(room)
+    expect(room.listRefusals(lot)).toEqual(['shipping'])
+  })
+
   it('does not cover the loss of its dispute, also for a lot that has left', () => {
     const room = new Warehouse()
     const lots = [room.sellPaid('1'), room.sellPaid('2')] as const
@@ -195,6 +210,14 @@ describe('AFTER41 a hold by staff', () => {
       expect(room.listRefusals(corrected)).toEqual(['free'])
     },
   )
+
+  it('that came from another sale follows a renumbered draft, and leaves its former number free', () => {
+    const holds = new StaffHolds(new Lineages(() => expect.unreachable()), () => expect.unreachable())
+    const receipt = { type: 'lot_received', moveId: 'm1', from: 'old:1' }
+    holds.fold({ ...receipt, lotId: 'new:1', holdReason: reason } as BookEvent)
+    holds.fold({ ...receipt, lotId: 'new:7' } as BookEvent)
+    expect(['new:1', 'new:7'].map((id) => holds.find(id as AuctionId)?.reason)).toEqual([undefined, reason])
+  })
 
   it('is too late once the provider has been asked for a pick-up, which the desk can still hand over', () => {
     const room = new Warehouse()

@@ -18,9 +18,11 @@ import { findParking } from '../cards/cover.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { type LotDebt, LotDebts } from './debts.ts'
 import { isAtStake, listLotDisputes, owesShipping } from './earlier-holds.ts'
-import type { MeasuredHold, PurchaseHeld } from './events.ts'
+import type { MeasuredHold } from './events.ts'
+import { listSetOffs, type SetOff } from './set-offs.ts'
 import type { Release } from './setbacks.ts'
-import { type FarDispute, findTrouble, listSetOffs, sumAmounts, sumDebts, type Trouble } from './troubles.ts'
+import type { StaffHold } from './staff-holds.ts'
+import { type FarDispute, findTrouble, sumAmounts, sumDebts, type Trouble } from './troubles.ts'
 
 export interface Clearance {
   /** Absent if the lot may leave. */
@@ -48,7 +50,7 @@ interface Verdict extends Pick<Clearance, 'due' | 'isReleased' | 'lateDebt'> {
   readonly holds: readonly MoneyHold[]
   /** The holds that no release lifts. */
   readonly unreleased: readonly MoneyHold[]
-  readonly staffHold: PurchaseHeld | undefined
+  readonly staffHold: StaffHold | undefined
 }
 
 type HoldRule = (lot: JudgedLot) => readonly (MoneyHold | false)[]
@@ -118,11 +120,13 @@ export class Clearances {
       const { cost, due, isWrittenOff } = this.debts.measure(purchase)
       return isWrittenOff ? cost : due
     })
-    return sumAmounts([Math.min(debt, sumAmounts([...own, shipping, lost])), disputed, this.sumFarDisputes()])
+    const recalled = this.farDisputes.filter(({ isOwedHere }) => isOwedHere).map(({ amount }) => amount)
+    const far = this.farDisputes.filter(({ isOwedHere }) => !isOwedHere).map(({ amount }) => amount)
+    return sumAmounts([Math.min(debt, sumAmounts([...own, shipping, lost, ...recalled])), disputed, ...far])
   }
 
   /** The field `setOffs` of a view. */
-  viewSetOffs(payerId: SubjectId): { setOffs?: ReturnType<typeof listSetOffs> } {
+  viewSetOffs(payerId: SubjectId): { setOffs?: SetOff[] } {
     const setOffs = this.hasLastingHolds ? listSetOffs(this.debts.book, payerId) : []
     return setOffs.length === 0 ? {} : { setOffs }
   }

@@ -1,4 +1,4 @@
-/** The reads through which after-sale orders follow the books. Only `releasePlan` and `fundDisputes` need a feature. */
+/** The reads through which after-sale orders follow the books. Only `releasePlan`, `fundDisputes` and `undoneSetOff` need a feature. */
 import {
   added,
   type Codec,
@@ -37,7 +37,8 @@ import { resolveParty } from '../shared-bills.ts'
 import { Clearances } from './clearance.ts'
 import { LotDebts } from './debts.ts'
 import { releasePlan } from './release.ts'
-import { farDispute, findTrouble, listBookDisputes } from './troubles.ts'
+import { listSetOffs, undoneSetOffView, viewUndoneSetOff } from './set-offs.ts'
+import { farDispute, findTrouble, listBookDisputes, toFarDispute } from './troubles.ts'
 
 const soldLotView = message('sold lot', {
   /** The purchases of its lineage, oldest first. The other fields describe the last. */
@@ -157,11 +158,19 @@ const fundDisputes = readOfGroup({
     const { providerPaymentId } = fundsOf(book).origins.get(paymentId) ?? {}
     return findTrouble(new LotDebts(book), payerId)
       .disputes.filter(({ payment }) => payment.recorded.id === providerPaymentId)
-      .map(({ last: { amount, id, status } }) => ({
-        key: `${id} ${status}`,
-        amount,
-        isLost: status === 'lost',
-      }))
+      .map(toFarDispute)
+  },
+})
+
+const undoneSetOff = readOfGroup({
+  code: 836,
+  args: record('undone set-off of a book', { bookId, payerId: id<SubjectId>(), transferId: text() }),
+  answer: optional(undoneSetOffView),
+  scope: ofBook,
+  dependsOn: ({ bookId }) => listBookKeys(bookId),
+  run({ state }, { bookId, payerId, transferId }) {
+    const book = state.books.get(bookId)
+    return book && viewUndoneSetOff(new LotDebts(book), payerId, transferId)
   },
 })
 
@@ -234,8 +243,11 @@ const changedLots = readOfGroup({
       const book = state.books.getAny(change.bookId)
       const { personIds } = resolveChange(state, change)
       for (const personId of personIds) purchases.push(...book.purchasesOf(personId))
-      for (const personId of hasLastingHolds ? listFarDisputers(book) : [])
-        if (personIds.includes(personId)) disputerIds.add(personId)
+      if (!hasLastingHolds) continue
+      const farDisputers = listFarDisputers(book)
+      for (const personId of personIds)
+        if (farDisputers.includes(personId) || listSetOffs(book, personId).some(({ undone }) => undone))
+          disputerIds.add(personId)
     }
 
     return {
@@ -248,4 +260,4 @@ const changedLots = readOfGroup({
   },
 })
 
-export const handoverReads = { changedLots, fundDisputes, releasePlan, soldLot }
+export const handoverReads = { changedLots, fundDisputes, releasePlan, soldLot, undoneSetOff }

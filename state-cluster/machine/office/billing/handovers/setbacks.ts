@@ -16,6 +16,9 @@ export interface Release {
   readonly position: number
 }
 
+/** The holds that money can cause by going back. */
+const debtHolds: readonly MoneyHold[] = ['unpaid', 'unmatched', 'shipping']
+
 export class Setbacks {
   /** The position of the latest event of each kind, by the hold that it can cause and its payer. */
   private readonly latest = new Map<string, number>()
@@ -52,7 +55,7 @@ export class Setbacks {
   }
 
   private listCaused(event: BookEvent): readonly MoneyHold[] {
-    const ifOwed = (invoiceId: string): MoneyHold[] => (this.findBalance(invoiceId) > 0 ? ['unpaid'] : [])
+    const ifOwed = (invoiceId: string) => (this.findBalance(invoiceId) > 0 ? debtHolds : [])
 
     switch (event.type) {
       case 'payment_recorded':
@@ -61,8 +64,8 @@ export class Setbacks {
         return event.kind === 'payment' ? ifOwed(event.invoiceId) : []
       case 'return_recorded':
         if (event.status === 'open') return ['disputed']
-        if (event.status === 'lost') return ['disputed', 'unpaid']
-        return event.moved > 0 && event.wasOwed ? ['unpaid'] : []
+        if (event.status === 'lost') return ['disputed', ...debtHolds]
+        return event.moved > 0 && event.wasOwed ? debtHolds : []
       case 'invoice_line_added':
         return event.kind === 'shipping' && event.replaces === undefined ? ['shipping'] : []
       case 'invoice_written_off':

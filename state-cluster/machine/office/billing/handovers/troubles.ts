@@ -3,20 +3,25 @@
  *
  * Source: docs/internals/spec.md AFTER39.
  */
-import { count, flag, record, text, type ValueOf } from '../../../../../lib/wire/codec.ts'
+import { added, count, flag, mark, record, text, type ValueOf } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped } from '../../../../../protocol/money.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { livePurchasesOf, lotOf } from '../cards/cover.ts'
 import { cardsOf, type Payment, type Return } from '../cards/records.ts'
 import { listHolders } from '../cards/whereabouts.ts'
-import { findLegOfRecord } from '../customers/legs.ts'
-import { invoicesOf } from '../invoices/invoice.ts'
+import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
 import { resolveParty } from '../shared-bills.ts'
 import type { LotDebts } from './debts.ts'
 
-/** A dispute in another sale, whose money a set-off has brought here. Its `key` changes when it is lost. */
-export const farDispute = record('far dispute', { key: text(), amount: count, isLost: flag })
+/** A dispute that reaches this sale and another through a set-off. Its `key` changes when it is lost. */
+export const farDispute = record('far dispute', {
+  key: text(),
+  amount: count,
+  isLost: flag,
+  /** The set-off is undone, so the amount is part of the buyer's debt in this book. */
+  isOwedHere: added(mark),
+})
 export type FarDispute = ValueOf<typeof farDispute>
 
 export interface Trouble {
@@ -50,24 +55,41 @@ export function listBookDisputes(book: Book): Return[] {
   return ids.flatMap((id) => cardsOf(book).returns.get(id) ?? [])
 }
 
-/** Whether anything that the payment had paid is unpaid now. */
-function hasLeftDebt(debts: LotDebts, payment: Payment): boolean {
+export const toFarDispute = ({ last: { amount, id, status } }: Return): FarDispute => ({
+  key: `${id} ${status}`,
+  amount,
+  isLost: status === 'lost',
+})
+
+/** Whether one of the invoices or of their lots is unpaid now, or one of the `prepaid` lots. */
+export function isAnyOwed(
+  debts: LotDebts,
+  paidInvoices: readonly Invoice[],
+  prepaid: readonly Purchase[] = [],
+): boolean {
   const { book } = debts
   const { lineages } = invoicesOf(book)
-  const invoices = listHolders(book, payment).map(([invoice]) => invoice.findLatest())
+  const invoices = paidInvoices.map((invoice) => invoice.findLatest())
   if (invoices.some(({ balance, writtenOff }) => balance > 0 || writtenOff > 0)) return true
 
-  // A corrected lot has left its invoice, and a prepaid one has none yet.
-  const { lots, recorded } = payment
+  // A corrected lot has left its invoice.
   const invoiced = invoices.flatMap(({ lines }) =>
     lines.flatMap(({ id }) => book.purchase(lineages.findLatestId(id)) ?? []),
   )
-  const named = livePurchasesOf(book, recorded.payerId).filter((one) => lots.has(lotOf(one)) || lots.has('*'))
   const isOwed = (purchase: Purchase): boolean => {
     const { due, isWrittenOff } = debts.measure(purchase)
     return due > 0 || isWrittenOff
   }
-  return [...invoiced, ...named].filter(isLive).some(isOwed)
+  return [...invoiced, ...prepaid].filter(isLive).some(isOwed)
+}
+
+/** Whether anything that the payment had paid is unpaid now. */
+function hasLeftDebt(debts: LotDebts, payment: Payment): boolean {
+  const { book } = debts
+  const { lots, recorded } = payment
+  const invoices = listHolders(book, payment).map(([invoice]) => invoice)
+  const named = livePurchasesOf(book, recorded.payerId).filter((one) => lots.has(lotOf(one)) || lots.has('*'))
+  return isAnyOwed(debts, invoices, named)
 }
 
 /** All that these payers owe in the book, including what is written off. */
@@ -99,17 +121,4 @@ export function findTrouble(debts: LotDebts, payerId: SubjectId): Trouble {
     lost: Math.min(debt, sumAmounts(lost.map(({ last }) => last.amount))),
     disputes: [...(disputed > 0 ? open : []), ...(debt > 0 ? lost : [])],
   }
-}
-
-/** The set-offs that have paid the buyer's invoices, and still count. */
-export function listSetOffs(book: Book, payerId: SubjectId): { payerId: SubjectId; transferId: string }[] {
-  const { byPayer } = invoicesOf(book)
-  const byTransfer = new Map<string, SubjectId>()
-  for (const { acts, undone } of listBuyerIds(book, payerId).flatMap((id) => byPayer.get(id)?.invoices ?? []))
-    for (const act of acts) {
-      if (act.type !== 'payment_recorded' || act.method !== 'set_off' || act.kind !== 'payment') continue
-      const leg = undone.has(act.id) ? undefined : findLegOfRecord(book, act.id)
-      if (leg !== undefined) byTransfer.set(leg.transferId, act.payerId)
-    }
-  return Array.from(byTransfer, ([transferId, payerId]) => ({ payerId, transferId }))
 }

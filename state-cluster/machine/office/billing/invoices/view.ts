@@ -38,8 +38,15 @@ export const paymentHoldCodes = { unpaid: 1, written_off: 2, credited: 3, lost: 
 /** The read `soldLot` uses 6 and 7 for refusals that are not holds. */
 export const lotHoldCodes = { ...paymentHoldCodes, disputed: 8, shipping: 9, staff: 10 }
 
-/** The set-offs that brought a buyer's money from other sales. Only a server can follow them, to look for disputes there. */
-export const setOffs = list(message('set-off', { payerId: person, transferId: text() }))
+/** The set-offs that tie a buyer's money to other sales. Only a server can follow them, to look for disputes there. */
+export const setOffs = list(
+  message('set-off', {
+    payerId: person,
+    transferId: text(),
+    /** For a set-off that is undone: whether it had paid an invoice of this book, or had drawn on one. */
+    undone: optional(word({ paid: 1, drawn: 2 })),
+  }),
+)
 
 /** A lot that may not leave. It is kept apart from the lot's line, because only staff may see it. */
 const heldLotView = message('held lot', {

@@ -130,7 +130,7 @@ export const relistAuctionCommand = declareBookCommand(
       const copy = state.books.getAny(auctionId)
       copy.append(context, lotRelisted, relisting)
       const hold = state.group.has('lasting_holds') ? invoicesOf(book).staffHolds.find(oldId) : undefined
-      if (hold !== undefined) copy.append(context, purchaseHeld, { ...hold, lotId: auctionId })
+      if (hold?.type === 'purchase_held') copy.append(context, purchaseHeld, { ...hold, lotId: auctionId })
     }
     withdrawOvertaken(context, book, old, by)
     return { ok: true, type: 'auction', auctionId, seq }
