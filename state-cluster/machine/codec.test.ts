@@ -114,6 +114,14 @@ function entries(count = 1_500, seed = 1) {
         auctionId: 'a1' as AuctionId,
         amount: 250,
       },
+      { type: 'record_packing', bookId: 'spring', purchaseId: 'spring:p1', addressVersion: 'first' },
+      {
+        type: 'repeat_shipment',
+        bookId: 'spring',
+        purchaseId: 'spring:p1',
+        orderId: 'order-1',
+        by: request.subject,
+      },
       ...taxCommands,
       ...linkCommands,
       ...playInterests()
@@ -456,6 +464,8 @@ describe('entries', () => {
       release_purchase: 833,
       undo_simulation: 834,
       hold_purchase: 835,
+      record_packing: 836,
+      repeat_shipment: 837,
       check_in: 576,
       approve_pledge: 577,
       cover_card_fee: 578,

@@ -14,7 +14,6 @@ import {
   toStripeSettings,
   waitForText,
 } from '../support/journey.ts'
-import { isLongRun } from '../support/long-run.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 import { testCards } from '../support/stripe/account.ts'
@@ -85,41 +84,38 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     expect(await findingsOn(page)).toEqual([])
   }
 
-  test.runIf(isLongRun)(
-    'a volunteer needs one search and two taps, and names a placeholder on the spot',
-    async () => {
-      const page = await open(
-        `${house.url}/#/sign-in/${await tokenFor(house, 'dora', 'seller')}`,
-        `manage/${saleId}/door`,
-      )
-      await page.getByLabel('Find a guest').fill('hill')
-      await press(page, /Zoë Hill/)
-      await press(page, 'Check in')
-      await page.getByRole('img', { name: 'Sign-in code for Zoë Hill' }).waitFor()
-      await look(page, 'code')
-      // Opening the guest again cancels no code.
-      for (const name of ['Next guest', /Zoë Hill/]) await press(page, name)
-      await waitForText(page, 'It replaces any earlier sign-in code')
-      expect(await page.locator('.qr-code').count()).toBe(0)
-      await press(page, 'Show a new code')
-      await page.getByRole('img', { name: 'Sign-in code for Zoë Hill' }).waitFor()
-      await press(page, 'Next guest')
-      await page.getByLabel('Show').selectOption('Not arrived')
-      await press(page, /Guest of Hill/)
-      await page.getByLabel('Name').fill('<b>Ivo</b> Marsh')
-      await look(page, 'details')
-      await press(page, 'Check in')
-      await waitForText(office, '2 of 9 guests have arrived')
-      const { people } = await http.people({ saleId, q: 'ivo' })
-      expect(people.map(({ email, table }) => [email, table])).toEqual([[undefined, '7']])
-      await press(page, 'Undo check-in')
-      await waitForText(page, '1 of 9 guests have arrived')
-      await look(page, 'list')
-      await page.close()
-    },
-  )
+  test('a volunteer needs one search and two taps, and names a placeholder on the spot', async () => {
+    const page = await open(
+      `${house.url}/#/sign-in/${await tokenFor(house, 'dora', 'seller')}`,
+      `manage/${saleId}/door`,
+    )
+    await page.getByLabel('Find a guest').fill('hill')
+    await press(page, /Zoë Hill/)
+    await press(page, 'Check in')
+    await page.getByRole('img', { name: 'Sign-in code for Zoë Hill' }).waitFor()
+    await look(page, 'code')
+    // Opening the guest again cancels no code.
+    for (const name of ['Next guest', /Zoë Hill/]) await press(page, name)
+    await waitForText(page, 'It replaces any earlier sign-in code')
+    expect(await page.locator('.qr-code').count()).toBe(0)
+    await press(page, 'Show a new code')
+    await page.getByRole('img', { name: 'Sign-in code for Zoë Hill' }).waitFor()
+    await press(page, 'Next guest')
+    await page.getByLabel('Show').selectOption('Not arrived')
+    await press(page, /Guest of Hill/)
+    await page.getByLabel('Name').fill('<b>Ivo</b> Marsh')
+    await look(page, 'details')
+    await press(page, 'Check in')
+    await waitForText(office, '2 of 9 guests have arrived')
+    const { people } = await http.people({ saleId, q: 'ivo' })
+    expect(people.map(({ email, table }) => [email, table])).toEqual([[undefined, '7']])
+    await press(page, 'Undo check-in')
+    await waitForText(page, '1 of 9 guests have arrived')
+    await look(page, 'list')
+    await page.close()
+  })
 
-  test.runIf(isLongRun)('a returning customer keeps the number that was typed', async () => {
+  test('a returning customer keeps the number that was typed', async () => {
     await http.send('POST', '/people', { name: 'Rita Regular' })
     await press(office, 'Add a person')
     await office.getByLabel('Name').fill('Rita Regular')
@@ -128,37 +124,34 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     expect((await http.people({ saleId, q: 'rita' })).people).toMatchObject([{ paddle: 214 }])
   })
 
-  test.runIf(isLongRun)(
-    'a substitute does not get the address of the absent guest, but a corrected name keeps it',
-    async () => {
-      const people = ['Sam Absent', 'Kate Typo'].map((name, at) => ({
-        name,
-        paddle: 220 + at,
-        email: `guest${at}@example.org`,
-        phone: `555 010 001${at}`,
-      }))
-      await http.send('POST', '/people/import', { saleId, people })
-      for (const [listed, name, email, phone] of [
-        ['Sam Absent', 'Tina Instead', undefined, undefined],
-        ['Kate Typo', 'Katherine Typo', 'guest1@example.org', expect.stringContaining('0011')],
-      ]) {
-        await press(office, new RegExp(listed))
-        await office.locator('dialog[open] [type=submit]:focus').waitFor()
-        await office.getByLabel('Name', { exact: true }).fill(name)
-        await office.getByRole('checkbox', { name: /^Somebody else/, checked: email === undefined }).waitFor()
-        await look(office, 'substitute')
-        for (const button of ['Check in', 'Next guest']) await press(office, button)
-        const [found] = (await http.people({ saleId, q: name })).people
-        expect([found?.email, found?.phone]).toEqual([email, phone])
-      }
-      await waitForText(office, 'Tina Instead has come instead')
-      for (const button of [/^Tina Instead/, 'Undo check-in']) await press(office, button)
-      await waitForText(office, 'Sam Absent has the seat again')
-      expect((await http.people({ saleId, q: 'absent' })).people).toMatchObject([
-        { paddle: 220, email: 'guest0@example.org' },
-      ])
-    },
-  )
+  test('a substitute does not get the address of the absent guest, but a corrected name keeps it', async () => {
+    const people = ['Sam Absent', 'Kate Typo'].map((name, at) => ({
+      name,
+      paddle: 220 + at,
+      email: `guest${at}@example.org`,
+      phone: `555 010 001${at}`,
+    }))
+    await http.send('POST', '/people/import', { saleId, people })
+    for (const [listed, name, email, phone] of [
+      ['Sam Absent', 'Tina Instead', undefined, undefined],
+      ['Kate Typo', 'Katherine Typo', 'guest1@example.org', expect.stringContaining('0011')],
+    ]) {
+      await press(office, new RegExp(listed))
+      await office.locator('dialog[open] [type=submit]:focus').waitFor()
+      await office.getByLabel('Name', { exact: true }).fill(name)
+      await office.getByRole('checkbox', { name: /^Somebody else/, checked: email === undefined }).waitFor()
+      await look(office, 'substitute')
+      for (const button of ['Check in', 'Next guest']) await press(office, button)
+      const [found] = (await http.people({ saleId, q: name })).people
+      expect([found?.email, found?.phone]).toEqual([email, phone])
+    }
+    await waitForText(office, 'Tina Instead has come instead')
+    for (const button of [/^Tina Instead/, 'Undo check-in']) await press(office, button)
+    await waitForText(office, 'Sam Absent has the seat again')
+    expect((await http.people({ saleId, q: 'absent' })).people).toMatchObject([
+      { paddle: 220, email: 'guest0@example.org' },
+    ])
+  })
 
   test('a large gift is approved, and two taps undo a prankster', async () => {
     await go(office, `manage/${saleId}/guests`)

@@ -357,6 +357,8 @@ export class BillingStream {
       { type: 'release_purchase', purchaseId, isReleased: random.chance(0.7) },
       { type: 'hold_purchase', purchaseId, isHeld: random.chance(0.6), reason: this.text() },
       { type: 'record_shipment', purchaseId, status: random.pick(['with_carrier', 'delivered', 'failed']) },
+      { type: 'record_packing', purchaseId, addressVersion: random.pick(['first', 'second']) },
+      { type: 'repeat_shipment', purchaseId, orderId: random.pick(['first', 'second']), by: 'sam' },
       {
         type: 'record_collection',
         invoiceId,
