@@ -4,12 +4,12 @@
  * Registering is free, so only bidders count whose token is older than the trouble, and each of them only for a while. That
  * stops accounts that are made during a flood. It does not stop someone who registered many beforehand: while their valid bids
  * keep a server full, they look like a crowd, and delay every close by up to ten minutes (docs/operating/failures.md, "Floods").
- * Source: docs/internals/spec.md FAIR10, FAIR12, FAIR15.
+ * Source: docs/internals/spec.md FAIR10, FAIR12, FAIR15, FAIR19.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { WaitReason } from '../../protocol/auctions/recovery.ts'
-import { hashBidder, movingBiddersMax, type SentAway } from '../../state-cluster/engine.ts'
-import { type Caller, sampleVisitors, Visitors } from './visitors.ts'
+import { hashBidder, lostBiddersMin, movingBiddersMax, type SentAway } from '../../state-cluster/engine.ts'
+import { type Caller, isVisitor, sampleVisitors, Visitors } from './visitors.ts'
 
 /** The claims of a token that say whether lots wait for its owner. */
 export interface BidderClaims {
@@ -53,6 +53,10 @@ const moveMs = 5_000
 const recentMs = 20_000
 /** A program without a session sends no heartbeats, so its bidder counts for this long after any request. */
 const requestCountsMs = 300_000
+/** A machine that shuts down stops its proxy first. So visitors whose sockets broke this recently are lost with the server. */
+const droppedMs = 5_000
+/** The codes with which a client closes its socket on purpose. A stopping proxy sends 1001, or nothing. */
+const leavingCodes: readonly number[] = [1000, 1005]
 
 const isBidder = (person: BidderClaims | undefined): person is BidderClaims =>
   person?.roles.includes('bidder') === true
@@ -63,6 +67,8 @@ export class ServiceWatch {
   readonly #startedMs: number
   readonly #visits = new Map<string, Visit>()
   readonly #polls = new Map<string, { readonly person: BidderClaims; readonly polledMs: number }>()
+  /** The latest visitors whose sockets broke, oldest first. */
+  readonly #drops = new Map<string, { readonly person: BidderClaims; readonly closedMs: number }>()
   readonly #heldUntilMs = { returning: Number.NEGATIVE_INFINITY, busy: Number.NEGATIVE_INFINITY }
   /** The bidders whose arrival, and whose wait, no longer count in the present recovery. */
   readonly #counted = { arrivals: new Set<string>(), waits: new Set<string>() }
@@ -73,8 +79,8 @@ export class ServiceWatch {
   #visitorsAtDrain: readonly number[] | undefined
   #requestedMs = Number.NEGATIVE_INFINITY
 
-  constructor(clock: Pick<Clock, 'monotonicMs' | 'nowMs'>) {
-    this.visitors = new Visitors(clock)
+  constructor(clock: Pick<Clock, 'monotonicMs' | 'nowMs'>, readStandings?: () => Promise<void>) {
+    this.visitors = new Visitors(clock, readStandings)
     this.#clock = clock
     this.#startedMs = clock.monotonicMs()
   }
@@ -96,7 +102,27 @@ export class ServiceWatch {
 
   /** The hashes of some visitors who would be lost with this server. `connected` are the owners of the open sockets. */
   sampleConnected(connected: Iterable<Caller>): readonly number[] {
-    return this.#visitorsAtDrain ?? sampleVisitors(this.#addPolling(connected))
+    if (this.#visitorsAtDrain !== undefined) return this.#visitorsAtDrain
+    const present = sampleVisitors(this.#addPolling(connected))
+    const dropped = sampleVisitors(this.#listDropped(present.length))
+    return [...new Set([...present, ...dropped])].slice(0, lostBiddersMin)
+  }
+
+  /** The visitors whose sockets have just broken, if they outnumber those who remain. Single phones drop out all the time. */
+  #listDropped(presentCount: number): BidderClaims[] {
+    const sinceMs = this.#clock.monotonicMs() - droppedMs
+    const drops = [...this.#drops.values()].filter(({ closedMs }) => closedMs >= sinceMs)
+    return drops.length > presentCount ? drops.map(({ person }) => person) : []
+  }
+
+  /** Call when an admitted socket has closed. */
+  noteClose(person: BidderClaims | undefined, code: number): void {
+    if (person === undefined || leavingCodes.includes(code) || !isVisitor(person)) return
+    this.#drops.delete(person.subject)
+    this.#drops.set(person.subject, { person, closedMs: this.#clock.monotonicMs() })
+
+    const [oldest = person.subject] = this.#drops.keys()
+    if (this.#drops.size > lostBiddersMin) this.#drops.delete(oldest)
   }
 
   *#addPolling<Person>(connected: Iterable<Person>): Generator<Person | BidderClaims> {
@@ -153,7 +179,8 @@ export class ServiceWatch {
   /** Call before a drain is announced, with the owners of the open sockets. */
   noteDrain(connected: readonly (BidderClaims | undefined)[], graceMs: number): void {
     this.#visitorsAtDrain = this.sampleConnected(connected)
-    const bidders = hashBidders([...this.#addPolling(connected)].filter(isBidder))
+    const present = [...this.#addPolling(connected)].filter(isBidder)
+    const bidders = hashBidders([...present, ...this.#listDropped(sampleVisitors(present).length)])
     if (bidders.length > 0) this.#sentAway = { bidders, withinMs: graceMs + moveMs }
   }
 

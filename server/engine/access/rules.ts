@@ -49,7 +49,7 @@ export interface Policy {
   /** For the `personFields` of every operation. */
   readonly findStoredId?: FindStoredId
   /** Runs before the guard for a seller's token, and brings `Identity.standings` up to date. */
-  readonly prepareCaller?: (call: Call) => Promise<void>
+  readonly prepareCaller?: (call: Pick<Call, 'cluster'>) => Promise<void>
   /** Runs after the read barrier, which may have brought a revocation of the caller's token. */
   readonly recheckCaller?: (call: Call) => Verdict
 }
