@@ -23,7 +23,9 @@ export function s3Store(
   const s3 = createS3Client(endpoint)
   const objectOf = ({ name }: PictureFile) => ({ Bucket: bucket, Key: [...prefix, name].join('/') })
   const deadline = () => ({ abortSignal: AbortSignal.timeout(timeoutMs) })
-  const watch = <Value>(call: Promise<Value>): Promise<Value> => outside?.watch('pictures', call) ?? call
+  // A bucket that is full, or that lacks a permission, still serves reads.
+  const watch = <Value>(part: 'read' | 'write', call: Promise<Value>): Promise<Value> =>
+    outside?.watch('pictures', call, part) ?? call
 
   async function read(file: PictureFile): Promise<Uint8Array | undefined> {
     const found = await s3.getObject(objectOf(file), deadline()).catch(unlessMissing)
@@ -32,12 +34,15 @@ export function s3Store(
 
   return {
     async put(file, bytes) {
-      await watch(s3.putObject({ ...objectOf(file), Body: bytes, ContentType: file.mediaType }, deadline()))
+      await watch(
+        'write',
+        s3.putObject({ ...objectOf(file), Body: bytes, ContentType: file.mediaType }, deadline()),
+      )
       return 'stored'
     },
-    get: (file) => watch(read(file)),
+    get: (file) => watch('read', read(file)),
     async remove(file) {
-      await watch(s3.deleteObject(objectOf(file), deadline()))
+      await watch('write', s3.deleteObject(objectOf(file), deadline()))
     },
   }
 }
