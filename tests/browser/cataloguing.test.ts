@@ -168,6 +168,12 @@ test.runIf(here)(
   },
 )
 
+test.runIf(here)('PICTURE7 the office has its code for uploads before the first one needs it', async () => {
+  const { page } = await openCatalogue()
+  await page.locator('link[href*="/assets/upload-"]').waitFor({ state: 'attached' })
+  expect(await page.locator('link[href*="/assets/upload-"]').getAttribute('rel')).toBe('modulepreload')
+})
+
 test.runIf(here)('a picture for an existing lot waits too', async () => {
   const { id, page } = await openCatalogue()
   await http.createLot(id, { lot: '1', title: 'Plough', openingBid: 100 })

@@ -7,7 +7,11 @@ import { pictureBytesMax } from '../../../protocol/limits.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { isCutShort } from '../../spreadsheets/catalogue/cut-photos.ts'
 import { InputError } from '../base/errors.ts'
+import { loadUploads } from '../base/lazy-upload.ts'
 import { t } from '../base/text.ts'
+
+// The code that gets an upload past a dead connection must not wait on one itself. The upload reports a failure to load it.
+loadUploads().catch(() => undefined)
 
 /** The longer side, in pixels. */
 const pictureSide = 2_000
