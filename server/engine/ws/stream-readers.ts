@@ -394,7 +394,7 @@ export class StreamReaders {
   /** Sends a frame, and marks the follower as blocked if its socket is backed up. */
   #send(follower: Follower, frame: EncodedFrame): void {
     const { session } = follower
-    session.send(frame)
+    session.sendInTurn(frame)
     if (session.queuedBytes < flushedBytes) return
     if (!session.makeRoom() && follower.stage !== 'ended') follower.stage = 'blocked'
   }
