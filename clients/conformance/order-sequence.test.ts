@@ -202,6 +202,11 @@ test('WIRE6 an order that shares a batch learns of its own ignored fields', { ti
   expect(told.map(({ ignoredFields }) => ignoredFields)).toEqual([undefined, undefined, ['postonly']])
 })
 
+async function runPython(program: string, ...args: readonly string[]): Promise<string> {
+  const env = { PYTHONPATH: fileURLToPath(new URL('../python/src', import.meta.url)) }
+  return (await promisify(execFile)(python, ['-B', '-c', program, ...args], { env })).stdout
+}
+
 const pythonTrader = `
 import asyncio, json, sys
 from martillo.api import Api
@@ -217,11 +222,45 @@ asyncio.run(main())
 
 test.runIf(hasPython)('CLIENT27 Python', { timeout }, async () => {
   const steps = planSteps([await openMarket(house)], 40)
-  const args = ['-B', '-c', pythonTrader, await impair(0.04), token, JSON.stringify(steps)]
-  const env = { PYTHONPATH: fileURLToPath(new URL('../python/src', import.meta.url)) }
-  const told: boolean[] = JSON.parse((await promisify(execFile)(python, args, { env })).stdout)
+  const told: boolean[] = JSON.parse(
+    await runPython(pythonTrader, await impair(0.04), token, JSON.stringify(steps)),
+  )
 
   await expectNothingLost(steps, listPrices(steps.filter((_, at) => told[at])))
+})
+
+/** The first attempt is held back until its caller has given up, and the cancellation has had time to overtake it. */
+const impatientTrader = `
+import asyncio, sys, threading
+from martillo import http
+from martillo.api import Api
+
+async def main():
+    api = Api(sys.argv[1], sys.argv[2])
+    named = {"bookId": sys.argv[3], "number": 1}
+    is_sending, may_go, ask = threading.Event(), threading.Event(), http._ask
+
+    def ask_late(request, timeout_s):
+        if request.full_url.endswith("/orders"):
+            is_sending.set()
+            may_go.wait(0.5)
+        response = ask(request, timeout_s)
+        may_go.set()
+        return response
+
+    http._ask = ask_late
+    order = asyncio.create_task(api.place_order({**named, "side": "sell", "quantity": 1, "price": 1000}))
+    await asyncio.to_thread(is_sending.wait)
+    order.cancel()
+    await api.cancel_order(named)
+
+asyncio.run(main())
+`
+
+test.runIf(hasPython)('CLIENT27 a cancelled Python call keeps its turn', { timeout }, async () => {
+  const bookId = await openMarket(house)
+  await runPython(impatientTrader, house.server.url, token, bookId)
+  expect(await readBook(bookId)).toEqual({ accepted: [1_000], resting: [] })
 })
 
 test('CLIENT26 concurrent commands of one trader', { timeout }, async () => {

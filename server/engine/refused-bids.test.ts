@@ -10,11 +10,11 @@ const ann = { subject: toTokenSubject('ann') } as Identity
 const bid = { type: 'place_bid', auctionId: 'a1' as AuctionId, amount: 1 } as const
 
 test.each([
-  ['finds them hopeless', async () => [false, false], false],
+  ['finds them hopeless', async () => Array(8).fill(false), false],
   ['fails', () => Promise.reject(new ClusterError('unsupported', 'an older node')), true],
   ['hangs', () => new Promise(() => undefined), true],
 ])(
-  'FAIR18 two refusals of a lasting flood are decoded per second, and the check %s',
+  'FAIR18 eight refusals of a lasting flood on one lot are decoded per second, and the check %s',
   async (_, read, isCounted) => {
     const clock = new ManualClock()
     const service = { hasFreshRefusal: false, noteRefusal: vi.fn() }
@@ -34,13 +34,17 @@ test.each([
     clock.advance(20)
     await Promise.resolve()
     clock.advance(600)
-    expect(decode).toHaveBeenCalledTimes(2)
-    expect(service.noteRefusal).toHaveBeenCalledTimes(isCounted ? 2 : 0)
+    expect(decode).toHaveBeenCalledTimes(8)
+    expect(service.noteRefusal).toHaveBeenCalledTimes(isCounted ? 8 : 0)
   },
 )
 
 /** Refuses a bid of a busy bidder on each of these lots. Returns how many refusals counted. */
-async function countHolds(lots: readonly string[], isViable: (lot: string) => boolean): Promise<number> {
+async function countHolds(
+  lots: readonly string[],
+  isViable: (lot: string) => boolean,
+  earlierSeconds = 0,
+): Promise<number> {
   const clock = new ManualClock()
   let count = 0
   const service = {
@@ -59,6 +63,10 @@ async function countHolds(lots: readonly string[], isViable: (lot: string) => bo
     fault: vi.fn(),
   })
 
+  for (let second = 0; second < earlierSeconds; second++) {
+    refused.add(ann, () => undefined)
+    clock.advance(1_000)
+  }
   for (const lot of lots) refused.add(ann, { ...bid, auctionId: lot as AuctionId }, true)
   clock.advance(20)
   await new Promise(setImmediate)
@@ -69,6 +77,11 @@ test('FAIR15 one bid on each of many lots counts once, even if only the last is 
   const lots = Array.from({ length: 100 }, (_, at) => `lot-${at}`)
   expect(await countHolds(lots, () => true)).toBe(1)
   expect(await countHolds(lots, (lot) => lot === 'lot-99')).toBe(1)
+})
+
+test('FAIR18 a bidder who has been refused for a while keeps a lot open, behind their retries on other lots', async () => {
+  const retries = Array.from({ length: 900 }, (_, at) => `later-${at % 300}`)
+  expect(await countHolds([...retries, 'closing'], (lot) => lot === 'closing', 5)).toBe(1)
 })
 
 test('FAIR15 a flood of bids on one lot holds nothing', async () => {

@@ -2,7 +2,7 @@
  * Checks the bids that were refused as `overloaded`. A refusal delays closes only if the bid was otherwise valid, and its
  * lot could close before the retry.
  *
- * Registering is free, and so is a bid that must fail. A refusal has to stay cheaper than a bid, so only a few of each bidder's
+ * Registering is free, and so is a bid that must fail. A refusal has to stay cheaper than a bid, so only a few of each flood's
  * are decoded, and one read checks many. Source: docs/internals/spec.md FAIR18.
  */
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
@@ -15,12 +15,17 @@ import type { RefusedBidder, UnjudgedBid } from './limits/backlog.ts'
 import type { ServiceWatch } from './service-watch.ts'
 
 const windowMs = 1_000
-/** One bidder's refused bids that are checked per second. Further ones hold no lot until the client retries them. */
+/** One bidder's refused bids that are always checked per second. A bid that is not checked holds no lot. */
 const refusalChecksMax = 2
-/** A bidder who has only just met refusals may have bid on many lots, of which any may need the hold. They share this many more checks per second. */
-const sharedChecksMax = 1_000
-/** A bidder who has been refused in more consecutive windows than this gets none of those. */
+/**
+ * A bidder may have bid on many lots, of which any may need the hold. So bidders share this many more checks per second. Those
+ * who have only just met refusals have their own, which a lasting flood cannot use up.
+ */
+const sharedChecksMax = { fresh: 1_000, lasting: 2_000 }
+/** A bidder's refusals are lasting after this many consecutive windows. */
 const newWindowsMax = 2
+/** So many refusals on one lot in one window end a lasting bidder's shared checks. A client's retries are fewer. */
+const repeatsMax = 8
 /** Refusals are collected for this long. */
 const batchMs = 20
 /** The largest number of refused bids that one read of the state checks. */
@@ -41,6 +46,8 @@ interface Checks {
   count: number
   /** The consecutive windows with a refusal, including this one. */
   readonly windows: number
+  /** Whether the bidder has reached `repeatsMax`. */
+  isRepeating: boolean
 }
 
 interface ScreenContext {
@@ -55,7 +62,9 @@ export class RefusedBids {
   readonly #batches = new Map<GroupId, Refusal[]>()
   #checks = new Map<string, Checks>()
   #previousChecks = new Map<string, Checks>()
-  #sharedCheckCount = 0
+  #sharedChecksLeft = { ...sharedChecksMax }
+  /** This window's checks, by lot and bidder. */
+  #repeats = new KeyedCounts()
   #windowFromMs = Number.NEGATIVE_INFINITY
 
   constructor(context: ScreenContext) {
@@ -65,10 +74,17 @@ export class RefusedBids {
   /** Call when a bid was refused because the queue was full. */
   add(bidder: RefusedBidder, given: UnjudgedBid, isBusy = false): void {
     const { clock, cluster, service } = this.#context
-    if (service.hasFreshRefusal || !this.#takeCheck(bidder)) return
+    if (service.hasFreshRefusal) return
+
+    const checks = this.#findChecks(bidder)
+    if (!this.#takeCheck(checks)) return
 
     const bid = typeof given === 'function' ? given() : given
     if (bid === undefined || !reaches(bidder, bid.auctionId)) return
+
+    const key = `${bid.auctionId} ${bidder.subject}`
+    this.#repeats.add(key, 1)
+    checks.isRepeating ||= this.#repeats.get(key) >= repeatsMax
 
     const groupId = cluster.groupOf(bid.auctionId)
     const batch = this.#batches.get(groupId) ?? []
@@ -79,26 +95,36 @@ export class RefusedBids {
     else if (batch.length === refusalsPerReadMax) void this.#check(groupId)
   }
 
-  #takeCheck({ subject }: RefusedBidder): boolean {
+  #findChecks({ subject }: RefusedBidder): Checks {
     const nowMs = this.#context.clock.monotonicMs()
     const passedMs = nowMs - this.#windowFromMs
     if (passedMs >= windowMs) {
       this.#windowFromMs = nowMs
       this.#previousChecks = passedMs < 2 * windowMs ? this.#checks : new Map()
       this.#checks = new Map()
-      this.#sharedCheckCount = 0
+      this.#sharedChecksLeft = { ...sharedChecksMax }
+      this.#repeats = new KeyedCounts()
     }
 
     let checks = this.#checks.get(subject)
     if (checks === undefined) {
-      checks = { count: 0, windows: 1 + (this.#previousChecks.get(subject)?.windows ?? 0) }
+      checks = {
+        count: 0,
+        windows: 1 + (this.#previousChecks.get(subject)?.windows ?? 0),
+        isRepeating: false,
+      }
       this.#checks.set(subject, checks)
     }
+    return checks
+  }
 
+  #takeCheck(checks: Checks): boolean {
     checks.count += 1
     if (checks.count <= refusalChecksMax) return true
-    if (checks.windows > newWindowsMax || this.#sharedCheckCount === sharedChecksMax) return false
-    this.#sharedCheckCount += 1
+
+    const share = checks.windows > newWindowsMax ? 'lasting' : 'fresh'
+    if ((share === 'lasting' && checks.isRepeating) || this.#sharedChecksLeft[share] === 0) return false
+    this.#sharedChecksLeft[share] -= 1
     return true
   }
 

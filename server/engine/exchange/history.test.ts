@@ -122,6 +122,14 @@ test('ORDER2 a request that its client has resent gets the refusal of the first 
   expect(resent.body).toMatchObject({ status: 409, code: 'funds_insufficient' })
 })
 
+test('ORDER2 a batch that its client has resent gets the refusals of the first attempt', async () => {
+  const body = { bookId: await playHistory(), requests }
+  const resent = await house.ask('/orders/batch', { token: ann, body, headers: { 'idempotency-age': '5' } })
+  expect(resent.body['answers']).toMatchObject(
+    retries.map((retry) => ('code' in retry.outcome ? { code: retry.outcome.code } : retry)),
+  )
+})
+
 test('ORDER7 a batch on a socket may name other books of its market only', async () => {
   const bookId = await openMarket(house)
   const socket = await client({ token: ann })

@@ -284,6 +284,14 @@ async function batch(context: ExchangeContext, call: Call, asked: OrderBatch): P
   }
 
   const outcomes = await readOutcomes(call.cluster, subjectOf(identity), asked, replies)
-  const answer: BatchBody = { answers: batchAnswers(replies, outcomes) }
+  const answers = batchAnswers(replies, outcomes)
+  // A client that has resent the batch by itself hides that from its caller, as with a single order.
+  const answer: BatchBody = { answers: call.ageMs === undefined ? answers : answers.map(repeatRefusal) }
   return jsonAnswer(200, answer)
+}
+
+/** Gives the retry of a refused order the response of its first attempt. */
+function repeatRefusal(answer: BatchBody['answers'][number]): BatchBody['answers'][number] {
+  if (!('outcome' in answer) || answer.outcome?.status !== 'refused') return answer
+  return { code: findRetryRefusal(answer.orderId, answer.outcome) ?? 'outcome_unknown' }
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import type { AuctionId, GroupId } from '../../../../protocol/ids.ts'
+import type { AuctionId, GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Command } from '../../core/domain.ts'
 import { lot, Room } from '../../testing/room.ts'
 import { viableBids } from './viable-bids.ts'
@@ -49,4 +49,24 @@ it('FAIR18 a bid counts only if its lot is due within a minute', () => {
   const bid = { type: 'place_bid', amount: 2_000, ...room.by('ann') } as const
   const bids = [lot('1'), lot('2')].map((auctionId) => ({ ...bid, auctionId }))
   expect(viableBids.run([room.group.source], { groupId: 0 as GroupId, bids })).toEqual([true, false])
+})
+
+it('FAIR18 nothing counts that a blocked bidder sends', () => {
+  const room = new Room()
+  room.enter('ann')
+  room.lot('1', { durationMs: 59_000 })
+  room.accept('ann', 2_000, 'max', lot('1'))
+  const types = ['place_bid', 'withdraw_bid', 'lower_maximum', 'reveal_bid'] as const
+  const bids = types.map((type) => ({ type, auctionId: lot('1'), amount: 3_000, ...room.by('ann') }))
+  const check = () => viableBids.run([room.group.source], { groupId: 0 as GroupId, bids })
+  expect(check()).not.toContain(false)
+
+  room.ask({
+    type: 'block_bidder',
+    ...room.by('op'),
+    bidderId: 'ann' as SubjectId,
+    isBlocked: true,
+    isAct: true,
+  })
+  expect(check()).not.toContain(true)
 })

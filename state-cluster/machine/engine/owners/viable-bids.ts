@@ -26,7 +26,7 @@ import { bidKind } from '../auctions/commands.ts'
 import { revealForMsOf } from '../auctions/commitments/terms.ts'
 import { clockTimeOf } from '../auctions/price-clock.ts'
 import { takesAbsenteeBids } from '../auctions/sales/absentee-bids.ts'
-import { refuseBeyondLimit, refuseStranger } from '../auctions/sales/admission.ts'
+import { refuseBeyondLimit, refuseBlocked, refuseStranger } from '../auctions/sales/admission.ts'
 import { takesAdvanceBids } from '../auctions/sales/live/advance-bids.ts'
 import { sendAsParty } from '../auctions/sales/party.ts'
 import { isRoomOnly } from '../auctions/sales/sections/terms.ts'
@@ -78,7 +78,9 @@ function isViable(state: DomainState, bid: RefusedBid): boolean {
   if (!takesBids) return false
 
   const changesEarlierBid = type === 'reveal_bid' || type === 'withdraw_bid' || type === 'lower_maximum'
-  if (changesEarlierBid) return auction.bidderOf(subject) !== undefined
+  // Operators block bidders to end a flood's hold.
+  if (changesEarlierBid)
+    return auction.bidderOf(subject) !== undefined && refuseBlocked(state, subject) === undefined
 
   if (auction.isRevealing || auction.terms.sellerId === subject || isRoomOnly(state, auction)) return false
   const refusal =
