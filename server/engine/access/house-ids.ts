@@ -9,7 +9,7 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import { platformId } from '../../../protocol/office/billing/marketplace-terms.ts'
 import { demoSellerId } from '../../../protocol/sales/demo.ts'
 import { encodeUserId } from '../../../protocol/user-ids.ts'
-import { type Cluster, reads } from '../../../state-cluster/engine.ts'
+import { type Cluster, isUnnamedId, reads } from '../../../state-cluster/engine.ts'
 import { actsAs, operatorId } from '../auth/caller.ts'
 import { invalid } from '../http/call-parts.ts'
 import type { Call } from '../http/route.ts'
@@ -32,7 +32,7 @@ export async function refuseHouseId(
 ): Promise<Verdict> {
   const subject = encodeUserId(userId)
   if (roles.includes('operator')) return undefined
-  if (subject === operatorId || subject === demoSellerId || subject === platformId)
+  if (subject === operatorId || subject === demoSellerId || subject === platformId || isUnnamedId(subject))
     return invalid(
       `subject ${subject} is only for an operator's token: give your users' ids a prefix, such as "shop:"`,
     )

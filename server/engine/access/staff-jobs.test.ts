@@ -223,7 +223,15 @@ test("AUTH22 the house's ids get only operators' tokens, unless the request says
     statusOf(by, 'POST /tokens', { subject, name: 'A user', roles: ['seller'], ...fields })
   const shop = await house.tokenFor('shop', 'operator')
 
-  for (const subject of ['operator', 'staff:demo', 'staff:anybody', '@platform', 'shop']) {
+  for (const subject of [
+    'operator',
+    'staff:demo',
+    'staff:anybody',
+    '@platform',
+    '@room',
+    '@telephone',
+    'shop',
+  ]) {
     expect([await issue(operator, subject), await issue(shop, subject)], subject).toEqual([400, 400])
     expect(await statusOf(operator, `GET /buyers/${subject}`)).toBe(404)
   }

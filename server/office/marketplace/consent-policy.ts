@@ -62,11 +62,7 @@ export const consentRules: Rules = {
   async correctPurchase(call, { price }, book) {
     if (price === undefined || may(call.identity, 'purchases.assign', book)) return undefined
     const purchase = await call.cluster.read(reads.purchase, { purchaseId: idOf(call) })
-    if (purchase === undefined || price === purchase.price) return undefined
-    // Sellers may give up only money that is owed to them. The owner of a reverse auction is the payer.
-    if (purchase.payeeId !== book.sellerId)
-      return refuseStaff(`you cannot change a supplier's price: ${askOperator}`)
-    return price > purchase.price
+    return purchase !== undefined && price > purchase.price
       ? refuseStaff(`you can lower a price but not raise it: ${askOperator}`)
       : undefined
   },

@@ -4,14 +4,14 @@ import { isEqual } from 'es-toolkit'
 import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import type { PurchaseReach } from '../../../protocol/operations/effects.ts'
 import type { BillingBookView, PurchaseView } from '../../../state-cluster/index.ts'
-import { findStanding, theServer } from '../../engine/access/policy.ts'
+import { findStanding, may, theServer } from '../../engine/access/policy.ts'
 import { type Policy, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { findBook, readPurchases } from '../billing/find-book.ts'
 import { readInvoices } from '../billing/invoice-reader.ts'
 import { consentRules } from './consent-policy.ts'
-import { enrolSeller } from './sellers.ts'
+import { enrolForCopy, enrolSeller } from './sellers.ts'
 
 /** The path's `id`, and the fields of the validated bodies that say what a request changes. */
 interface Change {
@@ -40,11 +40,11 @@ const reaches: Readonly<Record<Exclude<PurchaseReach, 'named-pledge'>, Reach>> =
 
 export const marketplacePolicy: Policy = {
   ruleOfEffects: ({ voids }) =>
-    voids === 'nothing' ? undefined : (call, body) => refusePaidChange(voids, call, body),
+    voids === 'nothing' ? undefined : (call, body) => refuseVoiding(voids, call, body),
   rules: {
     createAuction: enrolSeller,
     createSale: enrolSeller,
-    copySale: enrolSeller,
+    copySale: (call, _, sale) => enrolForCopy(call, sale),
     relistAuction: enrolSeller,
     ...consentRules,
   },
@@ -57,7 +57,7 @@ const hasMoney = ({ invoiceId, payerId, prepaid }: PurchaseView, invoices: reado
     invoiceId === undefined ? bidderId === payerId && balance < 0 : id === invoiceId && paid > 0,
   )
 
-async function refusePaidChange(voids: PurchaseReach, call: Call, body: unknown): Promise<Verdict> {
+async function refuseVoiding(voids: PurchaseReach, call: Call, body: unknown): Promise<Verdict> {
   const { cluster, identity, params } = call
   if (hasRole(identity, 'operator')) return undefined
   const isPledge = voids === 'named-pledge'
@@ -72,6 +72,15 @@ async function refusePaidChange(voids: PurchaseReach, call: Call, body: unknown)
     (one) => one.voided === undefined && !isPledge && reaches[voids](one, change, book),
   )
   if (reached.length === 0 && !isPledge) return undefined
+
+  // Sellers may give up only money that is owed to them, and the owner of a reverse auction is the payer. New charges leave the price.
+  const cancelsOwnDebt =
+    voids !== 'repriced-purchases' && reached.some(({ payeeId }) => payeeId !== book.sellerId)
+  if (cancelsOwnDebt && !may(identity, 'purchases.assign', book))
+    return refuseStaff(
+      'you cannot change or cancel what you owe a supplier: ask an operator of the marketplace',
+    )
+
   const { invoices } = await readInvoices({ cluster, identity: theServer }, book)
   const detail = 'a buyer has already paid, so only an operator of the marketplace can make this change'
   const isPaid = isPledge

@@ -53,6 +53,19 @@ test('SELLER8 a fee of 0 restricts a seller who has not listed since, and the ma
     })
 })
 
+test('SELLER1 a manager’s copy does not escape the fee, and does not make the manager a seller', async () => {
+  await setFee(null)
+  const token = await house.tokenFor('earl', 'seller')
+  const { sale } = await openSale(token)
+  const manager = await appoint(sale, 'earls-manager', token)
+  await setFee(1_000)
+  const copy = async (by: string) => (await post(`${sale}/copy`, { title: 'More lamps' }, by)).status
+
+  expect([await copy(manager), await copy(token), await copy(manager)]).toEqual([403, 201, 201])
+  const ids = ((await get('/marketplace/sellers'))['sellers'] as { id: string }[]).map(({ id }) => id)
+  expect(ids.filter((id) => ['earl', 'earls-manager'].includes(id))).toEqual(['earl'])
+})
+
 test('SELLER8 the manager of an operator’s sale keeps their job under a fee', async () => {
   await setFee(1_000)
   const { lot, sale } = await openSale(house.operatorToken)
@@ -144,7 +157,7 @@ test('SELLER9 an advance bid fixes the reserve too', async () => {
   expect((await patch(lot, { reserve: 70_000 }, token)).status).toBe(403)
 })
 
-test("SELLER8 SELLER9 the owner of a reverse auction neither cuts the supplier's price nor says that it is paid", async () => {
+test("SELLER8 SELLER9 the owner of a reverse auction neither cuts nor cancels the supplier's price, nor says that it is paid", async () => {
   await setFee(1_000)
   const token = await house.tokenFor('otto', 'seller')
   const auctionId = (await post('/auctions', { ...lotTerms, format: 'reverse' }, token)).body['id']
@@ -153,6 +166,11 @@ test("SELLER8 SELLER9 the owner of a reverse auction neither cuts the supplier's
   const { id, lines, total: amount } = await issueInvoice(`/auctions/${auctionId}`)
 
   expect((await post(`/purchases/${lines[0]?.id}/correction`, { price: 1, reason }, token)).status).toBe(403)
+  const replaces = lines[0]?.id
+  expect((await post(`/purchases/${replaces}/void`, { reason }, token)).status).toBe(403)
+  expect((await post(`/auctions/${auctionId}/relist`, { replaces }, token)).status).toBe(403)
+  const offer = { replaces, bidderId: 'ann', price: 1 }
+  expect((await post(`/auctions/${auctionId}/offers`, offer, token)).status).toBe(403)
   expect((await post(`/invoices/${id}/payments`, { amount, method: 'cash' }, token)).status).toBe(403)
   expect((await post(`/invoices/${id}/payments`, { amount, method: 'cash' })).status).toBe(201)
 })
