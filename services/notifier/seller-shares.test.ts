@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import type { MailDraft } from '../../lib/mail/layout.ts'
 import { ManualClock } from '../../lib/runtime/clock.ts'
 import type { MailNotice } from '../../protocol/office/mail.ts'
 import { SellerShares } from './seller-shares.ts'
@@ -42,4 +43,23 @@ test('SHARE3 the reminders of many watched lots leave room for the invoice, and 
   expect(countSent(shares, (at) => remind(`lot-${at}`))).toBe(100)
   expect(countSent(shares, () => remind('another lot'))).toBe(3)
   expect(countSent(shares, () => buildNotice('mal', {}))).toBe(3)
+})
+
+test('SHARE3 a correction is no repeat, and counts only among the thirty', () => {
+  const shares = new SellerShares(new ManualClock())
+  const notice = buildNotice('mal', {})
+  function trySending(amount: string, at: number): boolean {
+    const draft: MailDraft = {
+      language: 'en',
+      subject: '',
+      blocks: [{ amounts: [{ label: `Lot ${at}`, amount }] }],
+    }
+    if (shares.explainRefusal(notice, undefined, draft) !== undefined) return false
+    shares.noteSent(notice, undefined, draft)
+    return true
+  }
+
+  expect(['$9', '$9', '$9', '$9'].map(trySending)).toEqual([true, true, true, false])
+  expect(['$7', '$9'].map(trySending)).toEqual([true, true])
+  expect(countSent(shares, () => buildNotice('mal', { kind: 'WIN_REPRICED' }))).toBe(25)
 })

@@ -3,15 +3,17 @@
  *
  * The counts cover the last 24 hours of this process. Source: docs/internals/spec.md SHARE3.
  */
+import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
+import type { MailDraft } from '../../lib/mail/layout.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { MailNotice } from '../../protocol/office/mail.ts'
-import { followsOwnAct, isCallNotice } from '../../protocol/office/mail-kinds.ts'
+import { followsOwnAct, isCallNotice, mayNeedCorrection } from '../../protocol/office/mail-kinds.ts'
 
 const dayMs = 86_400_000
 /** One seller's part of the channel's daily limit. */
 const sharePerSeller = 0.25
-/** Messages of one kind, about one sale, lot or invoice, to one person. */
+/** Messages of one kind, about one sale, lot or invoice, to one person. A correction is no repeat. */
 const repeatsMax = 3
 /** Messages of all kinds to one person. A buyer of many single items gets an invoice for each. */
 const messagesPerPersonMax = 30
@@ -23,7 +25,19 @@ interface Limit {
   readonly reason: string
 }
 
-function listLimits({ about, kind, recipient, seller }: MailNotice, dailyLimit: number | undefined): Limit[] {
+const nameRepeats = ({ about, kind, recipient, seller }: MailNotice): string =>
+  `${seller?.id} ${recipient} ${kind} ${about}`
+
+/** Leaves out the labels, which a seller can reword at will. */
+function digestAmounts(draft: MailDraft | undefined): string {
+  const rows = draft?.blocks.flatMap((block) =>
+    typeof block === 'object' && 'amounts' in block ? block.amounts : [],
+  )
+  return hash('sha256', JSON.stringify(rows?.map(({ amount }) => amount) ?? []), 'base64')
+}
+
+function listLimits(notice: MailNotice, dailyLimit: number | undefined): Limit[] {
+  const { kind, recipient, seller } = notice
   if (seller === undefined) return []
 
   const limits: Limit[] = []
@@ -36,7 +50,7 @@ function listLimits({ about, kind, recipient, seller }: MailNotice, dailyLimit: 
   if (followsOwnAct(kind)) return limits
 
   const reason = `The seller ${seller.id} has written to this person too often today.`
-  limits.push({ key: `${seller.id} ${recipient} ${kind} ${about}`, most: repeatsMax, reason })
+  if (!mayNeedCorrection(kind)) limits.push({ key: nameRepeats(notice), most: repeatsMax, reason })
   // The reader chooses the lots of these reminders, which must not crowd out the invoice that follows.
   if (!isCallNotice(kind))
     limits.push({ key: `${seller.id} ${recipient}`, most: messagesPerPersonMax, reason })
@@ -47,21 +61,33 @@ export class SellerShares {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   /** When each counted message was sent, the oldest first. */
   readonly #sent = new LRUCache<string, readonly number[]>({ max: countsKept })
+  /** The amounts that the last message of each series of repeats stated. Other amounts begin a new series. */
+  readonly #lastAmounts = new LRUCache<string, string>({ max: countsKept })
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock
   }
 
   /** Says why this message must not be sent, if a limit is reached. `dailyLimit` is the channel's, if it has one. */
-  explainRefusal(notice: MailNotice, dailyLimit: number | undefined): string | undefined {
-    return listLimits(notice, dailyLimit).find(({ key, most }) => this.#listRecent(key).length >= most)
-      ?.reason
+  explainRefusal(notice: MailNotice, dailyLimit: number | undefined, draft?: MailDraft): string | undefined {
+    const endedKey = this.#hasNewAmounts(notice, draft) ? nameRepeats(notice) : undefined
+    return listLimits(notice, dailyLimit).find(
+      ({ key, most }) => key !== endedKey && this.#listRecent(key).length >= most,
+    )?.reason
   }
 
   /** Call once the provider has accepted the message. */
-  noteSent(notice: MailNotice, dailyLimit: number | undefined): void {
+  noteSent(notice: MailNotice, dailyLimit: number | undefined, draft?: MailDraft): void {
+    if (this.#hasNewAmounts(notice, draft)) {
+      this.#sent.delete(nameRepeats(notice))
+      this.#lastAmounts.set(nameRepeats(notice), digestAmounts(draft))
+    }
     for (const { key } of listLimits(notice, dailyLimit))
       this.#sent.set(key, [...this.#listRecent(key), this.#clock.monotonicMs()])
+  }
+
+  #hasNewAmounts(notice: MailNotice, draft: MailDraft | undefined): boolean {
+    return notice.seller !== undefined && this.#lastAmounts.get(nameRepeats(notice)) !== digestAmounts(draft)
   }
 
   #listRecent(key: string): readonly number[] {

@@ -150,8 +150,10 @@ export class MailChannel {
       hasTurn = true
       startedMs = clock.monotonicMs()
       written = await this.#write(source, id, notice)
-      const overShare = this.#shares.explainRefusal(notice, mailer.queue.quota?.limit)
-      if ('mail' in written && overShare !== undefined && !isByHand) written = fail('gone', overShare)
+      if ('mail' in written && !isByHand) {
+        const overShare = this.#shares.explainRefusal(notice, mailer.queue.quota?.limit, written.mail.draft)
+        if (overShare !== undefined) written = fail('gone', overShare)
+      }
       if (isOwned?.() === false) written = fail('deferred', 'Another member may be sending this message.')
       return 'mail' in written ? written.mail : undefined
     }
@@ -175,7 +177,7 @@ export class MailChannel {
       return timed({ ok: false, failure: retryable ? 'status' : 'gone', detail, status })
     }
     if (!('mail' in written)) return timed(written)
-    this.#shares.noteSent(notice, mailer.queue.quota?.limit)
+    this.#shares.noteSent(notice, mailer.queue.quota?.limit, written.mail.draft)
     if (written.hasBounced) await source.noteBounce?.(notice.recipient, false).catch(() => undefined)
     // If this fails, the reader may be told again. Retrying the message would make that certain.
     if (written.remember !== undefined)
