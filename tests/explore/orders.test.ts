@@ -3,7 +3,7 @@ import { describe, test } from 'vitest'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
 import { expectCaught, expectClean } from './expectations.ts'
 import { dayWithHolds, disputedLotLeaves } from './stories/hold-stories.ts'
-import { bouncedLotLeaves, dayWithMarks, dayWithProviders } from './stories/order-stories.ts'
+import { bouncedLotLeaves, dayWithMarks, dayWithProviders, secondDelivery } from './stories/order-stories.ts'
 import { Coverage } from './stories/steering.ts'
 import { Theatre } from './stories/stories.ts'
 
@@ -15,8 +15,9 @@ describe.runIf(hasPostgres)('with the after-sale services on', { timeout: 900_00
       await expectCaught(theatre, disputedLotLeaves)
     }))
 
-  test(`${dayWithMarks.title} breaks no law, and law 14 catches its bug`, () =>
+  test(`${dayWithMarks.title} and ${secondDelivery.title} break no law, and law 14 catches its bug`, () =>
     Theatre.use({ orderMode: 'staff' }, new Coverage(), async (theatre) => {
+      await expectClean(theatre, secondDelivery)
       await expectClean(theatre, dayWithMarks)
       await expectCaught(theatre, bouncedLotLeaves)
     }))

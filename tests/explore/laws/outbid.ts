@@ -49,7 +49,8 @@ export async function* checkOutbid(
   message: OutbidMessage,
 ): AsyncGenerator<Verdict> {
   const { lotId, readerIds } = message
-  if (scene.after.findLot(lotId)?.status !== 'open') return
+  const { showsAdvanceBids, status } = scene.after.findLot(lotId) ?? {}
+  if (status !== 'open' && !(status === 'scheduled' && showsAdvanceBids)) return
   if (hasBidAgain(scene, message)) return yield exempt(rule, 'the reader has bid on that lot again')
 
   const standing = await readStanding(scene, lotId, readerIds)

@@ -22,6 +22,12 @@ const knownKinds = [
   'END_OF_AUCTION',
 ]
 
+/** It has the kind of a reopening, and a heading of its own. */
+const isCallReminder = ({ heading = '' }: ShownPush): boolean =>
+  /^The sale has started|^Lot \S+ is (coming up|being sold now)$/.test(heading)
+
+const hasEnded = (lot: Json): boolean => /sold|passed|cancelled/.test(lot?.status)
+
 const describePush = ({ auctionId, browser, heading, kind, text = '' }: ShownPush): string =>
   `${browser} shows "${heading ?? kind} ${text}" for ${auctionId}`
 
@@ -49,7 +55,7 @@ async function* checkStanding(scene: Scene, id: string, shown: ShownPush): Async
       readerIds: [id],
       arrivedIn: ({ pushes }) => pushes.includes(shown),
     })
-  if (kind !== 'NEW_BID' && kind !== 'REOPENED_AUCTION') return
+  if ((kind !== 'NEW_BID' && kind !== 'REOPENED_AUCTION') || isCallReminder(shown)) return
 
   const standing = await readStanding(scene, lotId, [id])
   if (standing === undefined) return
@@ -62,17 +68,23 @@ async function* checkStanding(scene: Scene, id: string, shown: ShownPush): Async
   else
     yield check(
       'a lot that a browser shows as open again is open',
-      !/sold|passed|cancelled/.test(scene.after.findLot(lotId)?.status),
+      !hasEnded(scene.after.findLot(lotId)),
       describePush(shown),
     )
 }
 
 export async function* lastPushIsTrue(scene: Scene): AsyncGenerator<Verdict> {
-  const { after, cast, stage } = scene
+  const { after, before, cast, stage } = scene
   const { push } = stage.deployment.services
 
   for (const one of scene.pushes)
     yield check('a rule recognises each push message', knownKinds.includes(one.kind), describePush(one))
+  for (const one of scene.pushes.filter(isCallReminder))
+    yield check(
+      'a lot that is announced as coming up has not ended',
+      [before, after].some((view) => !hasEnded(view.findLot(one.auctionId))),
+      describePush(one),
+    )
 
   for (const guest of guests) {
     const id = after.resolve(cast.findId(guest))

@@ -52,6 +52,9 @@ export const deeds = {
   thank: 'documents',
   markNextStep: 'orders',
   markParcel: 'orders',
+  sendAgain: 'orders',
+  releaseAllLots: 'orders',
+  moveHouse: 'orders',
   bounceCheque: 'orders',
   correctPrice: 'orders',
   collectLot: 'orders',
@@ -101,6 +104,8 @@ export interface Move {
   /** Replaces fields of the body. */
   readonly fixed?: Json
   readonly fault?: Fault
+  /** The story's live sale shows advance bids. A move carries this, so that a replay has the same sale. */
+  readonly showsAdvanceBids?: boolean
   /** Takes the place of an operation or a deed. */
   readonly page?: PageMove
 }

@@ -28,7 +28,12 @@ export const listNeededSales = (moves: readonly Move[]): string[] =>
     (one) => one === 'gala' || moves.some(({ name, sale }) => sale === one || name === 'mergePeople'),
   )
 
-export async function setScene(stage: Stage, sales: readonly string[]): Promise<void> {
+export interface Scenery {
+  readonly sales: readonly string[]
+  readonly showsAdvanceBids: boolean
+}
+
+export async function setScene(stage: Stage, { sales, showsAdvanceBids }: Scenery): Promise<void> {
   const { cast } = stage
   async function must(
     as: Name | undefined,
@@ -90,7 +95,7 @@ export async function setScene(stage: Stage, sales: readonly string[]): Promise<
     const { id } = await must(owner, '/sales', {
       title: sale,
       charges,
-      ...(isLive && cast.serial % 2 === 1 && { showsAdvanceBids: true, allowsLowerMaximum: true }),
+      ...(isLive && showsAdvanceBids && { showsAdvanceBids, allowsLowerMaximum: true }),
       ...(isLive ? liveTerms : { allowsLowerMaximum: true, extendsAlone: true }),
     })
     cast.addSale(sale, id)

@@ -61,6 +61,17 @@ export const dayWithMarks: SavedStory = {
   ],
 }
 
+/** Ann's parcel comes back, and goes out again under a new order. */
+export const secondDelivery: SavedStory = {
+  title: 'a lot that is sent again',
+  moves: writeStory(
+    ['win', 'markNextStep', 'markNextStep', 'sendAgain', 'markNextStep', 'markNextStep', 'markNextStep'].map(
+      (name) => ({ name, lot: '1' }),
+    ),
+  ),
+  rules: ['a purchase has one order', 'an unpaid lot is not sent'],
+}
+
 export const bouncedLotLeaves: BugStory = {
   law: 14,
   bug: 'booksHoldNothingBack',

@@ -121,7 +121,7 @@ export const eveningWithEveryPage = writeStory([
   { name: 'donate', fixed: { amount: 5_000 } },
   { name: 'checkIn', guest: 'dee' },
   { name: 'editSale', fixed: { title: 'Winter gala' } },
-  { name: 'bidOnSocket', sale: 'spring' },
+  { name: 'bidOnSocket', sale: 'spring', showsAdvanceBids: true },
   { name: 'win', sale: 'market' },
   { name: 'correctPurchase', sale: 'single', fixed: { price: 15_000 } },
   compare,
@@ -152,6 +152,15 @@ export const maximumBelowReserve = writeStory([
   { name: 'offerLot', lot: '5' },
   { name: 'answerOffer', fixed: { accept: true } },
 ])
+
+/** Cy outbids Ann on lot 2 before the sale. Both are reminded when lot 1 is called, and Ann's reminder outlasts the lot. */
+const advanceBids = writeStory([
+  { name: 'turnOnPush' },
+  { name: 'placeBid', lot: '2', fixed: { amount: 2_500 } },
+  { name: 'placeBid', lot: '2', guest: 'cy', fixed: { amount: 9_000 } },
+  { name: 'win', guest: 'cy' },
+  { name: 'win', guest: 'cy' },
+]).map((move) => ({ ...move, sale: 'spring', showsAdvanceBids: true }))
 
 export interface SavedStory {
   readonly title: string
@@ -218,6 +227,14 @@ export const savedStories: readonly SavedStory[] = [
     title: 'a refund to a former partner',
     moves: refundToFormerPartner,
     rules: ['"Received from you" agrees with the attached receipt'],
+  },
+  {
+    title: 'a live sale with advance bids',
+    moves: advanceBids,
+    rules: [
+      'somebody who was told that they are outbid does not lead',
+      'a lot that is announced as coming up has not ended',
+    ],
   },
   {
     title: 'push for an auction of several units',

@@ -8,12 +8,17 @@ import { Browser } from '../pages/browser.ts'
 import { Audience } from './audience.ts'
 import type { BugStory } from './bug-stories.ts'
 import type { Fault, Move } from './moves.ts'
-import { allSales, listNeededSales } from './opening.ts'
+import { allSales, listNeededSales, type Scenery } from './opening.ts'
 import { Coverage, Steering } from './steering.ts'
 import { type Report, Story } from './story.ts'
 
 /** The moves of a story that change money, people or access, after its beginning. */
 const storyLength = 14
+
+const findScenery = (moves: readonly Move[], sales: readonly string[]): Scenery => ({
+  sales,
+  showsAdvanceBids: moves.some(({ showsAdvanceBids }) => showsAdvanceBids),
+})
 
 export class Theatre {
   coverage: Coverage
@@ -57,15 +62,15 @@ export class Theatre {
   }
 
   async #tell(
+    scenery: Scenery,
     work: (story: Story) => Promise<void>,
-    sales = allSales,
     checkedLaws = lawNumbers,
   ): Promise<Report[]> {
     const story = await Story.begin({
       deployment: this.#deployment,
       browser: this.#browser,
       serial: ++this.#serial,
-      sales,
+      ...scenery,
       checkedLaws,
       counts: this.coverage.rules,
     })
@@ -94,7 +99,8 @@ export class Theatre {
     // A backup over HTTP leaves out the services' databases.
     const faults: Fault['kind'][] =
       isRepeatable || orderMode ? ['exception', 'kill'] : ['exception', 'kill', 'backup']
-    return this.#tell(async (story) => {
+    const showsAdvanceBids = number % 2 === 1
+    return this.#tell({ sales: allSales, showsAdvanceBids }, async (story) => {
       const steering = new Steering(
         seed,
         number,
@@ -103,7 +109,7 @@ export class Theatre {
         orderMode,
       )
       const play = async (move: Move): Promise<boolean> => {
-        const played = story.isOver ? undefined : await story.play(move)
+        const played = story.isOver ? undefined : await story.play({ ...move, showsAdvanceBids })
         if (played === undefined) return false
         this.coverage.episodes++
         for (const { name } of played.acts) this.coverage.operations.add(name)
@@ -132,14 +138,14 @@ export class Theatre {
   }
 
   replay(moves: readonly Move[], sales = allSales): Promise<Report[]> {
-    return this.#tell((story) => this.#playAll(story, moves), sales)
+    return this.#tell(findScenery(moves, sales), (story) => this.#playAll(story, moves))
   }
 
   /** Checks only the story's own law. A bug may damage the server's data, so tell other stories first. */
   replayWithBug({ bug, law, moves }: BugStory): Promise<Report[]> {
     return this.#tell(
+      findScenery(moves, listNeededSales(moves)),
       (story) => this.#deployment.withBug(bug, () => this.#playAll(story, moves)),
-      listNeededSales(moves),
       [law],
     )
   }

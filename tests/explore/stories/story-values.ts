@@ -94,7 +94,8 @@ export class StoryValues extends Values {
     const { orders, parked } = this.#view
     const stuck = orders.find(({ id, state }) => state === 'returning' || parked.some((one) => one.id === id))
     if (stuck !== undefined && this.#move.lot === undefined && this.random.chance(0.5)) return stuck
-    return orders.find(({ purchaseId }) => purchaseId === this.purchase?.id)
+    const own = orders.filter(({ purchaseId }) => purchaseId === this.purchase?.id)
+    return own.find(({ state }) => state !== 'cancelled') ?? own[0]
   }
 
   drawRequest(operation: Operation): { method: string; path: string; body: Json } {

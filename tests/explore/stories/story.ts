@@ -15,7 +15,7 @@ import { Finding, type Json } from '../steps.ts'
 import { Cast } from './cast.ts'
 import { plays } from './deeds.ts'
 import { type Deed, type Fault, featureByMove, type Move, type PageMove } from './moves.ts'
-import { setScene } from './opening.ts'
+import { type Scenery, setScene } from './opening.ts'
 import { type Act, type Refusal, Stage } from './stage.ts'
 import { agreeToTexts } from './texting.ts'
 import { isPractice, View } from './view.ts'
@@ -78,11 +78,10 @@ const omitLots = ({ auctions, orders, people, sales }: View): unknown => [
   ]),
 ]
 
-export interface Setting {
+export interface Setting extends Scenery {
   readonly deployment: Deployment
   readonly browser: Browser | undefined
   readonly serial: number
-  readonly sales: readonly string[]
   readonly checkedLaws: readonly number[]
   readonly counts: RuleCounts
 }
@@ -122,7 +121,7 @@ export class Story {
     const { browser, deployment, serial } = setting
     deployment.services.providers.answers.clear()
     const stage = new Stage(deployment, new Cast(serial), browser)
-    await setScene(stage, setting.sales)
+    await setScene(stage, setting)
     await deployment.drain()
     await agreeToTexts(stage)
     stage.collectMail()
