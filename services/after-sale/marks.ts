@@ -152,7 +152,12 @@ export async function answerTask(
   const conflict = findConflict(row, standing)
   if (isDone && conflict !== undefined) return { conflict }
   // A provider that is still being asked might carry out the step a second time.
-  const isHeldBack = conflict !== undefined && ['clearance', 'address'].includes(row.facts.waitsFor ?? '')
+  const { waitsFor } = row.facts
+  const refusesAddress = !isDone && 'purchaseId' in standing && standing.changedAddress !== undefined
+  const isHeldBack =
+    conflict === undefined
+      ? refusesAddress && waitsFor === 'address'
+      : waitsFor === 'clearance' || waitsFor === 'address'
   if (!service.isForStaff(row) && row.parked === null && !isHeldBack) return 'has_provider'
 
   const objection =

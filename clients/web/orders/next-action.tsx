@@ -103,6 +103,7 @@ export function NextAction(props: OrderActionProps): JSX.Element {
   const awaited = findAwaitedMark(order)
   const isStuck =
     parkedReason !== undefined || (hold !== undefined && order.state !== 'created') || hold === 'lost'
+  const isCarrierAtWork = order.withCarrier && hold !== 'address'
   const [billLabel, bill] = findBill(order)
   const mayRetry = useApp().identity?.roles.includes('operator') === true
 
@@ -127,7 +128,7 @@ export function NextAction(props: OrderActionProps): JSX.Element {
         {purchaseId !== undefined && isAllowed(order, 'hold') && isInWarehouse(order) && (
           <HoldButton purchaseId={purchaseId} hold={hold} onDone={props.onDone} />
         )}
-        {awaited?.canFail && isAllowed(order, 'failed') && (mark || isStuck) && !order.withCarrier && (
+        {awaited?.canFail && isAllowed(order, 'failed') && (mark || isStuck) && !isCarrierAtWork && (
           <FailButton {...props} step={awaited.step} />
         )}
       </div>

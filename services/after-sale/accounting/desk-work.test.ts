@@ -278,7 +278,7 @@ describe.skipIf(!hasPostgres)('orders follow the desk', () => {
       expect(sold.acts()).toEqual(once)
     })
 
-    test('AFTER42 a request to the carrier is retried with a new address only after staff confirm it', async () => {
+    async function sellAndMove() {
       const sold = await sell(automatic, { stopAt: 'delivering' })
       const { id, token } = sold.buyer
       await automatic.house.ask(`/buyers/${id}`, {
@@ -287,6 +287,11 @@ describe.skipIf(!hasPostgres)('orders follow the desk', () => {
         body: { postalAddress: '2 Side St' },
       })
       await sold.isHeldBy('delivery', 'address')
+      return sold
+    }
+
+    test('AFTER42 a request to the carrier is retried with a new address only after staff confirm it', async () => {
+      const sold = await sellAndMove()
       await sold.resume()
       await sold.reaches({ state: 'prepared', hold: 'address', waitsFor: 'person' })
       expect(sold.acts()).toEqual(['taking 13000', 'preparing 13000'])
@@ -294,6 +299,41 @@ describe.skipIf(!hasPostgres)('orders follow the desk', () => {
       const [{ addressVersion }] = await sold.orders()
       await automatic.ask(`/after-sale/orders/${sold.id}/mark`, { status: 'packed', addressVersion })
       await sold.reaches(delivered)
+    })
+
+    test.each([false, true])(
+      'AFTER42 staff can refuse a new address (voided first: %s)',
+      async (isVoided) => {
+        const sold = await sellAndMove()
+        if (isVoided) await sold.onPurchase('void')
+        await sold.resume()
+        await sold.isHeldBy('delivery', isVoided ? 'staff' : 'address')
+
+        await automatic.ask(`/after-sale/orders/${sold.id}/mark`, { status: 'failed' })
+        await sold.reaches({ state: 'cancelled' })
+        expect(sold.acts()).toEqual([
+          'taking 13000',
+          'preparing 13000',
+          'unpreparing 13000',
+          'refunding 13000',
+        ])
+      },
+    )
+
+    test('AFTER42 a collection does not send the lot to a new address', async () => {
+      const sold = await sellAndMove()
+      const readAttempts = async () => {
+        const query = 'select attempts from orders where order_id = $1'
+        const rows = await automatic.running.delivery?.reader.rows<{ attempts: number }>(query, [sold.id])
+        return rows?.[0]?.attempts ?? 0
+      }
+      await sold.onInvoice('collection', { purchaseIds: [(await sold.orders())[0].purchaseId] })
+      await sold.reaches({ collected: true })
+
+      await sold.resume()
+      const attempts = await readAttempts()
+      await vi.waitUntil(async () => (await readAttempts()) > attempts, patience)
+      expect(sold.acts()).toEqual(['taking 13000', 'preparing 13000'])
     })
 
     test('AFTER43 a lot that is sent again is neither refunded nor charged again', async () => {

@@ -35,8 +35,9 @@ export async function describeStanding(
   const shipment = handover === undefined || handover === 'released' ? 'none' : handover
 
   const { hasLastingHolds, isPickUpAsked, lateDebt, packedFor, repeatedOrderIds } = lot
-  const isParcel = isPacked && hasLastingHolds && status !== 'void' && !isHandedOver
-  const changedAddress = isParcel ? await findChangedAddress(cluster, payerId, packedFor) : undefined
+  // Also for a void or collected lot, because the carrier's request outlasts both.
+  const changedAddress =
+    isPacked && hasLastingHolds ? await findChangedAddress(cluster, payerId, packedFor) : undefined
 
   return {
     status,
@@ -53,7 +54,7 @@ export async function describeStanding(
     spare: lot.payments.reduce((sum, { spare }) => sum + spare, 0),
     title: latest.title,
     mayLeave: lot.refusal === undefined && changedAddress === undefined,
-    keptFor: toLotHold(lot.refusal) ?? (changedAddress === undefined ? undefined : 'address'),
+    keptFor: lot.refusal === undefined && changedAddress !== undefined ? 'address' : toLotHold(lot.refusal),
     hasLastingHolds,
     changedAddress,
     isPickUpAsked,

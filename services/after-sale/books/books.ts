@@ -95,6 +95,13 @@ export interface PurchaseState {
 export const measureAsked = ({ due, position }: PurchaseState): number =>
   position === undefined ? due : Math.min(due, position.toAsk + position.waiting)
 
+/** Staff cannot confirm an address for a lot that is void or handed over. */
+export const findAddressToConfirm = ({
+  changedAddress,
+  isHandedOver,
+  status,
+}: PurchaseState): string | undefined => (status === 'void' || isHandedOver ? undefined : changedAddress)
+
 export const isProviderAsked = ({ isPickUpAsked, shipment }: PurchaseState): boolean =>
   shipment === 'with_carrier' || isPickUpAsked === true
 

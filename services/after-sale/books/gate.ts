@@ -19,7 +19,7 @@ import {
 } from '../kit/party.ts'
 import type { Facts, Order } from '../schema/events.ts'
 import { isProviderAsked, type OrderAccounting, type Standing } from './books.ts'
-import { hasHeard, parkOnce, unknown, waitFor } from './replies.ts'
+import { hasHeard, parkForBooks, parkOnce, unknown, waitFor } from './replies.ts'
 import { Waker } from './waker.ts'
 
 /** Up to release 0.9.0, only a request to a provider counted as an attempt. */
@@ -28,6 +28,8 @@ export const askedOrders: Migration = `
   where state in ('preparing', 'delivering') and attempts > 0`
 
 const forgotten = 'the sale is not in the restored state'
+const undoneWithNewAddress =
+  'the sale was undone, and the address has changed since the carrier was asked. Check with the carrier, then mark the order as failed or delivered'
 
 /** Reads an order's purchase from the books. An order from the `CreateOrder` command has no purchase. */
 export async function readStandingOf(
@@ -127,7 +129,8 @@ export class Gate implements Party {
     const standing = await this.#consultBooks(request, hasProvider)
     // An address can change outside the books, so this wait does not sleep until they wake it.
     const waitsForAddress = hasProvider && 'purchaseId' in standing && standing.changedAddress !== undefined
-    if (facts.isAsked && waitsForAddress) return waitFor('address')
+    if (facts.isAsked && waitsForAddress)
+      return standing.status === 'void' ? parkForBooks(undoneWithNewAddress) : waitFor('address')
     if (facts.isAsked) return hasProvider ? { request } : waitFor('mark')
 
     const timeline = this.#waker.seen?.timeline ?? ''

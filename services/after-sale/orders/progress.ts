@@ -1,6 +1,6 @@
 /** Works out how far an order is and what it waits for, from its events and from the books. Pure. */
 import { awaitsMoney, type LotHold, type OrderWait } from '../../../protocol/office/order-marks.ts'
-import type { PurchaseState, Standing } from '../books/books.ts'
+import { findAddressToConfirm, type PurchaseState, type Standing } from '../books/books.ts'
 import { hasHeard } from '../books/replies.ts'
 import type { OrderRow } from '../kit/tables.ts'
 
@@ -26,8 +26,8 @@ const nextSteps: Readonly<Record<string, OrderWait>> = {
 /** Why the books keep back a lot that has not left. */
 export function findHold(order: Progress, standing: Standing): LotHold | undefined {
   if (!('purchaseId' in standing) || nextSteps[nameState(order)] === undefined) return undefined
-  const { changedAddress, isHandedOver, keptFor, shipment } = standing
-  if (shipment === 'with_carrier') return changedAddress === undefined ? undefined : 'address'
+  const { isHandedOver, keptFor, shipment } = standing
+  if (shipment === 'with_carrier') return findAddressToConfirm(standing) === undefined ? undefined : 'address'
   return isHandedOver ? undefined : keptFor
 }
 

@@ -1,7 +1,13 @@
 /** Adds billing's data to each order for a response. While the cluster is down, orders are returned without it. */
 import { chunk } from 'es-toolkit'
 import type { SaleOrderBody, SaleOrdersBody } from '../../../protocol/office/after-sale.ts'
-import { measureAsked, type OrderAccounting, type PurchaseState, type Standing } from '../books/books.ts'
+import {
+  findAddressToConfirm,
+  measureAsked,
+  type OrderAccounting,
+  type PurchaseState,
+  type Standing,
+} from '../books/books.ts'
 import { readStandingOf } from '../books/gate.ts'
 import type { Session } from '../kit/session.ts'
 import { readProviders } from '../providers.ts'
@@ -96,7 +102,8 @@ function describeOrder(row: FoundOrder, standing: Standing | undefined): SaleOrd
 
 function describeBooks(state: string, standing: PurchaseState): Partial<SaleOrderBody> {
   const due = measureAsked(standing)
-  const { changedAddress, invoiceId, isReleased, position, shipment, title } = standing
+  const addressVersion = findAddressToConfirm(standing)
+  const { invoiceId, isReleased, position, shipment, title } = standing
   // The bill of a later order may be another person's.
   if (standing.isDeliveryUndone || (standing.isSentAgain && state === 'cancelled')) return { title }
   if (standing.isSuperseded !== undefined) return { due, title }
@@ -109,7 +116,7 @@ function describeBooks(state: string, standing: PurchaseState): Partial<SaleOrde
     ...(invoiceId && { invoiceId }),
     ...(unpaidReason && { unpaidReason }),
     ...(isReleased && { released: true }),
-    ...(changedAddress !== undefined && { addressVersion: changedAddress }),
+    ...(addressVersion !== undefined && { addressVersion }),
     ...(state === 'prepared' && shipment === 'with_carrier' && { withCarrier: true }),
   }
 }
