@@ -72,7 +72,15 @@ export function setClockAfter(killedAtMs: number, folder: string): NodeJS.Proces
   return { NODE_OPTIONS: `--import ${preload}`, WRONG_CLOCK_FILE: file }
 }
 
-/** Leaves out the wording of errors, the `item: null` in listings of 0.2.0 and 0.3.0, and the epochs that a restore advances. */
+/** Like Vitest's `arrayContaining`, which the recording scripts cannot import. */
+const includingAll = (wanted: readonly unknown[]): object => ({
+  asymmetricMatch: (given: unknown) => Array.isArray(given) && wanted.every((one) => given.includes(one)),
+})
+
+/**
+ * Leaves out the wording of errors, the `item: null` in listings of 0.2.0 and 0.3.0, and the epochs that a restore advances.
+ * A later release may add permissions.
+ */
 export function comparable(answer: object, isRestored: boolean): object {
   const isError = (answer as { status: number }).status >= 400
   const skipped = [...(isError ? ['title', 'detail'] : []), ...(isRestored ? ['epoch'] : [])]
@@ -80,5 +88,6 @@ export function comparable(answer: object, isRestored: boolean): object {
     JSON.stringify(answer, (name, value) =>
       skipped.includes(name) || (name === 'item' && value === null) ? undefined : value,
     ),
+    (name, value) => (name === 'permissions' ? includingAll(value) : value),
   )
 }
