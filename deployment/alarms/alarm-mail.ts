@@ -6,13 +6,18 @@
 import { z } from 'zod'
 import { layOutMail, type MailLanguage } from '../../lib/mail/layout.ts'
 import { MailError } from '../../lib/mail/mail-error.ts'
-import type { Mailer } from '../../lib/mail/mailer.ts'
+import type { Mail, Mailer } from '../../lib/mail/mailer.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
+import { DeadlineError, withDeadline } from '../../lib/runtime/services.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
 
 /** The delay after a failure of the mail server. */
 const retryMs = 60_000
+/** A mail server may take minutes for a message. After this long, the next alarm goes beside it. */
+const slowAfterMs = 5_000
+/** More would take the connections that sign-in codes need. */
+const underwayMax = 2
 
 /** By problem: the addresses that were told of it, and nothing since. */
 export const toldSchema = z.record(z.string(), z.array(z.string()))
@@ -66,6 +71,8 @@ export class AlarmMail {
   /** On the monotonic clock. */
   #presentSince = new Map<string, number>()
   #retryAtMs = 0
+  /** By problem and address. The promises never reject. */
+  readonly #underway = new Map<string, Promise<unknown>>()
 
   constructor(parts: AlarmParts) {
     this.#parts = parts
@@ -93,13 +100,19 @@ export class AlarmMail {
   }
 
   async #tell(news: News, stopping: AbortSignal): Promise<void> {
-    const { clock, findMailer, onFailure, told } = this.#parts
+    const { findMailer, told } = this.#parts
     const { languages, organisation } = await this.#readOperators()
     const listUntold = (aware: readonly string[] = []): readonly string[] =>
       news.kind === 'alarm' ? [...languages.keys()].filter((address) => !aware.includes(address)) : aware
     if (listUntold(told.value?.[news.name]).length === 0) return
 
+    // A message that ends after this is missing from what is read.
+    const underwayBefore = new Set(this.#underway.keys())
     for (const to of listUntold((await told.read())?.[news.name])) {
+      const key = `${news.name}\n${to}`
+      if (underwayBefore.has(key)) continue
+      if (this.#underway.size >= underwayMax) await Promise.race(this.#underway.values())
+
       const mailer = findMailer()
       if (mailer === undefined) return
 
@@ -109,18 +122,38 @@ export class AlarmMail {
       if (language !== undefined && text === undefined) return
 
       const content = language && text && layOutMail({ language, organisation, ...text })
-      try {
-        if (content !== undefined) await mailer.send({ ...content, to, fromName: organisation }, stopping)
-      } catch (error) {
-        if (!(error instanceof MailError)) throw error
-        onFailure(news.name, error.message)
-        if (error.retryable) {
-          this.#retryAtMs = clock.monotonicMs() + retryMs
-          continue
-        }
+      if (content === undefined) await this.#remember(news, to)
+      else {
+        const mail = { ...content, to, fromName: organisation }
+        await this.#waitBriefly(key, this.#send(mailer, news, mail, stopping))
       }
-      await this.#remember(news, to)
     }
+  }
+
+  /** Slow work goes on afterwards. If it then fails, its message is not remembered, so a later report sends it again. */
+  async #waitBriefly(key: string, work: Promise<void>): Promise<void> {
+    const forget = (): boolean => this.#underway.delete(key)
+    this.#underway.set(key, work.then(forget, forget))
+    try {
+      await withDeadline({ work, deadlineMs: slowAfterMs, what: 'the alarm', clock: this.#parts.clock })
+    } catch (error) {
+      if (!(error instanceof DeadlineError)) throw error
+    }
+  }
+
+  async #send(mailer: Pick<Mailer, 'send'>, news: News, mail: Mail, stopping: AbortSignal): Promise<void> {
+    const { clock, onFailure } = this.#parts
+    try {
+      await mailer.send(mail, stopping)
+    } catch (error) {
+      if (!(error instanceof MailError)) throw error
+      onFailure(news.name, error.message)
+      if (error.retryable) {
+        this.#retryAtMs = clock.monotonicMs() + retryMs
+        return
+      }
+    }
+    await this.#remember(news, mail.to)
   }
 
   async #remember({ kind, name }: News, address: string): Promise<void> {
