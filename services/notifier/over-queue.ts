@@ -56,7 +56,7 @@ interface Parts {
   readonly outside?: OutsideCalls | undefined
 }
 
-/** Sending and receiving are recorded apart, because the queue may allow only one of them. */
+/** Sending, receiving and deleting are recorded apart, because the queue may allow only some of them. */
 async function openWatchedQueue(config: QueueConfig, { outside }: Pick<Parts, 'outside'>): Promise<Queue> {
   if (outside === undefined) return await openConfiguredQueue(config)
   const queue = await outside.watch('queue', openConfiguredQueue(config), 'open')
@@ -64,6 +64,7 @@ async function openWatchedQueue(config: QueueConfig, { outside }: Pick<Parts, 'o
     ...queue,
     send: (batch) => outside.watch('queue', queue.send(batch), 'send'),
     receive: (wanted, stop) => outside.watch('queue', queue.receive(wanted, stop), 'receive'),
+    remove: (handles) => outside.watch('queue', queue.remove(handles), 'remove'),
   }
 }
 

@@ -152,7 +152,7 @@ function basicAuth(secret: string): client.ClientAuth {
   }
 }
 
-/** Anybody can have a request refused, by sending a wrong code. So only a missing response counts against the provider. */
+/** Anybody can have a request refused, by sending a wrong code. So only a missing response or a 5xx counts against the provider. */
 async function watchForOutage<Value>(
   outside: OutsideCalls | undefined,
   part: string,
@@ -163,9 +163,11 @@ async function watchForOutage<Value>(
     outside?.note('identity provider', undefined, part)
     return value
   } catch (error) {
-    const { code = '', message } = error as NodeJS.ErrnoException
+    const { cause, code = '', message } = error as NodeJS.ErrnoException
     if (message === 'fetch failed' || /TIMEOUT$/.test(code))
       outside?.note('identity provider', error as Error, part)
+    else if (cause instanceof Response && cause.status >= 500)
+      outside?.note('identity provider', `it responded with status ${cause.status}`, part)
     throw error
   }
 }
