@@ -147,6 +147,8 @@ export const refusalLimits = {
   otherWorkMs: 0.1,
   /** This many refused frames in one read show a flood. Too low, ordinary clients are closed. Too high, floods on many sockets never are. */
   floodFrames: 8,
+  /** So many further frames of a dismissed socket are searched for bids. Too low, a dealer loses lots. Too high, ignoring a flood is slow. */
+  dismissedFramesMax: 256,
   /** The most time that one read is charged. Too high, one socket uses up the budget alone. Too low, long reads are nearly free. */
   runMsMax: 25,
 } as const
