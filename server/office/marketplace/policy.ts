@@ -11,7 +11,7 @@ import type { Call } from '../../engine/http/route.ts'
 import { findBook, readPurchases } from '../billing/find-book.ts'
 import { readInvoices } from '../billing/invoice-reader.ts'
 import { consentRules } from './consent-policy.ts'
-import { enrolForCopy, enrolSeller } from './sellers.ts'
+import { enrolForCopy, enrolForRelisting, enrolSeller } from './sellers.ts'
 
 /** The path's `id`, and the fields of the validated bodies that say what a request changes. */
 interface Change {
@@ -45,7 +45,7 @@ export const marketplacePolicy: Policy = {
     createAuction: enrolSeller,
     createSale: enrolSeller,
     copySale: (call, _, sale) => enrolForCopy(call, sale),
-    relistAuction: enrolSeller,
+    relistAuction: (call, _, book) => enrolForRelisting(call, book),
     ...consentRules,
   },
 }

@@ -3,7 +3,13 @@
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { Commission } from '../../../protocol/office/billing/consignors.ts'
 import { platformId, vouchedOrigin } from '../../../protocol/office/billing/marketplace-terms.ts'
-import { type Cluster, type Reply, reads, type SaleView } from '../../../state-cluster/index.ts'
+import {
+  type BillingBookView,
+  type Cluster,
+  type Reply,
+  reads,
+  type SaleView,
+} from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { findStanding } from '../../engine/access/policy.ts'
 import { refuseStaff, type Verdict } from '../../engine/access/rules.ts'
@@ -82,4 +88,9 @@ export async function enrolForCopy(call: Call, sale: SaleView): Promise<Verdict>
 
   await copyRegisterToAll(call.cluster)
   return undefined
+}
+
+/** A relisted lot keeps its seller, so a member of the sale's staff does not become one by relisting it. */
+export async function enrolForRelisting(call: Call, book: BillingBookView): Promise<Verdict> {
+  return actsAs(identityOf(call), book.sellerId) ? enrolSeller(call) : undefined
 }

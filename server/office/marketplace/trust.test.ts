@@ -66,6 +66,17 @@ test('SELLER1 a manager’s copy does not escape the fee, and does not make the 
   expect(ids.filter((id) => ['earl', 'earls-manager'].includes(id))).toEqual(['earl'])
 })
 
+test('SELLER1 relisting a lot does not make its sale’s manager a seller', async () => {
+  await setFee(1_000)
+  const { lot, sale } = await openSale(house.operatorToken)
+  const manager = await appoint(sale, 'relister', house.operatorToken)
+  await post(`${lot}/close`)
+
+  expect((await post(`${lot}/relist`, {}, manager)).status).toBe(201)
+  const ids = ((await get('/marketplace/sellers'))['sellers'] as { id: string }[]).map(({ id }) => id)
+  expect(ids).not.toContain('relister')
+})
+
 test('SELLER8 the manager of an operator’s sale keeps their job under a fee', async () => {
   await setFee(1_000)
   const { lot, sale } = await openSale(house.operatorToken)
