@@ -64,7 +64,7 @@ export const rolePermissions = {
   'people.sign-in': staff,
   /** Act on anybody's record, as that person could. */
   'people.manage': operator,
-  /** For a seller, these reach only the consignors whom they manage (server/office/billing/consignor-register.ts). */
+  /** For a seller, these reach only the consignors whom they manage (server/office/directory/consignor-register.ts). */
   'consignors.read': staff,
   'consignors.edit': staff,
   'orders.manage': operator,

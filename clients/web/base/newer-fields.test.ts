@@ -60,10 +60,6 @@ const harmless = {
     'POST /buyers interestNotices',
   ],
   'without `matches` in the response, the page shows no such panel': ['GET /buyers/{id} ?matches'],
-  'only `doctor` asks for it': ['GET /marketplace/sellers ?entries'],
-  'the page shows what was stored, and an older server trusts every seller anyway': [
-    'POST /marketplace/sellers vouched',
-  ],
   'pages offer it only with the feature `unseen_closes`': ['PATCH /sales/{id} clearMissingBids'],
   'pages offer it only with the feature `advance_bids`': [
     'PATCH /sales/{id} showsAdvanceBids',

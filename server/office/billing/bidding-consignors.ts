@@ -5,8 +5,8 @@ import type { ListedPerson } from '../../../protocol/office/guests.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
+import { readRegister } from '../directory/consignor-register.ts'
 import { type Directory, entriesPerRead } from '../directory/directory.ts'
-import { readRegister } from './consignor-register.ts'
 import { findHiddenConsignors } from './consignor-scope.ts'
 
 async function findConsignorsAt(cluster: Cluster, addresses: ReadonlySet<string>): Promise<PersonView[]> {

@@ -29,17 +29,17 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/an
 import { identityOf, invalid } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
-import { type Details, pickDetails, readPeople } from '../directory/contacts.ts'
-import { Directory } from '../directory/directory.ts'
-import { Enrolment } from '../directory/enrolment.ts'
-import { limitRegistration, type PeopleContext } from '../directory/routes.ts'
 import {
   compareNames,
   copyRegisterToAll,
   readConsignors,
   readRegister,
   saveConsignor,
-} from './consignor-register.ts'
+} from '../directory/consignor-register.ts'
+import { type Details, pickDetails, readPeople } from '../directory/contacts.ts'
+import { Directory } from '../directory/directory.ts'
+import { Enrolment } from '../directory/enrolment.ts'
+import { limitRegistration, type PeopleContext } from '../directory/routes.ts'
 import { findScope, type RegisterScope } from './consignor-scope.ts'
 import { invoicesOffAnswer } from './find-book.ts'
 import { linkConsignors } from './statements.ts'

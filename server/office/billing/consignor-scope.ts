@@ -19,7 +19,7 @@ import { isFeatureOn } from '../../engine/access/features.ts'
 import { isStaff, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { actsAs, owns, subjectOf } from '../../engine/auth/caller.ts'
-import { readConsignors } from './consignor-register.ts'
+import { readConsignors } from '../directory/consignor-register.ts'
 
 const limit = 500
 

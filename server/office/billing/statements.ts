@@ -30,9 +30,9 @@ import { theServer } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { owns } from '../../engine/auth/caller.ts'
 import { readBookRecords } from '../directory/account-use.ts'
+import { compareNames, copyRegister, readConsignors } from '../directory/consignor-register.ts'
 import { pickDetails, readPeople } from '../directory/contacts.ts'
 import type { ResolvedPerson } from '../directory/resolved-person.ts'
-import { compareNames, copyRegister, readConsignors } from './consignor-register.ts'
 import { findHiddenConsignors, findScope } from './consignor-scope.ts'
 
 type Viewer = Identity | typeof theServer

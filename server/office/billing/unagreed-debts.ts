@@ -11,7 +11,7 @@ import {
   type EnteredView,
   reads,
 } from '../../../state-cluster/index.ts'
-import { readStanding } from './seller-standings.ts'
+import { readStanding } from '../directory/seller-standings.ts'
 
 type Reader = Pick<Cluster, 'groups' | 'read'>
 

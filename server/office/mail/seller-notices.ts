@@ -8,7 +8,7 @@ import { firstGroup } from '../../engine/access/revoked.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
 import { isOutside } from '../../engine/auth/outside.ts'
 import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
-import { readStanding } from '../billing/seller-standings.ts'
+import { readStanding } from '../directory/seller-standings.ts'
 
 type FindSeller = (homeId: string) => Promise<NoticeSeller | undefined>
 

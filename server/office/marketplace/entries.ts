@@ -6,8 +6,8 @@ import { pageLimitMax } from '../../../protocol/limits.ts'
 import { type SellerEntry, sellerEntriesMax } from '../../../protocol/office/billing/marketplace.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type BookEvent, type Cluster, reads } from '../../../state-cluster/index.ts'
-import { readStanding } from '../billing/seller-standings.ts'
 import { readEnteredBySeller } from '../billing/unagreed-debts.ts'
+import { readStanding } from '../directory/seller-standings.ts'
 
 type Described = Extract<BookEvent, { readonly type: 'book_described' }>
 

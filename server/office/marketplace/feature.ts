@@ -2,7 +2,7 @@
 
 import type { Policy } from '../../engine/access/rules.ts'
 import type { Engine, Job } from '../../engine/feature.ts'
-import { StandingsReader } from '../billing/seller-standings.ts'
+import { StandingsReader } from '../directory/seller-standings.ts'
 import { marketplacePolicy } from './policy.ts'
 import { marketplaceHandlers } from './routes.ts'
 import { type SitePoster, SiteWebhookJob } from './site-webhooks.ts'

@@ -19,8 +19,8 @@ import { rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
-import { copyRegisterToAll, readConsignors, saveConsignor } from '../billing/consignor-register.ts'
-import { isVouched } from '../billing/seller-standings.ts'
+import { copyRegisterToAll, readConsignors, saveConsignor } from '../directory/consignor-register.ts'
+import { isVouched } from '../directory/seller-standings.ts'
 
 const blank = { ownerId: platformId, origin: platformId, names: [], terms: { bands: [] } }
 

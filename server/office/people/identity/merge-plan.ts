@@ -14,7 +14,6 @@ import { type Cluster, type PersonView, reads } from '../../../../state-cluster/
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { derive } from '../../../engine/http/derived-ids.ts'
-import { readConsignors } from '../../billing/consignor-register.ts'
 import {
   describeSeller,
   isRegisteredId,
@@ -23,6 +22,7 @@ import {
   readJoinedSales,
   readRunningBids,
 } from '../../directory/account-use.ts'
+import { readConsignors } from '../../directory/consignor-register.ts'
 import { maySeePerson } from '../../directory/person-access.ts'
 import { resolvePerson } from '../../directory/resolved-person.ts'
 import { findSellersEntries } from '../../directory/sellers-entries.ts'

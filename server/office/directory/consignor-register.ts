@@ -10,7 +10,7 @@ import { type Cluster, type Consignor, type Reply, reads } from '../../../state-
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { propose } from '../../engine/http/call-parts.ts'
-import type { ResolvedPerson } from '../directory/resolved-person.ts'
+import type { ResolvedPerson } from './resolved-person.ts'
 
 const consignorsPerRead = 500
 
