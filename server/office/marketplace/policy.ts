@@ -11,7 +11,8 @@ import type { Call } from '../../engine/http/route.ts'
 import { findBook, readPurchases } from '../billing/find-book.ts'
 import { readInvoices } from '../billing/invoice-reader.ts'
 import { consentRules } from './consent-policy.ts'
-import { enrolForCopy, enrolForRelisting, enrolSeller } from './sellers.ts'
+import { enrolForCopy, enrolForRelisting } from './enrolment-policy.ts'
+import { enrolSeller } from './sellers.ts'
 
 /** The path's `id`, and the fields of the validated bodies that say what a request changes. */
 interface Change {

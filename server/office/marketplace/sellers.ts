@@ -3,16 +3,8 @@
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { Commission } from '../../../protocol/office/billing/consignors.ts'
 import { platformId, vouchedOrigin } from '../../../protocol/office/billing/marketplace-terms.ts'
-import {
-  type BillingBookView,
-  type Cluster,
-  type Reply,
-  reads,
-  type SaleView,
-} from '../../../state-cluster/index.ts'
+import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
-import { findStanding } from '../../engine/access/policy.ts'
-import { refuseStaff, type Verdict } from '../../engine/access/rules.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
 import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { rejectionAnswer } from '../../engine/http/answers.ts'
@@ -73,24 +65,4 @@ export async function enrolSeller(call: Call): Promise<HttpAnswer | undefined> {
   return rejectionAnswer(reply, {
     details: { limit_exceeded: 'the marketplace cannot take another seller: ask its operator' },
   })
-}
-
-/** A copy belongs to the seller of the original, and bears the fee only if that seller is in the register. */
-export async function enrolForCopy(call: Call, sale: SaleView): Promise<Verdict> {
-  const caller = identityOf(call)
-  if (actsAs(caller, sale.sellerId)) return enrolSeller(call)
-
-  // Only the seller's own token tells a stranger from an operator, who must stay out of the register.
-  if (findStanding(caller, sale) !== 'house' && caller.standings?.find(sale.sellerId) === undefined)
-    return refuseStaff(
-      'the seller has not listed since the fee was set, so they must make this copy themselves',
-    )
-
-  await copyRegisterToAll(call.cluster)
-  return undefined
-}
-
-/** A relisted lot keeps its seller, so a member of the sale's staff does not become one by relisting it. */
-export async function enrolForRelisting(call: Call, book: BillingBookView): Promise<Verdict> {
-  return actsAs(identityOf(call), book.sellerId) ? enrolSeller(call) : undefined
 }
