@@ -61,11 +61,7 @@ function followLoss(
   returned: ReadonlySet<number>,
 ): LostBidders | undefined {
   if (!isRoom(loss)) return atMs - loss.lostAtMs <= sameLossMs ? loss : undefined
-  if (loss.untilMs !== undefined && atMs >= loss.untilMs) {
-    // A short item may close a day before the lots that have moved, and the operator must hear of both.
-    const { closedId, untilMs: _, ...unreported } = loss
-    return closedId !== undefined && isStillHeld(state, loss) ? unreported : undefined
-  }
+  if (loss.untilMs !== undefined && atMs >= loss.untilMs) return undefined
   if (loss.closedId !== undefined) return loss
 
   const missing = loss.missing.filter((bidder) => !returned.has(bidder))
@@ -75,9 +71,6 @@ function followLoss(
     return { ...loss, missing, untilMs: atMs + longInterruptionMs }
   return missing.length < loss.missing.length ? { ...loss, missing } : loss
 }
-
-const isStillHeld = (state: DomainState, { lostAtMs, saleId }: LostBidders): boolean =>
-  listWaitingHolds(state).some((hold) => hold.saleId === saleId && hold.sinceMs <= lostAtMs)
 
 const listFollowed = ({ recovery }: DomainState): LostBidders[] =>
   recovery.lostBidders?.filter((loss) => isRoom(loss) && loss.closedId === undefined) ?? []

@@ -260,19 +260,6 @@ it.each([
   expect(house.wait(700).state.recovery.lostBidders).toBeUndefined()
 })
 
-it('FAIR25 a sale that closes unseen on its new day is reported, although an item was reported before', () => {
-  const house = new UnreachableHouse()
-  house.auction('brief', { durationMs: 60_000 })
-  expect(ownersView(house.lose().wait(601).state).unseenCloses).toMatchObject([{ auctionId: 'brief' }])
-
-  house
-    .skip(day)
-    .wait(day + 700)
-    .check()
-  expect(ownersView(house.state).unseenCloses).toEqual([{ auctionId: lot('1'), lostAtMs: startMs }])
-  expect(house.visit().wait(day + 1_400).state.recovery.lostBidders).toBeUndefined()
-})
-
 it('FAIR26 a sale that waits when the feature is switched on keeps its ten minutes, and holds the others', () => {
   const room = new UnreachableRoom()
   addSale(room, 200)
