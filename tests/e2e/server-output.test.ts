@@ -108,7 +108,7 @@ describe.runIf(process.platform === 'linux')('LOG10 a server goes on', () => {
     server.signal('SIGALRM')
     const { code, stderr } = await output.exit
     expect(code).toBe(1)
-    expect(stderr.slice(-2_000)).toContain('last words\nError: an injected bug')
+    expect(stderr.slice(-2_000)).toMatch(/last words\n.*"process_crashed".*\nError: an injected bug/)
   })
 
   test('with a full disk and a closed pipe, and after SIGHUP', async () => {
