@@ -132,7 +132,8 @@ export async function openLogs(options: LogOptions): Promise<Logs> {
     started() {
       for (const line of early ?? []) file?.write(line)
       early = undefined
-      globalThis.process.on('uncaughtExceptionMonitor', logCrash).on('exit', flushFile)
+      // The flush goes first, because it would recreate a folder that another exit handler has deleted.
+      globalThis.process.on('uncaughtExceptionMonitor', logCrash).prependListener('exit', flushFile)
     },
     async close() {
       unwatchOutput()
