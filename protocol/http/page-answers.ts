@@ -38,6 +38,7 @@ export const pageFeatures = [
   'held_lots',
   'lasting_holds',
   'advance_bids',
+  'delivered_notices',
 ] as const
 export type PageFeature = (typeof pageFeatures)[number]
 

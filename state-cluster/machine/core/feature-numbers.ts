@@ -116,4 +116,6 @@ export const featureNumbers = {
   lasting_holds: 52,
   /** A live sale can show its advance bids, and bidders hear when their live lot comes up. */
   advance_bids: 53,
+  /** An interest is a saved search, a sale counts as told once its notice is delivered, and account warnings are durable. */
+  delivered_notices: 54,
 } as const satisfies Readonly<Record<string, number>>
