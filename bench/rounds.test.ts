@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { spreadOf } from './report.ts'
-import { inTurn, measureAlone } from './rounds.ts'
+import { measureAlone } from './rounds.ts'
 
 it('reverses the order with each round, and reports in the given order', async () => {
   let order = ''
@@ -12,12 +12,17 @@ it('reverses the order with each round, and reports in the given order', async (
     },
     close: async () => undefined,
   }))
-  const figures = await inTurn(contenders, {
-    inFlightCounts: [1],
-    rounds: 2,
-    seconds: 1,
-    say: () => undefined,
-  })
+  const figures = await measureAlone(
+    contenders.map((contender) => async () => [contender]),
+    async () => undefined,
+    {
+      fullLoadCommitsMin: 0,
+      inFlightCounts: [1],
+      rounds: 2,
+      seconds: 1,
+      say: () => undefined,
+    },
+  )
   expect(order).toBe('abccba')
   expect(figures.map(({ name, perSecond }) => `${name} ${perSecond}`)).toEqual(['a 1', 'b 2', 'c 3'])
 })

@@ -30,43 +30,22 @@ interface Rounds {
   readonly rounds: number
   /** The length of each run. */
   readonly seconds: number
+  /** The fewest commits of a run under the highest load. */
+  readonly fullLoadCommitsMin: number
   readonly say: (text: string) => void
-}
-
-export async function inTurn(
-  contenders: readonly Contender[],
-  { inFlightCounts, rounds, seconds, say }: Rounds,
-): Promise<readonly Figure[]> {
-  const runs = new Map<string, Run[]>()
-  for (let round = 0; round < rounds; round++) {
-    for (const inFlight of inFlightCounts)
-      for (const contender of round % 2 === 0 ? contenders : contenders.toReversed()) {
-        const run = await contender.run(inFlight, seconds * 1_000)
-        const key = `${contender.name}\n${inFlight}`
-        runs.set(key, [...(runs.get(key) ?? []), run])
-      }
-    say(`round ${round + 1} of ${rounds}`)
-  }
-  return [...runs].map(([key, all]) => figureOf(key, all))
 }
 
 /** Starts a system, and returns a contender for each of its workloads. */
 export type OpenSystem = () => Promise<readonly Contender[]>
 
 /**
- * Like `inTurn`, but each system is started and warmed up for each round, and has the machine to itself. An idle cluster
- * uses CPU too, which would count against its peer.
+ * Each system is started and warmed up for each round, and has the machine to itself. An idle cluster uses CPU too, which
+ * would count against its peer.
  */
 export async function measureAlone(
   systems: readonly OpenSystem[],
   warmUp: (contender: Contender) => Promise<unknown>,
-  {
-    inFlightCounts,
-    rounds,
-    seconds,
-    say,
-    fullLoadCommitsMin,
-  }: Rounds & { readonly fullLoadCommitsMin: number },
+  { fullLoadCommitsMin, inFlightCounts, rounds, say, seconds }: Rounds,
 ): Promise<readonly Figure[]> {
   const runs = new Map<string, Run[]>()
   const measure = async (contenders: readonly Contender[]): Promise<void> => {
@@ -136,7 +115,7 @@ export async function openCluster(
  * Wraps a running deployment as a contender that bids round-robin on these auctions. The caller must close
  * the deployment.
  */
-export function contenderOf(house: LoadedHouse, name: string, auctionIds: readonly string[]): Contender {
+function contenderOf(house: LoadedHouse, name: string, auctionIds: readonly string[]): Contender {
   return {
     name,
     async run(inFlight, ms) {

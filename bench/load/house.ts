@@ -1,14 +1,13 @@
 /**
- * Starts Martillo for a benchmark, as separate roles, members or a single process, together with a load generator. It uses
+ * Starts Martillo for a benchmark, as separate roles or a single process, together with a load generator. It uses
  * real processes and disks, and needs a build.
  */
 import { TestCluster } from '../../tests/support/cluster.ts'
 import { countDroppedLinks } from '../../tests/support/dropped-links.ts'
-import { Members } from '../../tests/support/members.ts'
 import { listProcessTree } from '../../tests/support/process-tree.ts'
 import { removeFolder, startHouse, temporaryFolder, until } from '../../tests/support/processes.ts'
 import type { Station } from '../../tests/support/station.ts'
-import { cpuMsOf, ownBytesOf } from '../usage.ts'
+import { cpuMsOf } from '../usage.ts'
 import { LoadProcess } from './load.ts'
 import { openMarket } from './market.ts'
 
@@ -32,7 +31,6 @@ export const missedZeros = (counts: Readonly<Record<string, number>>): readonly 
     .map(([name, count]) => `${name}: ${count}, and must be 0`)
 
 export type HouseKind = 'cluster' | 'one process'
-type DeploymentKind = HouseKind | 'members'
 
 const dayMs = 86_400_000
 const createdAtOnce = 32
@@ -57,7 +55,7 @@ export interface HouseOptions {
 }
 
 export class LoadedHouse {
-  readonly kind: DeploymentKind
+  readonly kind: HouseKind
   readonly load: LoadProcess
   readonly urls: readonly string[]
   readonly operatorToken: string
@@ -66,14 +64,11 @@ export class LoadedHouse {
   readonly #metrics: () => Promise<string>
   readonly #close: () => Promise<unknown>
 
-  static async open(kind: DeploymentKind, bidders: number, options: HouseOptions = {}): Promise<LoadedHouse> {
+  static async open(kind: HouseKind, bidders: number, options: HouseOptions = {}): Promise<LoadedHouse> {
     const load = await LoadProcess.start()
     try {
-      const house = new LoadedHouse(
-        kind,
-        load,
-        await { cluster: ofCluster, members: ofMembers, 'one process': ofOneProcess }[kind](options),
-      )
+      const processes = await (kind === 'cluster' ? ofCluster(options) : ofOneProcess(options))
+      const house = new LoadedHouse(kind, load, processes)
       await load.connect({ urls: house.urls, operatorToken: house.operatorToken, bidders })
       return house
     } catch (error) {
@@ -82,7 +77,7 @@ export class LoadedHouse {
     }
   }
 
-  private constructor(kind: DeploymentKind, load: LoadProcess, processes: Processes) {
+  private constructor(kind: HouseKind, load: LoadProcess, processes: Processes) {
     this.kind = kind
     this.load = load
     this.urls = processes.urls
@@ -100,16 +95,7 @@ export class LoadedHouse {
 
   /** CPU time of all its processes. Undefined if the OS does not report it. */
   get cpuMs(): number | undefined {
-    return cpuMsOf(this.#pids)
-  }
-
-  get #pids(): readonly number[] {
-    return this.processes.map(({ pid }) => pid)
-  }
-
-  /** Memory of all its processes together, in bytes. */
-  get ownBytes(): number | undefined {
-    return ownBytesOf(this.#pids)
+    return cpuMsOf(this.processes.map(({ pid }) => pid))
   }
 
   /** Returns the non-zero counts of rare events since startup. */
@@ -177,11 +163,6 @@ export class LoadedHouse {
     await this.load.trade({ perSecond: warmUpPerSecond, ms: warmUpMs })
   }
 
-  /** Connects anonymous clients, which can only watch. */
-  async connect(sockets: number): Promise<void> {
-    await this.load.connect({ urls: this.urls, bidders: sockets })
-  }
-
   /** Opens one session that watches these auctions. */
   async watch(auctionIds: readonly string[]): Promise<void> {
     await this.load.watch({ url: this.url, auctionIds })
@@ -219,33 +200,6 @@ async function ofCluster(options: HouseOptions): Promise<Processes> {
     },
     countDroppedLinks: () => countDroppedLinks(cluster),
     close: async () => await cluster.close(),
-  }
-}
-
-/** Both processes of a member have its name. */
-async function ofMembers({ env }: HouseOptions): Promise<Processes> {
-  // The same timeouts as for the other kinds.
-  const members = new Members({
-    MARTILLO_TIMEOUT_SCALE: process.env['MARTILLO_TIMEOUT_SCALE'] ?? '1',
-    ...env,
-  })
-  const machines = await members.startThree().catch(async (error: unknown) => {
-    await members.close()
-    throw error
-  })
-
-  const operatorToken = machines[0].house.operatorToken()
-  const headers = { authorization: `Bearer ${operatorToken}` }
-  const readMetrics = async (url: string) => await (await fetch(`${url}/metrics`, { headers })).text()
-  const urls = machines.map(({ url }) => url)
-  return {
-    urls,
-    operatorToken,
-    all: machines.flatMap(({ house, name }) =>
-      listProcessTree(house.process.pid as number).map((pid) => ({ name, pid })),
-    ),
-    metrics: async () => (await Promise.all(urls.map(readMetrics))).join('\n'),
-    close: () => members.close(),
   }
 }
 

@@ -7,8 +7,7 @@ import { checked, type Result } from './results.ts'
 export interface Chapter {
   readonly title: string
   readonly text: string
-  /** A table of figures. A chapter that has one gets its own section; the others share a table. */
-  readonly comparison?: {
+  readonly comparison: {
     readonly heads: readonly string[]
     readonly rows: readonly (readonly string[])[]
     readonly picture?: Picture
@@ -68,7 +67,7 @@ export function compare<Sample extends { readonly name: string }>(
     readonly rate: (sample: Sample) => number
     readonly cell: (sample: Sample) => string
   },
-): NonNullable<Chapter['comparison']> {
+): Chapter['comparison'] {
   const loads = distinct(samples.map(how.load))
   const systems = distinct(samples.map(({ name }) => name)).map((name) => ({
     name,

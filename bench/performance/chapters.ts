@@ -12,36 +12,51 @@ import {
   distinct,
   format,
   formatMeasured,
-  formatMebibytes,
   formatTime,
   spread,
   type Write,
 } from './chapter.ts'
-import { oldHouse } from './old-house-chapter.ts'
 import { commit, fanout, stack } from './peer-chapters.ts'
 import { room, roomShort } from './room-chapter.ts'
 
-const close = defineChapter(z.object({ auctions: count, seenLate: spread }), ({ auctions, seenLate }) => ({
-  title: 'Many closes',
-  text: `When ${format(auctions)} auctions ended within one second, watchers saw each result at most ${formatTime(seenLate.maxMs)} after its deadline.`,
-}))
+const offered = z.object({
+  factor: count,
+  committedPerSecond: count,
+  committed: spread,
+  closed: count,
+  ordinary: z.object({ sent: count, failed: count }),
+})
+export const exhaustFigures = z.object({
+  houses: z.array(z.object({ kind: z.string(), peakPerSecond: count, offered: z.array(offered).min(1) })),
+})
 
-const offered = z.object({ factor: count, committedPerSecond: count, committed: spread, closed: count })
-const exhaust = defineChapter(
-  z.object({
-    houses: z.array(z.object({ kind: z.string(), peakPerSecond: count, offered: z.array(offered).min(1) })),
-  }),
-  ({ houses }) => ({
-    title: 'Overload',
-    text: houses
-      .map(({ kind, peakPerSecond, offered: steps }) => {
-        const worst = steps.reduce((one, other) => (other.factor > one.factor ? other : one))
-        const closed = worst.closed === 0 ? '' : `, and closed ${format(worst.closed)} sockets`
-        return `At ${worst.factor} times its peak of ${format(peakPerSecond)} bids per second, ${kind === 'cluster' ? 'a cluster' : kind} committed ${formatMeasured(worst.committedPerSecond)} per second (p99: ${formatTime(worst.committed.p99Ms)})${closed}.`
-      })
-      .join(' '),
-  }),
-)
+const exhaust = defineChapter(exhaustFigures, ({ houses }) => ({
+  title: 'More bids than a server can take',
+  text: `The run finds the peak rate, and then a flood sends a multiple of it, without waiting for responses. The server refuses what it cannot take, and closes flooding sockets.
+Meanwhile, twenty ordinary bidders each send one bid at a time. ${houses.map(({ kind, peakPerSecond }) => `The peak of ${kind === 'cluster' ? 'the cluster' : kind} was ${formatMeasured(peakPerSecond)} bids per second.`).join(' ')}`,
+  comparison: {
+    heads: [
+      'Deployment',
+      'Flood',
+      'Bids stored per second',
+      'Their response, p99',
+      'Sockets closed',
+      'Ordinary bids that failed',
+    ],
+    rows: houses.flatMap(({ kind, offered: steps }) =>
+      steps
+        .filter(({ factor }) => factor > 1)
+        .map(({ closed, committed, committedPerSecond, factor, ordinary }) => [
+          upperFirst(kind),
+          `${factor} times the peak`,
+          formatMeasured(committedPerSecond),
+          formatTime(committed.p99Ms),
+          format(closed),
+          `${format(ordinary.failed)} of ${format(ordinary.sent)}`,
+        ]),
+    ),
+  },
+}))
 
 const besideCrowd = z.object({
   strangers: z.string(),
@@ -82,28 +97,13 @@ The crowd's own process competes for the same cores. The table has the worst of 
   },
 )
 
-const node = z.object({ auctions: count, ownBytes: count, readyMs: count, bidsPerSecond: count })
-const scale = defineChapter(z.object({ few: node, many: node }), ({ few, many }) => ({
-  title: 'Many open auctions',
-  text: `With ${format(many.auctions)}, a single state node used ${formatMebibytes(many.ownBytes)}, restarted in ${formatTime(many.readyMs)} and took ${formatMeasured(many.bidsPerSecond)} bids per second. With ${format(few.auctions)}: ${formatMebibytes(few.ownBytes)}, ${formatTime(few.readyMs)} and ${formatMeasured(few.bidsPerSecond)}. A restart decodes every row on one thread.`,
-}))
-
-const sockets = defineChapter(z.object({ bytesPerSocket: z.number() }), ({ bytesPerSocket }) => ({
-  title: 'Idle sockets',
-  text: `Each takes ${format(bytesPerSocket)} bytes of memory. **With forced garbage collection.**`,
-}))
-
 /** By the name of the benchmark, in the order of the page. */
 export const chapters: Readonly<Record<string, Write>> = {
   'room-short': roomShort,
   room,
-  'old-house': oldHouse,
   strangers,
+  exhaust,
   commit,
   fanout,
   stack,
-  close,
-  exhaust,
-  scale,
-  sockets,
 }

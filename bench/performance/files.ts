@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { replaceHeadlines } from './headlines.ts'
 import { buildPages } from './page.ts'
 import { svgOf } from './picture.ts'
 import { type ResultFile, readResults } from './results.ts'
@@ -11,6 +12,7 @@ const docs = fileURLToPath(new URL('../../docs', import.meta.url))
 const pictureFolder = join(docs, 'reference', 'performance')
 export const pageFile: string = `${pictureFolder}.md`
 export const experimentsFile: string = join(docs, 'reference', 'experiments.md')
+export const readmeFile: string = join(docs, '..', 'README.md')
 
 /** Reads all result files, sorted by name. */
 export function readFolder(): readonly ResultFile[] {
@@ -20,19 +22,22 @@ export function readFolder(): readonly ResultFile[] {
     .map((name) => ({ name, text: readFileSync(join(results, name), 'utf8') }))
 }
 
-/** Writes the pages and their pictures. Returns the benchmarks that have no chapter. Throws if a required result is missing. */
+/** Writes the pages, their pictures and the README's figures. Returns the benchmarks that have no chapter. Throws if a required result is missing. */
 export function writePages(): readonly string[] {
-  const { experiments, leftOut, missing, performance, pictures } = buildPages(readResults(readFolder()))
+  const stored = readResults(readFolder())
+  const { experiments, leftOut, missing, performance, pictures } = buildPages(stored)
   if (missing.length > 0)
     throw new Error(
       `These required results are missing from ${results}: ${missing.join(', ')}. See its README.`,
     )
 
+  const readme = replaceHeadlines(readFileSync(readmeFile, 'utf8'), stored)
   const drawn = [...pictures].map(([name, picture]) => ({ name, svg: svgOf(picture) }))
   rmSync(pictureFolder, { recursive: true, force: true })
   mkdirSync(pictureFolder)
   for (const { name, svg } of drawn) writeFileSync(join(pictureFolder, name), svg)
   writeFileSync(pageFile, performance)
   writeFileSync(experimentsFile, experiments)
+  writeFileSync(readmeFile, readme)
   return leftOut
 }

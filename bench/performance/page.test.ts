@@ -1,8 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { omit } from 'es-toolkit'
 import { expect, it } from 'vitest'
 import type { ApiFigures } from '../api.ts'
-import type { CloseFigures } from '../close.ts'
 import type { CommitFigures } from '../commit.ts'
 import type { ExchangeFigures } from '../exchange.ts'
 import type { ExhaustFigures } from '../exhaust.ts'
@@ -11,13 +9,12 @@ import type { ReplicasFigures } from '../experiments/replicas.ts'
 import type { FailoverFigures } from '../failover.ts'
 import type { FanoutFigures } from '../fanout.ts'
 import type { Spread } from '../report.ts'
-import type { ScaleFigures } from '../scale.ts'
 import type { ServiceOutageFigures } from '../service-outage.ts'
-import type { SocketFigures } from '../sockets.ts'
 import type { StrangersFigures } from '../strangers.ts'
 import { chapters } from './chapters.ts'
 import { experiments } from './experiments.ts'
-import { experimentsFile, pageFile, readFolder } from './files.ts'
+import { experimentsFile, pageFile, readFolder, readmeFile } from './files.ts'
+import { replaceHeadlines } from './headlines.ts'
 import { buildPages } from './page.ts'
 import { readResults } from './results.ts'
 import { targets } from './targets.ts'
@@ -33,7 +30,6 @@ const watched = {
   steadyDeliveryP50Ms: 45,
   watchersCpuShare: 0.5,
 }
-const node = { auctions: 1_000, ownBytes: 2 ** 26, readyMs: 900, bidsPerSecond: 5, waits }
 
 const phase = { ms: 1_000, cpuMs: 300, bidP50Ms: 2, bidP99Ms: 4 }
 const evening = {
@@ -135,10 +131,6 @@ const figures = {
     copiesEach: 9,
     now: { currentMs: 4_000, allCurrentMs: 5_000, bidMs: 200, residentMsMax: 300, eachRound: [] },
   } satisfies FailoverFigures,
-  'old-house': omit(
-    JSON.parse(readFileSync(new URL('./testdata/old-house.jsonl', import.meta.url), 'utf8')),
-    ['command', 'measuredAt', 'revision', 'nodeVersion', 'cpuCount', 'cpuModel', 'memoryBytes'],
-  ),
   strangers: {
     passed: true,
     missed: [],
@@ -192,19 +184,11 @@ const figures = {
           unanswered: 0,
           closed: 0,
           lateMsMax: 3,
+          ordinary: { sent: 40, failed: 0 },
         })),
       },
     ],
   } satisfies ExhaustFigures,
-  close: {
-    ...good,
-    auctions: 1_000,
-    decidedLate: waits,
-    seenLate: waits,
-    bids: waits,
-    extended: 0,
-  } satisfies CloseFigures,
-  scale: { ...good, few: node, many: { ...node, auctions: 1_000_000 } } satisfies ScaleFigures,
   'after-sale': {
     orders: 1_000,
     runs: [{ bus: 'direct', seconds: 2, faults: [] }, { leftOut: 'no broker' }],
@@ -220,11 +204,6 @@ const figures = {
   },
   payments: { providerMs: 200, runs: [{ processes: 4, ordersPerSecond: 900 }] },
   'csv-report': { ...good, rows: 1_000, bytes: 130_000, seconds: 1, rssMegabytes: 90 },
-  sockets: {
-    ...good,
-    bytesPerSocket: 2_345,
-    samples: [{ sockets: 10_000, moreBytes: 23_450_000 }],
-  } satisfies SocketFigures,
 }
 
 const lineOf = (bench: keyof typeof figures, more: object = {}): string =>
@@ -252,7 +231,9 @@ it('every benchmark gets its figures, its command and its machine', () => {
   expect(markdown).toContain('2 × Some processor with 16 GiB')
   expect(markdown).toContain('etcd 3.7.5')
   expect(markdown).toContain('| etcd | 780 (1, 2) |')
-  expect(markdown, 'a missing figure stays missing').toContain('| Socket.IO | 5,000 | 5 | 120 ms | – |')
+  expect(markdown, 'a missing figure stays missing').toContain(
+    '| Socket.IO | 5,000 | 120 ms | –; – | 45 ms |',
+  )
   expect(markdown).not.toMatch(/undefined|NaN|Infinity/)
   for (const name of pictures.keys()) expect(markdown).toContain(`(performance/${name})`)
   expect(pictures.get('commit.svg')?.series.map(({ name }) => name)).toContain('etcd')
@@ -293,11 +274,11 @@ it('the page says where the other stack wins', () => {
 it('each result names its own Node, commit and machine, and says if that was busy', () => {
   const text = lineOf('payments', { nodeVersion: 'v24.1.0', revision: 'def5678', cpuCount: 4 })
   const files = [
-    { name: 'a.jsonl', text: lineOf('sockets') },
+    { name: 'a.jsonl', text: lineOf('api') },
     { name: 'b.busy.jsonl', text },
   ]
   const { performance: markdown } = buildPages(readResults(files))
-  expect(markdown).toContain('`sockets`, Node 20.20.2, abc1234, 2 × Some processor with 16 GiB |')
+  expect(markdown).toContain('`api`, Node 20.20.2, abc1234, 2 × Some processor with 16 GiB |')
   expect(markdown).toContain('`payments`, Node 24.1.0, def5678, 4 × Some processor with 16 GiB, **busy')
 })
 
@@ -349,25 +330,41 @@ it('a failed audit of orders appears on the page', () => {
   expect(markdown).not.toContain('None was lost')
 })
 
+it.each(Object.keys({ ...targets, ...chapters }) as (keyof typeof figures)[])(
+  'the page says when %s missed its goal',
+  (name) => {
+    expect(buildPages(read(lineOf(name))).performance).not.toContain('missed')
+    const failed = lineOf(name, { passed: false, missed: ['3 bids failed'] })
+    expect(buildPages(read(failed)).performance).toContain('**The run missed its goal: 3 bids failed.**')
+  },
+)
+
+it('the page says when the exchange is slower at 10,000 orders per minute', () => {
+  const [heavy] = figures.exchange.rates
+  const light = { ...heavy, ordersPerMinute: 1_000, waits: { ...waits, p99Ms: 1.5 } }
+  const { performance: markdown } = buildPages(read(lineOf('exchange', { rates: [light, heavy] })))
+  expect(markdown).toContain('**The target was missed: the p99 is slower at 10,000.**')
+})
+
 it('the same results give the same page and pictures', () => {
   const results = read(...names.map((name) => lineOf(name)))
   expect(buildPages(results)).toEqual(buildPages(results))
 })
 
 it('of two runs the latest counts, wherever it stands', () => {
-  const later = lineOf('sockets', { measuredAt: '2026-01-03T00:00:00.000Z', bytesPerSocket: 3_456 })
+  const later = lineOf('csv-report', { measuredAt: '2026-01-03T00:00:00.000Z', rows: 3_456 })
   for (const lines of [
-    [later, lineOf('sockets')],
-    [lineOf('sockets'), later],
+    [later, lineOf('csv-report')],
+    [lineOf('csv-report'), later],
   ])
-    expect(buildPages(read(...lines)).performance).toContain('3,456 bytes')
+    expect(buildPages(read(...lines)).performance).toContain('3,456 bids')
 })
 
 it('a line that no bench printed is an error with its file, its line and the field', () => {
   expect(() => read(lineOf('commit'), 'round 1 of 5')).toThrow('a.jsonl:2 is no line of JSON')
   expect(() => read('{"bench":"commit"}')).toThrow(/a\.jsonl:1 is no result of this version: command: /)
-  const old = read('', lineOf('close', { seenLate: { ...waits, p99Ms: 'slow' } }))
-  expect(() => buildPages(old)).toThrow(/a\.jsonl:2 .*seenLate\.p99Ms: /)
+  const old = read('', lineOf('steady-orders', { first: { ...waits, p99Ms: 'slow' } }))
+  expect(() => buildPages(old)).toThrow(/a\.jsonl:2 .*first\.p99Ms: /)
 })
 
 it('the pages in docs are what the result files give, and no required result is missing', () => {
@@ -375,6 +372,33 @@ it('the pages in docs are what the result files give, and no required result is 
   expect(pages.missing).toEqual([])
   expect(readFileSync(pageFile, 'utf8')).toBe(pages.performance)
   expect(readFileSync(experimentsFile, 'utf8')).toBe(pages.experiments)
+})
+
+it("the README's figures are what the result files give", () => {
+  const readme = readFileSync(readmeFile, 'utf8')
+  const stored = readResults(readFolder())
+  expect(replaceHeadlines(readme, stored)).toBe(readme)
+  expect(replaceHeadlines(readme.replace('5,000 guests', '9,000 guests'), stored)).toBe(readme)
+})
+
+it.each([{ passed: false }, { wasBusy: true }])('the README gets no figure from a run with %j', (change) => {
+  const { notRun, runs } = readResults(readFolder())
+  const changed = runs.map((run) => (run.bench === 'failover' ? { ...run, ...change } : run))
+  expect(() => replaceHeadlines(readFileSync(readmeFile, 'utf8'), { notRun, runs: changed })).toThrow(
+    'The README needs a run of failover',
+  )
+})
+
+it('every benchmark has a published result, or is listed with what it guards', () => {
+  const readFile = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8')
+  const benches = [...readFile('../main.ts').matchAll(/^ {4}name: '([\w-]+)'/gm)].map(([, name]) => name)
+  const guards = readFile('../../docs/internals/checks.md')
+  const published = readResults(readFolder()).runs.map(({ bench }) => bench)
+
+  expect(benches).toContain('guard')
+  expect(
+    benches.filter((name) => !published.includes(name as string) && !guards.includes(`| \`${name}\` |`)),
+  ).toEqual([])
 })
 
 it('every requirement has its code, a command and a result, and its benchmark is a required one', () => {

@@ -1,6 +1,6 @@
 /** Builds the performance page and the page of experiments from the benchmark results. */
 import { groupBy } from 'es-toolkit'
-import type { Chapter } from './chapter.ts'
+import { type Chapter, distinct } from './chapter.ts'
 import { chapters } from './chapters.ts'
 import { experiments } from './experiments.ts'
 import type { Picture } from './picture.ts'
@@ -65,7 +65,7 @@ function writeTargets(results: Results): string[] {
     if (runs.length === 0) return [target, formatNotRun(results, bench), `\`${bench}\``]
 
     const { shown, text } = write(runs)
-    return [target, text, describeRuns(shown)]
+    return [target, text + describeMisses(shown), describeRuns(shown)]
   })
   return [
     '## Targets',
@@ -75,24 +75,17 @@ function writeTargets(results: Results): string[] {
 }
 
 function writeChapters(results: Results, pictures: Pictures): string[] {
-  const sections: string[] = []
-  const others: string[][] = []
-  for (const [bench, write] of Object.entries(chapters)) {
+  return Object.entries(chapters).flatMap(([bench, write]) => {
     const runs = findRuns(results, bench)
-    if (runs.length === 0) continue
+    if (runs.length === 0) return []
 
     const { comparison, shown, text, title } = write(runs)
-    if (comparison === undefined) others.push([title, text, describeRuns(shown)])
-    else
-      sections.push(
-        `## ${title}`,
-        `${text}\nRun: ${describeRuns(shown)}.`,
-        ...writeComparison(bench, comparison, pictures),
-      )
-  }
-
-  if (others.length === 0) return sections
-  return [...sections, '## Other measurements', formatTable(['Measurement', 'Result', 'Run'], others)]
+    return [
+      `## ${title}`,
+      `${text}${describeMisses(shown)}\nRun: ${describeRuns(shown)}.`,
+      ...writeComparison(bench, comparison, pictures),
+    ]
+  })
 }
 
 function writeExperiments(results: Results, pictures: Pictures): string[] {
@@ -116,7 +109,7 @@ function writeExperiments(results: Results, pictures: Pictures): string[] {
 /** Returns the table and the link to its picture, which it adds to `pictures`. */
 function writeComparison(
   bench: string,
-  { heads, picture, rows }: NonNullable<Chapter['comparison']>,
+  { heads, picture, rows }: Chapter['comparison'],
   pictures: Pictures,
 ): string[] {
   const table = formatTable(heads, rows)
@@ -135,6 +128,15 @@ function describeOrigin({ cpuCount, cpuModel, memoryBytes, nodeVersion, revision
   const model = cpuModel.replace(/\(R\)| Processor/g, '')
   const machine = `${cpuCount} × ${model} with ${Math.round(memoryBytes / 2 ** 30)} GiB`
   return `Node ${nodeVersion.slice(1)}, ${revision}, ${machine}${wasBusy ? ', **busy with other work**' : ''}`
+}
+
+/** The figures of a failed run would read as a pass. */
+function describeMisses(runs: readonly Result[]): string {
+  const failed = runs.filter(({ passed }) => passed === false)
+  if (failed.length === 0) return ''
+
+  const reasons = distinct(failed.flatMap(({ missed = [] }) => missed))
+  return ` **The run missed its goal${reasons.length === 0 ? '' : `: ${reasons.join('; ')}`}.**`
 }
 
 const formatCommand = ({ command }: Result): string =>

@@ -32,88 +32,103 @@ function compareWithEtcd(samples: readonly z.infer<typeof commitSample>[]): stri
 /** A delay of 0 means that nobody watched. */
 const formatDelay = (ms: number | null): string => (ms === null || ms === 0 ? '–' : formatTime(ms))
 
-export const commit = defineChapter(
-  z.object({
-    ...rounds,
-    bids: count.optional(),
-    peerVersions: z.array(z.string()).default([]),
-    samples: z.array(commitSample),
-  }),
-  (run) => ({
-    title: 'Durable bids',
-    text: `Bids arrive over WebSockets and are synced to three disks. The prototype is the same path without auction rules, elections or state.${run.peerVersions.map((peer) => ` The peer is ${peer} on three nodes, which takes puts of 100 bytes from its own Go client.`).join('')}
+export const commitFigures = z.object({
+  ...rounds,
+  bids: count.optional(),
+  peerVersions: z.array(z.string()).default([]),
+  samples: z.array(commitSample),
+})
+
+export const commit = defineChapter(commitFigures, (run) => ({
+  title: 'Durable bids',
+  text: `Bids arrive over WebSockets and are synced to three disks. The prototype is the same path without auction rules, elections or state.${run.peerVersions.map((peer) => ` The peer is ${peer} on three nodes, which takes puts of 100 bytes from its own Go client.`).join('')}
 In each round, each system is started, warmed up and measured alone.${compareWithEtcd(run.samples)}
 
 Each cell gives bids per second, then the median and p99 response time in ms. ${formatRounds(run)}${run.bids === undefined ? '' : ` Under the highest load, a round lasts for at least ${format(run.bids)} bids.`}`,
-    comparison: compare(
-      run.samples.map((one) => ({
-        ...one,
-        name: one.name.replace(/^(one auction|\d+ auctions)$/, 'Martillo, $1'),
-      })),
-      {
-        title: 'Bids committed per second',
-        loadName: 'in flight',
-        load: ({ inFlight }) => inFlight,
-        rate: ({ perSecond }) => perSecond,
-        cell: (one) =>
-          `${formatMeasured(one.perSecond)} (${formatMeasured(one.p50Ms)}, ${formatMeasured(one.p99Ms)})`,
-      },
-    ),
-  }),
-)
+  comparison: compare(
+    run.samples.map((one) => ({
+      ...one,
+      name: one.name.replace(/^(one auction|\d+ auctions)$/, 'Martillo, $1'),
+    })),
+    {
+      title: 'Bids committed per second',
+      loadName: 'in flight',
+      load: ({ inFlight }) => inFlight,
+      rate: ({ perSecond }) => perSecond,
+      cell: (one) =>
+        `${formatMeasured(one.perSecond)} (${formatMeasured(one.p50Ms)}, ${formatMeasured(one.p99Ms)})`,
+    },
+  ),
+}))
 
-export const fanout = defineChapter(
-  z.object({
-    ...rounds,
-    samples: z.array(
-      z.object({
-        name: z.string(),
-        watchers: count,
-        deliveriesPerSecond: count,
-        eventsPerSecond: count,
-        deliveryP99Ms: count,
-        bidP99Ms: count.nullable(),
-      }),
-    ),
-  }),
-  (run) => {
-    const samples = run.samples.map((one) => ({ ...one, name: one.name.replace('martillo', 'Martillo') }))
-    const chart = compare(
-      samples.filter(({ watchers }) => watchers > 0),
-      {
-        title: 'Events delivered per second',
-        loadName: 'watchers',
-        load: ({ watchers }) => watchers,
-        rate: ({ deliveriesPerSecond }) => deliveriesPerSecond,
-        cell: ({ deliveriesPerSecond }) => formatMeasured(deliveriesPerSecond),
-      },
-    )
-    return {
-      title: 'Watchers of one auction',
-      text: `Bids come in bursts of 64. The peers only publish: they have no auction rules, disks or cluster, and send the events of ${burstBatching.batchMs} ms as one message.
-The delivery delay runs from sending a bid until a watcher has its event. The last column is measured with one bid in flight. ${formatRounds(run)}`,
-      comparison: {
-        ...chart,
-        heads: [
-          'Watchers',
-          'System',
-          'Deliveries per second',
-          'Accepted bids per second',
-          'Delivery delay, p99',
-          'Response, p99',
-        ],
-        rows: samples.map((one) => [
-          format(one.watchers),
-          one.name,
-          formatMeasured(one.deliveriesPerSecond),
-          formatMeasured(one.eventsPerSecond),
-          formatDelay(one.deliveryP99Ms),
-          formatDelay(one.bidP99Ms),
-        ]),
-      },
-    }
-  },
-)
+export const fanoutFigures = z.object({
+  ...rounds,
+  steadyPerSecond: count,
+  samples: z.array(
+    z.object({
+      name: z.string(),
+      watchers: count,
+      deliveriesPerSecond: count,
+      deliveryP99Ms: count,
+      bidP50Ms: count.nullable(),
+      bidP99Ms: count.nullable(),
+      steadyDeliveryP50Ms: count,
+    }),
+  ),
+})
+
+function compareWithSocketIo({ samples }: z.infer<typeof fanoutFigures>): string[] {
+  return samples.flatMap(({ deliveriesPerSecond, name, watchers }) => {
+    const peer = samples.find((one) => one.name === 'Socket.IO' && one.watchers === watchers)
+    if (name !== 'martillo' || peer === undefined) return []
+
+    const ratio = deliveriesPerSecond / peer.deliveriesPerSecond
+    const verdict = ratio < 1 ? ' **It is slower there.**' : ''
+    return `With ${format(watchers)} watchers, Martillo makes ${formatMeasured(ratio)} times as many deliveries as Socket.IO.${verdict}`
+  })
+}
+
+export const fanout = defineChapter(fanoutFigures, (run) => {
+  const samples = run.samples.map((one) => ({ ...one, name: one.name.replace('martillo', 'Martillo') }))
+  const chart = compare(samples, {
+    title: 'Events delivered per second',
+    loadName: 'watchers',
+    load: ({ watchers }) => watchers,
+    rate: ({ deliveriesPerSecond }) => deliveriesPerSecond,
+    cell: ({ deliveriesPerSecond }) => formatMeasured(deliveriesPerSecond),
+  })
+
+  return {
+    title: 'Watchers of one auction',
+    text: `Under full load, bids come in groups of 64, and each group waits for the responses to the previous one. The steady load is ${run.steadyPerSecond} bids per second.
+The delivery delay runs from sending a bid until a watcher has its event. Watchers send heartbeats, as the JavaScript client does.
+They ask for [bursts](websocket.md#bursts), except for the older clients, which get each event in a frame of its own.
+
+The peers only publish: they have no auction rules, disks or cluster, and send the events of ${burstBatching.batchMs} ms as one frame of the same compact form.
+They hold each response until that frame is due, which limits how often they write. Martillo itself runs on uWebSockets.js, so a higher rate here does not make it faster than that library.
+
+${[...compareWithSocketIo(run), formatRounds(run)].join(' ')}`,
+    comparison: {
+      ...chart,
+      heads: [
+        'Watchers',
+        'System',
+        'Full load: deliveries per second',
+        'Full load: delivery delay, p99',
+        'Steady: response, median; p99',
+        'Steady: delivery delay, median',
+      ],
+      rows: samples.map((one) => [
+        format(one.watchers),
+        one.name,
+        formatMeasured(one.deliveriesPerSecond),
+        formatDelay(one.deliveryP99Ms),
+        `${formatDelay(one.bidP50Ms)}; ${formatDelay(one.bidP99Ms)}`,
+        formatDelay(one.steadyDeliveryP50Ms),
+      ]),
+    },
+  }
+})
 
 const stackSample = z.object({
   name: z.string(),

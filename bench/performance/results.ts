@@ -6,7 +6,13 @@ import { uniqBy } from 'es-toolkit'
 import { z } from 'zod'
 import type { Origin } from '../report.ts'
 
-const origin: z.ZodType<Origin> = z.looseObject({
+/** Whether a run met its benchmark's goals, and those that it missed. */
+interface Verdict {
+  readonly passed?: boolean | undefined
+  readonly missed?: readonly string[] | undefined
+}
+
+const origin: z.ZodType<Origin & Verdict> = z.looseObject({
   bench: z.string(),
   command: z.string(),
   measuredAt: z.iso.datetime(),
@@ -15,12 +21,14 @@ const origin: z.ZodType<Origin> = z.looseObject({
   cpuCount: z.int().positive(),
   cpuModel: z.string(),
   memoryBytes: z.int().positive(),
+  passed: z.boolean().optional(),
+  missed: z.array(z.string()).optional(),
 })
 
 const absence = z.object({ bench: z.string(), notRun: z.string().min(1) })
 
 /** A benchmark's figures, with their origin. */
-export interface Result extends Origin {
+export interface Result extends Origin, Verdict {
   /** File and line, for error messages. */
   readonly where: string
   /** Whether the machine had other work, which the file's name says. */

@@ -28,7 +28,7 @@ function formatGenerator({ isOverloaded, lateP99Ms, share }: z.infer<typeof gene
   return isOverloaded ? `${load}. **It fell behind, so some times include its delays**` : load
 }
 
-const ending = z.object({
+export const endingFigures = z.object({
   ...size,
   nodeVersion: z.string(),
   revision: z.string(),
@@ -40,7 +40,7 @@ const ending = z.object({
     phases: z.object({ lastMinute: bidding, restart, close: phase }),
   }),
 })
-type Ending = z.infer<typeof ending>
+type Ending = z.infer<typeof endingFigures>
 
 const endingRows: Readonly<
   Record<string, (run: Ending & Ending['now'] & Ending['now']['phases']) => string>
@@ -65,7 +65,7 @@ const endingRows: Readonly<
 const nameEnding = ({ guests, hasTls, nodeVersion }: Ending): string =>
   `${format(guests)} guests, Node ${Number.parseInt(nodeVersion.slice(1), 10)}${hasTls ? ', TLS' : ''}`
 
-export const roomShort = defineChapterOfRuns(ending, (all) => {
+export const roomShort = defineChapterOfRuns(endingFigures, (all) => {
   const runs = sortBy(all, ['guests', 'nodeVersion'])
   return {
     title: 'How many guests one server holds',

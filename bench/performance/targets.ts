@@ -15,36 +15,48 @@ function defineTarget<Figures>(
   return { target, write: defineChapter(schema, (figures) => ({ text: describe(figures) })) }
 }
 
-const failoverMissed =
-  '**The run missed its goal,** which is that all reconnect at the first attempt, and that no bid fails or waits over a second.'
+export const failoverFigures = z.object({
+  bidders: count,
+  lotsEach: count,
+  copiesEach: count.default(0),
+  rounds: count,
+  now: z.object({ currentMs: count, bidMs: count, residentMsMax: count }),
+})
 
 const failover = defineTarget(
   "Another server takes over a failed server's bidders",
-  z.object({
-    bidders: count,
-    lotsEach: count,
-    copiesEach: count.default(0),
-    rounds: count,
-    passed: z.boolean(),
-    now: z.object({ currentMs: count, bidMs: count, residentMsMax: count }),
-  }),
-  ({ bidders, copiesEach, lotsEach, now, passed, rounds }) =>
-    `${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server${copiesEach === 0 ? '' : '; most were replayed'}. At the median, a bid sent immediately took ${formatTime(now.bidMs)}, and lots were current after ${formatTime(now.currentMs)}. That server's own bidders waited up to ${formatTime(now.residentMsMax)}. ${rounds === 1 ? 'One round' : `Medians of ${rounds} rounds`}.${passed ? '' : ` ${failoverMissed}`}`,
+  failoverFigures,
+  ({ bidders, copiesEach, lotsEach, now, rounds }) =>
+    `${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server${copiesEach === 0 ? '' : '; most were replayed'}. At the median, a bid sent immediately took ${formatTime(now.bidMs)}, and lots were current after ${formatTime(now.currentMs)}. That server's own bidders waited up to ${formatTime(now.residentMsMax)}. ${rounds === 1 ? 'One round' : `Medians of ${rounds} rounds`}.`,
 )
+
+const atRate = z.object({ ordersPerMinute: count, waits: spread, refused: z.record(z.string(), count) })
+export const exchangeFigures = z.object({ traders: count, servers: count, rates: z.array(atRate) })
+
+/** The benchmark itself fails only for a lost or refused trade, because its times depend on the machine. */
+function describeExchangeMisses(rates: readonly z.infer<typeof atRate>[]): string {
+  const findWaits = (perMinute: number) => rates.find((rate) => rate.ordersPerMinute === perMinute)?.waits
+  const light = findWaits(1_000)
+  const heavy = findWaits(10_000)
+  if (light === undefined || heavy === undefined) return ''
+
+  const misses = [
+    light.p99Ms > 200 && 'the p99 at 1,000 is over 200 ms',
+    heavy.p50Ms > light.p50Ms && 'the median is slower at 10,000',
+    heavy.p99Ms > light.p99Ms && 'the p99 is slower at 10,000',
+  ].filter((miss) => miss !== false)
+  return misses.length === 0 ? '' : ` **The target was missed: ${misses.join('; ')}.**`
+}
 
 const exchange = defineTarget(
   'Both traders know within 200 ms at 1,000 orders per minute, and 10,000 are no slower',
-  z.object({
-    traders: count,
-    servers: count,
-    rates: z.array(z.object({ ordersPerMinute: count, waits: spread, refused: z.record(z.string(), count) })),
-  }),
+  exchangeFigures,
   ({ rates, servers, traders }) => {
     const results = rates.map(({ ordersPerMinute, refused, waits }) => {
       const errors = Object.entries(refused).map(([code, orders]) => `${format(orders)} got \`${code}\``)
       return `${formatTime(waits.p50Ms)} and ${formatTime(waits.p99Ms)} at ${format(ordersPerMinute)}${errors.length === 0 ? '' : `, where ${errors.join(', ')}`}`
     })
-    return `With ${traders} traders on ${servers} servers, the median and p99 were ${results.join('; ')}.`
+    return `With ${traders} traders on ${servers} servers, the median and p99 were ${results.join('; ')}.${describeExchangeMisses(rates)}`
   },
 )
 

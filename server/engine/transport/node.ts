@@ -1,9 +1,9 @@
 /**
  * Implements the interfaces of `socket.ts` with `node:http` and `ws`.
  *
- * It runs wherever Node does, but uses more CPU per message than uWebSockets.js (see `npm run bench --
- * carrier`). It also supports HTTP/1.0, absolute-form targets, pipelining, and problem documents for
- * malformed requests. WebSockets are in `node-socket.ts`.
+ * It runs wherever Node does, but uses more CPU per message than uWebSockets.js. It also supports HTTP/1.0,
+ * absolute-form targets, pipelining, and problem documents for malformed requests. WebSockets are in
+ * `node-socket.ts`.
  *
  * Invariant: the process keeps running if a handler throws, rejects, responds late or responds to a client
  * that is gone. A request has at most `headerBytesMax` of headers.

@@ -26,8 +26,7 @@ export interface CarrierChoice {
 }
 
 const nodeCost =
-  'using node:http and ws as the transport: a message costs a third to a half more CPU time than on ' +
-  'uWebSockets.js, and a request three to four times as much (npm run bench -- carrier)'
+  'using node:http and ws as the transport: messages and requests cost more CPU time than on uWebSockets.js'
 
 /** Loads uWebSockets.js, or says why it is not used. Rejects with `EdgeUnavailableError` if `uws` was named and does not load. */
 export async function chooseCarrier({
