@@ -6,9 +6,8 @@
  */
 import { range } from 'es-toolkit'
 import type { Random } from '../../lib/runtime/random.ts'
-import type { AuctionId, GroupId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
+import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { noCharges } from '../../protocol/sales/charges.ts'
-import { RoomWatch } from '../../server/engine/jobs/room-watch.ts'
 import type { Command } from '../../state-cluster/machine/index.ts'
 import { approachClose, closeAll } from './blackout.ts'
 import { beginningMs } from './clock.ts'
@@ -16,7 +15,7 @@ import { identify } from './gateway.ts'
 import type { ModelLot } from './model-lot.ts'
 import type { RunParts } from './run-parts.ts'
 import type { SimServer } from './server.ts'
-import { silent } from './silent.ts'
+import { connectStandIns } from './stand-ins.ts'
 
 /** The seed chooses what the room does. One that `flaps` is back for a few seconds every few minutes. */
 const endings = ['returns', 'stays away', 'goes home', 'flaps'] as const
@@ -200,47 +199,12 @@ class Evening {
   }
 
   #enter(): void {
-    for (const [place, server] of this.#servers.entries()) {
-      const own = guests.filter((_, at) => at % this.#servers.length === place)
-      server.standIns = own.map((subject) => ({ subject }))
-      for (const guest of server.standIns) server.service?.visitors.noteArrival(identify(guest))
-      if (server.roomWatches.size === 0)
-        for (const { groupId } of this.#context.groups) this.#watch(server, groupId)
-    }
+    connectStandIns(this.#context, this.#servers, guests, this.#first)
   }
 
   #leave(leaving: readonly SubjectId[]): void {
     for (const server of this.#servers)
       server.standIns = server.standIns.filter(({ subject }) => !leaving.includes(subject))
-  }
-
-  #watch(server: SimServer, groupId: GroupId): void {
-    const { cluster, process } = server
-    if (cluster === undefined || process === undefined) throw new Error('the server has not started')
-    const { clock } = process.timing
-    const findSockets = (id: string) =>
-      server.standIns
-        .filter(({ subject }) => subject === id)
-        .map((guest) => ({
-          isOpen: true,
-          isPinged: false,
-          ping: () => server.service?.visitors.noteFrame(identify(guest), clock.monotonicMs()),
-        }))
-
-    const watch = new RoomWatch({
-      cluster,
-      clock,
-      logger: silent,
-      serverId: server.id,
-      groupId,
-      findSockets,
-      countSockets: () => server.standIns.length,
-      readNextDueMs: () => this.#first.closesAt,
-      isSendingAway: () => false,
-      fault: (error) => this.#context.fail(error),
-    })
-    server.roomWatches.set(groupId, watch)
-    process.enter(() => watch.start())
   }
 }
 

@@ -57,6 +57,8 @@ import { twins } from './twins.ts'
 import { Workload } from './workload.ts'
 import { type SettlePromises, World } from './world.ts'
 
+type Script = (context: RunParts, random: Random) => Promise<void>
+
 export interface RunRequest {
   readonly seed: number
   readonly minutes: number
@@ -71,6 +73,8 @@ export interface RunRequest {
   readonly hasBlackouts?: boolean | undefined
   /** Replaces them with a few sales in three groups, whose bidders vanish before a close. */
   readonly hasLostRoom?: boolean | undefined
+  /** Replaces them with a test's own steps, on three servers with a fast network and fast disks. */
+  readonly script?: Script | undefined
   readonly settlePromises: SettlePromises
   /** Receives each line of the history. */
   readonly writeHistory?: ((line: string) => void) | undefined
@@ -99,7 +103,15 @@ export interface RunResult {
 const restMsMax = 60_000
 
 export async function run(request: RunRequest): Promise<RunResult> {
-  const { seed, minutes, plant, lastSecond } = request
+  const { seed, minutes, plant, lastSecond, script } = request
+  if (script !== undefined) {
+    const drawn = drawOptions(new Random(seed, 1), { seed, minutes, faults: [] })
+    const network = { ...drawn.network, delayMs: [0.3, 1] } as const
+    const disk = { ...drawn.disk, syncMs: [0.3, 3], reportMsMax: 0 } as const
+    const options = fitOptions({ ...drawn, network, disk }, { role: 'owner' })
+    return await new Simulation(request, options).runScript(script)
+  }
+
   if (lastSecond !== undefined || request.hasBlackouts || request.hasLostRoom) {
     // A lost room's seeds go through its four endings first.
     const shape = request.hasLostRoom ? Math.floor(seed / 4) : seed
@@ -236,7 +248,7 @@ class Simulation {
     for (const server of servers) if (!server.host.endsWith('-double')) server.start()
   }
 
-  async runScript(play: (context: RunParts, random: Random) => Promise<void>): Promise<RunResult> {
+  async runScript(play: Script): Promise<RunResult> {
     this.#start()
     await play(this.#context, new Random(this.#options.seed, 2, 9))
     return this.#result()

@@ -72,7 +72,7 @@ export class SimServer extends LinkedProcess {
   positions = new Map<string, FeedPosition>()
   readonly gateway: SimGateway = new SimGateway(this)
   service: ServiceWatch | undefined
-  /** Bidders who count as connected without a socket. lost-room.ts plays them, and watches their rooms. */
+  /** Bidders who count as connected without a socket. stand-ins.ts connects them, and watches their rooms. */
   standIns: { readonly subject: SubjectId }[] = []
   readonly roomWatches = new Map<GroupId, RoomWatch>()
   /** False for a server that behaves like release 0.8.0, from its next start. */

@@ -2,7 +2,8 @@
 import { type RunRequest, type RunResult, run } from '../run.ts'
 import { settlePromises } from '../settle-promises.ts'
 
-// A bundle of this file needs its own copy of the injected bugs, which wrap its classes.
+// A bundle of this file needs its own copy of everything that uses or wraps its classes.
+export { ClosingNight, parseTime } from '../closing-night.ts'
 export { plantNamed, plants } from '../planted.ts'
 
 export async function play(request: Omit<RunRequest, 'settlePromises'>): Promise<RunResult> {
