@@ -14,7 +14,8 @@ export function warnOfLowDisk(folder: string, clock: Clock, logger: Logger): Can
       logger.warn('disk_low', {
         folder,
         freeBytes: space.bytes,
-        remedy: 'free some space before bids are refused',
+        remedy:
+          'free some space: when the disk is nearly full, a single server exits, and a node of a cluster stops',
       })
     cancel = clock.setTimer(space?.isLow ? repeatMs : lookMs, look)
   }

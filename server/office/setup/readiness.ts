@@ -128,7 +128,7 @@ const results = {
   disk_low: [
     'disk space',
     'warning',
-    '{} GiB free: free some space, because the server refuses bids when the disk is nearly full',
+    '{} GiB free: free some space. When the disk is nearly full, a single server exits, and a node of a cluster stops until there is space',
   ],
   disk_unknown: ['disk space', 'warning', 'cannot be measured for {}'],
   services_running: ['after-sale', 'well', 'running: {}'],
