@@ -142,6 +142,17 @@ test.each([
   },
 )
 
+test.each([
+  [-122_000, []],
+  [-105_000, [-104_750]],
+])('FAIR17 a loss counts only in the last two minutes: %i ms', async (atMs, losses) => {
+  const evening = new Evening(100)
+  await evening.change(atMs, 'closed')
+  await evening.runUntil(0)
+  expect(evening.losses).toEqual(losses)
+  expect(evening.awaited).toEqual(losses)
+})
+
 test('FAIR17 bidders whom the server sends away are not lost', async () => {
   const evening = new Evening(100)
   await evening.change(-8_000, 'closed')

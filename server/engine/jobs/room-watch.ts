@@ -21,7 +21,7 @@ import { checkMs, type PingedSocket, RoomSample, togetherChecks } from './room-s
 
 /** A sale is watched from this long before its next close. */
 const watchedMs = 120_000
-/** The close waits for a room that was lost up to this long before it. By then, the sample has a history to compare with. */
+/** A room that is lost at most this long before the close is reported again, if it is still missing shortly before it. */
 const awaitedMs = 90_000
 /** The smallest part of a room that a server reports. Five servers with this many make `lostBiddersMin`. */
 const reportedMin = 4

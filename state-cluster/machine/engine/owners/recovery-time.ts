@@ -2,7 +2,7 @@
  * The length of a recovery, and the limits on the time that failures and waits may add to one lot.
  *
  * Time that an outage took and gives back does not count against those limits: it cannot keep a lot open while bids are possible.
- * Source: docs/internals/spec.md FAIR7, FAIR8, FAIR14.
+ * Source: docs/internals/fair-closes.md; docs/internals/spec.md FAIR7, FAIR8, FAIR14.
  */
 import { recoveryMsDefault } from '../../../../protocol/auctions/recovery.ts'
 import type { DomainState } from '../../core/domain.ts'

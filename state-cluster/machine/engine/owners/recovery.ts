@@ -6,7 +6,7 @@
  * Events: auction_extended (outage).
  *
  * Invariant: a recovery keeps the order of a sale's closes, and never reopens an auction.
- * Source: docs/internals/spec.md FAIR1, FAIR5 to FAIR7.
+ * Source: docs/internals/fair-closes.md; docs/internals/spec.md FAIR1, FAIR5 to FAIR7.
  */
 import type { ApplyContext, Command, DomainState } from '../../core/domain.ts'
 import type { Auction } from '../auctions/auction.ts'

@@ -13,7 +13,7 @@
  * those that the monitor gets.
  *
  * Invariant: a lot closes only once every awaited server has been heard from since its deadline, or is late.
- * Source: docs/internals/spec.md FAIR1 to FAIR4, FAIR11.
+ * Source: docs/internals/fair-closes.md; docs/internals/spec.md FAIR1 to FAIR4, FAIR11.
  */
 import type { ApplyContext, Command, CommandOf, DomainState } from '../../core/domain.ts'
 import { isPastClose } from '../auctions/lifecycle.ts'

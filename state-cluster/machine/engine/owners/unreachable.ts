@@ -12,7 +12,7 @@
  *
  * Invariant: bidders can stage a loss, but not the absence of every bidder. So the time of `lost` counts against a lot's
  * allowance, and only `unseen` leads to free time or a move by days.
- * Source: docs/internals/spec.md FAIR20 to FAIR24.
+ * Source: docs/internals/fair-closes.md; docs/internals/spec.md FAIR20 to FAIR24.
  */
 import { longInterruptionMs } from '../../../../protocol/auctions/recovery.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'

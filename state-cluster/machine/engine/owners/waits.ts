@@ -6,7 +6,7 @@
  *     bidders were sent away, and have not arrived ────► a recovery, as if their server had crashed
  *
  * Invariant: a wait never blocks a close. It only extends lots, within a limit of its own (recovery-time.ts).
- * Source: docs/internals/spec.md FAIR10 to FAIR14.
+ * Source: docs/internals/fair-closes.md; docs/internals/spec.md FAIR10 to FAIR14.
  */
 import type { WaitReason } from '../../../../protocol/auctions/recovery.ts'
 import type { ApplyContext, Command, CommandOf, DomainState } from '../../core/domain.ts'
