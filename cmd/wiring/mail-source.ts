@@ -1,6 +1,6 @@
 /** Lets the notifier's e-mail channel read people, lots and sales from the replicated state. */
 import { iteratePages } from '../../lib/runtime/read-pages.ts'
-import type { AuctionId, GroupId } from '../../protocol/ids.ts'
+import type { AuctionId, GroupId, SaleId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
 import type { PicturePlaces } from '../../server/index.ts'
 import type { MailSource } from '../../services/notifier/index.ts'
@@ -15,6 +15,18 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
       await Promise.all(cluster.groups.map((groupId) => cluster.readBarrier?.(groupId)))
     },
     readPerson: (buyerId) => cluster.read(reads.person, { buyerId }),
+    async isBlocked(buyerId, about) {
+      // A merge moves the block to the record that remains.
+      const bidderId = (await cluster.read(reads.person, { buyerId }))?.id ?? buyerId
+      const saleId = about && (lotOfId(about)?.saleId ?? (about as SaleId))
+      const paddle = saleId ? await cluster.read(reads.paddle, { saleId, bidderId }) : undefined
+      if (paddle?.status === 'blocked') return true
+
+      // A block of one person stops everybody who shares their paddle.
+      for (const id of [bidderId, ...(paddle?.linkedWith ?? [])])
+        if ((await cluster.read(reads.block, { groupId: first(), bidderId: id })) !== undefined) return true
+      return false
+    },
     readOrganisation: async () => (await cluster.read(reads.house, { groupId: first() })).settings,
     async readSale(saleId, bidderId) {
       const [sale, own] = await Promise.all([
@@ -80,9 +92,15 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
     readNextStep: async (notice) => (await import('../../server/index.ts')).readNextStep(cluster, notice),
     readLook: async () => (await import('../../server/index.ts')).readLook(cluster, places),
     readHistory: (buyerId) => cluster.read(reads.mailHistory, { buyerId }),
-    async noteBounce(buyerId, hasBounced) {
-      if (await isOn('one_account'))
-        await cluster.propose(first(), { type: 'note_bounce', buyerId, hasBounced })
+    async noteBounce(buyerId, verdict) {
+      if (!(await isOn('one_account'))) return
+      const ofAddress = verdict === 'address_refused' && (await isOn('delivered_notices'))
+      await cluster.propose(first(), {
+        type: 'note_bounce',
+        buyerId,
+        hasBounced: verdict !== 'accepted',
+        ...(ofAddress && { ofAddress }),
+      })
     },
     async noteHistory(buyerId, { closes, hasMailedItems, standings, ...history }) {
       if (hasMailedItems) return void (await cluster.propose(first(), { type: 'note_items_mailed', buyerId }))

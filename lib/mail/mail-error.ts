@@ -27,6 +27,13 @@ export class UnconfirmedMailError extends MailError {
   }
 }
 
+/** The mail server refused the recipient's address for good, and so would refuse any other message to it. */
+export class RefusedAddressError extends MailError {
+  constructor(message: string, status: number) {
+    super(message, false, status)
+  }
+}
+
 interface SmtpFailure {
   readonly code?: string
   readonly command?: string
@@ -41,6 +48,11 @@ const limitWords =
 /** X.1.X and X.2.X are about the recipient's address and mailbox, except when Microsoft 365 refuses a submission. */
 const aboutRecipient = /^\d+[ -][45]\.[12]\.\d+ (?!.*Submission)/
 
+/** The codes of RFC 3463 and RFC 7505 for an address that is unknown, malformed, moved or disabled. */
+const addressStatuses = ['1.1', '1.2', '1.3', '1.6', '1.10', '2.1']
+/** For a reply without such a code. */
+const otherCauses = /relay|client host|sender|auth|spam|block|policy|quota|full/i
+
 function findProblem(
   { code, command, responseCode }: SmtpFailure,
   reply: string,
@@ -51,6 +63,13 @@ function findProblem(
   // A server may also refuse one message's size or character set at this command.
   const isAboutMessage = responseCode === 552 || responseCode === 555 || /\b5\.(3\.4|6\.\d)\b/.test(reply)
   return command === 'MAIL FROM' && (responseCode ?? 0) >= 500 && !isAboutMessage ? 'sender' : undefined
+}
+
+/** A server also replies to the recipient when it will not relay for this client, which says nothing about the address. */
+function blamesAddress({ command }: SmtpFailure, reply: string): boolean {
+  if (command !== 'RCPT TO') return false
+  const status = /^\d+[ -]5\.(\d+\.\d+)\b/.exec(reply)?.[1]
+  return status === undefined ? !otherCauses.test(reply) : addressStatuses.includes(status)
 }
 
 const problemWords: Readonly<Record<AccountProblem, string>> = {
@@ -76,9 +95,13 @@ export function explainFailure(error: unknown, to: string, password = ''): MailE
     return new MailError(`${problemWords[problem]}: ${detail}`, true, responseCode, problem)
   if (typeof responseCode !== 'number')
     return new MailError(`Could not connect to the mail server: ${detail}`, true)
-  return responseCode >= 500
-    ? new MailError(`The mail server refused the message: ${detail}`, false, responseCode)
-    : new MailError(`The mail server asked to try again later: ${detail}`, true, responseCode)
+  if (responseCode < 500)
+    return new MailError(`The mail server asked to try again later: ${detail}`, true, responseCode)
+
+  const refusal = `The mail server refused the message: ${detail}`
+  return blamesAddress(failure, withoutAddresses)
+    ? new RefusedAddressError(refusal, responseCode)
+    : new MailError(refusal, false, responseCode)
 }
 
 /** With another member's account, a failure to connect or to relay may be this machine's fault. The message then waits. */

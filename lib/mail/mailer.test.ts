@@ -5,7 +5,7 @@ import { type Clock, systemClock } from '../runtime/clock.ts'
 import { configSection, describeConfig, loadConfig } from '../runtime/config.ts'
 import { createLogger } from '../runtime/logger.ts'
 import { layOutMail } from './layout.ts'
-import { explainFailure, type MailError, UnconfirmedMailError } from './mail-error.ts'
+import { explainFailure, type MailError, UnconfirmedMailError, RefusedAddressError } from './mail-error.ts'
 import { createMailer, type Mailer } from './mailer.ts'
 import type { MailPriority } from './send-queue.ts'
 import { type MailConfig, mailRule, mailSettings } from './settings.ts'
@@ -197,8 +197,8 @@ it('keeps room in the daily quota for invoices and codes, also after a restart',
   expect(server.messages).toHaveLength(12)
 })
 
-it('MATCH4 sends notices of matching auctions last, and only within 40% of the daily quota', async () => {
-  const mailer = connect({ mailDailyQuota: 10, query: '?maxConnections=1' })
+it('MATCH4 sends notices of matching auctions last, and only within a fifth of the daily quota', async () => {
+  const mailer = connect({ mailDailyQuota: 20, query: '?maxConnections=1' })
   const first = enqueue(mailer, 'interest', 2)
   await enqueue(mailer, 'notice', 2)
   await first
@@ -236,6 +236,33 @@ it.each([
   const code = command.startsWith('AUTH') ? 'EAUTH' : 'EENVELOPE'
   const failure = { code, command, response, responseCode: Number.parseInt(response, 10) }
   expect(explainFailure(failure, 'throttle@example.org').problem).toBe(problem)
+})
+
+it.each([
+  ['RCPT TO', '550 5.1.1 <ann@example.org>: User unknown in relay recipient table', true],
+  ['RCPT TO', '550-5.2.1 The email account that you tried to reach is inactive', true],
+  ['RCPT TO', '550 No such user here', true],
+  ['RCPT TO', '450 4.1.1 <ann@example.org>: Unverified address', false],
+  ['RCPT TO', '554 5.7.1 <ann@example.org>: Relay access denied', false],
+  ['RCPT TO', '550 Relay not permitted', false],
+  ['RCPT TO', '553 5.1.8 Sender address rejected: Domain not found', false],
+  ['RCPT TO', '552 5.2.2 Mailbox full', false],
+  ['DATA', '554 Message rejected: Email address is not verified', false],
+])('PERSON9 after %s, the reply "%s" refuses the address for good: %s', (command, response, isRefused) => {
+  const failure = { code: 'EENVELOPE', command, response, responseCode: Number.parseInt(response, 10) }
+  expect(explainFailure(failure, 'ann@example.org') instanceof RefusedAddressError).toBe(isRefused)
+})
+
+it.each([
+  ['https://sales.example.org:8443/u', 'sales.example.org'],
+  ['http://192.168.1.20:8080/u', undefined],
+  ['http://[::1]/u', undefined],
+  ['http://localhost/u', undefined],
+])("NOTICE7 with the link %s, a list is named after the site's domain, or else the sender's", async (unsubscribeUrl, site) => {
+  const mailer = connect()
+  await mailer.send({ ...plain, list: 'interests', unsubscribeUrl })
+  const { headerLines } = (await server.next(plain.to)).parsed
+  expect(headerLines.find(({ key }) => key === 'list-id')?.line).toMatch(`: Matching auctions <interests.${site ?? mailer.from.split('@')[1]}>`)
 })
 
 it('offers one-click unsubscribe only over HTTPS', async () => {

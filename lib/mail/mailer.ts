@@ -3,6 +3,7 @@
  * and its caller decides whether to retry from the `MailError`. A process has one mailer, so that its limits hold for all mail.
  */
 import { setMaxListeners } from 'node:events'
+import { isIP } from 'node:net'
 import { join } from 'node:path'
 import { domainToASCII } from 'node:url'
 import type { Clock } from '../runtime/clock.ts'
@@ -24,6 +25,9 @@ export interface MailAttachment {
   readonly content: Buffer | string
 }
 
+/** The lists that a reader can stop, each with its description for mail programs. */
+const listDescriptions = { interests: 'Matching auctions', notices: 'Auction notices' }
+
 export interface Mail extends MailContent {
   readonly attachments?: readonly MailAttachment[] | undefined
   readonly to: string
@@ -34,6 +38,8 @@ export interface Mail extends MailContent {
   readonly replyTo?: string | undefined
   /** The local part of the Message-ID. Keep it the same across retries, so that mail programs can hide a duplicate. */
   readonly id?: string | undefined
+  /** The list that `unsubscribeUrl` stops. Absent if unsubscribing does not stop this message. */
+  readonly list?: keyof typeof listDescriptions | undefined
 }
 
 export interface Mailer {
@@ -230,8 +236,17 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
 
 type Sender = NonNullable<ReturnType<typeof parseSender>>
 
+/** RFC 2919. The site's name comes first, because many senders share a domain such as gmail.com. */
+function formatListId(list: NonNullable<Mail['list']>, unsubscribeUrl: string, sender: Sender): string {
+  const { hostname } = new URL(unsubscribeUrl)
+  const isDomain = hostname.includes('.') && isIP(hostname) === 0
+  const domain = isDomain ? hostname : domainToASCII(sender.address.split('@')[1] ?? '') || 'localhost'
+  return `${listDescriptions[list]} <${list}.${domain}>`
+}
+
 function compose(mail: Mail, sender: Sender, look: MailLook | undefined) {
-  const { draft, replyTo, unsubscribeUrl } = mail
+  const { draft, list, replyTo, unsubscribeUrl } = mail
+  const listId = list && unsubscribeUrl && formatListId(list, unsubscribeUrl, sender)
   const logo = draft &&
     look?.logo && { filename: 'logo.png', cid: logoContentId, content: Buffer.from(look.logo.bytes) }
   return {
@@ -246,6 +261,7 @@ function compose(mail: Mail, sender: Sender, look: MailLook | undefined) {
     headers: {
       'Auto-Submitted': 'auto-generated',
       'Content-Language': mail.language,
+      ...(listId && { 'List-Id': { prepared: true, value: listId } }),
       ...(unsubscribeUrl && { 'List-Unsubscribe': { prepared: true, value: `<${unsubscribeUrl}>` } }),
       // RFC 8058 allows one-click unsubscribe only over HTTPS.
       ...(unsubscribeUrl?.startsWith('https:') && { 'List-Unsubscribe-Post': 'List-Unsubscribe=One-Click' }),

@@ -17,7 +17,7 @@ const priorities = ['test', 'code', 'billing', 'notice', 'interest'] as const
 export type MailPriority = (typeof priorities)[number]
 
 /** A priority waits once this share of the daily quota is used, which keeps the rest for those before it. */
-const quotaShares = { test: Number.POSITIVE_INFINITY, code: 1, billing: 0.9, notice: 0.6, interest: 0.4 }
+const quotaShares = { test: Number.POSITIVE_INFINITY, code: 1, billing: 0.9, notice: 0.6, interest: 0.2 }
 const firstPauseMs = 5_000
 /** Someone is waiting for a code, so it probes sooner. */
 const longestPauseMs = { test: 0, code: 30_000, billing: 600_000, notice: 600_000, interest: 600_000 }

@@ -37,6 +37,10 @@ const personBody = z.strictObject({
   bouncedAt: count
     .exactOptional()
     .describe('When the mail server refused a message to this address, if none has arrived since'),
+  addressRefused: z
+    .literal(true)
+    .exactOptional()
+    .describe('The mail server refused the address itself, so e-mail that unsubscribing would stop is not sent, except invitations'),
   blocked: z.boolean().describe('Blocked from all sales, or from the requested sale'),
 })
 export type PersonBody = z.infer<typeof personBody>

@@ -72,6 +72,29 @@ export const followsOwnAct = (kind: MailKind): boolean => ownActKinds.includes(k
 export const isAlwaysSent = (kind: MailKind): boolean =>
   kind === 'INVOICE' || kind === 'STATEMENT' || kind === 'RECEIPT' || kind === 'REMINDER' || isLinkMail(kind)
 
+/** Results, money and corrections. A new kind reaches no blocked bidder until it is listed here. */
+const kindsForBlocked: readonly MailKind[] = [
+  'WON_AUCTION',
+  'SECTION_WON',
+  'COLLECTION_CHANGED',
+  'THANKS',
+  'DONOR_THANKS',
+  'LOT_CORRECTED',
+  'CONDITIONS_CORRECTED',
+  'SALE_RESCHEDULED',
+  // These can invite a bid or correct an earlier message. Their writers leave a blocked bidder only the correction.
+  'OUTBID',
+  'CLOSING_SOON',
+  'OFFER',
+  'NEW_MATCHES',
+]
+
+export const mayReachBlocked = (kind: MailKind): boolean =>
+  isAlwaysSent(kind) || mayNeedCorrection(kind) || kindsForBlocked.includes(kind)
+
+/** Whether this mail stops once the mail server has refused the address. With an invitation, staff try the address again. */
+export const stopsAfterRefusal = (kind: MailKind): boolean => !isAlwaysSent(kind) && kind !== 'INVITATION'
+
 interface Addressed {
   readonly emailStatus?: string
   readonly mailOptOut?: boolean

@@ -1,7 +1,7 @@
 /**
  * Holds a push message against the state and against its browser's history, at each attempt.
  *
- * Source: docs/internals/spec.md PUSH4.
+ * Source: docs/internals/spec.md PUSH4, NOTICE6.
  */
 import { isStillToSell, isStillTrue, needsCorrection } from '../../protocol/auctions/last-word.ts'
 import type { NotificationData, PushNote } from '../../protocol/auctions/notifications.ts'
@@ -17,15 +17,31 @@ const obsolete: PostResult = {
   detail: 'the notice is no longer true, or has nothing to correct',
 }
 
+/** A message about a lot that says nothing of the reader's standing announces the lot, a bid on it or its call. */
+function invitesBid({ auction, kind, push }: PushData): boolean {
+  const told = push?.says?.told
+  if (told !== undefined) return told === 'outbid' || told === 'reopened'
+  return auction !== undefined && (push?.isReminder === true || kind === 'NEW_AUCTION' || kind === 'NEW_BID')
+}
+
+async function invitesBlocked(buyers: BuyerSource | undefined, data: PushData): Promise<boolean> {
+  const { auction, recipient } = data
+  if (buyers?.mail === undefined || recipient === undefined || !invitesBid(data)) return false
+  await buyers.mail.refresh()
+  return await buyers.mail.isBlocked(recipient, auction?.id)
+}
+
 /** Calls `send` if the message is news to the subscription at `address`. Rejects if the state cannot be reached. */
 export async function sendIfNews(
   buyers: BuyerSource | undefined,
   address: string,
-  { auction, push, recipient }: PushData,
+  data: PushData,
   send: () => Promise<PostResult>,
 ): Promise<PostResult> {
-  const { isReminder, onlyCorrects, says } = push ?? {}
-  if (isReminder && buyers?.mail !== undefined && auction !== undefined && recipient !== undefined) {
+  const { auction, push, recipient } = data
+  const { isReminder, says } = push ?? {}
+  const onlyCorrects = push?.onlyCorrects === true || (await invitesBlocked(buyers, data))
+  if (isReminder && !onlyCorrects && buyers?.mail !== undefined && auction !== undefined && recipient !== undefined) {
     await buyers.mail.refresh()
     const own = await buyers.mail.readOwnBid(auction.id, recipient)
     return own !== undefined && isStillToSell(own.auction) ? await send() : obsolete

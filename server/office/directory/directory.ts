@@ -31,6 +31,7 @@ export type Person = Pick<
   | 'seats'
   | 'invitations'
   | 'bouncedAtMs'
+  | 'isAddressRefused'
   | 'mobile'
   | 'closedWays'
 >
@@ -150,13 +151,14 @@ export class Directory {
     return seat
   }
 
-  #describeMail({ bouncedAtMs, invitations }: Partial<Person>): Pick<PersonBody, 'invitedAt' | 'bouncedAt'> {
+  #describeMail({ bouncedAtMs, invitations, isAddressRefused }: Partial<Person>): Pick<PersonBody, 'invitedAt' | 'bouncedAt' | 'addressRefused'> {
     const invitation = invitations?.findLast(({ saleId }) =>
       this.sale ? saleId === this.sale.id : this.isOperator,
     )
     return {
       ...(invitation && { invitedAt: invitation.atMs }),
       ...(bouncedAtMs && { bouncedAt: bouncedAtMs }),
+      ...(isAddressRefused && { addressRefused: true }),
     }
   }
 

@@ -8,7 +8,7 @@
 import type { Permission } from '../../../protocol/http/permissions.ts'
 import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import type { MailStatus } from '../../../protocol/office/mail.ts'
-import { findMailObstacle } from '../../../protocol/office/mail-kinds.ts'
+import { findMailObstacle, stopsAfterRefusal } from '../../../protocol/office/mail-kinds.ts'
 import type { PersonMessage } from '../../../protocol/office/person-overview.ts'
 import { mayReceiveTexts } from '../../../protocol/office/text-kinds.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
@@ -105,10 +105,11 @@ async function listDue(call: Call, resolved: ResolvedPerson, person: PersonView 
 async function findObstacle(
   cluster: Cluster,
   person: PersonView | undefined,
-  { bookId, kind }: Due,
+  { at, bookId, kind }: Due,
 ): Promise<Status | undefined> {
   if (person?.email === undefined) return 'no_address'
   if (!(await mayLeaveSale(cluster, bookId, person))) return 'practice'
+  if (person.isAddressRefused && stopsAfterRefusal(kind) && at >= (person.bouncedAtMs ?? 0)) return 'failed'
   // An invitation is refused while there is an obstacle, so a listed one had none.
   const obstacle = kind === 'INVITATION' ? undefined : findMailObstacle(person, kind)
   return obstacle === 'removed' ? 'no_address' : obstacle

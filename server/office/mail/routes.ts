@@ -165,6 +165,15 @@ function explainNoMail({ mailer }: MailContext, person: PersonView): string | un
   return obstacle && 'This person has no e-mail address.'
 }
 
+async function isBlocked(cluster: Cluster, person: PersonView, sale: SaleView | undefined): Promise<boolean> {
+  const bidderId = person.mergedInto ?? person.id
+  const [block, paddle] = await Promise.all([
+    cluster.read(reads.block, { groupId: firstGroup(cluster), bidderId }),
+    sale && cluster.read(reads.paddle, { saleId: sale.id, bidderId }),
+  ])
+  return block !== undefined || paddle?.status === 'blocked'
+}
+
 async function invite(
   context: MailContext,
   call: Call,
@@ -181,6 +190,9 @@ async function invite(
   if (sale?.stage === 'draft') return refuse('This sale is a draft. Publish it before you send invitations.')
   if (!belongsTo(buyerId, saleId))
     return refuse('A practice sale invites only its own guests, and they are invited to no other sale.')
+
+  if (await isBlocked(call.cluster, person, sale))
+    return refuse('This person is blocked from bidding. Unblock them before you invite them.')
 
   const isLandline = wantsTexts(person) && person.mobile?.failure === 'number'
   const noConsent = isLandline

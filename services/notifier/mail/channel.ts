@@ -5,22 +5,23 @@
 
 import { createHash } from 'node:crypto'
 import { layOutMail, type MailContent } from '../../../lib/mail/layout.ts'
-import { MailError, UnconfirmedMailError } from '../../../lib/mail/mail-error.ts'
+import { MailError, RefusedAddressError, UnconfirmedMailError } from '../../../lib/mail/mail-error.ts'
 import type { Mail, Mailer } from '../../../lib/mail/mailer.ts'
 import type { MailPriority } from '../../../lib/mail/send-queue.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { MailMessage, MailNotice } from '../../../protocol/office/mail.ts'
-import { billingMailKinds, isAlwaysSent, mayReceiveMail } from '../../../protocol/office/mail-kinds.ts'
+import { billingMailKinds, isAlwaysSent, mayReceiveMail, stopsAfterRefusal } from '../../../protocol/office/mail-kinds.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { BoundedSet } from '../bounded-set.ts'
 import type { Passage } from '../gate.ts'
 import { SellerShares } from '../seller-shares.ts'
 import type { PostFailure, PostResult } from '../webhook.ts'
+import { invitesBlocked } from './blocked.ts'
 import { findNews, type News } from './news.ts'
 import { attributeToSeller } from './seller-mail.ts'
-import type { MailHistory, MailSource, Organisation, Reader } from './source.ts'
+import type { MailHistory, MailSource, MailVerdict, Organisation, Reader } from './source.ts'
 import { writeMail } from './templates.ts'
 
 /** Beyond this many, messages are put back, so that a hanging mail server cannot fill the notifier and starve webhooks. */
@@ -60,6 +61,17 @@ const practiceWords = { en: '[PRACTICE]', es: '[ENSAYO]' }
 function choosePriority({ kind }: MailNotice): MailPriority {
   if (kind === 'NEW_MATCHES') return 'interest'
   return isAlwaysSent(kind) ? 'billing' : 'notice'
+}
+
+function chooseList({ kind }: MailNotice): Mail['list'] {
+  if (kind === 'NEW_MATCHES') return 'interests'
+  return isAlwaysSent(kind) ? undefined : 'notices'
+}
+
+/** The person may have another address by now, of which the verdict says nothing. Never rejects. */
+async function noteVerdict(source: MailSource, { recipient }: MailNotice, { to }: Mail, verdict: MailVerdict): Promise<void> {
+  const person = await source.readPerson(recipient).catch(() => undefined)
+  if (person?.email === to) await source.noteBounce?.(recipient, verdict).catch(() => undefined)
 }
 
 type Signals = Pick<Passage, 'stop' | 'recall' | 'isOwned'>
@@ -133,7 +145,7 @@ export class MailChannel {
     }
   }
 
-  /** An operator's retry, `isByHand`, is not limited to the seller's share. */
+  /** An operator's retry, `isByHand`, is not limited to the seller's share, and also tries a refused address. */
   async #attempt(
     mailer: Mailer,
     priority: MailPriority,
@@ -149,7 +161,7 @@ export class MailChannel {
     const write = async (): Promise<Mail | undefined> => {
       hasTurn = true
       startedMs = clock.monotonicMs()
-      written = await this.#write(source, id, notice)
+      written = await this.#write(source, id, notice, isByHand)
       if ('mail' in written && !isByHand) {
         const overShare = this.#shares.explainRefusal(notice, mailer.queue.quota?.limit, written.mail.draft)
         if (overShare !== undefined) written = fail('gone', overShare)
@@ -172,13 +184,14 @@ export class MailChannel {
         return fail('held', 'The message went back to the queue to wait.')
       const { message: detail, problem, retryable, status } = error
       if (problem !== undefined) return timed(fail('held', detail))
-      if (!retryable) await source.noteBounce?.(notice.recipient, true).catch(() => undefined)
+      const verdict = error instanceof RefusedAddressError ? 'address_refused' : 'message_refused'
+      if (!retryable && 'mail' in written) await noteVerdict(source, notice, written.mail, verdict)
       if (status === undefined) return timed(fail(retryable ? 'network' : 'gone', detail))
       return timed({ ok: false, failure: retryable ? 'status' : 'gone', detail, status })
     }
     if (!('mail' in written)) return timed(written)
     this.#shares.noteSent(notice, mailer.queue.quota?.limit, written.mail.draft)
-    if (written.hasBounced) await source.noteBounce?.(notice.recipient, false).catch(() => undefined)
+    if (written.hasBounced) await noteVerdict(source, notice, written.mail, 'accepted')
     // If this fails, the reader may be told again. Retrying the message would make that certain.
     if (written.remember !== undefined)
       await source.noteHistory(notice.recipient, written.remember(clock.nowMs())).catch(() => undefined)
@@ -186,8 +199,9 @@ export class MailChannel {
   }
 
   /** Returns the message, or the reason not to send one now. */
-  async #write(source: MailSource, id: string, notice: MailNotice): Promise<Written | PostResult> {
+  async #write(source: MailSource, id: string, notice: MailNotice, isByHand: boolean): Promise<Written | PostResult> {
     await source.refresh()
+    if (await invitesBlocked(source, notice)) return obsolete
     const isBilling = billingMailKinds.some((kind) => kind === notice.kind)
     const found = isBilling ? undefined : await findNews(source, notice, this.#parts.clock.nowMs())
     if (found === undefined && !isBilling) return obsolete
@@ -199,6 +213,7 @@ export class MailChannel {
     const reader = notice.kind === 'DONOR_THANKS' ? donor : await source.readPerson(notice.recipient)
     if (reader?.email === undefined || !mayReceiveMail(reader, notice.kind))
       return isAlwaysSent(notice.kind) && reader?.emailStatus === 'unverified' ? unconfirmed : obsolete
+    if (reader.isAddressRefused && stopsAfterRefusal(notice.kind) && !isByHand) return obsolete
     const drafted =
       found === undefined
         ? await this.#writeBillingMail(source, notice, reader, organisation)
@@ -218,6 +233,7 @@ export class MailChannel {
       ...(isPractice(notice.about ?? '') && {
         subject: `${practiceWords[content.language]} ${content.subject}`,
       }),
+      list: chooseList(notice),
       replyTo: organisation.contactEmail,
       fromName: organisation.organisationName,
       id: createHash('sha256').update(`${id} ${notice.atMs}`).digest('hex').slice(0, 32),
@@ -242,6 +258,7 @@ export class MailChannel {
     const { clock, config, logger } = this.#parts
     const letter = await source.writeBillingMail(notice, { language, fonts: config.pdfFonts, clock, logger })
     if (letter === undefined) return undefined
+    if (letter.invitesTo !== undefined && (await source.isBlocked(notice.recipient, letter.invitesTo))) return undefined
     const unsubscribeUrl =
       isAlwaysSent(notice.kind) || letter.to !== undefined ? undefined : notice.unsubscribeUrl
     return {

@@ -16,6 +16,7 @@ import {
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findPracticeSale } from '../../../protocol/sales/practice.ts'
 import { findTraits, saleBreakMs } from '../../../protocol/sales/sale-kinds.ts'
+import { createBlockCheck } from './blocked.ts'
 import type { Lot, MailHistory, MailSource } from './source.ts'
 
 export interface ClosingNews {
@@ -95,10 +96,15 @@ export async function findClosingNews(
     (lot) => lot.status === 'open' && takesBids(lot) && belongsIn(notice, lot.id),
   )
 
+  // A blocked bidder gets no reminder, but hears that the time in an earlier reminder has changed.
+  const isBlockedOn = createBlockCheck(source, notice.recipient)
+  const blocks = await Promise.all(followed.map(({ id }) => isBlockedOn(id)))
+  const biddable = followed.filter((_, at) => !blocks[at])
+
   const isSoon = (lot: Lot): boolean => lot.closesAt <= nowMs + 2 * closingNoticeMs
   const wasReminded = (lot: FollowedLot): boolean =>
     history.closing?.includes(lot.id) || (lot.isGathered && wasRemindedOfSale(history.closes ?? [], lot))
-  const due = followed.filter((lot) => isSoon(lot) && !wasReminded(lot))
+  const due = biddable.filter((lot) => isSoon(lot) && !wasReminded(lot))
   const moved = await omitUnannounced(
     source,
     notice,
@@ -108,12 +114,12 @@ export async function findClosingNews(
   if (lots.length === 0) return undefined
 
   const dueSales = new Set(due.filter(({ isGathered }) => isGathered).map(findSaleId))
-  const later = followed.filter(
+  const later = biddable.filter(
     (lot) => dueSales.has(findSaleId(lot)) && !lots.includes(lot) && lot.closesAt < nowMs + saleBreakMs,
   )
   return {
     news: {
-      kind: lots.every(isSoon) ? 'CLOSING_SOON' : 'CLOSE_MOVED',
+      kind: lots.every((lot) => isSoon(lot) && biddable.includes(lot)) ? 'CLOSING_SOON' : 'CLOSE_MOVED',
       lots: sortByClose(lots),
       later: sortByClose(later),
       isGathered: lots.some(({ isGathered }) => isGathered),

@@ -14,6 +14,7 @@ import { isCallNotice, isLinkMail } from '../../../protocol/office/mail-kinds.ts
 import { billOf } from '../../../protocol/sales/charges.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
+import { createBlockCheck } from './blocked.ts'
 import { type CallNews, findCallNews } from './calls.ts'
 import { belongsIn, type ClosingNews, findClosingNews, forgetMovedCloses, sortByClose } from './closing.ts'
 import { findMatchNews, type MatchNews } from './matches.ts'
@@ -27,7 +28,7 @@ const groupSkewMs = 5_000
 export type News =
   | ({ readonly kind: 'INVITATION'; readonly sale: Sale | undefined } & Partial<InvitationDetails>)
   | { readonly kind: 'PADDLE_APPROVED'; readonly sale: Sale; readonly paddle: number }
-  | { readonly kind: 'OUTBID'; readonly lots: readonly Lot[] }
+  | { readonly kind: 'OUTBID'; readonly lots: readonly Lot[]; readonly isBlocked: boolean }
   | ClosingNews
   | CallNews
   | MatchNews
@@ -44,7 +45,7 @@ export type News =
   | { readonly kind: 'NEW_CLOSE'; readonly close: NewClose }
   | { readonly kind: 'PADDLE_SHARED'; readonly sale: Sale; readonly partners: readonly string[] }
   | { readonly kind: 'COLLECTION_CHANGED'; readonly sale: Sale; readonly place: string | undefined }
-  | { readonly kind: 'LOT_CORRECTED'; readonly own: OwnBid }
+  | { readonly kind: 'LOT_CORRECTED'; readonly own: OwnBid; readonly isBlocked: boolean }
   | { readonly kind: 'CONDITIONS_CORRECTED' | 'SALE_RESCHEDULED' | 'PADDLE_SWAPPED'; readonly sale: Sale }
 
 /**
@@ -86,7 +87,8 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
     const own = await source.readOwnBid(about as AuctionId, recipient)
     // A later correction has a notice of its own, which covers this one.
     const isLatest = (own?.auction.corrections?.at(-1)?.atMs ?? 0) <= notice.atMs
-    return own?.you.corrected?.version !== undefined && isLatest ? { news: { kind, own } } : undefined
+    if (own?.you.corrected?.version === undefined || !isLatest) return undefined
+    return { news: { kind, own, isBlocked: await source.isBlocked(recipient, about) } }
   }
   return await findSaleNews(source, notice)
 }
@@ -141,12 +143,11 @@ async function addsCharges(
 }
 
 /**
- * An auctioneer sells a called lot before anybody could read "outbid". Its bidder therefore gets that message only if it
- * corrects an earlier message.
+ * An auctioneer sells a called lot before anybody could read "outbid", and a blocked bidder cannot bid again. In both cases,
+ * the bidder gets that message only if it corrects an earlier message.
  */
-function isOutbidNews(own: OwnBid, { standings }: MailHistory): boolean {
-  if (!isStillTrue({ told: 'outbid' }, own)) return false
-  if (!own.auction.live || takesAdvanceBids(own.auction)) return true
+function isOutbidNews(own: OwnBid, { standings }: MailHistory, isBlocked: boolean): boolean {
+  if (!isBlocked && (!own.auction.live || takesAdvanceBids(own.auction))) return true
 
   const last = standings?.find(({ auctionId }) => auctionId === own.auction.id)
   return last !== undefined && needsCorrection(last, own)
@@ -161,9 +162,11 @@ async function findOutbid(source: MailSource, notice: MailNotice, nowMs: number)
     return isReal && notice.atMs < last.coversUntilMs - groupSkewMs
       ? undefined
       : { waitMs: Math.min(outbidPaceMs, last.sentAtMs + outbidPaceMs - nowMs) }
+  const isBlockedOn = createBlockCheck(source, notice.recipient)
   const beaten: OwnBid[] = []
   for await (const own of source.listOwnBids(notice.recipient)) {
-    if (isOutbidNews(own, history) && belongsIn(notice, own.auction.id)) beaten.push(own)
+    if (!isStillTrue({ told: 'outbid' }, own) || !belongsIn(notice, own.auction.id)) continue
+    if (isOutbidNews(own, history, await isBlockedOn(own.auction.id))) beaten.push(own)
     if (beaten.length === lotsRememberedByMail) break
   }
   // Being outbid on a lot is news again only after the reader has bid again.
@@ -175,8 +178,9 @@ async function findOutbid(source: MailSource, notice: MailNotice, nowMs: number)
     ...(last?.lots.filter(({ auctionId }) => !belongsIn(notice, auctionId)) ?? []),
   ].slice(0, lotsRememberedByMail)
   const coversUntilMs = isReal ? groupTimeMs : (last?.coversUntilMs ?? 0)
+  const blocks = await Promise.all(fresh.map(({ auction }) => isBlockedOn(auction.id)))
   return {
-    news: { kind: 'OUTBID', lots: sortByClose(fresh.map(({ auction }) => auction)) },
+    news: { kind: 'OUTBID', lots: sortByClose(fresh.map(({ auction }) => auction)), isBlocked: blocks.includes(true) },
     remember: (sentAtMs) => ({
       outbid: { sentAtMs, coversUntilMs, lots },
       standings: addTold(

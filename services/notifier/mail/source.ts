@@ -18,6 +18,8 @@ export interface Reader {
   readonly mailOptOut: boolean
   readonly interestNotices?: true
   readonly bouncedAtMs?: number
+  /** The bounce was a refusal of the address itself. */
+  readonly isAddressRefused?: true
   /** The person was removed, and only the details on their invoices are kept. */
   readonly isRetained?: boolean
   readonly language?: MailLanguage
@@ -151,12 +153,20 @@ interface LetterParts {
 }
 
 type Letter = Pick<MailDraft, 'subject' | 'heading' | 'blocks' | 'name'> &
-  Partial<Pick<Mail, 'attachments' | 'to' | 'toName'>>
+  Partial<Pick<Mail, 'attachments' | 'to' | 'toName'>> & {
+    /** The sale or single item in which the letter invites its reader to buy. */
+    readonly invitesTo?: string
+  }
+
+/** What the mail server did with a message. */
+export type MailVerdict = 'accepted' | 'message_refused' | 'address_refused'
 
 export interface MailSource {
   /** Makes later reads show everything that is committed now, in every group. */
   refresh(): Promise<void>
   readPerson(id: SubjectId): Promise<Reader | undefined>
+  /** Whether the person is blocked from all sales, or from the sale of `about`, which is a sale, a lot or a single item. */
+  isBlocked(buyerId: SubjectId, about?: string): Promise<boolean>
   readOrganisation(): Promise<Organisation>
   readLook(): Promise<MailLook>
   readSale(saleId: SaleId, buyerId: SubjectId): Promise<Sale | undefined>
@@ -177,7 +187,7 @@ export interface MailSource {
   writeBillingMail(notice: MailNotice, parts: LetterParts): Promise<Letter | undefined>
   readHistory(buyerId: SubjectId): Promise<{ readonly history: MailHistory; readonly groupTimeMs: number }>
   /** Records whether the mail server refused the latest message to this person for good. */
-  noteBounce?(buyerId: SubjectId, hasBounced: boolean): Promise<void>
+  noteBounce?(buyerId: SubjectId, verdict: MailVerdict): Promise<void>
   /** Replaces the parts of the history that are present. */
   noteHistory(buyerId: SubjectId, history: MailHistory): Promise<void>
 }

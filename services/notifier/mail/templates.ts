@@ -95,7 +95,8 @@ const english = {
   readReopened:
     'The organisers have reopened this lot, so nobody has won it yet. Please disregard any earlier message that said you had.',
   stillLeading: 'You are in the lead, but others can bid again.',
-  notLeading: 'You are not in the lead. You can bid again.',
+  notLeading: 'You are not in the lead.',
+  mayBidAgain: 'You can bid again.',
   repriced: (lot: string) => `Correction: your winning bid for ${lot}`,
   readRepriced: 'The lot is still yours, and its price has been corrected.',
   removed: (lot: string) => `Your bids on ${lot} were removed`,
@@ -135,7 +136,8 @@ const english = {
   readCorrection: 'This lot was corrected after you placed your bid. Its page shows what changed.',
   reason: (reason: string) => `Reason: ${reason}`,
   mayWithdraw: 'Until the lot closes, you may withdraw the part of your bid that has not been used yet.',
-  isVoid: 'Because of this change, your bid no longer counts. Please bid again if you are still interested.',
+  isVoid: 'Because of this change, your bid no longer counts.',
+  pleaseBidAgain: 'Please bid again if you are still interested.',
   conditionsChanged: (sale: string) => `The conditions of ${sale} have changed`,
   readConditions:
     'The conditions of sale changed after you placed a bid. On the page of each lot, you may withdraw any part of your bid that has not been used yet.',
@@ -203,7 +205,8 @@ const spanish: typeof english = {
   readReopened:
     'La organización ha reabierto este lote, así que aún no lo ha ganado nadie. Ignora cualquier mensaje anterior que dijera que lo habías ganado.',
   stillLeading: 'Vas ganando, pero otras personas pueden volver a pujar.',
-  notLeading: 'No vas ganando. Puedes volver a pujar.',
+  notLeading: 'No vas ganando.',
+  mayBidAgain: 'Puedes volver a pujar.',
   repriced: (lot) => `Corrección: tu puja ganadora por ${lot}`,
   readRepriced: 'El lote sigue siendo tuyo y se ha corregido su precio.',
   removed: (lot) => `Se han anulado tus pujas por ${lot}`,
@@ -241,7 +244,8 @@ const spanish: typeof english = {
   readCorrection: 'Este lote se corrigió después de tu puja. Su página muestra qué ha cambiado.',
   reason: (reason) => `Motivo: ${reason}`,
   mayWithdraw: 'Hasta el cierre del lote puedes retirar la parte de tu puja que aún no se haya utilizado.',
-  isVoid: 'Por este cambio, tu puja ya no cuenta. Vuelve a pujar si te sigue interesando.',
+  isVoid: 'Por este cambio, tu puja ya no cuenta.',
+  pleaseBidAgain: 'Vuelve a pujar si te sigue interesando.',
   conditionsChanged: (sale) => `Han cambiado las condiciones de ${sale}`,
   readConditions:
     'Las condiciones de venta cambiaron después de tu puja. En la página de cada lote puedes retirar la parte de tu puja que aún no se haya utilizado.',
@@ -419,6 +423,8 @@ function writeAboutLots(
   const words = language === 'es' ? spanish : english
   if (news.kind === 'NEW_CLOSE') return writeNewClose(news.close, language, notice)
 
+  const isBlocked = 'isBlocked' in news && news.isBlocked === true
+  const addInvitation = (fact: string, invitation: string): string => (isBlocked ? fact : `${fact} ${invitation}`)
   const listLot = (lot: Lot, details = describeBidding(lot, findTimeZone(lot), language)) => {
     const number = lotOfId(lot.id)?.number
     const title = number === undefined ? isolate(lot.title) : words.lot(number, isolate(lot.title))
@@ -449,11 +455,11 @@ function writeAboutLots(
         ...(reason === undefined ? [] : [words.reason(isolate(reason))]),
       ]),
       ...(you.corrected?.mayWithdraw ? [words.mayWithdraw] : []),
-      ...(you.corrected?.isVoid ? [words.isVoid] : []),
+      ...(you.corrected?.isVoid ? [addInvitation(words.isVoid, words.pleaseBidAgain)] : []),
     ])
   }
   if (news.kind === 'REOPENED') {
-    const standing = news.isLeading ? words.stillLeading : words.notLeading
+    const standing = news.isLeading ? words.stillLeading : addInvitation(words.notLeading, words.mayBidAgain)
     return about(news.lot, words.reopened, [words.readReopened, listLot(news.lot), standing])
   }
   if ('takesBids' in news) {
@@ -490,7 +496,7 @@ function writeAboutLots(
     .map((lot) => (later.includes(lot) ? listLot(lot, [words.closesLater]) : listLot(lot)))
   const { one, many, lead, button } = chooseListWords(news.kind, words, isGathered)
   const [first] = lots
-  if (first !== undefined && lots.length === 1) return about(first, one, [lead, ...entries], button)
+  if (first !== undefined && lots.length === 1) return about(first, one, [lead, ...entries], isBlocked ? words.openLot : button)
   const rest = lots.length > lotsListed ? [words.more(lots.length - lotsListed)] : []
   const toList = isGathered ? [{ button: words.openBids, url: `${notice.baseUrl}/#/bids` }] : []
   return { subject: many(lots.length), blocks: [lead, ...toList, ...entries, ...rest] }

@@ -18,6 +18,7 @@ import {
   wantsTexts,
 } from '../../../protocol/office/text-kinds.ts'
 import type { Passage } from '../gate.ts'
+import { invitesBlocked } from '../mail/blocked.ts'
 import { SellerShares } from '../seller-shares.ts'
 import type { PostResult } from '../webhook.ts'
 import { findTextNews, type Sources, summariseText, type TextNews } from './news.ts'
@@ -172,6 +173,7 @@ export class TextChannel {
     await mail.refresh()
     const reader = await mail.readPerson(notice.recipient)
     if (reader?.mobile === undefined || !wantsTexts(reader)) return drop('This person gets no texts.')
+    if (await invitesBlocked(mail, notice)) return drop('This person is blocked from bidding.')
     // Carriers can be wrong about that, so news of a bid is still worth an attempt.
     if (notice.kind === 'INVITATION' && reader.mobile.failure === 'number') return drop(textCauses.number)
 

@@ -34,7 +34,7 @@ export type TextNews =
   | { readonly kind: 'invitation'; readonly sale: Sale | undefined }
   | { readonly kind: 'bill'; readonly next: NextStep }
   | { readonly kind: 'new_close'; readonly close: NewClose }
-  | { readonly kind: 'outbid'; readonly lots: readonly Lot[] }
+  | { readonly kind: 'outbid'; readonly lots: readonly Lot[]; readonly isBlocked?: boolean }
   | {
       readonly kind: 'result'
       readonly corrections: readonly Correction[]
@@ -90,7 +90,8 @@ export async function findTextNews(
   if (news.kind !== 'OUTBID') return undefined
 
   const bidding = { ...history.bidding, ...found.remember?.(nowMs) }
-  return { news: { kind: 'outbid', lots: news.lots }, history: { ...history, bidding } }
+  const { isBlocked, lots } = news
+  return { news: { kind: 'outbid', lots, isBlocked }, history: { ...history, bidding } }
 }
 
 /** What the state needs in order to take a text's news back, and to have it sent again. */
@@ -125,6 +126,7 @@ function findCorrection(
   own: OwnBid,
   { bidding, wins }: TextHistory,
   { kind }: MailNotice,
+  isBlocked: boolean,
 ): Correction | undefined {
   const { auction: lot, you } = own
   const win = findWin(own)
@@ -138,7 +140,7 @@ function findCorrection(
   const last = bidding.standings?.find(({ auctionId }) => auctionId === lot.id)
   if (last === undefined || you.status === 'won') return undefined
   if (kind === 'LOT_REOPENED' && last.told === 'outbid' && isStillTrue(last, own))
-    return { kind: 'reopened', lot }
+    return isBlocked ? undefined : { kind: 'reopened', lot }
   if (!needsCorrection(last, own)) return undefined
   if (last.told === 'leading') return { kind: 'not_leading', lot }
 
@@ -184,10 +186,11 @@ async function findResults(
   history: TextHistory,
   nowMs: number,
 ): Promise<TextFinding> {
+  const isBlocked = notice.kind === 'LOT_REOPENED' && (await sources.mail.isBlocked(notice.recipient, notice.about))
   const corrections: Correction[] = []
   for (const id of listToldLots(history, notice.about ?? '')) {
     const own = await sources.mail.readOwnBid(id, notice.recipient)
-    const correction = own && findCorrection(own, history, notice)
+    const correction = own && findCorrection(own, history, notice, isBlocked)
     if (correction !== undefined) corrections.push(correction)
   }
   const wins = notice.onlyCorrects ? [] : await listNewWins(sources, notice, history)

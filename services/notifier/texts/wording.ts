@@ -154,7 +154,8 @@ function writeSentences(news: TextNews, setting: TextSetting): string[] {
     ]
   if (news.kind === 'outbid') {
     const items = news.lots.map((lot) => ({ lot }))
-    return [words.outbid(listLots(items, language)), linkToLots(items, notice.baseUrl)]
+    const say = news.isBlocked ? words.not_leading : words.outbid
+    return [say(listLots(items, language)), linkToLots(items, notice.baseUrl)]
   }
 
   const { sale } = news

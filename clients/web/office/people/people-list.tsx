@@ -66,12 +66,13 @@ export function usePeople(search: string, sale: SaleBody | undefined): People {
   }
 }
 
-export function describeMail({ bouncedAt, email, emailStatus, invitedAt, texts }: PersonBody): string {
+export function describeMail({ addressRefused, bouncedAt, email, emailStatus, invitedAt, texts }: PersonBody): string {
   const notes = [
     emailStatus === 'unverified' && t`E-mail not confirmed`,
     bouncedAt === undefined
       ? invitedAt !== undefined && (email === undefined ? t`Invited by text` : t`Invited by e-mail`)
       : t`E-mail bounced: check the address`,
+    addressRefused && t`Alerts and news by e-mail have stopped`,
     texts === 'failing' && t`The latest text did not arrive`,
   ]
   return notes.filter(Boolean).join(' · ')

@@ -28,7 +28,10 @@ export interface MailParts extends Printer {
 
 /** `name` and `to` replace those of the recipient's record. */
 export type Letter = Pick<MailDraft, 'subject' | 'heading' | 'blocks' | 'name'> &
-  Partial<Pick<Mail, 'attachments' | 'to' | 'toName'>>
+  Partial<Pick<Mail, 'attachments' | 'to' | 'toName'>> & {
+    /** The sale or single item in which the letter invites its reader to buy. */
+    readonly invitesTo?: string
+  }
 
 const linesListed = 50
 
@@ -192,7 +195,7 @@ async function writeOffer(
     words.mail.expires(formatTime(offer.expiresAtMs, timeZone, language)),
     { button: words.mail.openOffer, url: `${baseUrl}/#/account` },
   ]
-  return { subject: words.mail.offer(isolate(offer.title)), blocks }
+  return { subject: words.mail.offer(isolate(offer.title)), blocks, invitesTo: bookId }
 }
 
 async function writeStatement(

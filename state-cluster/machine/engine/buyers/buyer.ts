@@ -72,6 +72,7 @@ const row = record('buyer', {
   interestNotices: added(interestNoticesCodec),
   addressChanges: added(count),
   addressAliases: added(list(text())),
+  isAddressRefused: added(mark),
 })
 
 export class Buyer extends Stored {
@@ -112,8 +113,10 @@ export class Buyer extends Stored {
   /** The latest sign-in with a code or an invitation. It uses up all earlier invitations. */
   lastSignIn: ValueOf<typeof row>['lastSignIn'] = undefined
   invitations: readonly Invitation[] | undefined = undefined
-  /** When the mail server refused the current address for good. */
+  /** When the mail server refused a message to the current address for good. */
   bouncedAtMs: number | undefined = undefined
+  /** That refusal was of the address itself, so optional mail has stopped. */
+  isAddressRefused: true | undefined = undefined
   /** The real person whom this practice guest copies. */
   copyOf: SubjectId | undefined = undefined
   /** `addedBy` is an independent seller, and not the organisation's staff. */

@@ -249,6 +249,13 @@ export class Buyers {
     this.keep(buyer)
   }
 
+  /** `undefined` forgets the bounce. */
+  setBounce(buyer: Buyer, atMs: number | undefined, ofAddress?: true): void {
+    buyer.bouncedAtMs = atMs
+    buyer.isAddressRefused = atMs === undefined ? undefined : ofAddress
+    this.changes.touch(buyer)
+  }
+
   setMailOptOut(buyer: Buyer, isOptedOut: boolean): void {
     this.updateContact(buyer, { mailOptOut: isOptedOut || undefined })
   }
@@ -328,7 +335,7 @@ export class Buyers {
     if (buyer.merged === undefined)
       for (const duplicate of this.listFamily(buyer.id).slice(1)) this.releaseAddress(duplicate)
     forgetFirstWay(buyer, 'email')
-    buyer.bouncedAtMs = undefined
+    this.setBounce(buyer, undefined)
     buyer.invitations = undefined
     this.addresses.delete(buyer)
     this.mailboxes.limitClaims(email, this.addresses.lastClaim(email))

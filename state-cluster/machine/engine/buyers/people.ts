@@ -80,6 +80,7 @@ const personCodec = message('person', {
   /** As in buyer.ts. */
   addressChanges: added(count),
   addressAliases: added(list(text())),
+  isAddressRefused: added(mark),
 })
 export type PersonView = ValueOf<typeof personCodec>
 
@@ -107,6 +108,7 @@ function viewPerson(state: DomainState, buyer: Buyer): PersonView {
     seats,
     invitations,
     bouncedAtMs,
+    isAddressRefused: buyer.isAddressRefused,
     copyOf,
     isSellersEntry,
     mobile: buyer.mobile,

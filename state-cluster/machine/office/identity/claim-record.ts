@@ -123,7 +123,7 @@ const claimRecordCommand = declareCommand('claim_record', 513, {
     if (doubtsUser && !buyer.isPhoneListed) buyers.setMobile(buyer, undefined)
 
     noteSignIn(context.state, buyer, 'email')
-    if (holder === buyer) buyer.bouncedAtMs = undefined
+    if (holder === buyer) buyers.setBounce(buyer, undefined)
     buyers.setEmailStatus(holder, 'verified')
     recordClaim(context, buyer, command, holder === buyer && status !== 'verified')
     return { ok: true, type: 'done' }

@@ -4,7 +4,7 @@
  * Source: docs/internals/spec.md PERSON1 to PERSON7.
  */
 
-import { flag, id } from '../../../../lib/wire/codec.ts'
+import { added, flag, id, mark } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type ByType, declareCommand } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
@@ -36,15 +36,14 @@ const noteErasedCommand = declareCommand('note_erased', 515, { buyerId: id<Subje
 const noteBounceCommand = declareCommand('note_bounce', 516, {
   buyerId: id<SubjectId>(),
   hasBounced: flag,
+  /** The mail server refused the address, and not only this message. */
+  ofAddress: added(mark),
 }).as({
-  feature: 'one_account',
+  feature: ({ ofAddress }) => (ofAddress ? 'delivered_notices' : 'one_account'),
   mayRepeat: true,
-  run({ atMs, state }, { buyerId, hasBounced }) {
+  run({ atMs, state }, { buyerId, hasBounced, ofAddress }) {
     const buyer = state.buyers.getPresent(buyerId)
-    if (buyer?.contact?.email !== undefined) {
-      buyer.bouncedAtMs = hasBounced ? atMs : undefined
-      state.changes.touch(buyer)
-    }
+    if (buyer?.contact?.email !== undefined) state.buyers.setBounce(buyer, hasBounced ? atMs : undefined, ofAddress)
     return { ok: true, type: 'done' }
   },
 })
