@@ -1,10 +1,24 @@
 /** Lets the notifier's e-mail channel read people, lots and sales from the replicated state. */
 import { iteratePages } from '../../lib/runtime/read-pages.ts'
-import type { AuctionId, GroupId, SaleId } from '../../protocol/ids.ts'
+import type { AuctionId, GroupId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
 import type { PicturePlaces } from '../../server/index.ts'
 import type { MailSource } from '../../services/notifier/index.ts'
 import { type Cluster, featureNameOf, reads } from '../../state-cluster/index.ts'
+
+async function isBlocked(cluster: Cluster, buyerId: SubjectId, about: string | undefined): Promise<boolean> {
+  // A merge moves the block to the record that remains.
+  const bidderId = (await cluster.read(reads.person, { buyerId }))?.id ?? buyerId
+  const saleId = about && (lotOfId(about)?.saleId ?? (about as SaleId))
+  const paddle = saleId ? await cluster.read(reads.paddle, { saleId, bidderId }) : undefined
+  if (paddle?.status === 'blocked') return true
+
+  const groupId = cluster.groups[0] as GroupId
+  // A block of one person stops everybody who shares their paddle.
+  for (const id of [bidderId, ...(paddle?.linkedWith ?? [])])
+    if ((await cluster.read(reads.block, { groupId, bidderId: id })) !== undefined) return true
+  return false
+}
 
 export function createMailSource(cluster: Cluster, places: PicturePlaces): MailSource {
   const first = (): GroupId => cluster.groups[0] as GroupId
@@ -15,18 +29,7 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
       await Promise.all(cluster.groups.map((groupId) => cluster.readBarrier?.(groupId)))
     },
     readPerson: (buyerId) => cluster.read(reads.person, { buyerId }),
-    async isBlocked(buyerId, about) {
-      // A merge moves the block to the record that remains.
-      const bidderId = (await cluster.read(reads.person, { buyerId }))?.id ?? buyerId
-      const saleId = about && (lotOfId(about)?.saleId ?? (about as SaleId))
-      const paddle = saleId ? await cluster.read(reads.paddle, { saleId, bidderId }) : undefined
-      if (paddle?.status === 'blocked') return true
-
-      // A block of one person stops everybody who shares their paddle.
-      for (const id of [bidderId, ...(paddle?.linkedWith ?? [])])
-        if ((await cluster.read(reads.block, { groupId: first(), bidderId: id })) !== undefined) return true
-      return false
-    },
+    isBlocked: (buyerId, about) => isBlocked(cluster, buyerId, about),
     readOrganisation: async () => (await cluster.read(reads.house, { groupId: first() })).settings,
     async readSale(saleId, bidderId) {
       const [sale, own] = await Promise.all([
@@ -92,6 +95,10 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
     readNextStep: async (notice) => (await import('../../server/index.ts')).readNextStep(cluster, notice),
     readLook: async () => (await import('../../server/index.ts')).readLook(cluster, places),
     readHistory: (buyerId) => cluster.read(reads.mailHistory, { buyerId }),
+    listWarnings: (buyerId) => cluster.read(reads.warnings, { buyerId }),
+    async forgetWarning(buyerId, position) {
+      await cluster.propose(first(), { type: 'forget_warning', buyerId, position })
+    },
     async noteBounce(buyerId, verdict) {
       if (!(await isOn('one_account'))) return
       const ofAddress = verdict === 'address_refused' && (await isOn('delivered_notices'))

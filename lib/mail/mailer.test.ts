@@ -5,7 +5,7 @@ import { type Clock, systemClock } from '../runtime/clock.ts'
 import { configSection, describeConfig, loadConfig } from '../runtime/config.ts'
 import { createLogger } from '../runtime/logger.ts'
 import { layOutMail } from './layout.ts'
-import { explainFailure, type MailError, UnconfirmedMailError, RefusedAddressError } from './mail-error.ts'
+import { explainFailure, type MailError, RefusedAddressError, UnconfirmedMailError } from './mail-error.ts'
 import { createMailer, type Mailer } from './mailer.ts'
 import type { MailPriority } from './send-queue.ts'
 import { type MailConfig, mailRule, mailSettings } from './settings.ts'
@@ -258,12 +258,17 @@ it.each([
   ['http://192.168.1.20:8080/u', undefined],
   ['http://[::1]/u', undefined],
   ['http://localhost/u', undefined],
-])("NOTICE7 with the link %s, a list is named after the site's domain, or else the sender's", async (unsubscribeUrl, site) => {
-  const mailer = connect()
-  await mailer.send({ ...plain, list: 'interests', unsubscribeUrl })
-  const { headerLines } = (await server.next(plain.to)).parsed
-  expect(headerLines.find(({ key }) => key === 'list-id')?.line).toMatch(`: Matching auctions <interests.${site ?? mailer.from.split('@')[1]}>`)
-})
+])(
+  "NOTICE7 with the link %s, a list is named after the site's domain, or else the sender's",
+  async (unsubscribeUrl, site) => {
+    const mailer = connect()
+    await mailer.send({ ...plain, list: 'interests', unsubscribeUrl })
+    const { headerLines } = (await server.next(plain.to)).parsed
+    expect(headerLines.find(({ key }) => key === 'list-id')?.line).toMatch(
+      `: Matching auctions <interests.${site ?? mailer.from.split('@')[1]}>`,
+    )
+  },
+)
 
 it('offers one-click unsubscribe only over HTTPS', async () => {
   const mailer = connect()

@@ -42,7 +42,8 @@ export interface Mail extends MailContent {
   readonly list?: keyof typeof listDescriptions | undefined
 }
 
-export interface Mailer {
+/** How mail is going. It cannot send, so any code may use it. */
+export interface MailerStatus {
   /** The sender's address. */
   readonly from: string
   readonly queue: Omit<SendQueue, 'take' | 'changeLimits'>
@@ -52,6 +53,13 @@ export interface Mailer {
   readonly slowSeconds: number | undefined
   /** Absent if none of the latest messages was refused. */
   readonly refusals: MailRefusals | undefined
+}
+
+/**
+ * Whatever is sent here is lost if its one attempt fails. So only sign-in mail, tests and alarms go directly, and all other mail
+ * goes through the outbox to the notifier. scripts/lint/direct-mail.test.ts lists the files that may use this type.
+ */
+export interface Mailer extends MailerStatus {
   /** Sends the waiting and all later messages through another server. Returns false if `config` names none. */
   changeServer(config: MailConfig): boolean
   /** Sends a message that someone is waiting for. Resolves when the mail server has accepted it. Rejects with a `MailError`. */

@@ -40,7 +40,9 @@ const personBody = z.strictObject({
   addressRefused: z
     .literal(true)
     .exactOptional()
-    .describe('The mail server refused the address itself, so e-mail that unsubscribing would stop is not sent, except invitations'),
+    .describe(
+      'The mail server refused the address itself, so e-mail that unsubscribing would stop is not sent, except invitations',
+    ),
   blocked: z.boolean().describe('Blocked from all sales, or from the requested sale'),
 })
 export type PersonBody = z.infer<typeof personBody>

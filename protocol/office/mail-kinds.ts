@@ -37,6 +37,7 @@ export const mailKinds = [
   'PADDLE_SHARED',
   'PADDLE_UNSHARED',
   'PADDLE_SWAPPED',
+  'ACCOUNT_WARNING',
   ...billingMailKinds,
 ] as const
 
@@ -68,9 +69,16 @@ const ownActKinds: readonly MailKind[] = ['OUTBID', 'CLOSING_SOON', 'WON_AUCTION
 /** Whether each such notice needs a bid, a watch or a payment of its reader, so that a seller cannot repeat it at will. */
 export const followsOwnAct = (kind: MailKind): boolean => ownActKinds.includes(kind)
 
-/** Unsubscribing does not stop records of money, requests to pay, or news of who shares a bill. */
-export const isAlwaysSent = (kind: MailKind): boolean =>
-  kind === 'INVOICE' || kind === 'STATEMENT' || kind === 'RECEIPT' || kind === 'REMINDER' || isLinkMail(kind)
+const alwaysSentKinds: readonly MailKind[] = [
+  'INVOICE',
+  'STATEMENT',
+  'RECEIPT',
+  'REMINDER',
+  'ACCOUNT_WARNING',
+]
+
+/** Unsubscribing does not stop records of money, requests to pay, news of who shares a bill, or warnings about the account. */
+export const isAlwaysSent = (kind: MailKind): boolean => alwaysSentKinds.includes(kind) || isLinkMail(kind)
 
 /** Results, money and corrections. A new kind reaches no blocked bidder until it is listed here. */
 const kindsForBlocked: readonly MailKind[] = [

@@ -172,7 +172,10 @@ export interface MailNotice {
   readonly offersCard?: true
   /** For REMINDER: the same, by invoice id. */
   readonly payUrls?: Readonly<Record<string, string | undefined>>
-  /** For a letter: the place of its cause in the book that `about` names. For a notice about a lot: the lot's `seq` at the time. */
+  /**
+   * For a letter: the place of its cause in the book that `about` names. For a notice about a lot: the lot's `seq` at the time.
+   * For ACCOUNT_WARNING: the `position` of the warning in the recipient's record.
+   */
   readonly seq?: number
   /** For SALE_RESCHEDULED, if an interruption has moved the close. A later change has a notice of its own. */
   readonly newClose?: NewClose
@@ -203,12 +206,16 @@ export interface MailMessage {
   readonly event: MailEvent
 }
 
-const ownMailQueues: Partial<Record<MailKind, string>> = { OUTBID: '~outbid', NEW_MATCHES: '~matches' }
+const ownMailQueues: Partial<Record<MailKind, string>> = {
+  OUTBID: '~outbid',
+  NEW_MATCHES: '~matches',
+  ACCOUNT_WARNING: '~warning',
+}
 
 /**
  * Outbid notices are limited to one per minute, so they get a queue of their own and delay no other message. Invoices
  * have one too, so that they never wait behind a notice for which the daily quota has no room. Notices of
- * matching auctions wait longest, so nothing waits behind them.
+ * matching auctions wait longest, so nothing waits behind them. Neither does anything wait behind a warning to an old address.
  */
 export function buildMailMessage(place: OutboxPosition, data: MailNotice): MailMessage {
   const queue = isAlwaysSent(data.kind) ? '~billing' : '~mail'

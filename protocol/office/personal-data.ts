@@ -34,6 +34,17 @@ export const buyerExportBody = z.strictObject({
   mailOptOut: z.boolean().exactOptional(),
   interestNotices: z.literal(true).exactOptional(),
   ...textDetails,
+  warnings: list(
+    z.strictObject({
+      change: z.enum(['replaced', 'restored', 'merged', 'postal']),
+      at: instantMs,
+      email: text.describe(
+        'The person sees it only if they made the change, because it may be somebody else’s',
+      ),
+    }),
+  )
+    .exactOptional()
+    .describe('Warnings about changes to the account that have not been e-mailed yet'),
   seats: z
     .array(z.strictObject({ saleId: text, ...seatShape }))
     .readonly()

@@ -5,7 +5,9 @@ import { textDetails } from './texts.ts'
 
 const mailObstacle = z
   .enum(['no_mail', 'no_address', 'unverified', 'unsubscribed', 'bounced', 'removed', 'practice'])
-  .describe('Why e-mail does not arrive. `no_mail`: e-mail is not set up. `bounced`: the mail server refused the latest message')
+  .describe(
+    'Why e-mail does not arrive. `no_mail`: e-mail is not set up. `bounced`: the mail server refused the latest message',
+  )
 export type MailObstacle = z.infer<typeof mailObstacle>
 
 /** 200 of GET /buyers/:id/reach. */

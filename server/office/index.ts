@@ -21,6 +21,7 @@ import { readLook } from './billing/documents/look.ts'
 import type { WithParcel } from './billing/documents/routes.ts'
 import { billing } from './billing/feature.ts'
 import { listPushCorrections, writePushNote } from './billing/push-note.ts'
+import { AccountWarnings } from './directory/account-warnings.ts'
 import { peopleHandlers } from './directory/routes.ts'
 import { readStanding } from './directory/seller-standings.ts'
 import { Intents } from './intents.ts'
@@ -92,6 +93,7 @@ interface OfficeContext extends Engine, OfficeOptions {
   readonly hasMailer: Promise<void>
   readonly mailLinks: MailLinks
   readonly emailSignIn: EmailSignIn
+  readonly warnings: AccountWarnings
   readonly texts: Texts
   readonly intents: Intents
   readonly notifications: Notifications | undefined
@@ -155,6 +157,11 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
     mailLinks,
     texts,
     emailSignIn: new EmailSignIn({ ...engine, mailer, texts }),
+    warnings: new AccountWarnings({
+      ...engine,
+      findMailer: () => context.mailer,
+      allowNotice: (call, topic) => context.emailSignIn.limits.allowNotice(call, topic),
+    }),
     intents,
     changePerson: (call, body) => profileHandlers(context).changeBuyer(call, body),
     withParcel: createParcelReader(options.orderDesk),

@@ -186,7 +186,14 @@ export function createDelivery(options: DeliveryOptions): Delivery {
       try {
         const current = await readdressed(message, options.buyers?.())
         if (current === undefined) return await defer(message, id, buyersUnreadable)
-        return await attempt(current.message, id, event, { stop, onSlow, ...claim, ...current.check })
+        const isRequeued = message.retry !== undefined
+        return await attempt(current.message, id, event, {
+          stop,
+          onSlow,
+          isRequeued,
+          ...claim,
+          ...current.check,
+        })
       } finally {
         underway.delete(id)
       }

@@ -58,6 +58,8 @@ export interface Passage {
   readonly recall?: AbortSignal | undefined
   /** Asked just before a post or an e-mail leaves. If false, another member may be delivering it. */
   readonly isOwned?: (() => boolean) | undefined
+  /** An operator has put this dead letter back on the queue. */
+  readonly isRequeued?: boolean
   /** Called at most once, when the post is slow or must wait. */
   readonly onSlow: () => void
   /** Asked again before a post that had to wait. If false, the post is not sent and counts as `stopped`. */

@@ -27,7 +27,6 @@ function invitesBid({ auction, kind, push }: PushData): boolean {
 async function invitesBlocked(buyers: BuyerSource | undefined, data: PushData): Promise<boolean> {
   const { auction, recipient } = data
   if (buyers?.mail === undefined || recipient === undefined || !invitesBid(data)) return false
-  await buyers.mail.refresh()
   return await buyers.mail.isBlocked(recipient, auction?.id)
 }
 
@@ -41,7 +40,13 @@ export async function sendIfNews(
   const { auction, push, recipient } = data
   const { isReminder, says } = push ?? {}
   const onlyCorrects = push?.onlyCorrects === true || (await invitesBlocked(buyers, data))
-  if (isReminder && !onlyCorrects && buyers?.mail !== undefined && auction !== undefined && recipient !== undefined) {
+  if (
+    isReminder &&
+    !onlyCorrects &&
+    buyers?.mail !== undefined &&
+    auction !== undefined &&
+    recipient !== undefined
+  ) {
     await buyers.mail.refresh()
     const own = await buyers.mail.readOwnBid(auction.id, recipient)
     return own !== undefined && isStillToSell(own.auction) ? await send() : obsolete

@@ -139,7 +139,7 @@ function entries(count = 1_500, seed = 1) {
   const people: MachineEntry = {
     version: 1,
     atMs: startMs,
-    commands: Array.from({ length: 1_000 }, () => ofPeople.nextWithReports(startMs)),
+    commands: Array.from({ length: 1_000 }, () => ofPeople.nextWithWarnings(startMs)),
   }
   const incident: MachineEntry = {
     version: 1,
@@ -446,6 +446,7 @@ describe('entries', () => {
       merge_records: 514,
       note_erased: 515,
       note_bounce: 516,
+      forget_warning: 517,
       allow_texts: 800,
       end_texts: 801,
       note_stop: 802,

@@ -675,6 +675,15 @@ function reportedTexts(): EntryTuple[] {
   return one.entries
 }
 
+function warnedPeople(): EntryTuple[] {
+  const one = new Sale()
+  one.ask({ type: 'configure_house', settings: one.state.house.settings, features: [12, 23, 37, 40, 54] })
+  one.enlist()
+  const stream = new PeopleStream(54)
+  for (let at = 0; at < 300; at++) one.pass(20_000).ask(stream.nextWithWarnings(one.atMs))
+  return one.entries
+}
+
 function mergedPeople(): EntryTuple[] {
   const one = new Sale()
   const settings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
@@ -794,6 +803,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-merged-people': mergedPeople,
   'v1-texted-people': textedPeople,
   'v1-reported-texts': reportedTexts,
+  'v1-warned-people': warnedPeople,
   'v1-catalogue': catalogue,
   'v1-resale': recordResale,
   'v1-charge-classes': recordChargeClasses,

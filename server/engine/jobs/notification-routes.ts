@@ -19,6 +19,8 @@ type Letter = Omit<DeadLettersBody['letters'][number], 'at'> & {
   readonly atMs: number
   readonly endpoint?: string
   readonly signers?: readonly string[]
+  /** The event as text. */
+  readonly body?: string
 }
 
 /** How the delivery of e-mail is going. */

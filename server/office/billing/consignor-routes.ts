@@ -180,13 +180,12 @@ async function addConsignor(
   if (known !== undefined) {
     const { phone = guest.phone, postalAddress = guest.postalAddress } = known
     await cluster.propose(firstGroup(cluster), { type: 'keep_buyer', buyerId: id })
-    await cluster.propose(firstGroup(cluster), {
+    await context.warnings.change(call, {
       type: 'change_buyer',
       buyerId: id,
       ...(phone && { phone }),
       ...(postalAddress && { postalAddress }),
     })
-    if (postalAddress) await context.emailSignIn.tellOfPostalAddress(call, known, { postalAddress })
   }
   return respondWith(cluster, 201, consignor)
 }

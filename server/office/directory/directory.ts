@@ -151,7 +151,11 @@ export class Directory {
     return seat
   }
 
-  #describeMail({ bouncedAtMs, invitations, isAddressRefused }: Partial<Person>): Pick<PersonBody, 'invitedAt' | 'bouncedAt' | 'addressRefused'> {
+  #describeMail({
+    bouncedAtMs,
+    invitations,
+    isAddressRefused,
+  }: Partial<Person>): Pick<PersonBody, 'invitedAt' | 'bouncedAt' | 'addressRefused'> {
     const invitation = invitations?.findLast(({ saleId }) =>
       this.sale ? saleId === this.sale.id : this.isOperator,
     )

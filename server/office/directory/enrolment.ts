@@ -28,7 +28,7 @@ import type { Explained } from '../../engine/http/answers.ts'
 import { propose } from '../../engine/http/call-parts.ts'
 import { buyerIdOf, newRequestId } from '../../engine/http/derived-ids.ts'
 import type { Directory } from './directory.ts'
-import { buildUpdate, planUpdate, type UpdateOptions } from './guest-updates.ts'
+import { buildUpdate, type ChangeBuyer, planUpdate, type UpdateOptions } from './guest-updates.ts'
 import { importConcurrency, needsApproval, planImport, refuseStep, type Step } from './import-plan.ts'
 import { explainLinkRefusal, refuseLinking } from './link-rules.ts'
 
@@ -43,6 +43,8 @@ export interface EnrolmentContext {
  * uses the next id.
  */
 const idsPerGuest = 4
+
+type SaveChange = (command: ChangeBuyer) => Promise<Reply>
 
 const explain = ({ code, detail }: Explained): string => detail ?? problems[code].title
 
@@ -129,6 +131,8 @@ export class Enrolment {
       readonly dryRun: boolean
       /** The `Step.mark` of each guest. */
       readonly marks?: readonly string[]
+      /** Saves a change to a stored guest. It is needed with `update`, which can replace an address that must then be warned. */
+      readonly saveChange?: SaveChange
     },
   ): Promise<GuestResult[]> {
     const directory = this.#directory
@@ -143,7 +147,7 @@ export class Enrolment {
     await limit.map(steps, (step) => planUpdate(directory, step, { ...options, isEnabled }))
     if (!options.dryRun) {
       await this.#carryOut(steps)
-      await limit.map(steps, (step) => this.#saveDetails(step))
+      await limit.map(steps, (step) => this.#saveDetails(step, options.saveChange))
     }
     return steps.map((step) => {
       const { outcome, details } = step.repeats?.outcome === 'refused' ? step.repeats : step
@@ -205,7 +209,7 @@ export class Enrolment {
     )
   }
 
-  async #saveDetails(step: Step): Promise<void> {
+  async #saveDetails(step: Step, saveChange: SaveChange | undefined): Promise<void> {
     const { cluster } = this.#context
     if (step.endsTexts && step.person !== undefined)
       await propose(cluster, firstGroup(cluster), {
@@ -215,7 +219,7 @@ export class Enrolment {
       })
 
     const command = buildUpdate(this.#directory, step)
-    const reply = command && (await propose(cluster, firstGroup(cluster), command))
+    const reply = command && (await (saveChange?.(command) ?? propose(cluster, firstGroup(cluster), command)))
     if (reply?.ok === false) refuseStep(step, explain(reply))
   }
 

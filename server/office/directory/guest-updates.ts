@@ -30,6 +30,7 @@ export interface UpdateOptions {
   readonly isEnabled: boolean
 }
 
+export type ChangeBuyer = Extract<Command, { readonly type: 'change_buyer' }>
 type Change = NonNullable<GuestResult['changes']>[number]
 
 const contactFields = ['name', 'email', 'phone', 'postalAddress'] as const
@@ -146,7 +147,7 @@ export async function planUpdate(directory: Directory, step: Step, options: Upda
 export function buildUpdate(
   { caller, isOperator, sale }: Directory,
   { guest, outcome, person, saved = [] }: Step,
-): Command | undefined {
+): ChangeBuyer | undefined {
   if (person === undefined || saved.length === 0 || outcome === 'refused') return undefined
   const given: Partial<Guest> = pick({ phone: '', ...guest }, saved)
   const contact = pick(given, contactFields)

@@ -8,7 +8,7 @@ import type { Clock } from '../../../lib/runtime/clock.ts'
 import { parseMobile } from '../../../lib/texts/numbers.ts'
 import type { TextAccount } from '../../../lib/texts/settings.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
-import { isId, type SubjectId } from '../../../protocol/ids.ts'
+import { isId } from '../../../protocol/ids.ts'
 import type {
   GuestResult,
   ListedPerson,
@@ -18,7 +18,7 @@ import type {
 } from '../../../protocol/office/guests.ts'
 import { checkGuest } from '../../../protocol/office/same-guest.ts'
 import { normalisePhone } from '../../../protocol/values/contact.ts'
-import { type PersonView, reads, type SaleView } from '../../../state-cluster/index.ts'
+import { reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { Admission } from '../../engine/auth/admission.ts'
@@ -27,20 +27,14 @@ import { identityOf, invalid, propose } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { ServerMetrics } from '../../engine/metrics.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import type { AccountWarnings } from './account-warnings.ts'
 import { Directory } from './directory.ts'
 import { Enrolment, type EnrolmentContext } from './enrolment.ts'
 import type { RefuseEdit } from './guest-updates.ts'
 import { findDuplicates, searchPeople } from './search.ts'
 
 export interface PeopleContext extends EnrolmentContext {
-  readonly emailSignIn: {
-    tellOldAddress(call: Call, before: { readonly id: SubjectId; readonly email: string }): void
-    tellOfPostalAddress(
-      call: Call,
-      before: PersonView | undefined,
-      after: Pick<PersonView, 'postalAddress'>,
-    ): Promise<void>
-  }
+  readonly warnings: AccountWarnings
   readonly admission: Pick<Admission, 'registration'>
   readonly clock: Clock
   readonly texts: { readAccount(): Promise<TextAccount | undefined> }
@@ -76,18 +70,8 @@ export function peopleHandlers(context: PeopleContext, refuseEdit: RefuseEdit, m
           dryRun,
           update,
           refuseEdit,
+          saveChange: (command) => context.warnings.change(call, command),
         })
-        const saved = update && !dryRun ? results.filter(({ outcome }) => outcome !== 'refused') : []
-        for (const { changes = [], id } of saved) {
-          const email = changes.find(({ field }) => field === 'email')?.before
-          if (id !== undefined && email !== undefined) context.emailSignIn.tellOldAddress(call, { id, email })
-
-          const moved = changes.find(({ field }) => field === 'postalAddress')
-          const person = id && moved && (await call.cluster.read(reads.person, { buyerId: id }))
-          if (!person) continue
-          const before = { ...person, ...(email && { email }), postalAddress: moved.before ?? '' }
-          await context.emailSignIn.tellOfPostalAddress(call, before, person)
-        }
         const account = dryRun ? await context.texts.readAccount() : undefined
         const shown = await Promise.all(
           results.map((one, at) => addTextNumber(account, one, people[at]?.phone)),

@@ -8,12 +8,15 @@ import { queueDueMatches } from './interest-notices.ts'
 import { reachHandlers } from './reach-routes.ts'
 import { RetryAllMail } from './retry-all.ts'
 import { mailHandlers } from './routes.ts'
+import { testMailHandlers } from './test-mail.ts'
+import { forgetDroppedWarnings } from './warning-mail.ts'
 
 type Context = Engine & Parameters<typeof mailHandlers>[0] & ConstructorParameters<typeof RetryAllMail>[0]
 
 function createMailHandlers(context: Context) {
   const retryAll = new RetryAllMail(context)
-  return { ...notificationHandlers(retryAll.guarded), ...mailHandlers(context, retryAll) }
+  const deadLetters = retryAll.guarded && forgetDroppedWarnings(context.cluster, retryAll.guarded)
+  return { ...notificationHandlers(deadLetters), ...mailHandlers(context, retryAll) }
 }
 
 function startJob(
@@ -25,7 +28,7 @@ function startJob(
 }
 
 export const mail = {
-  routes: [createMailHandlers, reachHandlers],
+  routes: [createMailHandlers, testMailHandlers, reachHandlers],
   /** `hasMailer` resolves once a mail server is configured, which can be after the start. */
   jobs: (context: Engine & { readonly hasMailer: Promise<void> }): Job[] => [
     { start: () => void context.hasMailer.then(() => startJob(remindWatchers, context)) },

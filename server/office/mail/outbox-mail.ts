@@ -38,6 +38,7 @@ import type { MailLinks } from './mail-links.ts'
 import { readNewClose } from './new-close.ts'
 import { mayLeaveSale } from './practice-mail.ts'
 import { findIndependentSeller, hasChosenSeller } from './seller-notices.ts'
+import { prepareWarningMail } from './warning-mail.ts'
 
 const biddersPerRead = 256
 
@@ -81,6 +82,7 @@ export function createOutboxMail(channels: Channels): OutboxMail {
     },
     prepare(context, entry, ...rest) {
       if (entry.kind === 'NEW_MATCHES') return prepareMatchMail(context, channels, entry, ...rest)
+      if (entry.kind === 'ACCOUNT_WARNING') return prepareWarningMail(context, channels, entry, rest[0])
       return (entry.kind in resentTexts ? prepareResend : prepareNotices)(context, channels, entry, ...rest)
     },
   }

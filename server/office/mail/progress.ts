@@ -1,9 +1,9 @@
 /** Says how the delivery of e-mail is going, whether this server's mailer delivers or another member's. */
-import type { Mailer } from '../../../lib/mail/mailer.ts'
+import type { MailerStatus } from '../../../lib/mail/mailer.ts'
 import type { MailProgress, Notifications } from '../../engine/jobs/notification-routes.ts'
 
 export function readMailProgress(
-  mailer: Mailer | undefined,
+  mailer: MailerStatus | undefined,
   notifications:
     | Pick<Notifications, 'countPutBackMail' | 'listRetriedMail' | 'readMailElsewhere'>
     | undefined,

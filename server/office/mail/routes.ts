@@ -1,11 +1,7 @@
-/** Handlers for invitations, the test message, the list of mail failures, and unsubscribing. */
+/** Handlers for invitations, the list of mail failures, and unsubscribing. */
 
-import { layOutMail } from '../../../lib/mail/layout.ts'
-import { MailError } from '../../../lib/mail/mail-error.ts'
-import type { Mailer } from '../../../lib/mail/mailer.ts'
-import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { MailerStatus } from '../../../lib/mail/mailer.ts'
 import { judgeReach } from '../../../lib/runtime/reach.ts'
-import { DeadlineError, withDeadline } from '../../../lib/runtime/services.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { type AuctionId, type GroupId, isId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
 import { type MailStatus, mailEndpoint, signInCodeKind } from '../../../protocol/office/mail.ts'
@@ -34,15 +30,11 @@ const failuresListed = 100
 export const mailNotSetUp =
   'E-mail is not set up. Open Settings in the office, or set MARTILLO_SMTP_URL and MARTILLO_MAIL_FROM.'
 
-/** Shorter than a client waits. The message goes on afterwards. */
-const testWaitMs = 20_000
-
 interface MailContext {
-  readonly clock: Clock
   readonly config: ServerConfig
   readonly cluster: Cluster
   readonly emailSignIn: { listFailures(): readonly CodeFailure[] }
-  readonly mailer: Mailer | undefined
+  readonly mailer: MailerStatus | undefined
   readonly mailLinks: MailLinks
   readonly texts: Texts
   readonly notifications: Notifications | undefined
@@ -50,9 +42,6 @@ interface MailContext {
 
 const words = {
   en: {
-    test: 'Test message',
-    works: 'E-mail works. Links in messages lead to this address, so check that your bidders can open it:',
-    open: 'Open the site',
     unsubscribe: 'Unsubscribe',
     question:
       'Stop e-mail about your bids, including outbid and won notices? Sign-in codes, invoices, receipts and payment requests will still arrive.',
@@ -60,10 +49,6 @@ const words = {
     undo: 'You can turn e-mail on again on your account page.',
   },
   es: {
-    test: 'Mensaje de prueba',
-    works:
-      'El correo funciona. Los enlaces de los mensajes llevan a esta dirección; comprueba que tus postores pueden abrirla:',
-    open: 'Abrir el sitio',
     unsubscribe: 'Darse de baja',
     question:
       '¿Quieres dejar de recibir correos sobre tus pujas, incluidos los avisos de puja superada y de lote ganado? Seguirás recibiendo los códigos de acceso, las facturas, los recibos y las solicitudes de pago.',
@@ -151,8 +136,6 @@ export function mailHandlers(context: MailContext, retryAll: RetryAllMail) {
         : jsonAnswer(200, run)
     },
 
-    sendTestMail: (call, { to, language }) => sendTestMail(context, call, to, language),
-
     showUnsubscribe: (call) => unsubscribe(context, call, false),
     unsubscribe: (call) => unsubscribe(context, call, true),
   } satisfies Partial<Handlers>
@@ -213,35 +196,6 @@ async function invite(
   // An invited guest must still exist on the day of the sale.
   await propose(cluster, firstGroup(cluster), { type: 'keep_buyer', buyerId })
   return jsonAnswer(200, { queued: true, ...(byText && { byText }) })
-}
-
-async function sendTestMail(
-  { clock, cluster, mailer, mailLinks }: MailContext,
-  call: Call,
-  to: string,
-  language: keyof typeof words,
-): Promise<HttpAnswer> {
-  if (mailer === undefined) return jsonAnswer(200, { sent: false, reason: mailNotSetUp })
-  const { settings } = await call.cluster.read(reads.house, { groupId: firstGroup(cluster) })
-  const { organisationName: organisation } = settings
-  const { test: subject, works, open } = words[language]
-  const blocks = [works, mailLinks.baseUrl, { button: open, url: `${mailLinks.baseUrl}/` }]
-  try {
-    const work = mailer.sendInTurn('test', async () => ({
-      ...layOutMail({ language, organisation, subject, blocks }),
-      to,
-      fromName: organisation,
-    }))
-    await withDeadline({ work, deadlineMs: testWaitMs, what: 'the test message', clock })
-    return jsonAnswer(200, { sent: true })
-  } catch (error) {
-    if (error instanceof DeadlineError) {
-      const reason = `The mail server has not confirmed the message after ${testWaitMs / 1_000} s. It may still arrive. Some hosting companies block outgoing SMTP.`
-      return jsonAnswer(200, { sent: false, reason })
-    }
-    if (!(error instanceof MailError)) throw error
-    return jsonAnswer(200, { sent: false, reason: error.message })
-  }
 }
 
 function showSending({ mailer, mailLinks: { baseUrl }, notifications, texts }: MailContext): HttpAnswer {

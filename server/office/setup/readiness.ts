@@ -1,7 +1,7 @@
 /** The checks behind "Ready for guests?" and `martillo doctor`. They read what the server knows, and call no outside service. */
 
 import { X509Certificate } from 'node:crypto'
-import type { Mailer } from '../../../lib/mail/mailer.ts'
+import type { MailerStatus } from '../../../lib/mail/mailer.ts'
 import { readSmallFile } from '../../../lib/runtime/bounded-file.ts'
 import { measureFreeSpace, type ReadFreeBytes } from '../../../lib/runtime/free-space.ts'
 import type { OutsideCalls } from '../../../lib/runtime/outside-calls.ts'
@@ -28,7 +28,7 @@ import type { OfficeSetup } from './setup-routes.ts'
 
 export interface ReadinessContext extends Pick<BackupContext, 'clock' | 'drill' | 'readBackupHealth'> {
   readonly config: ServerConfig
-  readonly mailer: Mailer | undefined
+  readonly mailer: MailerStatus | undefined
   readonly cluster: Cluster
   readonly texts: Texts
   readonly emailSignIn: EmailSignIn

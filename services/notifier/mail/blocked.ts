@@ -6,12 +6,18 @@ import { mayReachBlocked } from '../../../protocol/office/mail-kinds.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { MailSource } from './source.ts'
 
-export async function invitesBlocked(source: MailSource, { about, kind, recipient }: MailNotice): Promise<boolean> {
+export async function invitesBlocked(
+  source: MailSource,
+  { about, kind, recipient }: MailNotice,
+): Promise<boolean> {
   return !mayReachBlocked(kind) && (await source.isBlocked(recipient, about))
 }
 
 /** For a message that lists lots. The check reads each sale once. */
-export function createBlockCheck(source: MailSource, personId: SubjectId): (lotId: AuctionId) => Promise<boolean> {
+export function createBlockCheck(
+  source: MailSource,
+  personId: SubjectId,
+): (lotId: AuctionId) => Promise<boolean> {
   const isBlockedIn = memoize((saleId: string | undefined) => source.isBlocked(personId, saleId))
   return (lotId) => isBlockedIn(lotOfId(lotId)?.saleId)
 }

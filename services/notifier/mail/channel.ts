@@ -11,7 +11,12 @@ import type { MailPriority } from '../../../lib/mail/send-queue.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { MailMessage, MailNotice } from '../../../protocol/office/mail.ts'
-import { billingMailKinds, isAlwaysSent, mayReceiveMail, stopsAfterRefusal } from '../../../protocol/office/mail-kinds.ts'
+import {
+  billingMailKinds,
+  isAlwaysSent,
+  mayReceiveMail,
+  stopsAfterRefusal,
+} from '../../../protocol/office/mail-kinds.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { BoundedSet } from '../bounded-set.ts'
@@ -23,6 +28,7 @@ import { findNews, type News } from './news.ts'
 import { attributeToSeller } from './seller-mail.ts'
 import type { MailHistory, MailSource, MailVerdict, Organisation, Reader } from './source.ts'
 import { writeMail } from './templates.ts'
+import { writeWarning } from './warning.ts'
 
 /** Beyond this many, messages are put back, so that a hanging mail server cannot fill the notifier and starve webhooks. */
 const waitingForConnection = 500
@@ -63,18 +69,26 @@ function choosePriority({ kind }: MailNotice): MailPriority {
   return isAlwaysSent(kind) ? 'billing' : 'notice'
 }
 
+const deriveMessageId = (id: string, { atMs }: MailNotice): string =>
+  createHash('sha256').update(`${id} ${atMs}`).digest('hex').slice(0, 32)
+
 function chooseList({ kind }: MailNotice): Mail['list'] {
   if (kind === 'NEW_MATCHES') return 'interests'
   return isAlwaysSent(kind) ? undefined : 'notices'
 }
 
 /** The person may have another address by now, of which the verdict says nothing. Never rejects. */
-async function noteVerdict(source: MailSource, { recipient }: MailNotice, { to }: Mail, verdict: MailVerdict): Promise<void> {
+async function noteVerdict(
+  source: MailSource,
+  { recipient }: MailNotice,
+  { to }: Mail,
+  verdict: MailVerdict,
+): Promise<void> {
   const person = await source.readPerson(recipient).catch(() => undefined)
   if (person?.email === to) await source.noteBounce?.(recipient, verdict).catch(() => undefined)
 }
 
-type Signals = Pick<Passage, 'stop' | 'recall' | 'isOwned'>
+type Signals = Pick<Passage, 'stop' | 'recall' | 'isOwned' | 'isRequeued'>
 
 interface Written {
   readonly mail: Mail
@@ -145,13 +159,13 @@ export class MailChannel {
     }
   }
 
-  /** An operator's retry, `isByHand`, is not limited to the seller's share, and also tries a refused address. */
+  /** An operator's retry, `isByHand`, is not limited to the seller's share. */
   async #attempt(
     mailer: Mailer,
     priority: MailPriority,
     source: MailSource,
     { id, data: notice }: Pick<MailMessage['event'], 'id' | 'data'>,
-    { isOwned, recall, stop }: Signals,
+    { isOwned, isRequeued = false, recall, stop }: Signals,
     isByHand: boolean,
   ): Promise<PostResult> {
     const { clock } = this.#parts
@@ -161,7 +175,7 @@ export class MailChannel {
     const write = async (): Promise<Mail | undefined> => {
       hasTurn = true
       startedMs = clock.monotonicMs()
-      written = await this.#write(source, id, notice, isByHand)
+      written = await this.#write(source, id, notice, isByHand || isRequeued)
       if ('mail' in written && !isByHand) {
         const overShare = this.#shares.explainRefusal(notice, mailer.queue.quota?.limit, written.mail.draft)
         if (overShare !== undefined) written = fail('gone', overShare)
@@ -192,16 +206,30 @@ export class MailChannel {
     if (!('mail' in written)) return timed(written)
     this.#shares.noteSent(notice, mailer.queue.quota?.limit, written.mail.draft)
     if (written.hasBounced) await noteVerdict(source, notice, written.mail, 'accepted')
+    // If this fails, the warning is sent again, which is better than keeping its address for ever.
+    if (notice.kind === 'ACCOUNT_WARNING') await source.forgetWarning(notice.recipient, notice.seq ?? 0)
     // If this fails, the reader may be told again. Retrying the message would make that certain.
     if (written.remember !== undefined)
       await source.noteHistory(notice.recipient, written.remember(clock.nowMs())).catch(() => undefined)
     return timed({ ok: true, status: 250 })
   }
 
-  /** Returns the message, or the reason not to send one now. */
-  async #write(source: MailSource, id: string, notice: MailNotice, isByHand: boolean): Promise<Written | PostResult> {
+  /** Returns the message, or the reason not to send one now. A dead letter that staff retry also goes to a refused address. */
+  async #write(
+    source: MailSource,
+    id: string,
+    notice: MailNotice,
+    isRetriedByStaff: boolean,
+  ): Promise<Written | PostResult> {
     await source.refresh()
+    if (notice.kind === 'ACCOUNT_WARNING') {
+      const mail = await writeWarning(source, notice)
+      return mail
+        ? { mail: { ...mail, id: deriveMessageId(id, notice) }, hasBounced: false, remember: undefined }
+        : obsolete
+    }
     if (await invitesBlocked(source, notice)) return obsolete
+
     const isBilling = billingMailKinds.some((kind) => kind === notice.kind)
     const found = isBilling ? undefined : await findNews(source, notice, this.#parts.clock.nowMs())
     if (found === undefined && !isBilling) return obsolete
@@ -213,7 +241,7 @@ export class MailChannel {
     const reader = notice.kind === 'DONOR_THANKS' ? donor : await source.readPerson(notice.recipient)
     if (reader?.email === undefined || !mayReceiveMail(reader, notice.kind))
       return isAlwaysSent(notice.kind) && reader?.emailStatus === 'unverified' ? unconfirmed : obsolete
-    if (reader.isAddressRefused && stopsAfterRefusal(notice.kind) && !isByHand) return obsolete
+    if (reader.isAddressRefused && stopsAfterRefusal(notice.kind) && !isRetriedByStaff) return obsolete
     const drafted =
       found === undefined
         ? await this.#writeBillingMail(source, notice, reader, organisation)
@@ -236,7 +264,7 @@ export class MailChannel {
       list: chooseList(notice),
       replyTo: organisation.contactEmail,
       fromName: organisation.organisationName,
-      id: createHash('sha256').update(`${id} ${notice.atMs}`).digest('hex').slice(0, 32),
+      id: deriveMessageId(id, notice),
     }
     return { mail, hasBounced: reader.bouncedAtMs !== undefined, remember: found?.remember }
   }
@@ -258,7 +286,8 @@ export class MailChannel {
     const { clock, config, logger } = this.#parts
     const letter = await source.writeBillingMail(notice, { language, fonts: config.pdfFonts, clock, logger })
     if (letter === undefined) return undefined
-    if (letter.invitesTo !== undefined && (await source.isBlocked(notice.recipient, letter.invitesTo))) return undefined
+    if (letter.invitesTo !== undefined && (await source.isBlocked(notice.recipient, letter.invitesTo)))
+      return undefined
     const unsubscribeUrl =
       isAlwaysSent(notice.kind) || letter.to !== undefined ? undefined : notice.unsubscribeUrl
     return {

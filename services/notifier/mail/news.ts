@@ -180,7 +180,11 @@ async function findOutbid(source: MailSource, notice: MailNotice, nowMs: number)
   const coversUntilMs = isReal ? groupTimeMs : (last?.coversUntilMs ?? 0)
   const blocks = await Promise.all(fresh.map(({ auction }) => isBlockedOn(auction.id)))
   return {
-    news: { kind: 'OUTBID', lots: sortByClose(fresh.map(({ auction }) => auction)), isBlocked: blocks.includes(true) },
+    news: {
+      kind: 'OUTBID',
+      lots: sortByClose(fresh.map(({ auction }) => auction)),
+      isBlocked: blocks.includes(true),
+    },
     remember: (sentAtMs) => ({
       outbid: { sentAtMs, coversUntilMs, lots },
       standings: addTold(

@@ -6,6 +6,7 @@ import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import type { UnitPrice } from '../../../protocol/money.ts'
+import type { AccountChange } from '../../../protocol/office/account-warnings.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { MailNotice, ToldClose } from '../../../protocol/office/mail.ts'
 import type { Charges } from '../../../protocol/sales/charges.ts'
@@ -158,6 +159,14 @@ type Letter = Pick<MailDraft, 'subject' | 'heading' | 'blocks' | 'name'> &
     readonly invitesTo?: string
   }
 
+/** A warning about an account. Its address may no longer be the account's. */
+export interface WaitingWarning {
+  readonly position: number
+  readonly change: AccountChange
+  readonly email: string
+  readonly language?: MailLanguage
+}
+
 /** What the mail server did with a message. */
 export type MailVerdict = 'accepted' | 'message_refused' | 'address_refused'
 
@@ -186,6 +195,8 @@ export interface MailSource {
   /** Writes the message for one of `billingMailKinds`. `undefined`: there is nothing to send any more. */
   writeBillingMail(notice: MailNotice, parts: LetterParts): Promise<Letter | undefined>
   readHistory(buyerId: SubjectId): Promise<{ readonly history: MailHistory; readonly groupTimeMs: number }>
+  listWarnings(buyerId: SubjectId): Promise<readonly WaitingWarning[]>
+  forgetWarning(buyerId: SubjectId, position: number): Promise<void>
   /** Records whether the mail server refused the latest message to this person for good. */
   noteBounce?(buyerId: SubjectId, verdict: MailVerdict): Promise<void>
   /** Replaces the parts of the history that are present. */

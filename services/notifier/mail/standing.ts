@@ -18,7 +18,12 @@ type Told = ToldStanding['told']
 
 export type StandingNews =
   | { readonly kind: 'WIN_UNDONE' | 'BIDS_REMOVED'; readonly lot: Lot; readonly takesBids: boolean }
-  | { readonly kind: 'REOPENED'; readonly lot: Lot; readonly isLeading: boolean; readonly isBlocked?: boolean }
+  | {
+      readonly kind: 'REOPENED'
+      readonly lot: Lot
+      readonly isLeading: boolean
+      readonly isBlocked?: boolean
+    }
   | { readonly kind: 'LEADING' | 'LOST' | 'WITHDRAWN' | 'REPLACED'; readonly lot: Lot }
 
 const kinds = ['STANDING_CHANGED', 'LOT_WITHDRAWN', 'LOT_REOPENED', 'WIN_UNDONE', 'BIDS_REMOVED']
@@ -87,7 +92,10 @@ export async function findStandingNews(
   const { outbid } = history
   const lots = outbid?.lots.filter((one) => now === 'outbid' || one.auctionId !== auctionId) ?? []
   return {
-    news: news.kind === 'REOPENED' ? { ...news, isBlocked: await source.isBlocked(notice.recipient, auctionId) } : news,
+    news:
+      news.kind === 'REOPENED'
+        ? { ...news, isBlocked: await source.isBlocked(notice.recipient, auctionId) }
+        : news,
     remember: () => ({
       standings: addTold(history, [{ auctionId, told: now, seq }]),
       ...(outbid && { outbid: { ...outbid, lots } }),

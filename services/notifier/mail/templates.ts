@@ -424,7 +424,8 @@ function writeAboutLots(
   if (news.kind === 'NEW_CLOSE') return writeNewClose(news.close, language, notice)
 
   const isBlocked = 'isBlocked' in news && news.isBlocked === true
-  const addInvitation = (fact: string, invitation: string): string => (isBlocked ? fact : `${fact} ${invitation}`)
+  const addInvitation = (fact: string, invitation: string): string =>
+    isBlocked ? fact : `${fact} ${invitation}`
   const listLot = (lot: Lot, details = describeBidding(lot, findTimeZone(lot), language)) => {
     const number = lotOfId(lot.id)?.number
     const title = number === undefined ? isolate(lot.title) : words.lot(number, isolate(lot.title))
@@ -496,7 +497,8 @@ function writeAboutLots(
     .map((lot) => (later.includes(lot) ? listLot(lot, [words.closesLater]) : listLot(lot)))
   const { one, many, lead, button } = chooseListWords(news.kind, words, isGathered)
   const [first] = lots
-  if (first !== undefined && lots.length === 1) return about(first, one, [lead, ...entries], isBlocked ? words.openLot : button)
+  if (first !== undefined && lots.length === 1)
+    return about(first, one, [lead, ...entries], isBlocked ? words.openLot : button)
   const rest = lots.length > lotsListed ? [words.more(lots.length - lotsListed)] : []
   const toList = isGathered ? [{ button: words.openBids, url: `${notice.baseUrl}/#/bids` }] : []
   return { subject: many(lots.length), blocks: [lead, ...toList, ...entries, ...rest] }

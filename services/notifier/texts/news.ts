@@ -186,7 +186,8 @@ async function findResults(
   history: TextHistory,
   nowMs: number,
 ): Promise<TextFinding> {
-  const isBlocked = notice.kind === 'LOT_REOPENED' && (await sources.mail.isBlocked(notice.recipient, notice.about))
+  const isBlocked =
+    notice.kind === 'LOT_REOPENED' && (await sources.mail.isBlocked(notice.recipient, notice.about))
   const corrections: Correction[] = []
   for (const id of listToldLots(history, notice.about ?? '')) {
     const own = await sources.mail.readOwnBid(id, notice.recipient)

@@ -144,7 +144,25 @@ export class PeopleStream {
     ])
   }
 
-  private registration(buyerId: SubjectId): Command {
+  /** Like `nextWithReports`, mixed with the commands and fields of the feature `delivered_notices`. */
+  nextWithWarnings(nowMs: number): Command {
+    const { random } = this
+    if (random.chance(0.7)) return this.nextWithReports(nowMs)
+    const buyerId = random.pick(ids)
+    const serverId = 's1' as ServerId
+    const changes = [random.pick(['replaced', 'restored'] as const), 'postal', 'merged'] as const
+    const warns = { serverId, changes, ...(random.chance(0.5) && { isOwn: true as const }) }
+    const postalAddress = `${random.below(2)} High Street`
+    return random.pick<Command>([
+      { ...this.registration(buyerId), warns },
+      { type: 'change_buyer', buyerId, ...this.contact(), postalAddress, warns },
+      { type: 'merge_records', fromId: buyerId, intoId: random.pick(ids), prefersFrom: false, warns },
+      { type: 'forget_warning', buyerId, position: random.below(8) },
+      { type: 'note_bounce', buyerId, hasBounced: true, ofAddress: true },
+    ])
+  }
+
+  private registration(buyerId: SubjectId): Extract<Command, { type: 'register_buyer' }> {
     const byStaff = this.random.chance(0.15)
     return {
       type: 'register_buyer',

@@ -43,6 +43,7 @@ const unsimulated = [
   'note_erased',
   'set_standing_exemptions',
   'note_bounce',
+  'forget_warning',
   'allow_texts',
   'end_texts',
   'note_stop',

@@ -3031,6 +3031,7 @@ _PeopleBody_people = TypedDict("_PeopleBody_people", {
     "paddleStatus": "NotRequired[Literal['waiting', 'approved', 'refused', 'blocked']]",
     "invitedAt": "NotRequired[int]",
     "bouncedAt": "NotRequired[int]",
+    "addressRefused": "NotRequired[Literal[True]]",
     "blocked": "bool",
     "arrivedAt": "NotRequired[int]",
     "isReplaced": "NotRequired[Literal[True]]",
@@ -3064,6 +3065,7 @@ CheckInResponse = TypedDict("CheckInResponse", {
     "paddleStatus": "NotRequired[Literal['waiting', 'approved', 'refused', 'blocked']]",
     "invitedAt": "NotRequired[int]",
     "bouncedAt": "NotRequired[int]",
+    "addressRefused": "NotRequired[Literal[True]]",
     "blocked": "bool",
     "arrivedAt": "NotRequired[int]",
     "insteadOf": "NotRequired[str]",
@@ -3144,6 +3146,7 @@ PersonAddedBody = TypedDict("PersonAddedBody", {
     "paddleStatus": "NotRequired[Literal['waiting', 'approved', 'refused', 'blocked']]",
     "invitedAt": "NotRequired[int]",
     "bouncedAt": "NotRequired[int]",
+    "addressRefused": "NotRequired[Literal[True]]",
     "blocked": "bool",
     "ignoredFields": "NotRequired[list[str]]",
 })
@@ -4011,6 +4014,12 @@ ListSaleHistoryResponse = TypedDict("ListSaleHistoryResponse", {
     "next": "NotRequired[str]",
 })
 
+_BuyerExportBody_warnings = TypedDict("_BuyerExportBody_warnings", {
+    "change": "Literal['replaced', 'restored', 'merged', 'postal']",
+    "at": "int",
+    "email": "NotRequired[str]",
+})
+
 _BuyerExportBody_seats = TypedDict("_BuyerExportBody_seats", {
     "saleId": "NotRequired[str]",
     "table": "NotRequired[str]",
@@ -4219,6 +4228,7 @@ BuyerExportBody = TypedDict("BuyerExportBody", {
     "textFailure": "NotRequired[Literal['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit', 'code_limit', 'number_limit', 'country', 'number', 'stopped', 'unreachable', 'filtered', 'expired', 'other']]",
     "textReply": "NotRequired[_InvoicesIssuedBody_unreached_textReply]",
     "textConsent": "NotRequired[_InvoicesIssuedBody_unreached_textConsent]",
+    "warnings": "NotRequired[list[_BuyerExportBody_warnings]]",
     "seats": "NotRequired[list[_BuyerExportBody_seats]]",
     "addedBy": "NotRequired[str]",
     "erasureWaitsFor": "NotRequired[_BuyerExportBody_erasureWaitsFor]",

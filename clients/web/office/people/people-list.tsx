@@ -66,7 +66,14 @@ export function usePeople(search: string, sale: SaleBody | undefined): People {
   }
 }
 
-export function describeMail({ addressRefused, bouncedAt, email, emailStatus, invitedAt, texts }: PersonBody): string {
+export function describeMail({
+  addressRefused,
+  bouncedAt,
+  email,
+  emailStatus,
+  invitedAt,
+  texts,
+}: PersonBody): string {
   const notes = [
     emailStatus === 'unverified' && t`E-mail not confirmed`,
     bouncedAt === undefined

@@ -17,6 +17,7 @@ import {
   reads,
   type SaleView,
 } from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
 import { theServer } from '../../../engine/access/policy.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { owns } from '../../../engine/auth/caller.ts'
@@ -91,10 +92,12 @@ async function exportBuyer(
   const purchases = isReady ? await readFromBooks(cluster, owner) : await readFromLots(cluster, paddles)
   const offers = isReady ? await readOffersTo(cluster, owner, nowMs) : []
   const { invoices = [], pledges = [] } = isReady ? await readBillsOf(call, owner) : {}
+  const warnings = await readWarnings(cluster, id, isOwn)
   const { endpoint, endpoints = [], interests = [] } = buyer ?? {}
   const answer: BuyerExportBody = {
     id,
     ...(person && (await describePerson(sources, person))),
+    ...(warnings.length > 0 && { warnings }),
     ...(block && {
       blocked: {
         since: block.sinceMs,
@@ -138,6 +141,21 @@ async function describePerson(sources: DebtSources, person: PersonView): Promise
     ...(addedBy !== undefined && { addedBy }),
     ...(person.seats !== undefined && { seats: person.seats }),
   }
+}
+
+/** Staff may have replaced a stranger's address, which the person must not learn. */
+async function readWarnings(
+  cluster: Cluster,
+  buyerId: SubjectId,
+  isOwnExport: boolean,
+): Promise<NonNullable<BuyerExportBody['warnings']>> {
+  if (!(await isFeatureOn(cluster, 'delivered_notices'))) return []
+  const warnings = await cluster.read(reads.warnings, { buyerId })
+  return warnings.map(({ atMs: at, change, email, isOwn }) => ({
+    change,
+    at,
+    ...((isOwn || !isOwnExport) && { email }),
+  }))
 }
 
 interface Collected<Entry> {

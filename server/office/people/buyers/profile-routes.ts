@@ -12,14 +12,15 @@ import {
   isPeopleOn,
   peopleOffAnswer,
 } from '../../../engine/access/features.ts'
-import { firstGroup, revokedAnswer } from '../../../engine/access/revoked.ts'
+import { revokedAnswer } from '../../../engine/access/revoked.ts'
 import { isEndedSession } from '../../../engine/auth/auth.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
-import { identityOf, invalid, propose } from '../../../engine/http/call-parts.ts'
+import { identityOf, invalid } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { listNewPhone } from '../../directory/account-use.ts'
+import type { AccountWarnings } from '../../directory/account-warnings.ts'
 import { planConsent, saveConsent } from '../../texts/consent.ts'
 import type { Texts } from '../../texts/texts.ts'
 import { findRelation, refuseProfile } from '../policy.ts'
@@ -32,6 +33,7 @@ interface ProfileContext {
   readonly cluster: Cluster
   readonly emailSignIn: EmailSignIn
   readonly texts: Texts
+  readonly warnings: AccountWarnings
   /** Applies the latest revocations to this server. */
   readonly revoked: () => Promise<void>
 }
@@ -71,7 +73,7 @@ async function showBuyer(call: Call, withMatches = false): Promise<HttpAnswer> {
 }
 
 async function changeBuyer(
-  { cluster, emailSignIn, revoked, texts }: ProfileContext,
+  { cluster, emailSignIn, revoked, texts, warnings }: ProfileContext,
   call: Call,
   changes: Changes,
 ): Promise<HttpAnswer> {
@@ -97,7 +99,7 @@ async function changeBuyer(
     (await refuseMissingContact(call.cluster, fields, person)) ??
     consent.refusal
   if (refusal !== undefined) return refusal
-  const reply = await propose(cluster, firstGroup(cluster), {
+  const reply = await warnings.change(call, {
     type: 'change_buyer',
     buyerId,
     ...fields,
@@ -110,8 +112,6 @@ async function changeBuyer(
   if (interestNotices !== undefined) await setInterestNotices(cluster, buyerId, interestNotices)
   const changed = await readPerson(call.cluster, buyerId)
   if (changed?.tokensValidAfterMs !== person.tokensValidAfterMs) await revoked()
-  emailSignIn.tellOldAddress(call, person, changed)
-  await emailSignIn.tellOfPostalAddress(call, person, changed)
   if (access === 'self') emailSignIn.confirmNewAddress(call, person, changed)
   return (await saveConsent(call, consent)) ?? (await showBuyer(call))
 }

@@ -24,12 +24,13 @@ import {
   rejectionAnswer,
   withIgnoredFields,
 } from '../../../engine/http/answers.ts'
-import { propose, requestOf } from '../../../engine/http/call-parts.ts'
+import { requestOf } from '../../../engine/http/call-parts.ts'
 import { buyerIdOf, strangerOf } from '../../../engine/http/derived-ids.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import { type Notifications, refuseUnlistedPush } from '../../../engine/jobs/notification-routes.ts'
 import type { ServerMetrics } from '../../../engine/metrics.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import type { AccountWarnings } from '../../directory/account-warnings.ts'
 import type { DebtSources } from '../../directory/debts.ts'
 import type { ResolvedPerson } from '../../directory/resolved-person.ts'
 import { limitRegistration } from '../../directory/routes.ts'
@@ -49,6 +50,7 @@ interface BuyerContext extends DebtSources, Pick<Engine, 'findRoute'> {
   readonly metrics: ServerMetrics
   readonly notifications: Notifications | undefined
   readonly tokens: Tokens
+  readonly warnings: AccountWarnings
   readonly webhookSecretOf?: (signer: string) => string
 }
 
@@ -122,7 +124,7 @@ async function registerBuyer(
   const early = refusalBy(before)
   if (early !== undefined) return early
   const startedMs = clock.nowMs()
-  const reply = await propose(cluster, firstGroup(cluster), {
+  const reply = await context.warnings.change(call, {
     type: 'register_buyer',
     subject,
     ...requestOf(call),
@@ -155,8 +157,6 @@ async function registerBuyer(
   const issuedAtMs = Math.max(startedMs, endedMs + 2)
   const ttlSeconds = ttlOf(context, identity, isOwn)
   const { token } = await tokens.issue(buyerId, ['bidder'], ttlSeconds, issuedAtMs, identity)
-  context.emailSignIn.tellOldAddress(call, known, person)
-  await context.emailSignIn.tellOfPostalAddress(call, known, person)
   context.emailSignIn.confirmNewAddress(call, known, person)
   const paddle = sale && (await requestFirstPaddle(context, call, token, sale))
   const answer: BuyerRegisteredBody = {

@@ -27,14 +27,12 @@ import type { PeopleContext } from '../../directory/routes.ts'
 import { type Query, readQuery } from '../../directory/search.ts'
 import { noPracticeTexts, planConsent, saveConsent } from '../../texts/consent.ts'
 import type { Texts } from '../../texts/texts.ts'
-import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
 import { type Correction, planCorrection } from './details.ts'
 import { describeRestored, planRestoration, withEarlierDetails } from './earlier-details.ts'
 import { tellOldNumber } from './recovery.ts'
 import { checkInSubstitute, removeUnusedSubstitute } from './substitutes.ts'
 
 type Context = PeopleContext & {
-  readonly emailSignIn: Pick<EmailSignIn, 'tellRestoredAddress'>
   readonly texts: Texts
   readonly revoked: () => Promise<unknown>
 }
@@ -245,13 +243,13 @@ async function saveCorrection(
 
   // Undoing the check-in must not let a stranger back in.
   const change = recovers ? command : await withEarlierDetails(cluster, sale.id, person, command)
-  const reply = await propose(cluster, firstGroup(cluster), change)
+  // A placeholder often has the address of its host, whose own account has not changed.
+  const isPlaceholder = !recovers && isStandIn(person.name)
+  const reply = await (isPlaceholder
+    ? propose(cluster, firstGroup(cluster), change)
+    : context.warnings.change(call, change))
   if (!reply.ok) return rejectionAnswer(reply)
   if (person.tokensValidAfterMs > 0) await context.revoked()
-
-  // A placeholder often has the address of its host, whose own account has not changed.
-  if (command.email !== undefined && person.email !== undefined && (recovers || !isStandIn(person.name)))
-    context.emailSignIn.tellOldAddress(call, { ...person, email: person.email })
   if (recovers) await tellOldNumber(call, context.texts, person)
   return undefined
 }
@@ -295,7 +293,7 @@ async function previewAct(call: Call<HttpQueryOf<'preview'>>, sale: SaleView): P
 }
 
 async function restoreDetails(
-  { emailSignIn }: Context,
+  { warnings }: Context,
   call: Call,
   sale: SaleView,
   buyerId: SubjectId,
@@ -305,12 +303,13 @@ async function restoreDetails(
   const plan = person && (await planRestoration(cluster, sale.id, person))
   if (person === undefined || plan?.command === undefined) return undefined
 
-  const reply = await propose(cluster, firstGroup(cluster), plan.command)
-  if (!reply.ok) return reply
   // The check-in told this address that it was replaced, unless it was a placeholder's.
-  const { email, name = person.name } = plan.command
-  if (email && !isStandIn(name)) emailSignIn.tellRestoredAddress(call, { ...person, email })
-  return undefined
+  const { command } = plan
+  const isPlaceholder = isStandIn(command.name ?? person.name)
+  const reply = await (isPlaceholder
+    ? propose(cluster, firstGroup(cluster), command)
+    : warnings.restore(call, command, person))
+  return reply.ok ? undefined : reply
 }
 
 /** The wrong person may have asked for texts, at the door or with its code. A number that its owner has verified stays. */

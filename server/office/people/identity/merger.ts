@@ -15,6 +15,7 @@ import { issueReplacements, withBilledPayers } from '../../billing/mail-invoices
 import { linkPaddles } from '../../billing/paddle-links.ts'
 import { mergeExemptions } from '../../billing/standing-exemptions.ts'
 import { readHeldPaddles } from '../../directory/account-use.ts'
+import type { WarningRequest } from '../../directory/account-warnings.ts'
 import { readConsignors, saveConsignor } from '../../directory/consignor-register.ts'
 import { resolvePerson } from '../../directory/resolved-person.ts'
 import { deriveStepRequest, type IntentJob, type Intents, retryAfterIncident } from '../../intents.ts'
@@ -33,6 +34,7 @@ type Paddle = readonly [SaleId, mergedId: SubjectId, needsInvoice: boolean]
 
 interface Merge extends MergePlan {
   readonly actor: SubjectId
+  readonly warns?: WarningRequest
   readonly stage: typeof recordsStage | 'late' | 'sales'
   /** The paddles of merged ids that are still to be joined. */
   readonly left: readonly Paddle[]
@@ -74,10 +76,15 @@ export class Merger {
   }
 
   /** Idempotent. `problems` has the reason for each sale that refused. Rejects with `ClusterError`. */
-  async merge(plan: MergePlan, actor: SubjectId): Promise<Pick<Merge, 'problems' | 'refusal'>> {
+  async merge(
+    plan: MergePlan,
+    actor: SubjectId,
+    warns?: WarningRequest,
+  ): Promise<Pick<Merge, 'problems' | 'refusal'>> {
     const outcome = await this.#job.run(newRequestId(), {
       ...plan,
       actor,
+      ...(warns && { warns }),
       stage: recordsStage,
       left: [],
       problems: {},
@@ -88,13 +95,14 @@ export class Merger {
 
   async #begin(merge: Merge, id: string): Promise<Merge> {
     const { cluster } = this.#context
-    const { fromId, intoId, prefersFrom, stage } = merge
+    const { fromId, intoId, prefersFrom, stage, warns } = merge
     if (stage === 'late') await this.#waitForServers(merge)
     const reply = await cluster.propose(firstGroup(cluster), {
       type: 'merge_records',
       fromId,
       intoId,
       prefersFrom,
+      ...(warns && { warns }),
     })
     if (!reply.ok) return { ...merge, refusal: reply.code }
     if (stage === recordsStage)

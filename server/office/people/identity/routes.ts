@@ -10,9 +10,10 @@ import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import type { AccountWarnings } from '../../directory/account-warnings.ts'
 import { Directory } from '../../directory/directory.ts'
 import { resolvePerson } from '../../directory/resolved-person.ts'
-import { type ChoiceContext, checkCode, chooseAccount } from './account-choice.ts'
+import { checkCode, chooseAccount } from './account-choice.ts'
 import { listDuplicates } from './duplicates.ts'
 import { acceptInvitation, previewInvitation } from './invitations.ts'
 import { bothInUse, findMergeFault, planMerge, previewMerge } from './merge-plan.ts'
@@ -24,7 +25,9 @@ const isOn = ({ cluster }: Call): Promise<boolean> => isFeatureOn(cluster, 'one_
 const whenOn = async (call: Call, handle: () => Promise<HttpAnswer>): Promise<HttpAnswer> =>
   (await isOn(call)) ? handle() : featureOffAnswer('one_account')
 
-export function identityHandlers(parts: MergerContext & Omit<TextCodeContext, 'merger'>) {
+export function identityHandlers(
+  parts: MergerContext & Omit<TextCodeContext, 'merger'> & { readonly warnings: AccountWarnings },
+) {
   const { clock, cluster, config, emailSignIn, logger, texts, tokens } = parts
   const context = { clock, cluster, emailSignIn, texts, tokens, merger: new Merger(parts) }
   const textCodes = new TextCodes({ ...context, config, logger })
@@ -50,7 +53,7 @@ export function identityHandlers(parts: MergerContext & Omit<TextCodeContext, 'm
       whenOn(call, async () =>
         jsonAnswer(200, await listDuplicates(new Directory(call.cluster, identityOf(call), sale))),
       ),
-    mergePeople: (call, body) => whenOn(call, () => mergePeople(context, call, body)),
+    mergePeople: (call, body) => whenOn(call, () => mergePeople(context.merger, parts.warnings, call, body)),
   } satisfies Partial<Handlers>
 }
 
@@ -58,7 +61,8 @@ const changedAnswer = (): HttpAnswer =>
   problemAnswer('state_changed', { detail: 'one of the records has changed: look at the preview again' })
 
 async function mergePeople(
-  { emailSignIn, merger }: ChoiceContext,
+  merger: Merger,
+  warnings: AccountWarnings,
   call: Call,
   { dryRun = false, duplicateId, version }: HttpBodyOf<'mergePeople'>,
 ): Promise<HttpAnswer> {
@@ -84,12 +88,13 @@ async function mergePeople(
   if (dryRun) return jsonAnswer(200, { ...preview, dryRun, id: plan.intoId } satisfies PeopleMergedBody)
   if (!isRepeat && (version ?? preview.version) !== preview.version) return changedAnswer()
 
-  const { problems, refusal } = await merger.merge(plan, subjectOf(identityOf(call)))
+  const { problems, refusal } = await warnings.merge([kept, duplicate], (warns) =>
+    merger.merge(plan, subjectOf(identityOf(call)), warns),
+  )
   if (refusal === 'limit_exceeded')
     return problemAnswer(refusal, { detail: 'too many records were merged into this person already' })
   const person = await cluster.read(reads.person, { buyerId: plan.intoId })
   if (refusal !== undefined || person === undefined) return changedAnswer()
-  if (!isRepeat) emailSignIn.tellOfMerge(call, kept, duplicate)
   const sales = preview.sales.map((sale) => {
     const problem = problems[sale.saleId]
     return { ...sale, ...(problem && { problem }) }

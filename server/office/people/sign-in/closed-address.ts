@@ -15,3 +15,21 @@ export function isClosedTo(
   if (!texts.isOn && person.mobile?.status === 'verified') return false
   return person.closedWays?.includes('email') === true
 }
+
+/** The mail that a closed address gets instead of a code. It names nobody, because the address may be a typing error. */
+export const closedAdvice = {
+  en: {
+    subject: 'How to sign in',
+    blocks: [
+      'This address is not confirmed for signing in, so we have sent no code. Sign in by text, and then confirm the address on your account page.',
+      'If you have never signed in by text, ask the organiser to check your phone number.',
+    ],
+  },
+  es: {
+    subject: 'Cómo iniciar sesión',
+    blocks: [
+      'Esta dirección no está confirmada para iniciar sesión, así que no hemos enviado ningún código. Entra por SMS y confírmala después en la página de tu cuenta.',
+      'Si nunca has entrado por SMS, pide a la organización que compruebe tu teléfono.',
+    ],
+  },
+}

@@ -5,6 +5,7 @@
  * creates and mails the codes. Known and unknown addresses take the same path until the response has been sent.
  */
 
+import { layOutMail } from '../../../../lib/mail/layout.ts'
 import type { Mailer } from '../../../../lib/mail/mailer.ts'
 import type { Logger } from '../../../../lib/runtime/logger.ts'
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
@@ -24,9 +25,7 @@ import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
-import { hasOpenOrder } from '../../directory/open-orders.ts'
-import { type AddressChange, composeAddressNotice } from './address-notice.ts'
-import { isClosedTo } from './closed-address.ts'
+import { closedAdvice, isClosedTo } from './closed-address.ts'
 import { type CodeLimitContext, CodeLimits, codeDigits, createCode, wrongCodeAnswer } from './code-limits.ts'
 import { staffSessionSeconds } from './sign-in-links.ts'
 import { grantFor } from './staff-routes.ts'
@@ -85,48 +84,6 @@ export class EmailSignIn {
       this.#issueCode(call, email).catch((error: Error) =>
         logger.warn('sign_in_code_not_sent', { reason: error.message }),
       )
-  }
-
-  /** Tells an address that it was replaced. It returns immediately. Anybody can enter an unverified address, so those are rate-limited. */
-  tellOldAddress(call: Call, before: Partial<PersonView> | undefined, after?: PersonView): void {
-    if (before?.email !== after?.email) this.#tellAddress(call, 'replaced', before)
-  }
-
-  /** Tells a person with an open order that their postal address has changed, at the e-mail address that they had before. */
-  async tellOfPostalAddress(
-    call: Call,
-    before: PersonView | undefined,
-    after: Pick<PersonView, 'postalAddress'> | undefined,
-  ): Promise<void> {
-    if (before?.email === undefined || before.postalAddress === after?.postalAddress) return
-    if (this.#context.mailer === undefined) return
-    if (await hasOpenOrder(call.cluster, before.id)) this.#tellAddress(call, 'postal', before)
-  }
-
-  /** Tells an address that it is the account's again. It returns immediately. */
-  tellRestoredAddress(call: Call, person: PersonView): void {
-    this.#tellAddress(call, 'restored', person)
-  }
-
-  /** Tells both addresses that staff have merged their records, unless they are one address. It returns immediately. */
-  tellOfMerge(call: Call, one: PersonView, other: PersonView): void {
-    if (one.email !== other.email)
-      for (const person of [one, other]) this.#tellAddress(call, 'merged', person)
-  }
-
-  #tellAddress(call: Call, change: AddressChange, person: Partial<PersonView> | undefined): void {
-    const { cluster, logger, mailer } = this.#context
-    const { email, emailStatus, id = '', language = 'en' } = person ?? {}
-    // A practice guest's address is that of a real person, whose account has not changed.
-    if (mailer === undefined || email === undefined || findRehearsalOf(id)) return
-    const topic = `${change === 'restored' || change === 'postal' ? change : 'old'} ${email}`
-    if (emailStatus !== 'verified' && !this.limits.allowNotice(call, topic)) return
-    mailer
-      .sendInTurn('billing', async () => {
-        const { settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
-        return composeAddressNotice(change, email, language, settings.organisationName)
-      })
-      .catch((error: Error) => logger.warn('address_notice_not_sent', { reason: error.message }))
   }
 
   /** Signs in to the account that the state machine chooses, as it does until the feature `one_account` is on. */
@@ -285,9 +242,9 @@ export class EmailSignIn {
     const language = person?.language ?? 'en'
 
     if (!isStaff && holders.length > 0 && holders.every((one) => isClosedTo(this.#context, call, one, to))) {
-      await mailer?.sendInTurn('code', async () =>
-        composeAddressNotice('closed', to, language, settings.organisationName),
-      )
+      const { organisationName: organisation } = settings
+      const advice = layOutMail({ language, organisation, ...closedAdvice[language] })
+      await mailer?.send({ ...advice, to, fromName: organisation })
       return
     }
     await this.#mail?.send({

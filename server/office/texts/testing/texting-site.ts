@@ -7,7 +7,12 @@ import { Drill } from '../../../../lib/runtime/drill.ts'
 import { createLogger } from '../../../../lib/runtime/logger.ts'
 import { createMetrics } from '../../../../lib/runtime/metrics.ts'
 import type { TextStatus } from '../../../../protocol/office/texts.ts'
-import { notifierConfig, type RunningNotifier, startNotifier } from '../../../../services/notifier/index.ts'
+import {
+  notifierConfig,
+  type RunningNotifier,
+  startNotifier,
+  visitDeadLetters,
+} from '../../../../services/notifier/index.ts'
 import { type Cluster, openSingleNode, reads } from '../../../../state-cluster/index.ts'
 import { removeFolder, temporaryFolder, until } from '../../../../tests/support/processes.ts'
 import { LocalTwilio, twilioAccount } from '../../../../tests/support/twilio.ts'
@@ -70,10 +75,13 @@ export class TextingSite {
       ...shared,
     }
     const destination = { write: (line: string) => this.logLines.push(line) }
-    this.#notifier = await startNotifier({
+    const parts = {
       ...loadConfig({ config: notifierConfig }, { env: {}, overrides: { ...overrides, ...ofNotifier } }),
       dataFolder: join(this.#folder, 'notifier'),
       clock: this.#clock,
+    }
+    this.#notifier = await startNotifier({
+      ...parts,
       drill: this.drill,
       buyers: () => buyersIn(cluster),
       logger: createLogger({ level: 'debug', role: 'notifier', destination }),
@@ -85,6 +93,11 @@ export class TextingSite {
       settings,
       sink: this.#notifier.sink,
       mailer: this.#notifier.mailer,
+      notifications: {
+        pushKey: undefined,
+        listRetriedMail: this.#notifier.listRetriedMail,
+        visitDeadLetters: visitDeadLetters({ ...parts, sendMail: this.#notifier.sendMail }),
+      },
       drill: this.drill,
     })
   }

@@ -32,6 +32,7 @@ import {
 } from './mobile.ts'
 import { type Seat, storedSeatCodec } from './seats.ts'
 import { type SignIns, type SparedSessions, signInsCodec, sparedSessionsCodec } from './sign-ins.ts'
+import { type Warning, warningCodec } from './warning.ts'
 
 export const buyerKind = 32
 
@@ -73,6 +74,7 @@ const row = record('buyer', {
   addressChanges: added(count),
   addressAliases: added(list(text())),
   isAddressRefused: added(mark),
+  warnings: added(list(warningCodec)),
 })
 
 export class Buyer extends Stored {
@@ -137,6 +139,8 @@ export class Buyer extends Stored {
   addressChanges: number | undefined = undefined
   /** The versions that the present postal address had in records that were merged into this one. */
   addressAliases: readonly string[] | undefined = undefined
+  /** The warnings that have not been mailed yet, with their addresses. Never empty. */
+  warnings: readonly Warning[] | undefined = undefined
 
   constructor(id: SubjectId, name: string, interests: readonly string[], endpoint: string | undefined) {
     super()

@@ -26,6 +26,7 @@ import { hasSameDigits, type Mobile, NumberIndex, spellsNumber } from './mobile.
 import { changeSeat, type Seat } from './seats.ts'
 import type { Way } from './sign-ins.ts'
 import type { Tags } from './tags.ts'
+import type { Warning } from './warning.ts'
 
 /** A record remembers its invitations to this many sales. */
 const invitationsMax = 20
@@ -256,6 +257,11 @@ export class Buyers {
     this.changes.touch(buyer)
   }
 
+  setWarnings(buyer: Buyer, warnings: readonly Warning[]): void {
+    buyer.warnings = warnings.length === 0 ? undefined : warnings
+    this.changes.touch(buyer)
+  }
+
   setMailOptOut(buyer: Buyer, isOptedOut: boolean): void {
     this.updateContact(buyer, { mailOptOut: isOptedOut || undefined })
   }
@@ -379,6 +385,7 @@ export class Buyers {
       signIns: undefined,
       sentTexts: undefined,
       interestNotices: undefined,
+      warnings: undefined,
     })
     this.interests.delete(buyer.id)
     if (!buyer.isIdle) {

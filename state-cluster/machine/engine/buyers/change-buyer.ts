@@ -2,7 +2,8 @@
  * change_buyer, keep_buyer and watch_lot: changes to an existing buyer's record.
  *
  * change_buyer replies: done · terms_invalid (also for an unknown buyer) · state_changed. keep_buyer replies: done.
- * watch_lot replies: done · terms_invalid · limit_exceeded. Events and outbox entries: none. The server decides who may ask.
+ * watch_lot replies: done · terms_invalid · limit_exceeded. Events: none. Outbox entries: ACCOUNT_WARNING.
+ * The server decides who may ask.
  * Source: docs/internals/spec.md BUYER8, BUYER12, BUYER13.
  */
 
@@ -14,7 +15,9 @@ import { refuse } from '../../core/refuse.ts'
 import { ownToken } from './commands.ts'
 import { contactChange, isValidContact } from './contact.ts'
 import { doorChangeCodec } from './door-change.ts'
+import { warnOfChange } from './queue-warnings.ts'
 import { seatCodec } from './seats.ts'
+import { warningRequest } from './warning.ts'
 import { correctContact } from './ways-in.ts'
 
 const done: Reply = { ok: true, type: 'done' }
@@ -37,8 +40,10 @@ const changeBuyerCommand = declareCommand('change_buyer', 37, {
   doorChange: added(doorChangeCodec),
   /** Staff entered `phone` while the record had no user, so it signs in like a number from the guest list. */
   listsPhone: added(mark),
+  ...warningRequest,
 }).as({
-  feature({ doorChange, keepsVerified, listsPhone, seat }) {
+  feature({ doorChange, keepsVerified, listsPhone, seat, warns }) {
+    if (warns) return 'delivered_notices'
     if (listsPhone) return 'right_phone'
     return doorChange ? 'one_answer' : seat || keepsVerified ? 'working_lists' : 'people'
   },
@@ -56,7 +61,8 @@ const changeBuyerCommand = declareCommand('change_buyer', 37, {
     if (onlyIfAddedBy !== undefined && !isManaged) return refuse('state_changed')
     if (vouchFor !== undefined && (vouchFor === '' || vouchFor !== (command.email ?? buyer.contact?.email)))
       return refuse('state_changed')
-    const { email, emailStatus } = buyer.contact ?? {}
+    const before = buyer.contact
+    const { email, emailStatus } = before ?? {}
     if (command.keepsVerified && emailStatus === 'verified' && (command.email ?? email) !== email)
       return refuse('state_changed')
 
@@ -68,6 +74,7 @@ const changeBuyerCommand = declareCommand('change_buyer', 37, {
     if (command.listsPhone) buyers.markPhoneListed(buyer)
     if (mailOptOut !== undefined) buyers.setMailOptOut(buyer, mailOptOut)
     if (vouchFor !== undefined) buyers.vouch(buyer)
+    warnOfChange(context, buyer, before, command.warns)
     return done
   },
 })

@@ -20,6 +20,7 @@ declare module '../../core/domain.ts' {
     readonly INVOICE: true
     readonly OFFER: true
     readonly STATEMENT: true
+    readonly ACCOUNT_WARNING: true
   }
 }
 
@@ -86,6 +87,7 @@ export const mailOutboxKinds = {
   INVOICE: { code: 36, isReplaceable: true, isDroppable: false },
   OFFER: { code: 37, isReplaceable: true, isDroppable: false },
   STATEMENT: { code: 38, isReplaceable: true, isDroppable: false },
+  ACCOUNT_WARNING: { code: 39, isReplaceable: false, isDroppable: false },
 }
 
 export const mailCommands = [queueMailCommand, noteMailCommand] as const

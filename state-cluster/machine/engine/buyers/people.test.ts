@@ -369,9 +369,17 @@ it('HASH1: random commands about people keep the invariants, and checkpoints res
     codeAddressesMax: 2,
   }
   let signIns = 0
-  for (let seed = 1; seed <= 100; seed++) {
+  for (let seed = 1; seed <= 120; seed++) {
     const stream = new PeopleStream(seed)
-    const mix = seed > 80 ? 'nextWithReports' : seed > 40 ? 'nextWithMerges' : 'next'
+    const mixes = [
+      'next',
+      'next',
+      'nextWithMerges',
+      'nextWithMerges',
+      'nextWithReports',
+      'nextWithWarnings',
+    ] as const
+    const mix = mixes[Math.floor((seed - 1) / 20)] ?? 'next'
     const random = new Random(seed + 1_000)
     const one = new People(bounds)
     const restarted = new People(bounds)

@@ -3,7 +3,7 @@
  *
  * Replies: buyer · terms_invalid · duplicate_request_differs · state_changed · limit_exceeded, checked in
  * this order.
- * Events: none. Outbox entries: MATCHING_AUCTIONS, if the buyer has interests.
+ * Events: none. Outbox entries: MATCHING_AUCTIONS, if the buyer has interests, and ACCOUNT_WARNING.
  *
  * A rejected registration changes nothing. Only the buyer can update its own registration. A buyer who has
  * bid is never evicted to make space.
@@ -20,8 +20,10 @@ import { requested, resent } from '../../core/requested.ts'
 import type { Buyer } from './buyer.ts'
 import { ownToken, type RegisterBuyer } from './commands.ts'
 import { contactChange, hasContactChange, isValidContact } from './contact.ts'
+import { warnOfChange } from './queue-warnings.ts'
 import { areTags } from './tags.ts'
 import { isWanted } from './wanted.ts'
+import { warningRequest } from './warning.ts'
 
 /** A registration removes at most this many expired buyers. */
 const expiredPerCommand = 2
@@ -47,8 +49,10 @@ export const registerBuyerCommand = declareCommand('register_buyer', 32, {
   ...ownToken,
   /** With `byStaff`: `subject` is an independent seller. */
   isSellersEntry: added(mark),
+  ...warningRequest,
 }).as({
   feature(command) {
+    if (command.warns) return 'delivered_notices'
     if (command.isSellersEntry) return 'own_records'
     return hasPeopleFields(command) || command.tokenIssuedAtMs !== undefined ? 'people' : undefined
   },
@@ -103,7 +107,9 @@ export const registerBuyerCommand = declareCommand('register_buyer', 32, {
     const buyer = known ?? buyers.add(buyerId, { name, interests, endpoint }, atMs)
     if (known !== undefined) buyers.replace(known, { name, interests, endpoint }, atMs)
     else if (!isItself) buyer.madeMs = atMs
+    const before = buyer.contact
     if (hasContactChange(command)) buyers.changeContact(buyer, command)
+    warnOfChange(context, buyer, before, command.warns)
     if (command.byStaff === true && !isItself) {
       buyer.addedBy = command.subject
       buyer.isSellersEntry = command.isSellersEntry

@@ -63,6 +63,7 @@ function* checkRecords({ buyers, limits }: DomainState): Generator<string> {
       yield 'a merged record is removed and kept'
     if (buyers.getPresent(id) === undefined && (contact !== undefined || watching.length > 0))
       yield 'a removed buyer has no contact details or watch list'
+    if (buyer.isRemoved && buyer.warnings !== undefined) yield 'a removed or merged record has no warnings'
     if ((retained !== undefined) !== buyers.retained.has(id)) yield 'retained details are indexed'
   }
   if (watches !== buyers.watches.size || watches > limits.watchesMax)

@@ -4,7 +4,7 @@
  * Source: docs/internals/spec.md PERSON1 to PERSON7.
  */
 
-import { added, flag, id, mark } from '../../../../lib/wire/codec.ts'
+import { added, count, flag, id, mark } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type ByType, declareCommand } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
@@ -43,12 +43,37 @@ const noteBounceCommand = declareCommand('note_bounce', 516, {
   mayRepeat: true,
   run({ atMs, state }, { buyerId, hasBounced, ofAddress }) {
     const buyer = state.buyers.getPresent(buyerId)
-    if (buyer?.contact?.email !== undefined) state.buyers.setBounce(buyer, hasBounced ? atMs : undefined, ofAddress)
+    if (buyer?.contact?.email !== undefined)
+      state.buyers.setBounce(buyer, hasBounced ? atMs : undefined, ofAddress)
     return { ok: true, type: 'done' }
   },
 })
 
-const commands = [...claimRecordCommands, mergeRecordsCommand, noteErasedCommand, noteBounceCommand] as const
+/** Forgets a warning and its address, once it has been mailed or given up. Idempotent. */
+const forgetWarningCommand = declareCommand('forget_warning', 517, {
+  buyerId: id<SubjectId>(),
+  position: count,
+}).as({
+  feature: 'delivered_notices',
+  mayRepeat: true,
+  run({ state: { buyers } }, { buyerId, position }) {
+    const buyer = buyers.getPresent(buyerId)
+    if (buyer?.warnings !== undefined)
+      buyers.setWarnings(
+        buyer,
+        buyer.warnings.filter((one) => one.position !== position),
+      )
+    return { ok: true, type: 'done' }
+  },
+})
+
+const commands = [
+  ...claimRecordCommands,
+  mergeRecordsCommand,
+  noteErasedCommand,
+  noteBounceCommand,
+  forgetWarningCommand,
+] as const
 
 export const identity: Domain = {
   name: 'identity',

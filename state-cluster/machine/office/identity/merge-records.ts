@@ -2,7 +2,8 @@
  * merge_records: merges one record of a person into another, and moves its details there.
  *
  * Replies: done, also if the two are one person already · state_changed (a record is unknown, erased or a merged record) ·
- * limit_exceeded. Events: none. Outbox entries: STANDING_CHANGED. The server joins the two in each sale afterwards.
+ * limit_exceeded. Events: none. Outbox entries: STANDING_CHANGED, ACCOUNT_WARNING.
+ * The server joins the two in each sale afterwards.
  *
  * Invariant: following merges always ends at a record that remains. A merged record holds no detail except a confirmed address.
  * Source: docs/internals/spec.md PERSON4, PERSON5.
@@ -20,7 +21,9 @@ import { refuse } from '../../core/refuse.ts'
 import type { Buyer } from '../../engine/buyers/buyer.ts'
 import { type Contact, dropEmpty } from '../../engine/buyers/contact.ts'
 import { queueMailEntry } from '../../engine/buyers/mail.ts'
+import { warnOfMerge } from '../../engine/buyers/queue-warnings.ts'
 import { type Seat, storedNotesMax } from '../../engine/buyers/seats.ts'
+import { warningRequest } from '../../engine/buyers/warning.ts'
 import { joinSignIns } from '../../engine/buyers/ways-in.ts'
 import { joinNotices } from '../interests/notices.ts'
 
@@ -35,10 +38,11 @@ export const mergeRecordsCommand = declareCommand('merge_records', 514, {
   intoId: id<SubjectId>(),
   /** Where both records have a detail, that of `fromId` stays. */
   prefersFrom: flag,
+  ...warningRequest,
 }).as({
-  feature: 'one_account',
+  feature: ({ warns }) => (warns ? 'delivered_notices' : 'one_account'),
   mayRepeat: true,
-  run(context, { fromId, intoId, prefersFrom }) {
+  run(context, { fromId, intoId, prefersFrom, warns }) {
     const { atMs, state } = context
     const { buyers } = state
     if (buyers.resolve(fromId) === buyers.resolve(intoId)) return { ok: true, type: 'done' }
@@ -51,6 +55,7 @@ export const mergeRecordsCommand = declareCommand('merge_records', 514, {
     if (family.length > familyMax) return refuse('limit_exceeded')
 
     const watching = from.watching ?? []
+    const earlierContacts = [first.contact, second.contact]
     buyers.keep(from)
     buyers.keep(into)
     const numberOwner = chooseMobileOwner([first, second], state.group.has('right_phone')) ?? first
@@ -70,6 +75,7 @@ export const mergeRecordsCommand = declareCommand('merge_records', 514, {
     // Two milliseconds, because a token's time may be read back one lower.
     buyers.noteMerge(from, into, Math.max(atMs, (into.tokensValidAfterMs ?? 0) + 2))
     shareAddresses(state, into, contacts)
+    warnOfMerge(context, into, earlierContacts, warns)
     for (const auctionId of watching)
       if ((into.watching?.length ?? 0) < state.limits.watchedLotsMax) buyers.watch(into, auctionId)
     return { ok: true, type: 'done' }
@@ -158,6 +164,12 @@ function joinTextHistories(records: readonly Buyer[], number: string | undefined
 function moveHistory({ buyers, limits }: DomainState, from: Buyer, into: Buyer): void {
   if (from.hasBid) buyers.noteBid(into.id)
   moveToldStandings(from, into)
+  // The two records may be different people, so neither reads the other's earlier addresses.
+  const warnings = [...(into.warnings ?? []), ...(from.warnings ?? [])]
+  buyers.setWarnings(
+    into,
+    warnings.map(({ isOwn: _, ...warning }) => warning),
+  )
   // This ends no token, and shows that the person has verified an address.
   if (from.tokensValidAfterMs !== undefined) buyers.endTokens(into, 1)
   if (from.addedBy !== into.addedBy && from.addedBy !== undefined) into.addedBy = undefined

@@ -1,8 +1,9 @@
-/** Reads of merged records and erased people. */
+/** Reads of merged records, and of the warnings that wait in a record. */
 import { added, count, id, list, message, record, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { keys, listPeopleKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
+import { warningCodec } from '../../engine/buyers/warning.ts'
 
 const mergesPerRead = 2_000
 const buyerId = id<SubjectId>()
@@ -45,4 +46,14 @@ const merges = readOfGroup({
       ),
 })
 
-export const identityReads = { family, merges }
+/** They are not part of the read `person`, so that an old address reaches only the notifier and the export. */
+const warnings = readOfGroup({
+  code: 515,
+  args: record('warnings', { buyerId }),
+  answer: list(warningCodec),
+  scope: () => 'first',
+  dependsOn: () => [keys.people],
+  run: ({ state }, args) => state.buyers.getPresent(args.buyerId)?.warnings ?? [],
+})
+
+export const identityReads = { family, merges, warnings }

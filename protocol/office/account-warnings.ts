@@ -1,6 +1,7 @@
-/** The messages to an address about its account. They name nobody, because that address may have been a typing error. */
-import { layOutMail, type MailLanguage } from '../../../../lib/mail/layout.ts'
-import type { Mail } from '../../../../lib/mail/mailer.ts'
+/**
+ * The wording of the warnings that an address gets about its account. They name nobody, because that address may have been a
+ * typing error. Source: docs/internals/spec.md WARN1.
+ */
 
 const replaced = {
   en: {
@@ -51,23 +52,6 @@ const merged = {
   },
 }
 
-const closed = {
-  en: {
-    subject: 'How to sign in',
-    blocks: [
-      'This address is not confirmed for signing in, so we have sent no code. Sign in by text, and then confirm the address on your account page.',
-      'If you have never signed in by text, ask the organiser to check your phone number.',
-    ],
-  },
-  es: {
-    subject: 'Cómo iniciar sesión',
-    blocks: [
-      'Esta dirección no está confirmada para iniciar sesión, así que no hemos enviado ningún código. Entra por SMS y confírmala después en la página de tu cuenta.',
-      'Si nunca has entrado por SMS, pide a la organización que compruebe tu teléfono.',
-    ],
-  },
-}
-
 const postal = {
   en: {
     subject: 'Your postal address was changed',
@@ -85,14 +69,5 @@ const postal = {
   },
 }
 
-const texts = { replaced, restored, merged, closed, postal }
-export type AddressChange = keyof typeof texts
-
-export function composeAddressNotice(
-  change: AddressChange,
-  to: string,
-  language: MailLanguage,
-  organisation: string | undefined,
-): Mail {
-  return { ...layOutMail({ language, organisation, ...texts[change][language] }), to, fromName: organisation }
-}
+export const warningWords = { replaced, restored, merged, postal }
+export type AccountChange = keyof typeof warningWords

@@ -1,0 +1,141 @@
+/**
+ * Changes a person's details, and has their address warned of the change. The command that makes the change also queues the
+ * warning, so neither a crash nor the mail server can lose it.
+ *
+ * Source: docs/internals/spec.md WARN1, PERMIT13.
+ */
+import { layOutMail } from '../../../lib/mail/layout.ts'
+import type { Mailer } from '../../../lib/mail/mailer.ts'
+import type { Logger } from '../../../lib/runtime/logger.ts'
+import type { ServerId } from '../../../protocol/ids.ts'
+import { type AccountChange, warningWords } from '../../../protocol/office/account-warnings.ts'
+import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
+import {
+  type Cluster,
+  type Command,
+  type PersonView,
+  type Reply,
+  reads,
+} from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { firstGroup } from '../../engine/access/revoked.ts'
+import { owns } from '../../engine/auth/caller.ts'
+import type { ServerConfig } from '../../engine/config.ts'
+import { propose } from '../../engine/http/call-parts.ts'
+import type { Call } from '../../engine/http/route.ts'
+import { hasOpenOrder } from './open-orders.ts'
+
+type ContactCommand = Extract<Command, { readonly type: 'change_buyer' | 'register_buyer' }>
+export type WarningRequest = NonNullable<ContactCommand['warns']>
+
+interface WarningParts {
+  readonly cluster: Cluster
+  readonly config: Pick<ServerConfig, 'serverId'>
+  readonly logger: Logger
+  /** Returns `undefined` while no mail server is configured. */
+  readonly findMailer: () => Mailer | undefined
+  /** Counts a warning to an address that nobody has verified. `topic` names both. */
+  readonly allowNotice: (call: Call, topic: string) => boolean
+}
+
+/** `to` holds the address, which is not always the one that the person has now. */
+interface Planned {
+  readonly change: AccountChange
+  readonly to: PersonView
+}
+
+export class AccountWarnings {
+  readonly #parts: WarningParts
+
+  constructor(parts: WarningParts) {
+    this.#parts = parts
+  }
+
+  /** Proposes a command that may replace an e-mail address or a postal address. Rejects with `ClusterError`. */
+  async change(call: Call, command: ContactCommand): Promise<Reply> {
+    const { buyerId, email, postalAddress } = command
+    const isAddressGiven = (email ?? postalAddress) !== undefined
+    const to = isAddressGiven ? await call.cluster.read(reads.person, { buyerId }) : undefined
+
+    const planned: Planned[] = []
+    if (to?.email !== undefined) {
+      if ((email ?? to.email) !== to.email) planned.push({ change: 'replaced', to })
+      const moves = postalAddress !== undefined && postalAddress !== (to.postalAddress ?? '')
+      if (moves && (await hasOpenOrder(call.cluster, to.id))) planned.push({ change: 'postal', to })
+    }
+    return await this.#propose(call, command, planned)
+  }
+
+  /** Proposes a command that gives a person their earlier address back, and tells that address. Rejects with `ClusterError`. */
+  restore(call: Call, command: ContactCommand, person: PersonView): Promise<Reply> {
+    const { email } = command
+    return this.#propose(call, command, email ? [{ change: 'restored', to: { ...person, email } }] : [])
+  }
+
+  /** `merge` must pass its argument on to `merge_records`. Rejects with `ClusterError`. */
+  merge<Outcome extends { readonly refusal?: string }>(
+    [one, other]: readonly [PersonView, PersonView],
+    merge: (warns: WarningRequest | undefined) => Promise<Outcome>,
+  ): Promise<Outcome> {
+    const people = one.email === other.email ? [] : [one, other]
+    const planned = people.map((to) => ({ change: 'merged', to }) as const)
+    return this.#run(planned, merge, ({ refusal }) => refusal === undefined)
+  }
+
+  #propose(call: Call, command: ContactCommand, planned: readonly Planned[]): Promise<Reply> {
+    const { cluster, identity } = call
+    const isOwn = owns(identity, command.buyerId)
+
+    // Anybody can enter an address, so the warnings to unverified ones are rate-limited.
+    const allowed = planned.filter(
+      ({ change, to }) =>
+        to.emailStatus === 'verified' || this.#parts.allowNotice(call, `${change} ${to.email}`),
+    )
+    const send = (warns: WarningRequest | undefined): Promise<Reply> =>
+      propose(
+        cluster,
+        firstGroup(cluster),
+        warns ? { ...command, warns: { ...warns, ...(isOwn && { isOwn }) } } : command,
+      )
+    return this.#run(allowed, send, ({ ok }) => ok)
+  }
+
+  async #run<Outcome>(
+    planned: readonly Planned[],
+    makeChange: (warns: WarningRequest | undefined) => Promise<Outcome>,
+    hasChanged: (outcome: Outcome) => boolean,
+  ): Promise<Outcome> {
+    const { cluster, config, findMailer } = this.#parts
+    const mailer = findMailer()
+    // A practice guest's address is that of a real person, whose account has not changed.
+    const due = planned.filter(({ to }) => findRehearsalOf(to.id) === undefined)
+    if (mailer === undefined || due.length === 0) return await makeChange(undefined)
+
+    if (await isFeatureOn(cluster, 'delivered_notices'))
+      return await makeChange({
+        serverId: config.serverId as ServerId,
+        changes: due.map(({ change }) => change),
+      })
+
+    const outcome = await makeChange(undefined)
+    if (hasChanged(outcome)) for (const warning of due) this.#sendOnce(mailer, warning)
+    return outcome
+  }
+
+  /** Until the feature `delivered_notices` is on, no record can hold a warning, so it gets one attempt in the background. */
+  #sendOnce(mailer: Mailer, { change, to: { email: to, language = 'en' } }: Planned): void {
+    const { cluster, logger } = this.#parts
+    if (to === undefined) return
+    mailer
+      .sendInTurn('billing', async () => {
+        const { settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
+        const { organisationName: organisation } = settings
+        return {
+          ...layOutMail({ language, organisation, ...warningWords[change][language] }),
+          to,
+          fromName: organisation,
+        }
+      })
+      .catch((error: Error) => logger.warn('address_notice_not_sent', { reason: error.message }))
+  }
+}
