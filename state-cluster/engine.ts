@@ -7,7 +7,7 @@
  */
 
 export * from './cluster.ts'
-export { isApplicable, laneOf } from './machine/admission.ts'
+export { isApplicable, laneOf } from './machine/proposal-rules.ts'
 export { compact } from './machine/core/compact.ts'
 export type {
   Command,

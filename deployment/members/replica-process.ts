@@ -19,7 +19,7 @@ import { measureNode } from '../process/node-metrics.ts'
 import { rareEvents } from '../process/rare-events.ts'
 import { curable, ResumingNode } from '../process/resuming-node.ts'
 import { createTiming, deadlines, loadDeadlineMs } from '../process/settings.ts'
-import { admitGuests } from './admission.ts'
+import { handleJoins } from './join-handler.ts'
 import { shippingService } from './backup-shipping.ts'
 import { catchUp, leaveEarlierAttempt } from './catch-up.ts'
 import { KeyChanger } from './key-change.ts'
@@ -64,7 +64,7 @@ export function startReplica(
     await startMonitoring(start, parts)
     await start(shippingService(parts))
 
-    admitGuests(parts)
+    handleJoins(parts)
     parts.calls.handle('metrics', async () => Buffer.from(await metrics.text()))
     parts.calls.handle('snapshot', async () => {
       // The backup before an upgrade asks right after the start, when the leader may not have called yet.

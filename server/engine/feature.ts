@@ -7,7 +7,7 @@ import type { Cluster } from '../../state-cluster/engine.ts'
 import type { FindStaffed } from './access/policy.ts'
 import type { Policy } from './access/rules.ts'
 import type { Arrivals } from './arrivals.ts'
-import type { Admission } from './auth/admission.ts'
+import type { ClientLimits } from './limits/client-limits.ts'
 import type { Identity, Tokens } from './auth/auth.ts'
 import type { SessionRecords } from './auth/ended-tokens.ts'
 import type { Catalogues } from './catalogue/catalogues.ts'
@@ -84,7 +84,7 @@ export interface Engine extends Omit<EngineOptions, 'metrics'> {
   /** A handle whose reads get the share of one client. */
   readonly clusterFor: (client: string) => Cluster
   readonly tokens: Tokens
-  readonly admission: Admission
+  readonly clientLimits: ClientLimits
   readonly catalogues: Catalogues
   readonly backlog: Backlog
   readonly arrivals: Arrivals

@@ -34,7 +34,7 @@ export const engineFeatures = [
       memberHandlers,
       incidentHandlers,
     ],
-    policy: ({ admission, tokens }: Engine) => createEnginePolicy(admission, tokens),
+    policy: ({ clientLimits, tokens }: Engine) => createEnginePolicy(clientLimits, tokens),
     topics: engineTopics,
   },
   { routes: [tokenHandlers], policy: () => ({ rules: { issueToken: refuseHouseId } }) },

@@ -6,7 +6,7 @@ import { raiseOpenFiles } from '../../lib/runtime/process-limits.ts'
 import type { Scheduler } from '../../lib/runtime/scheduler.ts'
 import { TokenBucket } from '../../lib/runtime/token-bucket.ts'
 import { messageBytesMax } from '../../protocol/limits.ts'
-import type { Admission } from './auth/admission.ts'
+import type { ClientLimits } from './limits/client-limits.ts'
 import type { Http } from './http/http.ts'
 import type { EngineOptions } from './server-options.ts'
 import { openEdge } from './transport/open-edge.ts'
@@ -20,7 +20,7 @@ type ListenerOptions = Pick<EngineOptions, 'config' | 'clock' | 'logger'>
 interface Receivers {
   readonly gateway: Gateway
   readonly http: Http
-  readonly admission: Admission
+  readonly clientLimits: ClientLimits
   readonly scheduler: Scheduler
   readonly fault: EdgeHandlers<SocketSession>['fault']
 }
@@ -69,7 +69,7 @@ function followTls({ clock, logger }: ListenerOptions, edge: Edge, tls: TlsPair)
 
 function openPort(
   { config, clock, logger }: ListenerOptions,
-  { gateway, http, admission, scheduler, fault }: Receivers,
+  { gateway, http, clientLimits, scheduler, fault }: Receivers,
   tls: TlsPair | undefined,
 ): Promise<Edge> {
   const handlers: EdgeHandlers<SocketSession> = {
@@ -96,7 +96,7 @@ function openPort(
       idleTimeoutSeconds: backstopSeconds(config.heartbeatMs),
       clock,
       onSingleAccept: () => scheduler.noteAccepted(),
-      connections: createGate({ config, clock, logger }, admission),
+      connections: createGate({ config, clock, logger }, clientLimits),
       ...(tls === undefined ? {} : { tls }),
     },
     handlers,
@@ -104,20 +104,20 @@ function openPort(
 }
 
 /** Admits connections, and warns once a minute while file descriptors are short. */
-function createGate({ clock, logger }: ListenerOptions, admission: Admission): ConnectionGate {
+function createGate({ clock, logger }: ListenerOptions, clientLimits: ClientLimits): ConnectionGate {
   const warnings = new TokenBucket({ perSecond: 1 / 60, burst: 1 }, clock.monotonicMs())
   return {
     opened(peerAddress) {
       const nowMs = clock.monotonicMs()
-      const mayStay = admission.connectionOpened(peerAddress, nowMs)
-      if (admission.areFilesShort && warnings.take(nowMs) === 0) {
-        const limit = admission.filesMax
+      const mayStay = clientLimits.connectionOpened(peerAddress, nowMs)
+      if (clientLimits.areFilesShort && warnings.take(nowMs) === 0) {
+        const limit = clientLimits.filesMax
         const remedy = `the server's limit on open files is ${limit}, and every client needs one: ${raiseOpenFiles}`
-        logger.warn('open_files_short', { limit, sockets: admission.socketCount, remedy })
+        logger.warn('open_files_short', { limit, sockets: clientLimits.socketCount, remedy })
       }
       return mayStay
     },
-    closed: () => admission.connectionClosed(),
+    closed: () => clientLimits.connectionClosed(),
   }
 }
 

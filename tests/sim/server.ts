@@ -10,7 +10,7 @@ import { startHeartbeats } from '../../monitor/index.ts'
 import type { NotificationMessage } from '../../protocol/auctions/notifications.ts'
 import type { AuctionId, GroupId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import type { Place } from '../../protocol/socket/streams.ts'
-import { HeldLots } from '../../server/engine/board/held-lots.ts'
+import { LotCache } from '../../server/engine/board/lot-cache.ts'
 import { CutOffWatch } from '../../server/engine/cut-off.ts'
 import { publicEventFrame } from '../../server/engine/frames/frames.ts'
 import { GroupDuties } from '../../server/engine/jobs/group-duties.ts'
@@ -77,8 +77,8 @@ export class SimServer extends LinkedProcess {
   readonly roomWatches = new Map<GroupId, RoomWatch>()
   /** False for a server that behaves like release 0.8.0, from its next start. */
   reportsService = true
-  /** Every lot that was read stays held, as if it were on a board. */
-  #held = new HeldLots()
+  /** Every lot that was read stays cached, as if it were on a board. */
+  #lots = new LotCache()
   /** Shuts down the server's components in order. */
   #ending: (() => Promise<void>) | undefined
 
@@ -96,7 +96,7 @@ export class SimServer extends LinkedProcess {
     this.cluster = undefined
     this.#ending = undefined
     this.positions = new Map()
-    this.#held = new HeldLots()
+    this.#lots = new LotCache()
   }
 
   /**
@@ -134,18 +134,18 @@ export class SimServer extends LinkedProcess {
     })
   }
 
-  /** Reads an auction linearizably, from its held view if a snapshot would. `answer` gets `undefined` if it does not exist. */
+  /** Reads an auction linearizably, from its cached view if a snapshot would. `answer` gets `undefined` if it does not exist. */
   read(auctionId: AuctionId, answer: (view: AuctionView | undefined) => void, failed?: () => void): void {
     const read = async (cluster: RemoteCluster): Promise<AuctionView | undefined> => {
-      const held = this.#held
+      const lots = this.#lots
       await cluster.readBarrier(cluster.groupOf(auctionId))
-      const view = held.findView(auctionId)
+      const view = lots.findView(auctionId)
       if (view !== undefined) {
-        this.context.counts.add('reads.held')
+        this.context.counts.add('reads.cached')
         return view
       }
 
-      const lot = held.all.get(auctionId) ?? held.hold(auctionId, unlimitedMemory)
+      const lot = lots.all.get(auctionId) ?? lots.retain(auctionId, unlimitedMemory)
       lot.markOutdated()
       await lot.update(cluster)
       return lot.view
@@ -316,9 +316,9 @@ export class SimServer extends LinkedProcess {
 
   /** Reads the running lots again, as the sweep of the boards does. */
   #markHeld(cluster: RemoteCluster, touched: readonly string[]): void {
-    const ids = touched.includes(keys.everything) ? this.#held.all.keys() : touched.map(findLotOfKey)
+    const ids = touched.includes(keys.everything) ? this.#lots.all.keys() : touched.map(findLotOfKey)
     for (const id of ids) {
-      const lot = this.#held.all.get(id as AuctionId)
+      const lot = this.#lots.all.get(id as AuctionId)
       lot?.markOutdated()
       if (!lot?.isRunning) continue
       lot.update(cluster).catch((error) => error instanceof ClusterError || this.context.fail(error))

@@ -140,7 +140,7 @@ describe('the simulator', { timeout: 600_000 }, () => {
     const world = plantNamed('old-leader-serves-reads')
     const result = await play({ seed: 4, minutes: 0.4, world, faults: ['pause'] })
     expect(result.violation, again(result)).toBeNull()
-    expect(result.counts['reads.held']).toBeGreaterThan(50)
+    expect(result.counts['reads.cached']).toBeGreaterThan(50)
   })
 
   it('SIM2 and STORE15: two groups on the same nodes are each linearizable', async () => {

@@ -9,7 +9,7 @@ import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { Effects } from '../../../protocol/operations/effects.ts'
 import type { OperationId } from '../../../protocol/operations/index.ts'
 import { readStreamName } from '../../../protocol/socket/streams.ts'
-import type { Admission } from '../auth/admission.ts'
+import type { ClientLimits } from '../limits/client-limits.ts'
 import { isRenewable, type Tokens } from '../auth/auth.ts'
 import { problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
@@ -90,7 +90,7 @@ function refuseEndedToken(tokens: Pick<Tokens, 'recheck'>, { identity, request }
 }
 
 export function createEnginePolicy(
-  admission: Pick<Admission, 'isFromOperator'>,
+  clientLimits: Pick<ClientLimits, 'isFromOperator'>,
   tokens: Pick<Tokens, 'recheck'>,
 ): Policy {
   const trials = new PriceTrials()
@@ -107,7 +107,7 @@ export function createEnginePolicy(
     readStream: refuseStream,
     readStreamOf: refuseStream,
     readMetrics: ({ identity, request }) =>
-      admission.isFromOperator(request, identity)
+      clientLimits.isFromOperator(request, identity)
         ? undefined
         : refuseRole("metrics need an operator's token, or a request from an operator network"),
     exportTable: (call) => refuseBidHistory(call, call.params['table']),

@@ -6,7 +6,7 @@ import { isShortOfAskingBid } from '../../../protocol/auctions/formats.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
 import { ClusterError, reads } from '../../../state-cluster/engine.ts'
 import type { Arrivals } from '../arrivals.ts'
-import type { Admission } from '../auth/admission.ts'
+import type { ClientLimits } from '../limits/client-limits.ts'
 import { subjectOf } from '../auth/caller.ts'
 import { chargeForOldLot } from '../auth/old-lot-bids.ts'
 import { type BidRequest, buildBidCommand, type LoweringRequest } from '../frames/bid-commands.ts'
@@ -21,7 +21,7 @@ import { listOwnBids } from './auction-lists.ts'
 import { withAuction } from './routes.ts'
 
 export interface BidContext {
-  readonly admission: Admission
+  readonly clientLimits: ClientLimits
   readonly arrivals: Arrivals
   readonly backlog: Backlog
   readonly clock: Clock

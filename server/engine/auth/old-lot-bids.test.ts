@@ -13,6 +13,6 @@ test.each([
   const worked = (_bidder: Identity, bids: number) => {
     charged += bids
   }
-  chargeForOldLot({ admission: { worked }, clock: systemClock }, {} as Identity, { ok: false, ...refusal })
+  chargeForOldLot({ clientLimits: { worked }, clock: systemClock }, {} as Identity, { ok: false, ...refusal })
   expect(charged).toBe(expected)
 })

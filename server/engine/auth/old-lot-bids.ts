@@ -8,7 +8,7 @@
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Reply } from '../../../state-cluster/engine.ts'
-import type { Admission } from './admission.ts'
+import type { ClientLimits } from '../limits/client-limits.ts'
 import type { Identity } from './auth.ts'
 
 /** A bid that merely missed the close costs nothing extra. */
@@ -16,14 +16,14 @@ const longAgoMs = 3_600_000
 const extraBids = 10
 
 export interface ChargeContext {
-  readonly admission: Pick<Admission, 'worked'>
+  readonly clientLimits: Pick<ClientLimits, 'worked'>
   readonly clock: Clock
 }
 
-export function chargeForOldLot({ admission, clock }: ChargeContext, bidder: Identity, reply: Reply): void {
+export function chargeForOldLot({ clientLimits, clock }: ChargeContext, bidder: Identity, reply: Reply): void {
   if (reply.ok) return
 
   const { closesAt = Number.POSITIVE_INFINITY, code, isBusy } = reply
   const endedLongAgo = code === 'auction_closed' && closesAt < clock.nowMs() - longAgoMs
-  if (endedLongAgo || isBusy === true) admission.worked(bidder, extraBids, clock.monotonicMs())
+  if (endedLongAgo || isBusy === true) clientLimits.worked(bidder, extraBids, clock.monotonicMs())
 }

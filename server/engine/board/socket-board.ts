@@ -13,11 +13,11 @@ import { reaches } from '../auth/link-scope.ts'
 import { memoryCosts } from '../limits/socket-memory.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import type { EncodedCard } from './cards.ts'
-import type { HeldLot, HeldLots, Reader } from './held-lots.ts'
+import type { CachedLot, LotCache, Reader } from './lot-cache.ts'
 import { encodeNoBid, hasNoBid, type OwnLots, readOwnLots, readStanding } from './standings.ts'
 
 interface Slot {
-  readonly lot: HeldLot
+  readonly lot: CachedLot
   /** Null until anything was sent, and undefined once the lot was reported as missing. */
   sentCard: EncodedCard | null | undefined
   /** The reader's last standing, if they have or had a bid or a purchase. */
@@ -77,7 +77,7 @@ export class SocketBoard {
   busy: Promise<void> | undefined
   /** When the socket must get a tick, even an empty one (monotonic ms). */
   dueMs = 0
-  readonly #lots: HeldLots
+  readonly #lots: LotCache
   readonly #readers: BoardReaders
   readonly #slots = new Map<AuctionId, Slot>()
   #ownIds: readonly AuctionId[] | null | undefined
@@ -87,7 +87,7 @@ export class SocketBoard {
   readonly #unsentStandings: string[] = []
   #hasEnded = false
 
-  constructor(session: SocketSession, lots: HeldLots, readers: BoardReaders) {
+  constructor(session: SocketSession, lots: LotCache, readers: BoardReaders) {
     this.session = session
     this.bidder = hasRole(session.identity, 'bidder') ? session.identity : undefined
     this.#lots = lots
@@ -229,7 +229,7 @@ export class SocketBoard {
 
   #openSlot(id: AuctionId): Slot {
     const slot = this.#slots.get(id) ?? {
-      lot: this.#lots.hold(id, this.session.memory),
+      lot: this.#lots.retain(id, this.session.memory),
       sentCard: null,
       stake: undefined,
       isInDoubt: true,

@@ -8,7 +8,7 @@ import type { Identity } from '../auth/auth.ts'
 import { subjectOf } from '../auth/caller.ts'
 import { reaches } from '../auth/link-scope.ts'
 import { wireOwnPart } from '../frames/frames.ts'
-import type { Reader } from './held-lots.ts'
+import type { Reader } from './lot-cache.ts'
 
 /** Null if the bidder has more running bids than a board holds. */
 export type OwnLots = ReadonlyMap<AuctionId, BoardStanding> | null

@@ -26,7 +26,7 @@ import {
   reads,
   replyOf,
 } from '../../../state-cluster/engine.ts'
-import type { Admission } from '../auth/admission.ts'
+import type { ClientLimits } from '../limits/client-limits.ts'
 import { subjectOf } from '../auth/caller.ts'
 import {
   accountBody,
@@ -64,7 +64,7 @@ import { OwnTrades } from './own-trades.ts'
 export interface ExchangeContext {
   readonly cluster: Cluster
   readonly clock: Clock
-  readonly admission: Admission
+  readonly clientLimits: ClientLimits
   readonly backlog: Backlog
   readonly metrics: ServerMetrics
 }
@@ -228,7 +228,7 @@ async function order(
   call: Call,
   request: Parameters<typeof orderCommand>[1],
 ): Promise<HttpAnswer> {
-  const { admission, clock, cluster, metrics } = context
+  const { clientLimits, clock, cluster, metrics } = context
   const identity = identityOf(call)
   const refusal = refusalNow(context, identity)
   if (refusal !== undefined) return refusal
@@ -237,7 +237,7 @@ async function order(
   const marketId = 'marketId' in asked ? asked.marketId : marketOf(asked.bookId)
   const groupId = cluster.groupOf(marketId as AuctionId)
   const reply = await proposeCounted(context, groupId, orderCommand(subjectOf(identity), request))
-  admission.worked(identity, searchCost(asked.type, reply), clock.monotonicMs())
+  clientLimits.worked(identity, searchCost(asked.type, reply), clock.monotonicMs())
   metrics.orders.add(1, { outcome: reply.ok ? 'accepted' : reply.code })
   metrics.orderSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)
   if (!reply.ok) return rejectionAnswer(reply)
@@ -257,7 +257,7 @@ async function order(
 
 /** Proposes a whole batch in one event-loop iteration, so that it shares one log entry. */
 async function batch(context: ExchangeContext, call: Call, asked: OrderBatch): Promise<HttpAnswer> {
-  const { admission, backlog, clock, cluster, metrics } = context
+  const { clientLimits, backlog, clock, cluster, metrics } = context
   const identity = identityOf(call)
   const { bookId, requests } = asked
   const refusal = refusalNow(context, identity, requests.length)
@@ -278,7 +278,7 @@ async function batch(context: ExchangeContext, call: Call, asked: OrderBatch): P
   const seconds = (clock.monotonicMs() - sinceMs) / 1000
   for (const [at, reply] of replies.entries()) {
     const { type } = requests[at] as OrderBatch['requests'][number]
-    admission.worked(identity, searchCost(type, reply), clock.monotonicMs())
+    clientLimits.worked(identity, searchCost(type, reply), clock.monotonicMs())
     metrics.orders.add(1, { outcome: reply.ok ? 'accepted' : reply.code })
     metrics.orderSeconds.observe(seconds)
   }

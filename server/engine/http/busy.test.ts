@@ -34,7 +34,7 @@ describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
       arrivals: { of: () => undefined },
       config: {},
       prover: new Prover(cluster, clock),
-      admission: { bid: () => 0, worked: () => {} },
+      clientLimits: { bid: () => 0, worked: () => {} },
       backlog,
       clock,
       cluster,

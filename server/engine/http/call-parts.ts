@@ -7,11 +7,11 @@ import { assert } from '../../../lib/runtime/assert.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Span } from '../../../lib/runtime/traces.ts'
 import type { Cluster, Command, Reply, Sender } from '../../../state-cluster/engine.ts'
-import type { Admission } from '../auth/admission.ts'
+import type { ClientLimits } from '../limits/client-limits.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import { subjectOf } from '../auth/caller.ts'
 import type { ServerConfig } from '../config.ts'
-import { followNext } from '../following.ts'
+import { traceNext } from '../request-tracing.ts'
 import type { Backlog } from '../limits/backlog.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { causeOf } from '../rejections/rejection-causes.ts'
@@ -35,7 +35,7 @@ export async function propose(
   span?: Span,
 ): Promise<Reply> {
   const group = groupId as Cluster['groups'][number]
-  followNext(cluster, group, command, span)
+  traceNext(cluster, group, command, span)
   const reply = await cluster.propose(group, command)
   if (reply.ok) return reply
   const explained: Explained = { ...reply, detail: await causeOf(cluster, group, command, reply) }
@@ -43,7 +43,7 @@ export async function propose(
 }
 
 interface Trade {
-  readonly admission: Pick<Admission, 'bid'>
+  readonly clientLimits: Pick<ClientLimits, 'bid'>
   readonly backlog: Backlog
   readonly clock: Clock
   readonly cluster: Cluster
@@ -55,12 +55,12 @@ interface Trade {
  * the server is overloaded.
  */
 export function refusalNow(
-  { admission, backlog, clock, metrics }: Trade,
+  { clientLimits, backlog, clock, metrics }: Trade,
   identity: Identity,
   count = 1,
 ): HttpAnswer | undefined {
   if (backlog.isFullFor(subjectOf(identity), count)) return problemAnswer('overloaded')
-  const waitMs = admission.bid(identity, clock.monotonicMs(), count)
+  const waitMs = clientLimits.bid(identity, clock.monotonicMs(), count)
   if (waitMs === 0) return undefined
   metrics.rateLimited.add(1, { what: 'bid' })
   return rateAnswer(waitMs)

@@ -10,7 +10,7 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import { ClusterError, type Command, ReadRefusedError, reads } from '../../../state-cluster/index.ts'
 import { ann, bob, house, openOneHouse, seller } from '../../testing/one-house.ts'
 import { type Answer, eventually, TestHouse } from '../../testing/test-server.ts'
-import { Admission } from '../auth/admission.ts'
+import { ClientLimits } from '../limits/client-limits.ts'
 
 openOneHouse()
 
@@ -39,7 +39,7 @@ describe('routes', () => {
   })
 
   test('RATE18 an answer says so, and ends its connection, while most files are taken', async () => {
-    const mayStay = vi.spyOn(Admission.prototype, 'connectionMayStay').mockReturnValue(false)
+    const mayStay = vi.spyOn(ClientLimits.prototype, 'connectionMayStay').mockReturnValue(false)
     const crowded = await house.ask('/up')
     mayStay.mockRestore()
     expect(crowded.headers.get('connection')).toBe('close')

@@ -48,7 +48,7 @@ function scene() {
   })
   const charges: number[] = []
   const context = {
-    admission: { worked: (_bidder: unknown, bids: number) => void charges.push(bids) },
+    clientLimits: { worked: (_bidder: unknown, bids: number) => void charges.push(bids) },
     clock,
     metrics,
     pending,

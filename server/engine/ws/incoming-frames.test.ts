@@ -28,7 +28,7 @@ describe.each([jsonSubprotocol, msgpackSubprotocol])(
         clock,
         scheduler,
         config: {},
-        admission: { received: () => 0 },
+        clientLimits: { received: () => 0 },
         backlog: { isFullFor: () => false },
         handlers: { subscribe, batch: () => undefined },
       } as unknown as IncomingContext)

@@ -20,7 +20,7 @@ import {
   type Command,
   type Reply,
 } from '../../../state-cluster/engine.ts'
-import type { Admission } from '../auth/admission.ts'
+import type { ClientLimits } from '../limits/client-limits.ts'
 import { subjectOf } from '../auth/caller.ts'
 import {
   batchAnswers,
@@ -39,7 +39,7 @@ import type { SocketSession } from './socket-session.ts'
 
 export interface OrderContext extends CommandContext {
   readonly cluster: Pick<Cluster, 'add' | 'groupOf' | 'propose'>
-  readonly admission: Pick<Admission, 'worked'>
+  readonly clientLimits: Pick<ClientLimits, 'worked'>
   /** The socket's share of the read queue. */
   readonly readOf: (session: SocketSession) => Cluster['read']
   readonly serverId: ServerId
@@ -250,8 +250,8 @@ export class Orders {
     { type }: Pick<OrderRequest | OpenSession, 'type'>,
     reply: Reply,
   ): void {
-    const { admission, clock } = this.#context
-    if (identity !== undefined) admission.worked(identity, searchCost(type, reply), clock.monotonicMs())
+    const { clientLimits, clock } = this.#context
+    if (identity !== undefined) clientLimits.worked(identity, searchCost(type, reply), clock.monotonicMs())
   }
 
   readonly #opened: Answer<OpenSession> = ({ frame, session }, outcome) => {

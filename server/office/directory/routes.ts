@@ -21,7 +21,7 @@ import { normalisePhone } from '../../../protocol/values/contact.ts'
 import { reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
-import type { Admission } from '../../engine/auth/admission.ts'
+import type { ClientLimits } from '../../engine/limits/client-limits.ts'
 import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf, invalid, propose } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
@@ -35,7 +35,7 @@ import { findDuplicates, searchPeople } from './search.ts'
 
 export interface PeopleContext extends EnrolmentContext {
   readonly warnings: AccountWarnings
-  readonly admission: Pick<Admission, 'registration'>
+  readonly clientLimits: Pick<ClientLimits, 'registration'>
   readonly clock: Clock
   readonly texts: { readAccount(): Promise<TextAccount | undefined> }
   readonly metrics: Pick<ServerMetrics, 'rateLimited'>
@@ -128,10 +128,10 @@ function withinRateLimit(
 
 /** Counts one registration towards the caller's rate limit. Returns the refusal if the limit is exceeded. */
 export function limitRegistration(
-  { admission, clock, metrics }: Pick<PeopleContext, 'admission' | 'clock' | 'metrics'>,
+  { clientLimits, clock, metrics }: Pick<PeopleContext, 'clientLimits' | 'clock' | 'metrics'>,
   call: Call,
 ): HttpAnswer | undefined {
-  const waitMs = admission.registration(call.identity, call.address, clock.monotonicMs())
+  const waitMs = clientLimits.registration(call.identity, call.address, clock.monotonicMs())
   if (waitMs === 0) return undefined
   metrics.rateLimited.add(1, { what: 'registration' })
   return rateAnswer(waitMs)

@@ -14,7 +14,7 @@ import { KeyedBuckets, TokenBucket } from '../../../lib/runtime/token-bucket.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { PictureStoredBody } from '../../../protocol/http/page-answers.ts'
 import { pictureBytesMax } from '../../../protocol/limits.ts'
-import type { Admission } from '../../engine/auth/admission.ts'
+import type { ClientLimits } from '../../engine/limits/client-limits.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
@@ -30,7 +30,7 @@ import type { ScaledCopies } from './scaled-copies.ts'
 
 interface PictureContext {
   readonly config: ServerConfig
-  readonly admission: Admission
+  readonly clientLimits: ClientLimits
   readonly clock: Clock
   readonly logger: Logger
   readonly readUrl: () => string
@@ -125,21 +125,21 @@ async function upload(store: PictureStore, sent: Uint8Array, baseUrl: string): P
 }
 
 async function download(
-  { admission, clock }: PictureContext,
+  { clientLimits, clock }: PictureContext,
   store: PictureStore,
   copies: ScaledCopies,
   call: Call<HttpQueryOf<'picture'>>,
 ): Promise<HttpAnswer> {
   const file = fileNamed(call.params['name'] ?? '')
   if (file === undefined) return problemAnswer('not_found')
-  const holder = admission.holder(call.identity, call.address)
+  const holder = clientLimits.holder(call.identity, call.address)
   const { width } = call.query
   const copy = width === undefined ? undefined : await copies.get(file, Number(width))
-  const waitMs = admission.received(holder, (copy ?? file).byteLength, clock.monotonicMs())
+  const waitMs = clientLimits.received(holder, (copy ?? file).byteLength, clock.monotonicMs())
   if (waitMs > 0) return rateAnswer(waitMs)
   if (copy !== undefined) return pictureAnswer(copy, 'image/webp')
-  if (!admission.heldBytes.hold(holder, file.byteLength)) return problemAnswer('overloaded')
-  const body = await store.get(file).finally(() => admission.heldBytes.release(holder, file.byteLength))
+  if (!clientLimits.heldBytes.hold(holder, file.byteLength)) return problemAnswer('overloaded')
+  const body = await store.get(file).finally(() => clientLimits.heldBytes.release(holder, file.byteLength))
   return body === undefined ? problemAnswer('not_found') : pictureAnswer(body, file.mediaType)
 }
 

@@ -9,7 +9,7 @@ import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import type { ServersBody, WatchersBody } from '../../../protocol/http/page-answers.ts'
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
 import { readClusterView, readOwnersIfAble, reads } from '../../../state-cluster/index.ts'
-import type { Admission } from '../../engine/auth/admission.ts'
+import type { ClientLimits } from '../../engine/limits/client-limits.ts'
 import type { Catalogues } from '../../engine/catalogue/catalogues.ts'
 import { browsingHandlers } from '../../engine/catalogue/routes.ts'
 import type { ServerConfig } from '../../engine/config.ts'
@@ -23,7 +23,7 @@ import { showLinkPreview } from '../../engine/pages/link-preview.ts'
 import { saleBody } from './sale-bodies.ts'
 
 interface PageContext {
-  readonly admission: Admission
+  readonly clientLimits: ClientLimits
   readonly catalogues: Catalogues
   readonly clock: Clock
   readonly config: ServerConfig
@@ -31,11 +31,11 @@ interface PageContext {
   readonly watchersOf: (auctionId: AuctionId) => Promise<number>
 }
 
-export function pageHandlers({ admission, catalogues, clock, config, members, watchersOf }: PageContext) {
+export function pageHandlers({ clientLimits, catalogues, clock, config, members, watchersOf }: PageContext) {
   return {
     ...browsingHandlers(catalogues),
-    showConnection: ({ address, request }) => jsonAnswer(200, { address, ...admission.proxyOf(request) }),
-    listReachedLimits: () => jsonAnswer(200, { limits: admission.reached.list() }),
+    showConnection: ({ address, request }) => jsonAnswer(200, { address, ...clientLimits.proxyOf(request) }),
+    listReachedLimits: () => jsonAnswer(200, { limits: clientLimits.reached.list() }),
     shareAuction: async (call) => {
       const auctionId = call.params['id'] as AuctionId
       const view = isId(auctionId) ? await call.cluster.read(reads.auction, { auctionId }) : undefined

@@ -37,7 +37,7 @@ import { followSaleEdit } from './billing/rates/follow-sale-edit.ts'
 import { rates } from './billing/rates/index.ts'
 import { repriceSome } from './billing/rates/reprice.ts'
 import { billingReads } from './billing/reads.ts'
-import { refuseReopening } from './billing/resale/admission.ts'
+import { refuseReopening } from './billing/resale/purchase-checks.ts'
 import { resale } from './billing/resale/index.ts'
 import { withCorrectedUnits } from './billing/resale/lot-units.ts'
 import {

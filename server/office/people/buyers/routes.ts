@@ -12,7 +12,7 @@ import { type Cluster, type RevokedTokens, reads } from '../../../../state-clust
 import { isFeatureOn, isPeopleOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { firstGroup, isRevoked, readRevoked, revokedAnswer } from '../../../engine/access/revoked.ts'
-import type { Admission } from '../../../engine/auth/admission.ts'
+import type { ClientLimits } from '../../../engine/limits/client-limits.ts'
 import { hasRole, type Identity, isEndedSession, type Tokens } from '../../../engine/auth/auth.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import { isOutside } from '../../../engine/auth/outside.ts'
@@ -42,7 +42,7 @@ import { requestFirstPaddle } from './first-paddle.ts'
 import { setInterestNotices } from './interests.ts'
 
 interface BuyerContext extends DebtSources, Pick<Engine, 'findRoute'> {
-  readonly admission: Admission
+  readonly clientLimits: ClientLimits
   readonly clock: Clock
   readonly cluster: Cluster
   readonly config: ServerConfig
@@ -82,7 +82,7 @@ async function registerBuyer(
   call: Call,
   body: HttpBodyOf<'registerBuyer'>,
 ): Promise<HttpAnswer> {
-  const { config, cluster, clock, tokens, admission, webhookSecretOf } = context
+  const { config, cluster, clock, tokens, clientLimits, webhookSecretOf } = context
   const { identity, requestId } = call
   const isOperator = may(identity, 'people.manage')
   if (!config.registrationOpen && !isOperator && !(await isInvited(cluster, identity)))
@@ -91,7 +91,7 @@ async function registerBuyer(
   if (limited !== undefined) return limited
   const unlisted = refuseUnlistedPush(context.notifications, body.endpoint)
   if (unlisted !== undefined) return unlisted
-  const subject = subjectOf(identity) ?? strangerOf(requestId, admission.originOf(call.request))
+  const subject = subjectOf(identity) ?? strangerOf(requestId, clientLimits.originOf(call.request))
   const isOwn = hasRole(identity, 'bidder') && !isOperator
   const interests = body.interests.toSorted()
   const { name, endpoint, interests: _interests, interestNotices, sale, ...given } = body

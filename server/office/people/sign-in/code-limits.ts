@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto'
 import type { Clock } from '../../../../lib/runtime/clock.ts'
 import { KeyedBuckets } from '../../../../lib/runtime/token-bucket.ts'
-import type { Admission } from '../../../engine/auth/admission.ts'
+import type { ClientLimits } from '../../../engine/limits/client-limits.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { problemAnswer } from '../../../engine/http/answers.ts'
 import type { Call } from '../../../engine/http/route.ts'
@@ -28,7 +28,7 @@ export const wrongCodeAnswer = (): HttpAnswer =>
   })
 
 export interface CodeLimitContext {
-  readonly admission: Admission
+  readonly clientLimits: ClientLimits
   readonly clock: Clock
   readonly config: ServerConfig
   readonly metrics: ServerMetrics
@@ -99,8 +99,8 @@ export class CodeLimits {
   }
 
   #take(buckets: KeyedBuckets, client: string): number {
-    const { admission, clock } = this.#context
-    return admission.reached.noteWait(
+    const { clientLimits, clock } = this.#context
+    return clientLimits.reached.noteWait(
       'MARTILLO_SIGN_IN_CODES_BURST',
       buckets.take(client, clock.monotonicMs()),
     )
@@ -108,7 +108,7 @@ export class CodeLimits {
 
   /** By IP address even with a token, because anyone can register more buyers. */
   #identifyClient({ address }: Call): string {
-    return this.#context.admission.holder(undefined, address).key
+    return this.#context.clientLimits.holder(undefined, address).key
   }
 
   #refuse(reason: string, waitMs: number): HttpAnswer {

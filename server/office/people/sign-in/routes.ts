@@ -16,7 +16,7 @@ import { pageFeatures, type SignInMethodsBody } from '../../../../protocol/http/
 import { nameLengthMax } from '../../../../protocol/limits.ts'
 import { type Cluster, featureNameOf, knownFeatures, reads } from '../../../../state-cluster/index.ts'
 import { awaitRevoked, firstGroup, isRevoked } from '../../../engine/access/revoked.ts'
-import { type Admission, isLocal } from '../../../engine/auth/admission.ts'
+import { type ClientLimits, isLocal } from '../../../engine/limits/client-limits.ts'
 import { bearerToken, type Tokens } from '../../../engine/auth/auth.ts'
 import type { Provider } from '../../../engine/auth/oidc.ts'
 import { outsideRoles, outsideSubject, roleMapping } from '../../../engine/auth/outside.ts'
@@ -36,7 +36,7 @@ interface SignInContext {
   readonly orderDesk?: unknown
   readonly isDemo?: boolean
   readonly config: ServerConfig
-  readonly admission: Admission
+  readonly clientLimits: ClientLimits
   readonly clock: Clock
   readonly cluster: Cluster
   readonly drill?: Drill | undefined
@@ -96,7 +96,7 @@ export function signInHandlers(context: SignInContext) {
 }
 
 function codeHandlers(context: SignInContext) {
-  const { admission, clock, tokens } = context
+  const { clientLimits, clock, tokens } = context
   const codes = new Map<string, { readonly token: string | undefined; readonly expiresAt: number }>()
   return {
     createSignInCode: ({ request }) => {
@@ -110,7 +110,7 @@ function codeHandlers(context: SignInContext) {
     redeemSignInCode: async ({ address, request }, { code }) => {
       if (!codes.has(code)) {
         // Each attempt costs a command.
-        const waitMs = admission.registration(undefined, address, clock.monotonicMs())
+        const waitMs = clientLimits.registration(undefined, address, clock.monotonicMs())
         if (waitMs > 0) return rateAnswer(waitMs)
         const signedIn = await redeemLink(context, code)
         if (signedIn !== undefined) return jsonAnswer(200, signedIn)
@@ -132,7 +132,7 @@ function codeHandlers(context: SignInContext) {
   } satisfies Partial<Handlers>
 }
 
-function oidcHandlers({ admission, clock, cluster, config, logger, outside, tokens }: SignInContext) {
+function oidcHandlers({ clientLimits, clock, cluster, config, logger, outside, tokens }: SignInContext) {
   let discovered: Promise<Provider> | undefined
 
   /** Only code and message are logged: the cause of such an error can hold tokens. */
@@ -147,7 +147,7 @@ function oidcHandlers({ admission, clock, cluster, config, logger, outside, toke
     if (config.oidcClientId === undefined)
       return problemAnswer('not_found', { detail: 'single sign-on is off: set MARTILLO_OIDC_CLIENT_ID' })
     // Each call can cost the provider a request.
-    const waitMs = admission.registration(undefined, call.address, clock.monotonicMs())
+    const waitMs = clientLimits.registration(undefined, call.address, clock.monotonicMs())
     if (waitMs > 0) return rateAnswer(waitMs)
     discovered ??= import('../../../engine/auth/oidc.ts').then(({ discover }) =>
       discover(config, logger, outside),

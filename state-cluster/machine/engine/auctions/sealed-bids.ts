@@ -15,7 +15,7 @@ import type { PlaceBid } from './commands.ts'
 import type { Offer } from './formats/format.ts'
 import { stamp } from './publish.ts'
 import type { BidAccepted } from './replies.ts'
-import { noteClaims } from './sales/admission.ts'
+import { noteClaims } from './sales/bidder-checks.ts'
 import { nameBidder } from './sales/live/names.ts'
 import { standingIn } from './visibility.ts'
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { Random } from '../../../../lib/runtime/random.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { isApplicable } from '../../admission.ts'
+import { isApplicable } from '../../proposal-rules.ts'
 import type { Row } from '../../core/changes.ts'
 import type { Command } from '../../core/domain.ts'
 import { limits } from '../../core/limits.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, RequestId, SubjectId } from '../../../../protocol/ids.ts'
-import { refusalOf, refusalOfNewer } from '../../admission.ts'
+import { refusalOf, refusalOfNewer } from '../../proposal-rules.ts'
 import type { Command } from '../../core/domain.ts'
 import { limits } from '../../core/limits.ts'
 import { stateHash } from '../../state.ts'

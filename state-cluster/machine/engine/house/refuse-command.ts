@@ -4,7 +4,7 @@
  * Input: the request, if the command had an id. Replies: terms_invalid, or a known request's usual reply.
  * Events: none.
  *
- * admission.ts decides which commands to refuse. The refusal is remembered, so that a retry does not succeed
+ * proposal-rules.ts decides which commands to refuse. The refusal is remembered, so that a retry does not succeed
  * later, when every replica can apply the command.
  *
  * Source: docs/internals/spec.md REQUEST7, COMPAT8.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ServerId } from '../../../../protocol/ids.ts'
-import { isApplicable } from '../../admission.ts'
+import { isApplicable } from '../../proposal-rules.ts'
 import type { CommandOf } from '../../core/domain.ts'
 import { limits } from '../../core/limits.ts'
 import { stateHash } from '../../state.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
-import { isApplicable } from '../../admission.ts'
+import { isApplicable } from '../../proposal-rules.ts'
 import type { Command } from '../../core/domain.ts'
 import { Sale } from '../../testing/sale.ts'
 

@@ -38,7 +38,7 @@ import {
   type Receipt,
   readMoves,
 } from '../billing/lot-moves.ts'
-import { countFreeUnits } from '../billing/resale/admission.ts'
+import { countFreeUnits } from '../billing/resale/purchase-checks.ts'
 import { findLot } from '../billing/resale/offer-lot.ts'
 import { withdrawOvertaken } from '../billing/resale/resell.ts'
 import { lotId, moveId, saleId, sender } from './commands.ts'

@@ -17,7 +17,7 @@ import {
   handOverLead,
   planHandOver,
 } from '../../engine/auctions/corrections/hand-over-lead.ts'
-import { refuseStranger } from '../../engine/auctions/sales/admission.ts'
+import { refuseStranger } from '../../engine/auctions/sales/bidder-checks.ts'
 import { startCounting } from '../../engine/auctions/sales/paddles.ts'
 import type { Paddle } from '../../engine/auctions/sales/sales.ts'
 import { publishStaffAct } from '../../engine/house/acts.ts'
@@ -25,7 +25,7 @@ import type { Book } from '../billing/book.ts'
 import { declareBookCommand, withStaffBook } from '../billing/book-commands.ts'
 import { cancelLine, writeLine } from '../billing/giving/lines.ts'
 import { asOneCorrection } from '../billing/invoices/cancel.ts'
-import { refuseBuyer, refuseField, refuseOverLimit } from '../billing/resale/admission.ts'
+import { refuseBuyer, refuseField, refuseOverLimit } from '../billing/resale/purchase-checks.ts'
 import { applyChanges } from '../billing/resale/corrections.ts'
 import { tellParty } from './notices.ts'
 import { listStaffEntries, type StaffEntry } from './staff-entries.ts'

@@ -11,7 +11,7 @@ import { refuse } from '../../../core/refuse.ts'
 import { type Auction, aliasOf, type Bidder, isUnnamed } from '../auction.ts'
 import { softCloseAfterCorrection } from '../lifecycle.ts'
 import { notify, publishPrivate, stamp } from '../publish.ts'
-import { exceedsLimitOnRestore, noteClaims } from '../sales/admission.ts'
+import { exceedsLimitOnRestore, noteClaims } from '../sales/bidder-checks.ts'
 import { askingBidAt, offeredBuyNow, visibleReserve } from '../visibility.ts'
 import {
   type BidMove,

@@ -16,7 +16,7 @@ import { currentVersions } from '../binding.ts'
 import type { PlaceBid } from '../commands.ts'
 import { replyTo } from '../sealed-bids.ts'
 import { refuseBid } from '../visibility.ts'
-import { noteClaims, refuseBeyondLimit, refuseStranger } from './admission.ts'
+import { noteClaims, refuseBeyondLimit, refuseStranger } from './bidder-checks.ts'
 import { showsAdvanceBids } from './live/advance-bids.ts'
 
 /** Whether bidders may leave a secret maximum: it is an English lot that will open, and does not show its bids before. */

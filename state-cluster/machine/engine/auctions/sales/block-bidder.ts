@@ -4,7 +4,7 @@
  * Input: the bidder, and whether it is blocked from now on. Replies: done · limit_exceeded (too many bidders
  * are blocked). Events: an audit event, in the first group only.
  *
- * Every group stores the whole list, because each decides the bids on its own lots (admission.ts). Existing
+ * Every group stores the whole list, because each decides the bids on its own lots (bidder-checks.ts). Existing
  * bids stand, and the bidder's paddles work as before once the block is lifted.
  *
  * Source: docs/internals/spec.md PADDLE5.

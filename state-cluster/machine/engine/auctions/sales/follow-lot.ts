@@ -13,7 +13,7 @@ import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import type { Auction } from '../auction.ts'
 import { visibleCount } from '../visibility.ts'
-import { dropClaim } from './admission.ts'
+import { dropClaim } from './bidder-checks.ts'
 import { join } from './joining.ts'
 import type { Sale } from './sales.ts'
 

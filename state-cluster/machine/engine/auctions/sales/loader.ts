@@ -11,7 +11,7 @@ import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.t
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { Row } from '../../../core/changes.ts'
 import type { DomainState, RowLoader } from '../../../core/domain.ts'
-import { noteClaims } from './admission.ts'
+import { noteClaims } from './bidder-checks.ts'
 import { LotRow, lotRow } from './lot-row.ts'
 import {
   blockKind,

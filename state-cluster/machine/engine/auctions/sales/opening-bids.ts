@@ -17,7 +17,7 @@ import { placeBid } from '../place-bid.ts'
 import { publishPrivate } from '../publish.ts'
 import { askingBidAt } from '../visibility.ts'
 import { absenteeRequestId } from './absentee-bids.ts'
-import { capToLimit, noteClaims } from './admission.ts'
+import { capToLimit, noteClaims } from './bidder-checks.ts'
 
 interface AbsenteeBid {
   readonly bidder: Bidder

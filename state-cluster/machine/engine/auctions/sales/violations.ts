@@ -8,7 +8,7 @@
  */
 import { addCapped } from '../../../../../protocol/money.ts'
 import type { DomainState } from '../../../core/domain.ts'
-import { claimOn } from './admission.ts'
+import { claimOn } from './bidder-checks.ts'
 import type { Sale } from './sales.ts'
 
 export function violationsOfSales(state: DomainState): string[] {

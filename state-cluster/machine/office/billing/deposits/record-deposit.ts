@@ -6,7 +6,7 @@
  * not_admitted (the bidder has no paddle) · exists_already (the reference was used for something else) ·
  * deposit_short (more than invoices have left of the deposit) · over_limit (open lots still need the deposit) ·
  * limit_exceeded, checked in this order.
- * Events: deposit_recorded, and an audit event. admission.ts derives the bidder's limit from the deposit.
+ * Events: deposit_recorded, and an audit event. bidder-checks.ts derives the bidder's limit from the deposit.
  *
  * Invariant: a reference counts once in a sale, and a deposit is never negative. No money moves here.
  * Source: docs/internals/spec.md PADDLE7, PADDLE8.
@@ -20,7 +20,7 @@ import type { ApplyContext, DomainState, Rejected } from '../../../core/domain.t
 import type { Limits } from '../../../core/limits.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { requested, resent } from '../../../core/requested.ts'
-import { exposureOf, limitOf, mayWin } from '../../../engine/auctions/sales/admission.ts'
+import { exposureOf, limitOf, mayWin } from '../../../engine/auctions/sales/bidder-checks.ts'
 import { depositKind, type RecordDeposit } from '../../../engine/auctions/sales/commands.ts'
 import { publishPaddleAct, replyOf } from '../../../engine/auctions/sales/paddles.ts'
 import { Deposit, isLedBy, type Paddle, type Sale } from '../../../engine/auctions/sales/sales.ts'

@@ -11,7 +11,7 @@ import { appealsMax, saleItemsMax } from '../../../../../protocol/office/billing
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import { declareBookCommand } from '../book-commands.ts'
 import { recordId } from '../ids.ts'
-import { refuseField } from '../resale/admission.ts'
+import { refuseField } from '../resale/purchase-checks.ts'
 import {
   appealSet,
   appealShape,

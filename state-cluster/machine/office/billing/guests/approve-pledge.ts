@@ -5,13 +5,13 @@
  * not_admitted · amount_invalid · limit_exceeded. Event: invoice_line_added. Source: docs/internals/spec.md GUEST4.
  */
 import { refuse, refuseState } from '../../../core/refuse.ts'
-import { refuseBlocked } from '../../../engine/auctions/sales/admission.ts'
+import { refuseBlocked } from '../../../engine/auctions/sales/bidder-checks.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { givingOf } from '../giving/giving.ts'
 import { chargeTax } from '../giving/lines.ts'
 import { addPledge } from '../giving/pledge.ts'
 import { recordId } from '../ids.ts'
-import { refuseField } from '../resale/admission.ts'
+import { refuseField } from '../resale/purchase-checks.ts'
 import { heldPledgesOf } from './held-pledges.ts'
 
 export const approvePledgeCommand = declareBookCommand('approve_pledge', 577, { id: recordId }).as({

@@ -25,7 +25,7 @@ import { cardsOf } from '../cards/records.ts'
 import { isMarketplaceBook } from '../consignors/platform-fee.ts'
 import { recordId } from '../ids.ts'
 import { voidPurchase } from '../purchases.ts'
-import { refuseField } from '../resale/admission.ts'
+import { refuseField } from '../resale/purchase-checks.ts'
 import { haveSharedBill } from '../shared-bills.ts'
 import { findFeature, ids, onLine, positive, type RecordPayment, tenderOptions } from './commands.ts'
 import {

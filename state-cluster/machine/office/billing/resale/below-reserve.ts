@@ -16,7 +16,7 @@ import { lotsPerPageMax, ofSale, pageOf } from '../../../engine/auctions/sales/r
 import type { Book } from '../book.ts'
 import { disclosure } from '../events.ts'
 import { holderIn } from '../view.ts'
-import { countFreeUnits } from './admission.ts'
+import { countFreeUnits } from './purchase-checks.ts'
 import { countLotUnits } from './lot-units.ts'
 import { checkOffer } from './offer-lot.ts'
 

@@ -14,7 +14,7 @@ import { isLive } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { recordId } from '../ids.ts'
 import { factsOfPurchase } from '../purchases.ts'
-import { refuseField } from './admission.ts'
+import { refuseField } from './purchase-checks.ts'
 import { reason } from './commands.ts'
 import { resell, withdrawOvertaken } from './resell.ts'
 

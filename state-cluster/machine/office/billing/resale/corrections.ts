@@ -2,7 +2,7 @@
  * correct_purchase, cancel_purchase, merge_paddles and set_tax_exempt: staff replace or void purchases, at any later time.
  *
  * Replies: purchases_changed · sale_not_found · state_changed (the purchase is void) · terms_invalid · the refusals of
- * admission.ts · amount_invalid. Events: those of a void and a purchase; `won` and `lost` for the buyers; an audit event.
+ * purchase-checks.ts · amount_invalid. Events: those of a void and a purchase; `won` and `lost` for the buyers; an audit event.
  * Outbox entries: WON_AUCTION for a new buyer.
  *
  * Source: docs/internals/spec.md RESALE1, RESALE8.
@@ -17,7 +17,7 @@ import { findClass } from '../../../../../protocol/sales/charges.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
-import { limitOf, publicExposureOf } from '../../../engine/auctions/sales/admission.ts'
+import { limitOf, publicExposureOf } from '../../../engine/auctions/sales/bidder-checks.ts'
 import { type ActFacts, automatic, findActor, publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
@@ -30,7 +30,7 @@ import { hasOtherExemption } from '../invoices/inherit.ts'
 import { chargesFor, factsOfPurchase, type PurchaseCharges, voidPurchase } from '../purchases.ts'
 import { resolveParty } from '../shared-bills.ts'
 import { exemptRates } from '../tax/classes.ts'
-import { findBuyer, hasPayerConsent, refuseBuyer, refuseField, refuseOverLimit } from './admission.ts'
+import { findBuyer, hasPayerConsent, refuseBuyer, refuseField, refuseOverLimit } from './purchase-checks.ts'
 import { buyer, reason } from './commands.ts'
 import { wasMultiplied } from './lot-units.ts'
 import { correctWinNotice, tellRegainedWins } from './notices.ts'

@@ -5,7 +5,7 @@
  *   open ──► accepted | declined | withdrawn | expired
  *
  * An offer reserves nothing: the first acceptance gets the lot, and every check is made again then.
- * Replies: offer · auction_not_found · state_changed · terms_invalid · quantity_invalid · the refusals of admission.ts ·
+ * Replies: offer · auction_not_found · state_changed · terms_invalid · quantity_invalid · the refusals of purchase-checks.ts ·
  * amount_invalid · limit_exceeded. Events: offer_sent, offer_ended, and those of a purchase. Outbox entries: OFFER, WON_AUCTION.
  *
  * Source: docs/internals/spec.md RESALE5.
@@ -32,7 +32,7 @@ import {
   refuseField,
   refuseOffered,
   refuseOverLimit,
-} from './admission.ts'
+} from './purchase-checks.ts'
 import { buyer, reason } from './commands.ts'
 import { queueNotice } from './notices.ts'
 import { type LotOffer, listOffers, offerEnded, offerSent, readResales } from './offers.ts'

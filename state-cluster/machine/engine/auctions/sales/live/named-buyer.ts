@@ -13,7 +13,7 @@ import type { Auction, Bidder } from '../../auction.ts'
 import { sell } from '../../lifecycle.ts'
 import type { LotState } from '../../lot-state.ts'
 import type { Managed } from '../../managed.ts'
-import { refuseBeyondLimit, refuseStranger } from '../admission.ts'
+import { refuseBeyondLimit, refuseStranger } from '../bidder-checks.ts'
 import { findBiddingId } from '../party.ts'
 import { findOrAddBidder, nameBidder } from './names.ts'
 

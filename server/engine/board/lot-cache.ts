@@ -1,5 +1,5 @@
 /**
- * The lots that are on any board of this server, each read and encoded once for all sockets.
+ * Caches the lots that are on any board of this server, each read and encoded once for all sockets.
  *
  * The feed only marks a lot as outdated, and the next board that shows it has it read again. So no rule of the state machine is
  * repeated here, and a lot with a thousand bids per second costs no more reads than the sweep has steps.
@@ -12,11 +12,11 @@ import { EncodedCard } from './cards.ts'
 
 export type Reader = Pick<Cluster, 'read'>
 
-export class HeldLot {
+export class CachedLot {
   readonly id: AuctionId
-  /** The sessions that have named this lot. Others hold it only because their bidder has bid on it. */
+  /** The sessions that have named this lot. Others show it only because their bidder has bid on it. */
   readonly shownBy = new Set<object>()
-  holderCount = 0
+  boardCount = 0
   /** Both are undefined until the first read, and for a lot that is not public. */
   view: AuctionView | undefined
   card: EncodedCard | undefined
@@ -39,9 +39,9 @@ export class HeldLot {
     this.#payer = payer
   }
 
-  /** Charges the lot's present size to the client that first held it, or nothing once nobody holds it. */
+  /** Charges the lot's present size to the client that first retained it, or nothing once no board has it. */
   updateCharge(): void {
-    const bytes = this.holderCount === 0 ? 0 : memoryCosts.sharedLot + 2 * (this.view?.item?.length ?? 0)
+    const bytes = this.boardCount === 0 ? 0 : memoryCosts.sharedLot + 2 * (this.view?.item?.length ?? 0)
     if (bytes === this.#chargedBytes) return
     this.#payer.release(this.#chargedBytes)
     this.#payer.charge(bytes)
@@ -99,12 +99,12 @@ export class HeldLot {
   }
 }
 
-export class HeldLots {
-  readonly #lots = new Map<AuctionId, HeldLot>()
+export class LotCache {
+  readonly #lots = new Map<AuctionId, CachedLot>()
   /** The lots on boards, summed over all sockets. */
-  holdCount = 0
+  cardCount = 0
 
-  get all(): ReadonlyMap<AuctionId, HeldLot> {
+  get all(): ReadonlyMap<AuctionId, CachedLot> {
     return this.#lots
   }
 
@@ -115,21 +115,21 @@ export class HeldLots {
     return isKnown ? lot.view : undefined
   }
 
-  hold(id: AuctionId, payer: ClientMemory): HeldLot {
-    const lot = this.#lots.get(id) ?? new HeldLot(id, payer)
+  retain(id: AuctionId, payer: ClientMemory): CachedLot {
+    const lot = this.#lots.get(id) ?? new CachedLot(id, payer)
     this.#lots.set(id, lot)
-    lot.holderCount += 1
-    this.holdCount += 1
+    lot.boardCount += 1
+    this.cardCount += 1
     lot.updateCharge()
     payer.charge(memoryCosts.card)
     return lot
   }
 
-  release(lot: HeldLot, payer: ClientMemory): void {
-    lot.holderCount -= 1
-    this.holdCount -= 1
+  release(lot: CachedLot, payer: ClientMemory): void {
+    lot.boardCount -= 1
+    this.cardCount -= 1
     lot.updateCharge()
     payer.release(memoryCosts.card)
-    if (lot.holderCount === 0) this.#lots.delete(lot.id)
+    if (lot.boardCount === 0) this.#lots.delete(lot.id)
   }
 }

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest'
 import { type ConfigError, loadConfig } from '../../../lib/runtime/config.ts'
 import { serverSection } from '../config.ts'
 import type { HttpRequest, KeptHeader } from '../transport/socket.ts'
-import { Admission } from './admission.ts'
-import type { Identity } from './auth.ts'
-import { toTokenSubject } from './caller.ts'
+import { ClientLimits } from './client-limits.ts'
+import type { Identity } from '../auth/auth.ts'
+import { toTokenSubject } from '../auth/caller.ts'
 
 function configWith(overrides: Record<string, unknown> = {}) {
   return loadConfig({ server: serverSection }, { env: {}, overrides }).server
@@ -42,27 +42,27 @@ const operator: Identity = {
 
 describe('addresses', () => {
   test('RATE5 the address is that of the connection, in its plain form', () => {
-    const admission = new Admission(configWith())
-    expect(admission.addressOf(requestFrom('192.0.2.7'))).toBe('192.0.2.7')
-    expect(admission.addressOf(requestFrom('0000:0000:0000:0000:0000:ffff:c000:0207'))).toBe('192.0.2.7')
-    expect(admission.addressOf(requestFrom('::ffff:192.0.2.7'))).toBe('192.0.2.7')
-    expect(admission.addressOf(requestFrom('2001:db8::1'))).toBe('2001:db8::1')
-    expect(admission.addressOf(requestFrom('192.0.2.7', '10.0.0.1'))).toBe('192.0.2.7')
+    const clientLimits = new ClientLimits(configWith())
+    expect(clientLimits.addressOf(requestFrom('192.0.2.7'))).toBe('192.0.2.7')
+    expect(clientLimits.addressOf(requestFrom('0000:0000:0000:0000:0000:ffff:c000:0207'))).toBe('192.0.2.7')
+    expect(clientLimits.addressOf(requestFrom('::ffff:192.0.2.7'))).toBe('192.0.2.7')
+    expect(clientLimits.addressOf(requestFrom('2001:db8::1'))).toBe('2001:db8::1')
+    expect(clientLimits.addressOf(requestFrom('192.0.2.7', '10.0.0.1'))).toBe('192.0.2.7')
   })
 
   test('RATE5 behind trusted proxies the address is the last in the chain that is not one; nonsense ends the chain', () => {
-    const admission = new Admission(configWith({ trustedProxies: ['10.0.0.0/8', 'fd00::/8'] }))
-    expect(admission.addressOf(requestFrom('10.0.0.1', '192.0.2.7'))).toBe('192.0.2.7')
-    expect(admission.addressOf(requestFrom('10.0.0.1', '6.6.6.6, 192.0.2.7, 10.9.9.9'))).toBe('192.0.2.7')
-    expect(admission.addressOf(requestFrom('fd00::1', '2001:db8::5'))).toBe('2001:db8::5')
-    expect(admission.addressOf(requestFrom('10.0.0.1', 'unknown'))).toBe('10.0.0.1')
-    expect(admission.addressOf(requestFrom('10.0.0.1', '192.0.2.7, ,'))).toBe('10.0.0.1')
-    expect(admission.addressOf(requestFrom('192.0.2.9', '10.0.0.1'))).toBe('192.0.2.9')
+    const clientLimits = new ClientLimits(configWith({ trustedProxies: ['10.0.0.0/8', 'fd00::/8'] }))
+    expect(clientLimits.addressOf(requestFrom('10.0.0.1', '192.0.2.7'))).toBe('192.0.2.7')
+    expect(clientLimits.addressOf(requestFrom('10.0.0.1', '6.6.6.6, 192.0.2.7, 10.9.9.9'))).toBe('192.0.2.7')
+    expect(clientLimits.addressOf(requestFrom('fd00::1', '2001:db8::5'))).toBe('2001:db8::5')
+    expect(clientLimits.addressOf(requestFrom('10.0.0.1', 'unknown'))).toBe('10.0.0.1')
+    expect(clientLimits.addressOf(requestFrom('10.0.0.1', '192.0.2.7, ,'))).toBe('10.0.0.1')
+    expect(clientLimits.addressOf(requestFrom('192.0.2.9', '10.0.0.1'))).toBe('192.0.2.9')
   })
 
   test('RATE16 the port that a proxy reports makes nobody another client, and no garbage a trusted one', () => {
-    const admission = new Admission(configWith({ trustedProxies: ['10.0.0.0/8'] }))
-    const address = (chain: string) => admission.addressOf(requestFrom('10.0.0.1', chain))
+    const clientLimits = new ClientLimits(configWith({ trustedProxies: ['10.0.0.0/8'] }))
+    const address = (chain: string) => clientLimits.addressOf(requestFrom('10.0.0.1', chain))
     expect(address('203.0.113.10:47110')).toBe('203.0.113.10')
     expect(address('203.0.113.10:47111, 10.0.0.7:1')).toBe('203.0.113.10')
     expect(address('[2001:db8::1]:443')).toBe('2001:db8::1')
@@ -70,7 +70,7 @@ describe('addresses', () => {
     expect(address('203.0.113.10, unknown')).toBe('10.0.0.1')
     expect(address('203.0.113.10, unknown, [::ffff:10.0.0.7]:1')).toBe('10.0.0.7')
     expect(address(`6.6.6.6, ${'10.0.0.7, '.repeat(3000)}10.0.0.8`)).toBe('10.0.0.7')
-    const origin = (chain: string) => admission.originOf(requestFrom('192.0.2.1', chain))
+    const origin = (chain: string) => clientLimits.originOf(requestFrom('192.0.2.1', chain))
     expect(origin('203.0.113.10:47110')).toBe(origin('203.0.113.10:47111'))
     expect(origin('203.0.113.10:47110')).not.toBe(origin('203.0.113.11:47110'))
   })
@@ -80,11 +80,11 @@ describe('addresses', () => {
     const header = 'for="[2001:db8::5]:1", for=192.0.2.7:2;proto=https, for=10.0.0.9'
     const forwarded = requestFrom('10.0.0.1', header, 'forwarded')
     const list = requestFrom('10.0.0.1', '192.0.2.7')
-    const byList = new Admission(configWith({ trustedProxies }))
+    const byList = new ClientLimits(configWith({ trustedProxies }))
     expect([byList.addressOf(list), byList.addressOf(forwarded)]).toEqual(['192.0.2.7', '10.0.0.1'])
-    const byForwarded = new Admission(configWith({ trustedProxies, forwardedHeader: 'forwarded' }))
+    const byForwarded = new ClientLimits(configWith({ trustedProxies, forwardedHeader: 'forwarded' }))
     expect([byForwarded.addressOf(list), byForwarded.addressOf(forwarded)]).toEqual(['10.0.0.1', '192.0.2.7'])
-    const open = new Admission(configWith())
+    const open = new ClientLimits(configWith())
     expect(open.isFromOperator(requestFrom('127.0.0.1'), undefined)).toBe(true)
     for (const name of ['x-forwarded-for', 'forwarded'] as const)
       expect(open.isFromOperator(requestFrom('127.0.0.1', 'for=1', name), undefined)).toBe(false)
@@ -103,32 +103,32 @@ describe('addresses', () => {
       [(at: number) => `2001:db8:0:${at}::1`, '2001:db8:1::1'],
       [(at: number) => `192.0.2.${at}`, '198.51.100.1'],
     ] as const) {
-      const admission = new Admission(configWith(settings))
+      const clientLimits = new ClientLimits(configWith(settings))
       const addresses = Array.from({ length: 20 }, (_, at) => many(at))
-      const registered = addresses.filter((address) => admission.registration(undefined, address, 0) === 0)
-      const held = addresses.filter((address) => admission.slots.hold(admission.holder(undefined, address)))
+      const registered = addresses.filter((address) => clientLimits.registration(undefined, address, 0) === 0)
+      const held = addresses.filter((address) => clientLimits.slots.hold(clientLimits.holder(undefined, address)))
       expect([registered.length, held.length]).toEqual([5, 5])
-      expect(admission.registration(undefined, other, 0)).toBe(0)
-      expect(admission.slots.hold(admission.holder(undefined, other))).toBe(true)
-      for (const address of held) admission.slots.release(admission.holder(undefined, address))
-      expect(admission.slots.total).toBe(1)
+      expect(clientLimits.registration(undefined, other, 0)).toBe(0)
+      expect(clientLimits.slots.hold(clientLimits.holder(undefined, other))).toBe(true)
+      for (const address of held) clientLimits.slots.release(clientLimits.holder(undefined, address))
+      expect(clientLimits.slots.total).toBe(1)
     }
   })
 
   test('RATE18 while most files are taken, connections end with their answer; those of trusted proxies go on', () => {
     // 1,000 files.
-    const admission = new Admission(configWith({ trustedProxies: ['10.0.0.1'] }), 1_256)
-    const stays = () => [admission.connectionMayStay('192.0.2.1'), admission.connectionMayStay('10.0.0.1')]
-    for (let at = 0; at < 750; at += 1) admission.connectionOpened(`2001:db8:0:${at % 8}::1`, 0)
+    const clientLimits = new ClientLimits(configWith({ trustedProxies: ['10.0.0.1'] }), 1_256)
+    const stays = () => [clientLimits.connectionMayStay('192.0.2.1'), clientLimits.connectionMayStay('10.0.0.1')]
+    for (let at = 0; at < 750; at += 1) clientLimits.connectionOpened(`2001:db8:0:${at % 8}::1`, 0)
     expect(stays()).toEqual([true, true])
-    expect(admission.connectionOpened('2001:db8:0:9::1', 0), 'of a network that has its share').toBe(false)
-    expect(admission.connectionOpened('192.0.2.1', 0)).toBe(true)
+    expect(clientLimits.connectionOpened('2001:db8:0:9::1', 0), 'of a network that has its share').toBe(false)
+    expect(clientLimits.connectionOpened('192.0.2.1', 0)).toBe(true)
     expect(stays()).toEqual([false, true])
   })
 
   test('RATE5 IPv6 clients count by their /64, IPv4 clients one by one', () => {
-    const admission = new Admission(configWith({ requestsPerSecond: 1, requestsBurst: 1 }))
-    const take = (address: string) => admission.request(undefined, address, 0)
+    const clientLimits = new ClientLimits(configWith({ requestsPerSecond: 1, requestsBurst: 1 }))
+    const take = (address: string) => clientLimits.request(undefined, address, 0)
     expect(take('2001:db8:0:1::1')).toBe(0)
     expect(take('2001:0db8:0000:0001:ffff::2')).toBeGreaterThan(0)
     expect(take('2001:db8:0:2::1')).toBe(0)
@@ -138,24 +138,24 @@ describe('addresses', () => {
   })
 
   test('RATE5 a subject has a rate of its own, from any address; an operator has none', () => {
-    const admission = new Admission(configWith({ requestsPerSecond: 1, requestsBurst: 1 }))
-    expect(admission.request(undefined, '192.0.2.1', 0)).toBe(0)
-    expect(admission.request(ann, '192.0.2.1', 0)).toBe(0)
-    expect(admission.request(ann, '198.51.100.1', 0)).toBeGreaterThan(0)
-    for (let at = 0; at < 100; at += 1) expect(admission.request(operator, '192.0.2.1', 0)).toBe(0)
+    const clientLimits = new ClientLimits(configWith({ requestsPerSecond: 1, requestsBurst: 1 }))
+    expect(clientLimits.request(undefined, '192.0.2.1', 0)).toBe(0)
+    expect(clientLimits.request(ann, '192.0.2.1', 0)).toBe(0)
+    expect(clientLimits.request(ann, '198.51.100.1', 0)).toBeGreaterThan(0)
+    for (let at = 0; at < 100; at += 1) expect(clientLimits.request(operator, '192.0.2.1', 0)).toBe(0)
   })
 
   test('HTTP11 the operator network is where it was configured, and never behind an unknown proxy', () => {
-    const admission = new Admission(
+    const clientLimits = new ClientLimits(
       configWith({ operatorNetworks: ['10.1.0.0/16'], trustedProxies: ['10.2.0.1'] }),
     )
-    expect(admission.isFromOperator(requestFrom('10.1.2.3'), undefined)).toBe(true)
-    expect(admission.isFromOperator(requestFrom('127.0.0.1'), undefined)).toBe(false)
-    expect(admission.isFromOperator(requestFrom('127.0.0.1'), operator)).toBe(true)
-    expect(admission.isFromOperator(requestFrom('127.0.0.1'), ann)).toBe(false)
-    expect(admission.isFromOperator(requestFrom('10.1.2.3', '192.0.2.7'), undefined)).toBe(false)
-    expect(admission.isFromOperator(requestFrom('10.2.0.1', '10.1.2.3'), undefined)).toBe(true)
-    expect(admission.isFromOperator(requestFrom('10.2.0.1', '192.0.2.7'), undefined)).toBe(false)
+    expect(clientLimits.isFromOperator(requestFrom('10.1.2.3'), undefined)).toBe(true)
+    expect(clientLimits.isFromOperator(requestFrom('127.0.0.1'), undefined)).toBe(false)
+    expect(clientLimits.isFromOperator(requestFrom('127.0.0.1'), operator)).toBe(true)
+    expect(clientLimits.isFromOperator(requestFrom('127.0.0.1'), ann)).toBe(false)
+    expect(clientLimits.isFromOperator(requestFrom('10.1.2.3', '192.0.2.7'), undefined)).toBe(false)
+    expect(clientLimits.isFromOperator(requestFrom('10.2.0.1', '10.1.2.3'), undefined)).toBe(true)
+    expect(clientLimits.isFromOperator(requestFrom('10.2.0.1', '192.0.2.7'), undefined)).toBe(false)
   })
 
   test('HTTP11 a proxy that does not say for whom it speaks is no operator, and neither is a page of another site', () => {
@@ -163,7 +163,7 @@ describe('addresses', () => {
       headers: Partial<Record<KeptHeader, string>>,
       trustedProxies: string[] = [],
     ): boolean =>
-      new Admission(configWith({ trustedProxies })).isFromOperator(
+      new ClientLimits(configWith({ trustedProxies })).isFromOperator(
         {
           ...requestFrom('127.0.0.1'),
           header: (name) => headers[name] ?? '',
@@ -185,19 +185,19 @@ describe('addresses', () => {
   })
 
   test('RATE7 sockets are counted by subject, or by address without one, until they close', () => {
-    const admission = new Admission(configWith({ socketsMax: 4, socketsPerAddressMax: 2 }))
-    expect(admission.socketOpened(undefined, '192.0.2.1')).toBe('admitted')
-    expect(admission.socketOpened(undefined, '192.0.2.1')).toBe('admitted')
-    expect(admission.socketOpened(undefined, '192.0.2.1')).toBe('address_full')
-    expect(admission.socketOpened(ann, '192.0.2.1')).toBe('admitted')
-    expect(admission.socketOpened(undefined, '192.0.2.2'), 'of the same network').toBe('address_full')
-    expect(admission.socketOpened(undefined, '198.51.100.2')).toBe('admitted')
-    expect(admission.socketOpened(undefined, '192.0.2.3')).toBe('server_full')
-    expect(admission.socketOpened(operator, '192.0.2.3')).toBe('admitted')
-    admission.socketClosed(undefined, '192.0.2.1')
-    admission.socketClosed(operator, '192.0.2.3')
-    expect(admission.socketCount).toBe(3)
-    expect(admission.socketOpened(undefined, '192.0.2.1')).toBe('admitted')
+    const clientLimits = new ClientLimits(configWith({ socketsMax: 4, socketsPerAddressMax: 2 }))
+    expect(clientLimits.socketOpened(undefined, '192.0.2.1')).toBe('admitted')
+    expect(clientLimits.socketOpened(undefined, '192.0.2.1')).toBe('admitted')
+    expect(clientLimits.socketOpened(undefined, '192.0.2.1')).toBe('address_full')
+    expect(clientLimits.socketOpened(ann, '192.0.2.1')).toBe('admitted')
+    expect(clientLimits.socketOpened(undefined, '192.0.2.2'), 'of the same network').toBe('address_full')
+    expect(clientLimits.socketOpened(undefined, '198.51.100.2')).toBe('admitted')
+    expect(clientLimits.socketOpened(undefined, '192.0.2.3')).toBe('server_full')
+    expect(clientLimits.socketOpened(operator, '192.0.2.3')).toBe('admitted')
+    clientLimits.socketClosed(undefined, '192.0.2.1')
+    clientLimits.socketClosed(operator, '192.0.2.3')
+    expect(clientLimits.socketCount).toBe(3)
+    expect(clientLimits.socketOpened(undefined, '192.0.2.1')).toBe('admitted')
   })
 })
 
@@ -287,11 +287,11 @@ describe("the server's settings", () => {
   })
 
   test('ORDER7: each order of a batch counts, also where there are more than may come at once', () => {
-    const admission = new Admission(configWith({ bidsPerSecond: 10, bidsBurst: 60 }))
-    expect(admission.bid(ann, 0, 40)).toBe(0)
-    expect(admission.bid(ann, 0, 40)).toBe(2_000)
-    expect(admission.bid(ann, 0, 20)).toBe(0)
-    expect(admission.bid(ann, 6_000, 100)).toBe(0)
-    expect(admission.bid(ann, 6_000)).toBe(4_100)
+    const clientLimits = new ClientLimits(configWith({ bidsPerSecond: 10, bidsBurst: 60 }))
+    expect(clientLimits.bid(ann, 0, 40)).toBe(0)
+    expect(clientLimits.bid(ann, 0, 40)).toBe(2_000)
+    expect(clientLimits.bid(ann, 0, 20)).toBe(0)
+    expect(clientLimits.bid(ann, 6_000, 100)).toBe(0)
+    expect(clientLimits.bid(ann, 6_000)).toBe(4_100)
   })
 })

@@ -11,7 +11,7 @@ import { systemTiming } from '../../lib/wire/timing.ts'
 import type { GroupId, SubjectId } from '../../protocol/ids.ts'
 import { knownFeatures, openSingleNode } from '../../state-cluster/index.ts'
 import { freePort, removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
-import { admitGuests } from './admission.ts'
+import { handleJoins } from './join-handler.ts'
 import { CallClient, encodeJson } from './calls.ts'
 import { Directory } from './directory.ts'
 import { Greetings } from './greetings.ts'
@@ -82,7 +82,7 @@ async function openMember(lifeMs = 3_600_000) {
     isServing: () => true,
     condition: { current: { problems: [], votes: true } },
   })
-  admitGuests({ ...parts, cluster, record, greetings })
+  handleJoins({ ...parts, cluster, record, greetings })
   await port.open(parseAddress(address))
   onTestFinished(async () => {
     client.destroy()

@@ -34,7 +34,7 @@ const probe = z.object({ address: z.string(), keyName: z.string(), invitationId:
 
 type Invited = Roster['invitations'][number]
 
-export interface AdmissionParts {
+export interface JoinHandlerParts {
   readonly cluster: Cluster
   readonly record: SharedRecord
   readonly directory: Directory
@@ -46,13 +46,13 @@ export interface AdmissionParts {
   readonly version: string
 }
 
-export function admitGuests(parts: AdmissionParts): void {
+export function handleJoins(parts: JoinHandlerParts): void {
   parts.port.handle('probe', async (body) => await probeGuest(parts, probe.parse(decodeJson(body))))
   parts.port.onGuest = async (body, guest) =>
     encodeJson(await admit(parts, guest, joinRequest.parse(decodeJson(body))))
 }
 
-async function admit(parts: AdmissionParts, guest: GuestCaller, request: JoinRequest): Promise<MemberFile> {
+async function admit(parts: JoinHandlerParts, guest: GuestCaller, request: JoinRequest): Promise<MemberFile> {
   const { cluster, directory, record, timing } = parts
   const roster = record.part(rosterPart, rosterSchema)
   await record.refresh()
@@ -147,7 +147,7 @@ function hasLostAccess({ by, createdAt }: Invited, revoked: RevokedTokens): bool
 }
 
 function checkGuest(
-  { record, version }: AdmissionParts,
+  { record, version }: JoinHandlerParts,
   request: JoinRequest,
   features: readonly number[],
 ): void {
@@ -166,7 +166,7 @@ function checkGuest(
 }
 
 /** Every member that is up must reach the guest. */
-async function probeFromAll(parts: AdmissionParts, guest: GuestCaller, address: string): Promise<void> {
+async function probeFromAll(parts: JoinHandlerParts, guest: GuestCaller, address: string): Promise<void> {
   const { client, greetings, network, timing } = parts
   const body = encodeJson({ ...guest, address })
   const ask = async ({ nodeId }: { readonly nodeId: number }): Promise<void> => {
@@ -183,7 +183,7 @@ async function probeFromAll(parts: AdmissionParts, guest: GuestCaller, address: 
 }
 
 async function probeGuest(
-  { directory, timing }: AdmissionParts,
+  { directory, timing }: JoinHandlerParts,
   { address, invitationId, keyName }: z.infer<typeof probe>,
 ): Promise<Uint8Array> {
   const { keys, nodeId, retiredKeys } = directory.read()

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest'
-import { isApplicable, mayRepeat } from './admission.ts'
+import { isApplicable, mayRepeat } from './proposal-rules.ts'
 import type { Command } from './core/domain.ts'
 import { exchange } from './engine/exchange/index.ts'
 import { emptyState } from './state.ts'

@@ -1,7 +1,7 @@
 /**
  * Request tracing: starts a span for a client's request and passes its context along with the command.
  *
- * Each traced request adds a short command to the log, so tracing is limited by `followedPerSecondMax`.
+ * Each traced request adds a short command to the log, so tracing is limited by `tracedPerSecondMax`.
  * Further requests are served normally but not traced. Source: docs/internals/spec.md TRACE1 to TRACE3.
  */
 
@@ -11,7 +11,7 @@ import type { GroupId } from '../../protocol/ids.ts'
 import { type Cluster, type Command, laneOf } from '../../state-cluster/engine.ts'
 
 /** Requests with a `traceparent` that are traced per second. Further ones are served without tracing. */
-export const followedPerSecondMax = 100
+export const tracedPerSecondMax = 100
 
 /**
  * `act` is a management action by an operator or seller. `write` is any other authenticated change, such as a
@@ -22,7 +22,7 @@ export type RequestKind = 'act' | 'write' | 'other'
 /** The setting `logRequests`. */
 type Logged = 'traced' | 'acts' | 'all'
 
-export class Following {
+export class RequestTracing {
   readonly #traces: Traces
   readonly #clock: Clock
   readonly #logged: Logged
@@ -58,7 +58,7 @@ export class Following {
       this.#counts = { acts: 0, others: 0 }
     }
     this.#counts[budget] += 1
-    return this.#counts[budget] <= followedPerSecondMax
+    return this.#counts[budget] <= tracedPerSecondMax
   }
 }
 
@@ -66,7 +66,7 @@ export class Following {
  * If the request is traced, attaches its context to the command that is proposed next for the group in this
  * event-loop iteration.
  */
-export function followNext(
+export function traceNext(
   cluster: Pick<Cluster, 'add'>,
   groupId: GroupId,
   next: Command,

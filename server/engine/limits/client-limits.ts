@@ -1,5 +1,5 @@
 /**
- * Admission control: the rate and concurrency limits for requests, bids, registrations and sockets.
+ * The rate and concurrency limits on each client's requests, bids, registrations and sockets.
  *
  * Requests, sockets and registrations are counted per subject, or per IP address without a token. Anonymous
  * registrations also have a global limit, and bids are counted per bidder. Operators are never limited. A
@@ -19,13 +19,13 @@ import {
 import { readOpenFilesMax } from '../../../lib/runtime/process-limits.ts'
 import { KeyedBuckets, TokenBucket } from '../../../lib/runtime/token-bucket.ts'
 import type { ServerConfig } from '../config.ts'
-import { Budget, type Holder } from '../limits/budget.ts'
-import { Connections } from '../limits/connections.ts'
-import { hopsOfForwarded, hopsOfList, plainAddress } from '../limits/forwarded.ts'
-import { ReachedLimits } from '../limits/reached-limits.ts'
-import { SocketMemory } from '../limits/socket-memory.ts'
+import { Budget, type Holder } from './budget.ts'
+import { Connections } from './connections.ts'
+import { hopsOfForwarded, hopsOfList, plainAddress } from './forwarded.ts'
+import { ReachedLimits } from './reached-limits.ts'
+import { SocketMemory } from './socket-memory.ts'
 import type { HttpRequest } from '../transport/socket.ts'
-import { hasRole, type Identity } from './auth.ts'
+import { hasRole, type Identity } from '../auth/auth.ts'
 
 /** Any of these headers shows that a request came through a proxy, whichever one is configured as trusted. */
 const forwardingHeaders = [
@@ -37,7 +37,7 @@ const forwardingHeaders = [
   'via',
 ] as const
 
-export class Admission {
+export class ClientLimits {
   readonly reached = new ReachedLimits(systemClock)
   readonly socketMemory = new SocketMemory(() => this.reached.note('--max-old-space-size'))
   /** The process's limit on open files and connections. */

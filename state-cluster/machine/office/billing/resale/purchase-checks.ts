@@ -1,7 +1,7 @@
 /**
  * The checks that every purchase after the close passes: who may buy, which units are free, and who has consented to a charge.
  *
- * They are the checks of a bid (auctions/sales/admission.ts). As there, what staff do is measured at public prices, so that a
+ * They are the checks of a bid (auctions/sales/bidder-checks.ts). As there, what staff do is measured at public prices, so that a
  * refusal reveals no hidden maximum on another lot.
  *
  * Invariant: a lot's live purchases and relisted units never exceed its units, apart from second ones.
@@ -20,7 +20,7 @@ import {
   limitOf,
   publicExposureOf,
   refuseBlocked,
-} from '../../../engine/auctions/sales/admission.ts'
+} from '../../../engine/auctions/sales/bidder-checks.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { isPrepaid } from '../cards/cover.ts'
 import { isBarredConsignor } from '../consignors/own-lots.ts'
