@@ -11,7 +11,7 @@ export { isStorageLocation, type ServerConfig, serverSection } from './engine/co
 export type { OpenBackup } from './engine/deployment/backup-routes.ts'
 export { type MemberAdmin, MemberRefusal } from './engine/deployment/member-routes.ts'
 export type { MailProgress } from './engine/jobs/notification-routes.ts'
-export type { NotificationSink } from './engine/jobs/publisher.ts'
+export type { NotificationSink } from './engine/jobs/notification-sink.ts'
 export type { ServerLoad } from './engine/server-options.ts'
 export { chooseCarrier } from './engine/transport/open-edge.ts'
 export { ListenError } from './engine/transport/socket.ts'

@@ -7,7 +7,6 @@
  */
 
 export * from './cluster.ts'
-export { isApplicable, laneOf } from './machine/proposal-rules.ts'
 export { compact } from './machine/core/compact.ts'
 export type {
   Command,
@@ -81,3 +80,4 @@ export type { ClosingRoom } from './machine/engine/owners/lost-room.ts'
 export type { RefusedBid } from './machine/engine/owners/viable-bids.ts'
 export { reads } from './machine/engine-reads.ts'
 export type { OutboxEntry } from './machine/outbox.ts'
+export { isApplicable, laneOf } from './machine/proposal-rules.ts'

@@ -6,8 +6,8 @@ import { raiseOpenFiles } from '../../lib/runtime/process-limits.ts'
 import type { Scheduler } from '../../lib/runtime/scheduler.ts'
 import { TokenBucket } from '../../lib/runtime/token-bucket.ts'
 import { messageBytesMax } from '../../protocol/limits.ts'
-import type { ClientLimits } from './limits/client-limits.ts'
 import type { Http } from './http/http.ts'
+import type { ClientLimits } from './limits/client-limits.ts'
 import type { EngineOptions } from './server-options.ts'
 import { openEdge } from './transport/open-edge.ts'
 import type { ConnectionGate, Edge, EdgeHandlers } from './transport/socket.ts'
@@ -17,7 +17,7 @@ import type { SocketSession } from './ws/socket-session.ts'
 
 type ListenerOptions = Pick<EngineOptions, 'config' | 'clock' | 'logger'>
 
-interface Receivers {
+export interface Receivers {
   readonly gateway: Gateway
   readonly http: Http
   readonly clientLimits: ClientLimits

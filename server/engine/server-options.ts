@@ -14,7 +14,7 @@ import type { ServerConfig } from './config.ts'
 import type { OpenBackup } from './deployment/backup-routes.ts'
 import type { MemberAdmin } from './deployment/member-routes.ts'
 import type { Notifications } from './jobs/notification-routes.ts'
-import type { NotificationSink } from './jobs/publisher.ts'
+import type { NotificationSink } from './jobs/notification-sink.ts'
 import type { ServerUrl } from './server-urls.ts'
 
 export interface EngineOptions {

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest'
-import { isApplicable, mayRepeat } from './proposal-rules.ts'
 import type { Command } from './core/domain.ts'
 import { exchange } from './engine/exchange/index.ts'
+import { isApplicable, mayRepeat } from './proposal-rules.ts'
 import { emptyState } from './state.ts'
 import { commandCodes } from './tables.ts'
 import { terms } from './testing/sale.ts'

@@ -20,7 +20,11 @@ export interface ChargeContext {
   readonly clock: Clock
 }
 
-export function chargeForOldLot({ clientLimits, clock }: ChargeContext, bidder: Identity, reply: Reply): void {
+export function chargeForOldLot(
+  { clientLimits, clock }: ChargeContext,
+  bidder: Identity,
+  reply: Reply,
+): void {
   if (reply.ok) return
 
   const { closesAt = Number.POSITIVE_INFINITY, code, isBusy } = reply

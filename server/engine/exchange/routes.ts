@@ -26,7 +26,6 @@ import {
   reads,
   replyOf,
 } from '../../../state-cluster/engine.ts'
-import type { ClientLimits } from '../limits/client-limits.ts'
 import { subjectOf } from '../auth/caller.ts'
 import {
   accountBody,
@@ -56,6 +55,7 @@ import {
 } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { Backlog } from '../limits/backlog.ts'
+import type { ClientLimits } from '../limits/client-limits.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { Candles } from './candles.ts'

@@ -10,7 +10,8 @@ import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { GroupId } from '../../../protocol/ids.ts'
 import type { FeedBatch } from '../../../state-cluster/engine.ts'
 import { Conductor, type ConductorContext } from './conductor.ts'
-import { type NotificationSink, Publisher, type PublisherContext } from './publisher.ts'
+import type { NotificationSink } from './notification-sink.ts'
+import { Publisher, type PublisherContext } from './publisher.ts'
 
 /**
  * A server hands nothing to the queue once its last accepted heartbeat is this old. It may have been fenced, and

@@ -6,7 +6,9 @@ import type { NotificationMessage } from '../../../protocol/auctions/notificatio
 import type { AuctionId, GroupId, RequestId, SaleId, ServerId, SubjectId } from '../../../protocol/ids.ts'
 import { ClusterError, type Command, type Reply, reads } from '../../../state-cluster/index.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
-import { behindPerRecipientMax, type NotificationSink, Publisher } from './publisher.ts'
+import type { NotificationSink } from './notification-sink.ts'
+import { Publisher } from './publisher.ts'
+import { behindPerRecipientMax } from './recipient-queues.ts'
 
 const groupId = 0 as GroupId
 const serverId = 'server-1' as ServerId

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest'
 import { eventually, TestHouse } from '../../testing/test-server.ts'
-import type { NotificationSink } from './publisher.ts'
+import type { NotificationSink } from './notification-sink.ts'
 
 let house: TestHouse | undefined
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { type ConfigError, loadConfig } from '../../../lib/runtime/config.ts'
+import type { Identity } from '../auth/auth.ts'
+import { toTokenSubject } from '../auth/caller.ts'
 import { serverSection } from '../config.ts'
 import type { HttpRequest, KeptHeader } from '../transport/socket.ts'
 import { ClientLimits } from './client-limits.ts'
-import type { Identity } from '../auth/auth.ts'
-import { toTokenSubject } from '../auth/caller.ts'
 
 function configWith(overrides: Record<string, unknown> = {}) {
   return loadConfig({ server: serverSection }, { env: {}, overrides }).server
@@ -106,7 +106,9 @@ describe('addresses', () => {
       const clientLimits = new ClientLimits(configWith(settings))
       const addresses = Array.from({ length: 20 }, (_, at) => many(at))
       const registered = addresses.filter((address) => clientLimits.registration(undefined, address, 0) === 0)
-      const held = addresses.filter((address) => clientLimits.slots.hold(clientLimits.holder(undefined, address)))
+      const held = addresses.filter((address) =>
+        clientLimits.slots.hold(clientLimits.holder(undefined, address)),
+      )
       expect([registered.length, held.length]).toEqual([5, 5])
       expect(clientLimits.registration(undefined, other, 0)).toBe(0)
       expect(clientLimits.slots.hold(clientLimits.holder(undefined, other))).toBe(true)
@@ -118,7 +120,10 @@ describe('addresses', () => {
   test('RATE18 while most files are taken, connections end with their answer; those of trusted proxies go on', () => {
     // 1,000 files.
     const clientLimits = new ClientLimits(configWith({ trustedProxies: ['10.0.0.1'] }), 1_256)
-    const stays = () => [clientLimits.connectionMayStay('192.0.2.1'), clientLimits.connectionMayStay('10.0.0.1')]
+    const stays = () => [
+      clientLimits.connectionMayStay('192.0.2.1'),
+      clientLimits.connectionMayStay('10.0.0.1'),
+    ]
     for (let at = 0; at < 750; at += 1) clientLimits.connectionOpened(`2001:db8:0:${at % 8}::1`, 0)
     expect(stays()).toEqual([true, true])
     expect(clientLimits.connectionOpened('2001:db8:0:9::1', 0), 'of a network that has its share').toBe(false)

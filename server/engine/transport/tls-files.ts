@@ -2,7 +2,7 @@
  * Reads and validates the server's TLS certificate and key, so that an unusable pair never reaches a
  * transport.
  *
- * `server.ts` decides when to reload them.
+ * `listener.ts` decides when to reload them.
  * Source: docs/internals/spec.md TLS1, TLS2.
  */
 import { readSmallFile } from '../../../lib/runtime/bounded-file.ts'

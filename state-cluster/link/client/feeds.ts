@@ -1,5 +1,5 @@
 /**
- * Manages this process's feed subscriptions, which all use the preferred node (chosen in remote.ts).
+ * Manages this process's feed subscriptions, which all use the preferred node (chosen in node-pool.ts).
  *
  * Every listener receives each batch exactly once and in index order, across reconnects and node changes. If
  * the new node no longer has the missed batches, listeners are told of the gap before the feed continues.

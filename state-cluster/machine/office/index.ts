@@ -37,7 +37,6 @@ import { followSaleEdit } from './billing/rates/follow-sale-edit.ts'
 import { rates } from './billing/rates/index.ts'
 import { repriceSome } from './billing/rates/reprice.ts'
 import { billingReads } from './billing/reads.ts'
-import { refuseReopening } from './billing/resale/purchase-checks.ts'
 import { resale } from './billing/resale/index.ts'
 import { withCorrectedUnits } from './billing/resale/lot-units.ts'
 import {
@@ -47,6 +46,7 @@ import {
   withOutcome,
   withPurchases,
 } from './billing/resale/outcome.ts'
+import { refuseReopening } from './billing/resale/purchase-checks.ts'
 import { resaleReads } from './billing/resale/reads.ts'
 import { dropsUsedClass, withCorrectedClass } from './billing/tax/classes.ts'
 import { tax } from './billing/tax/index.ts'

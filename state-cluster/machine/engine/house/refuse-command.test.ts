@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, RequestId, SubjectId } from '../../../../protocol/ids.ts'
-import { refusalOf, refusalOfNewer } from '../../proposal-rules.ts'
 import type { Command } from '../../core/domain.ts'
 import { limits } from '../../core/limits.ts'
+import { refusalOf, refusalOfNewer } from '../../proposal-rules.ts'
 import { stateHash } from '../../state.ts'
 import { Sale } from '../../testing/sale.ts'
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
-import { isApplicable } from '../../proposal-rules.ts'
 import type { Command } from '../../core/domain.ts'
+import { isApplicable } from '../../proposal-rules.ts'
 import { Sale } from '../../testing/sale.ts'
 
 const traceOf = (digit: string): string => `00-${digit.repeat(32)}-${digit.repeat(16)}-01`

@@ -38,8 +38,8 @@ import {
   type Receipt,
   readMoves,
 } from '../billing/lot-moves.ts'
-import { countFreeUnits } from '../billing/resale/purchase-checks.ts'
 import { findLot } from '../billing/resale/offer-lot.ts'
+import { countFreeUnits } from '../billing/resale/purchase-checks.ts'
 import { withdrawOvertaken } from '../billing/resale/resell.ts'
 import { lotId, moveId, saleId, sender } from './commands.ts'
 

@@ -16,9 +16,9 @@ import { lotsPerPageMax, ofSale, pageOf } from '../../../engine/auctions/sales/r
 import type { Book } from '../book.ts'
 import { disclosure } from '../events.ts'
 import { holderIn } from '../view.ts'
-import { countFreeUnits } from './purchase-checks.ts'
 import { countLotUnits } from './lot-units.ts'
 import { checkOffer } from './offer-lot.ts'
+import { countFreeUnits } from './purchase-checks.ts'
 
 const topBid = message('top bid', {
   lot: id(),

@@ -14,8 +14,8 @@ import { isLive } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { recordId } from '../ids.ts'
 import { factsOfPurchase } from '../purchases.ts'
-import { refuseField } from './purchase-checks.ts'
 import { reason } from './commands.ts'
+import { refuseField } from './purchase-checks.ts'
 import { resell, withdrawOvertaken } from './resell.ts'
 
 /** Without `value`, the purchase has no fair market value. */

@@ -30,11 +30,11 @@ import { hasOtherExemption } from '../invoices/inherit.ts'
 import { chargesFor, factsOfPurchase, type PurchaseCharges, voidPurchase } from '../purchases.ts'
 import { resolveParty } from '../shared-bills.ts'
 import { exemptRates } from '../tax/classes.ts'
-import { findBuyer, hasPayerConsent, refuseBuyer, refuseField, refuseOverLimit } from './purchase-checks.ts'
 import { buyer, reason } from './commands.ts'
 import { wasMultiplied } from './lot-units.ts'
 import { correctWinNotice, tellRegainedWins } from './notices.ts'
 import { isTaxExempt, taxExemptionSet } from './offers.ts'
+import { findBuyer, hasPayerConsent, refuseBuyer, refuseField, refuseOverLimit } from './purchase-checks.ts'
 import { resell, withdrawOvertaken } from './resell.ts'
 
 interface Change {

@@ -24,6 +24,10 @@ import { type Book, isLive } from '../book.ts'
 import { declareBookCommand, withBook, withStaffBook } from '../book-commands.ts'
 import { recordId } from '../ids.ts'
 import { chargesFor, factsOfEndedLot, type PurchaseCharges } from '../purchases.ts'
+import { buyer, reason } from './commands.ts'
+import { queueNotice } from './notices.ts'
+import { type LotOffer, listOffers, offerEnded, offerSent, readResales } from './offers.ts'
+import { findBookOfLot } from './outcome.ts'
 import {
   countOfferedUnits,
   findBuyer,
@@ -33,10 +37,6 @@ import {
   refuseOffered,
   refuseOverLimit,
 } from './purchase-checks.ts'
-import { buyer, reason } from './commands.ts'
-import { queueNotice } from './notices.ts'
-import { type LotOffer, listOffers, offerEnded, offerSent, readResales } from './offers.ts'
-import { findBookOfLot } from './outcome.ts'
 import { findStatus, resell, withdrawOvertaken } from './resell.ts'
 
 type AnswerOffer = CommandOf<'answer_offer'>

@@ -36,12 +36,12 @@ import { recordId } from '../ids.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { voidPurchase } from '../purchases.ts'
 import { withCorrectedClass } from '../tax/classes.ts'
-import { countFreeUnits, refuseField, refuseUnits } from './purchase-checks.ts'
 import { reason } from './commands.ts'
 import { listVoidedAmounts } from './corrections.ts'
 import { withCorrectedUnits } from './lot-units.ts'
 import { findLot } from './offer-lot.ts'
 import { listRelistings, lotRelisted } from './offers.ts'
+import { countFreeUnits, refuseField, refuseUnits } from './purchase-checks.ts'
 import { withdrawOvertaken } from './resell.ts'
 
 type RelistAuction = CommandOf<'relist_auction'>

@@ -13,10 +13,10 @@ import { carryDiscount } from '../invoices/carry.ts'
 import { inheritTerms } from '../invoices/inherit.ts'
 import { type NewPurchase, recordPurchase, voidPurchase } from '../purchases.ts'
 import { resolveParty } from '../shared-bills.ts'
-import { refuseOffered } from './purchase-checks.ts'
 import { correctWinNotice, isWinHeld, sendWinNotice, setWinHeld } from './notices.ts'
 import { type LotOffer, listOffers, offerEnded } from './offers.ts'
 import { tellBuyer } from './outcome.ts'
+import { refuseOffered } from './purchase-checks.ts'
 
 export type OfferStatus = 'open' | 'accepted' | 'declined' | 'withdrawn' | 'expired'
 
