@@ -8,8 +8,8 @@
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Reply } from '../../../state-cluster/engine.ts'
-import type { ClientLimits } from '../limits/client-limits.ts'
 import type { Identity } from './auth.ts'
+import type { ClientLimits } from './client-limits.ts'
 
 /** A bid that merely missed the close costs nothing extra. */
 const longAgoMs = 3_600_000

@@ -27,6 +27,7 @@ import {
   replyOf,
 } from '../../../state-cluster/engine.ts'
 import { subjectOf } from '../auth/caller.ts'
+import type { ClientLimits } from '../auth/client-limits.ts'
 import {
   accountBody,
   batchAnswers,
@@ -55,7 +56,6 @@ import {
 } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { Backlog } from '../limits/backlog.ts'
-import type { ClientLimits } from '../limits/client-limits.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { Candles } from './candles.ts'

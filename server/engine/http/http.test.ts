@@ -10,7 +10,7 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import { ClusterError, type Command, ReadRefusedError, reads } from '../../../state-cluster/index.ts'
 import { ann, bob, house, openOneHouse, seller } from '../../testing/one-house.ts'
 import { type Answer, eventually, TestHouse } from '../../testing/test-server.ts'
-import { ClientLimits } from '../limits/client-limits.ts'
+import { ClientLimits } from '../auth/client-limits.ts'
 
 openOneHouse()
 

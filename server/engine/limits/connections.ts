@@ -2,7 +2,7 @@
  * Limits the idle connections that one address or network can keep open.
  *
  * Each connection uses a file descriptor. The transport closes it after ten seconds without a request, but a
- * client that opens them faster, or sends an occasional request, could use them all up. `client-limits.ts` limits
+ * client that opens them faster, or sends an occasional request, could use them all up. `auth/client-limits.ts` limits
  * requests and WebSockets.
  *
  * Nobody is refused while a quarter of the descriptors not used by WebSockets is free. Beyond that, the

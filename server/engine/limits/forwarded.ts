@@ -1,5 +1,5 @@
 /**
- * Reads client addresses from `X-Forwarded-For` and `Forwarded`. `client-limits.ts` decides which of them to trust.
+ * Reads client addresses from `X-Forwarded-For` and `Forwarded`. `auth/client-limits.ts` decides which of them to trust.
  *
  * Addresses are normalized: no port, brackets, quotes or zone, and IPv4-mapped addresses become IPv4. An entry that is
  * not an address becomes `undefined` and ends the chain of trust. The proxy-addr package is not used, because it skips

@@ -21,6 +21,7 @@ import {
   type Reply,
 } from '../../../state-cluster/engine.ts'
 import { subjectOf } from '../auth/caller.ts'
+import type { ClientLimits } from '../auth/client-limits.ts'
 import {
   batchAnswers,
   batchCommands,
@@ -31,7 +32,6 @@ import {
 } from '../frames/exchange-frames.ts'
 import { findRetryRefusal, isRetry, noRecord, readOutcomes } from '../frames/order-outcomes.ts'
 import { faultMessage, faultOf } from '../http/answers.ts'
-import type { ClientLimits } from '../limits/client-limits.ts'
 import type { Answer, Asked, CommandContext, Commands } from './commands.ts'
 import type { TradingFrame } from './overtaken-orders.ts'
 import { refuse, refuseByFault } from './refuse.ts'

@@ -2,10 +2,10 @@
 import { randomInt } from 'node:crypto'
 import type { Clock } from '../../../../lib/runtime/clock.ts'
 import { KeyedBuckets } from '../../../../lib/runtime/token-bucket.ts'
+import type { ClientLimits } from '../../../engine/auth/client-limits.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { problemAnswer } from '../../../engine/http/answers.ts'
 import type { Call } from '../../../engine/http/route.ts'
-import type { ClientLimits } from '../../../engine/limits/client-limits.ts'
 import type { ServerMetrics } from '../../../engine/metrics.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 

@@ -18,14 +18,14 @@ import {
 } from '../../../lib/runtime/networks.ts'
 import { readOpenFilesMax } from '../../../lib/runtime/process-limits.ts'
 import { KeyedBuckets, TokenBucket } from '../../../lib/runtime/token-bucket.ts'
-import { hasRole, type Identity } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
+import { Budget, type Holder } from '../limits/budget.ts'
+import { Connections } from '../limits/connections.ts'
+import { hopsOfForwarded, hopsOfList, plainAddress } from '../limits/forwarded.ts'
+import { ReachedLimits } from '../limits/reached-limits.ts'
+import { SocketMemory } from '../limits/socket-memory.ts'
 import type { HttpRequest } from '../transport/socket.ts'
-import { Budget, type Holder } from './budget.ts'
-import { Connections } from './connections.ts'
-import { hopsOfForwarded, hopsOfList, plainAddress } from './forwarded.ts'
-import { ReachedLimits } from './reached-limits.ts'
-import { SocketMemory } from './socket-memory.ts'
+import { hasRole, type Identity } from './auth.ts'
 
 /** Any of these headers shows that a request came through a proxy, whichever one is configured as trusted. */
 const forwardingHeaders = [

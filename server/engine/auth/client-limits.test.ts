@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { type ConfigError, loadConfig } from '../../../lib/runtime/config.ts'
-import type { Identity } from '../auth/auth.ts'
-import { toTokenSubject } from '../auth/caller.ts'
 import { serverSection } from '../config.ts'
 import type { HttpRequest, KeptHeader } from '../transport/socket.ts'
+import type { Identity } from './auth.ts'
+import { toTokenSubject } from './caller.ts'
 import { ClientLimits } from './client-limits.ts'
 
 function configWith(overrides: Record<string, unknown> = {}) {
