@@ -83,7 +83,7 @@ export const pages: readonly Visit[] = [
     read: (get) =>
       getAll(
         get,
-        '/sales?current=true&newest=3',
+        '/sales?current=true&newest=12',
         '/sales?limit=1',
         '/auctions?status=open&order=closing&item=picture&limit=24',
       ),

@@ -3,6 +3,13 @@ import { z } from 'zod'
 import { amount, bidKind, count, instantMs, requestId, unitPrice } from '../values/fields.ts'
 import { reserveStatus } from './auction-view.ts'
 
+export const floorSource = z
+  .enum(['room', 'telephone'])
+  .exactOptional()
+  .describe(
+    'A clerk took this bid from the room or the telephone. Absent for online and written bids, and on a `roomOnly` lot',
+  )
+
 /** One accepted bid of the public history. */
 export const bidEntry = z.strictObject({
   seq: count,
@@ -14,6 +21,7 @@ export const bidEntry = z.strictObject({
   bidCount: count,
   highBidder: z.string().describe('Alias of the high bidder after this bid'),
   reserve: reserveStatus,
+  source: floorSource,
   retracted: z.literal(true).exactOptional().describe('The auctioneer took this bid back'),
   repricedBy: z
     .enum(['removal', 'link'])

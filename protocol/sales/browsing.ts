@@ -14,6 +14,15 @@ const sectionSummary = z.strictObject({
 })
 export type SectionSummary = z.infer<typeof sectionSummary>
 
+const liveSummary = z.strictObject({
+  uncalled: z
+    .string()
+    .describe('The live lots that wait for their call, in catalogue order, such as `4..24,24A`'),
+  current: z.string().exactOptional().describe('The lot that is being called'),
+  lastCalledAt: instantMs.exactOptional().describe('When the auctioneer last called a lot'),
+})
+export type LiveSummary = z.infer<typeof liveSummary>
+
 const summary = z.strictObject({
   version: z.string().describe('Changes when a lot is added, or when its text changes'),
   count,
@@ -30,6 +39,7 @@ const summary = z.strictObject({
       'The next lot to close, or else to open. In a silent auction, only a live lot that is being called',
     ),
   sections: z.array(sectionSummary).exactOptional().describe('The sections that have lots'),
+  live: liveSummary.exactOptional().describe('Present while a live lot has not ended'),
 })
 export type CatalogueSummary = z.infer<typeof summary>
 

@@ -50,6 +50,7 @@ try {
     console.log(join(folder, `${name}.png`))
   }
   await page.goto(`${house.url}/#/sale/${liveId}`)
+  await page.locator('.latest-bid').nth(4).waitFor({ timeout: 120_000 })
   await take('sale')
   await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
   await page.getByText('You are signed in.').waitFor()

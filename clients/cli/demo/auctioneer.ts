@@ -26,9 +26,10 @@ export async function callLots(demo: Demo, sale: SaleBody): Promise<void> {
       !signal.aborted && (round < rounds || desk.auction.bidCount > before);
       round += 1
     ) {
+      const source = round % 3 === 2 ? 'telephone' : 'room'
       // The room never bids against a person.
       if (round < rounds - 1 && !isPerson(desk.current?.bidderId))
-        await refusable(placeFloorBid(seller, id, { amount: desk.auction.askingBid }))
+        await refusable(placeFloorBid(seller, id, { amount: desk.auction.askingBid, source }))
       before = (await seller.auction(id)).bidCount
       await pause()
       desk = await readDesk(seller, id)

@@ -10,6 +10,14 @@ const bid = (seq: number, bidder: string, highBidder: string, price: number) => 
   price,
 })
 
+it('LIVE15 marks a room bid, but not the maximum that answers it', () => {
+  const lines = listHistory([{ ...bid(2, 'paddle-2', 'paddle-1', 110), source: 'room' }])
+  expect(lines.map(({ bidder, source }) => [bidder, source])).toEqual([
+    ['paddle-2', 'room'],
+    ['paddle-1', undefined],
+  ])
+})
+
 it('shows no bidder at an amount that it did not bid', () => {
   const you = { amount: 130, kind: 'max', requestId: 'r' as RequestId } as const
   const lines = listHistory([

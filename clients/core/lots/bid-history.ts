@@ -17,10 +17,15 @@ export interface HistoryLine {
   /** Absent for `outbid` and `raised`, unless the reader placed that bid. */
   readonly amount?: Amount
   readonly retracted?: true
+  /** Set if a clerk took this bid from the room or the telephone. */
+  readonly source?: NonNullable<BidEntry['source']>
 }
 
 /** An entry of `http.bids`, or a `bid_placed` event. */
-type Bid = Pick<BidEntry, 'bidder' | 'highBidder' | 'price' | 'retracted' | 'seq' | 'serverTime' | 'you'>
+type Bid = Pick<
+  BidEntry,
+  'bidder' | 'highBidder' | 'price' | 'retracted' | 'seq' | 'serverTime' | 'source' | 'you'
+>
 
 /** Takes bids oldest first, and returns lines oldest first. `seq` and `kind` together identify a line. */
 export function listHistory(bids: readonly Bid[]): HistoryLine[] {
@@ -28,17 +33,18 @@ export function listHistory(bids: readonly Bid[]): HistoryLine[] {
   // The automatic bids of a removed maximum are struck out with it, although the bids that prompted them stand.
   const hasStandingBid = new Map<string, boolean>()
   return bids.flatMap((bid): HistoryLine[] => {
-    const { bidder, highBidder, price, retracted, seq, serverTime, you } = bid
+    const { bidder, highBidder, price, retracted, seq, serverTime, source, you } = bid
     const line = { seq, serverTime, bidder, ...(retracted && { retracted }) }
+    const placed = { ...line, ...(source && { source }) }
     const own = you && { amount: you.amount }
     const isSamePrice = standing?.price === price && standing.highBidder === highBidder
     if (!retracted) standing = bid
     hasStandingBid.set(bidder, !retracted || hasStandingBid.get(bidder) === true)
     const removed = hasStandingBid.get(highBidder) === false && { retracted: true as const }
     if (bidder === highBidder)
-      return [isSamePrice ? { ...line, kind: 'raised', ...own } : { ...line, kind: 'bid', amount: price }]
+      return [isSamePrice ? { ...placed, kind: 'raised', ...own } : { ...placed, kind: 'bid', amount: price }]
     return [
-      { ...line, kind: 'outbid', ...own },
+      { ...placed, kind: 'outbid', ...own },
       { ...line, bidder: highBidder, kind: 'automatic', amount: price, ...removed },
     ]
   })

@@ -26,6 +26,7 @@ export interface HistoryBid {
   readonly bidder: string
   readonly price: Amount
   readonly highBidder: string
+  readonly source?: NonNullable<BidEntry['source']>
   readonly retracted?: true
   readonly repricedBy?: NonNullable<BidEntry['repricedBy']>
   /** Somebody else placed it under an alias of the reader's, as happens after two paddles are swapped. */
@@ -233,13 +234,14 @@ export function isOwnAlias(
 }
 
 function historyBid(bid: BidEntry | BidPlaced): HistoryBid {
-  const { bidder, highBidder, price, seq, serverTime } = bid
+  const { bidder, highBidder, price, seq, serverTime, source } = bid
   return {
     seq,
     atMs: serverTime,
     bidder,
     price,
     highBidder,
+    ...(source && { source }),
     ...('retracted' in bid && { retracted: true }),
     ...('repricedBy' in bid && { repricedBy: bid.repricedBy }),
   }

@@ -7,8 +7,10 @@ import type { AuctionsQuery } from '../../../protocol/http/http-queries.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { LotGrid } from '../auction/lot-card.tsx'
+import { isCalledToday } from '../auction/sale-progress.ts'
 import { hashOf, type ListFilter } from '../base/route.ts'
 import { t } from '../base/text.ts'
+import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
 import { Icon } from '../base/ui/icon.tsx'
 import { Loaded } from '../base/ui/load.tsx'
@@ -19,6 +21,8 @@ import { readSales, SaleCards } from './sale-card.tsx'
 
 const pageSize = 24
 const featuredSales = 3
+/** Today's live sale was usually published before several others. */
+const salesSearched = 12
 /** Requests for one step. A search that has found nothing by then stops, and offers to go on. */
 const requestsPerStep = 8
 
@@ -47,19 +51,26 @@ async function readAuctions(http: HouseHttp, filter: ListFilter, pageCount: numb
   return { auctions: [...auctions.values()], next }
 }
 
-async function readFeaturedSales(http: HouseHttp): Promise<readonly SaleBody[]> {
-  const sales = await readSales(http, featuredSales, 'true')
-  return sales.filter(({ draft, lots }) => !draft && lots > 0).slice(0, featuredSales)
+async function readFeaturedSales(http: HouseHttp, nowMs: number): Promise<readonly SaleBody[]> {
+  const sales = await readSales(http, salesSearched, 'true')
+  return sales
+    .filter(({ draft, lots }) => !draft && lots > 0)
+    .sort((a, b) => Number(isCalledToday(b, nowMs)) - Number(isCalledToday(a, nowMs)))
+    .slice(0, featuredSales)
 }
 
 export function ListPage({ filter }: { readonly filter: ListFilter }): JSX.Element {
+  const { session } = useApp()
   const isHome = hashOf({ page: 'list', filter }) === '#/'
   const heading = headingOf(filter)
   useTitle(t`Auctions`)
   const pageCount = useSignal(1)
   const listing = useLive(
     (http) =>
-      Promise.all([readAuctions(http, filter, pageCount.value), isHome ? readFeaturedSales(http) : []]),
+      Promise.all([
+        readAuctions(http, filter, pageCount.value),
+        isHome ? readFeaturedSales(http, session.serverNowMs()) : [],
+      ]),
     [pageCount.value],
   )
   return (

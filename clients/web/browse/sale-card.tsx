@@ -8,7 +8,8 @@ import type { SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.t
 import { callRoute } from '../../core/api/call.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { isEnded } from '../../core/index.ts'
-import { describeKind, describeSchedule } from '../auction/sale-words.ts'
+import { LiveMark, useIsLiveNow } from '../auction/live-mark.tsx'
+import { describeKind, describeSchedule, hasLiveLots } from '../auction/sale-words.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 import { hashOf } from '../base/route.ts'
@@ -63,16 +64,28 @@ function SaleCard({ sale, isLarge }: { readonly sale: SaleBody; readonly isLarge
     (http) => hasEndedEarly(http, app, sale, first),
     [sale, first.length, first.every(isEnded)],
   ).data
+  // The sale's own page has this read too, so all visitors share one.
+  const summary = useLive(
+    async (http) =>
+      hasLiveLots(sale) && !draft
+        ? (await callRoute(http, 'GET /sales/:id/index', { id, query: {} })).summary
+        : undefined,
+    [id, hasLiveLots(sale), draft],
+  ).data
+  const isLiveNow = useIsLiveNow(summary)
   const image = coverPicture ?? first.flatMap(({ item }) => detailsOf(item).images ?? [])[0]
   const facts = [
-    draft ? t`Draft` : describeKind(sale),
+    draft ? t`Draft` : !isLiveNow && describeKind(sale),
     plural(lots, { one: t`1 lot`, other: t`${lots} lots` }),
   ]
   return (
     <a class="sale-card" href={hashOf({ page: 'sale', id })}>
       <Picture image={image} large={isLarge} />
       <div class="sale-card-body">
-        <p class="sale-kind">{facts.filter(Boolean).join(' · ')}</p>
+        <p class="sale-kind">
+          {isLiveNow && <LiveMark />}
+          {facts.filter(Boolean).join(' · ')}
+        </p>
         <h2 dir="auto">{title}</h2>
         {isLarge && description !== undefined && (
           <p class="sale-card-text" dir="auto">

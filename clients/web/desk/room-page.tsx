@@ -90,7 +90,10 @@ function RoomLot({ saleId, rostrum, lot }: RoomLotProps): JSX.Element {
     <div class="room-lot">
       {detailsOf(lot.item).images?.[0] && <Picture class="room-picture" item={lot.item} large />}
       <div class="room-words">
-        <p class="room-number">{t`Lot ${numberOf(lot)}`}</p>
+        <p class="room-number">
+          {lot.live && status === 'scheduled' && `${t`Next`} · `}
+          {t`Lot ${numberOf(lot)}`}
+        </p>
         <h1 class="room-title">{lot.title}</h1>
         {estimate !== undefined && <p class="room-label">{t`Estimate ${estimate}`}</p>}
         <div class="room-figures" data-status={status}>

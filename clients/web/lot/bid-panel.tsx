@@ -31,6 +31,8 @@ interface BidPanelProps {
   readonly isCompact?: boolean
   /** Shown in a live lot's status line, unless a fair warning needs the place. */
   readonly news?: ComponentChildren
+  /** Shown after the price. */
+  readonly besidePrice?: ComponentChildren
   /** Shown at the end of the panel. */
   readonly children?: ComponentChildren
 }
@@ -60,6 +62,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
         <Price auction={auction} isStale={stale} alias={state.alias} />
         {!auction.live && <Clock auction={auction} isStale={stale} timeZone={visit?.sale?.timeZone} />}
       </div>
+      {props.besidePrice}
       {schedule !== undefined && auction.status === 'open' && (
         <progress
           class="fall"

@@ -4,7 +4,7 @@
  * The button ignores taps for a moment after it appears, so that a bid meant for the previous lot does not land on this one.
  * Source: spec SALE7.
  */
-import type { JSX } from 'preact'
+import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { isEnded } from '../../core/index.ts'
@@ -30,11 +30,14 @@ interface CompactBidProps {
   readonly isPinned: boolean
   /** The number of the previous lot, if the reader won it. The auctioneer may have left no time to read that. */
   readonly wonLot: string | undefined
+  /** Renders what stands beside the price. It keeps its place while the lot loads. */
+  readonly renderBeside?: (state: LotState) => ComponentChildren
   /** Called with each new state. */
   readonly onChange?: (state: LotState) => void
 }
 
-export function CompactBid({ lot, visit, said, isPinned, wonLot, onChange }: CompactBidProps): JSX.Element {
+export function CompactBid(props: CompactBidProps): JSX.Element {
+  const { lot, visit, said, isPinned, wonLot, renderBeside, onChange } = props
   const feed = useLotFeed(useApp(), lot.id)
   const state = feed.state.value
   useLayoutEffect(() => void onChange?.(state), [state])
@@ -43,9 +46,11 @@ export function CompactBid({ lot, visit, said, isPinned, wonLot, onChange }: Com
   const news = wonLot !== undefined && state.you.status === 'none' && (
     <mark data-tone="good">{t`You won lot ${wonLot}`}</mark>
   )
+  const beside = renderBeside?.(state)
   return (
     <>
-      <BidPanel feed={feed} visit={visit} said={said} news={news} isCompact />
+      <BidPanel feed={feed} visit={visit} said={said} news={news} besidePrice={beside} isCompact />
+      {state.auction === undefined && beside}
       {isPinned && isIdle && <IdleBar state={state} auction={state.auction ?? lot} />}
     </>
   )

@@ -1,8 +1,9 @@
 /**
- * The lot that is being sold now, with its picture, the sale's video and the bid button.
+ * The lot that is being sold now, with its picture, the sale's video and the bid button. A live lot also has its latest
+ * bids and the lots that follow it.
  *
  * An ended lot's result stays up for `restMs`, unless the auctioneer moves on sooner.
- * Source: spec SALE5, SALE7.
+ * Source: spec SALE5, SALE7, LIVE16.
  */
 import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
@@ -21,6 +22,7 @@ import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useTick } from '../base/ui/countdown.tsx'
 import { Picture } from '../base/ui/picture.tsx'
+import { useModule } from '../base/ui/use-module.ts'
 import { CompactBid } from '../lot/compact-bid.tsx'
 import { estimateOf } from '../lot/lot-description.ts'
 import { Video } from '../video/video.tsx'
@@ -107,11 +109,16 @@ export function FrontLot({ lot, lots, visit, marks, said, onChange, children }: 
     }
   }, [isPinned, lot.id])
 
+  // The styles keep the places of these parts, so that nothing moves when their code arrives.
+  const live = useModule(lot.live === true, () => import('./live/live-parts.ts'))
+  const renderBids = (state: LotState): ComponentChildren =>
+    lot.live && <div class="front-bids">{live && <live.LatestBids state={state} />}</div>
+
   const number = numberOf(lot)
   const estimate = estimateOf(lot)
   const turn = describeTurn(lot, lots)
   return (
-    <section class={isPinned ? 'front pins-bid' : 'front'} aria-label={turn}>
+    <section class={isPinned ? 'front pins-bid' : 'front'} aria-label={turn} data-is-live={lot.live}>
       <div class="front-media">
         <Picture item={lot.item} large />
         <Video url={visit.sale?.videoUrl} isExpected={lot.status !== 'scheduled'} />
@@ -134,11 +141,18 @@ export function FrontLot({ lot, lots, visit, marks, said, onChange, children }: 
             wonLot={previous && marks.get(previous.id)?.status === 'won' ? numberOf(previous) : undefined}
             visit={visit}
             said={said.filter((one) => one.lot === number)}
+            renderBeside={renderBids}
             onChange={onChange}
           />
         </div>
         {children}
       </div>
+      {lot.live && (
+        <>
+          <div class="front-next">{live && <live.NextLots front={lot} lots={lots} marks={marks} />}</div>
+          <div class="front-turn">{live && <live.OwnTurn front={lot} lots={lots} marks={marks} />}</div>
+        </>
+      )}
     </section>
   )
 }

@@ -4,6 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
+import { LiveMark, useIsLiveNow } from '../auction/live-mark.tsx'
 import { describeKind, describeSchedule, findClosingTime, isSilent } from '../auction/sale-words.ts'
 import { money } from '../base/money-text.ts'
 import { plural, t } from '../base/text.ts'
@@ -94,12 +95,15 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
   const isInterrupted = stage !== 'over' && Boolean(sale.postponed ?? sale.missingBids)
   const interruption = useModule(isInterrupted, () => import('../auction/interruption-note.tsx'))
   const count = lots.ids.length
+  const isLiveNow = useIsLiveNow(lots.summary)
   const facts = [
-    describeKind(sale),
+    !isLiveNow && describeKind(sale),
     plural(count, { one: t`1 lot`, other: t`${count} lots` }),
     stage === 'over' && t`Sale ended`,
   ]
-  const schedule = stage === 'over' || sale.sections ? undefined : describeSchedule(sale, all[0], nowMs)
+  // The first result takes the line of the starting time, so that the lot below does not move.
+  const hasSchedule = stage !== 'over' && !sale.sections && !(isLiveNow && totals.sold > 0 && !sale.pausedAt)
+  const schedule = hasSchedule ? describeSchedule(sale, all[0], nowMs) : undefined
   const closesAt = findClosingTime(sale)
   const isCounting =
     stage === 'open' &&
@@ -112,7 +116,10 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
     <header class="sale-cover">
       {coverPicture && <Picture image={coverPicture} alt={coverPicture.alt ?? ''} large />}
       <div class="sale-intro">
-        <p class="sale-kind">{facts.filter(Boolean).join(' · ')}</p>
+        <p class="sale-kind">
+          {isLiveNow && <LiveMark />}
+          <span class="sale-kind-facts">{facts.filter(Boolean).join(' · ')}</span>
+        </p>
         <h1 dir="auto">{title}</h1>
         {schedule !== undefined && (
           <p class="sale-when">

@@ -159,7 +159,10 @@ export class ShownLots extends SaleLots {
     const front =
       summary.front !== this.summary?.front && summary.front && lotIdOf(this.#saleId, summary.front)
     const fresh = screen?.cards.map(({ id }) => id) ?? first
-    await Promise.all([this.#readCards(first), front && !fresh.includes(front) && this.#readCards([front])])
+    // A live lot's card came with the next lots, and its bid panel brings it up to date.
+    const known = front ? this.get(front) : undefined
+    const isMissing = front && !fresh.includes(front) && !(known?.live && !isEnded(known))
+    await Promise.all([this.#readCards(first), isMissing && this.#readCards([front])])
 
     this.summary = summary
     this.isComplete = true

@@ -26,6 +26,7 @@ import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import { type Cluster, reads, type SaleView } from '../../../state-cluster/engine.ts'
 import { shortenItem } from '../board/cards.ts'
 import { wireView } from '../frames/frames.ts'
+import { summariseLiveLots } from './live-summary.ts'
 import { findSectionId, summariseSections } from './section-summaries.ts'
 
 const lotsPerRead = 100
@@ -192,6 +193,7 @@ export class SaleIndex {
       ({ prices }) => prices.live && prices.status !== 'scheduled' && !isEnded(prices),
     )
     const front = called ?? (findTraits({ mode }).closing !== 'together' && (closing ?? opening))
+    const live = summariseLiveLots(this.#entries.values())
     return {
       ...(entries && {
         sections: summariseSections(
@@ -208,6 +210,7 @@ export class SaleIndex {
       over: sold + passed + cancelled,
       ...(first && { first: first.number }),
       ...(front && { front: front.number }),
+      ...(live && { live }),
     }
   }
 

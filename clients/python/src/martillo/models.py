@@ -211,6 +211,7 @@ _BidsBody_bids = TypedDict("_BidsBody_bids", {
     "bidCount": "int",
     "highBidder": "str",
     "reserve": "Literal['none', 'not_met', 'met']",
+    "source": "NotRequired[Literal['room', 'telephone']]",
     "retracted": "NotRequired[Literal[True]]",
     "repricedBy": "NotRequired[Literal['removal', 'link']]",
     "you": "NotRequired[_BidsBody_bids_you]",
@@ -3433,6 +3434,12 @@ _SearchLotsResponse_summary_sections = TypedDict("_SearchLotsResponse_summary_se
     "closesAt": "NotRequired[int]",
 })
 
+_SearchLotsResponse_summary_live = TypedDict("_SearchLotsResponse_summary_live", {
+    "uncalled": "str",
+    "current": "NotRequired[str]",
+    "lastCalledAt": "NotRequired[int]",
+})
+
 _SearchLotsResponse_summary = TypedDict("_SearchLotsResponse_summary", {
     "version": "str",
     "count": "int",
@@ -3444,6 +3451,7 @@ _SearchLotsResponse_summary = TypedDict("_SearchLotsResponse_summary", {
     "first": "NotRequired[str]",
     "front": "NotRequired[str]",
     "sections": "NotRequired[list[_SearchLotsResponse_summary_sections]]",
+    "live": "NotRequired[_SearchLotsResponse_summary_live]",
 })
 
 SearchLotsResponse = TypedDict("SearchLotsResponse", {
@@ -5181,6 +5189,7 @@ _StreamEvent1 = TypedDict("_StreamEvent1", {
     "highBidder": "str",
     "bidder": "str",
     "reserve": "Literal['none', 'not_met', 'met']",
+    "source": "NotRequired[Literal['room', 'telephone']]",
 })
 
 _StreamEvent2 = TypedDict("_StreamEvent2", {

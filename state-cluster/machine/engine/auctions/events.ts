@@ -147,6 +147,8 @@ export interface BidPlaced {
   conditionsVersion?: number
   /** Set if staff placed the bid: for the room, for the telephone, or from a written bid. Needs the feature `corrections`. */
   via?: keyof typeof viaCodes
+  /** Set with `via` if the lot took no bids from bidders themselves. Needs the feature `advance_bids`. */
+  roomOnly?: true
   /** Set before the event is published, if the server that received the bid recorded its arrival. */
   arrival?: {
     readonly serverId: string
@@ -177,6 +179,7 @@ const bidFields = record('bid_placed', {
   clockErrorMs: added(number),
   ...versionFields,
   via: added(word(viaCodes)),
+  roomOnly: added(mark),
 })
 
 const bidPlacedCode = 64
@@ -188,7 +191,7 @@ const bidPlaced: Variant<BidPlaced> = {
   fields: spelled<BidPlaced>('bid_placed', {
     encode(event, code = bidPlacedCode) {
       const { arrival, conditionsVersion, secret, version, via } = event
-      const tuple: (number | string | null)[] = [
+      const tuple: (number | string | true | null)[] = [
         code,
         event.seq,
         event.epoch,
@@ -210,6 +213,7 @@ const bidPlaced: Variant<BidPlaced> = {
       tuple.push(version ?? null)
       if (via !== undefined) tuple.push(conditionsVersion ?? null, viaCodes[via])
       else if (conditionsVersion !== undefined) tuple.push(conditionsVersion)
+      if (via !== undefined && event.roomOnly) tuple.push(true)
       return tuple
     },
     take(tuple, from, begun) {
@@ -233,6 +237,7 @@ const bidPlaced: Variant<BidPlaced> = {
       if (read.version !== undefined) event.version = read.version
       if (read.conditionsVersion !== undefined) event.conditionsVersion = read.conditionsVersion
       if (read.via !== undefined) event.via = read.via
+      if (read.roomOnly) event.roomOnly = true
       return event
     },
   }),

@@ -369,7 +369,10 @@ function publishBid(
   if (command.type === 'place_bid' && command.arrival !== undefined)
     event.arrival = arrivalOf(command.arrival, context.atMs)
   if (bidder.binding !== undefined) Object.assign(event, pickVersions(bidder.binding))
-  if (via !== undefined) event.via = via
+  if (via !== undefined) {
+    event.via = via
+    if (context.state.group.has('advance_bids') && isRoomOnly(context.state, auction)) event.roomOnly = true
+  }
   context.publish(event)
 
   // Only the sender gets the reply, so the other members of a party learn of the lead from an event.

@@ -1,0 +1,77 @@
+/**
+ * The latest bids on a live lot, newest first, from the watch that its bid panel already has.
+ *
+ * The list is no live region, because the panel announces the price at a pace that a listener can follow.
+ */
+import type { JSX } from 'preact'
+import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
+import { readBidderName } from '../../../../protocol/auctions/bidder-names.ts'
+import { asBidOn } from '../../../../protocol/auctions/lot-prices.ts'
+import { isEnded } from '../../../core/index.ts'
+import { type HistoryLine, listHistory } from '../../../core/lots/bid-history.ts'
+import { isOwnAlias, isStale, type LotState } from '../../auction/lot-model.ts'
+import { t } from '../../base/text.ts'
+import { LotPrice } from '../../base/ui/money.tsx'
+import { aliasInWords } from '../../base/words.ts'
+
+const linesShown = 5
+/** A line depends on the bids before it. */
+const bidsRead = 100
+
+const sourceWords = { room: t`Room`, telephone: t`Telephone` }
+
+function listLatestLines({ history }: LotState): HistoryLine[] {
+  const bids = history.slice(-bidsRead).map(({ atMs, ...bid }) => ({ ...bid, serverTime: atMs }))
+  return listHistory(bids)
+    .filter(({ kind }) => kind !== 'raised')
+    .slice(-linesShown)
+    .reverse()
+}
+
+interface BidLineProps {
+  readonly line: HistoryLine
+  readonly auction: AuctionView
+  readonly isOwn: boolean
+}
+
+function BidLine({ line, auction, isOwn }: BidLineProps): JSX.Element {
+  const { amount, bidder, kind, retracted, source } = line
+  // "Room bidder" would only repeat the mark.
+  const isNamed = source === undefined || 'number' in readBidderName(bidder)
+  return (
+    <li class="latest-bid" data-own={isOwn || undefined} data-retracted={retracted}>
+      <span class="latest-bid-who">
+        {isNamed && <span>{isOwn ? t`You` : aliasInWords(bidder)}</span>}
+        {source && <span class="latest-bid-source">{sourceWords[source]}</span>}
+      </span>
+      <span class="latest-bid-amount" data-outbid={kind === 'outbid' || undefined}>
+        {amount === undefined ? t`Outbid` : <LotPrice amount={amount} lot={asBidOn(auction)} short />}
+      </span>
+      {retracted && <span class="visually-hidden">{t`retracted`}</span>}
+    </li>
+  )
+}
+
+export function LatestBids({ state }: { readonly state: LotState }): JSX.Element {
+  const { auction } = state
+  return (
+    <div class="latest-bids" data-stale={isStale(state) || undefined}>
+      <h3 id="latest-bids-title" class="live-title">{t`Latest bids`}</h3>
+      {auction?.bidCount === 0 && state.history.length === 0 && (
+        <p class="live-empty">{isEnded(auction) ? t`No bids` : t`No bids yet`}</p>
+      )}
+      {auction !== undefined && state.history.length > 0 && (
+        <ol aria-labelledby="latest-bids-title">
+          {listLatestLines(state).map((line) => (
+            <BidLine
+              key={`${line.seq} ${line.kind}`}
+              line={line}
+              auction={auction}
+              isOwn={isOwnAlias(state, line.bidder, line.seq)}
+            />
+          ))}
+        </ol>
+      )}
+    </div>
+  )
+}
