@@ -54,7 +54,7 @@ async function arrangeSales() {
  * Scrolls each control to a `place` on the screen, and names those that a fixed or sticky element then hides.
  * Controls that stay on the screen themselves are looked at from both ends of the page.
  */
-const listHidden = (page: Page, controls: string, place: 'center' | 'end'): Promise<string[]> =>
+const listHidden = (page: Page, controls: string, place: 'start' | 'center' | 'end'): Promise<string[]> =>
   page.evaluate(`(async () => {
     const nextFrame = () => new Promise(requestAnimationFrame)
     const findLayer = (element) =>
@@ -104,9 +104,10 @@ describe.runIf(here).each([
     await page.locator('main .page-waiting').first().waitFor({ state: 'detached' })
     await waitForText(page, 'nothing here is really sold')
     await keepScreenshot(page, `uncovered/${device}-${name}`)
-    await expect
-      .poll(() => listHidden(page, 'a, button, input, select, summary', 'center'), { message: name })
-      .toEqual([])
+    for (const place of ['center', 'start'] as const)
+      await expect
+        .poll(() => listHidden(page, 'a, button, input, select, summary', place), { message: name })
+        .toEqual([])
   }
 
   test('TAP16 no fixed element hides a control', async () => {

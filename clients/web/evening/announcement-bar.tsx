@@ -24,6 +24,11 @@ const storageKey = 'martillo.lastSale'
 let lastSaleId: string | undefined
 let lastSession: App['session'] | undefined
 
+/** Tells the styles how far the masthead has moved down, so that whatever keeps clear of it moves too. */
+const heightReporter = new ResizeObserver(([entry]) =>
+  document.documentElement.style.setProperty('--above-masthead', `${entry?.contentRect.height ?? 0}px`),
+)
+
 function chooseSale(route: Route): string | undefined {
   if (route.page === 'auction') lastSaleId = lotOfId(route.id)?.saleId ?? lastSaleId
   else if ('id' in route && ['sale', 'desk', 'room', 'projector', 'card'].includes(route.page))
@@ -36,6 +41,8 @@ function chooseSale(route: Route): string | undefined {
 /** Call after each navigation. The subscription lasts while the sale and the session stay the same. */
 export function showAnnouncements(app: App, route: Route, isPractice: boolean): void {
   const home = document.getElementById('announcement') as HTMLElement
+  heightReporter.observe(home)
+
   const saleId = chooseSale(route)
   if (lastSession !== app.session) render(null, home)
   lastSession = app.session
