@@ -1,4 +1,5 @@
 /** The auditor's model of a live sale with advance bids. Source: docs/internals/spec.md LIVE1, ADVANCE1, CALL1. */
+import { saleBreakMs } from '../../protocol/sales/sale-kinds.ts'
 import { uncalledAtMs } from '../../protocol/sales/sale-modes.ts'
 import type { AuctionTerms } from '../../state-cluster/machine/index.ts'
 import type { ModelLot } from './model-lot.ts'
@@ -18,7 +19,8 @@ export function listCallNotices(
   called: ModelLot,
   later: readonly ModelLot[],
 ): (ModelLot | undefined)[] {
-  const { announced } = sale
+  const announced = called.opensAt < (sale.lastCallAt ?? 0) + saleBreakMs ? sale.announced : undefined
+  sale.lastCallAt = called.opensAt
   const next = later.filter(({ status }) => status === 'scheduled').slice(0, 3)
   sale.announced = next.map(({ id }) => id)
   return announced === undefined ? [undefined] : [called, ...next].filter(({ id }) => !announced.includes(id))

@@ -50,6 +50,7 @@ export interface ModelSale {
   lastOver: string | undefined
   /** The live lots that were coming up at the last call. */
   announced?: readonly string[]
+  lastCallAt?: number
 }
 
 const refusal = (code: Refusal['code']): Refusal => ({ ok: false, code })

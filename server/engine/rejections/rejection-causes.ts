@@ -112,8 +112,7 @@ const ofPaddle: Causes<Pick<CommandOf<'hammer_lot'>, 'auctionId' | 'paddle'>> = 
 
 const englishOnly = 'this works only for a lot with open, rising bids (format english)'
 const belowReserve = 'to sell below the reserve, repeat the request with belowReserve: true'
-const writtenBidPlaced =
-  "the lot has opened and its written bids have been placed: remove this person's bids instead"
+const writtenBidPlaced = "the written bid has already been placed: remove this person's bids instead"
 
 function whyOrderInvalid({
   force,

@@ -29,6 +29,8 @@ import { noteClaims } from '../sales/bidder-checks.ts'
 import { editDraftLot, findDraftSale } from '../sales/drafts/draft-lots.ts'
 import { editPrivate, refusePrivate } from '../sales/drafts/private-fields.ts'
 import { tellSale } from '../sales/follow-lot.ts'
+import { takesAdvanceBids } from '../sales/live/advance-bids.ts'
+import { placeLowWrittenBids } from '../sales/live/execute-written-bid.ts'
 import { placeAbsenteeBids } from '../sales/opening-bids.ts'
 import { makeRoom } from '../sales/schedule.ts'
 import { findTurn, setTurn } from '../sales/turns.ts'
@@ -139,7 +141,7 @@ export function applyEdit(
   // An open lot has no hidden bids, but a written or telephone bid may wait on it.
   if (plan.voidsBids || plan.fields.includes('format') || plan.fields.includes('multiplier'))
     voidBids(context, auction, isSameLot && state.group.has('own_records'))
-  const { durationMs: oldDurationMs, ordinal, section: oldSection, sellerId } = old
+  const { durationMs: oldDurationMs, openingBid: oldOpeningBid, ordinal, section: oldSection, sellerId } = old
   state.auctions.replaceTerms(
     auction,
     Terms.of(state.interned, auction.id, plan.terms, { ordinal, sellerId, revision }),
@@ -156,6 +158,11 @@ export function applyEdit(
   publishEdit(context, auction, fields, correction)
   const sale = state.sales.ofLot(auction)
   if (sale !== undefined && auction.status !== status) tellSale(context, auction, sale)
+
+  // A written bid that a lowered opening bid has reached must not wait while weaker advance bids take the lead.
+  if (takesAdvanceBids(state, auction))
+    placeLowWrittenBids(context, auction, plan.terms.openingBid, oldOpeningBid)
+
   if (!plan.fields.includes('opensAt') || plan.opensAtMs > atMs) return
   open(context, auction)
   placeAbsenteeBids(context, auction)

@@ -104,6 +104,7 @@ export const saleRow = record('sale', {
   lostBids: added(gap),
   roomLoss: added(roomLoss),
   comingUp: added(list(lotNumber)),
+  lastCallMs: added(count),
 })
 
 export const acceptance = record('accepted conditions', { conditionsVersion: count, atMs: count })
@@ -212,6 +213,8 @@ export class Sale extends Stored {
   lastOver: string | undefined
   /** The next live lots, whose followers have been told. Absent before the first call. Needs the feature `advance_bids`. */
   comingUp: readonly string[] | undefined
+  /** When the auctioneer last called a live lot. It is set together with `comingUp`. */
+  lastCallMs: number | undefined
   /** The last paddle number that was given automatically. Absent until staff choose a number: then it is the count of paddles. */
   lastAutomatic: number | undefined
   /** The last number that was given from the range `selfPaddlesFrom`. */
@@ -255,6 +258,7 @@ export class Sale extends Stored {
     this.opened = opened
     this.lastOver = lastOver
     this.comingUp = row.comingUp
+    this.lastCallMs = row.lastCallMs
     this.lastAutomatic = lastAutomatic
     this.lastSelfNumber = row.lastSelfNumber
   }
@@ -402,6 +406,7 @@ export class Sale extends Stored {
       ...(this.postponed && { postponed: this.postponed }),
       ...(this.lostBids && { lostBids: this.lostBids }),
       ...(this.comingUp && { comingUp: this.comingUp }),
+      ...(this.lastCallMs !== undefined && { lastCallMs: this.lastCallMs }),
     })
   }
 }

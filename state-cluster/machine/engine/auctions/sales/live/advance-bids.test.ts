@@ -55,6 +55,15 @@ class Saleroom extends WholeSaleRoom {
     return replayAuction({ ...(dossier[0] as TermsRecorded), ...change }, own)
   }
 
+  /** Calls a lot after a restart, and lists the notices that the call has queued. */
+  call(number: string): string[] {
+    const known = new Set(this.outbox().map(({ position }) => position))
+    this.restart().clerk('open_lot', number)
+    return this.outbox().flatMap(({ auctionId, kind, position }) =>
+      known.has(position) ? [] : `${kind} ${auctionId}`,
+    )
+  }
+
   expectSound(): void {
     expect(this.audit()).toMatchObject({ ok: true, bidCount: this.view(id).bidCount })
     this.check()
@@ -144,6 +153,42 @@ it('ADVANCE3: a line that was booked before the first bid, and a low written bid
   room.expectSound()
 })
 
+it('ADVANCE3: a written bid that has been placed is not withdrawn while it still counts', () => {
+  const room = new Saleroom()
+  const withdraw = (guest: Guest): Reply => room.send('withdraw_written_bid', { paddle: paddles[guest] })
+  room.write('bob', 80)
+  room.leave('bob', 150)
+  room.leave('di', 200)
+  room.write('di', 600, 'telephone')
+  room.leave('ann', 400)
+  room.write('cy', 260)
+
+  expect(withdraw('cy')).toMatchObject({ code: 'state_changed' })
+  const line = { paddle: paddles.cy, kind: 'telephone', mayLower: true }
+  expect(room.send('enter_written_bid', line)).toMatchObject({ code: 'state_changed' })
+  expect([withdraw('bob').ok, withdraw('di').ok]).toEqual([true, true])
+
+  room.send('remove_bids', { bidderId: 'cy', reason: 'Cancelled by telephone' })
+  expect(room.lead).toEqual(['ann', 220])
+  expect(withdraw('cy')).toMatchObject({ code: 'no_bid' })
+  room.expectSound()
+})
+
+it('ADVANCE3: a low written bid is placed once the opening bid is lowered to it', () => {
+  const room = new Saleroom()
+  room.write('cy', 80)
+  room.write('bob', 40)
+  room.write('di', 90, 'telephone')
+  expect(room.send('edit_auction', { patch: { openingBid: 5_000 } }).ok).toBe(true)
+  expect([room.lead, room.view(id).bidCount]).toEqual([['cy', 50], 1])
+
+  room.leave('ann', 60)
+  room.control('close')
+  room.finishTask()
+  expect(room.audit()).toMatchObject({ status: 'sold', winner: 'paddle-3' })
+  room.expectSound()
+})
+
 it('ADVANCE2: plain bids, floor bids and buy-now wait for the call, and strangers never bid', () => {
   const room = new Saleroom({ buyNow: 90_000 })
   const early = [
@@ -219,29 +264,43 @@ it.each([
   room.expectSound()
 })
 
+const comingUp = (...numbers: string[]): string[] => numbers.map((one) => `LOT_COMING_UP ${lot(one)}`)
+
 it('CALL1: the first call announces the sale, and later calls each lot that has come within three', () => {
   const room = new Saleroom()
   for (let number = 2; number <= 12; number++) room.lot(String(number))
-  function call(number: string): unknown[] {
-    const known = new Set(room.outbox().map(({ position }) => position))
-    room.restart().clerk('open_lot', number)
-    return room
-      .outbox()
-      .flatMap(({ auctionId, kind, position }) => (known.has(position) ? [] : `${kind} ${auctionId}`))
-  }
-  const comingUp = (...numbers: string[]): string[] => numbers.map((one) => `LOT_COMING_UP ${lot(one)}`)
 
-  expect(call('1')).toEqual([`SALE_STARTED ${saleId}`])
-  expect(call('2')).toEqual(comingUp('5'))
+  expect(room.call('1')).toEqual([`SALE_STARTED ${saleId}`])
+  expect(room.call('2')).toEqual(comingUp('5'))
   room.send('cancel_auction', { auctionId: lot('6') })
-  expect(call('3')).toEqual(comingUp('7'))
-  expect(call('10')).toEqual(comingUp('10', '11', '12'))
-  expect(call('11')).toEqual([])
+  expect(room.call('3')).toEqual(comingUp('7'))
+  expect(room.call('10')).toEqual(comingUp('10', '11', '12'))
+  expect(room.call('11')).toEqual([])
 
   const count = room.outbox().filter(({ kind }) => kind === 'LOT_COMING_UP').length
   room.control('close')
   room.finishTask()
   expect(room.outbox().filter(({ kind }) => kind === 'LOT_COMING_UP')).toHaveLength(count)
+})
+
+it('CALL1: the lots of a later section are not coming up, and each day of a sale has its start', () => {
+  const hourMs = 3_600_000
+  const sections = [
+    { id: 'day', title: 'Day sale', mode: 'live', opensAtMs: startMs + hourMs },
+    { id: 'evening', title: 'Evening sale', mode: 'live', opensAtMs: startMs + 4 * hourMs },
+  ] as const
+  const room = new Saleroom({ section: 'day' }, { sections })
+  for (let number = 2; number <= 11; number++)
+    room.lot(String(number), { section: number <= 5 ? 'day' : 'evening' })
+
+  expect(room.call('1')).toEqual([`SALE_STARTED ${saleId}`])
+  expect(room.call('2')).toEqual(comingUp('5'))
+  expect(['3', '4', '5'].flatMap((number) => room.call(number))).toEqual([])
+  room.pass(4 * hourMs)
+  expect(room.call('6')).toEqual(comingUp('6', '7', '8', '9'))
+  room.pass(dayMs)
+  expect(room.call('7')).toEqual([`SALE_STARTED ${saleId}`])
+  expect(room.call('8')).toEqual(comingUp('11'))
 })
 
 it('ADVANCE5: the audit refuses a bid before the call unless the recorded terms allow it', () => {

@@ -6,10 +6,12 @@
  */
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../../protocol/sales/lots.ts'
+import { saleBreakMs } from '../../../../../../protocol/sales/sale-kinds.ts'
 import type { ApplyContext } from '../../../../core/domain.ts'
 import type { Auction } from '../../auction.ts'
 import { notify } from '../../publish.ts'
 import type { Sale } from '../sales.ts'
+import { termsOfSection } from '../sections/terms.ts'
 
 declare module '../../../../core/domain.ts' {
   interface OutboxKinds {
@@ -33,9 +35,13 @@ const findNumber = ({ id }: Auction): string => lotOfId(id)?.number ?? ''
 function listNextLots(context: ApplyContext, sale: Sale, called: Auction): Auction[] {
   const ids = sale.lotsAfter(findNumber(called), lotsSearched)
   context.searched(ids.length)
+
+  // The first lots of tomorrow's section are not coming up, however near they are in the catalogue.
+  const findStart = ({ terms }: Auction): number => termsOfSection(sale.terms, terms.section).opensAtMs ?? 0
+  const startedMs = Math.max(context.atMs, findStart(called))
   return ids
     .flatMap((id) => context.state.auctions.inMemory(id) ?? [])
-    .filter(({ status, terms }) => terms.isLive && status === 'scheduled')
+    .filter((lot) => lot.terms.isLive && lot.status === 'scheduled' && findStart(lot) <= startedMs)
     .slice(0, lotsAhead)
 }
 
@@ -45,9 +51,12 @@ export function queueCallNotices(context: ApplyContext, called: Auction): void {
   const sale = state.sales.ofLot(called)
   if (sale === undefined || !called.terms.isLive || !state.group.has('advance_bids')) return
 
-  const announced = sale.comingUp
+  // A sale starts again on each of its days, and after it was put off.
+  const isAfterBreak = atMs - (sale.lastCallMs ?? atMs) >= saleBreakMs
+  const announced = isAfterBreak ? undefined : sale.comingUp
   const next = listNextLots(context, sale, called)
   sale.comingUp = next.map(findNumber)
+  sale.lastCallMs = atMs
   state.changes.touchQuietly(sale)
 
   // The message about the start lists all of a person's lots, so the first few need no other.

@@ -100,13 +100,16 @@ export function bidFromBook(
   return undefined
 }
 
-/** Places the written bids below the opening bid that the auctioneer's first asking bid has come down to, lowest first. */
-export function placeLowWrittenBids(context: ApplyContext, auction: Auction, askingBid: Amount): void {
+/** Places the written bids below `openingBid` that the first asking bid has come down to, lowest first. */
+export function placeLowWrittenBids(
+  context: ApplyContext,
+  auction: Auction,
+  askingBid: Amount,
+  openingBid = auction.terms.openingBid,
+): void {
   const reached = auction.bidders.flatMap(({ id, onLot }) => {
     const { amount = 0, kind, order = 0 } = onLot?.written ?? {}
-    return kind === 'written' && amount >= askingBid && amount < auction.terms.openingBid
-      ? [{ id, amount, order }]
-      : []
+    return kind === 'written' && amount >= askingBid && amount < openingBid ? [{ id, amount, order }] : []
   })
   for (const { amount, id } of reached.sort((x, y) => x.amount - y.amount || x.order - y.order))
     bidFromBook(context, auction, id, amount, 'max')

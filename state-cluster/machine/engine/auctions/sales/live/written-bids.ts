@@ -13,7 +13,7 @@
 import { added, count, mark, number, optional } from '../../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../../protocol/ids.ts'
 import { type Amount, isAmount } from '../../../../../../protocol/money.ts'
-import type { ApplyContext, CommandOf, Rejected, Reply } from '../../../../core/domain.ts'
+import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../../core/domain.ts'
 import { refuse, refuseByTime, refuseMissing } from '../../../../core/refuse.ts'
 import { resent } from '../../../../core/requested.ts'
 import { publishStaffAct, reason } from '../../../house/acts.ts'
@@ -25,7 +25,7 @@ import { mayManage } from '../../managed.ts'
 import { askingBidAt, refuseBid } from '../../visibility.ts'
 import { noteClaims, refuseBeyondLimit } from '../bidder-checks.ts'
 import { managed } from '../commands.ts'
-import { findWrittenRow } from '../party.ts'
+import { findOwnRow, findWrittenRow } from '../party.ts'
 import type { Sale } from '../sales.ts'
 import { declareStaffCommand } from '../staff-command.ts'
 import { takesAdvanceBids } from './advance-bids.ts'
@@ -101,7 +101,8 @@ const enterWrittenBidCommand = declareStaffCommand('enter_written_bid', 322, {
       const row = findWrittenRow(state, auction, bidderId)
       const old = row?.onLot?.written
       const isLower = (amount ?? 0) < (old?.amount ?? 0)
-      if (isLower && isPlaced(auction.bidderOf(bidderId))) return refuse('state_changed')
+      if (isLower && (isLeadingFromBook(auction.bidderOf(bidderId)) || isPlacedInAdvance(state, row)))
+        return refuse('state_changed')
       if (isLower && !mayLower) return refuse('would_lower')
       const written = auction.bidders.filter(({ onLot }) => onLot?.written !== undefined)
       const isFull =
@@ -137,10 +138,22 @@ const enterWrittenBidCommand = declareStaffCommand('enter_written_bid', 322, {
 })
 
 /** Whether a bidder leads by a bid that was placed for them. Only removing their bids takes that back. */
-function isPlaced(bidder: Bidder | undefined): boolean {
+function isLeadingFromBook(bidder: Bidder | undefined): boolean {
   return (
     bidder !== undefined && bidder === bidder.auction.highBidder && bidder.auction.lot?.source === 'absentee'
   )
+}
+
+/**
+ * Whether this row's written bid has become an advance bid. Even once it is beaten, it holds the price up, and it leads
+ * again if the leader's bids are removed.
+ */
+function isPlacedInAdvance(state: DomainState, row: Bidder | undefined): boolean {
+  if (row === undefined || !takesAdvanceBids(state, row.auction)) return false
+
+  const { amount = 0, kind } = row.onLot?.written ?? {}
+  const own = findOwnRow(state, row.auction, row.id)
+  return kind === 'written' && amount >= row.auction.terms.openingBid && own !== undefined && hasBid(own)
 }
 
 /** Places a written bid now, unless the auctioneer may still come down to it. */
@@ -170,7 +183,8 @@ const withdrawWrittenBidCommand = declareStaffCommand('withdraw_written_bid', 32
       const paddle = sale.paddleNumbered(command.paddle)
       const bidder = paddle && findWrittenRow(context.state, auction, paddle.bidderId)
       if (bidder?.onLot?.written === undefined) return refuse('no_bid')
-      if (isPlaced(bidder)) return refuse('state_changed')
+      if (isLeadingFromBook(bidder) || isPlacedInAdvance(context.state, bidder))
+        return refuse('state_changed')
       const { written: _, ...rest } = bidder.onLot
       bidder.onLot = rest
       return bidder
