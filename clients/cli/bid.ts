@@ -6,6 +6,7 @@
 
 import { randomBytes } from 'node:crypto'
 import type { Command } from 'commander'
+import { takesAdvanceBids } from '../../protocol/auctions/advance-bids.ts'
 import type { AuctionView, Standing } from '../../protocol/auctions/auction-view.ts'
 import { factsOfFormat, isShortOfAskingBid, showsRanks } from '../../protocol/auctions/formats.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
@@ -385,10 +386,11 @@ function printOutcome(target: Target, view: AuctionView, outcome: Outcome, io: I
     const { price, askingBid, you } = outcome
     const limit = factsOfFormat(view.format).direction === 'falling' ? 'minimum' : 'maximum'
     const own = you.maxBid === undefined ? '' : `, your ${limit} is ${money(you.maxBid)}`
+    const later = takesAdvanceBids(view) ? '; bidding continues in the room' : ''
     if (you.status === 'won') printLine(io, `sold to you for ${money(price)}`)
     else if (you.status === 'none') printLine(io, sealedText(view, you))
     else if (you.status === 'winning')
-      printLine(io, `accepted: you are ${describeStanding(you.status, view, money(price))}${own}`)
+      printLine(io, `accepted: you are ${describeStanding(you.status, view, money(price))}${own}${later}`)
     else
       printLine(
         io,

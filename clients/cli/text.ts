@@ -177,9 +177,9 @@ export function ownEventText(event: PrivateEventFrame, lot: PricedLot | undefine
         : `won at ${money(event.price)}`
     case 'outbid':
     case 'lost':
-      return describeStanding(event.type, {}, money(event.price))
+      return describeStanding(event.type, undefined, money(event.price))
     case 'leading':
-      return describeStanding('winning', {}, money(event.price))
+      return describeStanding('winning', undefined, money(event.price))
   }
 }
 

@@ -35,7 +35,7 @@ const lotCount = 6
 const dayMs = 86_400_000
 
 /** Ann has paddle 1 and Bob paddle 2. In a live sale they are approved, and lot 4 has a reserve. */
-async function openSale(mode?: 'live') {
+async function openSale(mode?: 'live', terms: object = {}) {
   const operator = houseHttp(house.url, house.operatorToken())
   const tokenOf = async (subject: string, role: 'seller' | 'bidder'): Promise<string> =>
     (await operator.issueToken({ subject: subject as SubjectId, roles: [role] })).token
@@ -45,6 +45,7 @@ async function openSale(mode?: 'live') {
     title: 'Clocks',
     currency: 'EUR',
     ...(mode ? { mode } : { needsApproval: true }),
+    ...terms,
   })
   for (let lot = 1; lot <= lotCount; lot++)
     await seller.createLot(sale.id, {
@@ -292,6 +293,52 @@ test.runIf(here)(
     expect(complaints).toEqual([])
   },
 )
+
+test.runIf(here)('ADVANCE3 and ADVANCE4 the desk follows advance bids, and removes them', async () => {
+  const sale = await openSale('live', { showsAdvanceBids: true })
+  const { ann, idOf, seller } = sale
+  const { desk, complaints, typeAhead } = await openDesk(sale)
+  for (const lot of [1, 2]) {
+    await ann.placeBid({ auctionId: idOf(lot), amount: 40_000, kind: 'max' })
+    await seller.send('POST', `/auctions/${idOf(lot)}/written-bid`, { paddle: 2, amount: 15_000 })
+  }
+  await desk.locator('.desk-order li', { hasText: 'Clock 2' }).getByText('from €160').waitFor()
+
+  await desk.getByText('Written bids', { exact: true }).click()
+  await findButton(desk, 'Withdraw Lot 1, paddle 2').click()
+  await findButton(desk.getByRole('dialog'), 'Withdraw').click()
+  await waitForText(desk, 'This bid has already been placed. To take it back')
+
+  await desk.getByText('Rostrum', { exact: true }).click()
+  await findButton(desk, 'Remove bids…').click()
+  await desk.getByLabel('Whose bids').selectOption({ label: 'Paddle 2' })
+  await submitDialog(desk, { Reason: 'Cancelled by telephone' }, 'Remove the bids')
+  expect(await seller.auction(idOf(1))).toMatchObject({ status: 'scheduled', price: 10_000 })
+
+  // The price of lot 2 is no surprise, so the keys after its call are not dropped.
+  await desk.reload()
+  await offers(desk, 'Open lot 1')
+  await desk.keyboard.type('nh')
+  await offers(desk, 'Open lot 2')
+  await typeAhead('nh')
+  await expect.poll(sale.listPurchases).toEqual([
+    ['1', 10_000, 1],
+    ['2', 16_000, 1],
+  ])
+  expect(complaints).toEqual([])
+})
+
+test.runIf(here)('ADVANCE2 a lot for the room alone invites no advance bid', async () => {
+  const sections = [{ id: 'stage', title: 'On stage', mode: 'live', roomOnly: true }]
+  const { saleId, seller } = await openSale('live', { showsAdvanceBids: true, sections })
+  const lot = { lot: '7', title: 'A week in Lima', tags: [], openingBid: 100, section: 'stage' }
+  const { id } = await seller.createLot(saleId, lot)
+
+  const page = await (await browser.newContext()).newPage()
+  await page.goto(`${house.url}/#/auction/${id}`)
+  await waitForText(page, 'Raise your paddle in the room')
+  expect(await page.locator('.lot-panel').textContent()).not.toContain('advance bids')
+})
 
 test.runIf(here)('CLERK11 the desk is for those who hold the sale', async () => {
   const { saleId } = await openSale()

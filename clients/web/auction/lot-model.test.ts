@@ -268,6 +268,14 @@ describe('how the reader stands, in a line', () => {
     expect(line).toMatchObject({ title: 'You won 13 units', text: expect.stringMatching(/520[.,]00/) })
   })
 
+  it('tells the leader of an uncalled lot that the lead is not enough, and why', () => {
+    const lot = view({ status: 'scheduled', live: true, showsAdvanceBids: true, reserve: 'not_met' })
+    expect(titleOf(lot, { status: 'winning' })).toMatchObject({
+      title: 'You lead so far',
+      text: 'Bidding continues in the room. The reserve has not been met yet.',
+    })
+  })
+
   it('says what would be enough, and why leading may not be', () => {
     expect(titleOf(view({ askingBid: 2_050 }), { status: 'outbid' })?.text).toMatch(/20[.,]50/)
     expect(titleOf(view({ reserve: 'not_met' }), { status: 'winning' })?.text).toContain(

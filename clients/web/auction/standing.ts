@@ -34,6 +34,7 @@ export function standingOf(state: LotState): StandingLine | undefined {
   const amount = (minor: number): string => bidMoney(minor, auction)
   const { limit, orBetter } = wayInWords(auction)
   const mine = you.maxBid === undefined ? '' : t`Your ${limit} is ${amount(you.maxBid)}.`
+  const lead = auction.reserve === 'not_met' ? t`The reserve has not been met yet. ${mine}`.trim() : mine
   const isOutbid = auction.outcome?.type === 'outbid'
   const outbid: StandingLine = {
     tone: 'bad',
@@ -74,7 +75,7 @@ export function standingOf(state: LotState): StandingLine | undefined {
         const later = t`Bidding continues in the room.`
         if (you.status === 'outbid') return outbid
         return you.status === 'winning'
-          ? { tone: 'good', title: t`You lead so far`, text: `${later} ${mine}` }
+          ? { tone: 'good', title: t`You lead so far`, text: `${later} ${lead}` }
           : { tone: 'plain', title: t`Open for advance bids`, text: later }
       }
       if (you.maxBid !== undefined)
@@ -104,12 +105,7 @@ export function standingOf(state: LotState): StandingLine | undefined {
           title: t`Your bid is sealed`,
           text: t`You bid ${amount(you.maxBid)}. Bids are opened when the auction closes.`,
         }
-      if (you.status === 'winning')
-        return {
-          tone: 'good',
-          title: t`You are in the lead`,
-          text: auction.reserve === 'not_met' ? t`The reserve has not been met yet. ${mine}`.trim() : mine,
-        }
+      if (you.status === 'winning') return { tone: 'good', title: t`You are in the lead`, text: lead }
       return you.status === 'outbid' ? outbid : undefined
   }
 }

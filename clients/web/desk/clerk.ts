@@ -306,8 +306,11 @@ export class Clerk {
     if (running) throw new InputError(explainUnavailable(keyOfAct.open, running))
     const { lot } = await this.#send(apiOf(this.#http).openLot({ id: next.id }))
     this.#rostrum.choose(lot.id)
-    const isUnforeseen = lot.price !== null && this.queue.peek().length > 1
-    return { lot, surprise: isUnforeseen ? t`Lot ${numberOf(lot)} opened with an absentee bid.` : undefined }
+
+    // The desk has shown the price of advance bids, so keys that were typed ahead allow for it.
+    if (lot.price === next.price || this.queue.peek().length <= 1) return { lot }
+    const absentee = t`Lot ${numberOf(lot)} opened with an absentee bid.`
+    return { lot, surprise: lot.showsAdvanceBids ? t`A new bid has just arrived.` : absentee }
   }
 
   async #bid(lot: AuctionView, bid: Parameters<typeof placeFloorBid>[2]): Promise<Outcome> {

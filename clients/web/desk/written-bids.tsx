@@ -10,6 +10,7 @@ import { enterWrittenBid, listWrittenBids, withdrawWrittenBid } from '../../core
 import { numberOf } from '../auction/sale-lots.ts'
 import { allPages } from '../base/all-pages.ts'
 import { shortBidMoney } from '../base/bid-money.ts'
+import { InputError } from '../base/errors.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, FieldError } from '../base/ui/form.tsx'
@@ -112,7 +113,12 @@ function BidList({
     const { auctionId, lot, paddle } = bid
     const question = t`Withdraw the bid of paddle ${paddle} on lot ${lot}?`
     if (!(await app.ask(askAboutBid(bid, findPricing(bid), question), t`Withdraw`))) return
-    await withdrawWrittenBid(app.http, auctionId, paddle)
+    await withdrawWrittenBid(app.http, auctionId, paddle).catch((error: unknown) => {
+      if (!isRefusal(error, 'state_changed')) throw error
+      throw new InputError(
+        t`This bid has already been placed. To take it back, use “Remove bids…” on the lot.`,
+      )
+    })
   }
 
   return (

@@ -50,6 +50,8 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
   const isLoading = visit !== undefined && (visit.sale === undefined || (isBidder && !isKnown(visit)))
   const hasForm = onJoin !== undefined || (isBidder && (isLoading || visit?.isAdmitted !== false))
   const isRoomOnly = auction.live && visit?.sale?.sections?.find(({ id }) => id === auction.section)?.roomOnly
+  // The usual line would invite a bid that only the room can make.
+  const waitsForRoom = isRoomOnly && auction.status === 'scheduled' && state.you.status === 'none' && !stale
   const { askingBid, openingBid, schedule } = auction
   return (
     <section
@@ -72,7 +74,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
         />
       )}
       <Announcements said={said} auction={auction} />
-      <Banner line={props.standing ?? standingOf(state)} />
+      <Banner line={props.standing ?? (waitsForRoom ? undefined : standingOf(state))} />
       {isRoomOnly && takesBids(auction) && <p>{t`Raise your paddle in the room to bid on this lot.`}</p>}
       {hasForm && !isRoomOnly && takesBids(auction) && (
         <BidForm

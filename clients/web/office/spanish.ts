@@ -11,6 +11,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'Pide a {0} que escanee este código con la cámara de su teléfono.',
   'Block in': 'Bloquear en',
   'Closing reminder': 'Recordatorio de cierre',
+  'Reminder of a live sale': 'Recordatorio de una subasta en vivo',
   'column {0}': 'columna {0}',
   Contact: 'Contacto',
   'Create a sale first. You can then add people to it.':

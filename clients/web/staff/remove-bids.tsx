@@ -4,6 +4,7 @@ import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { reasonLengthMax } from '../../../protocol/limits.ts'
+import { isEnded } from '../../core/index.ts'
 import { removeBids, removeSaleBids } from '../../core/live-sales.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -11,7 +12,6 @@ import { Dialog } from '../base/ui/dialog.tsx'
 import { Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { Loaded } from '../base/ui/load.tsx'
 import { useSnapshot } from '../base/ui/use-snapshot.ts'
-import { isRunning } from './desk-model.ts'
 import { nameBidder } from './desk-words.ts'
 import { isRefusal } from './lot-entry.tsx'
 import { SelectField } from './parts.tsx'
@@ -29,7 +29,7 @@ export function RemoveBidsButton(props: LotProps & { readonly class: string }): 
   const mayRemove = useMay()('bids.enter')
   return (
     <>
-      {mayRemove && isRunning(lot) && lot.price !== null && (
+      {mayRemove && !isEnded(lot) && lot.price !== null && (
         <button
           type="button"
           class={props.class}
