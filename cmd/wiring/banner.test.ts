@@ -20,3 +20,9 @@ test('AFTER31 the banner says which steps of an order are simulated', () => {
   expect(formatBanner({ ...facts, providers })).toContain('payment by Stripe; packing and delivery simulated')
   expect(formatBanner(facts)).not.toContain('Orders')
 })
+
+test('the demo suggests an auction in its own currency', () => {
+  const facts = { url: 'http://127.0.0.1:8080', dataDir: './data' }
+  expect(formatBanner({ ...facts, demo: true })).toContain('--opening 10 --currency EUR\n')
+  expect(formatBanner(facts)).not.toContain('--currency')
+})

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path'
 import { describeProviders, type Providers } from '../../deployment/process/order-providers.ts'
 import type { RoleFacts } from '../../deployment/process/role.ts'
+import { demoCurrency } from '../../protocol/sales/demo.ts'
 import { nameCommand, quoteForShell } from './command-name.ts'
 
 /** The example commands name the URL and the data folder unless the command line finds them by default. */
@@ -22,6 +23,7 @@ export function formatBanner({
   const target =
     (url === 'http://127.0.0.1:8080' ? '' : ` --url ${quoteForShell(url)}`) +
     (resolve(folder) === resolve('data') ? '' : ` --data ${quoteForShell(folder)}`)
+  const currency = demo ? ` --currency ${demoCurrency}` : ''
   const backOffice =
     signIn === undefined
       ? `
@@ -51,7 +53,7 @@ export function formatBanner({
 Martillo is open at ${url}
 
   look    open that address in a browser${backOffice}
-  sell    ${martillo} auction create --title "A ship's clock" --opening 10${target}
+  sell    ${martillo} auction create --title "A ship's clock" --opening 10${currency}${target}
   bid     ${martillo} bid ID 12.50${target}
   watch   ${martillo} watch ID${target}
 

@@ -3,6 +3,9 @@
 /** One of the house's ids, so only an operator can sell under it. No invitation of staff produces it. */
 export const demoSellerId = 'staff:demo'
 
+/** The currency of the demo's sales, and of the commands that its greeting suggests. */
+export const demoCurrency = 'EUR'
+
 /** The demo's seller up to release 0.11.0. A site's user can have this id too, so it grants nothing by itself. */
 export const oldDemoSellerId = 'demo-seller'
 

@@ -45,7 +45,7 @@ async function followGreeting({ folder }: Journey, greeting: string): Promise<st
     (await promisify(exec)(command, { cwd: folder })).stdout
 
   const { id } = JSON.parse(await run(`${sell} --json`))
-  expect(await run(bid.replace(' ID ', ` ${id} `))).toContain('10.00')
+  expect(await run(bid.replace(' ID ', ` ${id} `))).toContain('10.00 EUR')
   await run(bid.replace(/ bid ID \S+/, ` auction close ${id}`))
   expect(await run(watch.replace(' ID', ` ${id}`))).toContain('10.00')
   return (await run(signIn)).trim()

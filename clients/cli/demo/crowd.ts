@@ -202,9 +202,9 @@ class RecordingCrowd implements Crowd {
   }
 
   async #open(durationMs: number): Promise<AuctionView> {
-    const { title } = things[this.#opened++ % things.length] as (typeof things)[number]
+    const { tags, title } = things[this.#opened++ % things.length] as (typeof things)[number]
     const increments = [{ from: 0, step: 100 }]
-    const terms = { title, tags: ['demo'], openingBid: 1_000, increments, durationMs }
+    const terms = { title, tags: [...tags], openingBid: 1_000, increments, durationMs }
     const key = randomUUID() as RequestId
     const auction = await persist(() => this.#seller.createAuction(terms, key))
     this.#records.set(auction.id, new Map(this.#bidders.map((bidder) => [bidder, []])))

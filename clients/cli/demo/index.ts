@@ -10,7 +10,7 @@
 import type { Command } from 'commander'
 import { Random } from '../../../lib/runtime/random.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { isOfAnyDemo } from '../../../protocol/sales/demo.ts'
+import { demoCurrency, isOfAnyDemo } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { isCalledKind, type SaleKind } from '../../../protocol/sales/sale-kinds.ts'
 import type { HouseHttp } from '../../core/index.ts'
@@ -118,7 +118,7 @@ export async function playDemo(options: TargetOptions & Partial<DemoOptions>, io
   }
   try {
     if (hasKinds && isDemoHouse && settings.organisationName === undefined)
-      await operator.configureHouse({ organisationName: 'Harbour Auctions (demo)' })
+      await operator.configureHouse({ organisationName: 'Harbour Auctions (demo)', currency: demoCurrency })
     await openMarket(operator, String(seed))
     const opened: (readonly [SaleKind, SaleBody])[] = []
     for (const kind of hasKinds ? saleKinds : saleKinds.slice(0, 1)) opened.push([kind, await open(kind)])

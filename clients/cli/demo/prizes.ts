@@ -4,6 +4,7 @@ import type { Thing } from './things.ts'
 const rows = [
   [
     'cabin',
+    ['travel', 'outdoors'],
     'A weekend in a mountain cabin',
     400,
     'Two nights for four, with firewood.',
@@ -11,6 +12,7 @@ const rows = [
   ],
   [
     'balloon',
+    ['experiences', 'outdoors'],
     'Balloon flight at sunrise',
     360,
     'One hour in the air for two.',
@@ -18,6 +20,7 @@ const rows = [
   ],
   [
     'wine',
+    ['wine', 'food and drink'],
     'Three wines from the valley',
     120,
     'A red, a white and a reserve.',
@@ -25,15 +28,31 @@ const rows = [
   ],
   [
     'bicycle',
+    ['bicycles', 'sport'],
     'Town bicycle with a basket',
     320,
     'Seven gears, and a first service.',
     'Siete marchas y la primera revisión.',
   ],
-  ['dinner', 'Dinner for two at the chef’s table', 200, 'Five courses with wine.', 'Cinco platos con vino.'],
-  ['sailing', 'An evening under sail', 280, 'For six, with a skipper.', 'Para seis, con patrón.'],
+  [
+    'dinner',
+    ['restaurants', 'food and drink'],
+    'Dinner for two at the chef’s table',
+    200,
+    'Five courses with wine.',
+    'Cinco platos con vino.',
+  ],
+  [
+    'sailing',
+    ['experiences', 'sport'],
+    'An evening under sail',
+    280,
+    'For six, with a skipper.',
+    'Para seis, con patrón.',
+  ],
   [
     'cake',
+    ['food and drink'],
     'A celebration cake',
     80,
     'Three tiers, for a day that you choose.',
@@ -41,15 +60,31 @@ const rows = [
   ],
   [
     'theatre',
+    ['theatre', 'experiences'],
     'A box at the ballet',
     240,
     'Four seats on opening night.',
     'Cuatro butacas la noche del estreno.',
   ],
-  ['flowers', 'Flowers every month for a year', 300, 'Delivered to your door.', 'Con entrega a domicilio.'],
-  ['camera', 'A family portrait session', 160, 'One hour and ten prints.', 'Una hora y diez copias.'],
+  [
+    'flowers',
+    ['home and garden'],
+    'Flowers every month for a year',
+    300,
+    'Delivered to your door.',
+    'Con entrega a domicilio.',
+  ],
+  [
+    'camera',
+    ['photography', 'family'],
+    'A family portrait session',
+    160,
+    'One hour and ten prints.',
+    'Una hora y diez copias.',
+  ],
   [
     'coffee',
+    ['experiences', 'food and drink'],
     'Coffee tasting for four',
     60,
     'At the roastery, with a bag each.',
@@ -57,6 +92,7 @@ const rows = [
   ],
   [
     'camping',
+    ['travel', 'outdoors'],
     'A night under the stars',
     140,
     'A tent, supper and a telescope.',
@@ -64,9 +100,10 @@ const rows = [
   ],
 ] as const
 
-export const prizes: readonly Thing[] = rows.map(([picture, title, value, en, es]) => ({
+export const prizes: readonly Thing[] = rows.map(([picture, tags, title, value, en, es]) => ({
   picture,
   title,
+  tags,
   description: { en, es },
   low: value,
   high: value * 1.5,

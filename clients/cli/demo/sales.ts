@@ -1,7 +1,7 @@
 /** Creates the demo's three kinds of sale. */
 
 import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
-import { demoSellerId, looksLikeDemo } from '../../../protocol/sales/demo.ts'
+import { demoCurrency, demoSellerId, looksLikeDemo } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import {
   findKindTraits,
@@ -41,7 +41,7 @@ const terms: Readonly<Record<SaleKind, HttpRequestOf<'createSale'>>> = {
   timed: {
     title: 'An evening of good old things',
     place: 'Online',
-    increments: incrementsForMode('silent', 'EUR'),
+    increments: incrementsForMode('silent', demoCurrency),
     description:
       'The lots close one after another. Try it: register and bid on any lot. A simulated rival outbids you once, so bid again to win.',
     charges,
@@ -127,13 +127,15 @@ export async function openSale(
           coverPicture: imageOf(`cover-${kind}`, 820),
         }
       : { ...plain, closesEveryMs: everyMs }),
-    currency: 'EUR',
+    currency: demoCurrency,
   })
-  for (const [at, { description, high, low, picture, title }] of stock.things.slice(0, lotCount).entries())
+  for (const [at, { description, high, low, picture, tags, title }] of stock.things
+    .slice(0, lotCount)
+    .entries())
     await seller.createLot(id, {
       lot: String(at + 1),
       title,
-      tags: ['demo'],
+      tags: [...tags],
       openingBid: roundOpening(low * stock.openingShare) * cents,
       ...(!hasKinds && { durationMs: (firstTurn + at) * everyMs }),
       item: {

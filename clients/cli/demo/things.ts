@@ -7,6 +7,7 @@ export interface Thing {
   /** Its file below /pictures/demo/. */
   readonly picture: string
   readonly title: string
+  readonly tags: readonly string[]
   readonly description: Readonly<Record<'en' | 'es', string>>
   /** `low` and `high` are the estimate, in whole euros. */
   readonly low: number
@@ -16,6 +17,7 @@ export interface Thing {
 /** One kind of object, with four variants that differ in colour, maker and price. */
 type Kind = readonly [
   picture: string,
+  tags: readonly string[],
   en: string,
   es: string,
   things: readonly (readonly [title: string, low: number, high: number])[],
@@ -24,6 +26,7 @@ type Kind = readonly [
 const kinds: readonly Kind[] = [
   [
     'clock',
+    ['clocks'],
     'Eight-day movement, cleaned last year. It **strikes the hours**.',
     'Cuerda para ocho días, limpiado el año pasado. **Da las horas**.',
     [
@@ -35,6 +38,7 @@ const kinds: readonly Kind[] = [
   ],
   [
     'globe',
+    ['globes', 'maps'],
     'The meridian ring is original; *some varnish is lost* at the pole.',
     'El anillo meridiano es original; *falta algo de barniz* en el polo.',
     [
@@ -46,6 +50,7 @@ const kinds: readonly Kind[] = [
   ],
   [
     'vase',
+    ['vases', 'ceramics'],
     'Thrown and painted by hand. A hairline at the rim, stable.',
     'Torneado y pintado a mano. Una fina grieta en el borde, estable.',
     [
@@ -57,6 +62,7 @@ const kinds: readonly Kind[] = [
   ],
   [
     'books',
+    ['books'],
     'Contemporary calf, all plates present.',
     'Encuadernación de época en piel, con todas las láminas.',
     [
@@ -68,6 +74,7 @@ const kinds: readonly Kind[] = [
   ],
   [
     'painting',
+    ['paintings', 'art'],
     'Oil on canvas, in the frame in which it was bought.',
     'Óleo sobre lienzo, en el marco con el que se compró.',
     [
@@ -79,6 +86,7 @@ const kinds: readonly Kind[] = [
   ],
   [
     'chair',
+    ['chairs', 'furniture'],
     'Beech, the seat renewed. *It can be sat on.*',
     'Haya, con el asiento renovado. *Se puede usar.*',
     [
@@ -90,6 +98,7 @@ const kinds: readonly Kind[] = [
   ],
   [
     'lamp',
+    ['lamps', 'lighting'],
     'Rewired, with a new shade after the old one.',
     'Con cableado nuevo y una pantalla hecha según la antigua.',
     [
@@ -101,6 +110,7 @@ const kinds: readonly Kind[] = [
   ],
   [
     'ring',
+    ['rings', 'jewellery'],
     'With a certificate of the stone. Size 54.',
     'Con certificado de la piedra. Talla 54.',
     [
@@ -112,6 +122,7 @@ const kinds: readonly Kind[] = [
   ],
   [
     'violin',
+    ['violins', 'music', 'instruments'],
     'Set up and playable. The label is not by the maker.',
     'Ajustado y listo para tocar. La etiqueta no es del constructor.',
     [
@@ -123,6 +134,7 @@ const kinds: readonly Kind[] = [
   ],
   [
     'ship',
+    ['ship models', 'maritime'],
     'Built by a sailor on a long watch. The rigging is complete.',
     'Hecho por un marinero en una larga guardia. El aparejo está completo.',
     [
@@ -136,11 +148,11 @@ const kinds: readonly Kind[] = [
 
 /** Interleaves the kinds, so that neighbouring lots are different objects in different colours. */
 export const things: readonly Thing[] = [0, 1, 2, 3].flatMap((round) =>
-  kinds.flatMap(([picture, en, es, own], place) => {
+  kinds.flatMap(([picture, tags, en, es, own], place) => {
     const at = (round + place) % own.length
     const thing = own[at]
     if (thing === undefined) return []
     const [title, low, high] = thing
-    return [{ picture: `${picture}-${at + 1}`, title, description: { en, es }, low, high }]
+    return [{ picture: `${picture}-${at + 1}`, title, tags, description: { en, es }, low, high }]
   }),
 )
