@@ -30,6 +30,9 @@ const summary = z.strictObject({
   open: count,
   over: count,
   sold: count,
+  withdrawn: count
+    .exactOptional()
+    .describe('Part of `over`, and absent if 0. If it equals `count`, the sale is called off'),
   hammer: amount.describe('The sum of the hammer prices'),
   first: z.string().exactOptional().describe('The number of the first lot'),
   front: z
@@ -64,6 +67,7 @@ export type CardPrices = z.infer<typeof cardPrices>
 export const firstScreen = z.strictObject({
   site: signInMethods.describe('As from `GET /sign-in`'),
   sale: saleBody.describe('As from `GET /sales/:id`, but the count of `paddles` may be out of date'),
+  goal: amount.exactOptional().describe('As from `GET /sales/:id/giving`'),
   index: catalogueIndex,
   cards: z
     .array(auctionView)

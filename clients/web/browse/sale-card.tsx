@@ -4,6 +4,7 @@ import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
+import { isCalledOff, isEveryLotWithdrawn } from '../../../protocol/sales/called-off.ts'
 import type { SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.ts'
 import { callRoute } from '../../core/api/call.ts'
 import type { HouseHttp } from '../../core/index.ts'
@@ -41,18 +42,23 @@ export async function readSales(
   return pages.flatMap(({ sales }) => sales).reverse()
 }
 
-/** Whether staff have closed every lot before the announced time. The first lots rule that out for most sales, without a request. */
-async function hasEndedEarly(
+/**
+ * Says so if staff have called the sale off, or closed every lot before the announced time. The first lots rule both out for most
+ * sales, without a request.
+ */
+async function describeEarlyEnd(
   http: HouseHttp,
   { session }: App,
   sale: SaleBody,
   first: readonly AuctionView[],
-): Promise<boolean> {
+): Promise<string | undefined> {
   const isAnnouncedAhead = (sale.closesAt ?? 0) > session.serverNowMs()
-  if (!isAnnouncedAhead || first.length === 0 || !first.every(isEnded)) return false
+  const mayHaveEndedEarly = isAnnouncedAhead && first.length > 0 && first.every(isEnded)
+  if (!mayHaveEndedEarly && !isEveryLotWithdrawn(first)) return undefined
 
   const { summary } = await callRoute(http, 'GET /sales/:id/index', { id: sale.id, query: {} })
-  return summary.over === summary.count
+  if (isCalledOff(summary)) return t`Called off`
+  return isAnnouncedAhead && summary.over === summary.count ? t`Sale ended` : undefined
 }
 
 function SaleCard({ sale, isLarge }: { readonly sale: SaleBody; readonly isLarge: boolean }): JSX.Element {
@@ -60,9 +66,9 @@ function SaleCard({ sale, isLarge }: { readonly sale: SaleBody; readonly isLarge
   const { session } = app
   const { coverPicture, description, draft, id, lots, place, title } = sale
   const first = useLive((http) => http.lots(id, { limit: lotsSearched }), [id]).data?.lots ?? []
-  const hasEnded = useLive(
-    (http) => hasEndedEarly(http, app, sale, first),
-    [sale, first.length, first.every(isEnded)],
+  const earlyEnd = useLive(
+    (http) => describeEarlyEnd(http, app, sale, first),
+    [sale, first.length, first.every(isEnded), isEveryLotWithdrawn(first)],
   ).data
   // The sale's own page has this read too, so all visitors share one.
   const summary = useLive(
@@ -93,7 +99,7 @@ function SaleCard({ sale, isLarge }: { readonly sale: SaleBody; readonly isLarge
           </p>
         )}
         <p class="hint sale-card-when">
-          {hasEnded ? t`Sale ended` : describeSchedule(sale, first[0], session.serverNowMs())}
+          {earlyEnd ?? describeSchedule(sale, first[0], session.serverNowMs())}
         </p>
         {place !== undefined && <p class="hint">{place}</p>}
         {isLarge && <span class="button button-primary">{t`Browse the lots`}</span>}

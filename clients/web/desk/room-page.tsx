@@ -11,6 +11,7 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { digitsOf } from '../../../protocol/money.ts'
+import { isEveryLotWithdrawn } from '../../../protocol/sales/called-off.ts'
 import { isEnded } from '../../core/index.ts'
 import { Announcements } from '../auction/announcements.tsx'
 import { statusInWords } from '../auction/auction-card.ts'
@@ -39,12 +40,13 @@ export function RoomPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const lot = rostrum.lot.value
   const all = rostrum.all.value
   const isOver = rostrum.lots.isComplete && all.length > 0 && all.every(isEnded)
+  const ending = isEveryLotWithdrawn(all) ? t`The sale is called off.` : t`The sale is over. Thank you.`
   useTitle(sale?.title ?? t`Saleroom display`)
   return (
     <section class="room">
       <header class="room-head">
         <p>{sale?.title}</p>
-        <p role="status">{isStale ? t`Out of date` : isOver && t`The sale is over. Thank you.`}</p>
+        <p role="status">{isStale ? t`Out of date` : isOver && ending}</p>
       </header>
       {lot === undefined ? (
         <h1 class="room-rest">{sale === null ? sentenceOf('sale_not_found') : t`The sale begins soon`}</h1>

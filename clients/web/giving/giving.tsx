@@ -16,6 +16,8 @@ import { shareGiving } from './giving-feed.ts'
 import { GoalBar } from './goal-bar.tsx'
 import { type Choice, PledgeDialog } from './pledge-dialog.tsx'
 
+export { SaleTotal } from './sale-total.tsx'
+
 export interface GivingProps {
   readonly saleId: string
   /** The visitor has an approved paddle in this sale. */
@@ -46,7 +48,6 @@ export function Giving({ saleId, canPledge, onJoin }: GivingProps): JSX.Element 
   const feed = useShared(() => shareGiving(app, saleId), [saleId])
   const giving = feed.giving.value
   const pledges = feed.pledges.value
-  const raised = feed.raised.value
   if (giving === null) return null
   const { currency, donations } = giving
   const appeals = giving.appeals.filter(({ open }) => open)
@@ -67,9 +68,6 @@ export function Giving({ saleId, canPledge, onJoin }: GivingProps): JSX.Element 
   return (
     <section class="giving" aria-label={t`Give`}>
       <h2>{t`Give`}</h2>
-      {raised !== undefined && giving.goal !== undefined && (
-        <GoalBar raised={raised} goal={giving.goal} currency={currency} />
-      )}
       <div class="giving-cards">
         {appeals.map((appeal) => (
           <Card key={appeal.id} title={appeal.title} text={appeal.description}>

@@ -2,6 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
+import { isCalledOff } from '../../../protocol/sales/called-off.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { LiveMark, useIsLiveNow } from '../auction/live-mark.tsx'
@@ -12,6 +13,7 @@ import { useApp } from '../base/ui/app-context.ts'
 import { CopyLink } from '../base/ui/copy-link.tsx'
 import { Countdown } from '../base/ui/countdown.tsx'
 import { Icon } from '../base/ui/icon.tsx'
+import { Later } from '../base/ui/later.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useModule } from '../base/ui/use-module.ts'
 import { Conditions } from './conditions.tsx'
@@ -76,6 +78,12 @@ export function SaleAbout({ sale, children }: Pick<SaleCoverProps, 'sale' | 'chi
   )
 }
 
+/** Bidding works without this part, so its code loads later. */
+function LaterTotal({ saleId }: { readonly saleId: string }): JSX.Element | undefined {
+  const code = useModule(true, () => import('../giving/giving.tsx'))
+  return code && <code.SaleTotal saleId={saleId} />
+}
+
 interface SaleCoverProps {
   readonly sale: SaleBody
   readonly lots: ShownLots
@@ -92,6 +100,7 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
   const { coverPicture, currency, draft, place, title } = sale
   const { all, isComplete, totals } = lots
   const stage = stageOf(lots)
+  const isOff = isCalledOff(lots.summary)
   const isInterrupted = stage !== 'over' && Boolean(sale.postponed ?? sale.missingBids)
   const interruption = useModule(isInterrupted, () => import('../auction/interruption-note.tsx'))
   const count = lots.ids.length
@@ -99,7 +108,7 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
   const facts = [
     !isLiveNow && describeKind(sale),
     plural(count, { one: t`1 lot`, other: t`${count} lots` }),
-    stage === 'over' && t`Sale ended`,
+    stage === 'over' && !isOff && t`Sale ended`,
   ]
   // The first result takes the line of the starting time, so that the lot below does not move.
   const hasSchedule = stage !== 'over' && !sale.sections && !(isLiveNow && totals.sold > 0 && !sale.pausedAt)
@@ -121,6 +130,7 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
           <span class="sale-kind-facts">{facts.filter(Boolean).join(' · ')}</span>
         </p>
         <h1 dir="auto">{title}</h1>
+        {isOff && <p class="sale-off" role="status">{t`The sale is called off.`}</p>}
         {schedule !== undefined && (
           <p class="sale-when">
             <Icon name="clock" />
@@ -139,6 +149,13 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
           <p class="sale-when">
             {`${stage === 'over' ? t`Sold` : t`Sold so far`}: ${t`${totals.sold} for a total of ${money(totals.hammer, currency)}`}`}
           </p>
+        )}
+        {!draft && !isOff && (
+          <div class="sale-total" data-has-goal={lots.hasGoal}>
+            <Later>
+              <LaterTotal saleId={sale.id} />
+            </Later>
+          </div>
         )}
         {!isBrief && <SaleAbout sale={sale}>{children}</SaleAbout>}
       </div>

@@ -36,6 +36,8 @@ export class ShownLots extends SaleLots {
   readonly revision = signal(0)
   /** Undefined until the first cards have arrived. */
   summary: CatalogueSummary | undefined
+  /** Whether the first screen named a goal. The page then keeps room for the total, which arrives later. */
+  hasGoal = false
   /** All lots, in catalogue order. */
   ids: readonly AuctionId[] = []
   readonly #app: LotApp
@@ -144,6 +146,7 @@ export class ShownLots extends SaleLots {
     const screen = await this.#firstScreen
     this.#firstScreen = undefined
     if (screen !== undefined) this.add(screen.cards)
+    this.hasGoal ||= screen?.goal !== undefined
 
     this.#index ??= screen && this.#readIndex(screen.index)
     const index = this.#index

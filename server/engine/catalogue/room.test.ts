@@ -307,6 +307,10 @@ test('ROOM11 the first screen equals its parts, and stays valid in a cache until
 
   await send('/house', { organisationName: 'Friends of the Library' })
   expect((await house.ask(path)).body).toHaveProperty('site.organisation.name', 'Friends of the Library')
+
+  expect(screen).not.toHaveProperty('goal')
+  await house.call(house.operatorToken, 'setGiving', { id, body: { goal: 50_000 } })
+  expect((await house.ask(path)).body).toHaveProperty('goal', 50_000)
 })
 
 test('ROOM11 a registration gets its paddle once, and succeeds without one that is refused', async () => {

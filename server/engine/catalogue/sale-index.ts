@@ -208,6 +208,7 @@ export class SaleIndex {
       sold,
       hammer,
       over: sold + passed + cancelled,
+      ...(cancelled > 0 && { withdrawn: cancelled }),
       ...(first && { first: first.number }),
       ...(front && { front: front.number }),
       ...(live && { live }),

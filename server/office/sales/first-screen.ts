@@ -4,6 +4,7 @@ import { gzipSync } from 'node:zlib'
 import { LRUCache } from 'lru-cache'
 import { cardsMax } from '../../../protocol/auctions/lot-ranges.ts'
 import type { CatalogueSummary, FirstScreen } from '../../../protocol/sales/browsing.ts'
+import { reads } from '../../../state-cluster/index.ts'
 import type { Engine } from '../../engine/feature.ts'
 import { jsonAnswer } from '../../engine/http/answers.ts'
 import { acceptsCoding } from '../../engine/http/compression.ts'
@@ -14,7 +15,7 @@ const screensKept = 64
 
 /** A public screen, which serves every guest until one of its parts changes. */
 interface SharedScreen {
-  /** The JSON of the site and the sale. */
+  /** The JSON of the site, the sale and its goal. */
   readonly heading: string
   /** The index makes a new summary after any change to a lot. */
   readonly summary: CatalogueSummary
@@ -40,24 +41,27 @@ export function firstScreenHandlers({ catalogues, findRoute }: Pick<Engine, 'cat
   return {
     async showFirstScreen(call, _, saleView) {
       const inner = { ...call, query: new URLSearchParams() }
-      const [site, sale, index] = await Promise.all([
+      const [site, sale, index, giving] = await Promise.all([
         findRoute('showSignInMethods').handle(inner, ''),
         findRoute('showSale').handle(inner, ''),
         catalogues.read(saleView, call),
+        call.cluster.read(reads.giving, { bookId: saleView.id }),
       ])
       const refusal = [site, sale].find(({ status }) => status !== 200)
       if (refusal !== undefined) return refusal
 
       const saleBody: FirstScreen['sale'] = JSON.parse(sale.body as string)
+      const goal = giving?.goal ?? 0
       const buildScreen = (): FirstScreen => ({
         site: JSON.parse(site.body as string),
         sale: saleBody,
+        ...(goal > 0 && { goal }),
         index: { summary: index.summary, lots: index.search({}) },
         cards: index.listFirstCards(cardsMax),
       })
 
       // Every arrival changes the count of paddles, so guests could share nothing if the tag covered it.
-      const heading = site.body + JSON.stringify({ ...saleBody, paddles: 0 })
+      const heading = site.body + JSON.stringify({ ...saleBody, paddles: 0, goal })
       let shared = sharedBySale.get(saleView.id)
       if (shared?.heading !== heading || shared.summary !== index.summary) {
         const screen = buildScreen()

@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { isEveryLotWithdrawn } from '../../../../protocol/sales/called-off.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { isFeatureOn } from '../../base/features.ts'
@@ -41,6 +42,7 @@ function Overview(props: CatalogueProps): JSX.Element {
   const { id } = sale
   const stage = findStage(sale, countLots(lots), session.serverNowMs())
   const offered = lots.filter(({ view }) => view.status !== 'cancelled')
+  const isOff = !sale.draft && isEveryLotWithdrawn(lots.map(({ view }) => view))
   const hasDoor = isFeatureOn('one_account')
   const door = useLive(
     async (http) => (hasDoor ? apiOf(http).showDoor({ id }) : undefined),
@@ -56,6 +58,7 @@ function Overview(props: CatalogueProps): JSX.Element {
   )
   return (
     <SaleFrame saleId={id} sale={sale} current="overview" beside={beside}>
+      {isOff && <p class="office-warning" role="status">{t`The sale is called off.`}</p>}
       {!sale.draft && (
         <SaleFigures sale={sale} stage={stage} zone={props.zone} lots={offered.length} door={door} />
       )}
@@ -77,7 +80,7 @@ function Overview(props: CatalogueProps): JSX.Element {
         </div>
         <Panel title={t`This sale`}>
           <p>
-            <SaleBadge sale={sale} />
+            <SaleBadge sale={sale} isOff={isOff} />
           </p>
           <Schedule {...props} />
           {!sale.draft && stage !== 'settle' && <GuestAddress sale={sale} />}

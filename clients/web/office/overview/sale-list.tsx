@@ -5,6 +5,7 @@ import { chunk } from 'es-toolkit'
 import type { JSX } from 'preact'
 import type { SaleProgress } from '../../../../protocol/office/billing/figures.ts'
 import { progressSalesMax } from '../../../../protocol/office/billing/giving-terms.ts'
+import { isCalledOff } from '../../../../protocol/sales/called-off.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { closesByClock } from '../../auction/sale-words.ts'
@@ -37,9 +38,16 @@ const stageClasses: Readonly<Record<Stage, string>> = {
   settle: 'pill pill-quiet',
 }
 
-export function SaleBadge({ sale }: { readonly sale: SaleBody }): JSX.Element {
+export function SaleBadge({
+  sale,
+  isOff,
+}: {
+  readonly sale: SaleBody
+  readonly isOff: boolean
+}): JSX.Element {
   if (sale.practice)
     return <span class="pill pill-draft">{sale.draft ? t`Practice draft` : t`Practice`}</span>
+  if (isOff) return <span class="pill pill-quiet">{t`Called off`}</span>
   if (sale.hidden) return <span class="pill pill-quiet">{t`Hidden from lists`}</span>
   return <span class={sale.draft ? 'pill pill-draft' : 'pill'}>{sale.draft ? t`Draft` : t`Published`}</span>
 }
@@ -52,6 +60,17 @@ async function loadProgress(http: HouseHttp, sales: readonly SaleBody[]): Promis
     for (const sale of page.sales) progress.set(sale.id, sale)
   }
   return progress
+}
+
+/** Only a sale that has ended without selling a lot costs a request. */
+async function findCalledOff(http: HouseHttp, progress: Iterable<SaleProgress>): Promise<Set<string>> {
+  const calledOff = new Set<string>()
+  for (const { id, lotCounts } of progress) {
+    if (lotCounts === undefined || lotCounts.open + lotCounts.scheduled + lotCounts.sold > 0) continue
+    const { summary } = await apiOf(http).searchLots({ id })
+    if (isCalledOff(summary)) calledOff.add(id)
+  }
+  return calledOff
 }
 
 /** A live sale is dated by its start, and a timed one by its close. */
@@ -89,21 +108,29 @@ export function SaleList({ sales }: { readonly sales: readonly SaleBody[] }): JS
   const app = useApp()
   const count = useSignal(progressSalesMax)
   const shown = sales.slice(0, count.value)
-  const load = useLive((http) => loadProgress(http, shown), [sales, count.value])
+  const { data } = useLive(
+    async (http) => {
+      const progress = await loadProgress(http, shown)
+      return { progress, calledOff: await findCalledOff(http, progress.values()) }
+    },
+    [sales, count.value],
+  )
 
   function readStage(sale: SaleBody): Stage | undefined {
-    const counts = load.data?.get(sale.id)?.lotCounts
+    const counts = data?.progress.get(sale.id)?.lotCounts
     return counts && findStage(sale, counts, app.session.serverNowMs())
   }
 
   function showStage(sale: SaleBody): JSX.Element {
     const stage = readStage(sale)
-    if (stage === undefined || sale.practice || sale.hidden) return <SaleBadge sale={sale} />
+    const isOff = data?.calledOff.has(sale.id) === true
+    if (stage === undefined || isOff || sale.practice || sale.hidden)
+      return <SaleBadge sale={sale} isOff={isOff} />
     return <span class={stageClasses[stage]}>{stageWords[stage]}</span>
   }
 
   function showTotal(sale: SaleBody): JSX.Element | undefined {
-    const raised = load.data?.get(sale.id)?.raised
+    const raised = data?.progress.get(sale.id)?.raised
     if (raised === undefined) return undefined
     return <Money amount={raised} currency={sale.currency} short flash />
   }
