@@ -43,7 +43,7 @@ const identities = identityStore(localStore, houseUrl)
 /**
  * Uses the token in a sign-in link (`martillo token` prints one) or an invitation, and removes it from the browser's history.
  */
-function takeLink(): boolean {
+function takeLink(hashBefore = ''): boolean {
   const link = location.hash
   // The page then asks for a reload, which must find the link again.
   const putBack = (): void => history.replaceState(null, '', link)
@@ -61,7 +61,7 @@ function takeLink(): boolean {
   // A token has dots; a one-time code (`martillo start` prints one) has none.
   if (!token.includes('.'))
     void import('./account/sign-in.ts').then(
-      ({ redeemCode }) => redeemCode(app(), token, confirm !== undefined),
+      ({ redeemCode }) => redeemCode(app(), token, confirm !== undefined, hashBefore),
       putBack,
     )
   return identities.write(token) !== undefined
@@ -238,7 +238,7 @@ window.addEventListener('hashchange', async () => {
     return
   }
   declineQuestions()
-  isLinked = takeLink()
+  isLinked = takeLink(lastHash)
   if (isLinked) reconnect()
   render()
   window.scrollTo(0, 0)

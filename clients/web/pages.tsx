@@ -12,9 +12,15 @@ import type { JSX } from 'preact'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
 import type { App } from './base/app.ts'
 import { maySell } from './base/identity.ts'
+import { mayOpen } from './base/page-access.ts'
 import type { Route } from './base/route.ts'
 
 export async function loadPage(app: App, route: Route): Promise<JSX.Element> {
+  if (!mayOpen(app.identity, route)) {
+    const { SignInPage } = await import('./account/sign-in-page.tsx')
+    return <SignInPage route={route} />
+  }
+
   switch (route.page) {
     case 'auction': {
       const id = route.id as AuctionId

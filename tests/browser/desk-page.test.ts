@@ -344,6 +344,6 @@ test.runIf(here)('CLERK11 the desk is for those who hold the sale', async () => 
   const { saleId } = await openSale()
   const desk = await (await browser.newContext()).newPage()
   await desk.goto(`${house.url}/#/desk/${saleId}`)
-  await desk.getByText('Please sign in first.').waitFor()
+  await desk.getByText('Sign in to see this page').waitFor()
   await expect.poll(() => desk.getByRole('button', { name: /^Open lot/ }).count()).toBe(0)
 })

@@ -68,7 +68,7 @@ test.runIf(hasTools)(
     const errors: Error[] = []
     page.on('pageerror', (error) => errors.push(error))
     await page.goto(`${house.url}/logs`)
-    await page.getByText('Sign in as an operator or an auditor').waitFor()
+    await page.getByText('This page is for operators and auditors.').waitFor()
     await page.evaluate(
       `localStorage.setItem('martillo.identity', '${JSON.stringify({ token: house.operatorToken() })}')`,
     )

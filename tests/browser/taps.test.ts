@@ -8,7 +8,7 @@ import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { aimAt } from '../support/finger.ts'
-import { findButton, findLink, waitForText } from '../support/journey.ts'
+import { findButton, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 import { testSeed } from '../support/seed.ts'
@@ -347,7 +347,7 @@ describe.runIf(here)('a page that lacks code', () => {
     expect(await page.locator('#bid-amount').inputValue()).toBe('25')
 
     await page.evaluate(`location.hash = '#/bids'`)
-    await findLink(page, 'Register or sign in').waitFor()
+    await waitForText(page, 'Sign in to see this page')
     expect(hasReloaded).toBe(true)
   })
 })

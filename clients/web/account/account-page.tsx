@@ -1,15 +1,14 @@
 /** The account page: registration and sign-in for a visitor, and the bids, orders and settings of a signed-in user. */
 
-import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { isEncodedUserId } from '../../../protocol/user-ids.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
-import { type Identity, identityOf, nameOf, usesOffice } from '../base/identity.ts'
+import { type Identity, nameOf, usesOffice } from '../base/identity.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { ActionButton, FieldError, Form, TextField } from '../base/ui/form.tsx'
+import { ActionButton } from '../base/ui/form.tsx'
 import { Loaded } from '../base/ui/load.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
@@ -20,6 +19,7 @@ import { awaitCode } from './code-prompt.tsx'
 import { endDeviceCode } from './device-code.ts'
 import { MatchesPanel } from './matches.tsx'
 import { stopPush } from './push.ts'
+import { StaffSignIn } from './staff-sign-in.tsx'
 import { WaitingLotsNotice } from './waiting-lots.tsx'
 import { WaysIn } from './ways-in.tsx'
 import './account.css'
@@ -139,50 +139,5 @@ function SessionPanel({
       {usesOffice(identity) && <ActionButton label={t`Sign out my other devices`} onPress={signOutOthers} />}
       <ActionButton label={t`Sign out`} class="button button-danger" onPress={signOut} />
     </div>
-  )
-}
-
-/** Everything about tokens sits in a closed disclosure, because guests do not need it. */
-function StaffSignIn(): JSX.Element {
-  const app = useApp()
-  const own = app.identity
-  const token = useSignal('')
-  async function signIn(): Promise<void> {
-    const identity = identityOf(token.value)
-    if (identity === undefined)
-      throw new FieldError('token', t`This token is not valid. Check that you copied all of it.`)
-    if ((identity.expiresAtMs ?? Number.POSITIVE_INFINITY) <= app.session.serverNowMs())
-      throw new FieldError('token', t`This token has expired.`)
-    app.signIn(identity.token)
-    app.say(t`Signed in as ${nameOf(identity) ?? identity.id}.`, 'good')
-  }
-  async function copy({ token: text }: Identity): Promise<void> {
-    try {
-      await navigator.clipboard.writeText(text)
-      app.say(t`Copied. Keep it private: anyone who has it can use your account.`, 'good')
-    } catch {
-      // Over plain HTTP there is no clipboard, so the reader copies it from the field.
-      token.value = text
-      app.say(t`The browser does not allow copying here.`, 'bad')
-    }
-  }
-  return (
-    <details class="details staff-sign-in">
-      <summary>{t`Staff sign-in`}</summary>
-      {own && <p class="hint">{`${t`Account`}: ${own.id}`}</p>}
-      <Form
-        submit={t`Sign in`}
-        onSubmit={signIn}
-        buttons={own && <ActionButton label={t`Copy my access token`} onPress={() => copy(own)} />}
-      >
-        <TextField
-          label={t`Token`}
-          name="token"
-          value={token}
-          rows={3}
-          hint={t`Paste the access token that your administrator gave you.`}
-        />
-      </Form>
-    </details>
   )
 }

@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact'
 import { isFeatureOn } from '../base/features.ts'
+import type { Identity } from '../base/identity.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -27,19 +28,13 @@ export function BidsAndBills({ buyerId }: { readonly buyerId: string }): JSX.Ele
 }
 
 export function BidsPage(): JSX.Element {
-  const { identity } = useApp()
+  const { id } = useApp().identity as Identity
   useTitle(t`My bids`)
   return (
     <section class="page page-narrow stack account bids-page">
       <h1>{t`My bids`}</h1>
-      {identity?.roles.includes('bidder') ? (
-        <>
-          <BidsAndBills buyerId={identity.id} />
-          <a class="button" href={hashOf({ page: 'watching' })}>{t`Watch list`}</a>
-        </>
-      ) : (
-        <a class="button button-primary" href={hashOf({ page: 'account' })}>{t`Register or sign in`}</a>
-      )}
+      <BidsAndBills buyerId={id} />
+      <a class="button" href={hashOf({ page: 'watching' })}>{t`Watch list`}</a>
     </section>
   )
 }

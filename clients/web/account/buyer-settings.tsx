@@ -5,11 +5,13 @@ import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
+import type { ReachBody } from '../../../protocol/office/reach.ts'
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { buyerDataOf } from '../../core/http/audit.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
 import { isFeatureOn } from '../base/features.ts'
 import type { Identity } from '../base/identity.ts'
+import { promiseAlerts, promiseOwnMail, useOwnReach } from '../base/mail-promise.ts'
 import { language, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Dialog } from '../base/ui/dialog.tsx'
@@ -108,9 +110,18 @@ export function UnconfirmedEmail({ buyer }: Pick<SettingsProps, 'buyer'>): JSX.E
   )
 }
 
+function explainMissingMail({ emailStatus }: BuyerProfileBody, reach: ReachBody | undefined): string {
+  if (reach === undefined) return ''
+  if (emailStatus === 'unverified') return t`E-mail alerts begin once you have confirmed your address.`
+  return reach.obstacle === 'practice'
+    ? t`In a practice sale, only staff get e-mail.`
+    : t`Our latest e-mail to you did not arrive. Please check your address.`
+}
+
 export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Element {
   const app = useApp()
   const { endpoint, id, mailOptOut, name } = buyer
+  const reach = useOwnReach()
   const interests = useSignal(buyer.interests.join(', '))
 
   async function switchMail(): Promise<void> {
@@ -137,7 +148,11 @@ export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Eleme
           <p class="hint" role="status">
             {mailOptOut
               ? t`E-mail alerts are off. You still get sign-in codes and invoices.`
-              : t`We e-mail you when you are outbid or win, and when a lot that you watch is closing.`}
+              : promiseOwnMail(
+                  t`We e-mail you when you are outbid or win, and when a lot that you watch is closing.`,
+                  reach,
+                  explainMissingMail(buyer, reach),
+                )}
           </p>
         </div>
       )}
@@ -159,6 +174,7 @@ export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Eleme
 
 function MatchAlerts({ buyer }: Pick<SettingsProps, 'buyer'>): JSX.Element {
   const app = useApp()
+  const reach = useOwnReach()
   async function stop(): Promise<void> {
     await app.http.changeBuyer(buyer.id, { interestNotices: false })
   }
@@ -168,7 +184,11 @@ function MatchAlerts({ buyer }: Pick<SettingsProps, 'buyer'>): JSX.Element {
       {buyer.interestNotices && <ActionButton label={t`Stop alerts of matching auctions`} onPress={stop} />}
       <p class="hint">
         {buyer.interestNotices
-          ? t`One alert for each sale, and at most one a day for single items.`
+          ? promiseAlerts(
+              t`One alert for each sale, and at most one a day for single items.`,
+              reach,
+              t`New matches appear on this page.`,
+            )
           : t`Matches appear only on this page. Save your interests to get alerts too.`}
       </p>
     </div>

@@ -10,6 +10,7 @@ import {
   normalisePhone,
   normalisePostalAddress,
 } from '../../../protocol/values/contact.ts'
+import { promiseMail } from '../base/mail-promise.ts'
 import { t } from '../base/text.ts'
 import { type Bound, FieldError, TextField } from '../base/ui/form.tsx'
 
@@ -95,9 +96,9 @@ export function ContactFields({ form, methods, showsAll = false }: ContactFields
         value={form.email}
         optional={isOptional('email')}
         hint={
-          methods.email
-            ? t`Lets you sign in on another device, and tells you when you are outbid or win.`
-            : undefined
+          promiseMail(
+            t`Once confirmed, it signs you in on another device, and tells you when you are outbid or win.`,
+          ) || undefined
         }
       />
       {(showsAll || !isOptional('phone')) && (

@@ -7,6 +7,7 @@ import { callRoute } from '../../core/api/call.ts'
 import { HouseHttp, newId, ProblemError } from '../../core/index.ts'
 import { platform } from '../../core/platform.ts'
 import { type App, sentenceFor } from '../base/app.ts'
+import { promiseMail } from '../base/mail-promise.ts'
 import { localStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -44,7 +45,10 @@ export async function openInvitation(app: App, invitation: string): Promise<void
   } catch (error) {
     app.say(
       isRefused(error)
-        ? t`This invitation no longer works. Sign in with your e-mail address.`
+        ? promiseMail(
+            t`This invitation no longer works. Sign in with your e-mail address.`,
+            t`This invitation no longer works. Please ask a member of staff.`,
+          )
         : sentenceFor(error),
       'bad',
     )

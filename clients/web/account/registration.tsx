@@ -17,7 +17,7 @@ import { tagsOf } from '../base/words.ts'
 import { awaitCode } from './code-prompt.tsx'
 import { ContactFields, readContactForm, useContactForm } from './contact-fields.tsx'
 
-export const interestsHint = t`Separate tags with commas. We will notify you of matching auctions.`
+export const interestsHint = t`Separate tags with commas. Matching auctions appear on your account page.`
 
 /** Saving interests asks for notices of their matches. Throws `FieldError` for the field named `interests`. */
 export function readInterests(

@@ -10,7 +10,8 @@ import type { OidcStartedBody } from '../../../protocol/http/page-answers.ts'
 import { ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { identityOf, usesOffice } from '../base/identity.ts'
-import { hashOf } from '../base/route.ts'
+import { mayOpen } from '../base/page-access.ts'
+import { hashOf, routeOf } from '../base/route.ts'
 import { sessionStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
 
@@ -20,13 +21,22 @@ type Pending = Omit<OidcStartedBody, 'url'> & { readonly next?: string }
 
 const isRefused = (error: unknown): boolean => error instanceof ProblemError && error.problem.status <= 401
 
-export async function redeemCode(app: App, code: string, asksFirst: boolean): Promise<void> {
+/** `hashBefore` is the page that this tab showed before the link. If that page asked for this sign-in, the reader returns to it. */
+export async function redeemCode(
+  app: App,
+  code: string,
+  asksFirst: boolean,
+  hashBefore: string,
+): Promise<void> {
   if (asksFirst && !(await app.ask(t`Sign in on this device? The link works only once.`, t`Sign in`))) return
   try {
     const { name, token } = await app.http.redeemSignInCode(code)
     const identity = identityOf(token)
     const start = identity?.saleId === undefined ? '#/' : hashOf({ page: 'sale', id: identity.saleId })
-    app.signIn(token, name, usesOffice(identity) ? '#/office' : start)
+    const home = usesOffice(identity) ? '#/office' : start
+    const before = routeOf(hashBefore)
+    const wasAsked = !mayOpen(app.identity, before) && mayOpen(identity, before)
+    app.signIn(token, name, wasAsked ? hashBefore : home)
     app.say(t`You are signed in.`, 'good')
   } catch (error) {
     const used = t`This sign-in link has expired, has already been used or only works on another computer. Please ask for a new one.`

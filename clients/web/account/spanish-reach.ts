@@ -13,4 +13,14 @@ export const spanish: Readonly<Record<string, string>> = {
   'Notify me on this device': 'Avisarme en este dispositivo',
   'This lot is open for bids again': 'Se puede volver a pujar por este lote',
   'This lot is no longer for sale': 'Este lote ya no está a la venta',
+  'Once confirmed, it signs you in on another device, and tells you when you are outbid or win.':
+    'Una vez confirmado, sirve para entrar desde otro dispositivo y para avisarte si superan tu puja o si ganas.',
+  'E-mail alerts begin once you have confirmed your address.':
+    'Los avisos por correo empiezan cuando confirmes tu dirección.',
+  'Our latest e-mail to you did not arrive. Please check your address.':
+    'Nuestro último correo no te llegó. Revisa tu dirección.',
+  'New matches appear on this page.': 'Las nuevas coincidencias aparecen en esta página.',
+  'This invitation no longer works. Please ask a member of staff.':
+    'Esta invitación ya no funciona. Consulta al personal.',
+  'Bidders who get e-mail alerts are told.': 'Se avisa a los postores que reciben avisos por correo.',
 }

@@ -30,8 +30,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'First time here?': '¿Es tu primera vez?',
   'If this address has an account, a code is on its way.':
     'Si hay una cuenta con este correo, el código está en camino.',
-  'Lets you sign in on another device, and tells you when you are outbid or win.':
-    'Sirve para entrar desde otro dispositivo y para avisarte si superan tu puja o si ganas.',
   'Look in the inbox of {0}, and in its spam folder.':
     'Busca en la bandeja de entrada de {0} y en el correo no deseado.',
   'More options': 'Más opciones',

@@ -24,9 +24,15 @@ const wayWords = {
   texts: t`Sign in by text`,
 }
 
-export function WaysIn({ methods, sale, next }: RegistrationProps): JSX.Element {
+interface WaysInProps extends RegistrationProps {
+  /** Staff get no codes by text, and no QR code for a paddle. */
+  readonly isForStaff?: boolean
+}
+
+export function WaysIn({ methods, sale, next, isForStaff = false }: WaysInProps): JSX.Element {
   const app = useApp()
-  const channels = (['email', 'texts'] as const).filter((channel) => methods[channel])
+  const possible: readonly Channel[] = isForStaff ? ['email'] : ['email', 'texts']
+  const channels = possible.filter((channel) => methods[channel])
   const pending = channels.find((channel) => readPending(channel) !== '')
   const way = useSignal<Way | undefined>(pending ?? (methods.registration ? 'registration' : channels[0]))
   // The key is the place, so that the pressed button keeps the focus.
@@ -65,7 +71,7 @@ export function WaysIn({ methods, sale, next }: RegistrationProps): JSX.Element 
       {!isRegistering && channels.length > 1 && (
         <p class="ways-in-switch">{offer(way.value === 'email' ? 'texts' : 'email')}</p>
       )}
-      {channels.length === 0 && (
+      {channels.length === 0 && !isForStaff && (
         <p class="hint">{t`Already registered or invited? Ask a member of staff for a QR code that signs you in with your paddle and bids.`}</p>
       )}
     </div>

@@ -22,6 +22,9 @@ export const publicUrl = signal<string | undefined>(undefined)
 /** Whether guests can save a card and pay by card. */
 export const takesCards = signal(false)
 
+/** Whether e-mail is set up. */
+export const sendsMail = signal(false)
+
 /** Whether guests can get text messages. */
 export const sendsTexts = signal(false)
 
@@ -36,6 +39,7 @@ export function setOrganisation(site: SignInMethodsBody): void {
   serverFeatures.value = site
   publicUrl.value = site.publicUrl
   takesCards.value = site.cards === true
+  sendsMail.value = site.email
   sendsTexts.value = site.texts === true
   isDemo.value = site.demo === true
 }

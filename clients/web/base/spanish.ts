@@ -88,8 +88,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Approve each bidder': 'Aprobar a cada postor',
   Approved: 'Aprobada',
   'Archive ended lots after (days)': 'Archivar lotes terminados tras (días)',
-  'Ask the auction house for a seller’s sign-in link.':
-    'Pide a la casa de subastas un enlace de acceso de vendedor.',
   Asking: 'Puja solicitada',
   'At least {0}; you can bid up to {1} times your deposit':
     'Mínimo {0}; puedes pujar hasta {1} veces tu depósito',
@@ -504,8 +502,6 @@ export const spanish: Readonly<Record<string, string>> = {
   Remove: 'Eliminar',
   Reopen: 'Reabrir',
   'Reopen lot {0}': 'Reabrir el lote {0}',
-  'Reopen this lot? Its result will be cancelled and everyone who bid will be notified.':
-    '¿Reabrir este lote? Se anulará su resultado y se avisará a todos los que pujaron.',
   'Replace your hidden bid': 'Cambiar tu puja oculta',
   Reports: 'Informes',
   'Request a paddle': 'Solicitar una paleta',
@@ -559,10 +555,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Seller or clerk': 'Vendedor o asistente',
   'Sending your bid…': 'Enviando tu puja…',
   'Sending…': 'Enviando…',
-  'Separate tags with commas. We will notify you of matching auctions.':
-    'Separa las etiquetas con comas. Te avisaremos de las subastas que coincidan.',
-  'Separated by commas. Buyers who follow one of them are notified.':
-    'Separadas por comas. Se avisa a los compradores que siguen alguna.',
+  'Separate tags with commas. Matching auctions appear on your account page.':
+    'Separa las etiquetas con comas. Las subastas que coincidan aparecen en la página de tu cuenta.',
   'Server {0}: bids waited up to {1} ms, and its clock was off by up to {2} ms.':
     'Servidor {0}: las pujas esperaron hasta {1} ms y su reloj se desvió hasta {2} ms.',
   'Set trusted keys': 'Indicar claves de confianza',
@@ -571,7 +565,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Show more': 'Ver más',
   'Show new lines': 'Mostrar líneas nuevas',
   'Sign in': 'Entrar',
-  'Sign in as an operator or an auditor to see this.': 'Entra como operador o auditor para ver esto.',
   'Sign in to trade.': 'Inicia sesión para operar.',
   'Sign out': 'Salir',
   'Sign-in failed. Try again.': 'No se pudo iniciar sesión. Inténtalo de nuevo.',
@@ -738,8 +731,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'This order does not exist or belongs to another account.':
     'Este pedido no existe o pertenece a otra cuenta.',
   'This order is no longer open.': 'Esta orden ya no está activa.',
-  'This page is for auditors. Ask the auction house for a sign-in link.':
-    'Esta página es para auditores. Pide un enlace de acceso a la casa de subastas.',
   'This part of the page could not be loaded.': 'Esta parte de la página no se pudo cargar.',
   'This price is not valid in this order book.': 'Este precio no es válido en este libro de órdenes.',
   'This price is too far from recent prices.': 'Este precio se aleja demasiado de los precios recientes.',
@@ -766,7 +757,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Time in force': 'Vigencia',
   'Time to reveal bids': 'Tiempo para revelar pujas',
   Title: 'Título',
-  'To sell, sign in as a seller.': 'Para vender, entra como vendedor.',
   Token: 'Token',
   'Too many requests. Please wait a moment and try again.':
     'Demasiadas solicitudes. Espera un momento e inténtalo de nuevo.',
@@ -846,7 +836,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'You are ranked number {0}': 'Ocupas la posición {0}',
   'You are selling this, so you cannot bid on it.': 'Lo vendes tú, así que no puedes pujar.',
   'You are signed in, but not as a bidder.': 'Has entrado, pero no como postor.',
-  'You are signed in, but not as a seller.': 'Has entrado, pero no como vendedor.',
   'You are signed in.': 'Has entrado.',
   'You bid {0}. All bids are opened together after the reveal deadline.':
     'Has pujado {0}. Todas las pujas se abren a la vez cuando vence el plazo para revelarlas.',
@@ -863,8 +852,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'You cannot bid in this sale. If you think this is a mistake, contact the organiser.':
     'No puedes pujar en este remate. Si crees que es un error, contacta con el organizador.',
   'You declined the offer.': 'Has rechazado la oferta.',
-  'You do not have access to this page. Ask the operator for a sign-in link.':
-    'No tienes acceso a esta página. Pide un enlace de acceso al operador.',
   'You had been outbid at that time.': 'En ese momento habían superado tu puja.',
   'You have been outbid': 'Han superado tu puja',
   'You have been signed out': 'Se ha cerrado tu sesión',

@@ -17,6 +17,7 @@ import { Loaded } from '../base/ui/load.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { emptyWords, headingOf, ListFilters } from './list-filters.tsx'
+import { OfficePointer } from './office-pointer.tsx'
 import { readSales, SaleCards } from './sale-card.tsx'
 
 const pageSize = 24
@@ -99,6 +100,7 @@ export function ListPage({ filter }: { readonly filter: ListFilter }): JSX.Eleme
                 <p>
                   {isHome ? t`New auctions will appear here automatically.` : t`Try another status or tag.`}
                 </p>
+                {isHome && sales.length === 0 && <OfficePointer />}
               </div>
             )}
             {next !== undefined && (

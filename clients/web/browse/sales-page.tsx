@@ -6,6 +6,7 @@ import { t } from '../base/text.ts'
 import { Loaded } from '../base/ui/load.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
+import { OfficePointer } from './office-pointer.tsx'
 import { readSales, SaleCards } from './sale-card.tsx'
 
 const cardsStep = 24
@@ -26,6 +27,7 @@ export function SalesPage(): JSX.Element {
               <div class="empty" role="status">
                 <p class="empty-title">{t`No sales are scheduled.`}</p>
                 <p>{t`New sales will appear here automatically.`}</p>
+                <OfficePointer />
               </div>
             )}
             {sales.length > shown && (

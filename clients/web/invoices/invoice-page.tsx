@@ -32,26 +32,19 @@ import { OwnReceipts } from './own-receipts.tsx'
 import { PayPart } from './pay-part.tsx'
 
 export function InvoicePage({ id }: { readonly id: string }): JSX.Element {
-  const app = useApp()
   useTitle(t`Invoice`)
   return (
     <section class="page page-narrow stack">
-      {app.identity === undefined ? (
-        <Unavailable text={t`Sign in to see your invoice.`} link={t`Sign in`} />
-      ) : (
-        <OwnInvoice id={id} />
-      )}
+      <OwnInvoice id={id} />
     </section>
   )
 }
 
-function Unavailable({ text, link }: { readonly text: string; readonly link: string }): JSX.Element {
+function Unavailable(): JSX.Element {
   return (
     <div class="empty">
-      <h1 class="empty-title">{text}</h1>
-      <a class="button button-primary" href={hashOf({ page: 'account' })}>
-        {link}
-      </a>
+      <h1 class="empty-title">{t`This invoice does not exist, or belongs to another account.`}</h1>
+      <a class="button button-primary" href={hashOf({ page: 'account' })}>{t`Your account`}</a>
     </div>
   )
 }
@@ -66,16 +59,7 @@ function OwnInvoice({ id }: { readonly id: string }): JSX.Element {
   })
   return (
     <Loaded from={check.data ? load : { ...load, data: undefined }}>
-      {(invoice) =>
-        invoice === null ? (
-          <Unavailable
-            text={t`This invoice does not exist, or belongs to another account.`}
-            link={t`Your account`}
-          />
-        ) : (
-          <Invoice invoice={toPayerView(invoice)} />
-        )
-      }
+      {(invoice) => (invoice === null ? <Unavailable /> : <Invoice invoice={toPayerView(invoice)} />)}
     </Loaded>
   )
 }

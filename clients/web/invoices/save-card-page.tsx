@@ -21,16 +21,11 @@ import { describeSavedCard } from './words.ts'
 import './invoices.css'
 
 export function SaveCardPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
-  const app = useApp()
   useTitle(t`Your card`)
   return (
     <section class="page page-narrow stack">
       <h1>{t`Your card`}</h1>
-      {app.identity === undefined ? (
-        <a class="button button-primary" href={hashOf({ page: 'account' })}>{t`Sign in`}</a>
-      ) : (
-        <SavedCard saleId={saleId} />
-      )}
+      <SavedCard saleId={saleId} />
     </section>
   )
 }

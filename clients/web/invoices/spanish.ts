@@ -13,7 +13,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Purchase confirmed. Your invoice will appear on your account page.':
     'Compra confirmada. Tu factura aparecerá en la página de tu cuenta.',
   'The price is {0} before charges and tax.': 'El precio es de {0} sin cargos ni impuestos.',
-  'Sign in to see your invoice.': 'Inicia sesión para ver tu factura.',
   'This invoice does not exist, or belongs to another account.':
     'Esta factura no existe o es de otra cuenta.',
   'You have paid more than you owe. Ask the organiser for your refund.':

@@ -8,6 +8,7 @@ import { isPractice } from '../../../protocol/sales/practice.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { type HouseHttp, isEnded } from '../../core/index.ts'
 import { messageOf } from '../base/errors.ts'
+import { promiseMail } from '../base/mail-promise.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -78,7 +79,7 @@ function listControls(http: HouseHttp, auction: AuctionView, mayReopen: boolean)
       isOffered: isEnded(auction) && canReopen,
       work: () => callRoute(http, 'POST /auctions/:id/reopen', { id }).catch(explainReopening),
       done: t`The lot has been reopened.`,
-      question: t`Reopen this lot? Its result will be cancelled and everyone who bid will be notified.`,
+      question: `${t`Reopen this lot? Its result will be cancelled.`} ${promiseMail(t`Bidders who get e-mail alerts are told.`)}`,
     },
   ].filter(({ isOffered }) => isOffered)
 }

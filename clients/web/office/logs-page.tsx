@@ -15,7 +15,6 @@ import { SelectField } from '../base/ui/select-field.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
 import './operations.css'
 import { useLive } from '../base/ui/use-live.ts'
-import { askForAuditor } from './auditors-only.ts'
 
 const tailLines = 200
 const filterNames = ['request', 'text', 'role', 'level']
@@ -35,8 +34,7 @@ export function LogsPage(): JSX.Element {
   const filter = readFilter(new URLSearchParams(location.hash.split('?')[1]))
   const isLive = useSignal(true)
   const { data: tail, error } = useLive(
-    async (http) =>
-      isLive.value ? http.logLines({ ...filter, limit: tailLines }).catch(askForAuditor) : undefined,
+    async (http) => (isLive.value ? http.logLines({ ...filter, limit: tailLines }) : undefined),
     [isLive.value],
   )
   // The last lines stay while the tail is paused.

@@ -2,6 +2,7 @@
 import type { JSX } from 'preact'
 import { apiOf } from '../../core/api/index.ts'
 import type { HouseHttp } from '../../core/index.ts'
+import { sendsMail } from '../base/organisation.ts'
 import { t } from '../base/text.ts'
 import type { useApp } from '../base/ui/app-context.ts'
 import { useLive } from '../base/ui/use-live.ts'
@@ -17,7 +18,7 @@ const warnOfLocalLinks = (url: string): string =>
   tGuests`Links in e-mail lead to ${url}, which guests cannot open from home or with mobile data.`
 
 /** Whether e-mail is known to be set up. */
-export const useHasMail = (): boolean => useLive((http) => http.signInMethods()).data?.email === true
+export const useHasMail = (): boolean => sendsMail.value
 
 /** Resolves with whether to send one message. It asks only if the message's links would work only locally. */
 export async function confirmLocalLinks(app: ReturnType<typeof useApp>): Promise<boolean> {

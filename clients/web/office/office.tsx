@@ -4,17 +4,14 @@ import type { JSX } from 'preact'
 import type { PageFeature } from '../../../protocol/http/page-answers.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
-import { WaitingLotsNotice } from '../account/waiting-lots.tsx'
 import { isFeatureOn, serverFeatures } from '../base/features.ts'
-import { usesOffice } from '../base/identity.ts'
 import type { Route, SaleSection } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
 import { Loaded } from '../base/ui/load.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { DialogHost } from '../staff/dialog-host.tsx'
-import { Link, PageHead, useIsOperator } from '../staff/parts.tsx'
+import { PageHead, useIsOperator } from '../staff/parts.tsx'
 import { UpgradeNotice } from '../staff/upgrade-notice.tsx'
 import { ProblemsNotice, ProblemsPage } from './cards/problems.tsx'
 import { CardsOn } from './cards/state.ts'
@@ -92,37 +89,16 @@ const featureOfPage: Readonly<Record<string, PageFeature>> = {
   invoice: 'invoices',
   settlement: 'invoices',
 }
-const operatorPages: readonly string[] = [
-  'house',
-  'organisation',
-  'welcome',
-  'setup',
-  'texts',
-  'ready',
-  'cluster',
-]
 
 const pageName = (route: Route): string => ('section' in route && route.section) || route.page
 const menuName = (route: Route): string => (pageName(route) === 'person' ? 'people' : pageName(route))
 
 export function Office({ route }: { readonly route: Route }): JSX.Element {
   useTitle(listTitles()[menuName(route)] ?? t`Office`)
-  const { identity } = useApp()
   const methods = useLive((http) => http.signInMethods())
   const feature = featureOfPage[pageName(route)]
   const isPageOff = feature !== undefined && !isFeatureOn(feature)
   const isOperator = useIsOperator()
-  if (!(operatorPages.includes(pageName(route)) ? isOperator : usesOffice(identity)))
-    return (
-      <section class="page stack">
-        <PageHead title={t`Office`} />
-        {!usesOffice(identity) && <WaitingLotsNotice />}
-        <div class="empty">
-          <p>{t`You do not have access to this page. Ask the operator for a sign-in link.`}</p>
-          <Link to={{ page: 'account' }} label={t`Sign in`} />
-        </div>
-      </section>
-    )
 
   // Forms choose their starting values by the features, so no page opens before those are known.
   if (serverFeatures.value === undefined) return <Loaded from={methods}>{() => null}</Loaded>

@@ -10,7 +10,6 @@ import { useTitle } from '../base/ui/use-title.ts'
 import { momentInWords } from '../base/words.ts'
 import './operations.css'
 import { useLive } from '../base/ui/use-live.ts'
-import { askForAuditor } from './auditors-only.ts'
 import { ReportDownload } from './report-download.tsx'
 
 const silentMs = 60_000
@@ -25,7 +24,7 @@ const stateWords = {
 
 export function ReportsPage(): JSX.Element {
   const { session } = useApp()
-  const { data, error } = useLive((http) => http.reportRuns().catch(askForAuditor))
+  const { data, error } = useLive((http) => http.reportRuns())
   useTitle(t`Reports`)
   const empty = data?.runs.length === 0 && t`No report has run since this server started.`
   return (

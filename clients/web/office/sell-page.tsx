@@ -12,7 +12,6 @@ import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { titleLengthMax } from '../../../protocol/limits.ts'
 import { LotCard } from '../auction/lot-card.tsx'
 import { InputError } from '../base/errors.ts'
-import { mayCreateSales } from '../base/identity.ts'
 import { zoneName } from '../base/local-moment.ts'
 import { typedAmount } from '../base/money-text.ts'
 import { organisation } from '../base/organisation.ts'
@@ -23,7 +22,7 @@ import { Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { SelectField } from '../base/ui/select-field.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
 import { type Edits, useCreateOnce, useEdits } from '../staff/edits.ts'
-import { Link, listCurrencies, PageHead } from '../staff/parts.tsx'
+import { listCurrencies, PageHead } from '../staff/parts.tsx'
 import { Section } from './catalogue/form-parts.tsx'
 import { PictureList } from './catalogue/picture-list.tsx'
 import { freshFields, readSellForm, type SellFields, type SellFormat, sellFormats } from './sell-form.ts'
@@ -36,20 +35,11 @@ const formatNames: Readonly<Record<SellFormat, string>> = {
 }
 
 export function SellPage(): JSX.Element {
-  const { identity } = useApp()
   useTitle(t`Sell`)
   return (
-    <section class={mayCreateSales(identity) ? 'page' : 'page page-narrow'}>
+    <section class="page">
       <PageHead title={t`Sell something`} />
-      {mayCreateSales(identity) ? (
-        <SellForm />
-      ) : (
-        <div class="empty">
-          <p>{identity ? t`You are signed in, but not as a seller.` : t`To sell, sign in as a seller.`}</p>
-          <p class="hint">{t`Ask the auction house for a seller’s sign-in link.`}</p>
-          <Link to={{ page: 'account' }} label={t`Sign in`} />
-        </div>
-      )}
+      <SellForm />
     </section>
   )
 }
@@ -94,7 +84,7 @@ function SellForm(): JSX.Element {
             label={t`Tags`}
             {...field('tags')}
             optional
-            hint={t`Separated by commas. Buyers who follow one of them are notified.`}
+            hint={t`Separated by commas. Buyers find the lot by them, in searches and through their interests.`}
           />
           <AmountFields edits={edits} />
           <TimeFields edits={edits} />

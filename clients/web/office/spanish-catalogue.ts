@@ -117,8 +117,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Aún no hay lotes. Añade uno o importa una hoja de cálculo más abajo.',
   'This lot has bids, so its reserve can only be lowered.':
     'Este lote tiene pujas, así que su reserva solo puede bajar.',
-  'This lot has bids. You can correct its text and pictures, and lower its reserve. The bidders are told about corrections.':
-    'Este lote tiene pujas. Puedes corregir su texto y sus fotos, y bajar su reserva. Se avisa de las correcciones a los postores.',
   'This lot no longer exists.': 'Este lote ya no existe.',
   'This name is already in use. Choose another.': 'Este nombre ya está en uso. Elige otro.',
   'Time zone: {0}.': 'Zona horaria: {0}.',
@@ -140,4 +138,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'The new features are on.': 'Las funciones nuevas están activadas.',
   'Until the upgrade is finished, a new sale is public immediately and cannot be edited. You choose the times when you add its lots.':
     'Hasta que termine la actualización, un remate nuevo es público de inmediato y no se puede editar. Los horarios se eligen al añadir sus lotes.',
+  'This lot has bids. You can correct its text and pictures, and lower its reserve.':
+    'Este lote tiene pujas. Puedes corregir su texto y sus fotos, y bajar su reserva.',
+  'Separated by commas. Buyers find the lot by them, in searches and through their interests.':
+    'Separadas por comas. Con ellas, los compradores encuentran el lote en sus búsquedas y sus intereses.',
 }

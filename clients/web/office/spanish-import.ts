@@ -91,8 +91,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Row {0} seems to contain bank details.': 'La fila {0} parece contener datos bancarios.',
   'Show “{0}” to bidders': 'Mostrar «{0}» a los postores',
   'Simplified Chinese': 'Chino simplificado',
-  'Some of these lots have bids. Their bidders are told, and the reason is shown on each corrected lot.':
-    'Algunos de estos lotes tienen pujas. Se avisa a sus postores, y el motivo aparece en cada lote corregido.',
   'Someone changed this lot in the meantime. Import again.':
     'Alguien cambió este lote mientras tanto. Vuelve a importar.',
   Stop: 'Detener',
@@ -188,4 +186,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Donors stay hidden, because lot {0} could not be marked as anonymous.':
     'Los donantes siguen ocultos porque no se pudo marcar el lote {0} como anónimo.',
   'Pictures without a lot, which are left out: {0}.': 'Fotos sin lote, que se omiten: {0}.',
+  'Some of these lots have bids. The reason is shown on each corrected lot.':
+    'Algunos de estos lotes tienen pujas. El motivo aparece en cada lote corregido.',
 }

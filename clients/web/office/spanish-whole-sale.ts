@@ -19,8 +19,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Lots reopened: {0}.': 'Lotes reabiertos: {0}.',
   'These lots stay closed: {0}.': 'Estos lotes siguen cerrados: {0}.',
   'No lot closed in that time.': 'Ningún lote cerró en ese plazo.',
-  'The lots open again with their bids, and unpaid invoices for them are cancelled. Only their bidders get an e-mail. To tell every guest, use “Announce”.':
-    'Los lotes se reabren con sus pujas y se anulan sus facturas sin pagar. Solo quienes pujaron reciben un correo. Para avisar a todos, usa «Anunciar».',
   'Lots that closed in the last (minutes)': 'Lotes cerrados en los últimos (minutos)',
   'Minutes of bidding': 'Minutos para pujar',
   'A lot that was due to close later keeps that time.':
@@ -53,4 +51,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'Quien acepte una oferta abierta no paga más de lo que esta indicaba. Para cobrar las nuevas tarifas, retira la oferta y vuelve a hacerla.',
   'A change applies to new paddles. Existing paddles and bids stay valid.':
     'El cambio se aplica a las paletas nuevas. Las paletas y pujas existentes siguen siendo válidas.',
+  'The lots open again with their bids, and unpaid invoices for them are cancelled.':
+    'Los lotes se reabren con sus pujas y se anulan sus facturas sin pagar.',
+  'To tell every guest, use “Announce”.': 'Para avisar a todos, usa «Anunciar».',
 }

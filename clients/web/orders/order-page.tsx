@@ -13,7 +13,6 @@ import { Icon } from '../base/ui/icon.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
-import { sentenceOf } from '../base/words.ts'
 import { DownloadButton } from '../documents/download-button.tsx'
 import { isAllowed, NextAction } from './next-action.tsx'
 import { orderInWords } from './order-steps.ts'
@@ -22,15 +21,11 @@ import { UndoSimulationButton } from './undo-simulation.tsx'
 import './orders.css'
 
 export function OrderPage({ id }: { readonly id: string }): JSX.Element {
-  const isKnown = useApp().identity !== undefined
   useTitle(t`Order`)
   const { data: order, error } = useLive(
-    async (http) => (isKnown && (await http.saleOrder(id).catch(ifMissing))) || null,
+    async (http) => (await http.saleOrder(id).catch(ifMissing)) ?? null,
     [id],
   )
-  const whyMissing = isKnown
-    ? t`This order does not exist or belongs to another account.`
-    : sentenceOf('token_missing')
   return (
     <section class="page page-narrow">
       <a class="back" href={hashOf({ page: 'account' })}>
@@ -43,7 +38,9 @@ export function OrderPage({ id }: { readonly id: string }): JSX.Element {
             <h1>{t`An order`}</h1>
           </div>
           <p class="hint" role="status">
-            {order === null ? whyMissing : (error ?? t`Loading…`)}
+            {order === null
+              ? t`This order does not exist or belongs to another account.`
+              : (error ?? t`Loading…`)}
           </p>
         </>
       ) : (

@@ -18,17 +18,10 @@ import { browserCrypto, download, faultSentence, trustedKeys } from './parts.ts'
 import { linesMax, ProofPage, Timeline } from './timeline.tsx'
 
 export function AuditPage({ id }: { readonly id: string }): JSX.Element {
-  const mayAudit = useApp().identity?.roles.some((role) => role === 'auditor' || role === 'operator')
   return (
     <ProofPage title={t`Audit`}>
-      {mayAudit ? (
-        <>
-          <Search id={id} />
-          {id !== '' && <AuditResult id={id} />}
-        </>
-      ) : (
-        <p class="panel">{t`This page is for auditors. Ask the auction house for a sign-in link.`}</p>
-      )}
+      <Search id={id} />
+      {id !== '' && <AuditResult id={id} />}
     </ProofPage>
   )
 }

@@ -8,6 +8,7 @@ import { parseLocalTime, shiftLocalTime } from '../../../../protocol/values/loca
 import { apiOf } from '../../../core/api/index.ts'
 import { isEnded } from '../../../core/index.ts'
 import { isFeatureOn } from '../../base/features.ts'
+import { promiseMail } from '../../base/mail-promise.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
@@ -174,9 +175,10 @@ function DateForm({ catalogue: { lots, sale }, zone, times, main, retake, onClos
             />
           )}
           <p class="hint">
-            {hasMail
-              ? tGuests`This e-mails your words to every guest, and cannot be taken back. Guests who were invited or have signed in also get the new times, if these move by an hour or more.`
-              : tGuests`E-mail is not set up, so only guests who open the sale in the next ten minutes see your words.`}
+            {promiseMail(
+              tGuests`This e-mails your words to every guest, and cannot be taken back. Guests who were invited or have signed in also get the new times, if these move by an hour or more.`,
+              tGuests`E-mail is not set up, so only guests who open the sale in the next ten minutes see your words.`,
+            )}
           </p>
           {hasMail && <Unreached saleId={sale.id} kind="ANNOUNCEMENT" />}
         </>

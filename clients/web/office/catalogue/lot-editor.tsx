@@ -12,6 +12,7 @@ import type { App } from '../../base/app.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'
 import { InputError } from '../../base/errors.ts'
 import { zoneName } from '../../base/local-moment.ts'
+import { promiseMail } from '../../base/mail-promise.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -222,7 +223,10 @@ function EditForm({
         <p class="hint">{t`To correct the buyer, the price or the fair market value, press “Change” beside this lot under Money, Results.`}</p>
       )}
       {!isOver && terms.hasBids && (
-        <p class="office-warning">{t`This lot has bids. You can correct its text and pictures, and lower its reserve. The bidders are told about corrections.`}</p>
+        <p class="office-warning">
+          {t`This lot has bids. You can correct its text and pictures, and lower its reserve.`}{' '}
+          {promiseMail(t`Bidders who get e-mail alerts are told.`)}
+        </p>
       )}
       {first.terms.hasBids && reasonField}
       {(!isOver || !hasEnded(first.terms)) && (

@@ -209,7 +209,7 @@ function PublicFacts({ edits, terms }: EditedLot): JSX.Element {
       <div class="field-pair">
         {text('tags', {
           optional: true,
-          hint: t`Separated by commas. Buyers who follow one of them are notified.`,
+          hint: t`Separated by commas. Buyers find the lot by them, in searches and through their interests.`,
         })}
         <GroupFields group="facts" terms={terms} edits={edits} />
       </div>

@@ -6,6 +6,7 @@ import { isEnded } from '../../../core/index.ts'
 import { findSection } from '../../auction/sale-words.ts'
 import { InputError } from '../../base/errors.ts'
 import { isFeatureOn } from '../../base/features.ts'
+import { promiseMail } from '../../base/mail-promise.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
@@ -151,7 +152,11 @@ function ReopenDialog({ catalogue: { sale }, section, retake, onClose }: DialogP
         </p>
       ) : (
         <Form submit={t`Reopen the lots`} onSubmit={reopen}>
-          <p>{tGuests`The lots open again with their bids, and unpaid invoices for them are cancelled. Only their bidders get an e-mail. To tell every guest, use “Announce”.`}</p>
+          <p>
+            {t`The lots open again with their bids, and unpaid invoices for them are cancelled.`}{' '}
+            {promiseMail(t`Bidders who get e-mail alerts are told.`)}{' '}
+            {tGuests`To tell every guest, use “Announce”.`}
+          </p>
           <TextField
             label={t`Lots that closed in the last (minutes)`}
             name="within"

@@ -20,6 +20,7 @@ import { isPublished, type MappedColumn, type Mapping } from '../../../spreadshe
 import type { ChosenLots } from '../../../spreadsheets/catalogue/photos.ts'
 import { readSaleLots } from '../../../spreadsheets/catalogue/sale-lots.ts'
 import { InputError, messageOf } from '../../base/errors.ts'
+import { promiseMail } from '../../base/mail-promise.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
@@ -202,7 +203,7 @@ export function Review(props: ReviewProps): JSX.Element {
         <TextField
           label={t`Reason for the correction`}
           name="import-reason"
-          hint={t`Some of these lots have bids. Their bidders are told, and the reason is shown on each corrected lot.`}
+          hint={`${t`Some of these lots have bids. The reason is shown on each corrected lot.`} ${promiseMail(t`Bidders who get e-mail alerts are told.`)}`}
           value={reason}
           maxLength={reasonLengthMax}
         />

@@ -8,6 +8,7 @@ import type { LetterBody } from '../../../../protocol/office/billing/letters.ts'
 import { isPractice } from '../../../../protocol/sales/practice.ts'
 import { buildPath } from '../../../core/api/call.ts'
 import { apiOf } from '../../../core/api/index.ts'
+import { promiseMail } from '../../base/mail-promise.ts'
 import { money } from '../../base/money-text.ts'
 import { isSaleroom, organisation } from '../../base/organisation.ts'
 import { language, t } from '../../base/text.ts'
@@ -70,9 +71,10 @@ export function LettersPage({ saleId }: { readonly saleId: string }): JSX.Elemen
         {({ email }) => (
           <>
             <p class="hint">
-              {email
-                ? t`A receipt is e-mailed automatically after each payment.`
-                : t`E-mail is not set up, but you can print these letters.`}{' '}
+              {promiseMail(
+                t`A receipt is e-mailed automatically after each payment.`,
+                t`E-mail is not set up, but you can print these letters.`,
+              )}{' '}
               {isPractice(saleId) && t`In a practice sale, only staff get e-mail.`}
             </p>
             {kinds.map((kind) => (
