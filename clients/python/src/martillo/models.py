@@ -3447,6 +3447,7 @@ _SearchLotsResponse_summary = TypedDict("_SearchLotsResponse_summary", {
     "open": "int",
     "over": "int",
     "sold": "int",
+    "withdrawn": "NotRequired[int]",
     "hammer": "int",
     "first": "NotRequired[str]",
     "front": "NotRequired[str]",
@@ -3462,6 +3463,7 @@ SearchLotsResponse = TypedDict("SearchLotsResponse", {
 ShowFirstScreenResponse = TypedDict("ShowFirstScreenResponse", {
     "site": "SignInMethods",
     "sale": "SaleBody",
+    "goal": "NotRequired[int]",
     "index": "SearchLotsResponse",
     "cards": "list[AuctionView]",
 })
