@@ -1,16 +1,39 @@
-/** Continues `pages.tsx` with the pages that few guests open. The list of their files alone would weigh on every first visit. */
+/**
+ * Continues `pages.tsx` with the pages that need a sign-in, or that few guests open. The list of their files alone would weigh on
+ * every first visit.
+ */
 
 import type { JSX } from 'preact'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
+import type { App } from './base/app.ts'
+import { mayOpen } from './base/page-access.ts'
 import type { Route } from './base/route.ts'
 import type { RecordsPageName } from './office/frame/office-menu.tsx'
 
-type BidderPage = 'account' | 'auction' | 'bids' | 'card' | 'invoice' | 'list' | 'sale' | 'sales' | 'watching'
+type OpenPage = 'account' | 'auction' | 'list' | 'sale' | 'sales' | 'watching'
 
 export async function loadOtherPage(
-  route: Exclude<Route, { readonly page: BidderPage }>,
+  app: App,
+  route: Exclude<Route, { readonly page: OpenPage }>,
 ): Promise<JSX.Element> {
+  if (!mayOpen(app.identity, route)) {
+    const { SignInPage } = await import('./account/sign-in-page.tsx')
+    return <SignInPage route={route} />
+  }
+
   switch (route.page) {
+    case 'bids': {
+      const { BidsPage } = await import('./account/bids-page.tsx')
+      return <BidsPage />
+    }
+    case 'invoice': {
+      const { InvoicePage } = await import('./invoices/invoice-page.tsx')
+      return <InvoicePage id={route.id} />
+    }
+    case 'card': {
+      const { SaveCardPage } = await import('./invoices/save-card-page.tsx')
+      return <SaveCardPage saleId={route.id as SaleId} />
+    }
     case 'office':
     case 'house':
     case 'manage':

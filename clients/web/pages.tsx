@@ -1,26 +1,21 @@
 /**
  * Loads the page for a route. Each page is a component in a file of its own, which is fetched on demand:
  *
- *     case 'bids': {
- *       const { BidsPage } = await import('./account/bids-page.tsx')
- *       return <BidsPage />
+ *     case 'sales': {
+ *       const { SalesPage } = await import('./browse/sales-page.tsx')
+ *       return <SalesPage />
  *     }
  *
  * A page gets the `App` from `useApp` and names itself with `useTitle`. It is mounted anew on each navigation.
+ * Only pages that anyone may open belong here. `other-pages.tsx` asks for a sign-in.
  */
 import type { JSX } from 'preact'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
 import type { App } from './base/app.ts'
 import { maySell } from './base/identity.ts'
-import { mayOpen } from './base/page-access.ts'
 import type { Route } from './base/route.ts'
 
 export async function loadPage(app: App, route: Route): Promise<JSX.Element> {
-  if (!mayOpen(app.identity, route)) {
-    const { SignInPage } = await import('./account/sign-in-page.tsx')
-    return <SignInPage route={route} />
-  }
-
   switch (route.page) {
     case 'auction': {
       const id = route.id as AuctionId
@@ -32,10 +27,6 @@ export async function loadPage(app: App, route: Route): Promise<JSX.Element> {
           <LotPage auctionId={id} />
         </DraftPreview>
       )
-    }
-    case 'bids': {
-      const { BidsPage } = await import('./account/bids-page.tsx')
-      return <BidsPage />
     }
     case 'list': {
       const { ListPage } = await import('./bidder-pages.ts')
@@ -57,17 +48,9 @@ export async function loadPage(app: App, route: Route): Promise<JSX.Element> {
       const { WatchingPage } = await import('./browse/watching-page.tsx')
       return <WatchingPage />
     }
-    case 'invoice': {
-      const { InvoicePage } = await import('./invoices/invoice-page.tsx')
-      return <InvoicePage id={route.id} />
-    }
-    case 'card': {
-      const { SaveCardPage } = await import('./invoices/save-card-page.tsx')
-      return <SaveCardPage saleId={route.id as SaleId} />
-    }
     default: {
       const { loadOtherPage } = await import('./other-pages.tsx')
-      return await loadOtherPage(route)
+      return await loadOtherPage(app, route)
     }
   }
 }

@@ -86,7 +86,8 @@ export type Route =
   | { readonly page: 'desk'; readonly id: string }
   | { readonly page: 'room' | 'projector'; readonly id: string }
   | { readonly page: 'sell' | 'house' }
-  | { readonly page: 'watching' | 'bids' }
+  | { readonly page: 'watching' }
+  | { readonly page: 'bids' }
   | { readonly page: 'office'; readonly section?: OfficeSection; readonly personId?: string }
   | {
       readonly page: 'manage'
