@@ -52,7 +52,7 @@ const kindWords: Readonly<Record<string, string>> = {
   PADDLE_UNSHARED: t`Shared paddle`,
   COLLECTION_CHANGED: t`Correction notice`,
   PADDLE_SWAPPED: t`Correction notice`,
-  ACCOUNT_WARNING: t`Warning about a change to the account`,
+  ACCOUNT_WARNING: t`Account warning`,
   SIGN_IN_CODE: t`Sign-in code`,
   WON_AUCTION: t`Winner’s notice`,
 }

@@ -73,7 +73,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Postal address': 'Dirección postal',
   'QR code': 'Código QR',
   'Sign-in code': 'Código de acceso',
-  'Warning about a change to the account': 'Aviso de un cambio en la cuenta',
+  'Account warning': 'Aviso de la cuenta',
   'Check the address, or show their QR code.': 'Comprueba la dirección o muéstrale su código QR.',
   'Recent failures': 'Fallos recientes',
   Row: 'Fila',
