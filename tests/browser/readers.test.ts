@@ -126,6 +126,29 @@ async function furnishSale() {
 }
 
 describe.runIf(here)('a guest with text at 200%', () => {
+  test('TAP11 TAP12 LIVE16 reads the bids and the next lots of a live sale in translation', async () => {
+    const { id } = await operator.createSale({ title: 'Spring clocks', mode: 'live' })
+    const lots = ['1', '2', '3'].map((lot) => ({ lot, title: 'A library globe', openingBid: 1_000_000 }))
+    await operator.send('POST', `/sales/${id}/lots/batch`, { lots })
+    const ann = await register('Ann', id)
+    await ann.http.setWatching(ann.id, lotIdOf(id, '3'), true)
+    const called = lotIdOf(id, '1')
+    await apiOf(operator).openLot({ id: called })
+    const page = await openPhone(hashOf({ page: 'sale', id }), ann.token)
+    await waitForText(page, 'Your lot 3 is 2 lots away')
+    await translatePage(page)
+
+    const bid = { amount: 1_250_000, source: 'telephone' } as const
+    await apiOf(operator).placeFloorBid({ id: called, body: bid })
+    await waitForText(page.locator('.latest-bids'), '$12,500')
+    await expectReadable(page, 'live-sale')
+
+    await operator.manage(called, 'cancel')
+    await apiOf(operator).openLot({ id: lotIdOf(id, '2') })
+    await waitForText(page, 'Your lot 3 is next')
+    await apiOf(operator).closeSale({ id, body: { withdraw: true } })
+  })
+
   test('TAP11 TAP12 reads every page in translation while prices change, and bids what the button shows', async () => {
     const { ann, contested, rivals, visits } = await furnishSale()
     const page = await openPhone('#/verify', ann.token)
