@@ -6,6 +6,8 @@
 
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
+import type { SaleId, SubjectId } from '../../protocol/ids.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../../tests/support/bidder.ts'
 import { openChromium } from '../../tests/support/browser.ts'
 import {
@@ -38,20 +40,30 @@ try {
   )
   const page = await browser.newPage({ viewport: { width: 1180, height: 760 }, deviceScaleFactor: 1 })
   mkdirSync(folder, { recursive: true })
-  const take = async (name: string, prices = 4): Promise<void> => {
+  const take = async (name: string, prices = 4, shown = page): Promise<void> => {
     // Wait until the prices have loaded, the toast has gone and the highlights have faded.
-    await page
+    await shown
       .getByText('€')
       .nth(prices - 1)
       .waitFor()
-    await page.locator('.toast').waitFor({ state: 'detached' })
-    await page.waitForTimeout(1_500)
-    await page.screenshot({ path: join(folder, `${name}.png`) })
+    await shown.locator('.toast').waitFor({ state: 'detached' })
+    await shown.waitForTimeout(1_500)
+    await shown.screenshot({ path: join(folder, `${name}.png`) })
     console.log(join(folder, `${name}.png`))
   }
-  await page.goto(`${house.url}/#/sale/${liveId}`)
-  await page.locator('.latest-bid').nth(4).waitFor({ timeout: 120_000 })
-  await take('sale')
+
+  const guest = await http.registerBuyer({ name: 'Ada' })
+  const guestHttp = houseHttp(house.url, guest.token)
+  await guestHttp.enterSale(liveId as SaleId)
+  await guestHttp.setWatching(guest.id as SubjectId, lotIdOf(liveId as SaleId, '6'), true)
+  const guestPage = await browser.newPage({ viewport: { width: 1180, height: 748 } })
+  await guestPage.goto(`${house.url}/#/sign-in/${guest.token}`)
+  await guestPage.getByText('You are signed in.').waitFor()
+  await guestPage.goto(`${house.url}/#/sale/${liveId}`)
+  await guestPage.locator('.latest-bid').nth(4).waitFor({ timeout: 120_000 })
+  await take('sale', 4, guestPage)
+  await guestPage.close()
+
   await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
   await page.getByText('You are signed in.').waitFor()
   await page.goto(`${house.url}/#/desk/${liveId}`)
