@@ -85,6 +85,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'This records a payment that you took on your own terminal. It charges no card.':
     'Esto registra un pago que cobraste con tu propio terminal. No cobra a ninguna tarjeta.',
   'A payment of {0} counts towards the invoice.': 'Un pago de {0} se aplica a la factura.',
+  'A payment of {0} is for a cancelled purchase. Decide in Payment problems.':
+    'Un pago de {0} es de una compra anulada. Decide en Problemas de pago.',
   'Require a saved card': 'Exigir una tarjeta guardada',
   'A bidder’s paddle then waits until they have saved a card, or you approve it. After the sale you can charge all saved cards.':
     'La paleta de cada postor queda en espera hasta que guarde una tarjeta o la apruebes. Tras el remate puedes cobrar a todas las tarjetas guardadas.',

@@ -358,6 +358,11 @@ const checkoutBuyerBody = z.strictObject({
   prepaid: amount
     .exactOptional()
     .describe('What a provider has taken for purchases that are not invoiced yet'),
+  unapplied: amount
+    .exactOptional()
+    .describe(
+      'What was paid for purchases that were voided before they were invoiced. It pays no other debt until staff apply it, and is in `position.toRefund` if the buyer owes nothing',
+    ),
   balance: signed.describe(
     'What the buyer has to pay now: the balances of the invoices plus the uninvoiced total, less prepayments, the usable deposit and what waits for staff',
   ),

@@ -106,6 +106,7 @@ async function searchCheckout(
       ...(name !== undefined && { name }),
       ...(email !== undefined && { email }),
       ...(prepaid > 0 && { prepaid }),
+      ...(account.unapplied !== undefined && { unapplied: account.unapplied }),
       ...(account.depositToRefund !== undefined && { depositToRefund: account.depositToRefund }),
       ...markCapped({ balance, total }),
       position,

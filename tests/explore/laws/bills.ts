@@ -80,7 +80,10 @@ export function findBill(
   const cancelled = sale.invoices.flatMap(({ lines }) => lines).filter(({ credited }) => credited)
   const isCorrected = ({ auctionId, kind, total }: Json): boolean =>
     total > 0 && cancelled.some((line) => line.kind === kind && line.auctionId === auctionId)
-  const coming = sumBy(buyers, ({ prepaid = 0, uninvoiced }) => sumNextInvoice(uninvoiced) - prepaid)
+  const coming = sumBy(
+    buyers,
+    ({ prepaid = 0, unapplied = 0, uninvoiced }) => sumNextInvoice(uninvoiced) - prepaid - unapplied,
+  )
   return {
     saleId,
     payerId: family[0] ?? payerId,

@@ -97,11 +97,11 @@ function* checkReceipts({ acts, after, before, mail, struck }: Scene): Generator
       )
 }
 
-/** An order's payment waits for its invoice as a prepayment. */
+/** An order's payment waits for its invoice as a prepayment, and stays unapplied if its lot is voided first. */
 const sumPrepaid = ({ realSales }: View): number =>
   sumBy(
     realSales.flatMap(({ buyers }) => buyers),
-    ({ prepaid = 0 }) => prepaid,
+    ({ prepaid = 0, unapplied = 0 }) => prepaid + unapplied,
   )
 
 function sumBooked(view: View): number {

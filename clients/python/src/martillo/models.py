@@ -2537,6 +2537,7 @@ _CheckoutBody_buyers = TypedDict("_CheckoutBody_buyers", {
     "deposit": "int",
     "depositToRefund": "NotRequired[int]",
     "prepaid": "NotRequired[int]",
+    "unapplied": "NotRequired[int]",
     "balance": "int",
     "position": "_CheckoutBody_buyers_position",
     "capped": "NotRequired[Literal[True]]",

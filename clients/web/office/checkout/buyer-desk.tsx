@@ -363,7 +363,7 @@ function IssuedInvoice({
 
 function Uninvoiced({ saleId, currency, buyer, retake }: BuyerDeskProps): JSX.Element {
   const app = useApp()
-  const { bidderId, depositToRefund = 0, prepaid = 0, taxExempt, uninvoiced } = buyer
+  const { bidderId, depositToRefund = 0, prepaid = 0, taxExempt, unapplied = 0, uninvoiced } = buyer
   const deposit = buyer.deposit - depositToRefund
   const isAdding = useSignal(false)
   async function switchExemption(): Promise<void> {
@@ -413,6 +413,9 @@ function Uninvoiced({ saleId, currency, buyer, retake }: BuyerDeskProps): JSX.El
       )}
       {deposit > 0 && <p>{t`A deposit of ${money(deposit, currency)} counts towards the next invoice.`}</p>}
       {prepaid > 0 && <p>{t`A payment of ${money(prepaid, currency)} counts towards the invoice.`}</p>}
+      {unapplied > 0 && (
+        <p>{t`A payment of ${money(unapplied, currency)} is for a cancelled purchase. Decide in Payment problems.`}</p>
+      )}
       {taxExempt && <p>{t`This buyer is exempt from tax.`}</p>}
       <StandingExemption saleId={saleId} buyer={buyer} onChange={retake} />
       <div class="actions">

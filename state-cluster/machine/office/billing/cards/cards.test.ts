@@ -185,6 +185,60 @@ describe('provider payments', () => {
     },
   )
 
+  describe('a prepayment whose lot is voided before it is invoiced', () => {
+    const nothing = { toAsk: 0, toRefund: 0, writtenOff: 0, waiting: 0 }
+
+    function voidPrepaidLot(): CardRoom {
+      const room = new CardRoom()
+      room.paid(room.charge(room.sell('1', 'ann')), 'pi_1')
+      room.clerk('reopen_lot', '1')
+      return room
+    }
+
+    /** The rows of the checkout list. */
+    function readCheckout({ group: { source } }: CardRoom) {
+      const wanted = { bookId: saleId, withOpen: true, after: 0, limit: 10 }
+      const { payerIds } = invoiceReads.waitingPayers.run([source], wanted)
+      const accounts = invoiceReads.payerAccounts.run([source], { bookId: saleId, payerIds })
+      return accounts.map(({ position, unapplied }) => ({ position, unapplied }))
+    }
+
+    it('INVOICE22: is due back in the position, as its problem says, until it is refunded', () => {
+      const room = voidPrepaidLot()
+      expect(listProblems(room)).toEqual(['overpaid 1000'])
+      expect(readCheckout(room)).toEqual([{ position: { ...nothing, toRefund: 1_000 }, unapplied: 1_000 }])
+
+      room.returned('pi_1', 're_1', 'succeeded', 400)
+      expect(listProblems(room)).toEqual(['overpaid 600'])
+      expect(readCheckout(room)).toEqual([{ position: { ...nothing, toRefund: 600 }, unapplied: 600 }])
+
+      room.returned('pi_1', 're_2', 'succeeded', 600)
+      expect(readCheckout(room)).toEqual([])
+      room.check()
+    })
+
+    it('INVOICE22: pays for the same lot again', () => {
+      const room = voidPrepaidLot()
+      room.manage('close_auction', 'sam', lot('1'))
+      expect(readCheckout(room)).toEqual([{ position: nothing }])
+    })
+
+    it('INVOICE22: hides no other debt, before or after its invoice', () => {
+      const room = voidPrepaidLot()
+      room.sell('2', 'ann')
+      const owing = [{ position: { ...nothing, toAsk: 1_000 }, unapplied: 1_000 }]
+      expect(readCheckout(room)).toEqual(owing)
+      room.invoice('ann')
+      expect(readCheckout(room)).toEqual(owing)
+    })
+
+    it('CARD14: is withheld while the payment is disputed', () => {
+      const room = voidPrepaidLot()
+      room.returned('pi_1', 'dp_1', 'open', 1_000)
+      expect(readCheckout(room)).toEqual([{ position: { ...nothing, withheld: 1_000 }, unapplied: 1_000 }])
+    })
+  })
+
   it('CARD5: a refund that has begun is not counted for the next sale, which waits for its outcome', () => {
     const room = new CardRoom()
     room.paid(room.charge(room.sell('1', 'ann')), 'pi_1')

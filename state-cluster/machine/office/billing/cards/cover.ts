@@ -150,8 +150,18 @@ export function listPrepaid(book: Book, payerId: SubjectId): Payment[] {
   return held.filter((one) => [...one.lots].some((lot) => lots.has(lot)))
 }
 
-export const prepaidBy = (book: Book, payerId: SubjectId): Amount =>
-  listPrepaid(book, payerId).reduce((sum, { net }) => Math.min(Number.MAX_SAFE_INTEGER, sum + net), 0)
+/** The prepayments for lots that the payer no longer has. No invoice takes them unless staff apply them, or the lot is bought again. */
+export function listUnapplied(book: Book, payerId: SubjectId): Payment[] {
+  const held = cardsOf(book).byPayer.get(payerId)?.payments.filter(isPrepayment) ?? []
+  if (held.length === 0) return held
+  const lots = new Set(livePurchasesOf(book, payerId).map(lotOf))
+  return held.filter((one) => ![...one.lots].some((lot) => lots.has(lot)))
+}
+
+export const sumPayments = (payments: readonly Payment[]): Amount =>
+  payments.reduce((sum, { net }) => Math.min(Number.MAX_SAFE_INTEGER, sum + net), 0)
+
+export const prepaidBy = (book: Book, payerId: SubjectId): Amount => sumPayments(listPrepaid(book, payerId))
 
 export const isPrepayment = (payment: Payment): boolean => !payment.isUnmatched && heldOf(payment) > 0
 

@@ -18,8 +18,8 @@ import {
   sumPositions,
 } from '../../../../../protocol/office/billing/position-terms.ts'
 import type { Book } from '../book.ts'
-import { listPrepaid } from '../cards/cover.ts'
-import { cardsOf } from '../cards/records.ts'
+import { listPrepaid, listUnapplied } from '../cards/cover.ts'
+import { cardsOf, type Payment } from '../cards/records.ts'
 import {
   findUnexplainedAhead,
   mayBePaid,
@@ -52,6 +52,8 @@ interface Outlook extends Pick<PayerPosition, 'refunds' | 'uninvoiced'> {
   /** What the next invoice will take from the payer's deposit. */
   readonly depositNeeded: Amount
   readonly disputes: Disputes
+  /** Whether the payer or a merged account owes anything, invoiced or not. */
+  readonly hasDebt: boolean
 }
 
 /** Money that the next invoices may use. */
@@ -133,6 +135,7 @@ function lookAhead(book: Book, payerId: SubjectId): Outlook {
   const prepaid = new Map<SubjectId, Credit[]>()
   const uninvoiced: Uninvoiced[] = []
   let depositNeeded = 0
+  let hasDebt = family.some(({ invoices }) => invoices.some(({ balance }) => balance > 0))
 
   for (const account of family) {
     const prepayments = listPrepaid(book, account.payerId).map(
@@ -143,6 +146,7 @@ function lookAhead(book: Book, payerId: SubjectId): Outlook {
     const deposit: Credit = { id: '', payeeId: undefined, left: free }
     for (const [payeeId, lines] of listNextInvoices(account)) {
       const unpaid = spend([...prepayments, ...credits, deposit], payeeId, sumNextInvoice(lines))
+      hasDebt ||= unpaid > 0
       if (account.payerId === payerId)
         uninvoiced.push({ ...divideUnpaid(book, payerId, lines, unpaid), payeeId })
     }
@@ -153,18 +157,28 @@ function lookAhead(book: Book, payerId: SubjectId): Outlook {
   const ids = [...allPrepaid, ...family.flatMap(({ invoices }) => invoices)].map(({ id }) => id)
   const disputes = withhold(book, [...allPrepaid, ...credits], ids)
   const refunds = new Map([...(prepaid.get(payerId) ?? []), ...credits].map(({ id, left }) => [id, left]))
-  return { depositNeeded, disputes, refunds, uninvoiced }
+  return { depositNeeded, disputes, hasDebt, refunds, uninvoiced }
+}
+
+/** A payment for a lot that was voided before it was invoiced goes back, unless the bank may take it. */
+function shareUnapplied(book: Book, { net, recorded }: Payment): Position {
+  const withheld = Math.min(net, locateDisputes(book).get(recorded.id) ?? 0)
+  return { ...noPosition, toRefund: net - withheld, ...describeDisputes(withheld, 0) }
 }
 
 export function findPosition(book: Book, payerId: SubjectId): PayerPosition {
   const { byId, byPayer } = invoicesOf(book)
   const outlook = lookAhead(book, payerId)
-  const { disputes, refunds, uninvoiced } = outlook
+  const { disputes, hasDebt, refunds, uninvoiced } = outlook
   let position = sumPositions(uninvoiced)
   for (const invoice of byPayer.get(payerId)?.invoices ?? [])
     position = addPositions(position, shareInvoice(book, invoice, outlook))
   for (const [id, toRefund] of refunds)
     if (!byId.has(id)) position = addPositions(position, { ...noPosition, toRefund, ...disputes.get(id) })
+
+  // Beside a debt, staff choose between applying and refunding that money, so no refund is promised.
+  for (const payment of hasDebt ? [] : listUnapplied(book, payerId))
+    position = addPositions(position, shareUnapplied(book, payment))
   return { ...position, refunds, uninvoiced }
 }
 

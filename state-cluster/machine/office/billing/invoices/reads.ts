@@ -8,6 +8,8 @@ import { count, flag, id, integer, list, message, optional, record } from '../..
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { keys, listAccountKeys, listBookKeys, listCatalogueKeys, listShareKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
+import type { Book } from '../book.ts'
+import { listUnapplied } from '../cards/cover.ts'
 import { cardsOf, movesNoMoney } from '../cards/records.ts'
 import { viewOrigin } from '../cards/views.ts'
 import { findLegOfRecord } from '../customers/legs.ts'
@@ -112,10 +114,12 @@ const invoicesPaidBy = readOfGroup({
 })
 
 const canInvoice = (account: Account): boolean => account.hasUninvoiced && draftOf(account) !== undefined
-const isUnsettled = (account: Account): boolean =>
-  account.invoices.some(({ balance }) => balance !== 0) || canInvoice(account)
+const isUnsettled = (book: Book, account: Account): boolean =>
+  account.invoices.some(({ balance }) => balance !== 0) ||
+  canInvoice(account) ||
+  listUnapplied(book, account.payerId).length > 0
 
-/** The payers who have something to invoice. `withOpen` adds those with a balance. `payerId` asks about one payer. */
+/** The payers who have something to invoice. `withOpen` adds those with a balance or an unapplied payment. `payerId` asks about one payer. */
 const waitingPayers = readOfGroup({
   code: 258,
   args: record('waiting payers', {
@@ -139,7 +143,8 @@ const waitingPayers = readOfGroup({
     const payerIds: SubjectId[] = []
     for (const [at, account] of candidates.entries()) {
       if (payerIds.length === limit || at === itemsPerScan) return { payerIds, next: after + at }
-      if (account && (withOpen ? isUnsettled(account) : canInvoice(account))) payerIds.push(account.payerId)
+      if (account && (withOpen ? isUnsettled(book, account) : canInvoice(account)))
+        payerIds.push(account.payerId)
     }
     return { payerIds }
   },

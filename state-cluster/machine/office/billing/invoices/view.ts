@@ -231,6 +231,8 @@ export const accountView = message('account', {
   /** The held lots among `purchases`. */
   heldLots: added(list(heldLotView)),
   setOffs: added(setOffs),
+  /** What was paid for lots that were voided before they were invoiced. */
+  unapplied: added(count),
 })
 export type PayerAccountView = ValueOf<typeof accountView>
 

@@ -9,7 +9,7 @@ import type { DomainState } from '../../../core/domain.ts'
 import { findOwnRow } from '../../../engine/auctions/sales/party.ts'
 import { isKnownToBid } from '../../../engine/auctions/visibility.ts'
 import type { Book, Purchase } from '../book.ts'
-import { prepaidBy } from '../cards/cover.ts'
+import { listUnapplied, prepaidBy, sumPayments } from '../cards/cover.ts'
 import { viewCardsOn, viewFunds, viewSource } from '../cards/views.ts'
 import { findDepositToRefund } from '../deposits/due.ts'
 import { Clearances } from '../handovers/clearance.ts'
@@ -323,6 +323,7 @@ export function viewAccount(
       return bidder !== undefined && !lot.hasEnded && isKnownToBid(bidder)
     })
   const depositToRefund = findDepositToRefund(state, book, payerId)
+  const unapplied = sumPayments(listUnapplied(book, payerId))
   return {
     ...viewPayer(book, payerId),
     taxExempt: paddle?.isTaxExempt === true,
@@ -338,5 +339,6 @@ export function viewAccount(
     ...(account && viewCorrections(state, book, account)),
     position: sumPositions([findPosition(book, payerId)]),
     ...(depositToRefund > 0 && { depositToRefund }),
+    ...(unapplied > 0 && { unapplied }),
   }
 }
