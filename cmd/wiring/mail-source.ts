@@ -20,10 +20,36 @@ async function isBlocked(cluster: Cluster, buyerId: SubjectId, about: string | u
   return false
 }
 
+type FeatureName = ReturnType<typeof featureNameOf>
+
+async function hasFeature(cluster: Cluster, feature: FeatureName): Promise<boolean> {
+  const { features } = await cluster.read(reads.house, { groupId: cluster.groups[0] as GroupId })
+  return features.map(featureNameOf).includes(feature)
+}
+
+async function readMatchNotice(
+  cluster: Cluster,
+  { channel, ...query }: Parameters<MailSource['readMatchNotice']>[0],
+): ReturnType<MailSource['readMatchNotice']> {
+  if (await hasFeature(cluster, 'delivered_notices'))
+    return await cluster.read(reads.matchNotice, { ...query, channel })
+  return { matches: await cluster.read(reads.matches, { ...query, purpose: channel }) }
+}
+
+async function noteMatchesTold(
+  cluster: Cluster,
+  buyerId: SubjectId,
+  told: NonNullable<Parameters<MailSource['noteHistory']>[1]['matches']>,
+): Promise<void> {
+  const first = cluster.groups[0] as GroupId
+  if (told.facts || told.items) await cluster.propose(first, { type: 'note_told', buyerId, ...told })
+  // Until the feature `delivered_notices` is on, only the time of a daily notice is recorded.
+  else await cluster.propose(first, { type: 'note_items_mailed', buyerId })
+}
+
 export function createMailSource(cluster: Cluster, places: PicturePlaces): MailSource {
   const first = (): GroupId => cluster.groups[0] as GroupId
-  const isOn = async (feature: ReturnType<typeof featureNameOf>): Promise<boolean> =>
-    (await cluster.read(reads.house, { groupId: first() })).features.map(featureNameOf).includes(feature)
+  const isOn = (feature: FeatureName): Promise<boolean> => hasFeature(cluster, feature)
   return {
     async refresh() {
       await Promise.all(cluster.groups.map((groupId) => cluster.readBarrier?.(groupId)))
@@ -81,8 +107,7 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
         lots.push(await cluster.read(reads.auction, { auctionId }))
       return lots.filter((lot) => lot !== undefined)
     },
-    listMatches: (buyerId, saleId, limit) =>
-      cluster.read(reads.matches, { buyerId, purpose: 'mail', ...(saleId && { saleId }), limit }),
+    readMatchNotice: (query) => readMatchNotice(cluster, query),
     async isSummarised({ about, atMs, recipient: buyerId }) {
       const auctionId = about as AuctionId
       const bookId = lotOfId(auctionId)?.saleId
@@ -109,8 +134,8 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
         ...(ofAddress && { ofAddress }),
       })
     },
-    async noteHistory(buyerId, { closes, hasMailedItems, standings, ...history }) {
-      if (hasMailedItems) return void (await cluster.propose(first(), { type: 'note_items_mailed', buyerId }))
+    async noteHistory(buyerId, { closes, matches, standings, ...history }) {
+      if (matches) return await noteMatchesTold(cluster, buyerId, matches)
 
       const told = standings && (await isOn('own_records')) && { standings }
       const times = closes && (await isOn('one_answer')) && { closes }

@@ -9,8 +9,13 @@ export type MailBlock =
   /** A code for the reader to type, shown large. */
   | { readonly code: string }
   | { readonly button: string; readonly url: string }
-  /** An entry in a list, such as a lot, with details below its linked title. */
-  | { readonly title: string; readonly url: string; readonly details: readonly string[] }
+  /** An entry in a list, such as a lot, with details below its linked title. `picture` is an absolute URL. */
+  | {
+      readonly title: string
+      readonly url: string
+      readonly details: readonly string[]
+      readonly picture?: string | undefined
+    }
   | { readonly heading: string; readonly lines: readonly string[] }
   /** A table of formatted amounts. */
   | {
@@ -165,5 +170,10 @@ function formatHtml(block: MailBlock, accent: string): string {
   if ('button' in block)
     return `<p style="margin:24px 0 8px"><a ${href} style="display:inline-block;padding:12px 20px;border-radius:6px;background:${accent};color:#fff;font-weight:bold;text-decoration:none">${escapeHtml(block.button)}</a></p>`
   const details = block.details.map((line) => `<br>${escapeHtml(line)}`).join('')
-  return `<p style="padding:12px;border:1px solid #d6d3d1;border-radius:6px"><a ${href} style="color:#1c1917;font-weight:bold">${escapeHtml(block.title)}</a>${details}</p>`
+  const entry = `<a ${href} style="color:#1c1917;font-weight:bold">${escapeHtml(block.title)}</a>${details}`
+  const frame = 'border:1px solid #d6d3d1;border-radius:6px'
+  if (block.picture === undefined) return `<p style="padding:12px;${frame}">${entry}</p>`
+
+  const picture = `<img src="${escapeHtml(block.picture)}" width="80" alt="" style="display:block;border-radius:4px">`
+  return `<table role="presentation" style="width:100%;margin:16px 0;${frame};font:inherit"><tr><td width="80" style="padding:12px 0 12px 12px;vertical-align:top">${picture}</td><td style="padding:12px;vertical-align:top">${entry}</td></tr></table>`
 }

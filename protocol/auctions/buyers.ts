@@ -56,10 +56,24 @@ export const buyerQuery = z.object({
     .describe("Adds the latest auctions that match the buyer's interests"),
 })
 
+const match = z.strictObject({
+  auctionId,
+  title: z.string(),
+  tags: list(z.string()).describe('Its tags that have a word of a matching interest'),
+  interests: list(z.string()).exactOptional().describe('The interests that it matches'),
+  picture: z.string().exactOptional().describe('The address of its first picture'),
+  currency: z.string().exactOptional(),
+  price: count
+    .exactOptional()
+    .describe('In minor units: the current bid, or else the opening or asking price'),
+  hasBids: z.boolean().exactOptional().describe('Whether `price` is the current bid'),
+  multiplier: count.exactOptional().describe('Present if `price` is for each of this many units'),
+})
+
 /** Part of the response to that query. */
-export const buyerMatches = list(z.strictObject({ auctionId, title: z.string(), tags: list(z.string()) }))
+export const buyerMatches = list(match)
   .exactOptional()
-  .describe('Up to 20 auctions that have not ended, the latest first, each with the tags that match')
+  .describe('Up to 20 auctions that have not ended, the latest first')
 
 /** 200 of GET /buyers/ID/watching. */
 export const watchListBody = z.strictObject({

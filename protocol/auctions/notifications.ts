@@ -6,8 +6,10 @@
  * Source: docs/reference/protocol.md, "Notifications"; CloudEvents 1.0.2 §3.1; SQS: a deduplication id has up
  * to 128 characters.
  */
+
 import { z } from 'zod'
 import type { GroupId, SubjectId } from '../ids.ts'
+import type { ToldMatches } from '../office/match-notices.ts'
 import { amount, count, list, subjectId } from '../values/fields.ts'
 import { auctionView } from './auction-view.ts'
 import type { LotWord } from './last-word.ts'
@@ -73,6 +75,8 @@ export interface PushNote {
   readonly onlyCorrects?: true
   /** The message says that its lot is about to be sold, so it is dropped once the lot has ended. */
   readonly isReminder?: true
+  /** For a notice of matching auctions: what to record on delivery, and the position of its outbox entry. */
+  readonly tells?: ToldMatches & { readonly toldBy: number }
 }
 
 const envelope = {

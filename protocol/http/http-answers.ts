@@ -127,6 +127,9 @@ export const auctionsBody = z.strictObject({
     .enum(['ended', 'won'])
     .exactOptional()
     .describe('`GET /bids` repeats its `status`, which servers up to release 0.9.0 ignore'),
+  tags: list(z.strictObject({ name: z.string(), count }))
+    .exactOptional()
+    .describe('With `tags=true`: up to 50 tags, the most used first'),
 })
 export type AuctionsBody = z.infer<typeof auctionsBody>
 

@@ -23,6 +23,9 @@ export type BidSource = (typeof bidSources)[number]
 export const uncalledAtMs = 253_402_214_400_000
 export const noDeadlineMs = uncalledAtMs + 86_399_000
 
+/** A smaller change of a sale's times is part of running the evening. The pages show it, and no message does. */
+export const announcedMoveMs = 3_600_000
+
 type Bands = readonly (readonly [from: number, step: number])[]
 
 /** In whole units of the currency. */

@@ -26,7 +26,8 @@ import { peopleHandlers } from './directory/routes.ts'
 import { readStanding } from './directory/seller-standings.ts'
 import { Intents } from './intents.ts'
 import { mail } from './mail/feature.ts'
-import { listMatchPushes, noteNewAuctions } from './mail/interest-notices.ts'
+import { createListingWatcher } from './mail/interest-matching.ts'
+import { isMatchEntry, listMatchPushes } from './mail/interest-notices.ts'
 import { MailLinks } from './mail/mail-links.ts'
 import { createOutboxMail } from './mail/outbox-mail.ts'
 import { marketplace } from './marketplace/feature.ts'
@@ -182,13 +183,8 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
       ...createOutboxMail(context),
       writePushNote: (data) => writePushNote(directCluster, mailLinks, data),
       listPushCorrections: (outbox, entry, facts) =>
-        (entry.kind === 'NEW_MATCHES' ? listMatchPushes : listPushCorrections)(
-          mailLinks,
-          outbox,
-          entry,
-          facts,
-        ),
-      noteNewAuctions,
+        (isMatchEntry(entry.kind) ? listMatchPushes : listPushCorrections)(mailLinks, outbox, entry, facts),
+      listingWatcher: createListingWatcher(context),
     },
     sessionRecords: {
       readMerges: (skip) => directCluster.read(reads.merges, { skip }),

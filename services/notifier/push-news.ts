@@ -1,10 +1,13 @@
 /**
  * Holds a push message against the state and against its browser's history, at each attempt.
  *
- * Source: docs/internals/spec.md PUSH4, NOTICE6.
+ * Source: docs/internals/spec.md PUSH4, NOTICE6, MATCH2.
  */
 import { isStillToSell, isStillTrue, needsCorrection } from '../../protocol/auctions/last-word.ts'
 import type { NotificationData, PushNote } from '../../protocol/auctions/notifications.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
+import { findSaleChange } from '../../protocol/office/match-notices.ts'
+import type { MailSource } from './mail/source.ts'
 import type { BuyerSource } from './recipients.ts'
 import type { PostResult } from './webhook.ts'
 
@@ -38,7 +41,10 @@ export async function sendIfNews(
   send: () => Promise<PostResult>,
 ): Promise<PostResult> {
   const { auction, push, recipient } = data
-  const { isReminder, says } = push ?? {}
+  const { isReminder, says, tells } = push ?? {}
+  if (tells !== undefined && buyers?.mail !== undefined && recipient !== undefined)
+    return await sendMatches(buyers.mail, recipient, tells, send)
+
   const onlyCorrects = push?.onlyCorrects === true || (await invitesBlocked(buyers, data))
   if (
     isReminder &&
@@ -81,4 +87,28 @@ export async function sendIfNews(
   // Other news counts before it leaves, because it may arrive even if the response is lost.
   if (last?.told !== says.told) await remember()
   return await send()
+}
+
+/** A notice of matching auctions counts as told once any of the person's browsers has been sent it. */
+async function sendMatches(
+  source: MailSource,
+  buyerId: SubjectId,
+  tells: NonNullable<PushNote['tells']>,
+  send: () => Promise<PostResult>,
+): Promise<PostResult> {
+  const { facts, saleId } = tells
+  await source.refresh()
+  const now = await source.readMatchNotice({ buyerId, channel: 'push', ...(saleId && { saleId }), limit: 1 })
+  if (now.told === undefined) return now.toldBy === tells.toldBy ? await send() : obsolete
+
+  // The change that has made this message untrue leads to a notice of its own.
+  const isUntrue =
+    facts && now.told.facts && findSaleChange(facts, now.told.facts, now.nowMs ?? 0) !== undefined
+  if (isUntrue) return obsolete
+
+  const result = await send()
+  // If this fails, the reader may be told again. Retrying the message would make that certain.
+  if (result.ok)
+    await source.noteHistory(buyerId, { matches: { ...tells, channel: 'push' } }).catch(() => undefined)
+  return result
 }

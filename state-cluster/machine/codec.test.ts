@@ -25,7 +25,7 @@ import { transferCommands } from './testing/customers.ts'
 import { buildDraftCommand, draftCommandKinds } from './testing/drafts.ts'
 import { givingCommands } from './testing/giving.ts'
 import { guestCommands } from './testing/guests.ts'
-import { playInterests } from './testing/interests.ts'
+import { playDeliveredNotices, playInterests } from './testing/interests.ts'
 import { invoiceCommands } from './testing/invoices.ts'
 import { letterCommands } from './testing/letters.ts'
 import { recordLinks } from './testing/links.ts'
@@ -124,7 +124,7 @@ function entries(count = 1_500, seed = 1) {
       },
       ...taxCommands,
       ...linkCommands,
-      ...playInterests()
+      ...[...playInterests(), ...playDeliveredNotices()]
         .flatMap((entry) => decodeEntry(entry).commands)
         .filter(({ type }) => type !== 'shift_clock'),
       ...[...recordOwnRecords(), ...recordPaddleSwap()].flatMap((entry) => decodeEntry(entry).commands),
@@ -461,6 +461,9 @@ describe('entries', () => {
       note_matches: 865,
       queue_matches: 866,
       note_items_mailed: 867,
+      note_news: 868,
+      note_sale_change: 869,
+      note_told: 870,
       record_shipment: 832,
       release_purchase: 833,
       undo_simulation: 834,

@@ -146,8 +146,8 @@ export function linkOutboxPage(outbox: Outbox, page: readonly OutboxEntry[]): re
   const passes = new Map<AuctionId, { readonly positions: Iterator<number>; last?: number }>()
 
   return page.map((entry) => {
-    const { auctionId, position } = entry
-    if (auctionId === undefined) return entry
+    const { auctionId, kind, position } = entry
+    if (auctionId === undefined || rulesOf(kind).isUnordered) return entry
 
     const pass = passes.get(auctionId) ?? { positions: outbox.listPositionsAbout(auctionId) }
     passes.set(auctionId, pass)
@@ -370,7 +370,7 @@ export class Outbox implements OutboxPort {
     this.queueOf(record.owner).records.push(record)
     this.countsByKind.set(kind, this.countOf(kind) + 1)
 
-    if (auctionId !== undefined) {
+    if (auctionId !== undefined && !rulesOf(kind).isUnordered) {
       const positions = this.byAuction.get(auctionId)
       if (positions === undefined) this.byAuction.set(auctionId, new Set([number]))
       else positions.add(number)

@@ -14,7 +14,7 @@ import { pageBytesMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type AuctionView, reads, type Standing } from '../../../state-cluster/engine.ts'
-import { isFeatureOn } from '../access/features.ts'
+import { featureOffAnswer, isFeatureOn } from '../access/features.ts'
 import { findSale } from '../access/sale-access.ts'
 import { listOwnIds, subjectOf } from '../auth/caller.ts'
 import { wireView } from '../frames/frames.ts'
@@ -30,6 +30,9 @@ const listedAtOnce = 100
  * than the largest page.
  */
 const listPartsMax = 10
+
+/** Tags that the form for interests offers. */
+const offeredTagsMax = 50
 
 /** The paging parameters of every list. */
 interface Part {
@@ -70,10 +73,38 @@ async function keepListed(cluster: Call['cluster'], views: readonly AuctionView[
   return views.filter((view) => !isPractice(view.id) && !hidden.has(saleIfEnded(view)))
 }
 
-export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auctions'>>): Promise<HttpAnswer> {
-  const { currency, item, order, q, status, tag, ...part } = query
+type AuctionsQuery = Omit<HttpQueryOf<'auctions'>, 'interest' | 'tags'>
+
+export async function listAuctions(call: Call<HttpQueryOf<'auctions'>>): Promise<HttpAnswer> {
+  const { cluster } = call
+  const { interest, tags, ...query } = call.query
+  const { after, currency, order, q, status, tag } = query
   if (order === 'closing' && (status ?? 'open') !== 'open')
     return invalid('order=closing lists only open auctions: leave status out')
+  if (interest !== undefined && (after ?? currency ?? order ?? q ?? status ?? tag) !== undefined)
+    return invalid('interest takes no after, currency, order, q, status or tag')
+  if ((interest ?? tags) !== undefined && !(await isFeatureOn(cluster, 'delivered_notices')))
+    return featureOffAnswer('delivered_notices')
+
+  const page =
+    interest === undefined ? await readPage(cluster, query) : await readMatching(cluster, interest, query)
+  const offered = tags && { tags: await cluster.read(reads.publicTags, { limit: offeredTagsMax }) }
+  return jsonAnswer(200, { ...page, ...offered })
+}
+
+function readMatching(
+  cluster: Call['cluster'],
+  interest: string,
+  { item, limit }: AuctionsQuery,
+): Promise<AuctionsBody> {
+  return pageOf({ limit }, async (part) => {
+    const found = await cluster.read(reads.auctionsOfInterest, { interest, limit: part.limit })
+    return { auctions: found.map((view) => [item === undefined ? view : pictured(view)]) }
+  })
+}
+
+function readPage(cluster: Call['cluster'], query: AuctionsQuery): Promise<AuctionsBody> {
+  const { currency, item, order, q, status, tag, ...part } = query
   const tagged = tag === undefined ? {} : { tag }
   const hasWords = matchWords(q ?? '')
   // The index has the status at the close, and staff may have sold the lot or cancelled its sale since.
@@ -90,7 +121,7 @@ export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auction
     return await cluster.read(reads.auctions, wanted)
   }
 
-  const page = await pageOf(part, async (one) => {
+  return pageOf(part, async (one) => {
     const { auctions, ...rest } = await readPart(one)
     const parsed = (q ?? item) === undefined ? [] : auctions
     return {
@@ -102,7 +133,6 @@ export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auction
       parsedBytes: parsed.reduce((sum, view) => sum + (view.item?.length ?? 0), 0),
     }
   })
-  return jsonAnswer(200, page)
 }
 
 /** Lists the auctions in which the token's subject has bid. */

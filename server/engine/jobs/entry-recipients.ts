@@ -85,7 +85,7 @@ export function mayHaveOtherReaders(sink: NotificationSink): boolean {
 }
 
 /** Whether buyers with a matching interest hear of this new auction. */
-export function isAnnounced({ id, tags }: WireView): boolean {
+function isAnnounced({ id, tags }: WireView): boolean {
   return tags.length > 0 && !isPractice(id)
 }
 

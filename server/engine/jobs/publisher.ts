@@ -32,13 +32,12 @@ import { type BuyerView, ClusterError, type OutboxEntry, reads } from '../../../
 import {
   type AuctionViews,
   EntryRecipients,
-  isAnnounced,
   listTargets,
   mayHaveOtherReaders,
   type Recipient,
   type Target,
 } from './entry-recipients.ts'
-import { NewAuctionBatches, type NoteNewAuctions } from './new-auctions.ts'
+import { ListingChanges, type ListingWatcher } from './listing-changes.ts'
 import { OutboxFacts } from './outbox-facts.ts'
 import {
   idleMs,
@@ -70,8 +69,8 @@ export interface OutboxMail {
     entry: OutboxEntry,
     facts: OutboxFacts,
   ): AsyncIterable<PushCorrection>
-  /** Receives the new auctions that have tags, for the notices of people's interests. */
-  readonly noteNewAuctions?: NoteNewAuctions
+  /** Follows new and changed listings, for the notices of people's interests. */
+  readonly listingWatcher?: ListingWatcher
   /** Starts to read the recipients of a page of entries, so that they are read concurrently. */
   prefetch(entries: readonly OutboxEntry[], facts: OutboxFacts): void
   /** Yields one message for each recipient who gets e-mail. Rejects with `ClusterError`. */
@@ -121,7 +120,7 @@ export class Publisher {
   readonly #entries: PublishedEntries
   readonly #recipients: EntryRecipients
   readonly #queues: RecipientQueues
-  readonly #newAuctions: NewAuctionBatches | undefined
+  readonly #listingChanges: ListingChanges | undefined
   readonly #stopping = new AbortController()
   #readPosition = 0
   #hasGained = false
@@ -141,8 +140,8 @@ export class Publisher {
     this.#heldBackoff = new Backoff(heldRetryLimits, context.random)
     this.#entries = new PublishedEntries(context, () => this.wake())
 
-    const note = context.mail?.noteNewAuctions
-    this.#newAuctions = note && new NewAuctionBatches(context, note, this.#stopping.signal)
+    const watcher = context.mail?.listingWatcher
+    this.#listingChanges = watcher && new ListingChanges(context, watcher, this.#stopping.signal)
   }
 
   start(): void {
@@ -236,6 +235,7 @@ export class Publisher {
           throw error
         }
         if (this.#isStopped) return false
+        this.#listingChanges?.offer(entry, publication)
         publication.end()
       }
       // Entries came from another server in the meantime; their positions may be before this one.
@@ -273,8 +273,8 @@ export class Publisher {
   }
 
   async #expand(published: Published<NotificationKind>, facts: OutboxFacts): Promise<void> {
-    const { entry, publication } = published
-    const { atMs, auctionId, kind, position } = entry
+    const { entry } = published
+    const { auctionId } = entry
     const auction = auctionId === undefined ? undefined : await facts.auction(auctionId)
     // The auction is no longer kept, so the notification is dropped (ARCHIVE7).
     if (auctionId !== undefined && auction === undefined) {
@@ -284,11 +284,6 @@ export class Publisher {
 
     const { recipients, views } = await this.#recipients.find(entry, auction, facts)
     for await (const recipient of recipients) await this.#hand(published, recipient, views)
-
-    if (kind === 'NEW_AUCTION' && auction !== undefined && isAnnounced(auction)) {
-      const { id, tags } = auction
-      this.#newAuctions?.add({ id, tags, position, atMs }, publication)
-    }
   }
 
   async #handMail(

@@ -10,6 +10,7 @@ import { createMetrics } from '../../../lib/runtime/metrics.ts'
 import { pushAddressOf } from '../../../protocol/auctions/web-push.ts'
 import type { ServerId } from '../../../protocol/ids.ts'
 import { notifierConfig, startNotifier } from '../../../services/notifier/index.ts'
+import { sendIfNews } from '../../../services/notifier/push-news.ts'
 import { type Cluster, openSingleNode, reads } from '../../../state-cluster/index.ts'
 import { startMailServer } from '../../../tests/support/mail-server.ts'
 import { removeFolder, temporaryFolder, until } from '../../../tests/support/processes.ts'
@@ -85,6 +86,15 @@ async function addGuest(tag: string, fields: object = {}) {
   }
 }
 
+async function addBrowser({ id, token }: { id: string; token: string }, name: string): Promise<void> {
+  const keys = {
+    p256dh: createECDH('prime256v1').generateKeys('base64url'),
+    auth: randomBytes(16).toString('base64url'),
+  }
+  const url = pushAddressOf({ endpoint: `https://push.example/${name}`, keys })
+  await send(`POST /buyers/${id}/endpoints/${name}`, { url, kinds: ['OUTBID', 'WON_AUCTION'] }, token)
+}
+
 async function createDraft(title: string, tags: readonly string[]): Promise<string> {
   const { id } = await send('POST /sales', { title, draft: true, closesAt: Date.now() + 3_600_000 })
   const lots = tags.map((tag, index) => ({
@@ -116,12 +126,7 @@ function untilDrained(): Promise<unknown> {
 
 test('MATCH1, MATCH2, MATCH5 a published sale sends one message to each person who may get it', async () => {
   const ada = await addGuest('clocks')
-  const keys = {
-    p256dh: createECDH('prime256v1').generateKeys('base64url'),
-    auth: randomBytes(16).toString('base64url'),
-  }
-  const url = pushAddressOf({ endpoint: 'https://push.example/1', keys })
-  await send(`POST /buyers/${ada.id}/endpoints/phone`, { url, kinds: ['OUTBID', 'WON_AUCTION'] }, ada.token)
+  await addBrowser(ada, 'phone')
 
   const ana = await addGuest('clocks', { language: 'es' })
   const duplicate = await addGuest('clocks')
@@ -197,6 +202,134 @@ test('MATCH2, MATCH7 100 lots make 30 e-mails for 30 people without webhooks, an
   expect(people.map((one) => one.listSubjects())).toEqual(Array(30).fill([subject]))
   expect(people.flatMap((one) => one.listNotifications())).toEqual([])
 })
+
+const dayMs = 86_400_000
+
+async function publishLots(title: string, lots: readonly object[], terms: object): Promise<string> {
+  const { id } = await send('POST /sales', { title, draft: true, timeZone: 'UTC', ...terms })
+  const numbered = lots.map((lot, index) => ({ lot: String(index + 1), openingBid: 12_000, ...lot }))
+  await send(`POST /sales/${id}/lots/batch`, { lots: numbered })
+  await send(`POST /sales/${id}/publish`, {})
+  await untilDrained()
+  return id
+}
+
+const formatDay = (atMs: number): string =>
+  new Date(atMs).toLocaleDateString('en-US', { month: 'short', day: 'numeric', timeZone: 'UTC' })
+
+test('MATCH5, MATCH8 the form and the page match whole words, with a picture and a price', async () => {
+  const ada = await addGuest('rolex', { interests: ['rolex', 'art', 'whiskies'], interestNotices: undefined })
+  const item = { images: [{ url: '/pictures/clock.svg' }] }
+  const lots = [
+    { title: 'A Rolex Quartz', item },
+    { title: 'A cask', tags: ['Whisky & Rum', 'casks'] },
+    { title: 'A Quartz geode', tags: ['casks'] },
+  ]
+  const sale = await publishLots('Words', lots, { closesAt: Date.now() + dayMs })
+
+  const prices = { currency: 'USD', price: 12_000, hasBids: false }
+  expect(await ada.listMatches()).toEqual([
+    { auctionId: `${sale}:2`, title: 'A cask', tags: ['whisky & rum'], interests: ['whiskies'], ...prices },
+    {
+      auctionId: `${sale}:1`,
+      title: 'A Rolex Quartz',
+      tags: [],
+      interests: ['rolex'],
+      picture: '/pictures/clock.svg',
+      ...prices,
+    },
+  ])
+  expect((await send('GET /auctions?interest=Rolex'))['auctions']).toMatchObject([{ id: `${sale}:1` }])
+  expect((await house.ask('/auctions?interest=rolex&q=cask')).status).toBe(400)
+
+  const listTags = async () => (await send('GET /auctions?tags=true&limit=1'))['tags']
+  expect(await listTags()).toContainEqual({ name: 'casks', count: 2 })
+  expect(await listTags()).not.toContainEqual(expect.objectContaining({ name: 'vases' }))
+
+  await send(`PATCH /auctions/${sale}:1`, { title: 'An Omega' })
+  await send(`POST /auctions/${sale}:2/cancel`, {})
+  expect(await ada.listMatches()).toEqual([])
+  expect(await listTags()).toContainEqual({ name: 'casks', count: 1 })
+})
+
+test('MATCH2, MATCH9 a lot that is tagged later is news, and its readers hear of a new date, a new place and a call-off', async () => {
+  const ada = await addGuest('barometer')
+  const closesAt = Date.now() + 5 * dayMs
+  const lot = { title: 'A mahogany stick', item: { images: [{ url: '/pictures/clock.svg' }] } }
+  const sale = await publishLots('Weather', [lot], { closesAt, place: 'The Great Room' })
+  expect(ada.listSubjects()).toEqual([])
+
+  await send(`PATCH /auctions/${sale}:1`, { tags: ['Barometers'] })
+  const notice = await smtp.next(ada.email, /^New for you/)
+  for (const part of [formatDay(closesAt), 'Place: The Great Room', 'Opening bid: $120.00'])
+    expect(notice.text).toContain(part)
+  expect(notice.html).toContain(`<img src="${publicUrl}/pictures/clock.svg"`)
+
+  await send(`PATCH /auctions/${sale}:1`, { title: 'A stick barometer' })
+  await send(`POST /sales/${sale}/move`, { from: closesAt, to: closesAt - 3 * dayMs })
+  expect((await smtp.next(ada.email, /^New date/)).text).toContain(formatDay(closesAt - 3 * dayMs))
+
+  await send(`PATCH /sales/${sale}`, { place: 'The Barn' })
+  expect((await smtp.next(ada.email, /^New place/)).text).toContain('Place: The Barn')
+
+  await send(`POST /auctions/${sale}:1/cancel`, {})
+  await untilDrained()
+  expect(ada.listSubjects().slice(1)).toEqual([
+    'New date: Weather',
+    'New place: Weather',
+    'Called off: Weather',
+  ])
+}, 90_000)
+
+test('MATCH2, MATCH9 a push notice reaches each browser once, only while it is true, and is corrected', async () => {
+  const pia = await addGuest('astrolabes', { email: undefined })
+  for (const name of ['phone', 'laptop']) await addBrowser(pia, name)
+
+  let attempted = 0
+  /** Attempts the messages that have been published since, and returns those that left. */
+  async function deliver(): Promise<Json[]> {
+    const sent: Json[] = []
+    for (const data of pia.listNotifications().slice(attempted)) {
+      attempted++
+      const result = await sendIfNews(buyersIn(house.cluster), '', data, async () => ({
+        ok: true,
+        status: 201,
+      }))
+      if (result.ok) sent.push(data['push'])
+    }
+    return sent
+  }
+  async function move(from: number, to: number): Promise<void> {
+    await send(`POST /sales/${sale}/move`, { from, to })
+    await untilDrained()
+  }
+  const twice = (heading: string, atMs: number) =>
+    Array(2).fill({ heading, text: expect.stringContaining(formatDay(atMs)) })
+
+  // Three notices wait for the push service, and the first has an outdated date.
+  const closesAt = Date.now() + 5 * dayMs
+  const sale = await publishLots('Stars', [{ title: 'An astrolabe' }], { closesAt: closesAt + dayMs })
+  await move(closesAt + dayMs, closesAt)
+  await send(`PATCH /auctions/${sale}:1`, { title: 'A brass astrolabe' })
+  await untilDrained()
+  expect(pia.listNotifications()).toHaveLength(6)
+  expect(await deliver()).toMatchObject(twice('New lots match your interests', closesAt))
+
+  await move(closesAt, closesAt - dayMs)
+  expect(await deliver()).toMatchObject(twice('New date: Stars', closesAt - dayMs))
+}, 90_000)
+
+test('MATCH10 a blocked bidder gets no notice, and the sale is still news once the block is lifted', async () => {
+  const bob = await addGuest('sextants')
+  await send('POST /blocks', { bidderId: bob.id, blocked: true, reason: 'Never paid' })
+  const sale = await publishLots('Sea', [{ title: 'A sextant' }], { closesAt: Date.now() + dayMs })
+  expect(bob.listSubjects()).toEqual([])
+
+  await send('POST /blocks', { bidderId: bob.id, blocked: false })
+  await send(`PATCH /auctions/${sale}:1`, { title: 'A brass sextant' })
+  await untilDrained()
+  expect(bob.listSubjects()).toEqual(['New for you: A brass sextant'])
+}, 60_000)
 
 async function listAsSeller(token: string, title: string, tag: string) {
   const { id: saleId } = await send('POST /sales', { title }, token)

@@ -1,28 +1,29 @@
 /**
- * Tells buyers of new auctions that match their interests: notes who has a match, queues the notices that are due, and
- * turns each into an e-mail and a push message. The rules are in state-cluster/machine/office/interests/.
+ * Queues the notices of matching auctions that are due, and turns each into an e-mail or a push message.
+ * interest-matching.ts notes who gets one. The rules are in state-cluster/machine/office/interests/.
  *
- * Source: docs/internals/spec.md MATCH1 to MATCH6.
+ * Source: docs/internals/spec.md MATCH1 to MATCH6, MATCH9.
  */
-import { setImmediate } from 'node:timers/promises'
-import { chunk, groupBy, uniq } from 'es-toolkit'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
-import { iteratePages } from '../../../lib/runtime/read-pages.ts'
+import type { PushNote } from '../../../protocol/auctions/notifications.ts'
 import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'
 import type { SaleId, ServerId, SubjectId } from '../../../protocol/ids.ts'
-import { tagsPerAuctionMax } from '../../../protocol/limits.ts'
 import { buildMailMessage, type MailMessage } from '../../../protocol/office/mail.ts'
 import { mayReceiveMail } from '../../../protocol/office/mail-kinds.ts'
-import { lotOfId } from '../../../protocol/sales/lots.ts'
+import type { MatchNotice } from '../../../protocol/office/match-notices.ts'
+import {
+  explainSaleChange,
+  headSaleChange,
+  listSaleLines,
+} from '../../../protocol/office/sale-change-words.ts'
 import { type Cluster, ClusterError, type OutboxEntry, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
-import type { NewAuction } from '../../engine/jobs/new-auctions.ts'
 import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
 import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
 import type { PushCorrection } from '../../engine/jobs/publisher.ts'
 import type { MailLinks } from './mail-links.ts'
-import { readSeller } from './seller-notices.ts'
+import { readHouseZone } from './new-close.ts'
 
 /** The delay before the next check, by what the last one found. */
 const checkAfterMs = { none: 2_000, no_room: 500, due: 50 }
@@ -35,42 +36,9 @@ const pushHeadings = {
   es: 'Hay lotes nuevos que coinciden con tus intereses',
 }
 
-/** Rejects with `ClusterError`. */
-export async function noteNewAuctions(
-  { cluster, groupId }: OutboxContext,
-  auctions: readonly NewAuction[],
-): Promise<void> {
-  if (!(await isFeatureOn(cluster, 'interest_notices'))) return
-  const restored = await cluster.read(reads.restoredOutboxPosition, { groupId })
-  const fresh = auctions.filter(({ position }) => position > restored)
-
-  for (const lots of Object.values(groupBy(fresh, ({ id }) => `sale ${lotOfId(id)?.saleId ?? ''}`)))
-    await noteMatches(cluster, lots)
-}
-
-/** The sale that gets a notice of its own. An independent seller's lots go into the daily notice, as single items do. */
-async function findAnnouncedSale(cluster: Cluster, lots: readonly NewAuction[]): Promise<SaleId | undefined> {
-  const [saleId] = lots.map(({ id }) => lotOfId(id)?.saleId)
-  return saleId && (await readSeller(cluster, saleId)) === undefined ? saleId : undefined
-}
-
-/** `lots` belong to one sale, or are all single items. */
-async function noteMatches(cluster: Cluster, lots: readonly NewAuction[]): Promise<void> {
-  const saleId = await findAnnouncedSale(cluster, lots)
-  const times = lots.map(({ atMs }) => atMs)
-  const newLots = { ...(saleId && { saleId }), fromMs: Math.min(...times), untilMs: Math.max(...times) }
-
-  for (const tags of chunk(uniq(lots.flatMap((lot) => lot.tags)), tagsPerAuctionMax)) {
-    const pages = iteratePages((after?: SubjectId) =>
-      cluster.read(reads.subscribersToTell, { ...newLots, tags, ...(after && { after }) }),
-    )
-    for await (const { buyerIds } of pages) {
-      // Concurrent commands would share a log entry. A read in this process does not let bids in by itself.
-      if (buyerIds.length === 0) await setImmediate()
-      else await cluster.propose(firstGroup(cluster), { type: 'note_matches', buyerIds, ...newLots })
-    }
-  }
-}
+/** A NEW_MATCHES entry is from before the feature `delivered_notices`, and is for both channels. */
+export const isMatchEntry = (kind: OutboxEntry['kind']): boolean =>
+  kind === 'NEW_MATCHES' || kind === 'MATCH_MAIL' || kind === 'MATCH_PUSH'
 
 interface QueueContext {
   readonly cluster: Cluster
@@ -104,7 +72,7 @@ async function isRestored({ cluster, groupId }: OutboxContext, { position }: Out
   return position <= (await cluster.read(reads.restoredOutboxPosition, { groupId }))
 }
 
-/** For a NEW_MATCHES entry. The notifier looks up the matches at delivery. Rejects with `ClusterError`. */
+/** The notifier looks up the matches at delivery. Rejects with `ClusterError`. */
 export async function* prepareMatchMail(
   context: OutboxContext,
   { mailer, mailLinks }: { readonly mailer: unknown; readonly mailLinks: MailLinks },
@@ -113,7 +81,8 @@ export async function* prepareMatchMail(
   facts: OutboxFacts,
 ): AsyncGenerator<MailMessage> {
   const { auctionId: about, atMs, position } = entry
-  const person = mailer === undefined ? undefined : entry.recipient && (await facts.person(entry.recipient))
+  if (mailer === undefined || entry.kind === 'MATCH_PUSH') return
+  const person = entry.recipient && (await facts.person(entry.recipient))
   if (!person || !mayReceiveMail(person, 'NEW_MATCHES') || (await isRestored(context, entry))) return
 
   const recipient = person.mergedInto ?? person.id
@@ -129,40 +98,64 @@ export async function* prepareMatchMail(
   )
 }
 
-/** For a NEW_MATCHES entry. Rejects with `ClusterError`. */
+/** Rejects with `ClusterError`. */
 export async function* listMatchPushes(
   links: MailLinks,
   context: OutboxContext,
   entry: OutboxEntry,
   facts: OutboxFacts,
 ): AsyncGenerator<PushCorrection> {
-  const buyer = entry.recipient && (await facts.buyer(entry.recipient))
+  const buyer = entry.kind !== 'MATCH_MAIL' && entry.recipient && (await facts.buyer(entry.recipient))
   if (!buyer) return
   const addresses = [buyer.endpoint ?? '', ...(buyer.endpoints ?? []).map(({ url }) => url)]
   if (!addresses.some(subscriptionOf) || (await isRestored(context, entry))) return
 
   const saleId = entry.auctionId as string | undefined as SaleId | undefined
-  const query = {
-    buyerId: buyer.id,
-    purpose: 'push',
-    ...(saleId && { saleId }),
-    limit: pushedTitles + 1,
-  } as const
-  const matches = await context.cluster.read(reads.matches, query)
-  if (matches.length === 0) return
+  const notice = await readPushNotice(context.cluster, buyer.id, saleId)
+  if (notice.matches.length === 0 && notice.change === undefined) return
 
-  const titles = matches
-    .slice(0, pushedTitles)
-    .map(({ title }) => [...title].slice(0, pushedTitleLength).join(''))
   const language = (await facts.person(buyer.id))?.language ?? 'en'
+  const { told } = notice
   yield {
     buyer,
     kind: 'MATCHING_AUCTIONS',
     push: {
       site: links.baseUrl,
-      heading: pushHeadings[language],
-      text: [...titles, ...(matches.length > pushedTitles ? ['…'] : [])].join('\n'),
+      ...(await writePush(context.cluster, notice, language)),
       path: saleId === undefined ? '/#/account' : `/#/sale/${encodeURIComponent(saleId)}`,
+      ...(told && { tells: { ...told, toldBy: entry.position } }),
     },
   }
+}
+
+type PushNotice = MatchNotice<{ readonly title: string }>
+
+async function readPushNotice(cluster: Cluster, buyerId: SubjectId, saleId?: SaleId): Promise<PushNotice> {
+  const query = { buyerId, ...(saleId && { saleId }), limit: pushedTitles + 1 }
+  if (await isFeatureOn(cluster, 'delivered_notices'))
+    return await cluster.read(reads.matchNotice, { ...query, channel: 'push' })
+  return { matches: await cluster.read(reads.matches, { ...query, purpose: 'push' }) }
+}
+
+const shorten = (text: string): string => [...text].slice(0, pushedTitleLength).join('')
+
+async function writePush(
+  cluster: Cluster,
+  { change, matches, nowMs = 0, place, sellerName, told }: PushNotice,
+  language: keyof typeof pushHeadings,
+): Promise<Pick<PushNote, 'heading' | 'text'>> {
+  const { facts, saleId } = told ?? {}
+  const terms = saleId && (await cluster.read(reads.sale, { saleId }))?.terms
+  const timeZone = terms && (terms.timeZone ?? (await readHouseZone(cluster)))
+  const shown = terms && timeZone && { ...terms, timeZone, place: place && shorten(place) }
+  const lines = facts && shown ? listSaleLines(facts, shown, language, nowMs) : []
+
+  if (change !== undefined) {
+    const title = terms && sellerName === undefined ? shorten(terms.title) : undefined
+    const text = lines.length > 0 ? lines.join('\n') : explainSaleChange(change, language)
+    return { heading: headSaleChange(change, title, language), text }
+  }
+  const titles = matches.slice(0, pushedTitles).map(({ title }) => shorten(title))
+  const more = matches.length > pushedTitles ? ['…'] : []
+  return { heading: pushHeadings[language], text: [...titles, ...more, ...lines].join('\n') }
 }

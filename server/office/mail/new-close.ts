@@ -6,7 +6,7 @@ import { type Cluster, reads } from '../../../state-cluster/index.ts'
 
 const lotsPerRead = 100
 
-async function readHouseZone(cluster: Cluster): Promise<string> {
+export async function readHouseZone(cluster: Cluster): Promise<string> {
   const { settings } = await cluster.read(reads.house, { groupId: 0 as GroupId })
   return settings.timeZone ?? 'UTC'
 }

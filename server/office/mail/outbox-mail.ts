@@ -33,7 +33,7 @@ import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
 import type { OutboxMail } from '../../engine/jobs/publisher.ts'
 import { isAccountInUse } from '../directory/account-use.ts'
 import { findFollowers } from './call-notices.ts'
-import { prepareMatchMail } from './interest-notices.ts'
+import { isMatchEntry, prepareMatchMail } from './interest-notices.ts'
 import type { MailLinks } from './mail-links.ts'
 import { readNewClose } from './new-close.ts'
 import { mayLeaveSale } from './practice-mail.ts'
@@ -74,14 +74,14 @@ const hasChannel = ({ mailer, texts }: Channels): boolean => mailer !== undefine
 
 export function createOutboxMail(channels: Channels): OutboxMail {
   return {
-    covers: (kind) => kind in resentTexts || findMailKind(kind) !== undefined,
+    covers: (kind) => kind in resentTexts || isMatchEntry(kind) || findMailKind(kind) !== undefined,
     prefetch(entries, facts) {
       if (!hasChannel(channels)) return
       for (const { kind, recipient } of entries)
-        if (recipient !== undefined && isMailKind(kind)) void facts.person(recipient)
+        if (recipient !== undefined && (isMailKind(kind) || isMatchEntry(kind))) void facts.person(recipient)
     },
     prepare(context, entry, ...rest) {
-      if (entry.kind === 'NEW_MATCHES') return prepareMatchMail(context, channels, entry, ...rest)
+      if (isMatchEntry(entry.kind)) return prepareMatchMail(context, channels, entry, ...rest)
       if (entry.kind === 'ACCOUNT_WARNING') return prepareWarningMail(context, channels, entry, rest[0])
       return (entry.kind in resentTexts ? prepareResend : prepareNotices)(context, channels, entry, ...rest)
     },

@@ -9,6 +9,7 @@ import type { UnitPrice } from '../../../protocol/money.ts'
 import type { AccountChange } from '../../../protocol/office/account-warnings.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { MailNotice, ToldClose } from '../../../protocol/office/mail.ts'
+import type { MatchNotice, NoticeChannel, ToldMatches } from '../../../protocol/office/match-notices.ts'
 import type { Charges } from '../../../protocol/sales/charges.ts'
 import type { SaleCloses, SaleMode } from '../../../protocol/sales/sale-modes.ts'
 
@@ -92,6 +93,7 @@ export interface Sale extends SaleCloses {
   readonly requiresCard?: boolean
   readonly timeZone?: string
   readonly opensAtMs?: number
+  readonly closesEveryMs?: number
   readonly sections?: readonly {
     readonly title: string
     readonly opensAtMs?: number
@@ -109,8 +111,17 @@ export interface Sale extends SaleCloses {
 export interface Match {
   readonly id: AuctionId
   readonly title: string
-  /** The interests that it matches. */
   readonly tags: readonly string[]
+  /** The interests that it matches. A state node of release 0.11.0 gives them as `tags`, and no price or picture. */
+  readonly interests?: readonly string[]
+  readonly price?: {
+    readonly amount: UnitPrice
+    readonly currency: string
+    readonly multiplier?: number
+    readonly hasBids: boolean
+    readonly isFalling?: true
+  }
+  readonly picture?: string
   readonly isScheduled: boolean
   readonly opensAtMs: number
   readonly closesAtMs?: number
@@ -132,8 +143,8 @@ export interface MailHistory {
     readonly lots: readonly { readonly auctionId: AuctionId; readonly bid: number }[]
   }
   readonly closing?: readonly AuctionId[]
-  /** Only for `noteHistory`, and without other parts: the message named the single items that match the reader's interests. */
-  readonly hasMailedItems?: true
+  /** Only for `noteHistory`, and without other parts: what a notice of matching auctions said. */
+  readonly matches?: ToldMatches & { readonly channel: NoticeChannel; readonly toldBy?: number }
   readonly standings?: readonly ToldStanding[]
   readonly closes?: readonly (ToldClose & { readonly auctionId: AuctionId })[]
 }
@@ -186,8 +197,13 @@ export interface MailSource {
   /** The lots that are not over and on which the buyer has bid. */
   listOwnBids(buyerId: SubjectId): AsyncIterable<OwnBid>
   listWatchedLots(buyerId: SubjectId): Promise<readonly Lot[]>
-  /** What a notice of matching auctions may name now: lots of the sale, or else new single items. */
-  listMatches(buyerId: SubjectId, saleId: SaleId | undefined, limit: number): Promise<readonly Match[]>
+  /** What a notice of matching auctions has to say now: about the sale, or else about single items. */
+  readMatchNotice(query: {
+    readonly buyerId: SubjectId
+    readonly channel: NoticeChannel
+    readonly saleId?: SaleId
+    readonly limit: number
+  }): Promise<MatchNotice<Match>>
   /** Whether the sale's summary takes the place of this notice of a win. */
   isSummarised(notice: MailNotice): Promise<boolean>
   /** What the recipient of a notice about a win does next. `undefined` if they have no bill. */

@@ -333,6 +333,8 @@ export interface OutboxKindRules {
   readonly isReplaceable: boolean
   /** While the outbox is full, entries of this kind are counted and dropped. */
   readonly isDroppable: boolean
+  /** Entries of this kind neither wait for other entries about their auction, nor make them wait. */
+  readonly isUnordered?: true
 }
 
 export interface RowLoader {

@@ -1,5 +1,5 @@
-/** A history of notices of matching auctions. */
-import type { SaleId, ServerId, SubjectId } from '../../../protocol/ids.ts'
+/** Histories of notices of matching auctions. */
+import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../protocol/ids.ts'
 import type { EntryTuple } from '../commands.ts'
 import { featureNumbers } from '../core/feature-numbers.ts'
 import { Sale } from './sale.ts'
@@ -33,6 +33,46 @@ export function playInterests(): EntryTuple[] {
 
   noteMatches('winter' as SaleId)
   house.ask({ type: 'set_interest_notices', buyerId: bob, isOn: false })
+  house.ask({ type: 'shift_clock', toMs: house.atMs + 60_000 })
+  house.pass(60_000).ask({ type: 'begin_timeline', timeline: 'restored' })
+  return house.entries
+}
+
+/** Uses every command of the feature `delivered_notices`, with a correction, a stop, a shifted clock and a restore. */
+export function playDeliveredNotices(): EntryTuple[] {
+  const house = new Sale()
+  const features = Array.from({ length: featureNumbers.delivered_notices }, (_, at) => at + 1)
+  house.ask({ type: 'configure_house', settings: house.state.house.settings, features })
+  house.enlist()
+
+  const buyerIds = ['ann', 'bob', 'cy', 'dee'] as SubjectId[]
+  for (const buyerId of buyerIds) {
+    house.buyer(buyerId, ['clocks'])
+    house.ask({ type: 'change_buyer', buyerId, email: `${buyerId}@example.org` })
+    house.ask({ type: 'set_interest_notices', buyerId, isOn: true })
+  }
+
+  const buyerId = 'ann' as SubjectId
+  const saleId = 'spring' as SaleId
+  const itemId = 'regulator' as AuctionId
+  const news = { type: 'note_news', buyerIds, channels: ['mail', 'push'], fromMs: house.atMs } as const
+  const queue = () => house.pass(5_000).ask({ type: 'queue_matches', serverId: 's1' as ServerId })
+
+  house.ask({ ...news, saleId })
+  house.ask({ ...news, editedId: itemId })
+  queue()
+  house.ask({
+    type: 'note_told',
+    buyerId,
+    channel: 'mail',
+    saleId,
+    facts: { closesAtMs: house.atMs, placeHash: 7 },
+  })
+  house.ask({ type: 'note_told', buyerId, channel: 'push', items: { seen: [1], named: [itemId] }, toldBy: 2 })
+  house.ask({ type: 'note_sale_change', buyerIds, saleId })
+  queue()
+
+  house.ask({ type: 'set_interest_notices', buyerId: 'bob' as SubjectId, isOn: false })
   house.ask({ type: 'shift_clock', toMs: house.atMs + 60_000 })
   house.pass(60_000).ask({ type: 'begin_timeline', timeline: 'restored' })
   return house.entries

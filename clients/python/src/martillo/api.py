@@ -15,9 +15,9 @@ class Api:
         """Takes the options of House, such as other_urls."""
         self._house = House(url, token, **options)
 
-    async def list_auctions(self, *, status: Literal['scheduled', 'open', 'paused', 'sold', 'passed', 'cancelled'] | None = None, tag: str | None = None, q: str | None = None, item: Literal['picture'] | None = None, currency: str | None = None, order: Literal['closing', 'newest'] | None = None, after: str | None = None, limit: int | None = None) -> models.AuctionsBody:
+    async def list_auctions(self, *, status: Literal['scheduled', 'open', 'paused', 'sold', 'passed', 'cancelled'] | None = None, tag: str | None = None, q: str | None = None, interest: str | None = None, tags: Literal['true'] | None = None, item: Literal['picture'] | None = None, currency: str | None = None, order: Literal['closing', 'newest'] | None = None, after: str | None = None, limit: int | None = None) -> models.AuctionsBody:
         """Lists auctions; a page ends early at 1 MiB."""
-        return cast(models.AuctionsBody, await self._house.request("GET", path_of("auctions"), result="json", query={"status": status, "tag": tag, "q": q, "item": item, "currency": currency, "order": order, "after": after, "limit": limit}))
+        return cast(models.AuctionsBody, await self._house.request("GET", path_of("auctions"), result="json", query={"status": status, "tag": tag, "q": q, "interest": interest, "tags": tags, "item": item, "currency": currency, "order": order, "after": after, "limit": limit}))
 
     async def create_auction(self, body: models.CreateAuctionRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AuctionView:
         """Creates an auction."""

@@ -142,10 +142,16 @@ AuctionView = TypedDict("AuctionView", {
     "ignoredFields": "NotRequired[list[str]]",
 })
 
+_AuctionsBody_tags = TypedDict("_AuctionsBody_tags", {
+    "name": "str",
+    "count": "int",
+})
+
 AuctionsBody = TypedDict("AuctionsBody", {
     "auctions": "list[AuctionView]",
     "next": "NotRequired[str]",
     "status": "NotRequired[Literal['ended', 'won']]",
+    "tags": "NotRequired[list[_AuctionsBody_tags]]",
 })
 
 CreateAuctionRequest = TypedDict("CreateAuctionRequest", {
@@ -3368,6 +3374,12 @@ _BuyerProfile_matches = TypedDict("_BuyerProfile_matches", {
     "auctionId": "str",
     "title": "str",
     "tags": "list[str]",
+    "interests": "NotRequired[list[str]]",
+    "picture": "NotRequired[str]",
+    "currency": "NotRequired[str]",
+    "price": "NotRequired[int]",
+    "hasBids": "NotRequired[bool]",
+    "multiplier": "NotRequired[int]",
 })
 
 BuyerProfile = TypedDict("BuyerProfile", {

@@ -18,5 +18,14 @@ export async function readMatches(
   buyerId: SubjectId,
 ): Promise<Pick<BuyerProfileBody, 'matches'>> {
   const found = await cluster.read(reads.matches, { buyerId, purpose: 'page', limit: matchesShown })
-  return { matches: found.map(({ id, tags, title }) => ({ auctionId: id, title, tags })) }
+  const matches = found.map(({ id, interests, picture, price, tags, title }) => ({
+    auctionId: id,
+    title,
+    tags,
+    ...(interests && { interests }),
+    ...(picture && { picture }),
+    ...(price && { currency: price.currency, price: price.amount, hasBids: price.hasBids }),
+    ...(price?.multiplier && { multiplier: price.multiplier }),
+  }))
+  return { matches }
 }

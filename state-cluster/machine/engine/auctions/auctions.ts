@@ -1,5 +1,5 @@
 /**
- * The auctions of a group, indexed by id, creation order (ordinal), status, tag, deadline and bidder.
+ * The auctions of a group, indexed by id, creation order (ordinal), status, tag, word, deadline and bidder.
  *
  * `get` also finds archived auctions (archive.ts). The sets per tag are in tags.ts, and each owning server
  * keeps the timers of its auctions (servers.ts).
@@ -25,6 +25,7 @@ import { type Auction, type Bidder, isFinal } from './auction.ts'
 import { ByBidder } from './by-bidder.ts'
 import { ByClosingGroup } from './by-closing-group.ts'
 import { ByOrdinal, pageOf } from './by-ordinal.ts'
+import { ByWord } from './by-word.ts'
 import { ArchiveCatalogue } from './catalogue.ts'
 import type { AuctionStatus } from './events.ts'
 import { Made } from './made.ts'
@@ -45,6 +46,7 @@ export class Auctions {
   /** Auctions that have not ended, by bidder. */
   readonly byBidder = new ByBidder()
   readonly byClosingGroup = new ByClosingGroup()
+  readonly byWord = new ByWord()
   /** Ended auctions, by end time. */
   readonly ended = new DueHeap<Auction>()
   readonly made = new Made()
@@ -149,6 +151,8 @@ export class Auctions {
     for (const tag of auction.terms.tags) this.tags.moveAuction(tag, from, status, ordinal)
     auction.status = status
     if (status === 'open') this.closing.add(auction)
+    if (isFinal(from) && !isFinal(status)) this.byWord.add(auction)
+    if (!isFinal(from) && isFinal(status)) this.byWord.remove(auction)
     if (isFinal(from) !== isFinal(status))
       for (const { id } of bidders)
         if (isFinal(status)) this.byBidder.remove(id, ordinal)
@@ -165,9 +169,12 @@ export class Auctions {
     const { ordinal, status, terms } = auction
     for (const tag of terms.tags) this.tags.removeAuction(tag, status, ordinal)
     for (const tag of next.tags) this.tags.addAuction(tag, status, ordinal)
+    const movesWords = !isFinal(status) && (terms.title !== next.title || terms.tags !== next.tags)
+    if (movesWords) this.byWord.remove(auction)
     this.byClosingGroup.remove(auction)
     this.changes.touch(terms.refill(next))
     this.byClosingGroup.add(auction)
+    if (movesWords) this.byWord.add(auction)
   }
 
   moveClose(auction: Auction, closesAtMs: number): void {
@@ -279,6 +286,8 @@ export class Auctions {
     addOrdinal(this.byStatus, status, ordinal)
     for (const tag of auction.terms.tags) this.tags.addAuction(tag, status, ordinal)
     if (status === 'open') this.closing.add(auction)
-    if (!isFinal(status)) for (const { id } of auction.bidders) this.byBidder.add(id, ordinal)
+    if (isFinal(status)) return
+    this.byWord.add(auction)
+    for (const { id } of auction.bidders) this.byBidder.add(id, ordinal)
   }
 }

@@ -45,6 +45,7 @@ import {
   ownQueryCodec,
 } from './view.ts'
 import { auctionView, biddersPage, epochOf, standingOf } from './views.ts'
+import { wordReads } from './word-reads.ts'
 
 /** The most events in one response. */
 const eventsMax = 10_000
@@ -314,4 +315,5 @@ export const auctionReads = {
   ownSinceEach,
   singleItems,
   standing,
+  ...wordReads,
 }

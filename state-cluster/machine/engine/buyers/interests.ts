@@ -4,17 +4,22 @@
  * The indexes are derived from the records, and have no rows. The rules are in office/interests/.
  * Source: docs/internals/spec.md MATCH1 to MATCH6.
  */
-import { count, flag, id, list, optional, record, type ValueOf } from '../../../../lib/wire/codec.ts'
+import { added, count, flag, id, list, optional, record, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import { noticeChannels } from '../../../../protocol/office/match-notices.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { mergeAfter, OrderedSet } from '../../core/ordered-set.ts'
 import type { Endpoint } from './endpoint.ts'
+import { InterestsByWord } from './interests-by-word.ts'
+import {
+  channelNoticesCodec,
+  type DueNotice,
+  findNextOnChannel,
+  itemsPaceMs,
+  settleMs,
+} from './notice-channels.ts'
 
-/** A notice waits this long after its first match, so that it also names the lots that are added with it. */
-const settleMs = 3_000
-/** The shortest time between two notices of single items. */
-const itemsPaceMs = 86_400_000
-
+/** With the feature `delivered_notices`, new notices go into `mail` and `push`. The three fields before them only drain. */
 export const interestNoticesCodec = record('notices of interests', {
   /** False if the buyer has stopped them. A buyer who never chose has no such record. */
   isOn: flag,
@@ -26,16 +31,25 @@ export const interestNoticesCodec = record('notices of interests', {
   itemsNotice: optional(
     record('notice of items', { sinceMs: count, queuedAtMs: count, mailedAtMs: optional(count) }),
   ),
+  mail: added(channelNoticesCodec),
+  push: added(channelNoticesCodec),
 })
 export type InterestNotices = ValueOf<typeof interestNoticesCodec>
 
-/** A notice of matching auctions that is not queued yet. `saleId` is absent if they belong to no sale. */
-interface DueNotice {
-  readonly saleId?: SaleId
-  readonly dueMs: number
+/** The queues of notices. A notice from before the feature `delivered_notices` is for both channels. */
+export const noticeLanes = ['both', ...noticeChannels] as const
+export type NoticeLane = (typeof noticeLanes)[number]
+
+export function findNextNotice(
+  notices: InterestNotices | undefined,
+  lane: NoticeLane,
+): DueNotice | undefined {
+  if (notices?.isOn !== true) return undefined
+  if (lane === 'both') return findNextForBoth(notices)
+  return notices[lane] && findNextOnChannel(notices[lane])
 }
 
-export function findNextNotice({ itemsNotice, itemsSinceMs, sales }: InterestNotices): DueNotice | undefined {
+function findNextForBoth({ itemsNotice, itemsSinceMs, sales }: InterestNotices): DueNotice | undefined {
   const waiting: DueNotice[] = sales.flatMap(({ matchedAtMs, saleId }) =>
     matchedAtMs === undefined ? [] : { saleId, dueMs: matchedAtMs + settleMs },
   )
@@ -51,16 +65,28 @@ export function findNextNotice({ itemsNotice, itemsSinceMs, sales }: InterestNot
 class BuyersByTag {
   private readonly sets = new Map<string, OrderedSet<SubjectId>>()
   private readonly tagsById = new Map<SubjectId, readonly string[]>()
+  /** Follows which tags have any buyer. */
+  private readonly inUse: Pick<InterestsByWord, 'add' | 'remove'> | undefined
+
+  constructor(inUse?: Pick<InterestsByWord, 'add' | 'remove'>) {
+    this.inUse = inUse
+  }
 
   set(buyerId: SubjectId, tags: readonly string[]): void {
-    for (const tag of this.tagsById.get(buyerId) ?? []) {
+    const before = this.tagsById.get(buyerId) ?? []
+    if (before.length === tags.length && before.every((tag, at) => tag === tags[at])) return
+
+    for (const tag of before) {
       const buyers = this.sets.get(tag)
       buyers?.delete(buyerId)
-      if (buyers?.size === 0) this.sets.delete(tag)
+      if (buyers?.size !== 0) continue
+      this.sets.delete(tag)
+      this.inUse?.remove(tag)
     }
 
     for (const tag of tags) {
       const buyers = this.sets.get(tag) ?? new OrderedSet<SubjectId>()
+      if (buyers.size === 0) this.inUse?.add(tag)
       buyers.add(buyerId)
       this.sets.set(tag, buyers)
     }
@@ -94,20 +120,48 @@ interface Due {
 const isDueBefore = (one: Due, other: Due): boolean =>
   one.dueMs < other.dueMs || (one.dueMs === other.dueMs && one.buyerId < other.buyerId)
 
+/** Buyers in the order in which their next notices are due. */
+class DueBuyers {
+  private readonly due = new OrderedSet<Due>(isDueBefore)
+  private readonly byId = new Map<SubjectId, Due>()
+
+  get first(): Due | undefined {
+    return this.due.firstAfter(undefined)
+  }
+
+  set(buyerId: SubjectId, dueMs: number | undefined): void {
+    const before = this.byId.get(buyerId)
+    if (before?.dueMs === dueMs) return
+    if (before !== undefined) this.due.delete(before)
+    this.byId.delete(buyerId)
+
+    if (dueMs === undefined) return
+    const due = { buyerId, dueMs }
+    this.due.add(due)
+    this.byId.set(buyerId, due)
+  }
+}
+
 const takesNewAuctions = ({ isPaused, kinds }: Endpoint): boolean =>
   !isPaused && (kinds.length === 0 || kinds.includes('NEW_AUCTION'))
+
+const listNoticedSales = (notices: InterestNotices): SaleId[] => [
+  ...new Set(noticeChannels.flatMap((channel) => notices[channel]?.sales ?? []).map(({ saleId }) => saleId)),
+]
 
 export class InterestIndex {
   /** Buyers with a webhook that takes NEW_AUCTION. */
   readonly withWebhooks = new BuyersByTag()
+  /** The distinct interests of `subscribers`. */
+  readonly byWord = new InterestsByWord()
   /** Real people who have asked for notices. */
-  readonly subscribers = new BuyersByTag()
-  private readonly due = new OrderedSet<Due>(isDueBefore)
-  private readonly dueById = new Map<SubjectId, Due>()
-
-  /** The buyer whose next notice is due first. */
-  get firstDue(): Due | undefined {
-    return this.due.firstAfter(undefined)
+  readonly subscribers = new BuyersByTag(this.byWord)
+  /** Subscribers by the id of each sale whose notice they have had, or may be getting. */
+  readonly readers = new BuyersByTag()
+  readonly due: Readonly<Record<NoticeLane, DueBuyers>> = {
+    both: new DueBuyers(),
+    mail: new DueBuyers(),
+    push: new DueBuyers(),
   }
 
   /** Call after a change to any of these fields. */
@@ -116,16 +170,8 @@ export class InterestIndex {
     const isSubscriber = interestNotices?.isOn === true && findRehearsalOf(buyerId) === undefined
     this.withWebhooks.set(buyerId, hasWebhook ? interests : [])
     this.subscribers.set(buyerId, isSubscriber ? interests : [])
-
-    const before = this.dueById.get(buyerId)
-    if (before !== undefined) this.due.delete(before)
-    this.dueById.delete(buyerId)
-
-    const next = interestNotices && findNextNotice(interestNotices)
-    if (next === undefined) return
-    const due = { buyerId, dueMs: next.dueMs }
-    this.due.add(due)
-    this.dueById.set(buyerId, due)
+    this.readers.set(buyerId, isSubscriber ? listNoticedSales(interestNotices) : [])
+    for (const lane of noticeLanes) this.due[lane].set(buyerId, findNextNotice(interestNotices, lane)?.dueMs)
   }
 
   delete(buyerId: SubjectId): void {

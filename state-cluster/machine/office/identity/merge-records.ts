@@ -115,7 +115,7 @@ function moveDetails(
   buyers.inheritAddress(into, into === first ? second : first)
   buyers.setMobile(into, mobile)
   buyers.setMailOptOut(into, mailOptOut === true)
-  buyers.setInterestNotices(into, joinNotices(first.interestNotices, second.interestNotices))
+  buyers.setInterestNotices(into, joinNotices(first.interestNotices, second.interestNotices, atMs))
   const seats = [...(second.seats ?? []), ...(first.seats ?? [])]
   for (const seat of seats) buyers.seat(into, group.has('own_records') ? withAllNotes(seat, seats) : seat)
 }

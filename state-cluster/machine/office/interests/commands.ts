@@ -1,32 +1,35 @@
 /**
  * set_interest_notices: a buyer asks for notices of matching auctions, or stops them.
- * note_matches: records that new lots match these buyers' interests.
+ * note_matches: records that new lots match these buyers' interests. With `delivered_notices`, `note_news` does.
  * queue_matches: puts the next notices that are due into the outbox.
- * note_items_mailed: records that a notice of single items has been mailed.
+ * note_items_mailed: records that a notice of single items has been mailed. With `delivered_notices`, `note_told` does.
  *
  *   new lots ── note_matches ──► waits in the buyer's row ── queue_matches ──► outbox ──► mail, push
  *
- * Replies: done; set_interest_notices also terms_invalid (unknown buyer). Events: none. Outbox entries: NEW_MATCHES.
+ * Replies: done; set_interest_notices also terms_invalid (unknown buyer). Events: none. Outbox entries: `kindsByLane`.
  * Notices wait in the rows, because thousands in the outbox would fill the publisher's window and hold up all others.
  * Source: docs/internals/spec.md MATCH1 to MATCH4.
  */
 import { count, flag, id, list, optional } from '../../../../lib/wire/codec.ts'
 import type { SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
-import type { DomainState, Reply } from '../../core/domain.ts'
+import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
-import { findNextNotice } from '../../engine/buyers/interests.ts'
+import { findNextNotice, type NoticeLane, noticeLanes } from '../../engine/buyers/interests.ts'
 import { queueMailEntry } from '../../engine/buyers/mail.ts'
+import { buyersPerCommandMax, channelCommands, setChannel } from './channel-commands.ts'
+import { markQueuedOnChannel, noNotices } from './channel-notices.ts'
 import { addMatch, dropWaiting, isNews, markQueued } from './notices.ts'
 
-/** Buyers whose rows one command changes. More would make the bids behind it wait. */
-export const buyersPerCommandMax = 100
-/** Notices in the outbox at a time. It is far below the publisher's window, and enough to keep a mail server busy. */
+/** Notices of a lane in the outbox at a time. It is below the publisher's window, and enough to keep a mail server busy. */
 const queuedNoticesMax = 400
 
 const done: Reply = { ok: true, type: 'done' }
 
-export const countRoom = ({ outbox }: DomainState): number => queuedNoticesMax - outbox.countOf('NEW_MATCHES')
+const kindsByLane = { both: 'NEW_MATCHES', mail: 'MATCH_MAIL', push: 'MATCH_PUSH' } as const
+
+export const countRoom = ({ outbox }: DomainState, lane: NoticeLane): number =>
+  queuedNoticesMax - outbox.countOf(kindsByLane[lane])
 
 /** New lots of one sale, or else single items, and when the first and the last of them were created. */
 export const newLotsShape = { saleId: optional(id<SaleId>()), fromMs: count, untilMs: count }
@@ -70,26 +73,27 @@ const queueMatchesCommand = declareCommand('queue_matches', 866, {
   feature: 'interest_notices',
   mayRepeat: true,
   run(context, { serverId }) {
-    const { atMs, state } = context
-    const { buyers } = state
-
-    for (let left = Math.min(buyersPerCommandMax, countRoom(state)); left > 0; left--) {
-      const first = buyers.interests.firstDue
-      const buyer = first && buyers.get(first.buyerId)
-      const next = buyer?.interestNotices && findNextNotice(buyer.interestNotices)
-      if (buyer?.interestNotices === undefined || next === undefined || next.dueMs > atMs) break
-
-      buyers.setInterestNotices(buyer, markQueued(buyer.interestNotices, next.saleId, atMs))
-      queueMailEntry(context, {
-        kind: 'NEW_MATCHES',
-        recipient: buyer.id,
-        about: next.saleId,
-        through: serverId,
-      })
-    }
+    for (const lane of noticeLanes) queueDue(context, lane, serverId)
     return done
   },
 })
+
+function queueDue(context: ApplyContext, lane: NoticeLane, through: ServerId): void {
+  const { atMs, state } = context
+  const { buyers } = state
+
+  for (let left = Math.min(buyersPerCommandMax, countRoom(state, lane)); left > 0; left--) {
+    const { first } = buyers.interests.due[lane]
+    const buyer = first && buyers.get(first.buyerId)
+    const notices = buyer?.interestNotices
+    const next = findNextNotice(notices, lane)
+    if (buyer === undefined || notices === undefined || next === undefined || next.dueMs > atMs) break
+
+    if (lane === 'both') buyers.setInterestNotices(buyer, markQueued(notices, next.saleId, atMs))
+    else setChannel(state, buyer, lane, markQueuedOnChannel(notices[lane] ?? noNotices, next.saleId))
+    queueMailEntry(context, { kind: kindsByLane[lane], recipient: buyer.id, about: next.saleId, through })
+  }
+}
 
 /** Mail can wait long for the quota, so the day between two notices counts from here. */
 const noteItemsMailedCommand = declareCommand('note_items_mailed', 867, { buyerId: id<SubjectId>() }).as({
@@ -112,4 +116,5 @@ export const interestCommands = [
   noteMatchesCommand,
   queueMatchesCommand,
   noteItemsMailedCommand,
+  ...channelCommands,
 ] as const

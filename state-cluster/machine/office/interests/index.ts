@@ -1,7 +1,7 @@
 /**
  * The domain of notices of matching auctions. Its state is in the buyers' rows, in the first group.
  *
- * Source: docs/internals/spec.md MATCH1 to MATCH6.
+ * Source: docs/internals/spec.md MATCH1 to MATCH10.
  */
 import type { ByType } from '../../core/command.ts'
 import type { Domain, DomainState } from '../../core/domain.ts'
@@ -13,6 +13,8 @@ declare module '../../core/domain.ts' {
   interface CommandTypes extends ByType<typeof interestCommands> {}
   interface OutboxKinds {
     readonly NEW_MATCHES: true
+    readonly MATCH_MAIL: true
+    readonly MATCH_PUSH: true
   }
 }
 
@@ -25,7 +27,12 @@ export const interests: Domain = {
   name: 'interests',
   firstCode: 864,
   commands: interestCommands,
-  outboxKinds: { NEW_MATCHES: { code: 864, isReplaceable: false, isDroppable: false } },
+  outboxKinds: {
+    NEW_MATCHES: { code: 864, isReplaceable: false, isDroppable: false },
+    // A notice can wait a day for the quota, and no other news of its sale may wait behind it.
+    MATCH_MAIL: { code: 865, isReplaceable: false, isDroppable: false, isUnordered: true },
+    MATCH_PUSH: { code: 866, isReplaceable: false, isDroppable: false, isUnordered: true },
+  },
   shiftClock({ atMs, state }, fromMs) {
     if (!state.group.has('interest_notices')) return
     changeAll(state, (notices) => shiftTimes(notices, (ms) => Math.max(0, atMs - Math.max(0, fromMs - ms))))

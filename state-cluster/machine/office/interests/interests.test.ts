@@ -1,3 +1,4 @@
+/** Notices that began before the feature `delivered_notices`. channel-notices.test.ts has the later ones. */
 import { expect, test } from 'vitest'
 import type { SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { Sale } from '../../testing/sale.ts'
@@ -93,9 +94,9 @@ test('MATCH1 after a merge, a stop in either record holds, and a sale that eithe
   const waiting = { isOn: true, sales: [{ saleId: spring, matchedAtMs: 5 }] }
   const told = { isOn: true, sales: [{ saleId: spring }] }
 
-  expect(joinNotices(undefined, waiting)).toEqual(waiting)
-  expect(joinNotices(told, waiting)).toEqual(told)
-  expect(joinNotices(waiting, { isOn: false, sales: [] })).toEqual({ ...told, isOn: false })
+  expect(joinNotices(undefined, waiting, 9)).toEqual(waiting)
+  expect(joinNotices(told, waiting, 9)).toEqual(told)
+  expect(joinNotices(waiting, { isOn: false, sales: [] }, 9)).toEqual({ ...told, isOn: false })
 })
 
 test('MATCH6 a restore gives up the notices that wait, and marks the entries of the outbox as old', () => {

@@ -1,12 +1,10 @@
 /**
- * The read of the auctions that match one buyer's interests, for their page and for a notice.
+ * The reads of the auctions that match one buyer's interests, for their page and for a notice.
  *
- * Source: docs/internals/spec.md MATCH5.
+ * Source: docs/internals/spec.md MATCH2, MATCH3, MATCH5, MATCH9, MATCH10.
  */
 import {
-  added,
   count,
-  flag,
   id,
   list,
   message,
@@ -16,147 +14,172 @@ import {
   type ValueOf,
   word,
 } from '../../../../lib/wire/codec.ts'
-import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import { vouchedOrigin } from '../../../../protocol/office/billing/marketplace-terms.ts'
-import { lotOfId } from '../../../../protocol/sales/lots.ts'
-import { isPractice } from '../../../../protocol/sales/practice.ts'
+import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import { findSaleChange, type SaleChange } from '../../../../protocol/office/match-notices.ts'
+import { compact } from '../../core/compact.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { keys } from '../../core/keys.ts'
 import { type Read, type ReadSource, readLimit } from '../../core/read.ts'
-import type { Auction } from '../../engine/auctions/auction.ts'
 import type { Buyer } from '../../engine/buyers/buyer.ts'
+import type { InterestNotices } from '../../engine/buyers/interests.ts'
+import {
+  findEarliestItemsMs,
+  type ItemsNotice,
+  type SaleNotice,
+} from '../../engine/buyers/notice-channels.ts'
+import { channelCodec, toldShape } from './channel-commands.ts'
+import { findSaleNotice } from './channel-notices.ts'
+import { MatchSearch } from './match-search.ts'
+import { findSellerName, type Match, matchCodec } from './match-view.ts'
+import { type FoundSale, findSale, readSaleFacts } from './sale-facts.ts'
 
-/** Auctions that one read examines in a group's index of tags, so that it delays no bid. */
-const examinedMax = 20_000
-/** Lots of a sale that are listed at a time. The search ends with the page that completes it. */
-const lotsPerPage = 100
+/** Whether the house, or the staff of this sale, refuse the person's bids. A block also stops those who share the paddle. */
+function isBarred({ sales }: DomainState, { id }: Buyer, found?: FoundSale): boolean {
+  const paddle = found?.sale.paddleOf(id)
+  if (paddle?.main.status === 'blocked' || paddle?.main.status === 'refused') return true
+
+  const bidderIds = [id, ...(paddle?.party ?? []).map(({ bidderId }) => bidderId)]
+  return bidderIds.some((bidderId) => sales.blockOf(bidderId) !== undefined)
+}
+
+/** A daily notice from before the feature `delivered_notices`. Two can wait together, and the first has then named the items. */
+function findUnmailed({ itemsNotice }: InterestNotices): InterestNotices['itemsNotice'] {
+  return itemsNotice && (itemsNotice.mailedAtMs ?? 0) < itemsNotice.queuedAtMs ? itemsNotice : undefined
+}
 
 const queryCodec = record('matches', {
   buyerId: id<SubjectId>(),
-  /** `mail` and `push`: only what the buyer's notice may name now, which is the lots of `saleId`, or else the daily notice's. */
+  /**
+   * `mail` and `push` serve notices until the feature `delivered_notices` is on: the lots of `saleId`, or else those of the daily
+   * notice.
+   */
   purpose: word({ page: 1, mail: 2, push: 3 }),
   saleId: optional(id<SaleId>()),
   limit: readLimit,
 })
-type Query = ValueOf<typeof queryCodec>
 
-const matchCodec = message('match', {
-  id: id<AuctionId>(),
-  title: text(),
-  /** Those of its tags that interest the buyer. */
-  tags: list(text()),
-  isScheduled: flag,
-  opensAtMs: count,
-  /** Absent for a lot that an auctioneer closes, and during a pause. */
-  closesAtMs: optional(count),
-  /** Present if its seller is independent, and nobody has vouched for them. */
-  sellerName: added(text()),
-})
-type Match = ValueOf<typeof matchCodec>
-
-function isOffered({ sales }: DomainState, auction: Auction): boolean {
-  return !auction.hasEnded && !isPractice(auction.id) && sales.ofLot(auction)?.isHidden !== true
-}
-
-/** `first` is the state of the first group, which has the original of the register. */
-function findSellerName(first: DomainState, { terms: { sellerId } }: Auction): string | undefined {
-  const entry = first.consignors.get(sellerId)
-  return entry?.inMarketplace && entry.origin !== vouchedOrigin ? (entry.names[0] ?? sellerId) : undefined
-}
-
-/** In the order of the catalogue. */
-function findInSale(state: DomainState, saleId: SaleId, { interests }: Buyer, limit: number): Auction[] {
-  const sale = state.sales.get(saleId)
-  const found: Auction[] = []
-
-  let ids = sale?.lotsAfter(undefined, lotsPerPage) ?? []
-  while (sale !== undefined && ids.length > 0 && found.length < limit) {
-    for (const lot of ids.map((lotId) => state.auctions.inMemory(lotId)))
-      if (lot?.terms.tags.some((tag) => interests.includes(tag)) && isOffered(state, lot)) found.push(lot)
-    ids = sale.lotsAfter(lotOfId(ids.at(-1) as AuctionId)?.number, lotsPerPage)
-  }
-  return found.slice(0, limit)
-}
-
-/** The latest first. With `period`, only the single items and independent sellers' lots that were created in it. */
-function findLatest(
-  first: DomainState,
-  state: DomainState,
-  { interests }: Buyer,
-  limit: number,
-  period?: { readonly sinceMs: number; readonly queuedAtMs: number },
-): Auction[] {
-  const { queuedAtMs = Number.POSITIVE_INFINITY, sinceMs = 0 } = period ?? {}
-  const sets = interests.flatMap((tag) => {
-    const { open, paused, scheduled } = state.tags.get(tag)?.auctions ?? {}
-    return [open, paused, scheduled].filter((set) => set !== undefined)
-  })
-
-  const found = new Set<Auction>()
-  for (const set of sets) {
-    let ordinal = set.lastBefore(undefined)
-    for (let left = examinedMax / sets.length, taken = 0; left > 0 && taken < limit; left--) {
-      const auction = ordinal === undefined ? undefined : state.auctions.at(ordinal)
-      // No auction opens before it is created, so the remaining ones are too old as well.
-      if (auction === undefined || auction.opensAtMs < sinceMs) break
-      ordinal = set.lastBefore(ordinal)
-
-      const isLater = auction.status !== 'scheduled' && auction.opensAtMs > queuedAtMs
-      const hasOwnNotice = lotOfId(auction.id) !== undefined && findSellerName(first, auction) === undefined
-      const isLeftOut = period !== undefined && (isLater || hasOwnNotice)
-      if (isLeftOut || !isOffered(state, auction)) continue
-      found.add(auction)
-      taken++
-    }
-  }
-  return [...found].sort((one, other) => other.ordinal - one.ordinal).slice(0, limit)
-}
-
-function findAuctions(sources: readonly ReadSource[], buyer: Buyer, query: Query): Auction[] {
-  const { limit, purpose, saleId } = query
-  const states = sources.map(({ state }) => state)
-  const findEverywhere = (period?: Parameters<typeof findLatest>[4]): Auction[] =>
-    states
-      .flatMap((state) => findLatest(states[0] as DomainState, state, buyer, limit, period))
-      .sort((one, other) => other.opensAtMs - one.opensAtMs)
-      .slice(0, limit)
-
-  if (purpose === 'page') return findEverywhere()
-  if (buyer.interestNotices?.isOn !== true) return []
-  if (saleId !== undefined) return states.flatMap((state) => findInSale(state, saleId, buyer, limit))
-
-  // Two notices can wait for the mail server together, and the first has then named the items.
-  const { itemsNotice } = buyer.interestNotices
-  if (itemsNotice === undefined) return []
-  const isMailed = (itemsNotice.mailedAtMs ?? 0) >= itemsNotice.queuedAtMs
-  return purpose === 'mail' && isMailed ? [] : findEverywhere(itemsNotice)
-}
-
-function viewMatch(first: DomainState, auction: Auction, { interests }: Buyer): Match {
-  const { closesAtMs, opensAtMs, status, terms } = auction
-  const sellerName = findSellerName(first, auction)
-  return {
-    id: auction.id,
-    title: terms.title,
-    tags: terms.tags.filter((tag) => interests.includes(tag)),
-    isScheduled: status === 'scheduled',
-    opensAtMs,
-    ...(!terms.isLive && status !== 'paused' && { closesAtMs }),
-    ...(sellerName !== undefined && { sellerName }),
-  }
-}
-
-export const matches: Read<Query, readonly Match[]> = {
+export const matches: Read<ValueOf<typeof queryCodec>, readonly Match[]> = {
   code: 864,
   args: queryCodec,
   answer: list(matchCodec),
   scope: () => 'all',
-  dependsOn: ({ buyerId }) => [keys.person(buyerId), keys.listings, keys.sales, keys.consignors],
-  fieldKeys: () => ({ closesAtMs: keys.auctions }),
-  run(sources, query) {
+  dependsOn: ({ buyerId }, found) => [
+    keys.person(buyerId),
+    keys.listings,
+    keys.sales,
+    keys.consignors,
+    keys.blocks,
+    keys.paddlesOf(buyerId),
+    ...found.map(({ id }) => keys.lot(id)),
+  ],
+  run(sources, { buyerId, limit, purpose, saleId }) {
     const first = sources[0]?.state
-    const buyer = first?.buyers.getPresent(query.buyerId)
+    const buyer = first?.buyers.getPresent(buyerId)
     if (first === undefined || buyer === undefined) return []
-    return findAuctions(sources, buyer, query).map((one) => viewMatch(first, one, buyer))
+
+    const search = new MatchSearch(sources, buyer, limit)
+    if (purpose === 'page') return search.listLatest()
+
+    const notices = buyer.interestNotices
+    if (notices?.isOn !== true || isBarred(first, buyer, saleId && findSale(sources, saleId))) return []
+    if (saleId !== undefined) return search.listInSale(saleId)
+
+    const daily = purpose === 'mail' ? findUnmailed(notices) : notices.itemsNotice
+    return daily ? search.listItems({ sinceMs: daily.sinceMs, untilMs: daily.queuedAtMs }) : []
+  },
+}
+
+const noticeQueryCodec = record('notice of matches', {
+  buyerId: id<SubjectId>(),
+  channel: channelCodec,
+  /** Absent for the daily notice. */
+  saleId: optional(id<SaleId>()),
+  limit: readLimit,
+})
+
+const noticeCodec = message('news of matches', {
+  /** Empty in a correction. */
+  matches: list(matchCodec),
+  /** What to record once the notice is delivered. Absent if there is no news. */
+  told: optional(record('told matches', toldShape)),
+  change: optional(word<SaleChange>({ new_date: 1, new_place: 2, called_off: 3, ended: 4 })),
+  place: optional(text()),
+  /** Present if the sale's seller is independent. */
+  sellerName: optional(text()),
+  /** The outbox position of the last push message that was delivered. */
+  toldBy: optional(count),
+  nowMs: count,
+})
+type Notice = ValueOf<typeof noticeCodec>
+type News = Omit<Notice, 'nowMs' | 'toldBy'>
+
+const noNews: News = { matches: [] }
+
+interface Reader {
+  readonly sources: readonly ReadSource[]
+  readonly first: DomainState
+  readonly buyer: Buyer
+  readonly search: MatchSearch
+}
+
+function findSaleNews({ buyer, first, search, sources }: Reader, saleId: SaleId, last?: SaleNotice): News {
+  const found = findSale(sources, saleId)
+  const facts = readSaleFacts(found)
+  // The end of a sale invites nobody to bid.
+  if (facts.end === undefined && isBarred(first, buyer, found)) return noNews
+
+  const news = compact({
+    matches: [],
+    told: { saleId, facts },
+    place: found?.sale.terms.place,
+    sellerName: found && findSellerName(first, found.sale.sellerId),
+  })
+  if (last?.told === undefined) {
+    const matches = search.listInSale(saleId)
+    return matches.length === 0 ? noNews : { ...news, matches }
+  }
+  const change = findSaleChange(last.told, facts, first.group.lastAtMs)
+  return change === undefined ? noNews : { ...news, change }
+}
+
+function findItemsNews({ buyer, first, search, sources }: Reader, last?: ItemsNotice): News {
+  if (first.group.lastAtMs < findEarliestItemsMs(last) || isBarred(first, buyer)) return noNews
+
+  const earlier = buyer.interestNotices && findUnmailed(buyer.interestNotices)
+  const starts = [last?.sinceMs, earlier?.sinceMs].filter((ms) => ms !== undefined)
+  const matches = search.listItems({
+    seen: last?.seen,
+    sinceMs: Math.min(...starts),
+    edited: last?.edited ?? [],
+  })
+  if (matches.length === 0) return noNews
+
+  const seen = sources.map(({ state }) => state.auctions.made.auctions)
+  return { matches, told: { items: { seen, named: matches.map(({ id }) => id) } } }
+}
+
+/** What a queued notice has to say now. Needs the feature `delivered_notices`. */
+export const matchNotice: Read<ValueOf<typeof noticeQueryCodec>, Notice> = {
+  code: 874,
+  args: noticeQueryCodec,
+  answer: noticeCodec,
+  scope: () => 'all',
+  dependsOn: () => [keys.moment],
+  run(sources, { buyerId, channel, limit, saleId }) {
+    const { state: first } = sources[0] as ReadSource
+    const nowMs = first.group.lastAtMs
+    const buyer = first.buyers.getPresent(buyerId)
+    if (buyer?.interestNotices?.isOn !== true) return { ...noNews, nowMs }
+
+    const notices = buyer.interestNotices[channel]
+    const ofSale = saleId && findSaleNotice(notices, saleId)
+    const last = saleId === undefined ? notices?.items : ofSale
+    // The merge lets this notice wait again under the person's id, and the two must not be sent side by side.
+    if (buyer.id !== buyerId && last !== undefined) return { ...noNews, nowMs }
+
+    const reader = { sources, first, buyer, search: new MatchSearch(sources, buyer, limit) }
+    const news =
+      saleId === undefined ? findItemsNews(reader, notices?.items) : findSaleNews(reader, saleId, ofSale)
+    return compact({ ...news, toldBy: last?.toldBy, nowMs })
   },
 }

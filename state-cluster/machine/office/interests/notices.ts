@@ -2,9 +2,8 @@
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { dropEmpty } from '../../engine/buyers/contact.ts'
 import type { InterestNotices } from '../../engine/buyers/interests.ts'
-
-/** Sales that a record remembers. A lot that is added to a sale which it has forgotten leads to a second notice. */
-const rememberedSalesMax = 100
+import type { ChannelNotices } from '../../engine/buyers/notice-channels.ts'
+import { joinChannels, keepTold, rememberedSalesMax, shiftChannel } from './channel-notices.ts'
 
 /** New lots of one sale, or else single items, which were created from `fromMs` to `untilMs`. */
 interface NewLots {
@@ -38,9 +37,18 @@ export function markQueued(
   return { ...rest, itemsNotice: { ...notices.itemsNotice, sinceMs, queuedAtMs: atMs } }
 }
 
+type Channels = Pick<InterestNotices, 'mail' | 'push'>
+
+const mapChannels = ({ mail, push }: Channels, change: (one: ChannelNotices) => ChannelNotices): Channels =>
+  dropEmpty<Channels>({ mail: mail && change(mail), push: push && change(push) })
+
 /** Gives up the notices that have yet to be queued. */
 export function dropWaiting({ itemsSinceMs: _, ...notices }: InterestNotices): InterestNotices {
-  return { ...notices, sales: notices.sales.map(({ saleId }) => ({ saleId })) }
+  return {
+    ...notices,
+    sales: notices.sales.map(({ saleId }) => ({ saleId })),
+    ...mapChannels(notices, keepTold),
+  }
 }
 
 export function shiftTimes(notices: InterestNotices, shift: (ms: number) => number): InterestNotices {
@@ -60,6 +68,7 @@ export function shiftTimes(notices: InterestNotices, shift: (ms: number) => numb
         queuedAtMs: shift(itemsNotice.queuedAtMs),
         mailedAtMs: shiftAny(itemsNotice.mailedAtMs),
       }),
+    ...mapChannels(notices, (channel) => shiftChannel(channel, shift)),
   })
 }
 
@@ -67,8 +76,14 @@ export function shiftTimes(notices: InterestNotices, shift: (ms: number) => numb
 export function joinNotices(
   one: InterestNotices | undefined,
   other: InterestNotices | undefined,
+  atMs: number,
 ): InterestNotices | undefined {
-  if (one === undefined || other === undefined) return one ?? other
+  const channels = dropEmpty<Channels>({
+    mail: joinChannels(one?.mail, other?.mail, atMs),
+    push: joinChannels(one?.push, other?.push, atMs),
+  })
+  const either = one ?? other
+  if (one === undefined || other === undefined) return either?.isOn ? { ...either, ...channels } : either
 
   const sales = [...one.sales, ...other.sales]
   const told = sales.filter(({ matchedAtMs }) => matchedAtMs === undefined)
@@ -81,6 +96,7 @@ export function joinNotices(
     sales: [...bySale.values()].slice(-rememberedSalesMax),
     itemsSinceMs: waitingMs.length === 0 ? undefined : Math.min(...waitingMs),
     itemsNotice: (isOtherLater ? other : one).itemsNotice,
+    ...channels,
   })
   return joined.isOn ? joined : dropWaiting(joined)
 }

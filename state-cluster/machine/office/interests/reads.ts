@@ -1,27 +1,50 @@
-/** The reads that decide who gets a notice of matching auctions, and when. Source: docs/internals/spec.md MATCH2 to MATCH6. */
+/** The reads that decide who gets a notice of matching auctions, and when. Source: docs/internals/spec.md MATCH2 to MATCH9. */
 import {
   type Codec,
   count,
+  flag,
   id,
   list,
   message,
   optional,
   record,
   text,
+  type ValueOf,
   word,
 } from '../../../../lib/wire/codec.ts'
-import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
+import type { AuctionId, GroupId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import { findSaleChange, noticeChannels } from '../../../../protocol/office/match-notices.ts'
 import { keys } from '../../core/keys.ts'
 import { limits } from '../../core/limits.ts'
-import { readOfGroup } from '../../core/read.ts'
-import { buyersPerCommandMax, countRoom, newLotsShape } from './commands.ts'
-import { matches } from './matches.ts'
+import { type Read, type ReadSource, readOfGroup } from '../../core/read.ts'
+import { noticeLanes } from '../../engine/buyers/interests.ts'
+import { buyersPerCommandMax, listChannelsToTell, newsShape } from './channel-commands.ts'
+import { findSaleNotice } from './channel-notices.ts'
+import { countRoom, newLotsShape } from './commands.ts'
+import { matches, matchNotice } from './matches.ts'
 import { isNews } from './notices.ts'
+import { findSale, readSaleFacts } from './sale-facts.ts'
 
 /** Subscribers that one read examines, so that it delays no bid. */
 const examinedMax = 500
 
-/** The subscribers to whom these lots are news, for one `note_matches`. A page may be empty: continue until `next` is absent. */
+/** The buyers for one command. A page may be empty: continue until `next` is absent. */
+const pageCodec = message('page of subscribers', {
+  buyerIds: list(id<SubjectId>()),
+  next: optional(id<SubjectId>()),
+})
+type Page = ValueOf<typeof pageCodec>
+
+function fillPage(examined: readonly SubjectId[], isWanted: (buyerId: SubjectId) => boolean): Page {
+  const buyerIds: SubjectId[] = []
+  for (const buyerId of examined)
+    if (buyerIds.length < buyersPerCommandMax && isWanted(buyerId)) buyerIds.push(buyerId)
+
+  const next = buyerIds[buyersPerCommandMax - 1] ?? examined[examinedMax - 1]
+  return { buyerIds, ...(next !== undefined && { next }) }
+}
+
+/** The subscribers to whom these lots are news, for `note_matches`. */
 const subscribersToTell = readOfGroup({
   code: 865,
   args: record('subscribers to tell', {
@@ -29,22 +52,77 @@ const subscribersToTell = readOfGroup({
     after: optional(id<SubjectId>()),
     ...newLotsShape,
   }),
-  answer: message('page of subscribers', {
-    buyerIds: list(id<SubjectId>()),
-    next: optional(id<SubjectId>()),
-  }),
+  answer: pageCodec,
   scope: () => 'first',
   dependsOn: () => [keys.people],
   run({ state: { buyers } }, query) {
     const examined = buyers.interests.subscribers.page(query.tags, query.after, examinedMax)
-    const buyerIds = examined
-      .filter((buyerId) => isNews(buyers.get(buyerId)?.interestNotices, query))
-      .slice(0, buyersPerCommandMax)
-
-    const next = buyerIds[buyersPerCommandMax - 1] ?? examined[examinedMax - 1]
-    return { buyerIds, ...(next !== undefined && { next }) }
+    return fillPage(examined, (buyerId) => isNews(buyers.get(buyerId)?.interestNotices, query))
   },
 })
+
+/** The distinct interests of subscribers that match any of these auctions, unless it has ended. */
+const matchedInterests: Read<{ readonly auctionIds: readonly AuctionId[] }, readonly string[]> = {
+  code: 871,
+  args: record('matched interests', { auctionIds: list(id<AuctionId>()) }),
+  answer: list(text()),
+  scope: () => 'all',
+  dependsOn: () => [keys.people, keys.listings],
+  run(sources, { auctionIds }) {
+    const lots = sources
+      .flatMap(({ state }) => auctionIds.flatMap((auctionId) => state.auctions.inMemory(auctionId) ?? []))
+      .filter(({ hasEnded }) => !hasEnded)
+    const { buyers } = (sources[0] as ReadSource).state
+    return buyers.interests.byWord.listMatching(lots.map(({ terms }) => terms))
+  },
+}
+
+/** The subscribers who have any of these interests and need a notice, for `note_news`. */
+const subscribersWithNews = readOfGroup({
+  code: 872,
+  args: record('subscribers with news', {
+    interests: list(text(), limits.tagsPerAuctionMax),
+    after: optional(id<SubjectId>()),
+    ...newsShape,
+  }),
+  answer: pageCodec,
+  scope: () => 'first',
+  dependsOn: () => [keys.people],
+  run({ state: { buyers } }, query) {
+    const examined = buyers.interests.subscribers.page(query.interests, query.after, examinedMax)
+    return fillPage(examined, (buyerId) => listChannelsToTell(buyers.get(buyerId), query).length > 0)
+  },
+})
+
+const readersQueryCodec = record('readers to correct', {
+  saleId: id<SaleId>(),
+  /** Only a lot has ended, so nothing has changed while the sale has others. */
+  onlyIfOver: flag,
+  after: optional(id<SubjectId>()),
+})
+
+/** The readers of a sale's notice who may have been told something untrue, for `note_sale_change`. */
+const readersToCorrect: Read<ValueOf<typeof readersQueryCodec>, Page> = {
+  code: 873,
+  args: readersQueryCodec,
+  answer: pageCodec,
+  scope: () => 'all',
+  dependsOn: () => [keys.moment],
+  run(sources, { after, onlyIfOver, saleId }) {
+    const { buyers, group } = (sources[0] as ReadSource).state
+    const facts = readSaleFacts(findSale(sources, saleId))
+    if (onlyIfOver && facts.end === undefined) return { buyerIds: [] }
+
+    // A notice or a correction may be on its way, so a record that agrees with the facts may be about to change.
+    const mayBeWrong = (buyerId: SubjectId): boolean =>
+      noticeChannels.some((channel) => {
+        const notice = findSaleNotice(buyers.get(buyerId)?.interestNotices?.[channel], saleId)
+        if (notice === undefined || notice.waitsSinceMs !== undefined) return false
+        return !onlyIfOver || !notice.told || findSaleChange(notice.told, facts, group.lastAtMs) !== undefined
+      })
+    return fillPage(buyers.interests.readers.page([saleId], after, examinedMax), mayBeWrong)
+  },
+}
 
 /** Whether `queue_matches` would queue a notice at this time. `no_room`: one is due, but the outbox has enough of them. */
 const dueMatches = readOfGroup({
@@ -54,9 +132,11 @@ const dueMatches = readOfGroup({
   scope: () => 'first',
   dependsOn: () => [keys.moment],
   run({ state }, { nowMs }) {
-    const first = state.buyers.interests.firstDue
-    if (first === undefined || first.dueMs > nowMs) return 'none' as const
-    return countRoom(state) > 0 ? ('due' as const) : ('no_room' as const)
+    const lanes = noticeLanes.filter(
+      (lane) => (state.buyers.interests.due[lane].first?.dueMs ?? Number.POSITIVE_INFINITY) <= nowMs,
+    )
+    if (lanes.length === 0) return 'none' as const
+    return lanes.some((lane) => countRoom(state, lane) > 0) ? ('due' as const) : ('no_room' as const)
   },
 })
 
@@ -70,4 +150,13 @@ const restoredOutboxPosition = readOfGroup({
   run: ({ state }) => state.house.restoredOutboxPosition ?? 0,
 })
 
-export const interestReads = { dueMatches, matches, restoredOutboxPosition, subscribersToTell }
+export const interestReads = {
+  dueMatches,
+  matchedInterests,
+  matches,
+  matchNotice,
+  readersToCorrect,
+  restoredOutboxPosition,
+  subscribersToTell,
+  subscribersWithNews,
+}

@@ -4,7 +4,7 @@
  * Input: the auction; its seller, an auctioneer of its sale or an operator; a patch; optionally the expected version and a
  * reason. Replies: auction · auction_not_found · not_the_seller · state_changed, then those of plan-edit.ts, checked in this
  * order. Events: auction_edited; for a lot, lot_edited; the events of an opening if the edit opens the auction; act_done.
- * A patch that changes nothing has no version and no event.
+ * A patch that changes nothing has no version and no event. Outbox entries: LOT_REWORDED for a new title or new tags.
  *
  * Source: docs/internals/spec.md EDIT1 to EDIT7.
  */
@@ -24,7 +24,7 @@ import { privateFields, usesTimedSales } from '../commands.ts'
 import { formatOf } from '../formats/registry.ts'
 import { open } from '../lifecycle.ts'
 import { manage, mayManage } from '../managed.ts'
-import { stamp } from '../publish.ts'
+import { notify, stamp } from '../publish.ts'
 import { noteClaims } from '../sales/bidder-checks.ts'
 import { editDraftLot, findDraftSale } from '../sales/drafts/draft-lots.ts'
 import { editPrivate, refusePrivate } from '../sales/drafts/private-fields.ts'
@@ -156,6 +156,8 @@ export function applyEdit(
 
   reprice(auction, plan)
   publishEdit(context, auction, fields, correction)
+  const isReworded = fields.includes('title') || fields.includes('tags')
+  if (isReworded && state.group.has('delivered_notices')) notify(context, 'LOT_REWORDED', auction)
   const sale = state.sales.ofLot(auction)
   if (sale !== undefined && auction.status !== status) tellSale(context, auction, sale)
 

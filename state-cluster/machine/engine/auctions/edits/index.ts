@@ -11,6 +11,9 @@ import { auctionEdited, lotEdited } from './events.ts'
 
 declare module '../../../core/domain.ts' {
   interface CommandTypes extends ByType<typeof commands> {}
+  interface OutboxKinds {
+    readonly LOT_REWORDED: true
+  }
   interface RejectionTypes {
     readonly terms_locked: true
     readonly reason_required: true
@@ -24,6 +27,7 @@ export const edits: Domain = {
   firstCode: 224,
   commands,
   events: { auction: [auctionEdited], sale: [lotEdited] },
+  outboxKinds: { LOT_REWORDED: { code: 224, isReplaceable: false, isDroppable: false, isUnordered: true } },
   // A retry may succeed, because retracting the only bid unlocks the terms.
   rejections: { terms_locked: { code: 224, mayTurn: true }, reason_required: { code: 225, mayTurn: true } },
 }

@@ -13,7 +13,7 @@ import { followsSchedule, restartArrangement } from '../schedule.ts'
 import { termsOfSection } from '../sections/terms.ts'
 import { postponeLot } from './change-lots.ts'
 import { compareCloses, notePostponement } from './move-back.ts'
-import { tellOfNewTimes } from './new-times.ts'
+import { reportNewFacts, tellOfNewTimes } from './new-times.ts'
 import { findUnsettled, settlePostponed } from './postponed-lots.ts'
 import { startTask } from './run-task.ts'
 import type { SaleTask } from './task.ts'
@@ -58,6 +58,7 @@ export function followEdit(
     notePostponement(context, sale, before)
     settlePostponed(context, sale)
   } else tellOfNewTimes(context, sale, before)
+  reportNewFacts(context, sale, before)
 
   if (moving === undefined && (fields.includes('closesAt') || fields.includes('sections')))
     for (const lot of lots) {

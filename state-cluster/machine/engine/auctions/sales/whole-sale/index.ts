@@ -21,5 +21,8 @@ export const wholeSales: Domain = {
   firstCode: 432,
   commands,
   replies: [saleProgress],
-  outboxKinds: { SALE_RESCHEDULED: { code: 432, isReplaceable: false, isDroppable: false } },
+  outboxKinds: {
+    SALE_RESCHEDULED: { code: 432, isReplaceable: false, isDroppable: false },
+    SALE_EDITED: { code: 433, isReplaceable: false, isDroppable: false, isUnordered: true },
+  },
 }

@@ -1,5 +1,6 @@
 /** Records that a published sale's times have moved, and tells its guests. Source: docs/internals/spec.md NOTICE4, DATE4. */
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
+import { announcedMoveMs } from '../../../../../../protocol/sales/sale-modes.ts'
 import type { ApplyContext } from '../../../../core/domain.ts'
 import type { Sale } from '../sales.ts'
 import { termsOfSection } from '../sections/terms.ts'
@@ -9,13 +10,13 @@ import type { ToldTime } from './task.ts'
 declare module '../../../../core/domain.ts' {
   interface OutboxKinds {
     readonly SALE_RESCHEDULED: true
+    readonly SALE_EDITED: true
   }
 }
 
 type SaleTerms = Sale['terms']
 
-/** A smaller change is part of running the evening, and the pages show it. */
-const mailedFromMs = 3_600_000
+const aboutWholeSale = { seq: undefined, recipient: undefined, price: undefined }
 
 /** The times that differ from what the guests last heard. Several small moves add up. */
 function listMoves({ terms, toldTimes = [] }: Sale, before: SaleTerms): { told: ToldTime; byMs: number }[] {
@@ -45,7 +46,20 @@ export function tellOfNewTimes(context: ApplyContext, sale: Sale, before: SaleTe
     sale.toldTimes = moves.length === 0 ? undefined : moves.map(({ told }) => told)
     state.changes.touch(sale)
   }
-  if (moves.some(({ byMs }) => Math.abs(byMs) >= mailedFromMs)) queueNewTimes(context, sale)
+  if (moves.some(({ byMs }) => Math.abs(byMs) >= announcedMoveMs)) queueNewTimes(context, sale)
+}
+
+/** Reports a new place, or a time that was added or removed, which is no move. Call once the sale has its new terms. */
+export function reportNewFacts(context: ApplyContext, { id, terms }: Sale, before: SaleTerms): void {
+  const { atMs, state } = context
+  const countTimes = (one: SaleTerms): number =>
+    [one, ...(one.sections ?? [])].flatMap((part) => [part.opensAtMs ?? [], part.closesAtMs ?? []].flat())
+      .length
+  if (terms.place === before.place && countTimes(terms) === countTimes(before)) return
+
+  const owner = state.group.has('delivered_notices') ? state.servers.leastLoaded()?.id : undefined
+  const auctionId = id as string as AuctionId
+  if (owner !== undefined) context.queue({ owner, kind: 'SALE_EDITED', atMs, auctionId, ...aboutWholeSale })
 }
 
 /** The publisher finds the recipients. */
@@ -57,6 +71,5 @@ export function queueNewTimes(context: ApplyContext, sale: Sale): void {
   state.changes.touch(sale)
 
   const auctionId = sale.id as string as AuctionId
-  const none = { seq: undefined, recipient: undefined, price: undefined }
-  context.queue({ owner, kind: 'SALE_RESCHEDULED', atMs, auctionId, ...none })
+  context.queue({ owner, kind: 'SALE_RESCHEDULED', atMs, auctionId, ...aboutWholeSale })
 }

@@ -1,43 +1,39 @@
 /**
- * Reports the NEW_AUCTION entries that a publisher has read to the office, in batches.
+ * Reports the outbox entries about changed listings to the office, in batches.
  *
  * The office may have to go through thousands of buyers, so the publisher does not wait for it. An entry stays
  * in the outbox until its batch is done, and is reported again after a crash.
- * Source: docs/internals/spec.md MATCH2.
+ * Source: docs/internals/spec.md MATCH2, MATCH9.
  */
 import { Backoff } from '../../../lib/runtime/backoff.ts'
 import { sleep } from '../../../lib/runtime/clock.ts'
-import type { AuctionId } from '../../../protocol/ids.ts'
-import { ClusterError } from '../../../state-cluster/engine.ts'
+import { ClusterError, type OutboxEntry } from '../../../state-cluster/engine.ts'
 import { type OutboxContext, type Publication, retryLimits } from './published-entries.ts'
 
-export interface NewAuction {
-  readonly id: AuctionId
-  readonly tags: readonly string[]
-  /** The position and the time of its outbox entry. */
-  readonly position: number
-  readonly atMs: number
+export interface ListingWatcher {
+  watches(entry: OutboxEntry): boolean
+  /** May be called again for the same entries. Rejects with `ClusterError`. */
+  note(context: OutboxContext, entries: readonly OutboxEntry[]): Promise<void>
 }
 
-/** May be called again for the same auctions. Rejects with `ClusterError`. */
-export type NoteNewAuctions = (context: OutboxContext, auctions: readonly NewAuction[]) => Promise<void>
-
-export class NewAuctionBatches {
+export class ListingChanges {
   readonly #context: OutboxContext
-  readonly #note: NoteNewAuctions
+  readonly #watcher: ListingWatcher
   readonly #stop: AbortSignal
-  readonly #waiting: { readonly auction: NewAuction; readonly publication: Publication }[] = []
+  readonly #waiting: { readonly entry: OutboxEntry; readonly publication: Publication }[] = []
   #isRunning = false
 
-  constructor(context: OutboxContext, note: NoteNewAuctions, stop: AbortSignal) {
+  constructor(context: OutboxContext, watcher: ListingWatcher, stop: AbortSignal) {
     this.#context = context
-    this.#note = note
+    this.#watcher = watcher
     this.#stop = stop
   }
 
-  add(auction: NewAuction, publication: Publication): void {
+  /** Takes the entry if the office watches it. */
+  offer(entry: OutboxEntry, publication: Publication): void {
+    if (!this.#watcher.watches(entry)) return
     publication.begin()
-    this.#waiting.push({ auction, publication })
+    this.#waiting.push({ entry, publication })
     if (!this.#isRunning) void this.#run()
   }
 
@@ -47,9 +43,9 @@ export class NewAuctionBatches {
 
     this.#isRunning = true
     while (this.#waiting.length > 0 && !this.#stop.aborted) {
-      const batch = this.#waiting.map(({ auction }) => auction)
+      const batch = this.#waiting.map(({ entry }) => entry)
       try {
-        await this.#note(this.#context, batch)
+        await this.#watcher.note(this.#context, batch)
         for (const { publication } of this.#waiting.splice(0, batch.length)) publication.end()
         backoff.reset()
       } catch (error) {

@@ -1,0 +1,33 @@
+/**
+ * Decides whether a lot matches an interest. Every word of the interest must be a whole word of the lot's title or tags, by
+ * the rules of `search-words.ts`.
+ *
+ * Source: docs/internals/spec.md MATCH8.
+ */
+import { fold, listOtherForms } from './search-words.ts'
+
+export interface WordedLot {
+  readonly title: string
+  readonly tags: readonly string[]
+}
+
+/** The words of an interest, each in all its forms. */
+export type InterestWords = readonly (readonly string[])[]
+
+/** A text without letters or digits, such as an emoji, is one word, so that every tag matches itself. */
+export function listWholeWords(text: string): string[] {
+  const folded = fold(text)
+  return folded.match(/[\p{L}\p{N}]+/gu) ?? [folded]
+}
+
+export const collectLotWords = ({ tags, title }: WordedLot): Set<string> =>
+  new Set([title, ...tags].flatMap(listWholeWords))
+
+export const parseInterest = (interest: string): InterestWords =>
+  [...new Set(listWholeWords(interest))].map((word) => [word, ...listOtherForms(word)])
+
+export const hasAllWords = (lotWords: ReadonlySet<string>, interest: InterestWords): boolean =>
+  interest.every((forms) => forms.some((form) => lotWords.has(form)))
+
+export const matchesInterest = (interest: string, lot: WordedLot): boolean =>
+  hasAllWords(collectLotWords(lot), parseInterest(interest))

@@ -1,0 +1,67 @@
+/**
+ * What a notice of matching auctions has said, and when that needs a correction. The state machine and the notifier share it.
+ *
+ * Source: docs/internals/spec.md MATCH2, MATCH9.
+ */
+import type { AuctionId, SaleId } from '../ids.ts'
+import { announcedMoveMs } from '../sales/sale-modes.ts'
+
+export const noticeChannels = ['mail', 'push'] as const
+export type NoticeChannel = (typeof noticeChannels)[number]
+
+/** The facts of a sale that a notice states. */
+export interface SaleFacts {
+  readonly opensAtMs?: number
+  /** The first of its closes. */
+  readonly closesAtMs?: number
+  /** A hash, because thousands of records hold it. */
+  readonly placeHash?: number
+  /** Present once no lot is left to bid on. */
+  readonly end?: 'called_off' | 'ended'
+}
+
+export type SaleChange = 'new_date' | 'new_place' | 'called_off' | 'ended'
+
+/** What a notice covers. It is recorded when the notice has been delivered. */
+export interface ToldMatches {
+  /** Absent for the daily notice. */
+  readonly saleId?: SaleId
+  readonly facts?: SaleFacts
+  /** For the daily notice: how many auctions each group had created, and the auctions that it names. */
+  readonly items?: { readonly seen: readonly number[]; readonly named: readonly AuctionId[] }
+}
+
+/** What a queued notice has to say now. Until the feature `delivered_notices` is on, it has only `matches`. */
+export interface MatchNotice<Match> {
+  /** Empty in a correction. */
+  readonly matches: readonly Match[]
+  readonly change?: SaleChange
+  /** Absent if there is no news. */
+  readonly told?: ToldMatches
+  readonly place?: string
+  /** Present if the sale's seller is independent. */
+  readonly sellerName?: string
+  /** The outbox position of the last push message that was delivered. */
+  readonly toldBy?: number
+  readonly nowMs?: number
+}
+
+function hasMoved(fromMs: number | undefined, toMs: number | undefined, nowMs: number): boolean {
+  if (Math.max(fromMs ?? 0, toMs ?? 0) <= nowMs) return false
+  return fromMs === undefined || toMs === undefined || Math.abs(toMs - fromMs) >= announcedMoveMs
+}
+
+/** The correction that a reader needs who was told `told`. A sale that ends when it was expected to needs none. */
+export function findSaleChange(told: SaleFacts, now: SaleFacts, nowMs: number): SaleChange | undefined {
+  if (now.end !== undefined) {
+    if (told.end !== undefined) return undefined
+    const lastMs = told.closesAtMs ?? told.opensAtMs
+    if (now.end === 'called_off') return lastMs === undefined || lastMs > nowMs ? now.end : undefined
+    return lastMs !== undefined && lastMs - nowMs >= announcedMoveMs ? now.end : undefined
+  }
+
+  const hasNewDate =
+    hasMoved(told.opensAtMs, now.opensAtMs, nowMs) || hasMoved(told.closesAtMs, now.closesAtMs, nowMs)
+  if (hasNewDate || told.end !== undefined) return 'new_date'
+  return told.placeHash === now.placeHash ? undefined : 'new_place'
+}
