@@ -84,6 +84,9 @@ export function startBidding(model: Model, lot: ModelLot): void {
 
 /** Places the absentee bids when a lot opens, and tells each bidder where they stand. */
 export function bidForAbsent(model: Model, lot: ModelLot): void {
+  // The call leaves advance bids alone, so each bidder's row still answers a retry.
+  if (lot.liveSale?.terms.showsAdvanceBids) return
+
   const capped = [...lot.left].map(([bidder, amount]): [string, number] => [
     bidder,
     Math.min(amount, model.sales.publicHeadroom(lot, bidder)),
