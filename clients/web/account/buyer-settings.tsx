@@ -15,15 +15,15 @@ import { promiseAlerts, promiseOwnMail, useOwnReach } from '../base/mail-promise
 import { language, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Dialog } from '../base/ui/dialog.tsx'
-import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
+import { ActionButton, Form } from '../base/ui/form.tsx'
 import { Loaded } from '../base/ui/load.tsx'
 import { useSnapshot } from '../base/ui/use-snapshot.ts'
 import { download } from '../proofs/parts.ts'
 import { CodeDialog } from './code-dialog.tsx'
 import { awaitCode } from './code-prompt.tsx'
 import { ContactFields, readContactForm, useContactForm } from './contact-fields.tsx'
+import { InterestsField, readInterests } from './interests-field.tsx'
 import { dropPush, readPush, startPush, stopPush } from './push.ts'
-import { interestsHint, readInterests } from './registration.tsx'
 import { requestCode } from './request-code.ts'
 import { TextSwitch } from './text-alerts.tsx'
 import { Webhooks } from './webhooks.tsx'
@@ -159,7 +159,7 @@ export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Eleme
       {methods.texts && !findRehearsalOf(id) && <TextSwitch buyer={buyer} />}
       <PushSwitch buyerId={id} />
       <Form submit={t`Save`} onSubmit={saveInterests}>
-        <TextField label={t`Interests`} name="interests" value={interests} optional hint={interestsHint} />
+        <InterestsField text={interests} methods={methods} />
       </Form>
       {buyer.interests.length > 0 && isFeatureOn('interest_notices', methods) && (
         <MatchAlerts buyer={buyer} />

@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
 import type { RequestId, SaleId } from '../../../protocol/ids.ts'
-import { endpointLengthMax, interestsMax, tagLengthMax } from '../../../protocol/limits.ts'
+import { endpointLengthMax } from '../../../protocol/limits.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { newId, ProblemError } from '../../core/index.ts'
 import { AcceptConditions, requireAcceptance } from '../auction/accept-conditions.tsx'
@@ -13,25 +13,9 @@ import { isFeatureOn } from '../base/features.ts'
 import { language, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { FieldError, Form, TextField } from '../base/ui/form.tsx'
-import { tagsOf } from '../base/words.ts'
 import { awaitCode } from './code-prompt.tsx'
 import { ContactFields, readContactForm, useContactForm } from './contact-fields.tsx'
-
-export const interestsHint = t`Separate tags with commas. Matching auctions appear on your account page.`
-
-/** Saving interests asks for notices of their matches. Throws `FieldError` for the field named `interests`. */
-export function readInterests(
-  text: string,
-  methods: SignInMethodsBody,
-): { readonly interests: string[]; readonly interestNotices?: true } {
-  const tags = tagsOf(text)
-  if (tags.length > interestsMax) throw new FieldError('interests', t`Use up to ${interestsMax} tags.`)
-  if (tags.some((tag) => tag.length > tagLengthMax))
-    throw new FieldError('interests', t`Each tag can have up to ${tagLengthMax} characters.`)
-
-  const asksForNotices = tags.length > 0 && isFeatureOn('interest_notices', methods)
-  return { interests: [...tags], ...(asksForNotices && { interestNotices: true }) }
-}
+import { InterestsField, readInterests } from './interests-field.tsx'
 
 function readEndpoint(text: string): { readonly endpoint?: string } {
   const endpoint = text.trim()
@@ -61,6 +45,7 @@ export function Registration({ methods, sale, next }: RegistrationProps): JSX.El
   const contact = useContactForm()
   const interests = useSignal('')
   const endpoint = useSignal('')
+  const showsMore = useSignal(false)
   const accepted = useSignal<number | undefined>(undefined)
   const unanswered = useRef<{ readonly content: string; readonly key: RequestId } | undefined>(undefined)
 
@@ -100,9 +85,14 @@ export function Registration({ methods, sale, next }: RegistrationProps): JSX.El
       <ContactFields form={contact} methods={methods} />
       {sale !== undefined && <AcceptConditions sale={sale} accepted={accepted} />}
       {next === undefined && (
-        <details class="details">
+        <details
+          class="details"
+          onToggle={(event) => {
+            showsMore.value = event.currentTarget.open
+          }}
+        >
           <summary>{t`More options`}</summary>
-          <TextField label={t`Interests`} name="interests" value={interests} optional hint={interestsHint} />
+          <InterestsField text={interests} methods={methods} isHidden={!showsMore.value} />
           <TextField
             label={t`Webhook`}
             name="endpoint"

@@ -5,9 +5,10 @@ import type { JSX } from 'preact'
 import { detailsOf } from '../../../../protocol/auctions/lot-details.ts'
 import { findSaleKind, findTraits, hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { getGiving } from '../../../core/billing/giving.ts'
-import { isEnded } from '../../../core/index.ts'
+import { type HouseHttp, isEnded } from '../../../core/index.ts'
 import { chargesInWords } from '../../auction/bill-words.ts'
 import { InputError } from '../../base/errors.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
@@ -97,6 +98,13 @@ function SaleTexts({ sale }: Pick<Catalogue, 'sale'>): JSX.Element | null {
   )
 }
 
+/** Without mail and push, a subscriber sees matches only on their own page. */
+async function sendsMatchNotices(http: HouseHttp): Promise<boolean> {
+  const methods = await http.signInMethods()
+  if (!isFeatureOn('interest_notices', methods)) return false
+  return methods.email || (await http.pushKey()).publicKey !== undefined
+}
+
 export function PublishDialog({
   catalogue,
   zone,
@@ -107,6 +115,8 @@ export function PublishDialog({
   const isPublishing = useSignal(false)
   const liveSale = useLive((http) => http.sale(sale.id), [sale.id]).data ?? sale
   const published = liveSale.draft ? 0 : lots.length - (liveSale.unpublishedLots ?? 0)
+  const sendsNotices = useLive(sendsMatchNotices).data
+  const tellsSubscribers = sendsNotices && !sale.practice && lots.length > 0
   const withoutPicture = lots.filter(({ terms }) => (detailsOf(terms.item).images ?? []).length === 0).length
 
   async function publish(): Promise<void> {
@@ -143,10 +153,12 @@ export function PublishDialog({
       )}
       <Form submit={t`Publish now`} onSubmit={publish}>
         <SaleTexts sale={sale} />
-        <p>
+        <p aria-busy={sendsNotices === undefined}>
           {sale.practice
             ? t`Only people with its link will find this practice sale. It cannot become a draft again.`
             : t`Everyone will see the sale, and it cannot become a draft again. You can still add lots and correct them.`}
+          {tellsSubscribers &&
+            ` ${t`People who asked for alerts will be told of the lots that match their interests, so check the titles, tags and dates first.`}`}
         </p>
         {isPublishing.value && (
           <label>

@@ -2,7 +2,6 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useEffect } from 'preact/hooks'
 import type { ListedPerson, PeopleBody, PersonBody } from '../../../../protocol/office/guests.ts'
 import type { PaddleBody, SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { t } from '../../base/text.ts'
@@ -13,9 +12,9 @@ import { Table } from '../../staff/table.tsx'
 import { paddleStatusWords } from '../paddle-changes.ts'
 import './people.css'
 import { type Live, useLive } from '../../base/ui/use-live.ts'
+import { useSettled } from '../../base/ui/use-settled.ts'
 import { tGuests } from '../../staff/house-words.ts'
 
-const typingPauseMs = 200
 const pageSize = 100
 
 export interface People extends Live<PeopleBody> {
@@ -24,18 +23,6 @@ export interface People extends Live<PeopleBody> {
 
 /** A link may fill in a page's search, as `?q=TEXT` after its address. */
 export const readWantedText = (): string => new URLSearchParams(location.hash.split('?')[1]).get('q') ?? ''
-
-/** The search as it was when the reader last paused in typing. */
-export function useSettled(search: string): string {
-  const words = useSignal('')
-  useEffect(() => {
-    const timer = setTimeout(() => {
-      words.value = search.trim()
-    }, typingPauseMs)
-    return () => clearTimeout(timer)
-  }, [search])
-  return words.value
-}
 
 export function usePeople(search: string, sale: SaleBody | undefined): People {
   const words = useSettled(search)
