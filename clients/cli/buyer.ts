@@ -53,7 +53,11 @@ export function registerBuyerVerbs(program: Command, io: Io): void {
         .command('add')
         .description('register a buyer and print the token for bidding')
         .requiredOption('--name <name>', 'name of the buyer')
-        .option('--interest <tag>', 'tag to receive notifications about; repeatable', collect)
+        .option(
+          '--interest <words>',
+          "words to find in a lot's title or tags, such as rolex; a webhook matches only an exact tag; repeatable",
+          collect,
+        )
         .option('--interest-notices', 'the buyer has asked for e-mail and push about matching auctions')
         .option('--endpoint <url>', "webhook URL for the buyer's notifications"),
     ),

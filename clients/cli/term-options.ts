@@ -57,7 +57,7 @@ export function withTermOptions(
       .option('--buy-now <amount>', 'price at which a bidder can buy the item immediately')
       .option(
         '--tag <tag>',
-        'a tag; interested buyers hear of a new auction that has it; repeatable',
+        "a tag; buyers' interests match the words of the tags and the title; repeatable",
         collect,
       )
       .option(
