@@ -12,7 +12,7 @@ import type { Report } from './stories/story.ts'
 import { Tally } from './tally.ts'
 
 /** One for each theme. */
-const stories = 13
+const stories = 14
 const pages = 5
 
 test('stories of every theme break no law, with pages open', { timeout: 1_800_000 }, async () => {

@@ -5,7 +5,7 @@ import { createServer, type IncomingHttpHeaders } from 'node:http'
 import { createRequire } from 'node:module'
 import type { AddressInfo } from 'node:net'
 import { buffer } from 'node:stream/consumers'
-import { pushAddressOf } from '../../protocol/auctions/web-push.ts'
+import { pushAddressOf, subscriptionOf } from '../../protocol/auctions/web-push.ts'
 
 export interface ShownPush {
   readonly browser: string
@@ -13,6 +13,7 @@ export interface ShownPush {
   readonly kind: string
   readonly heading?: string
   readonly text?: string
+  readonly path?: string
   readonly headers: IncomingHttpHeaders
 }
 
@@ -25,6 +26,8 @@ export interface PushService {
   /** The number of messages that were refused, for each browser whose messages get 503. */
   readonly outages: Map<string, number>
   addressFor(browser: string): string
+  /** Returns `undefined` for an address that is not one of these browsers. */
+  findBrowser(address: string): string | undefined
   close(): void
 }
 
@@ -60,6 +63,7 @@ export async function startPushService(): Promise<PushService> {
     received,
     outages,
     addressFor: (browser) => pushAddressOf({ endpoint: `http://${host}/${browser}`, keys }),
+    findBrowser: (address) => subscriptionOf(address)?.endpoint.split(`${host}/`)[1],
     close: () => server.close().closeAllConnections(),
   }
 }

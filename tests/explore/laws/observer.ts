@@ -20,6 +20,7 @@ import { belowReserveIsTrue } from './below-reserve.ts'
 import { Unexplained } from './bills.ts'
 import type { Episode, Scene } from './episode.ts'
 import { lotLeavesOnce } from './handovers.ts'
+import { noticesAreTrue } from './interests.ts'
 import { LastWords, lastWordIsTrue } from './last-word.ts'
 import { mailIsRecognised } from './mail-kinds.ts'
 import { mailedLinksWork } from './mailed-links.ts'
@@ -64,6 +65,7 @@ const laws: Readonly<Record<number, readonly [name: string, ...Check[]]>> = {
     lastWordIsTrue,
     lastTextIsTrue,
     lastPushIsTrue,
+    noticesAreTrue,
     amountsAreTrue,
     outcomesAreTrue,
     belowReserveIsTrue,

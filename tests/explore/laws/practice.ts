@@ -59,7 +59,10 @@ export async function* practiceLeavesNoTrace(scene: Scene): AsyncGenerator<Verdi
     difference?.[1] ?? '',
   )
   // Ignore mail about account changes, which may arrive late from an earlier step outside the practice sale.
-  const [message] = mail.filter((one) => !isMail(one, 'account', 'merged'))
+  // So may a notice of matches, and law 6 checks that it names only real lots.
+  const [message] = mail.filter(
+    (one) => !isMail(one, 'account', 'merged', 'matches', 'saleChange', 'saleEnd'),
+  )
   yield check('practice mails no guest', message === undefined, `${message?.to} got "${message?.subject}"`)
   yield* practiceTextsNobody(scene)
   yield check('practice sends no webhook', webhooks.length === 0, `${webhooks[0]?.path} was called`)

@@ -5,6 +5,7 @@ import type { ShownPush } from '../../support/push-service.ts'
 import type { Json } from '../steps.ts'
 import { guests } from '../stories/cast.ts'
 import { parseDollars, type Scene } from './episode.ts'
+import { isMatchPush } from './match-notices.ts'
 import { checkOutbid, readStanding } from './outbid.ts'
 import { check, type Verdict } from './verdicts.ts'
 
@@ -20,6 +21,7 @@ const knownKinds = [
   'REOPENED_AUCTION',
   'CANCELED_AUCTION',
   'END_OF_AUCTION',
+  'MATCHING_AUCTIONS',
 ]
 
 /** It has the kind of a reopening, and a heading of its own. */
@@ -88,7 +90,9 @@ export async function* lastPushIsTrue(scene: Scene): AsyncGenerator<Verdict> {
 
   for (const guest of guests) {
     const id = after.resolve(cast.findId(guest))
-    const all = [...push.shown.values()].filter(({ browser }) => browser.startsWith(cast.findId(guest)))
+    const all = [...push.shown.values()].filter(
+      (one) => one.browser.startsWith(cast.findId(guest)) && !isMatchPush(one),
+    )
     // A browser whose subscription has ended cannot be corrected.
     const urls = all.length === 0 ? [] : await readSubscriptions(scene, id)
 

@@ -33,6 +33,9 @@ export interface Key {
   socket?: WebSocket
 }
 
+const spellDigits = (number: number): string =>
+  [...String(number)].map((digit) => 'abcdefghij'.charAt(Number(digit))).join('')
+
 export class Cast {
   /** Makes names, addresses and request keys differ from those of other stories on the same server. */
   readonly serial: number
@@ -61,8 +64,13 @@ export class Cast {
 
   /** Texts and statements name a lot or a sale by its title, so no two are the same. Digits would read as a number of units. */
   createTitle(kind: string): string {
-    const letters = [...String(++this.#titles)].map((digit) => 'abcdefghij'.charAt(Number(digit)))
-    return `${kind} ${letters.join('')}`
+    return `${kind} ${spellDigits(++this.#titles)}`
+  }
+
+  /** Each story has its own, so that its guests hear of no other story's lots. */
+  get interestWords(): { readonly maker: string; readonly category: string } {
+    const letters = spellDigits(this.serial)
+    return { maker: `Rolex${letters}`, category: `Wine${letters}` }
   }
 
   findId(name: string): string {

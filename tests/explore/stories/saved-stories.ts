@@ -1,4 +1,5 @@
 /** Stories that are written down, because chance would seldom tell them. */
+import { interestRules } from '../laws/interests.ts'
 import { addresses, isForStaff } from '../pages/addresses.ts'
 import type { Mishap } from '../pages/network.ts'
 import type { Move, Reader } from './moves.ts'
@@ -162,6 +163,21 @@ const advanceBids = writeStory([
   { name: 'win', guest: 'cy' },
 ]).map((move) => ({ ...move, sale: 'spring', showsAdvanceBids: true }))
 
+/** Both of Ann's records hear of the gala's tag, and the merged one not of its new title, which is Bob's first match. Then the fair changes. */
+const noticesOfMatches = writeStory([
+  { name: 'turnOnPush' },
+  { name: 'saveInterests' },
+  { name: 'publishFair' },
+  { name: 'saveInterests', guest: 'ann2' },
+  { name: 'saveInterests', guest: 'bob' },
+  { name: 'retitleLot', fixed: { form: 'Not*' } },
+  { name: 'retagLot', fixed: { form: '* & Spirits' } },
+  { name: 'mergePeople', other: 'ann2' },
+  { name: 'retitleLot', lot: '4', fixed: { form: '*s' } },
+  { name: 'changeDate', sale: 'fair', fixed: { byMs: -86_400_000 } },
+  { name: 'callOff', sale: 'fair' },
+])
+
 export interface SavedStory {
   readonly title: string
   readonly moves: readonly Move[]
@@ -236,6 +252,7 @@ export const savedStories: readonly SavedStory[] = [
       'a lot that is announced as coming up has not ended',
     ],
   },
+  { title: 'notices of matching lots', moves: noticesOfMatches, rules: Object.values(interestRules) },
   {
     title: 'push for an auction of several units',
     moves: unitsOnPhones,

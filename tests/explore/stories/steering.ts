@@ -93,6 +93,7 @@ const themes = {
   consignors: ['consignors', 'consignors', 'customers', 'resale', 'invoices'],
   offers: ['offers', 'offers', 'resale', 'invoices', 'bidding', 'buyers'],
   phones: ['phones', 'phones', 'phones', 'sign-in', 'door', 'merges', 'links', 'bid-corrections', 'bidding'],
+  interests: ['interests', 'interests', 'interests', 'sales', 'auctions', 'merges', 'buyers', 'copies'],
 } as const
 type Theme = keyof typeof themes
 
@@ -201,6 +202,11 @@ export class Steering {
     // An invoice that is issued from now on would get another due date.
     yield { ...this.#drawMove('configureHouse'), staff: 'olga', fixed: { paymentDays: 10 } }
     if (theme === 'phones') yield* ['mistypeNumber', 'tryWrongNumber'].map((name) => this.#drawMove(name))
+    if (theme === 'interests') {
+      for (const guest of [this.#guest, this.#other]) yield { ...this.#drawMove('saveInterests'), guest }
+      yield this.#drawMove('publishFair')
+      yield { ...this.#drawMove(random.pick(['retagLot', 'retitleLot'])), staff: 'olga', sale: this.#sale }
+    }
     if (theme === 'consignors') yield { ...this.#drawMove('sendStatement'), staff: 'olga', sale: this.#sale }
     if (theme === 'practice') yield { ...this.#drawMove('rehearse'), staff: 'olga', sale: this.#sale }
   }
@@ -295,7 +301,11 @@ export class Steering {
 
   #drawMove(name: string): Move {
     const random = this.#random
-    const weights: Record<string, number> = { [this.#sale]: 20, spring: this.#theme === 'accounts' ? 8 : 1 }
+    const weights: Record<string, number> = {
+      [this.#sale]: 20,
+      fair: 20,
+      spring: this.#theme === 'accounts' ? 8 : 1,
+    }
     const names = this.#cast.sales.map((id) => this.#cast.findName(id) ?? '')
     const weighCopy = (one: string): number =>
       one.startsWith('practice') ? 50 : one.startsWith('relisted') ? 20 : 1

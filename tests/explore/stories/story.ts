@@ -5,6 +5,7 @@ import { isEmptyObject, isEqual, uniq } from 'es-toolkit'
 import type { Deployment } from '../deployment.ts'
 import { listDifferences } from '../differences.ts'
 import type { Episode } from '../laws/episode.ts'
+import { awaitedRules } from '../laws/interests.ts'
 import { LiveTopics } from '../laws/live-topics.ts'
 import { Observer } from '../laws/observer.ts'
 import { OpenPages } from '../laws/open-pages.ts'
@@ -63,7 +64,8 @@ function listRecords(before: View, after: View, acts: readonly Act[]): string[] 
   ]).filter(Boolean)
 }
 
-const omitLots = ({ auctions, orders, people, sales }: View): unknown => [
+const omitLots = ({ announced, auctions, orders, people, sales }: View): unknown => [
+  announced,
   orders,
   people,
   auctions.length,
@@ -86,7 +88,7 @@ export interface Setting extends Scenery {
   readonly counts: RuleCounts
 }
 
-/** How long the after-sale services may take to follow the books. Only a story's first finding waits for this long. */
+/** How long the after-sale services may take to follow the books, and a notice of matches to leave. Only a story's first finding waits for this long. */
 const followTimeoutMs = 30_000
 /** The server counts as quiet after this long without a change. The after-sale services poll twice a second. */
 const quietMs = { plain: 200, withOrders: 700 }
@@ -285,7 +287,8 @@ export class Story {
       const verdicts = await this.#observer.judge(observed)
       const violations = verdicts.filter((one) => this.#isNewViolation(one))
       if (!isQuiet && (violations.length > 0 || episode.struck !== undefined)) continue
-      if (hasOrders && violations.length > 0 && performance.now() < deadlineMs) continue
+      const mayHeal = violations.some(({ rule }) => hasOrders || awaitedRules.includes(rule))
+      if (mayHeal && performance.now() < deadlineMs) continue
       return { observed, verdicts }
     }
   }

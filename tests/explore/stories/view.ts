@@ -1,6 +1,6 @@
 /** What an operator reads about one story at one moment. It holds responses as they came, and computes no price. */
 
-import { isEqual, uniq } from 'es-toolkit'
+import { isEqual, pick, uniq } from 'es-toolkit'
 import type { Deployment } from '../deployment.ts'
 import type { ProviderCall } from '../order-providers.ts'
 import { Finding, type Json } from '../steps.ts'
@@ -121,6 +121,9 @@ export class View {
   disputes: readonly Json[] = []
   /** By the id of each record. A merged record shows the one that was kept. */
   readonly people: Readonly<Record<string, Json>>
+  /** By sale: the terms that a notice of matches states. This and `blockedIds` are read once somebody has interests. */
+  announced: Readonly<Record<string, Json>> = {}
+  blockedIds: readonly string[] = []
   /** The lists that span sales, by path. They are read only around a move in a practice sale. */
   lists: Readonly<Record<string, Json>> = {}
   readonly #joinedPaddles: ReadonlyMap<string, string>
@@ -154,7 +157,21 @@ export class View {
     const view = new View(sales, Object.fromEntries(await Promise.all(people)), cast)
     view.auctions = await Promise.all(cast.auctions.map((id) => readAuction(deployment, id)))
     if (deployment.orderMode !== undefined) await view.#readOrders(deployment)
+    if (Object.values(view.people).some((person) => person?.interests.length > 0))
+      await view.#readAnnounced(deployment, cast)
     return view
+  }
+
+  async #readAnnounced(deployment: Deployment, { singleItems }: Cast): Promise<void> {
+    const readTerms = async ({ id }: SaleView) => {
+      const { body } = await deployment.read(`/sales/${id}`)
+      return [id, pick(body, ['closesAt', 'draft', 'opensAt', 'place', 'sellerId'])]
+    }
+    const sales = this.realSales.filter(({ id }) => !singleItems.has(id))
+    this.announced = Object.fromEntries(await Promise.all(sales.map(readTerms)))
+
+    const { blocked } = (await deployment.read('/blocks')).body
+    this.blockedIds = blocked.map(({ bidderId }: Json) => bidderId)
   }
 
   async #readOrders(deployment: Deployment): Promise<void> {
