@@ -212,10 +212,10 @@ function writeEntries(
     return [(price.hasBids ? words.bid : unbid)(prices.full(price.amount))]
   }
 
-  // A sale's notice states only the sale's own times, because only those are corrected.
+  // With the feature `delivered_notices`, a notice states only a sale's own times, because only those are corrected.
   function listTimes({ closesAtMs, isScheduled, opensAtMs }: Match): string[] {
     // A lot without a closing time opens when the auctioneer calls it.
-    if (closesAtMs === undefined || told?.facts !== undefined) return []
+    if (closesAtMs === undefined || told !== undefined) return []
     const opening = isScheduled ? [words.opens(formatTime(opensAtMs, timeZone, language))] : []
     return [...opening, words.closes(formatTime(closesAtMs, timeZone, language))]
   }
