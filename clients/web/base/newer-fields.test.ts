@@ -59,6 +59,10 @@ const harmless = {
     'PATCH /buyers/{id} interestNotices',
     'POST /buyers interestNotices',
   ],
+  'pages ask for these only with the feature `delivered_notices`': [
+    'GET /auctions ?interest',
+    'GET /auctions ?tags',
+  ],
   'without `matches` in the response, the page shows no such panel': ['GET /buyers/{id} ?matches'],
   'pages offer it only with the feature `unseen_closes`': ['PATCH /sales/{id} clearMissingBids'],
   'pages offer it only with the feature `advance_bids`': [
