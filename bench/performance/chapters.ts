@@ -23,6 +23,7 @@ const offered = z.object({
   factor: count,
   committedPerSecond: count,
   committed: spread,
+  offeredPerSecond: count,
   closed: count,
   ordinary: z.object({ sent: count, failed: count }),
 })
@@ -32,12 +33,14 @@ export const exhaustFigures = z.object({
 
 const exhaust = defineChapter(exhaustFigures, ({ houses }) => ({
   title: 'More bids than a server can take',
-  text: `The run finds the peak rate, and then a flood sends a multiple of it, without waiting for responses. The server refuses what it cannot take, and closes flooding sockets.
-Meanwhile, twenty ordinary bidders each send one bid at a time. ${houses.map(({ kind, peakPerSecond }) => `The peak of ${kind === 'cluster' ? 'the cluster' : kind} was ${formatMeasured(peakPerSecond)} bids per second.`).join(' ')}`,
+  text: `The run measures a base rate with 256 bids in flight. A flood then aims at a multiple of that rate, without waiting for responses.
+The server refuses what it cannot take, and closes flooding sockets, so a large flood sends fewer bids than it aims at.
+Meanwhile, twenty ordinary bidders each send one bid at a time. ${houses.map(({ kind, peakPerSecond }) => `The base rate of ${kind === 'cluster' ? 'the cluster' : kind} was ${formatMeasured(peakPerSecond)} bids per second.`).join(' ')}`,
   comparison: {
     heads: [
       'Deployment',
-      'Flood',
+      'The flood aims at',
+      'Bids sent per second',
       'Bids stored per second',
       'Their response, p99',
       'Sockets closed',
@@ -46,9 +49,10 @@ Meanwhile, twenty ordinary bidders each send one bid at a time. ${houses.map(({ 
     rows: houses.flatMap(({ kind, offered: steps }) =>
       steps
         .filter(({ factor }) => factor > 1)
-        .map(({ closed, committed, committedPerSecond, factor, ordinary }) => [
+        .map(({ closed, committed, committedPerSecond, factor, offeredPerSecond, ordinary }) => [
           upperFirst(kind),
-          `${factor} times the peak`,
+          `${factor} times the base rate`,
+          formatMeasured(offeredPerSecond),
           formatMeasured(committedPerSecond),
           formatTime(committed.p99Ms),
           format(closed),

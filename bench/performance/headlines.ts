@@ -55,8 +55,8 @@ const commit = defineHeadline('commit', commitFigures, ({ samples }) => {
 const flood = defineHeadline('exhaust', exhaustFigures, ({ houses }) => {
   const step = houses.find(({ kind }) => kind === 'cluster')?.offered.find(({ factor }) => factor === 5)
   if (step === undefined) return undefined
-  const { committedPerSecond, factor, ordinary } = step
-  return `**A flood of bids.** A cluster was sent ${factor} times as many bids as it could take. It went on storing ${formatMeasured(committedPerSecond)} per second, and turned the rest away. Ordinary bidders sent ${format(ordinary.sent)} bids meanwhile, and ${ordinary.failed === 0 ? 'none' : format(ordinary.failed)} failed.`
+  const { committedPerSecond, offeredPerSecond, ordinary } = step
+  return `**A flood of bids.** A cluster was sent ${formatMeasured(offeredPerSecond)} bids per second. It stored ${formatMeasured(committedPerSecond)} per second, and turned the rest away. Ordinary bidders sent ${format(ordinary.sent)} bids meanwhile, and ${ordinary.failed === 0 ? 'none' : format(ordinary.failed)} failed.`
 })
 
 const exchange = defineHeadline('exchange', exchangeFigures, ({ rates }) => {

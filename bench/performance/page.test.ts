@@ -175,7 +175,7 @@ const figures = {
         rare: {},
         offered: [0.9, 20, 0.9].map((factor) => ({
           factor,
-          offeredPerSecond: 100 * factor,
+          offeredPerSecond: Math.min(100 * factor, 810),
           committedPerSecond: 88,
           goodput: 0.88,
           committed: waits,
@@ -263,6 +263,11 @@ it('the worst crowd has its times, and failed bids and elections are counted', (
   expect(markdown).not.toContain('Mild')
   expect(markdown).toContain('| 1,000 search | 1 ms; 9 ms |')
   expect(markdown).toContain('Failed bids: 56. Elections: 2.')
+})
+
+it('a flood has the rate that it reached beside the rate that it aimed at', () => {
+  const { performance: markdown } = buildPages(read(lineOf('exhaust')))
+  expect(markdown).toContain('| Cluster | 20 times the base rate | 810 | 88 |')
 })
 
 it('the page says where the other stack wins', () => {
