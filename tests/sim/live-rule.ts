@@ -22,6 +22,8 @@ export function listCallNotices(
   const announced = called.opensAt < (sale.lastCallAt ?? 0) + saleBreakMs ? sale.announced : undefined
   sale.lastCallAt = called.opensAt
   const next = later.filter(({ status }) => status === 'scheduled').slice(0, 3)
-  sale.announced = next.map(({ id }) => id)
+  const nextIds = next.map(({ id }) => id)
+  const earlier = (announced ?? []).filter((id) => id !== called.id && !nextIds.includes(id))
+  sale.announced = [...nextIds, ...earlier].slice(0, 9)
   return announced === undefined ? [undefined] : [called, ...next].filter(({ id }) => !announced.includes(id))
 }

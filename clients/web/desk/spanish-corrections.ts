@@ -36,8 +36,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Bidding is at {0}.': 'La puja está en {0}.',
   'Optional. It runs only if you release it at the rostrum.':
     'Opcional. Solo se ejecuta si la activas desde el estrado.',
-  'This bid has already been placed. To lower it, first use “Remove bids…” on the lot.':
-    'Esta puja ya se ha ejecutado. Para bajarla, usa antes «Anular pujas…» en el lote.',
+  'This bid has already been placed. You can raise it. For any other change, first use “Remove bids…” on the lot.':
+    'Esta puja ya se ha ejecutado. Puedes subirla. Para cualquier otro cambio, usa antes «Anular pujas…» en el lote.',
   'This bid has already been placed. To take it back, use “Remove bids…” on the lot.':
     'Esta puja ya se ha ejecutado. Para retirarla, usa «Anular pujas…» en el lote.',
   'This lot cannot be reopened: it is paid for, listed again or already open. Ask a manager to correct it under Money, in Results.':

@@ -48,7 +48,7 @@ export function WrittenBids({ sale, rostrum }: DeskProps): JSX.Element {
       if (isRefusal(error, 'state_changed'))
         throw new FieldError(
           'amount',
-          t`This bid has already been placed. To lower it, first use “Remove bids…” on the lot.`,
+          t`This bid has already been placed. You can raise it. For any other change, first use “Remove bids…” on the lot.`,
         )
       const { price } = isRefusal(error, 'bid_too_low') ? await http.auction(lot.id) : { price: null }
       if (price !== null) throw new FieldError('amount', t`Bidding is at ${shortBidMoney(price, lot)}.`)

@@ -211,7 +211,7 @@ export class Sale extends Stored {
   opened: number | undefined
   /** The number of the lot that ended last. Cleared when another lot opens. */
   lastOver: string | undefined
-  /** The next live lots, whose followers have been told. Absent before the first call. Needs the feature `advance_bids`. */
+  /** The live lots that were last announced as coming up. Absent before the first call. Needs the feature `advance_bids`. */
   comingUp: readonly string[] | undefined
   /** When the auctioneer last called a live lot. It is set together with `comingUp`. */
   lastCallMs: number | undefined

@@ -166,6 +166,8 @@ it('ADVANCE3: a written bid that has been placed is not withdrawn while it still
   expect(withdraw('cy')).toMatchObject({ code: 'state_changed' })
   const line = { paddle: paddles.cy, kind: 'telephone', mayLower: true }
   expect(room.send('enter_written_bid', line)).toMatchObject({ code: 'state_changed' })
+  for (const cover of [260, 600])
+    expect(room.write('cy', cover, 'telephone')).toMatchObject({ code: 'state_changed' })
   expect([withdraw('bob').ok, withdraw('di').ok]).toEqual([true, true])
 
   room.send('remove_bids', { bidderId: 'cy', reason: 'Cancelled by telephone' })
@@ -281,6 +283,17 @@ it('CALL1: the first call announces the sale, and later calls each lot that has 
   room.control('close')
   room.finishTask()
   expect(room.outbox().filter(({ kind }) => kind === 'LOT_COMING_UP')).toHaveLength(count)
+})
+
+it('CALL1: a lot that is taken out of order repeats no notice, but a long detour does', () => {
+  const room = new Saleroom()
+  for (let number = 2; number <= 30; number++) room.lot(String(number))
+  for (const number of ['1', '2', '20']) room.call(number)
+
+  expect(room.call('3')).toEqual(comingUp('6'))
+  expect(room.call('21')).toEqual(comingUp('24'))
+  for (const number of ['10', '25']) room.call(number)
+  expect(room.call('4')).toEqual(comingUp('4', '5', '6', '7'))
 })
 
 it('CALL1: the lots of a later section are not coming up, and each day of a sale has its start', () => {

@@ -22,6 +22,8 @@ declare module '../../../../core/domain.ts' {
 
 /** An auctioneer sells about one lot per minute. Fewer lots leave no time to read a message, and more are forgotten again. */
 const lotsAhead = 3
+/** A short detour from the catalogue's order repeats no notice. After a long one, the earlier notices are out of date. */
+const lotsRemembered = 3 * lotsAhead
 /** Silent and withdrawn lots may lie between the live ones. */
 const lotsSearched = 100
 
@@ -55,7 +57,8 @@ export function queueCallNotices(context: ApplyContext, called: Auction): void {
   const isAfterBreak = atMs - (sale.lastCallMs ?? atMs) >= saleBreakMs
   const announced = isAfterBreak ? undefined : sale.comingUp
   const next = listNextLots(context, sale, called)
-  sale.comingUp = next.map(findNumber)
+  const earlier = announced?.filter((number) => number !== findNumber(called)) ?? []
+  sale.comingUp = [...new Set([...next.map(findNumber), ...earlier])].slice(0, lotsRemembered)
   sale.lastCallMs = atMs
   state.changes.touchQuietly(sale)
 

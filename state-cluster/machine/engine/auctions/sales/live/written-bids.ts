@@ -101,8 +101,9 @@ const enterWrittenBidCommand = declareStaffCommand('enter_written_bid', 322, {
       const row = findWrittenRow(state, auction, bidderId)
       const old = row?.onLot?.written
       const isLower = (amount ?? 0) < (old?.amount ?? 0)
-      if (isLower && (isLeadingFromBook(auction.bidderOf(bidderId)) || isPlacedInAdvance(state, row)))
-        return refuse('state_changed')
+      if (isLower && isLeadingFromBook(auction.bidderOf(bidderId))) return refuse('state_changed')
+      // A telephone bid in its place would say that nothing runs yet, and could be withdrawn.
+      if ((isLower || kind !== 'written') && isPlacedInAdvance(state, row)) return refuse('state_changed')
       if (isLower && !mayLower) return refuse('would_lower')
       const written = auction.bidders.filter(({ onLot }) => onLot?.written !== undefined)
       const isFull =
