@@ -7,6 +7,7 @@
  * Source: docs/internals/style.md.
  */
 
+export { isBlocked } from './blocked-read.ts'
 export {
   findMonitorName,
   isServerPrincipal,

@@ -1,24 +1,10 @@
 /** Lets the notifier's e-mail channel read people, lots and sales from the replicated state. */
 import { iteratePages } from '../../lib/runtime/read-pages.ts'
-import type { AuctionId, GroupId, SaleId, SubjectId } from '../../protocol/ids.ts'
+import type { AuctionId, GroupId, SubjectId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
 import type { PicturePlaces } from '../../server/index.ts'
 import type { MailSource } from '../../services/notifier/index.ts'
-import { type Cluster, featureNameOf, reads } from '../../state-cluster/index.ts'
-
-async function isBlocked(cluster: Cluster, buyerId: SubjectId, about: string | undefined): Promise<boolean> {
-  // A merge moves the block to the record that remains.
-  const bidderId = (await cluster.read(reads.person, { buyerId }))?.id ?? buyerId
-  const saleId = about && (lotOfId(about)?.saleId ?? (about as SaleId))
-  const paddle = saleId ? await cluster.read(reads.paddle, { saleId, bidderId }) : undefined
-  if (paddle?.status === 'blocked') return true
-
-  const groupId = cluster.groups[0] as GroupId
-  // A block of one person stops everybody who shares their paddle.
-  for (const id of [bidderId, ...(paddle?.linkedWith ?? [])])
-    if ((await cluster.read(reads.block, { groupId, bidderId: id })) !== undefined) return true
-  return false
-}
+import { type Cluster, featureNameOf, isBlocked, reads } from '../../state-cluster/index.ts'
 
 type FeatureName = ReturnType<typeof featureNameOf>
 

@@ -50,8 +50,11 @@ const aboutRecipient = /^\d+[ -][45]\.[12]\.\d+ (?!.*Submission)/
 
 /** The codes of RFC 3463 and RFC 7505 for an address that is unknown, malformed, moved or disabled. */
 const addressStatuses = ['1.1', '1.2', '1.3', '1.6', '1.10', '2.1']
-/** For a reply without such a code. */
-const otherCauses = /relay|client host|sender|auth|spam|block|policy|quota|full/i
+/** A reply without a code must say so in words. */
+const addressWords =
+  /(unknown|invalid|no such) (user|recipient|mailbox|address)|(user|recipient|mailbox|address|account)( is)? (unknown|unavailable|disabled|not found|does not exist)|recipient address rejected$/i
+/** Servers use the same codes and words for the sender's address, and Gmail for a mailbox that is too busy. */
+const otherCauses = /sender|client host|\brate\b|too quickly/i
 
 function findProblem(
   { code, command, responseCode }: SmtpFailure,
@@ -65,11 +68,11 @@ function findProblem(
   return command === 'MAIL FROM' && (responseCode ?? 0) >= 500 && !isAboutMessage ? 'sender' : undefined
 }
 
-/** A server also replies to the recipient when it will not relay for this client, which says nothing about the address. */
+/** A server also reports faults of this client at the recipient. A wrong yes stops a bidder's mail, so an unclear reply is a no. */
 function blamesAddress({ command }: SmtpFailure, reply: string): boolean {
-  if (command !== 'RCPT TO') return false
+  if (command !== 'RCPT TO' || otherCauses.test(reply)) return false
   const status = /^\d+[ -]5\.(\d+\.\d+)\b/.exec(reply)?.[1]
-  return status === undefined ? !otherCauses.test(reply) : addressStatuses.includes(status)
+  return status === undefined ? addressWords.test(reply) : addressStatuses.includes(status)
 }
 
 const problemWords: Readonly<Record<AccountProblem, string>> = {

@@ -51,6 +51,7 @@ export async function startMailServer(port = 0, options: SMTPServerOptions = {})
       server.attempts.push(address)
       const responseCode = await server.reply(address)
       if (responseCode === 250) done()
+      else if (responseCode === 552) done(refuse(responseCode, '5.2.2 Mailbox full'))
       else done(refuse(responseCode, `<${address}>: Recipient address rejected`))
     },
     onData(stream, { envelope }, done) {

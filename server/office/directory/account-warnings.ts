@@ -44,6 +44,10 @@ interface Planned {
   readonly to: PersonView
 }
 
+/** Any visitor or independent seller can enter an address, so the warnings to those are rate-limited until it is verified. */
+const isTrusted = ({ emailStatus, isSellersEntry }: PersonView): boolean =>
+  emailStatus === 'verified' || (emailStatus === 'vouched' && !isSellersEntry)
+
 export class AccountWarnings {
   readonly #parts: WarningParts
 
@@ -86,10 +90,8 @@ export class AccountWarnings {
     const { cluster, identity } = call
     const isOwn = owns(identity, command.buyerId)
 
-    // Anybody can enter an address, so the warnings to unverified ones are rate-limited.
     const allowed = planned.filter(
-      ({ change, to }) =>
-        to.emailStatus === 'verified' || this.#parts.allowNotice(call, `${change} ${to.email}`),
+      ({ change, to }) => isTrusted(to) || this.#parts.allowNotice(call, `${change} ${to.email}`),
     )
     const send = (warns: WarningRequest | undefined): Promise<Reply> =>
       propose(

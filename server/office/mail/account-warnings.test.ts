@@ -16,7 +16,8 @@ const smtp = await startMailServer()
 const mailSettings = { smtpUrl: smtp.url, mailFrom: 'bids@auction.example' }
 /** Retries then wait until the test lets a minute pass. */
 const retries = { webhookBackoffBaseMs: 10_000, webhookBackoffMaxMs: 30_000 }
-const open = (): Promise<void> => site.open(3, mailSettings, {}, retries)
+const codesBurst = 10
+const open = (): Promise<void> => site.open(3, mailSettings, { signInCodesBurst: codesBurst }, retries)
 let made = 0
 
 beforeAll(open)
@@ -82,6 +83,23 @@ it('WARN1: registering again with another address warns the old one', async () =
   const kim = await addPerson()
   await site.must(kim.token, '/buyers', { name: 'Kim', email: takeAddress() })
   expect(await listSubjects(kim.email)).toEqual([replaced])
+})
+
+it('WARN1: an import that replaces many confirmed addresses warns each of them', {
+  timeout: 60_000,
+}, async () => {
+  const saleId = await site.createSale()
+  const listGuests = () =>
+    Array.from({ length: codesBurst + 2 }, (_, at) => ({
+      name: `Guest ${at}`,
+      paddle: at + 1,
+      email: takeAddress(),
+    }))
+  const earlier = listGuests()
+  await site.operate('/people/import', { saleId, people: earlier })
+  await site.operate('/people/import', { saleId, update: true, people: listGuests() })
+
+  for (const { email } of earlier) expect(await listSubjects(email)).toEqual([replaced])
 })
 
 it('WARN1, WARN3: a merge warns both addresses, and keeps the warnings that waited in either record', async () => {

@@ -193,3 +193,29 @@ it('PERSON9: optional mail stops for a refused address and staff see that, until
   await outbidAnn(3)
   expect(await listSubjects(ann)).toEqual(['You have been outbid on 2 lots', 'You have been outbid on Lamp'])
 })
+
+it('PERSON9: an address stays refused when a later message fails for another reason', async () => {
+  const saleId = await site.createSale()
+  const ann = await addGuest(saleId)
+  for (const code of [550, 552]) {
+    smtp.reply = () => code
+    await site.operate(`/buyers/${ann.id}/invitation`, { saleId })
+    await site.drain()
+  }
+
+  expect(smtp.attempts.filter((to) => to === ann.email)).toHaveLength(2)
+  expect((await site.operate<PeopleBody>(`/people?q=${ann.email}`)).people).toMatchObject([
+    { addressRefused: true },
+  ])
+})
+
+it('NOTICE6: staff cannot invite somebody who shares a paddle with a blocked person', async () => {
+  const saleId = await site.createSale()
+  const ann = await addGuest(saleId)
+  const ben = await addGuest(saleId)
+  await site.operate(`/sales/${saleId}/links`, { bidderId: ann.id, withId: ben.id })
+  await blocks['all sales'](ann)
+
+  const invitation = await site.ask(site.house.operatorToken, `/buyers/${ben.id}/invitation`, { saleId })
+  expect(invitation.body).toMatchObject({ code: 'terms_invalid', detail: expect.stringContaining('blocked') })
+})

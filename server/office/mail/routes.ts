@@ -8,7 +8,13 @@ import { type MailStatus, mailEndpoint, signInCodeKind } from '../../../protocol
 import { findMailObstacle } from '../../../protocol/office/mail-kinds.ts'
 import { textCauses, wantsTexts } from '../../../protocol/office/text-kinds.ts'
 import { belongsTo } from '../../../protocol/sales/practice.ts'
-import { type Cluster, type PersonView, reads, type SaleView } from '../../../state-cluster/index.ts'
+import {
+  type Cluster,
+  isBlocked,
+  type PersonView,
+  reads,
+  type SaleView,
+} from '../../../state-cluster/index.ts'
 import type { CodeFailure } from '../../engine/auth/code-mail.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
@@ -148,15 +154,6 @@ function explainNoMail({ mailer }: MailContext, person: PersonView): string | un
   return obstacle && 'This person has no e-mail address.'
 }
 
-async function isBlocked(cluster: Cluster, person: PersonView, sale: SaleView | undefined): Promise<boolean> {
-  const bidderId = person.mergedInto ?? person.id
-  const [block, paddle] = await Promise.all([
-    cluster.read(reads.block, { groupId: firstGroup(cluster), bidderId }),
-    sale && cluster.read(reads.paddle, { saleId: sale.id, bidderId }),
-  ])
-  return block !== undefined || paddle?.status === 'blocked'
-}
-
 async function invite(
   context: MailContext,
   call: Call,
@@ -174,8 +171,10 @@ async function invite(
   if (!belongsTo(buyerId, saleId))
     return refuse('A practice sale invites only its own guests, and they are invited to no other sale.')
 
-  if (await isBlocked(call.cluster, person, sale))
-    return refuse('This person is blocked from bidding. Unblock them before you invite them.')
+  if (await isBlocked(call.cluster, buyerId, saleId))
+    return refuse(
+      'This person, or somebody who shares their paddle, is blocked from bidding. Lift the block first.',
+    )
 
   const isLandline = wantsTexts(person) && person.mobile?.failure === 'number'
   const noConsent = isLandline

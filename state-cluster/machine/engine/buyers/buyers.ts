@@ -250,8 +250,9 @@ export class Buyers {
     this.keep(buyer)
   }
 
-  /** `undefined` forgets the bounce. */
+  /** `undefined` forgets the bounce. Until then, a refusal of the address stays, with the time at which mail stopped. */
   setBounce(buyer: Buyer, atMs: number | undefined, ofAddress?: true): void {
+    if (buyer.isAddressRefused && atMs !== undefined) return
     buyer.bouncedAtMs = atMs
     buyer.isAddressRefused = atMs === undefined ? undefined : ofAddress
     this.changes.touch(buyer)
