@@ -30,9 +30,7 @@ const summary = z.strictObject({
   open: count,
   over: count,
   sold: count,
-  withdrawn: count
-    .exactOptional()
-    .describe('Part of `over`, and absent if 0. If it equals `count`, the sale is called off'),
+  withdrawn: count.exactOptional().describe('Part of `over`, and absent if 0'),
   hammer: amount.describe('The sum of the hammer prices'),
   first: z.string().exactOptional().describe('The number of the first lot'),
   front: z

@@ -6,9 +6,16 @@ interface LotCounts {
   readonly withdrawn?: number
 }
 
-/** A sale is called off while every one of its lots is withdrawn, so reopening or adding a lot takes that back. */
-export const isCalledOff = (lots: LotCounts | undefined): boolean =>
+export const countWithdrawn = (lots: readonly { readonly status: string }[]): LotCounts => ({
+  count: lots.length,
+  withdrawn: lots.filter(({ status }) => status === 'cancelled').length,
+})
+
+export const isEveryLotWithdrawn = (lots: LotCounts | undefined): boolean =>
   lots !== undefined && lots.count > 0 && lots.withdrawn === lots.count
 
-export const isEveryLotWithdrawn = (lots: readonly { readonly status: string }[]): boolean =>
-  isCalledOff({ count: lots.length, withdrawn: lots.filter(({ status }) => status === 'cancelled').length })
+/** The lots alone do not tell, because a gala may lose its only lot weeks ahead. Reopening or adding a lot takes a call-off back. */
+export const isCalledOff = (
+  sale: { readonly calledOff?: true } | null | undefined,
+  lots: LotCounts | undefined,
+): boolean => sale?.calledOff === true && isEveryLotWithdrawn(lots)

@@ -93,6 +93,12 @@ export const saleBody = z.strictObject({
       'Present if the sale was restored while it ran, until staff clear it. Bids and results of this time may be missing',
     ),
   pausedAt: instantMs.exactOptional().describe('Present while the whole sale is paused'),
+  calledOff: z
+    .literal(true)
+    .exactOptional()
+    .describe(
+      'Staff have closed the whole sale with `withdraw`. It stays if they reopen or add a lot afterwards',
+    ),
   softClose: softClose.exactOptional(),
   currency,
   charges: z

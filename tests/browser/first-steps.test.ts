@@ -155,6 +155,24 @@ describe.runIf(hasChromium())('the first steps', () => {
     await inspect(page, 'total')
   })
 
+  test('WHOLE6 a gala that loses its only lot is not called off, and still takes guests', async () => {
+    const { id } = await http.createSale({
+      title: 'May fair',
+      mode: 'silent',
+      closesAt: Date.now() + 7_200_000,
+    })
+    await addLots(http, id, 1)
+    await http.manage(lotIdOf(id, '1'), 'cancel')
+
+    const visitor = await open(`sale/${id}`)
+    await waitForText(visitor, 'All lots have been withdrawn.')
+    await waitForText(visitor, 'Register to bid')
+    expect(await visitor.locator('.sale-cover').textContent()).not.toMatch(/called off|Sale ended/)
+    await inspect(visitor, 'only-lot-withdrawn')
+    await visitor.goto(`${house.url}/#/sales`)
+    await waitForText(visitor.locator('.sale-card', { hasText: 'May fair' }), 'All lots have been withdrawn.')
+  })
+
   test('WHOLE6 a sale that is called off says so everywhere, until a lot is reopened', async () => {
     const id = await createGala('Winter ball')
     const visitor = await open(`sale/${id}`)

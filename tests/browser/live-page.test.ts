@@ -122,6 +122,9 @@ test.runIf(here).each(Object.entries(screens))(
     await expect.poll(() => announcer.textContent()).toBe('Your lot 5 is next')
     await keepScreenshot(page, `live/own-next-${name}`)
     await direct(lot(4), 'pass')
+    // Lot 2 was skipped, and does not come back between two lots.
+    await waitForText(page, 'Next · Lot 5')
+    await waitForText(page, 'Your lot 5 is next')
     await direct(lot(5), 'open')
     await waitForText(page, 'Your lot 28 is 23 lots away')
   },
@@ -182,6 +185,10 @@ test.runIf(here)(
     await direct(lot(1), 'open')
     await waitForText(card, 'Live now')
     await keepScreenshot(page, 'live/home')
+    await operator.send('POST', `/sales/${id}/pause`, {})
+    await card.getByText('Live now').waitFor({ state: 'detached' })
+    await operator.send('POST', `/sales/${id}/resume`, {})
+    await waitForText(card, 'Live now')
     await operator.send('POST', `/sales/${id}/close`, { withdraw: true })
     await card.getByText('Live now').waitFor({ state: 'detached' })
   },

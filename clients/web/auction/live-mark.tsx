@@ -1,12 +1,13 @@
 /** Marks a sale in which an auctioneer is calling lots. The mark takes the place of the sale's kind. */
 import type { JSX } from 'preact'
 import type { CatalogueSummary } from '../../../protocol/sales/browsing.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { t } from '../base/text.ts'
 import { useTick } from '../base/ui/countdown.tsx'
 import { findLiveUntil } from './sale-progress.ts'
 
-export function useIsLiveNow(summary: CatalogueSummary | undefined): boolean {
-  const untilMs = findLiveUntil(summary?.live)
+export function useIsLiveNow(sale: SaleBody, summary: CatalogueSummary | undefined): boolean {
+  const untilMs = sale.pausedAt === undefined ? findLiveUntil(summary?.live) : 0
   return useTick(
     (nowMs) => ({
       isLive: nowMs < untilMs,

@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import { isCalledOff, isEveryLotWithdrawn } from '../../../protocol/sales/called-off.ts'
+import { countWithdrawn, isCalledOff, isEveryLotWithdrawn } from '../../../protocol/sales/called-off.ts'
 import type { SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.ts'
 import { callRoute } from '../../core/api/call.ts'
 import type { HouseHttp } from '../../core/index.ts'
@@ -54,10 +54,11 @@ async function describeEarlyEnd(
 ): Promise<string | undefined> {
   const isAnnouncedAhead = (sale.closesAt ?? 0) > session.serverNowMs()
   const mayHaveEndedEarly = isAnnouncedAhead && first.length > 0 && first.every(isEnded)
-  if (!mayHaveEndedEarly && !isEveryLotWithdrawn(first)) return undefined
+  if (!mayHaveEndedEarly && !isCalledOff(sale, countWithdrawn(first))) return undefined
 
   const { summary } = await callRoute(http, 'GET /sales/:id/index', { id: sale.id, query: {} })
-  if (isCalledOff(summary)) return t`Called off`
+  if (isCalledOff(sale, summary)) return t`Called off`
+  if (isEveryLotWithdrawn(summary)) return t`All lots have been withdrawn.`
   return isAnnouncedAhead && summary.over === summary.count ? t`Sale ended` : undefined
 }
 
@@ -68,7 +69,7 @@ function SaleCard({ sale, isLarge }: { readonly sale: SaleBody; readonly isLarge
   const first = useLive((http) => http.lots(id, { limit: lotsSearched }), [id]).data?.lots ?? []
   const earlyEnd = useLive(
     (http) => describeEarlyEnd(http, app, sale, first),
-    [sale, first.length, first.every(isEnded), isEveryLotWithdrawn(first)],
+    [sale, first.length, first.every(isEnded), isEveryLotWithdrawn(countWithdrawn(first))],
   ).data
   // The sale's own page has this read too, so all visitors share one.
   const summary = useLive(
@@ -78,7 +79,7 @@ function SaleCard({ sale, isLarge }: { readonly sale: SaleBody; readonly isLarge
         : undefined,
     [id, hasLiveLots(sale), draft],
   ).data
-  const isLiveNow = useIsLiveNow(summary)
+  const isLiveNow = useIsLiveNow(sale, summary)
   const image = coverPicture ?? first.flatMap(({ item }) => detailsOf(item).images ?? [])[0]
   const facts = [
     draft ? t`Draft` : !isLiveNow && describeKind(sale),

@@ -8,7 +8,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import type { SaleId } from '../../../protocol/ids.ts'
-import { isEveryLotWithdrawn } from '../../../protocol/sales/called-off.ts'
+import { countWithdrawn, isCalledOff } from '../../../protocol/sales/called-off.ts'
 import { sumLots } from '../auction/sale-lots.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
@@ -117,7 +117,7 @@ function Progress({ sale, rostrum, results }: ResultsProps): JSX.Element {
   const { seconds } = results
   const total = seconds.reduce((sum, { hammerPrice }) => sum + hammerPrice, hammer)
   const sum = shortMoney(total, sale.currency)
-  if (rostrum.lots.isComplete && isEveryLotWithdrawn(rostrum.all.value))
+  if (rostrum.lots.isComplete && isCalledOff(sale, countWithdrawn(rostrum.all.value)))
     return <p class="hint">{t`The sale is called off.`}</p>
   return (
     <p class="hint">{t`${over} of ${count} lots closed, ${sold + seconds.length} sold for a total of ${sum}`}</p>

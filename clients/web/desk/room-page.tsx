@@ -11,7 +11,7 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { digitsOf } from '../../../protocol/money.ts'
-import { isEveryLotWithdrawn } from '../../../protocol/sales/called-off.ts'
+import { countWithdrawn, isCalledOff } from '../../../protocol/sales/called-off.ts'
 import { isEnded } from '../../core/index.ts'
 import { Announcements } from '../auction/announcements.tsx'
 import { statusInWords } from '../auction/auction-card.ts'
@@ -40,7 +40,9 @@ export function RoomPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const lot = rostrum.lot.value
   const all = rostrum.all.value
   const isOver = rostrum.lots.isComplete && all.length > 0 && all.every(isEnded)
-  const ending = isEveryLotWithdrawn(all) ? t`The sale is called off.` : t`The sale is over. Thank you.`
+  const ending = isCalledOff(sale, countWithdrawn(all))
+    ? t`The sale is called off.`
+    : t`The sale is over. Thank you.`
   useTitle(sale?.title ?? t`Saleroom display`)
   return (
     <section class="room">

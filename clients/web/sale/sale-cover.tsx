@@ -2,7 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
-import { isCalledOff } from '../../../protocol/sales/called-off.ts'
+import { isCalledOff, isEveryLotWithdrawn } from '../../../protocol/sales/called-off.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { LiveMark, useIsLiveNow } from '../auction/live-mark.tsx'
@@ -22,8 +22,10 @@ import type { ShownLots } from './shown-lots.ts'
 /** A longer description is folded, so that the lots stay near the top of a phone's screen. */
 const foldedLength = 130
 
-export function stageOf({ summary }: ShownLots): 'scheduled' | 'open' | 'over' {
+export function stageOf(sale: SaleBody, { summary }: ShownLots): 'scheduled' | 'open' | 'over' {
   if (summary === undefined || summary.scheduled === summary.count) return 'scheduled'
+  // Like a sale without lots, it may still get some, and sell tickets meanwhile.
+  if (isEveryLotWithdrawn(summary) && !sale.calledOff) return 'scheduled'
   return summary.over === summary.count ? 'over' : 'open'
 }
 
@@ -99,19 +101,19 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
   const nowMs = useApp().session.serverNowMs()
   const { coverPicture, currency, draft, place, title } = sale
   const { all, isComplete, totals } = lots
-  const stage = stageOf(lots)
-  const isOff = isCalledOff(lots.summary)
+  const stage = stageOf(sale, lots)
+  const isOff = isCalledOff(sale, lots.summary)
   const isInterrupted = stage !== 'over' && Boolean(sale.postponed ?? sale.missingBids)
   const interruption = useModule(isInterrupted, () => import('../auction/interruption-note.tsx'))
   const count = lots.ids.length
-  const isLiveNow = useIsLiveNow(lots.summary)
+  const isLiveNow = useIsLiveNow(sale, lots.summary)
   const facts = [
     !isLiveNow && describeKind(sale),
     plural(count, { one: t`1 lot`, other: t`${count} lots` }),
     stage === 'over' && !isOff && t`Sale ended`,
   ]
   // The first result takes the line of the starting time, so that the lot below does not move.
-  const hasSchedule = stage !== 'over' && !sale.sections && !(isLiveNow && totals.sold > 0 && !sale.pausedAt)
+  const hasSchedule = stage !== 'over' && !sale.sections && !(isLiveNow && totals.sold > 0)
   const schedule = hasSchedule ? describeSchedule(sale, all[0], nowMs) : undefined
   const closesAt = findClosingTime(sale)
   const isCounting =
@@ -130,7 +132,11 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
           <span class="sale-kind-facts">{facts.filter(Boolean).join(' · ')}</span>
         </p>
         <h1 dir="auto">{title}</h1>
-        {isOff && <p class="sale-off" role="status">{t`The sale is called off.`}</p>}
+        {isEveryLotWithdrawn(lots.summary) && (
+          <p class="sale-off" role="status">
+            {isOff ? t`The sale is called off.` : t`All lots have been withdrawn.`}
+          </p>
+        )}
         {schedule !== undefined && (
           <p class="sale-when">
             <Icon name="clock" />

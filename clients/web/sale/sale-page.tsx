@@ -105,7 +105,7 @@ function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
     giving.current?.focus({ preventScroll: true })
   }
 
-  const join = !sale.draft && stageOf(lots) !== 'over' && <JoinSale visit={visit} />
+  const join = !sale.draft && stageOf(sale, lots) !== 'over' && <JoinSale visit={visit} />
   const actions = (
     <>
       {front === undefined && join}

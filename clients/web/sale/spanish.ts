@@ -26,6 +26,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'You won lot {0}': 'Ganaste el lote {0}',
   'Live now': 'En vivo',
   'Latest bids': 'Últimas pujas',
+  'Bids will appear here.': 'Las pujas aparecerán aquí.',
+  'All lots have been withdrawn.': 'Se han retirado todos los lotes.',
   Room: 'Sala',
   Telephone: 'Teléfono',
   'Coming up': 'Próximos lotes',

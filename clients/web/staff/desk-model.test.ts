@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
-import { incrementsForMode } from '../../../protocol/sales/sale-modes.ts'
+import { incrementsForMode, uncalledAtMs } from '../../../protocol/sales/sale-modes.ts'
 import { SaleLots } from '../auction/sale-lots.ts'
 import { findLot, findLowerAsk, keyOfAct, listActs, lotAtRostrum, lotToOpen } from './desk-model.ts'
 import { describeHammer } from './desk-words.ts'
@@ -43,6 +43,12 @@ describe('CLERK11 the desk', () => {
     expect(lotAtRostrum(after, id(1))?.id).toBe(id(3))
     expect(lotAtRostrum(catalogue(lot(1, 'sold'), lot(2, 'passed')), undefined)?.id).toBe(id(2))
     expect(lotAtRostrum(catalogue(), undefined)).toBeUndefined()
+  })
+
+  it('LIVE16 goes on after the last call when it is loaded between two lots', () => {
+    const uncalled = (number: number) => lot(number, 'scheduled', { live: true, opensAt: uncalledAtMs })
+    const lots = catalogue(uncalled(1), lot(2, 'sold', { live: true }), uncalled(3))
+    expect(lotAtRostrum(lots, undefined)?.id).toBe(id(3))
   })
 
   it('shows no upcoming lot until the whole catalogue is read, and then the first', () => {

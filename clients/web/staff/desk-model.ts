@@ -6,6 +6,7 @@
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { type Amount, digitsOf, stepDown } from '../../../protocol/money.ts'
+import { findNextToCall } from '../../../protocol/sales/call-order.ts'
 import { isEnded } from '../../core/index.ts'
 import { numberOf, type SaleLots } from '../auction/sale-lots.ts'
 
@@ -37,6 +38,7 @@ export function lotAtRostrum(lots: SaleLots, current: AuctionId | undefined): Au
   const next = lots.front(current)
   if (now !== undefined && lots.staged.includes(now))
     return next !== undefined && isRunning(next) ? next : now
+  if (next?.live && next.status === 'scheduled') return findNextToCall(lots.staged)
   // A finished sale shows its last lot, which is known only once the whole catalogue has loaded.
   return next ?? (lots.isComplete ? lots.staged.at(-1) : undefined)
 }

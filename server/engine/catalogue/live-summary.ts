@@ -1,7 +1,7 @@
 /** How far the auctioneer has come, for the catalogue's summary. Source: docs/internals/spec.md LIVE16. */
 import { writeLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
 import type { CardPrices, LiveSummary } from '../../../protocol/sales/browsing.ts'
-import { uncalledAtMs } from '../../../protocol/sales/sale-modes.ts'
+import { findLastCalled } from '../../../protocol/sales/call-order.ts'
 
 interface NumberedLot {
   readonly number: string
@@ -9,21 +9,19 @@ interface NumberedLot {
 }
 
 /** Takes the lots in catalogue order. Returns `undefined` if no live lot is left. */
-export function summariseLiveLots(lots: Iterable<NumberedLot>): LiveSummary | undefined {
+export function summariseLiveLots(lots: readonly NumberedLot[]): LiveSummary | undefined {
   const uncalled: string[] = []
   let current: string | undefined
-  let lastCalledAt: number | undefined
   for (const { number, prices } of lots) {
-    const { live, onPaper, opensAt, status } = prices
+    const { live, status } = prices
     if (!live) continue
 
     if (status === 'scheduled') uncalled.push(number)
     if (status === 'open' || status === 'paused') current ??= number
-    // A paper result opens its lot too, but no auctioneer is at work.
-    if (opensAt < uncalledAtMs && !onPaper) lastCalledAt = Math.max(opensAt, lastCalledAt ?? 0)
   }
 
   if (current === undefined && uncalled.length === 0) return undefined
+  const lastCalledAt = findLastCalled(lots.map(({ prices }) => prices))?.opensAt
   return {
     uncalled: writeLotRanges(uncalled),
     ...(current !== undefined && { current }),

@@ -21,6 +21,7 @@ import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { addCapped } from '../../../protocol/money.ts'
 import type { CardPrices, CardTexts, CatalogueSummary } from '../../../protocol/sales/browsing.ts'
+import { findNextToCall } from '../../../protocol/sales/call-order.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import { type Cluster, reads, type SaleView } from '../../../state-cluster/engine.ts'
@@ -185,6 +186,11 @@ export class SaleIndex {
       if ((status === 'open' || status === 'paused') && closesAt < (closing?.prices.closesAt ?? Infinity))
         closing = entry
     }
+    if (opening?.prices.live) {
+      const next = findNextToCall(Array.from(this.#entries.values(), ({ prices }) => prices))
+      opening = next && this.#entries.get(next.id)
+    }
+
     const { cancelled, open, passed, scheduled, sold } = counts
     const [first] = this.#entries.values()
     const { mode, sections } = this.#sale.terms
@@ -193,7 +199,7 @@ export class SaleIndex {
       ({ prices }) => prices.live && prices.status !== 'scheduled' && !isEnded(prices),
     )
     const front = called ?? (findTraits({ mode }).closing !== 'together' && (closing ?? opening))
-    const live = summariseLiveLots(this.#entries.values())
+    const live = summariseLiveLots([...this.#entries.values()])
     return {
       ...(entries && {
         sections: summariseSections(

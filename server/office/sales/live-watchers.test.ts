@@ -134,6 +134,19 @@ test('LIVE16 the summary follows the auctioneer, and leaves out withdrawn lots a
   expect(await readLive(id)).toBeUndefined()
 })
 
+test('LIVE16 between two lots, the next one follows the last call, and skipped lots come last', async () => {
+  const { id } = await createSale()
+  const readFront = async () => ((await house.ask(`/sales/${id}/index`)).body as CatalogueIndex).summary.front
+  await post(`/auctions/${id}:5/paper-result`, { paddle: 3, amount: 20_000 })
+  expect(await readFront()).toBe('1')
+
+  for (const [called, next] of ['3 4', '4 6', '6 1', '1 2'].map((pair) => pair.split(' '))) {
+    await post(`/auctions/${id}:${called}/open`)
+    await post(`/auctions/${id}:${called}/pass`)
+    expect(await readFront()).toBe(next)
+  }
+})
+
 /** Follows what a sale's page follows, and counts the server's reads while bids arrive. */
 async function countReadsOfBids(watcherCount: number): Promise<number> {
   const { auctionId, id, lot } = await createSale()

@@ -90,6 +90,7 @@ export function saleBody(sale: SaleView, reader?: Principal): SaleBody {
     ...describePostponed(sale),
     ...(sale.lostBids && { missingBids: { from: sale.lostBids.fromMs, until: sale.lostBids.untilMs } }),
     ...(sale.pausedAtMs !== undefined && { pausedAt: sale.pausedAtMs }),
+    ...(sale.wasCalledOff && { calledOff: true }),
     ...(isPractice(id) && { practice: true }),
     ...(sale.isHidden && { hidden: true }),
     ...(unpublishedLots !== undefined && { unpublishedLots }),

@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { isEveryLotWithdrawn } from '../../../../protocol/sales/called-off.ts'
+import { countWithdrawn, isCalledOff } from '../../../../protocol/sales/called-off.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { isFeatureOn } from '../../base/features.ts'
@@ -42,7 +42,7 @@ function Overview(props: CatalogueProps): JSX.Element {
   const { id } = sale
   const stage = findStage(sale, countLots(lots), session.serverNowMs())
   const offered = lots.filter(({ view }) => view.status !== 'cancelled')
-  const isOff = !sale.draft && isEveryLotWithdrawn(lots.map(({ view }) => view))
+  const isOff = isCalledOff(sale, countWithdrawn(lots.map(({ view }) => view)))
   const hasDoor = isFeatureOn('one_account')
   const door = useLive(
     async (http) => (hasDoor ? apiOf(http).showDoor({ id }) : undefined),

@@ -62,13 +62,12 @@ async function loadProgress(http: HouseHttp, sales: readonly SaleBody[]): Promis
   return progress
 }
 
-/** Only a sale that has ended without selling a lot costs a request. */
-async function findCalledOff(http: HouseHttp, progress: Iterable<SaleProgress>): Promise<Set<string>> {
+/** Only a sale that staff have called off costs a request. */
+async function findCalledOff(http: HouseHttp, sales: readonly SaleBody[]): Promise<Set<string>> {
   const calledOff = new Set<string>()
-  for (const { id, lotCounts } of progress) {
-    if (lotCounts === undefined || lotCounts.open + lotCounts.scheduled + lotCounts.sold > 0) continue
-    const { summary } = await apiOf(http).searchLots({ id })
-    if (isCalledOff(summary)) calledOff.add(id)
+  for (const sale of sales.filter((one) => one.calledOff)) {
+    const { summary } = await apiOf(http).searchLots({ id: sale.id })
+    if (isCalledOff(sale, summary)) calledOff.add(sale.id)
   }
   return calledOff
 }
@@ -111,7 +110,7 @@ export function SaleList({ sales }: { readonly sales: readonly SaleBody[] }): JS
   const { data } = useLive(
     async (http) => {
       const progress = await loadProgress(http, shown)
-      return { progress, calledOff: await findCalledOff(http, progress.values()) }
+      return { progress, calledOff: await findCalledOff(http, shown) }
     },
     [sales, count.value],
   )

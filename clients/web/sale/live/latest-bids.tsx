@@ -58,7 +58,7 @@ export function LatestBids({ state }: { readonly state: LotState }): JSX.Element
     <div class="latest-bids" data-stale={isStale(state) || undefined}>
       <h3 id="latest-bids-title" class="live-title">{t`Latest bids`}</h3>
       {auction?.bidCount === 0 && state.history.length === 0 && (
-        <p class="live-empty">{isEnded(auction) ? t`No bids` : t`No bids yet`}</p>
+        <p class="live-empty">{isEnded(auction) ? t`No bids` : t`Bids will appear here.`}</p>
       )}
       {auction !== undefined && state.history.length > 0 && (
         <ol aria-labelledby="latest-bids-title">

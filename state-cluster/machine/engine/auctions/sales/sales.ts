@@ -105,6 +105,7 @@ export const saleRow = record('sale', {
   roomLoss: added(roomLoss),
   comingUp: added(list(lotNumber)),
   lastCallMs: added(count),
+  wasCalledOff: added(mark),
 })
 
 export const acceptance = record('accepted conditions', { conditionsVersion: count, atMs: count })
@@ -194,6 +195,8 @@ export class Sale extends Stored {
   arrangement: Arrangement | undefined
   /** The sale and its ended lots are left out of public lists. */
   isHidden: true | undefined
+  /** Staff have withdrawn all running lots at once. It stays set when a lot is reopened. Needs the feature `advance_bids`. */
+  wasCalledOff: true | undefined
   /** When staff paused the whole sale. */
   pausedAtMs: number | undefined
   /** Change it only with `Sales.setTask`. */
@@ -259,6 +262,7 @@ export class Sale extends Stored {
     this.lastOver = lastOver
     this.comingUp = row.comingUp
     this.lastCallMs = row.lastCallMs
+    this.wasCalledOff = row.wasCalledOff
     this.lastAutomatic = lastAutomatic
     this.lastSelfNumber = row.lastSelfNumber
   }
@@ -407,6 +411,7 @@ export class Sale extends Stored {
       ...(this.lostBids && { lostBids: this.lostBids }),
       ...(this.comingUp && { comingUp: this.comingUp }),
       ...(this.lastCallMs !== undefined && { lastCallMs: this.lastCallMs }),
+      ...(this.wasCalledOff && { wasCalledOff: true }),
     })
   }
 }

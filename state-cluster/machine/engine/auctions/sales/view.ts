@@ -53,6 +53,7 @@ export const saleViewCodec = message('sale', {
   effectiveClosesAtMs: added(count),
   postponed: added(postponed),
   lostBids: added(gap),
+  wasCalledOff: added(mark),
 })
 export type SaleView = ValueOf<typeof saleViewCodec>
 
@@ -98,6 +99,7 @@ export function saleView(state: DomainState, sale: Sale): SaleView {
     version,
     conditionsVersion,
     ...(stage !== undefined && { stage }),
+    ...(sale.wasCalledOff && { wasCalledOff: true }),
     ...(sale.isHidden && { isHidden: true }),
     ...(sale.pausedAtMs !== undefined && { pausedAtMs: sale.pausedAtMs }),
     ...(effectiveClosesAtMs !== undefined && { effectiveClosesAtMs }),

@@ -263,6 +263,7 @@ it.each([
   room.control('close', more)
   room.finishTask()
   expect(room.view(id).status).toBe(status)
+  expect(room.state.sales.get(saleId)?.wasCalledOff === true).toBe(status === 'cancelled')
   room.expectSound()
 })
 

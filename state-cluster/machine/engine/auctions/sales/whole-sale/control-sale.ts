@@ -73,6 +73,10 @@ export const controlSaleCommand = declareCommand('control_sale', 432, {
     state.changes.keys.add(keys.sales)
     if (sale.pausedAtMs !== undefined) state.changes.keys.add(keys.sale(saleId))
     if (action !== 'extend' && section === undefined) sale.pausedAtMs = action === 'pause' ? atMs : undefined
+    if (action === 'withdraw' && section === undefined && state.group.has('advance_bids')) {
+      sale.wasCalledOff = true
+      state.changes.keys.add(keys.sale(saleId))
+    }
     publishSaleAct(context, `${action}_sale`, command)
     const times =
       action === 'resume'
