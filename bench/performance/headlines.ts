@@ -42,14 +42,14 @@ const failover = defineHeadline(
   'failover',
   failoverFigures,
   ({ bidders, now }) =>
-    `**One of two servers dies.** Its ${format(bidders)} bidders moved to the other server, and half of them had up-to-date prices within ${formatTime(now.currentMs)}. A typical bid that was sent at the moment of the failure was answered in ${formatTime(now.bidMs)}.`,
+    `**One of two servers is killed.** Its connections broke immediately, so its ${format(bidders)} bidders did not have to wait for a timeout. They moved to the other server, and half of them had up-to-date prices within ${formatTime(now.currentMs)}. A typical bid that was sent at the moment of the failure was answered in ${formatTime(now.bidMs)}.`,
 )
 
 const commit = defineHeadline('commit', commitFigures, ({ samples }) => {
   const own = samples.findLast(({ name }) => name.endsWith('auctions'))
   const etcd = samples.findLast(({ name }) => name === 'etcd')
   if (own === undefined || etcd === undefined) return undefined
-  return `**Bids stored by a cluster.** Three nodes stored ${formatMeasured(own.perSecond)} bids per second. For comparison, three nodes of etcd stored ${formatMeasured(etcd.perSecond)} plain writes per second.`
+  return `**Bids stored by a cluster.** With ${format(own.inFlight)} bids awaiting a response at any time, three nodes stored ${formatMeasured(own.perSecond)} bids per second. For comparison, three nodes of etcd stored ${formatMeasured(etcd.perSecond)} plain writes per second under the same load.`
 })
 
 const flood = defineHeadline('exhaust', exhaustFigures, ({ houses }) => {

@@ -27,7 +27,7 @@ const failover = defineTarget(
   "Another server takes over a failed server's bidders",
   failoverFigures,
   ({ bidders, copiesEach, lotsEach, now, rounds }) =>
-    `${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server${copiesEach === 0 ? '' : '; most were replayed'}. At the median, a bid sent immediately took ${formatTime(now.bidMs)}, and lots were current after ${formatTime(now.currentMs)}. That server's own bidders waited up to ${formatTime(now.residentMsMax)}. ${rounds === 1 ? 'One round' : `Medians of ${rounds} rounds`}.`,
+    `A server's process was killed, which broke its connections immediately. Its ${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server${copiesEach === 0 ? '' : '; most only replayed the frames of a real client'}. At the median, a bid sent immediately took ${formatTime(now.bidMs)}, and lots were current after ${formatTime(now.currentMs)}. The other server's own bidders waited up to ${formatTime(now.residentMsMax)}. ${rounds === 1 ? 'One round' : `Medians of ${rounds} rounds`}.`,
 )
 
 const atRate = z.object({ ordersPerMinute: count, waits: spread, refused: z.record(z.string(), count) })
