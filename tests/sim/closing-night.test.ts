@@ -147,6 +147,28 @@ describe('other situations', () => {
       toleranceMs: 1_200,
     }))
 
+  test('FAIR21 a bidder who stayed connected ends the hold, so a loss 100 s before the close moves nothing', () =>
+    checkSituation({
+      lots: { 'sale:1': '20:00:00' },
+      bidders: 24,
+      async act(night) {
+        await night.passUntil('19:58:20')
+        night.dropAllBiddersButOne()
+      },
+      results: { 'sale:1': '20:00:00' },
+    }))
+
+  test('FAIR17 a room that vanishes over two minutes before the close is not noticed', () =>
+    checkSituation({
+      lots: { 'sale:1': '20:00:00' },
+      bidders: 24,
+      async act(night) {
+        await night.passUntil('19:57:55')
+        night.dropBidders()
+      },
+      results: { 'sale:1': '20:00:00' },
+    }))
+
   test('FAIR23 if no bidder returns, a lot of a sale moves by a day, and a brief item closes', () =>
     checkSituation({
       lots: { 'sale:1': '20:00:00', item: '20:02:00' },

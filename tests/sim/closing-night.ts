@@ -138,6 +138,14 @@ export class ClosingNight {
     for (const server of this.#servers) server.standIns = []
   }
 
+  /** Closes every bidder's socket but one, as when a venue's Wi-Fi fails and one guest bids from home. */
+  dropAllBiddersButOne(): void {
+    const server = this.#findServer('A')
+    const staying = server.standIns.slice(0, 1)
+    this.dropBidders()
+    server.standIns = staying
+  }
+
   /** A signed-in client with these roles makes a request. */
   request(name: ServerName, roles: readonly string[]): void {
     const person = { ...identify({ subject: this.#guests[0] as SubjectId }), roles }
