@@ -21,6 +21,7 @@ export function configure(model: Model, command: Extract<Command, { type: 'confi
   model.lostRooms.isOn ||= command.features.includes(featureNumbers.unreachable)
   model.followsStandings ||= command.features.includes(featureNumbers.own_records)
   model.correctsBids ||= command.features.includes(featureNumbers.corrections)
+  model.reportsRewording ||= command.features.includes(featureNumbers.delivered_notices)
   model.hasBooks ||= command.features.includes(featureNumbers.invoices)
   model.hasAccounts ||= command.features.includes(featureNumbers.customer_accounts)
   model.hasWriteOffs ||= command.features.includes(featureNumbers.one_answer)

@@ -97,6 +97,8 @@ export function editAuction(model: Model, command: Extract<Command, { type: 'edi
     version,
   })
   if (edited.isCorrection) notify(model, lot.owner, lot)
+  const isReworded = fields.includes('title') || fields.includes('tags')
+  if (isReworded && model.reportsRewording) notify(model, lot.owner, lot)
   const [saleId, number] = lot.id.split(':')
   const { seq } = lot
   if (lot.isLot)

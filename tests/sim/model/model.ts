@@ -59,6 +59,7 @@ export abstract class Model {
   /** Bids that were set aside. Nobody resumes an incident, but a seller may resume its lot. */
   readonly incidents: { id: string; subject: string; auctionId: string; pausedAt: number | undefined }[] = []
   restoresLastMinutes = false
+  reportsRewording = false
   settings: HouseSettings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
   atMs = 0
   hasLedger = false
