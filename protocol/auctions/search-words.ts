@@ -29,6 +29,8 @@ const endings: readonly (readonly [singular: string, plural: string, stem: RegEx
   ['', 's', /^[a-z-]{2,}[^s]$/],
   ['', 'es', /^[a-z-]{2,}([sxzojlnrdyiu]|[cs]h)$/],
   ['z', 'ces', /^[a-z-]{2,}$/],
+  // LP, CD
+  ['', 's', /^(?!.*[aeiouy])[a-z][a-rt-z]$/],
   // trophy, knife, shelf
   ['y', 'ies', /^[a-z-]+[^aeiou]$/],
   ['fe', 'ves', /(kni|wi|li)$/],

@@ -89,6 +89,7 @@ it.each([
   ['watch', 'watches'],
   ['vase', 'vases'],
   ['toy', 'toys'],
+  ['LP', 'LPs'],
   ['trophy', 'trophies'],
   ['knife', 'knives'],
   ['shelf', 'shelves'],

@@ -20,7 +20,7 @@ export interface SaleFacts {
   readonly end?: 'called_off' | 'ended'
 }
 
-export type SaleChange = 'new_date' | 'new_place' | 'called_off' | 'ended'
+export type SaleChange = 'new_date' | 'new_place' | 'called_off' | 'ended' | 'resumed'
 
 /** What a notice covers. It is recorded when the notice has been delivered. */
 export interface ToldMatches {
@@ -39,6 +39,8 @@ export interface MatchNotice<Match> {
   /** Absent if there is no news. */
   readonly told?: ToldMatches
   readonly place?: string
+  /** One of the reader's matches has its own closing time, which is before the sale's date. */
+  readonly hasEarlierLot?: true
   /** Present if the sale's seller is independent. */
   readonly sellerName?: string
   /** The outbox position of the last push message that was delivered. */
@@ -60,8 +62,10 @@ export function findSaleChange(told: SaleFacts, now: SaleFacts, nowMs: number): 
     return lastMs !== undefined && lastMs - nowMs >= announcedMoveMs ? now.end : undefined
   }
 
+  if (told.end !== undefined) return 'resumed'
+
   const hasNewDate =
     hasMoved(told.opensAtMs, now.opensAtMs, nowMs) || hasMoved(told.closesAtMs, now.closesAtMs, nowMs)
-  if (hasNewDate || told.end !== undefined) return 'new_date'
+  if (hasNewDate) return 'new_date'
   return told.placeHash === now.placeHash ? undefined : 'new_place'
 }

@@ -11,6 +11,7 @@ const english = {
   opens: 'Bidding opens',
   closes: 'Bidding closes',
   firstCloses: 'The first lots close',
+  earlierLot: 'Some lots that match your interests close earlier. Their pages say when.',
   place: 'Place',
   unnamed: 'a sale that matched your interests',
   headings: {
@@ -18,12 +19,14 @@ const english = {
     new_place: 'New place',
     called_off: 'Called off',
     ended: 'Ended early',
+    resumed: 'Going ahead',
   } satisfies Record<SaleChange, string>,
   sentences: {
     new_date: 'This sale has a new date. Please disregard our earlier notice.',
     new_place: 'The place of this sale has changed. Please disregard our earlier notice.',
     called_off: 'This sale has been called off.',
     ended: 'This sale has ended earlier than announced.',
+    resumed: 'This sale is going ahead after all. Please disregard our last notice.',
   } satisfies Record<SaleChange, string>,
 }
 
@@ -32,6 +35,7 @@ const spanish: typeof english = {
   opens: 'Apertura de las pujas',
   closes: 'Cierre de las pujas',
   firstCloses: 'Cierre de los primeros lotes',
+  earlierLot: 'Algunos lotes que coinciden con tus intereses cierran antes. Sus páginas indican cuándo.',
   place: 'Lugar',
   unnamed: 'una venta que coincidía con tus intereses',
   headings: {
@@ -39,12 +43,14 @@ const spanish: typeof english = {
     new_place: 'Nuevo lugar',
     called_off: 'Cancelada',
     ended: 'Terminada antes de tiempo',
+    resumed: 'Sigue adelante',
   },
   sentences: {
     new_date: 'Esta venta tiene una nueva fecha. No tengas en cuenta el aviso anterior.',
     new_place: 'El lugar de esta venta ha cambiado. No tengas en cuenta el aviso anterior.',
     called_off: 'Esta venta se ha cancelado.',
     ended: 'Esta venta ha terminado antes de lo anunciado.',
+    resumed: 'Finalmente, esta venta sigue adelante. No tengas en cuenta el último aviso.',
   },
 }
 
@@ -63,6 +69,7 @@ interface ShownSale extends SaleCloses {
   readonly mode?: SaleMode | undefined
   readonly closesEveryMs?: number | undefined
   readonly place: string | undefined
+  readonly hasEarlierLot: true | undefined
   readonly timeZone: string
 }
 
@@ -84,6 +91,7 @@ export function listSaleLines(
   return [
     ...(isLive || (opensAtMs ?? 0) > nowMs ? line(isLive ? words.begins : words.opens, opensAtMs) : []),
     ...line(closesInParts ? words.firstCloses : words.closes, closesAtMs),
+    ...(sale.hasEarlierLot ? [words.earlierLot] : []),
     ...(sale.place ? [`${words.place}: ${sale.place}`] : []),
   ]
 }

@@ -297,7 +297,7 @@ describe('the link on the wire', () => {
       publicTags: { limit: 10 },
       matchedInterests: { auctionIds: ['a1' as AuctionId] },
       subscribersWithNews: { interests: ['clocks'], channels: ['mail', 'push'], fromMs: 5 },
-      readersToCorrect: { saleId: 'spring' as SaleId, onlyIfOver: true },
+      readersToCorrect: { saleId: 'spring' as SaleId, cause: 'lot_ended' },
       matchNotice: { buyerId: 'bob' as SubjectId, channel: 'push', saleId: 'spring' as SaleId, limit: 10 },
       dueMatches: { nowMs: 5 },
       matches: { buyerId: 'bob' as SubjectId, purpose: 'mail', saleId: 'spring' as SaleId, limit: 10 },

@@ -27,16 +27,19 @@ type LotEntry = OutboxEntry & { readonly auctionId: AuctionId }
 const matchingKinds: readonly Kind[] = ['NEW_AUCTION', 'LOT_REWORDED']
 /** These entries name a sale whose date or place may have changed. */
 const saleKinds: readonly Kind[] = ['SALE_RESCHEDULED', 'SALE_EDITED']
-/** The lot may have been the last of its sale. */
-const endingKinds: readonly Kind[] = ['CANCELED_AUCTION', 'END_OF_AUCTION']
+/** These entries name a lot that may have ended its sale, or may continue a sale that was over. */
+const causesByKind: Partial<Record<Kind, 'lot_ended' | 'lot_added' | 'other'>> = {
+  CANCELED_AUCTION: 'lot_ended',
+  END_OF_AUCTION: 'lot_ended',
+  NEW_AUCTION: 'lot_added',
+  REOPENED_AUCTION: 'other',
+}
 
 /** The sale whose readers may need a correction. */
 function findChangedSale({ auctionId, kind, seq }: OutboxEntry): SaleId | undefined {
   // Only an entry about an auction has a `seq`.
   if (saleKinds.includes(kind) && seq === undefined) return auctionId as string as SaleId
-  return auctionId && (endingKinds.includes(kind) || kind === 'REOPENED_AUCTION')
-    ? lotOfId(auctionId)?.saleId
-    : undefined
+  return auctionId && kind in causesByKind ? lotOfId(auctionId)?.saleId : undefined
 }
 
 /** A mail server can be set up while the server runs. */
@@ -50,9 +53,7 @@ export function createListingWatcher(setup: { readonly mailer: unknown }): Listi
       if (!(await isFeatureOn(cluster, 'interest_notices'))) return
       const restored = await cluster.read(reads.restoredOutboxPosition, { groupId })
       const fresh = entries.filter(({ position }) => position > restored)
-      const [lots, changes] = partition(fresh, (entry): entry is LotEntry =>
-        matchingKinds.includes(entry.kind),
-      )
+      const lots = fresh.filter((entry): entry is LotEntry => matchingKinds.includes(entry.kind))
       const homes = Object.values(
         groupBy(lots, ({ auctionId }) => `sale ${lotOfId(auctionId)?.saleId ?? ''}`),
       )
@@ -63,7 +64,7 @@ export function createListingWatcher(setup: { readonly mailer: unknown }): Listi
       }
       const channels = noticeChannels.filter((channel) => channel !== 'mail' || setup.mailer !== undefined)
       for (const ofHome of homes) await noteLots(cluster, ofHome, channels)
-      for (const ofSale of Object.values(groupBy(changes, (entry) => `sale ${findChangedSale(entry)}`)))
+      for (const ofSale of Object.values(groupBy(fresh, (entry) => `sale ${findChangedSale(entry)}`)))
         await noteSaleChange(cluster, ofSale)
     },
   }
@@ -124,16 +125,16 @@ async function noteLots(
   for (const lot of edited) await note([lot], lot.auctionId)
 }
 
-/** `entries` are about one sale. */
+/** `entries` change one sale, or none. */
 async function noteSaleChange(cluster: Cluster, entries: readonly OutboxEntry[]): Promise<void> {
   const [saleId] = entries.map(findChangedSale)
   if (saleId === undefined) return
 
-  const onlyIfOver = entries.every(({ kind }) => endingKinds.includes(kind))
-  await notePages(
-    (from) => cluster.read(reads.readersToCorrect, { saleId, onlyIfOver, ...from }),
-    (buyerIds) => cluster.propose(firstGroup(cluster), { type: 'note_sale_change', buyerIds, saleId }),
-  )
+  for (const cause of uniq(entries.map(({ kind }) => causesByKind[kind] ?? 'other')))
+    await notePages(
+      (from) => cluster.read(reads.readersToCorrect, { saleId, cause, ...from }),
+      (buyerIds) => cluster.propose(firstGroup(cluster), { type: 'note_sale_change', buyerIds, saleId }),
+    )
 }
 
 /** Until the feature `delivered_notices` is on, new lots match by their exact tags. */

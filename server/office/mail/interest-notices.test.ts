@@ -203,7 +203,8 @@ test('MATCH2, MATCH7 100 lots make 30 e-mails for 30 people without webhooks, an
   expect(people.flatMap((one) => one.listNotifications())).toEqual([])
 })
 
-const dayMs = 86_400_000
+const hourMs = 3_600_000
+const dayMs = 24 * hourMs
 
 async function publishLots(title: string, lots: readonly object[], terms: object): Promise<string> {
   const { id } = await send('POST /sales', { title, draft: true, timeZone: 'UTC', ...terms })
@@ -279,6 +280,35 @@ test('MATCH2, MATCH9 a lot that is tagged later is news, and its readers hear of
     'New place: Weather',
     'Called off: Weather',
   ])
+
+  await send(`POST /sales/${sale}/lots`, { lot: '2', title: 'A weathervane', openingBid: 100 })
+  expect((await smtp.next(ada.email, /^Going ahead: Weather$/)).text).toContain('Place: The Barn')
+}, 90_000)
+
+test('MATCH9 a notice says that a matching lot closes before its sale, and so does a correction', async () => {
+  const [ada, ben] = [await addGuest('orrery'), await addGuest('sundial')]
+  const closesAt = Date.now() + 5 * dayMs
+  const lots = [{ title: 'An orrery', durationMs: 2 * hourMs }, { title: 'A sundial' }]
+  const sale = await publishLots('Planets', lots, { closesAt })
+  expect((await smtp.next(ada.email, /^New for you/)).text).toContain('close earlier')
+  expect((await smtp.next(ben.email, /^New for you/)).text).not.toContain('close earlier')
+
+  await send(`PATCH /sales/${sale}`, { place: 'The Dome' })
+  expect((await smtp.next(ada.email, /^New place/)).text).toContain('close earlier')
+}, 90_000)
+
+test('MATCH9 a reader hears of a move by an hour, even if it is less for the guests', async () => {
+  const ada = await addGuest('sabre')
+  const closesAt = Date.now() + 5 * dayMs
+  const [later, earlier] = [closesAt + 0.75 * hourMs, closesAt - 0.75 * hourMs]
+  const sale = await publishLots('Arms', [{ title: 'A blade' }], { closesAt })
+  await send(`POST /sales/${sale}/move`, { from: closesAt, to: later })
+  await send(`PATCH /auctions/${sale}:1`, { title: 'A sabre' })
+  await untilDrained()
+
+  await send(`POST /sales/${sale}/move`, { from: later, to: earlier })
+  await untilDrained()
+  expect(ada.listSubjects()).toEqual(['New for you: A sabre', 'New date: Arms'])
 }, 90_000)
 
 test('MATCH2, MATCH9 a push notice reaches each browser once, only while it is true, and is corrected', async () => {

@@ -141,13 +141,13 @@ const shorten = (text: string): string => [...text].slice(0, pushedTitleLength).
 
 async function writePush(
   cluster: Cluster,
-  { change, matches, nowMs = 0, place, sellerName, told }: PushNotice,
+  { change, hasEarlierLot, matches, nowMs = 0, place, sellerName, told }: PushNotice,
   language: keyof typeof pushHeadings,
 ): Promise<Pick<PushNote, 'heading' | 'text'>> {
   const { facts, saleId } = told ?? {}
   const terms = saleId && (await cluster.read(reads.sale, { saleId }))?.terms
   const timeZone = terms && (terms.timeZone ?? (await readHouseZone(cluster)))
-  const shown = terms && timeZone && { ...terms, timeZone, place: place && shorten(place) }
+  const shown = terms && timeZone && { ...terms, hasEarlierLot, timeZone, place: place && shorten(place) }
   const lines = facts && shown ? listSaleLines(facts, shown, language, nowMs) : []
 
   if (change !== undefined) {

@@ -174,13 +174,13 @@ function writeCorrection(news: MatchNews, change: SaleChange, writer: Writer): L
 }
 
 function writeSaleFacts(
-  { inSale, nowMs = 0, place, told }: MatchNews,
+  { hasEarlierLot, inSale, nowMs = 0, place, told }: MatchNews,
   { language, timeZone }: Writer,
 ): MailBlock[] {
   if (inSale === undefined || told?.facts === undefined) return []
   const lines = listSaleLines(
     told.facts,
-    { ...inSale, timeZone, place: place && isolate(place) },
+    { ...inSale, hasEarlierLot, timeZone, place: place && isolate(place) },
     language,
     nowMs,
   )

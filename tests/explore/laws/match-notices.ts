@@ -30,7 +30,7 @@ export const hasRunningLot = (view: View, saleId: string): boolean =>
 
 function classify(heading: string): Notice['says'] {
   if (/^(Called off|Ended early): /.test(heading)) return 'end'
-  return /^New (date|place): /.test(heading) ? 'change' : 'matches'
+  return /^(New date|New place|Going ahead): /.test(heading) ? 'change' : 'matches'
 }
 
 /** The news of an end links to no sale, and a copy has the title of its original. Late news is of a sale that had ended before. */
@@ -61,8 +61,9 @@ function readMail(episode: Episode, { subject, text, to }: ReceivedMail): Notice
 function readPush({ browser, heading = '', path = '', text = '' }: ShownPush): Notice {
   const says = classify(heading)
   const [saleId] = listLinkedIds(path, phrases.saleLink)
-  // The other lines state a fact, as in `Place: …`, or that there are more lots.
-  const lots = says === 'matches' ? text.split('\n').filter((line) => !/: |^…$/.test(line)) : []
+  // The other lines state a fact, as in `Place: …`, or that there are more lots, or that some close earlier.
+  const lots =
+    says === 'matches' ? text.split('\n').filter((line) => !/: |^…$|^Some lots that match/.test(line)) : []
   const readerId = browser.slice(0, browser.lastIndexOf('.'))
   return { channel: browser, readerId, saleId, says, lots, text, label: `${browser} "${heading}"` }
 }

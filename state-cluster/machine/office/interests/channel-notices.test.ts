@@ -136,7 +136,7 @@ test.each([
   [friday, { end: 'ended' }, dayMs, 'ended'],
   [friday, { end: 'ended' }, 4 * dayMs, undefined],
   [{ end: 'called_off' }, { end: 'called_off' }, 0, undefined],
-  [{ end: 'called_off' }, friday, 0, 'new_date'],
+  [{ end: 'called_off' }, friday, 0, 'resumed'],
 ] as const)('MATCH9 after %j, the facts %j at %i need the correction %s', (told, now, nowMs, change) => {
   expect(findSaleChange(told, now, nowMs)).toBe(change)
 })

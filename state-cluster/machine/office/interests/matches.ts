@@ -7,6 +7,7 @@ import {
   count,
   id,
   list,
+  mark,
   message,
   optional,
   record,
@@ -102,8 +103,10 @@ const noticeCodec = message('news of matches', {
   matches: list(matchCodec),
   /** What to record once the notice is delivered. Absent if there is no news. */
   told: optional(record('told matches', toldShape)),
-  change: optional(word<SaleChange>({ new_date: 1, new_place: 2, called_off: 3, ended: 4 })),
+  change: optional(word<SaleChange>({ new_date: 1, new_place: 2, called_off: 3, ended: 4, resumed: 5 })),
   place: optional(text()),
+  /** One of the reader's matches has its own closing time, which is before the sale's date. */
+  hasEarlierLot: optional(mark),
   /** Present if the sale's seller is independent. */
   sellerName: optional(text()),
   /** The outbox position of the last push message that was delivered. */
@@ -128,18 +131,20 @@ function findSaleNews({ buyer, first, search, sources }: Reader, saleId: SaleId,
   // The end of a sale invites nobody to bid.
   if (facts.end === undefined && isBarred(first, buyer, found)) return noNews
 
-  const news = compact({
-    matches: [],
+  const change = last?.told && findSaleChange(last.told, facts, first.group.lastAtMs)
+  if (last?.told !== undefined && change === undefined) return noNews
+  const matches = search.listInSale(saleId)
+  if (change === undefined && matches.length === 0) return noNews
+
+  const dateMs = facts.closesAtMs ?? facts.opensAtMs ?? 0
+  return compact({
+    matches: change === undefined ? matches : [],
+    change,
     told: { saleId, facts },
     place: found?.sale.terms.place,
+    hasEarlierLot: matches.some(({ closesAtMs = dateMs }) => closesAtMs < dateMs) || undefined,
     sellerName: found && findSellerName(first, found.sale.sellerId),
   })
-  if (last?.told === undefined) {
-    const matches = search.listInSale(saleId)
-    return matches.length === 0 ? noNews : { ...news, matches }
-  }
-  const change = findSaleChange(last.told, facts, first.group.lastAtMs)
-  return change === undefined ? noNews : { ...news, change }
 }
 
 function findItemsNews({ buyer, first, search, sources }: Reader, last?: ItemsNotice): News {

@@ -2,7 +2,6 @@
 import {
   type Codec,
   count,
-  flag,
   id,
   list,
   message,
@@ -96,8 +95,8 @@ const subscribersWithNews = readOfGroup({
 
 const readersQueryCodec = record('readers to correct', {
   saleId: id<SaleId>(),
-  /** Only a lot has ended, so nothing has changed while the sale has others. */
-  onlyIfOver: flag,
+  /** The end of a lot matters only if it was the last, and a new lot only to those who were told that the sale was over. */
+  cause: word({ lot_ended: 1, lot_added: 2, other: 3 }),
   after: optional(id<SubjectId>()),
 })
 
@@ -108,17 +107,19 @@ const readersToCorrect: Read<ValueOf<typeof readersQueryCodec>, Page> = {
   answer: pageCodec,
   scope: () => 'all',
   dependsOn: () => [keys.moment],
-  run(sources, { after, onlyIfOver, saleId }) {
+  run(sources, { after, cause, saleId }) {
     const { buyers, group } = (sources[0] as ReadSource).state
     const facts = readSaleFacts(findSale(sources, saleId))
-    if (onlyIfOver && facts.end === undefined) return { buyerIds: [] }
+    if (cause === 'lot_ended' && facts.end === undefined) return { buyerIds: [] }
 
     // A notice or a correction may be on its way, so a record that agrees with the facts may be about to change.
     const mayBeWrong = (buyerId: SubjectId): boolean =>
       noticeChannels.some((channel) => {
         const notice = findSaleNotice(buyers.get(buyerId)?.interestNotices?.[channel], saleId)
         if (notice === undefined || notice.waitsSinceMs !== undefined) return false
-        return !onlyIfOver || !notice.told || findSaleChange(notice.told, facts, group.lastAtMs) !== undefined
+        const { told } = notice
+        if (cause === 'lot_added') return told?.end !== undefined
+        return cause === 'other' || !told || findSaleChange(told, facts, group.lastAtMs) !== undefined
       })
     return fillPage(buyers.interests.readers.page([saleId], after, examinedMax), mayBeWrong)
   },

@@ -19,7 +19,10 @@ type SaleTerms = Sale['terms']
 const aboutWholeSale = { seq: undefined, recipient: undefined, price: undefined }
 
 /** The times that differ from what the guests last heard. Several small moves add up. */
-function listMoves({ terms, toldTimes = [] }: Sale, before: SaleTerms): { told: ToldTime; byMs: number }[] {
+function listMoves(
+  { terms, toldTimes = [] }: Pick<Sale, 'terms'> & Partial<Pick<Sale, 'toldTimes'>>,
+  before: SaleTerms,
+): { told: ToldTime; byMs: number }[] {
   const sections = [undefined, ...(terms.sections ?? []).map(({ id }) => id)]
   return sections.flatMap((section) =>
     (['opensAtMs', 'closesAtMs'] as const).flatMap((name) => {
@@ -47,16 +50,22 @@ export function tellOfNewTimes(context: ApplyContext, sale: Sale, before: SaleTe
     state.changes.touch(sale)
   }
   if (moves.some(({ byMs }) => Math.abs(byMs) >= announcedMoveMs)) queueNewTimes(context, sale)
+  // A reader of the sale's notice may have been told a later time than the guests, and would come too late.
+  else if (listMoves({ terms: sale.terms }, before).some(({ byMs }) => byMs < 0))
+    queueSaleEdited(context, sale)
 }
 
 /** Reports a new place, or a time that was added or removed, which is no move. Call once the sale has its new terms. */
-export function reportNewFacts(context: ApplyContext, { id, terms }: Sale, before: SaleTerms): void {
-  const { atMs, state } = context
+export function reportNewFacts(context: ApplyContext, sale: Sale, before: SaleTerms): void {
+  const { terms } = sale
   const countTimes = (one: SaleTerms): number =>
     [one, ...(one.sections ?? [])].flatMap((part) => [part.opensAtMs ?? [], part.closesAtMs ?? []].flat())
       .length
-  if (terms.place === before.place && countTimes(terms) === countTimes(before)) return
+  if (terms.place !== before.place || countTimes(terms) !== countTimes(before)) queueSaleEdited(context, sale)
+}
 
+function queueSaleEdited(context: ApplyContext, { id }: Sale): void {
+  const { atMs, state } = context
   const owner = state.group.has('delivered_notices') ? state.servers.leastLoaded()?.id : undefined
   const auctionId = id as string as AuctionId
   if (owner !== undefined) context.queue({ owner, kind: 'SALE_EDITED', atMs, auctionId, ...aboutWholeSale })
