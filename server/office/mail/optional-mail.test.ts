@@ -67,9 +67,11 @@ const blocks = {
     site.operate('/blocks', { bidderId, blocked: true, reason: 'Never paid' }),
   'the sale': ({ id: bidderId }: Person, saleId: string) =>
     site.operate(`/sales/${saleId}/paddles`, { bidderId, status: 'blocked' }),
+  'the sale by a refused paddle': ({ id: bidderId }: Person, saleId: string) =>
+    site.operate(`/sales/${saleId}/paddles`, { bidderId, status: 'refused' }),
 }
 
-it.each(['all sales', 'the sale'] as const)(
+it.each(['all sales', 'the sale', 'the sale by a refused paddle'] as const)(
   'NOTICE6: a bidder who is blocked from %s is not told to bid again on any channel, and cannot be invited',
   async (scope) => {
     const saleId = await site.createSale(['Quilt', 'Vase'])
@@ -218,4 +220,49 @@ it('NOTICE6: staff cannot invite somebody who shares a paddle with a blocked per
 
   const invitation = await site.ask(site.house.operatorToken, `/buyers/${ben.id}/invitation`, { saleId })
   expect(invitation.body).toMatchObject({ code: 'terms_invalid', detail: expect.stringContaining('blocked') })
+})
+
+it('NOTICE6: a block covers the invitations to both records of a merged person', async () => {
+  const saleId = await site.createSale()
+  const records = [await addGuest(saleId), await addGuest(saleId)] as const
+  const invite = ({ id }: Person) => site.ask(site.house.operatorToken, `/buyers/${id}/invitation`, {})
+  smtp.reply = () => 451
+  for (const record of records) await invite(record)
+  await until('both are deferred', () => records.every(({ email }) => smtp.attempts.includes(email)))
+  await site.operate(`/buyers/${records[0].id}/merge`, { duplicateId: records[1].id })
+  await blocks['all sales'](records[0])
+  smtp.reply = () => 250
+
+  for (const record of records) {
+    expect(await listSubjects(record)).toEqual(['Your account was merged with another'])
+    expect((await invite(record)).body).toMatchObject({ detail: expect.stringContaining('blocked') })
+  }
+})
+
+it('NOTICE6: a block from one sale holds after a merge with a record that had no paddle there', async () => {
+  const saleId = await site.createSale()
+  const blocked = await addGuest(saleId)
+  const other = await addGuest(await site.createSale())
+  await blocks['the sale'](blocked, saleId)
+  await site.operate(`/buyers/${other.id}/merge`, { duplicateId: blocked.id })
+
+  for (const { id } of [blocked, other]) {
+    const invitation = await site.ask(site.house.operatorToken, `/buyers/${id}/invitation`, { saleId })
+    expect(invitation.body).toMatchObject({ detail: expect.stringContaining('blocked') })
+  }
+})
+
+it('PERSON9: optional mail resumes when a warning arrives at the refused address', async () => {
+  const saleId = await site.createSale()
+  const ann = await addGuest(saleId)
+  const duplicate = await site.list(saleId, 'Ann')
+  smtp.reply = () => 550
+  await site.operate(`/buyers/${ann.id}/invitation`, { saleId })
+  await site.drain()
+  smtp.reply = () => 250
+  await site.operate(`/buyers/${ann.id}/merge`, { duplicateId: duplicate.id })
+
+  expect(await listSubjects(ann)).toEqual(['Your account was merged with another'])
+  const { people } = await site.operate<PeopleBody>(`/people?q=${ann.email}`)
+  expect(people.map(({ addressRefused }) => addressRefused)).toEqual([undefined])
 })

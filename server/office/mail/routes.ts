@@ -173,7 +173,7 @@ async function invite(
 
   if (await isBlocked(call.cluster, buyerId, saleId))
     return refuse(
-      'This person, or somebody who shares their paddle, is blocked from bidding. Lift the block first.',
+      'This person, or somebody who shares their paddle, is blocked or was refused. Unblock or approve them first.',
     )
 
   const isLandline = wantsTexts(person) && person.mobile?.failure === 'number'

@@ -224,9 +224,9 @@ export class MailChannel {
     await source.refresh()
     if (notice.kind === 'ACCOUNT_WARNING') {
       const mail = await writeWarning(source, notice)
-      return mail
-        ? { mail: { ...mail, id: deriveMessageId(id, notice) }, hasBounced: false, remember: undefined }
-        : obsolete
+      if (mail === undefined) return obsolete
+      const hasBounced = (await source.readPerson(notice.recipient))?.bouncedAtMs !== undefined
+      return { mail: { ...mail, id: deriveMessageId(id, notice) }, hasBounced, remember: undefined }
     }
     if (await invitesBlocked(source, notice)) return obsolete
 

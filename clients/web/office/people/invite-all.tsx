@@ -25,12 +25,14 @@ import { getsTexts } from './text-consent.tsx'
 const isTextable = ({ textFailure, textObstacle }: ListedPerson): boolean =>
   sendsTexts.value && textObstacle === undefined && textFailure !== 'number'
 
+const isBarred = ({ blocked, paddleStatus }: ListedPerson): boolean => blocked || paddleStatus === 'refused'
+
 export const canInvite = (person: ListedPerson, hasMail: boolean): boolean =>
-  !person.blocked && ((hasMail && person.email !== undefined) || (isTextable(person) && getsTexts(person)))
+  !isBarred(person) && ((hasMail && person.email !== undefined) || (isTextable(person) && getsTexts(person)))
 
 /** Whether a text could invite the person, once staff say that they have agreed. */
 export const lacksConsent = (person: ListedPerson): boolean =>
-  isTextable(person) && !person.blocked && person.phone !== undefined && person.texts === undefined
+  isTextable(person) && !isBarred(person) && person.phone !== undefined && person.texts === undefined
 
 export async function loadPeople(
   http: HouseHttp,
