@@ -38,6 +38,20 @@ it.each(endings)(
   },
 )
 
+it('FAIR8: with hard deadlines, a lot still gets back what its last five minutes lost', () => {
+  const room = new Room()
+  room.ask({
+    type: 'configure_house',
+    settings: { ...room.state.house.settings, recoveryMs: 0 },
+    features: [],
+  })
+  room.lot('1', { durationMs: 200_000 })
+  room.pass(20_000).conduct()
+
+  expect(room.state.house.settings.recoveryMs).toBe(0)
+  expect(listCloses(room, 1, 1_000)).toEqual([220])
+})
+
 it('TIME8: after a start with a clock that was a day ahead, every lot gets its announced close back', () => {
   const room = new Room({ closesAtMs: startMs + 3 * hourMs, closesEveryMs: hourMs })
   room.lot('1', { durationMs: 100 * hourMs })
