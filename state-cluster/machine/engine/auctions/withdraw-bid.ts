@@ -13,7 +13,7 @@ import { added, id, number } from '../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { Amount } from '../../../../protocol/money.ts'
 import { declareCommand } from '../../core/command.ts'
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
 import { refuse, refuseMissing } from '../../core/refuse.ts'
 import { requested, resent } from '../../core/requested.ts'
 import type { Bidder } from './auction.ts'
@@ -23,7 +23,7 @@ import { acceptedReply, refuseUnlessTakesMaximum } from './place-bid.ts'
 import { withdrawBidRequest } from './requests.ts'
 import { takesAbsenteeBids, withdrawAbsenteeBid } from './sales/absentee-bids.ts'
 import { noteClaims } from './sales/bidder-checks.ts'
-import { findOwnRow } from './sales/party.ts'
+import { findOwnRow, findWrittenRow } from './sales/party.ts'
 import { takeBack } from './sealed-bids.ts'
 import { askingBidAt, isBeyond } from './visibility.ts'
 
@@ -63,13 +63,28 @@ function withdrawMaximum(context: ApplyContext, bidder: Bidder): Reply {
   return cutMaximum(context, bidder, price as Amount)
 }
 
-/** Cuts the leader's maximum to `maxBid`, which must cover the price. Nothing that others can see changes. */
+/**
+ * Takes a written bid off the book, or the clerk would be asked to place it again. It goes whatever its amount, so that the
+ * book says nothing about the new maximum.
+ */
+function dropWrittenBid(state: DomainState, { auction, id }: Bidder): void {
+  const row = findWrittenRow(state, auction, id)
+  if (row?.onLot?.written?.kind !== 'written') return
+
+  const { written: _, ...rest } = row.onLot
+  row.onLot = rest
+  state.changes.touch(row)
+  state.changes.touchQuietly(auction)
+}
+
+/** Cuts the leader's maximum to `maxBid`, which must cover the price. Nothing that other bidders can see changes. */
 export function cutMaximum({ atMs, state }: ApplyContext, bidder: Bidder, maxBid: Amount): Reply {
   const { auction } = bidder
   const { lot } = auction
   const price = auction.price as Amount
   bidder.maxBid = maxBid
   state.changes.touch(bidder)
+  if (state.group.has('advance_bids')) dropWrittenBid(state, bidder)
 
   // Retracting the bidder's last bid must not bring back an earlier maximum beyond this one.
   if (

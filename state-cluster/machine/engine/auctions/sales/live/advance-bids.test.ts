@@ -221,6 +221,37 @@ it('ADVANCE4: a bid binds, and its leader can lower the maximum only until the c
   room.expectSound()
 })
 
+it.each([
+  ['lower_maximum', { amount: 40_000 }],
+  ['withdraw_bid', {}],
+])('ADVANCE4: after %s, the clerk cannot place the written bid again', (type, fields) => {
+  const room = new Saleroom({}, { allowsLowerMaximum: true })
+  room.write('ann', 4_000)
+  room.leave('bob', 150)
+  room.send('edit_auction', { patch: { title: 'A later copy' }, reason: 'It is not an original' })
+  expect(room.send(type, fields, 'ann').ok).toBe(true)
+
+  room.restart().send('open_lot')
+  room.takeFromRoom(500)
+  expect(room.send('execute_written_bid', { paddle: paddles.ann })).toMatchObject({ code: 'no_bid' })
+  expect(room.lead).toEqual(['room', 500])
+  room.send('hammer_lot', { paddle: paddles.cy })
+  expect(room.audit()).toMatchObject({ status: 'sold', hammerPrice: 50_000 })
+  room.expectSound()
+})
+
+it('ADVANCE4: a bidder who lowers a maximum keeps their telephone line', () => {
+  const room = new Saleroom({}, { allowsLowerMaximum: true })
+  room.leave('ann', 4_000)
+  room.write('ann', 600, 'telephone')
+  expect(room.send('lower_maximum', { amount: 40_000 }, 'ann').ok).toBe(true)
+
+  room.send('open_lot')
+  room.takeFromRoom(500)
+  room.send('execute_written_bid', { paddle: paddles.ann })
+  expect(room.lead).toEqual(['ann', 550])
+})
+
 it('ADVANCE1: no bid that was left in secret becomes public', () => {
   const secret = new WholeSaleRoom({ mode: 'live' })
   secret.lot('1')
