@@ -18,4 +18,4 @@ export const isEveryLotWithdrawn = (lots: LotCounts | undefined): boolean =>
 export const isCalledOff = (
   sale: { readonly calledOff?: true } | null | undefined,
   lots: LotCounts | undefined,
-): boolean => sale?.calledOff === true && isEveryLotWithdrawn(lots)
+): boolean => sale?.calledOff === true && (lots?.count === 0 || isEveryLotWithdrawn(lots))

@@ -130,6 +130,56 @@ test.runIf(here).each(Object.entries(screens))(
   },
 )
 
+test.runIf(here).each(Object.entries(screens))(
+  'LIVE16 on a %s, neither the first result nor a pause moves the featured lot',
+  async (name, viewport) => {
+    const { id, lot } = await createSale('The Weller estate: clocks and barometers')
+    await direct(lot(1), 'open')
+    const page = await open(ada.token, `sale/${id}`, { viewport, locale: 'en-US' })
+    await waitForText(page, '29 lots to go')
+    const findTop = async () => (await page.locator('.front').boundingBox())?.y
+    const top = await findTop()
+
+    await direct(lot(1), 'floor-bid', { amount: 10_000, paddle: 2 })
+    await direct(lot(1), 'hammer')
+    await direct(lot(2), 'open')
+    await page.getByText('Sold so far: 1 ').waitFor({ state: 'attached' })
+    expect(await findTop()).toBe(top)
+
+    await operator.send('POST', `/sales/${id}/pause`, {})
+    await page.getByText('Live now').waitFor({ state: 'detached' })
+    expect(await findTop()).toBe(top)
+    await keepScreenshot(page, `live/paused-${name}`)
+    await operator.send('POST', `/sales/${id}/close`, { withdraw: true })
+  },
+)
+
+test.runIf(here)('LIVE16 an outbid card names its sale only on the page of another one', async () => {
+  const prints = await createSale('Spring pictures and prints')
+  const clocks = await createSale('Winter clocks')
+  const cleo = await register('Cleo')
+  for (const { id } of [prints, clocks]) await cleo.http.enterSale(id)
+  await direct(clocks.lot(2), 'open')
+  await cleo.http.placeBid({ auctionId: prints.lot(2), amount: 20_000 })
+  await ben.http.placeBid({ auctionId: prints.lot(2), amount: 40_000 })
+
+  const page = await open(cleo.token, `sale/${clocks.id}`, { viewport: screens.phone, locale: 'en-US' })
+  await waitForText(page.locator('.notice-lot'), 'Spring pictures and prints')
+  await keepScreenshot(page, 'live/other-sale')
+  await page.goto(`${house.url}/#/sale/${prints.id}`)
+  await page.locator('.notice-sale').waitFor({ state: 'detached' })
+  await waitForText(page.locator('.notice-lot'), 'You have been outbid')
+  await operator.send('POST', `/sales/${clocks.id}/close`, { withdraw: true })
+})
+
+test.runIf(here)('WHOLE6 a sale that is called off before it has lots says so', async () => {
+  const { id } = await operator.send<{ id: SaleId }>('POST', '/sales', { title: 'Gala', mode: 'live' })
+  const page = await open(ada.token, `sale/${id}`, { viewport: screens.phone, locale: 'en-US' })
+  await waitForText(page, 'There are no lots yet.')
+  await operator.send('POST', `/sales/${id}/close`, { withdraw: true })
+  await waitForText(page, 'The sale is called off.')
+})
+
 test.runIf(here)(
   'LIVE16 a visitor reads nothing for a bid or a call, except the next block of cards',
   async () => {

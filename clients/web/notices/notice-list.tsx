@@ -2,11 +2,14 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { money } from '../base/money-text.ts'
-import { hashOf } from '../base/route.ts'
+import { hashOf, routeOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { Icon } from '../base/ui/icon.tsx'
 import { Picture } from '../base/ui/picture.tsx'
+import { useLive } from '../base/ui/use-live.ts'
 import { useModule } from '../base/ui/use-module.ts'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { isSecret, nameLot, unitsOf, winInWords } from '../base/words.ts'
@@ -87,6 +90,26 @@ export function DismissButton({
   )
 }
 
+/** The sale of a lot, if the page shows something else that takes bids. Each sale has its own lot 2. */
+function findOtherSale(lotId: AuctionId): SaleId | undefined {
+  const route = routeOf(location.hash)
+  if (route.page !== 'sale' && route.page !== 'auction') return undefined
+
+  const shown = route.page === 'sale' ? route.id : lotOfId(route.id as AuctionId)?.saleId
+  const saleId = lotOfId(lotId)?.saleId
+  return saleId === shown ? undefined : saleId
+}
+
+/** The line is there before the title arrives, so that the card does not grow. */
+function SaleName({ id }: { readonly id: SaleId }): JSX.Element {
+  const sale = useLive((http) => http.sale(id), [id]).data
+  return (
+    <span class="notice-sale" dir="auto">
+      {sale?.title ?? '…'}
+    </span>
+  )
+}
+
 function Notice({
   notice,
   tracker,
@@ -100,12 +123,15 @@ function Notice({
   const payment = useModule(kind === 'won', () => import('../invoices/next-step.tsx'))
   // A bid from another device reaches the watch first. The button must not offer to beat that bid.
   if (kind === 'outbid' && watched.seq > auction.seq && watched.you?.status === 'winning') return null
+
+  const otherSale = findOtherSale(auction.id)
   return (
     <div class="notice notice-lot" data-kind={kind}>
       <Picture item={watched.item} />
       <p class="notice-text">
         <strong>{describeNotice(notice)}</strong>{' '}
-        <a href={hashOf({ page: 'auction', id: auction.id })}>{nameLot(auction)}</a>
+        <a href={hashOf({ page: 'auction', id: auction.id })}>{nameLot(auction)}</a>{' '}
+        {otherSale && <SaleName id={otherSale} />}
       </p>
       {kind === 'won' && (
         <div class="notice-pay">{payment && <payment.NextStepLink auctionId={auction.id} />}</div>

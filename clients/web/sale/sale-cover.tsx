@@ -23,9 +23,10 @@ import type { ShownLots } from './shown-lots.ts'
 const foldedLength = 130
 
 export function stageOf(sale: SaleBody, { summary }: ShownLots): 'scheduled' | 'open' | 'over' {
+  if (isCalledOff(sale, summary)) return 'over'
   if (summary === undefined || summary.scheduled === summary.count) return 'scheduled'
   // Like a sale without lots, it may still get some, and sell tickets meanwhile.
-  if (isEveryLotWithdrawn(summary) && !sale.calledOff) return 'scheduled'
+  if (isEveryLotWithdrawn(summary)) return 'scheduled'
   return summary.over === summary.count ? 'over' : 'open'
 }
 
@@ -112,9 +113,16 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
     plural(count, { one: t`1 lot`, other: t`${count} lots` }),
     stage === 'over' && !isOff && t`Sale ended`,
   ]
-  // The first result takes the line of the starting time, so that the lot below does not move.
-  const hasSchedule = stage !== 'over' && !sale.sections && !(isLiveNow && totals.sold > 0)
+  const hasSchedule = stage !== 'over' && !sale.sections
   const schedule = hasSchedule ? describeSchedule(sale, all[0], nowMs) : undefined
+  const results =
+    isComplete && totals.sold > 0 && (stage === 'over' || !isSilent(sale))
+      ? `${stage === 'over' ? t`Sold` : t`Sold so far`}: ${t`${totals.sold} for a total of ${money(totals.hammer, currency)}`}`
+      : undefined
+  // Above a live lot, the schedule and the results share one line that is always there, so that the lot does not move.
+  const hasOneLine = isBrief && hasAuctioneer(sale)
+  const isWaiting = sale.pausedAt !== undefined || (!isLiveNow && (sale.opensAt ?? 0) > nowMs)
+  const showsSchedule = schedule !== undefined && (!hasOneLine || isWaiting || results === undefined)
   const closesAt = findClosingTime(sale)
   const isCounting =
     stage === 'open' &&
@@ -132,12 +140,12 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
           <span class="sale-kind-facts">{facts.filter(Boolean).join(' · ')}</span>
         </p>
         <h1 dir="auto">{title}</h1>
-        {isEveryLotWithdrawn(lots.summary) && (
+        {(isOff || isEveryLotWithdrawn(lots.summary)) && (
           <p class="sale-off" role="status">
             {isOff ? t`The sale is called off.` : t`All lots have been withdrawn.`}
           </p>
         )}
-        {schedule !== undefined && (
+        {showsSchedule && (
           <p class="sale-when">
             <Icon name="clock" />
             <span>
@@ -151,11 +159,7 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
         )}
         {interruption && <interruption.InterruptionNote sale={sale} />}
         {place !== undefined && <p class="sale-when">{place}</p>}
-        {isComplete && totals.sold > 0 && (stage === 'over' || !isSilent(sale)) && (
-          <p class="sale-when">
-            {`${stage === 'over' ? t`Sold` : t`Sold so far`}: ${t`${totals.sold} for a total of ${money(totals.hammer, currency)}`}`}
-          </p>
-        )}
+        {(hasOneLine ? !showsSchedule : results !== undefined) && <p class="sale-when">{results}</p>}
         {!draft && !isOff && (
           <div class="sale-total" data-has-goal={lots.hasGoal}>
             <Later>
