@@ -25,9 +25,12 @@ export const splitWords = (search: string): string[] =>
 
 /** The endings of a folded singular and its plural, each with the stems that take it. */
 const endings: readonly (readonly [singular: string, plural: string, stem: RegExp])[] = [
-  // clock, reloj, lápiz
-  ['', 's', /^[a-z-]{2,}[^s]$/],
-  ['', 'es', /^[a-z-]{2,}([sxzojlnrdyiu]|[cs]h)$/],
+  // clock, glass
+  ['', 's', /^(?!new$)[a-z-]{2,}[^s]$/],
+  ['', 'es', /^[a-z-]{2,}([sxzo]|[cs]h)$/],
+  // reloj, flor, lápiz. Stems with one vowel are listed, or "wines" would be the plural of "win".
+  ['', 'es', /^(?=(.*[aeiou]){2})[a-z-]{2,}[jlnrdyiu]$/],
+  ['', 'es', /^(bar|chal|col|flor|gel|gol|ley|mar|pan|par|red|rey|sal|sol|tren)$/],
   ['z', 'ces', /^[a-z-]{2,}$/],
   // LP, CD
   ['', 's', /^(?!.*[aeiouy])[a-z][a-rt-z]$/],

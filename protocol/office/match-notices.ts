@@ -14,6 +14,8 @@ export interface SaleFacts {
   readonly opensAtMs?: number
   /** The first of its closes. */
   readonly closesAtMs?: number
+  /** For a timed sale without a closing time: when the next of its lots closes. */
+  readonly nextCloseMs?: number
   /** A hash, because thousands of records hold it. */
   readonly placeHash?: number
   /** Present once no lot is left to bid on. */
@@ -53,19 +55,28 @@ function hasMoved(fromMs: number | undefined, toMs: number | undefined, nowMs: n
   return fromMs === undefined || toMs === undefined || Math.abs(toMs - fromMs) >= announcedMoveMs
 }
 
+/** Once the announced lot has closed, another is next, and that is no move. */
+function hasNextCloseMoved({ nextCloseMs: fromMs }: SaleFacts, now: SaleFacts, nowMs: number): boolean {
+  if (fromMs === undefined || fromMs <= nowMs || now.nextCloseMs === undefined) return false
+  return hasMoved(fromMs, now.nextCloseMs, nowMs)
+}
+
 /** The correction that a reader needs who was told `told`. A sale that ends when it was expected to needs none. */
 export function findSaleChange(told: SaleFacts, now: SaleFacts, nowMs: number): SaleChange | undefined {
   if (now.end !== undefined) {
     if (told.end !== undefined) return undefined
     const lastMs = told.closesAtMs ?? told.opensAtMs
-    if (now.end === 'called_off') return lastMs === undefined || lastMs > nowMs ? now.end : undefined
-    return lastMs !== undefined && lastMs - nowMs >= announcedMoveMs ? now.end : undefined
+    const leftMs = Math.max(lastMs ?? 0, told.nextCloseMs ?? 0) - nowMs
+    if (now.end === 'called_off') return lastMs === undefined || leftMs > 0 ? now.end : undefined
+    return leftMs >= announcedMoveMs ? now.end : undefined
   }
 
   if (told.end !== undefined) return 'resumed'
 
   const hasNewDate =
-    hasMoved(told.opensAtMs, now.opensAtMs, nowMs) || hasMoved(told.closesAtMs, now.closesAtMs, nowMs)
+    hasMoved(told.opensAtMs, now.opensAtMs, nowMs) ||
+    hasMoved(told.closesAtMs, now.closesAtMs, nowMs) ||
+    hasNextCloseMoved(told, now, nowMs)
   if (hasNewDate) return 'new_date'
   return told.placeHash === now.placeHash ? undefined : 'new_place'
 }

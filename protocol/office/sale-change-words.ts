@@ -11,6 +11,7 @@ const english = {
   opens: 'Bidding opens',
   closes: 'Bidding closes',
   firstCloses: 'The first lots close',
+  nextCloses: 'The next lot closes',
   earlierLot: 'Some lots that match your interests close earlier. Their pages say when.',
   place: 'Place',
   unnamed: 'a sale that matched your interests',
@@ -35,6 +36,7 @@ const spanish: typeof english = {
   opens: 'Apertura de las pujas',
   closes: 'Cierre de las pujas',
   firstCloses: 'Cierre de los primeros lotes',
+  nextCloses: 'Cierre del próximo lote',
   earlierLot: 'Algunos lotes que coinciden con tus intereses cierran antes. Sus páginas indican cuándo.',
   place: 'Lugar',
   unnamed: 'una venta que coincidía con tus intereses',
@@ -85,12 +87,13 @@ export function listSaleLines(
   const line = (label: string, atMs: number | undefined): string[] =>
     atMs === undefined ? [] : [`${label}: ${formatTime(atMs, sale.timeZone, language)}`]
 
-  const { closesAtMs, opensAtMs } = facts
+  const { closesAtMs, nextCloseMs, opensAtMs } = facts
   const isLive = hasAuctioneer(sale)
   const closesInParts = listCloses(sale).length > 1 || (sale.closesEveryMs ?? 0) > 0
   return [
     ...(isLive || (opensAtMs ?? 0) > nowMs ? line(isLive ? words.begins : words.opens, opensAtMs) : []),
     ...line(closesInParts ? words.firstCloses : words.closes, closesAtMs),
+    ...line(words.nextCloses, nextCloseMs),
     ...(sale.hasEarlierLot ? [words.earlierLot] : []),
     ...(sale.place ? [`${words.place}: ${sale.place}`] : []),
   ]

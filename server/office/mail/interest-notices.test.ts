@@ -297,6 +297,27 @@ test('MATCH9 a notice says that a matching lot closes before its sale, and so do
   expect((await smtp.next(ada.email, /^New place/)).text).toContain('close earlier')
 }, 90_000)
 
+test('MATCH9 a sale without a closing time is announced with that of its next lot, which is corrected', async () => {
+  const ada = await addGuest('abacus')
+  const lots = [9, 5].map((days) => ({ title: 'An abacus', durationMs: days * dayMs }))
+  const sale = await publishLots('Sums', lots, {})
+  async function expectClose(subject: RegExp, lot: string): Promise<void> {
+    const { closesAt } = await send(`GET /auctions/${sale}:${lot}`)
+    const line = new RegExp(`The next lot closes: \\w+, ${formatDay(closesAt)}\\b`)
+    expect((await smtp.next(ada.email, subject)).text).toMatch(line)
+  }
+  await expectClose(/^2 lots match/, '2')
+
+  await send(`PATCH /auctions/${sale}:1`, { durationMs: 3 * dayMs })
+  await expectClose(/^New date/, '1')
+
+  await send(`POST /sales/${sale}/extend`, { byMs: dayMs })
+  await expectClose(/^New date/, '1')
+
+  await send(`POST /sales/${sale}/lots`, { lot: '3', title: 'A rule', openingBid: 100, durationMs: dayMs })
+  await expectClose(/^New date/, '3')
+}, 90_000)
+
 test('MATCH9 a reader hears of a move by an hour, even if it is less for the guests', async () => {
   const ada = await addGuest('sabre')
   const closesAt = Date.now() + 5 * dayMs

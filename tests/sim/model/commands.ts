@@ -6,11 +6,12 @@ import { buyAtOnce, commitOrReveal, lowerBid, placeBid, withdrawBid } from './bi
 import { emitAct, emitOperatorAct } from './events.ts'
 import { applyHeartbeat } from './heartbeat.ts'
 import { configure, registerBuyer } from './house.ts'
+import { listLive } from './live-servers.ts'
 import { editAuction, manageAuction } from './management.ts'
 import { type HouseCommand, type Model, stale } from './model.ts'
 import { createAuction } from './openings.ts'
 import { acknowledge } from './outbox.ts'
-import { acquireLease, enlist, handOver, listLive, reassignLots } from './owners.ts'
+import { acquireLease, enlist, handOver, reassignLots } from './owners.ts'
 import { holdSale } from './sales.ts'
 
 /** Commands that the workload never sends. The state machine's own tests cover them. */

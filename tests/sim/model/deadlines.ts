@@ -3,7 +3,19 @@
 import type { FallingPrice } from '../falling-price.ts'
 import { dueOf, hasEnded, type ModelLot, type ModelServer } from '../model-lot.ts'
 import { emit } from './events.ts'
+import { findLeastLoaded } from './live-servers.ts'
 import type { Model } from './model.ts'
+import { notify } from './outbox.ts'
+
+/** A sale without a closing time has its date from its lots, so its readers may need a correction. */
+export function reportNewClose(model: Model, lot: ModelLot, fromMs: number): void {
+  const sale = model.sales.ofLot(lot)
+  const isMoved = lot.closesAt < fromMs || lot.closesAt >= fromMs + 3_600_000
+  if (!model.reportsRewording || !isMoved || lot.liveSale || !sale || sale.terms.closesAtMs !== undefined)
+    return
+  const sender = findLeastLoaded(model)
+  if (sender !== undefined) notify(model, sender, undefined)
+}
 
 export function extendLot(
   model: Model,
@@ -12,7 +24,9 @@ export function extendLot(
   reason: string,
   schedule?: object,
 ): void {
+  const fromMs = lot.closesAt
   lot.closesAt = closesAt
+  if (reason === 'operator') reportNewClose(model, lot, fromMs)
   emit(model, lot, { type: 'auction_extended', closesAt, reason, schedule })
 }
 

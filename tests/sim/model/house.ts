@@ -3,9 +3,10 @@
 import { featureNumbers } from '../../../state-cluster/machine/core/feature-numbers.ts'
 import type { Command, HouseSettings, Reply } from '../../../state-cluster/machine/index.ts'
 import { emitOperatorAct } from './events.ts'
+import { findLeastLoaded } from './live-servers.ts'
 import type { HouseCommand, Model } from './model.ts'
 import { notifyLatest } from './outbox.ts'
-import { findLeastLoaded, findOrAddServer } from './owners.ts'
+import { findOrAddServer } from './owners.ts'
 
 export function configure(model: Model, command: Extract<Command, { type: 'configure_house' }>): Reply {
   if (!areSettingsLawful(command.settings)) return { ok: false, code: 'terms_invalid' }

@@ -2,9 +2,9 @@
 import type { Command } from '../../../state-cluster/machine/index.ts'
 import type { ModelLot } from '../model-lot.ts'
 import { extendLot } from './deadlines.ts'
+import { findLeastLoaded } from './live-servers.ts'
 import type { Model } from './model.ts'
 import { notify } from './outbox.ts'
-import { findLeastLoaded } from './owners.ts'
 
 const minuteMs = 60_000
 const hourMs = 60 * minuteMs

@@ -4,7 +4,7 @@ import type { Command, Reply } from '../../../state-cluster/machine/index.ts'
 import { editLot } from '../edit-rule.ts'
 import { hasEnded, type ModelLot } from '../model-lot.ts'
 import { mayLead } from '../sale-book.ts'
-import { extendLot, pauseLot } from './deadlines.ts'
+import { extendLot, pauseLot, reportNewClose } from './deadlines.ts'
 import { closeLot, retireLot } from './endings.ts'
 import { emit, emitAct, tellSale } from './events.ts'
 import type { Model } from './model.ts'
@@ -27,7 +27,7 @@ export function manageAuction(
   }
   const unexpected = unexpectedState(lot, command)
   if (unexpected !== undefined) return unexpected
-  const { status } = lot
+  const { closesAt: fromMs, status } = lot
   const isPastClose = status === 'open' && model.atMs >= lot.closesAt
   if (hasEnded(lot)) return refused('auction_closed')
   if (command.type === 'close_auction') {
@@ -37,6 +37,7 @@ export function manageAuction(
   } else if (command.type === 'resume_auction') {
     if (status !== 'paused') return refused('not_paused')
     if (!lot.liveSale) lot.closesAt += model.atMs - (lot.pausedAt as number)
+    reportNewClose(model, lot, fromMs)
     lot.falling?.stoodStill(lot.pausedAt as number, model.atMs)
     lot.pausedAt = undefined
     lot.status = 'open'
@@ -78,6 +79,7 @@ export function editAuction(model: Model, command: Extract<Command, { type: 'edi
   const lot = model.findLot(auctionId)
   if (lot === undefined) return model.refuseMissing(auctionId)
   if (!mayManage(model, lot, command)) return { ok: false, code: 'not_the_seller' }
+  const fromMs = lot.closesAt
   const edited = editLot(lot, command, model.atMs)
   if (!edited.ok) return edited
   const { fields, voidsBids } = edited
@@ -99,6 +101,7 @@ export function editAuction(model: Model, command: Extract<Command, { type: 'edi
   if (edited.isCorrection) notify(model, lot.owner, lot)
   const isReworded = fields.includes('title') || fields.includes('tags')
   if (isReworded && model.reportsRewording) notify(model, lot.owner, lot)
+  reportNewClose(model, lot, fromMs)
   const [saleId, number] = lot.id.split(':')
   const { seq } = lot
   if (lot.isLot)

@@ -3,6 +3,7 @@
 import type { Command, Reply } from '../../../state-cluster/machine/index.ts'
 import { byPressure, dueOf, type ModelServer } from '../model-lot.ts'
 import { endSilence, extendForOutage, giveBack } from './deadlines.ts'
+import { findLeastLoaded, listLive } from './live-servers.ts'
 import { type Model, stale } from './model.ts'
 
 /** When an auction is due within this time, its owner sends heartbeats more often … */
@@ -37,19 +38,6 @@ export function dropIdle(model: Model): void {
     model.servers.delete(server.id)
     model.recovery.forget(server)
   }
-}
-
-export function listLive(model: Model): ModelServer[] {
-  return [...model.servers.values()]
-    .filter((server) => server.standing === 'live')
-    .sort((a, b) => (a.id < b.id ? -1 : 1))
-}
-
-export function findLeastLoaded(model: Model): ModelServer | undefined {
-  return listLive(model).reduce<ModelServer | undefined>(
-    (least, server) => (least === undefined || server.lots.size < least.lots.size ? server : least),
-    undefined,
-  )
 }
 
 /**

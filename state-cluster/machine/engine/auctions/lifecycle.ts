@@ -26,6 +26,7 @@ import { isNextInSchedule, laterLots } from './sales/later-lots.ts'
 import { followsSchedule, keepPlace, makeRoom } from './sales/schedule.ts'
 import { listExtendedTogether } from './sales/sections/extend-together.ts'
 import { extendsAlone, findTurn, setTurn } from './sales/turns.ts'
+import { reportNewLotClose } from './sales/whole-sale/sale-edited.ts'
 import { openBids } from './sealed-bids.ts'
 import { isBeyond } from './visibility.ts'
 
@@ -69,7 +70,10 @@ export function extend(
 
   auction.extensions++
   if (reason === 'outage' && context.state.group.has('fair_closes')) auction.recoveredMs ??= 0
+  const fromMs = auction.closesAtMs
   context.state.auctions.moveClose(auction, closesAtMs)
+  // A long interruption has its own message.
+  if (reason === 'operator') reportNewLotClose(context, auction, fromMs)
   const closesAt = closesAtMs
   context.publish({ type: 'auction_extended', ...stamp(context, auction), closesAt, reason, ...clocked })
 }
@@ -84,11 +88,12 @@ export function pause(context: ApplyContext, auction: Auction): void {
 /** Gives back the time that was left when the pause began. A lot in its sale's schedule keeps its place if it can. */
 export function resume(context: ApplyContext, auction: Auction, closesAtMs?: number): void {
   if (auction.pausedAtMs === undefined) fail('a paused auction has the time of its pause', { id: auction.id })
-  const { pausedAtMs } = auction
-  const leftMs = auction.closesAtMs - pausedAtMs
+  const { closesAtMs: fromMs, pausedAtMs } = auction
+  const leftMs = fromMs - pausedAtMs
   if (!auction.terms.isLive)
     auction.closesAtMs =
       closesAtMs ?? (followsSchedule(auction) ? keepPlace(context, auction, leftMs) : context.atMs + leftMs)
+  reportNewLotClose(context, auction, fromMs)
   makeRoom(context, auction)
   auction.pausedAtMs = undefined
   context.state.auctions.setStatus(auction, 'open')

@@ -4,7 +4,7 @@
  *
  * Source: docs/internals/spec.md MATCH2, MATCH3.
  */
-import { count, id, list, optional, record, type ValueOf, word } from '../../../../lib/wire/codec.ts'
+import { added, count, id, list, optional, record, type ValueOf, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 
 /** A notice waits this long after its first match, so that it also names the lots that are added with it. */
@@ -17,6 +17,7 @@ export const saleFactsCodec = record('facts of a sale', {
   closesAtMs: optional(count),
   placeHash: optional(count),
   end: optional(word({ called_off: 1, ended: 2 })),
+  nextCloseMs: added(count),
 })
 
 const noticeShape = {

@@ -136,6 +136,10 @@ test.each([
   [friday, { end: 'ended' }, dayMs, 'ended'],
   [friday, { end: 'ended' }, 4 * dayMs, undefined],
   [{ end: 'called_off' }, { end: 'called_off' }, 0, undefined],
+  [{ nextCloseMs: 4 * dayMs }, { nextCloseMs: dayMs }, 0, 'new_date'],
+  [{ nextCloseMs: dayMs }, { nextCloseMs: 4 * dayMs }, 2 * dayMs, undefined],
+  [{ nextCloseMs: dayMs }, { end: 'ended' }, 0, 'ended'],
+  [{ opensAtMs: 1, nextCloseMs: dayMs }, { end: 'called_off' }, hourMs, 'called_off'],
   [{ end: 'called_off' }, friday, 0, 'resumed'],
 ] as const)('MATCH9 after %j, the facts %j at %i need the correction %s', (told, now, nowMs, change) => {
   expect(findSaleChange(told, now, nowMs)).toBe(change)

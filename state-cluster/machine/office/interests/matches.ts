@@ -136,7 +136,7 @@ function findSaleNews({ buyer, first, search, sources }: Reader, saleId: SaleId,
   const matches = search.listInSale(saleId)
   if (change === undefined && matches.length === 0) return noNews
 
-  const dateMs = facts.closesAtMs ?? facts.opensAtMs ?? 0
+  const dateMs = facts.closesAtMs ?? facts.nextCloseMs ?? facts.opensAtMs ?? 0
   return compact({
     matches: change === undefined ? matches : [],
     change,

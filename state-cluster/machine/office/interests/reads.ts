@@ -95,7 +95,7 @@ const subscribersWithNews = readOfGroup({
 
 const readersQueryCodec = record('readers to correct', {
   saleId: id<SaleId>(),
-  /** The end of a lot matters only if it was the last, and a new lot only to those who were told that the sale was over. */
+  /** The end of a lot matters only if it was the last, and a new lot only if the sale was over or has its date from its lots. */
   cause: word({ lot_ended: 1, lot_added: 2, other: 3 }),
   after: optional(id<SubjectId>()),
 })
@@ -118,7 +118,7 @@ const readersToCorrect: Read<ValueOf<typeof readersQueryCodec>, Page> = {
         const notice = findSaleNotice(buyers.get(buyerId)?.interestNotices?.[channel], saleId)
         if (notice === undefined || notice.waitsSinceMs !== undefined) return false
         const { told } = notice
-        if (cause === 'lot_added') return told?.end !== undefined
+        if (cause === 'lot_added' && told?.nextCloseMs === undefined) return told?.end !== undefined
         return cause === 'other' || !told || findSaleChange(told, facts, group.lastAtMs) !== undefined
       })
     return fillPage(buyers.interests.readers.page([saleId], after, examinedMax), mayBeWrong)

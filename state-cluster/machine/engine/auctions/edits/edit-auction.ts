@@ -34,6 +34,7 @@ import { placeLowWrittenBids } from '../sales/live/execute-written-bid.ts'
 import { placeAbsenteeBids } from '../sales/opening-bids.ts'
 import { makeRoom } from '../sales/schedule.ts'
 import { findTurn, setTurn } from '../sales/turns.ts'
+import { reportNewLotClose } from '../sales/whole-sale/sale-edited.ts'
 import { Terms } from '../stored-terms.ts'
 import { keepFirstVersion, recordEdit } from '../versions.ts'
 import { viewOf } from '../views.ts'
@@ -113,7 +114,7 @@ export function applyEdit(
   reason: string | undefined,
 ): void {
   const { atMs, state } = context
-  const { status, terms: old } = auction
+  const { closesAtMs: oldCloseMs, status, terms: old } = auction
   const fields = publicFields(auction, plan)
   const version = old.version + 1
   const mayConcernBidders = isLocked(auction) || mayHaveHiddenBids(auction) || reason !== undefined
@@ -158,6 +159,7 @@ export function applyEdit(
   publishEdit(context, auction, fields, correction)
   const isReworded = fields.includes('title') || fields.includes('tags')
   if (isReworded && state.group.has('delivered_notices')) notify(context, 'LOT_REWORDED', auction)
+  reportNewLotClose(context, auction, oldCloseMs)
   const sale = state.sales.ofLot(auction)
   if (sale !== undefined && auction.status !== status) tellSale(context, auction, sale)
 

@@ -5,6 +5,7 @@ import type { ApplyContext } from '../../../../core/domain.ts'
 import type { Sale } from '../sales.ts'
 import { termsOfSection } from '../sections/terms.ts'
 import { notePostponement } from './move-back.ts'
+import { aboutWholeSale, queueSaleEdited } from './sale-edited.ts'
 import type { ToldTime } from './task.ts'
 
 declare module '../../../../core/domain.ts' {
@@ -15,8 +16,6 @@ declare module '../../../../core/domain.ts' {
 }
 
 type SaleTerms = Sale['terms']
-
-const aboutWholeSale = { seq: undefined, recipient: undefined, price: undefined }
 
 /** The times that differ from what the guests last heard. Several small moves add up. */
 function listMoves(
@@ -62,13 +61,6 @@ export function reportNewFacts(context: ApplyContext, sale: Sale, before: SaleTe
     [one, ...(one.sections ?? [])].flatMap((part) => [part.opensAtMs ?? [], part.closesAtMs ?? []].flat())
       .length
   if (terms.place !== before.place || countTimes(terms) !== countTimes(before)) queueSaleEdited(context, sale)
-}
-
-function queueSaleEdited(context: ApplyContext, { id }: Sale): void {
-  const { atMs, state } = context
-  const owner = state.group.has('delivered_notices') ? state.servers.leastLoaded()?.id : undefined
-  const auctionId = id as string as AuctionId
-  if (owner !== undefined) context.queue({ owner, kind: 'SALE_EDITED', atMs, auctionId, ...aboutWholeSale })
 }
 
 /** The publisher finds the recipients. */
