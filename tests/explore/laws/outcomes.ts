@@ -81,9 +81,11 @@ function* checkAllocation({ acts, after, cast }: Scene): Generator<Verdict> {
   const { body: terms, response: lot } = acts.find(({ name }) => name === 'createAuction') ?? {}
   if (lot === undefined) return
   const placed = acts.filter(({ name }) => name === 'placeBid')
-  // Merged records are one bidder, whose later bid replaces the earlier one.
-  const byBidder = new Map(placed.map(({ actor = '', body }) => [after.resolve(cast.findId(actor)), body]))
-  const bids = [...byBidder.values()]
+  // Merged records are one bidder, who has one bid at each price (UNITS5).
+  const byBidderAndPrice = new Map(
+    placed.map(({ actor = '', body }) => [`${after.resolve(cast.findId(actor))} ${body.amount}`, body]),
+  )
+  const bids = [...byBidderAndPrice.values()]
   let left: number = terms.formatTerms.quantity
   const filled = sortBy(bids, [({ amount }) => -amount])
     .map(({ amount, quantity }) => {
