@@ -30,9 +30,9 @@ test('stories of every theme break no law, with pages open', { timeout: 1_800_00
 
 test('the stories of the injected bugs break no law without them', { timeout: 900_000 }, () =>
   Theatre.use({}, new Coverage(), async (theatre) => {
-    for (const { bug, moves, rule } of bugStories) {
+    for (const { bug, moves, refused = [], rule } of bugStories) {
       theatre.coverage = new Coverage()
-      await expectClean(theatre, { title: bug, moves, rules: [rule] })
+      await expectClean(theatre, { title: bug, moves, refused, rules: [rule] })
     }
   }),
 )

@@ -8,6 +8,8 @@ export interface BugStory {
   /** The rule that catches it. */
   readonly rule: string
   readonly moves: readonly Move[]
+  /** The moves that succeed only with the bug. */
+  readonly refused?: readonly string[]
 }
 
 const invoiced = [{ name: 'win' }, { name: 'issueInvoices' }]
@@ -119,5 +121,6 @@ export const bugStories: readonly BugStory[] = [
       { name: 'correctPurchase', sale: 'market', staff: 'sol', fixed: { price: 5_000 } },
       { name: 'correctPurchase', sale: 'market', staff: 'sol', fixed: { price: 90_000 } },
     ]),
+    refused: ['correctPurchase'],
   },
 ]
