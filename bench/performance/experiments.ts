@@ -16,7 +16,7 @@ import {
 interface Outcome {
   /** The size of the run, as a sentence. */
   readonly setup: string
-  readonly comparison: NonNullable<Chapter['comparison']>
+  readonly comparison: Chapter['comparison']
   readonly conclusion: string
 }
 

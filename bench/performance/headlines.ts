@@ -29,7 +29,7 @@ const room = defineHeadline('room-short', endingFigures, ({ guests, lots, now, s
   const { lastMinute, restart } = now.phases
   const corePercent = (100 * lastMinute.cpuMs) / (1_000 * seconds)
   return `**A silent auction with ${format(guests)} guests.** Each guest bid every 30 s, on one of ${format(lots)} lots. One server used ${formatMeasured(corePercent)}% of a core. It stored and answered half of the bids within ${formatTime(lastMinute.bidP50Ms)}, and 99% within ${formatTime(lastMinute.bidP99Ms)}.
-* **A restart during that auction.** The server was killed and started again. Once it was listening, 99% of the guests' pages were up to date within ${formatTime(restart.recovery.current.p99Ms)}.`
+* **A restart during that auction.** The server was killed and started again. Once it was listening, 99% of the guests' pages were up to date within ${formatTime(restart.recovery.current.p99Ms)}. Bidding was slower meanwhile: 99% of the guests who opened a lot and bid were done within ${formatTime(restart.recovery.visits.p99Ms)}.`
 })
 
 const crowd = defineHeadline('fanout', fanoutFigures, ({ samples, steadyPerSecond }) => {
@@ -56,7 +56,7 @@ const flood = defineHeadline('exhaust', exhaustFigures, ({ houses }) => {
   const step = houses.find(({ kind }) => kind === 'cluster')?.offered.find(({ factor }) => factor === 5)
   if (step === undefined) return undefined
   const { committedPerSecond, offeredPerSecond, ordinary } = step
-  return `**A flood of bids.** A cluster was sent ${formatMeasured(offeredPerSecond)} bids per second. It stored ${formatMeasured(committedPerSecond)} per second, and turned the rest away. Ordinary bidders sent ${format(ordinary.sent)} bids meanwhile, and ${ordinary.failed === 0 ? 'none' : format(ordinary.failed)} failed.`
+  return `**A flood of bids.** A cluster was sent ${formatMeasured(offeredPerSecond)} bids per second. It stored ${formatMeasured(committedPerSecond)} per second, with 99% of those answered within ${formatTime(step.committed.p99Ms)}, and turned the rest away. Ordinary bidders sent ${format(ordinary.sent)} bids meanwhile, and ${ordinary.failed === 0 ? 'none' : format(ordinary.failed)} failed.`
 })
 
 const exchange = defineHeadline('exchange', exchangeFigures, ({ rates }) => {
