@@ -146,7 +146,7 @@ export class ClosingNight {
     server.standIns = staying
   }
 
-  /** A signed-in client with these roles makes a request. */
+  /** Tells the server `name` that it has received a request from a signed-in person with these roles. */
   request(name: ServerName, roles: readonly string[]): void {
     const person = { ...identify({ subject: this.#guests[0] as SubjectId }), roles }
     this.#findServer(name).service?.noteRequest(person)

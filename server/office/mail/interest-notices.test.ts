@@ -286,7 +286,8 @@ test('MATCH2, MATCH9 a lot that is tagged later is news, and its readers hear of
 }, 90_000)
 
 test('MATCH9 a notice says that a matching lot closes before its sale, and so does a correction', async () => {
-  const [ada, ben] = [await addGuest('orrery'), await addGuest('sundial')]
+  const ada = await addGuest('orrery')
+  const ben = await addGuest('sundial')
   const closesAt = Date.now() + 5 * dayMs
   const lots = [{ title: 'An orrery', durationMs: 2 * hourMs }, { title: 'A sundial' }]
   const sale = await publishLots('Planets', lots, { closesAt })
@@ -321,7 +322,8 @@ test('MATCH9 a sale without a closing time is announced with that of its next lo
 test('MATCH9 a reader hears of a move by an hour, even if it is less for the guests', async () => {
   const ada = await addGuest('sabre')
   const closesAt = Date.now() + 5 * dayMs
-  const [later, earlier] = [closesAt + 0.75 * hourMs, closesAt - 0.75 * hourMs]
+  const later = closesAt + 0.75 * hourMs
+  const earlier = closesAt - 0.75 * hourMs
   const sale = await publishLots('Arms', [{ title: 'A blade' }], { closesAt })
   await send(`POST /sales/${sale}/move`, { from: closesAt, to: later })
   await send(`PATCH /auctions/${sale}:1`, { title: 'A sabre' })

@@ -15,7 +15,7 @@ const screensKept = 64
 
 /** A public screen, which serves every guest until one of its parts changes. */
 interface SharedScreen {
-  /** The JSON of the site, the sale and its goal. */
+  /** The site, the sale and its fundraising goal, serialised so that a change to any of them can be detected. */
   readonly heading: string
   /** The index makes a new summary after any change to a lot. */
   readonly summary: CatalogueSummary

@@ -67,7 +67,8 @@ export class NodePool {
   choosePreferred(avoid?: NodeLink): void {
     let best: NodeLink | undefined
     let bestKnown = -1
-    // The search begins after the node to avoid, or two lagging nodes would pass the reads back and forth.
+    // Start with the node that follows `avoid`. If every search started with the first node, reads could
+    // alternate between two lagging nodes and never reach a third.
     const first = avoid === undefined ? 0 : this.#nodes.indexOf(avoid) + 1
     for (const node of [...this.#nodes.slice(first), ...this.#nodes.slice(0, first)]) {
       if (!node.isOpen || node === avoid) continue

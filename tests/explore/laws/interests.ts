@@ -152,7 +152,8 @@ function* checkLastWord(scene: Scene, last: Notice, saleId: string): Generator<V
   }
 
   const { closesAt, opensAt, place } = after.announced[saleId] ?? {}
-  const [close, opening] = [closesAt, opensAt].map((atMs) => atMs && new Date(atMs).toISOString())
+  const close = closesAt && new Date(closesAt).toISOString()
+  const opening = opensAt && new Date(opensAt).toISOString()
   yield check(
     interestRules.date,
     isTrueTime(last, closeLabel, closesAt) && isTrueTime(last, openingLabel, opensAt),

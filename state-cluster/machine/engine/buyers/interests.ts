@@ -36,7 +36,10 @@ export const interestNoticesCodec = record('notices of interests', {
 })
 export type InterestNotices = ValueOf<typeof interestNoticesCodec>
 
-/** The queues of notices. A notice from before the feature `delivered_notices` is for both channels. */
+/**
+ * Notices wait in one queue for mail and one for push. `both` has the notices from before the feature
+ * `delivered_notices`, each of which is sent by mail and by push.
+ */
 export const noticeLanes = ['both', ...noticeChannels] as const
 export type NoticeLane = (typeof noticeLanes)[number]
 
