@@ -58,6 +58,7 @@ type Part =
   | `members-${'killed' | 'answers'}`
   | `orders-${'stopped' | 'answers'}`
   | `waits-${'killed' | 'answers'}`
+  | `setups-${'killed' | 'answers'}`
 
 const partFile = (version: string, part: Part): string => join(releasesFolder, version, `${part}.br`)
 

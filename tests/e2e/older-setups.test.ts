@@ -1,0 +1,51 @@
+/** The built command opens the folder of a house with a past, as tests/support/kept-setups.ts describes it. */
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { folderForTest, houseForTest } from '../support/backups.ts'
+import { askHouse } from '../support/kept-orders.ts'
+import { erasedName, type KeptSetups, stoppedAddress } from '../support/kept-setups.ts'
+import { comparable, exchange, setClockAfter } from '../support/kept-start.ts'
+import { startMailServer } from '../support/mail-server.ts'
+import { hasPart, keptReleases, readPart, unpackFiles } from '../support/releases.ts'
+
+const versions = keptReleases()
+  .map(({ version }) => version)
+  .filter((version) => hasPart(version, 'setups-killed'))
+
+describe.each(versions)('the house with a past of %s', (version) => {
+  const kept: KeptSetups = JSON.parse(readPart(version, 'setups-answers').toString('utf8'))
+
+  async function open() {
+    const folder = folderForTest()
+    const dataDir = join(folder, 'data')
+    unpackFiles(readPart(version, 'setups-killed'), dataDir)
+    const mail = await startMailServer()
+    onTestFinished(() => mail.close())
+
+    const env = { ...mail.env, ...setClockAfter(kept.killedAtMs, folder) }
+    const house = await houseForTest({ dataDir, env })
+    const ask = (path: string, body?: object) => askHouse(house, path, body)
+    return { ask, house, mail }
+  }
+
+  test('COMPAT1: it opens whole, and a written bid that was placed in advance still leads', async () => {
+    const { ask, house } = await open()
+    for (const [request, answer] of kept.exchanges)
+      expect(await exchange(house.url, request), request.path).toMatchObject(comparable(answer, false))
+
+    expect(await ask(`/invoices/${kept.erasedInvoiceId}`)).toMatchObject({ balance: 0 })
+    expect(JSON.stringify(await ask(`/invoices/${kept.erasedInvoiceId}`))).toContain(erasedName)
+
+    const { people } = await ask('/people')
+    expect(people.find(({ id }) => id === kept.stoppedPersonId)).toMatchObject({ email: stoppedAddress })
+
+    const { statements } = await ask(`/sales/${kept.consignedSaleId}/statements`)
+    const commissions = statements.flatMap(({ lots }) => lots.map(({ commission }) => commission))
+    expect(commissions).toEqual([10_000, 20_000])
+
+    const lotPath = `/auctions/${kept.written.auctionId}`
+    const { price } = await ask(lotPath)
+    await ask(`${lotPath}/open`, {})
+    expect(await ask(lotPath)).toMatchObject({ status: 'open', price })
+  })
+})
