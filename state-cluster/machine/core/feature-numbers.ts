@@ -118,4 +118,10 @@ export const featureNumbers = {
   advance_bids: 53,
   /** An interest is a saved search, a sale counts as told once its notice is delivered, and account warnings are durable. */
   delivered_notices: 54,
+  /** A sale or an item records whether it is the house's, and any other seller is independent, with or without a fee. */
+  own_sales: 55,
+  /** Lots wait while most of the lost bidders are missing, and a hold ends with the lots that it protected. */
+  returning_bidders: 56,
+  /** Written bids wait for the call, and a lot that never opened reopens as uncalled or scheduled. */
+  waiting_book: 57,
 } as const satisfies Readonly<Record<string, number>>
